@@ -5,8 +5,8 @@
 //! ready as users grow; `audit` asks ten million records questions; `compare` does the same work with etcd, Galera and
 //! privacyIDEA in turn; `ldap` logs the people of a slapd in, and `sync` takes a hundred thousand of them over; `pages`
 //! times the console; `enrolments` goes through a portal's pages; `path` follows a lone login; `ceilings` measures the
-//! machine alone; `federation` requests tokens beside oidc-provider. `login`, `gap` and `compare` print the ceilings of
-//! the same run beside their figures: absolute figures move from machine to machine.
+//! machine alone; `federation` requests tokens beside oidc-provider; `risk` evaluates the risk model. `login`, `gap`
+//! and `compare` print the ceilings of the same run beside their figures, which vary from machine to machine.
 //!
 //! The clusters are the ones of `cluster-tests`: real processes with real fsync, made with the real commands. Caveat:
 //! nodes, load generator and kernel share this machine's processors; the processor time of each is printed.
@@ -29,6 +29,7 @@ mod overload;
 mod pages;
 mod passwords;
 mod path;
+mod risk;
 mod size;
 mod sockets;
 mod table;
@@ -76,6 +77,8 @@ enum Work {
     Enrolments(enrolments::Options),
     /// Client credentials and refreshes beside npm's oidc-provider, and RADIUS logins beside refreshes
     Federation(federation::Options),
+    /// How many intruders and users a risk policy steps up, and what it costs
+    Risk(risk::Options),
     /// UDP echo, batched fdatasync and Argon2id: what this machine can do at all
     Ceilings,
 }
@@ -88,6 +91,7 @@ impl Work {
             }
             Work::Noise(_) | Work::Ldap(_) | Work::Sync(_) | Work::Pages(_) | Work::Enrolments(_) => true,
             Work::Compare(options) => options.needs_quorate(),
+            Work::Risk(options) => options.rate,
             Work::Audit(_) | Work::Ceilings => false,
         }
     }
@@ -112,6 +116,7 @@ fn main() -> Result<()> {
         Work::Pages(options) => pages::run(&options),
         Work::Enrolments(options) => enrolments::run(&options),
         Work::Federation(options) => federation::run(&options),
+        Work::Risk(options) => risk::run(&options),
         Work::Ceilings => ceilings::run().map(drop),
     }
 }

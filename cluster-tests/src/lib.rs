@@ -43,6 +43,7 @@ pub mod radclient;
 pub mod registrar;
 pub mod relay;
 pub mod released;
+pub mod risky_logins;
 pub mod rolling;
 pub mod rsyslog;
 pub mod trial;

@@ -3,8 +3,10 @@
 //! It shares no code with the server's codec: a mistake made on both sides would hide itself. Debian's radclient says
 //! the same again in `radclient.rs`, slowly.
 
+use std::net::IpAddr;
+
 use anyhow::{Context, Result};
-use quorate_nas::{ReplyCode, Sent, rfc2869};
+use quorate_nas::{ReplyCode, Sent, rfc2865, rfc2869};
 
 pub const ACCESS_ACCEPT: u8 = 2;
 pub const ACCESS_REJECT: u8 = 3;
@@ -41,6 +43,13 @@ impl Request {
     /// The same with a given Identifier.
     pub fn numbered(secret: &Secret, identifier: u8, user: &str, password: &[u8]) -> Self {
         let request = quorate_nas::Request::access(user.as_bytes()).password(password);
+        Self::sign(&request, identifier, secret)
+    }
+
+    /// The same with the user's address as its Calling-Station-Id.
+    pub fn calling_from(secret: &Secret, identifier: u8, user: &str, password: &[u8], address: IpAddr) -> Self {
+        let request = quorate_nas::Request::access(user.as_bytes()).password(password);
+        let request = request.attribute(rfc2865::CALLING_STATION_ID_TYPE, address.to_string().as_bytes());
         Self::sign(&request, identifier, secret)
     }
 

@@ -263,3 +263,18 @@ tests:
         eval_time: 30m
         exp_samples:
           - {labels: '{alertname="QuorateDirectoryDown", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_risk_logins_total{job="ill", instance="a", level="high"}', values: '0+0x25 1x15'}
+      - {series: 'quorate_risk_logins_total{job="ill", instance="b", level="high"}', values: '0+0x25 1x15'}
+      - {series: 'quorate_risk_logins_total{job="well", level="high"}', values: '1x40'}
+      - {series: 'quorate_risk_logins_total{job="well", level="moderate"}', values: '0+1x40'}
+      - {series: 'quorate_risk_spraying_addresses{job="sprayed"}', values: '2x40'}
+      - {series: 'quorate_risk_spraying_addresses{job="well"}', values: '0+0x40'}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateHighRiskLogin", job="ill"}', value: 1}
+          - {labels: '{alertname="QuoratePasswordSpraying", job="sprayed"}', value: 1}

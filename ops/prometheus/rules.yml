@@ -188,6 +188,21 @@ groups:
           summary: "{{ $value | humanizePercentage }} of the logins at {{ $labels.job }} are rejected"
           description: Run quorate status, which lists the reasons.
 
+      # Every node counts the rated logins of the whole cluster.
+      - alert: QuorateHighRiskLogin
+        expr: max by (job) (increase(quorate_risk_logins_total{level="high"}[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "A login at {{ $labels.job }} was rated High risk"
+          description: Run quorate audit list --kind risk_rated --risk high.
+
+      - alert: QuoratePasswordSpraying
+        expr: max by (job) (quorate_risk_spraying_addresses) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Someone is trying passwords for many user names at {{ $labels.job }}"
+          description: The console's home page lists the addresses.
+
       - alert: QuorateGatewayDown
         expr: quorate_gateway_up == 0
         for: 1m

@@ -221,6 +221,8 @@ impl Writer<'_> {
                 node: NodeId(1 + self.roll(3)),
                 method: Method::PasswordOnly,
                 attributes: Box::default(),
+                location: None,
+                rating: None,
             },
         }
     }

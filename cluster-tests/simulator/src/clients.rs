@@ -83,6 +83,7 @@ pub fn access_request(
         received: Instant::now(),
         received_ms: parts.clock.now_ms(),
         browser: None,
+        seen_browser: None,
     }
 }
 

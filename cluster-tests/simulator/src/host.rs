@@ -129,6 +129,7 @@ impl Parts {
             entropy: Arc::new(entropy),
             notifier: Arc::new(quorate_app::NoGateways),
             directories: Arc::new(quorate_app::NoDirectories),
+            geography: quorate_app::Geography::new(replica.clone()),
             node: NodeId(id),
         };
         let logins = Arc::new(Authenticator::new(deps.clone()));

@@ -5,8 +5,8 @@ use std::{fs, path::PathBuf, process::Command};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{
-    Cluster, Environment, Expect, Node, crowd::Login, limits, ports, process::Background, radclient, repository, wait,
-    with_cluster_on,
+    Cluster, Environment, Expect, Node, crowd::Login, limits, ports, process::Background, radclient, repository,
+    risky_logins, wait, with_cluster_on,
 };
 use quorate_gateways::{ClosedPort, mail_server};
 use serde_json::{Value, json};
@@ -189,4 +189,48 @@ fn a_gateway_and_a_directory_that_are_down_are_reported_by_mail() {
         ensure!(metric == 0.0, "{metric}");
         Ok(())
     });
+}
+
+#[test]
+fn high_risk_logins_and_spraying_are_reported_and_counted_once() {
+    let receiver = Receiver::started().expect("a receiver");
+    let rules = "[[alert]]\nrule = 'high_risk_login'\n[[alert]]\nrule = 'password_spraying'";
+    with_cluster_on(receiver.ground(rules, "quorate"), 2, |cluster| {
+        risky_logins::play(cluster, "gateway")?;
+        receiver.until("high_risk_login", "begun", |alert| alert["subject"] == "phished")?;
+        let spraying = receiver.until("password_spraying", "begun", |_| true)?;
+        spraying["text"]
+            .to_string()
+            .must_have([risky_logins::SPRAYING_ADDRESS])?;
+        until_risk_metrics(&cluster.nodes[0], [3.0, 1.0, 2.0, 1.0, 1.0])?;
+        let alerts = receiver.alerts()?;
+        ensure!(
+            alerts.iter().filter(|it| it["phase"] == "begun").count() == 2,
+            "{alerts:?}"
+        );
+        // The statistics count these logins again after a crash, which must not look like new High logins.
+        cluster.nodes[0].kill()?;
+        cluster.restart(0)?;
+        cluster.converged()?;
+        until_risk_metrics(&cluster.nodes[0], [0.0, 0.0, 0.0, 0.0, 1.0])
+    });
+}
+
+fn until_risk_metrics(node: &Node, expected: [f64; 5]) -> Result<()> {
+    let names = [
+        "quorate_risk_logins_total{level=\"safe\"}",
+        "quorate_risk_logins_total{level=\"high\"}",
+        "quorate_risk_step_ups_total",
+        "quorate_risk_refusals_total",
+        "quorate_risk_spraying_addresses",
+    ];
+    wait::until_ok("the risk metrics", limits::VOTER, || {
+        ensure!(
+            node.metric("quorate_statistics_behind_records")? == 0.0,
+            "still counting"
+        );
+        let found = names.map(|name| node.metric(name).ok());
+        ensure!(found == expected.map(Some), "{found:?}");
+        Ok(())
+    })
 }

@@ -21,6 +21,7 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
     ("quorate-address", PERFORMS_IO),
     ("quorate-address", EVERY_OTHER),
     // Signatures need random bytes, so these two are not checked against `PERFORMS_IO`.
+    ("quorate-risk", &["quorate-app", "tokio", "hyper"]),
     ("quorate-oauth", &["quorate-core", "tokio", "hyper"]),
     ("quorate-saml", &["quorate-core", "tokio", "hyper"]),
     // Its tables change between versions, and `decide` must not.
@@ -228,7 +229,7 @@ fn no_crate_depends_on_test_tools_or_on_the_binary() {
 #[test]
 fn pure_crates_name_no_clock_socket_or_file() {
     for name in [
-        "core", "radius", "seal", "import", "address", "message", "oauth", "saml",
+        "core", "radius", "seal", "import", "address", "message", "oauth", "risk", "saml",
     ] {
         no_source_names(&format!("node/{name}"), &IMPURE);
     }

@@ -72,6 +72,11 @@ fn the_chapter_on_installing_works_as_it_is_written() {
 }
 
 #[test]
+fn the_chapter_on_risk_works_as_it_is_written() {
+    with_cluster(1, |cluster| perform(cluster, "risk", &Stage::default()));
+}
+
+#[test]
 fn the_chapters_on_the_login_page_and_single_sign_on_work_as_they_are_written() {
     with_cluster(1, |cluster| {
         perform(cluster, "login-page", &Stage::default())?;
@@ -258,6 +263,11 @@ fn the_chapters_on_rules_replies_roles_and_passwords_work_as_they_are_written() 
     let of_roles = Stage::after(&["user create robot --no-password"]);
     with_cluster(1, |cluster| {
         perform(cluster, "rules", &of_rules)?;
+        perform(
+            cluster,
+            "risk-thresholds",
+            &Stage::after(&["application create wiki --factor password"]),
+        )?;
         perform(cluster, "replies", &of_replies)?;
         perform(cluster, "roles", &of_roles)?;
         perform(cluster, "passwords", &Stage::default())

@@ -1,6 +1,7 @@
 //! Tests with clusters of real processes, and checks of the whole repository. They share one binary, because each one
 //! would link everything.
 
+mod address_data;
 mod alerts;
 mod arrows;
 mod audit;

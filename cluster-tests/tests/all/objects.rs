@@ -9,13 +9,14 @@ use serde_json::{Value, json};
 const DIRECTORY: &str = "--controller ldaps://127.0.0.1:1 --base dc=example --account cn=quorate";
 
 /// The command of each kind, the options that create one, and options that change it.
-fn kinds() -> [(&'static str, String, String); 13] {
+fn kinds() -> [(&'static str, String, String); 15] {
     let directory = format!("--domain example.org --sync-every-s 0 --account-password-stdin {DIRECTORY}");
     let directory_change = format!("--sync-every-s 0 --groups {DIRECTORY}");
     [
         ("application", "--factor password --factor code", "--lock-s 1234"),
         ("client", "--application gateway --network 192.0.2.1", "--note basement"),
         ("rule", "--user guest-* --refuse", "--position 77"),
+        ("risk-policy", "--low 7 --without-token allow", "--mode enforce"),
         ("reply", "--vlan 20", "--vlan 30"),
         ("directory", &directory, &directory_change),
         ("gateway", "--console", "--priority 7"),
@@ -27,6 +28,7 @@ fn kinds() -> [(&'static str, String, String); 13] {
             "--transport tcp",
         ),
         ("reset-profile", "--per-user 3", "--per-user 4"),
+        ("address-source", "--kind hostile --entry AS64500", "--entry 192.0.2.1"),
         ("captcha", "--effort 1000", "--effort 2000"),
         ("signing-key", "--algorithm ES256", "--active-from 7d"),
         ("oauth-client", "--role auditor", "--endpoint listUsers"),

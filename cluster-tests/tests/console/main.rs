@@ -3,6 +3,7 @@
 //! Starting a cluster and a browser takes longer than most scenarios, so all scenarios share one of each.
 //! `QUORATE_SCENARIO=audit,forms` runs only those whose name contains one of these words.
 
+mod address_sources;
 mod appearance;
 mod appliance;
 mod audit;
@@ -21,6 +22,7 @@ mod lists;
 mod operations;
 mod passkeys;
 mod portal;
+mod risk_thresholds;
 mod sessions;
 mod settings;
 mod setup;
@@ -51,8 +53,10 @@ fn scenarios() {
         key::SCENARIOS,
         invitations::SCENARIOS,
         lists::SCENARIOS,
+        address_sources::SCENARIOS,
         weakest::SCENARIOS,
         enrolment::SCENARIOS,
+        risk_thresholds::SCENARIOS,
     ]);
 }
 

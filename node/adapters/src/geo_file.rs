@@ -28,6 +28,9 @@ pub fn follow(file: PathBuf, administrator: Arc<Administrator>) -> impl Future<O
                  all locations are unknown"
             );
         }
+        if problem != told {
+            administrator.geo.geography().set_file_problem(problem.clone());
+        }
         told = problem;
     };
     look();
@@ -39,14 +42,19 @@ pub fn follow(file: PathBuf, administrator: Arc<Administrator>) -> impl Future<O
     }
 }
 
-fn read(file: &Path, seen: &mut Option<(SystemTime, u64)>, into: &Administrator) -> Result<(), Box<dyn Error>> {
+/// The time and size of the file when it was last read, and whether its content was valid.
+type Seen = ((SystemTime, u64), Result<(), String>);
+
+fn read(file: &Path, seen: &mut Option<Seen>, into: &Administrator) -> Result<(), Box<dyn Error>> {
     let about = file.metadata()?;
-    let version = Some((about.modified()?, about.len()));
-    if version != *seen {
-        let content = std::fs::read(file)?;
-        *seen = version;
-        into.geo.geography().use_file(content)?;
-        tracing::info!(file = %file.display(), "loaded the geolocation database");
+    let version = (about.modified()?, about.len());
+    if let Some((_, result)) = seen.as_ref().filter(|seen| seen.0 == version) {
+        return Ok(result.clone()?);
     }
+    let result = into.geo.geography().use_file(std::fs::read(file)?);
+    let result = result.map_err(|problem| problem.to_string());
+    *seen = Some((version, result.clone()));
+    result?;
+    tracing::info!(file = %file.display(), "loaded the geolocation database");
     Ok(())
 }

@@ -34,6 +34,12 @@ pub struct Application {
     /// Whether codes are required even in a trusted browser.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub refuses_trust: bool,
+    /// The name of the risk policy that rates its logins.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub risk_policy: Option<String>,
+    /// The factors that Low and Moderate logins must prove.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub risk_factors: Vec<Factor>,
     /// Absent if its logins need no approval.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approval: Option<Approval>,
@@ -194,6 +200,13 @@ pub struct ApplicationSettings {
     /// Whether codes are required even in a trusted browser. Default: `false`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refuses_trust: Option<bool>,
+    /// ID or name of the risk policy that rates its logins. An empty text removes the policy and `risk_factors`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub risk_policy: Option<String>,
+    /// The factors that Low and Moderate logins must prove. An entry that equals one of `factors` turns on risk
+    /// analysis for that factor; any other entry is requested only in a step-up. Default: the codes among `factors`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub risk_factors: Option<Vec<Factor>>,
     /// With neither a manager nor a group, logins need no approval, which is the default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approval: Option<Approval>,

@@ -3,6 +3,8 @@
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
+use crate::LoginRating;
+
 /// An audit record.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct AuditRecord {
@@ -34,6 +36,9 @@ pub struct AuditRecord {
     /// give the current name, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actor_name: Option<String>,
+    /// The rating of a login, if its application has a risk policy.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub risk: Option<LoginRating>,
     /// Further details, depending on the kind of record. A change has `old.SETTING` and `new.SETTING` for each setting
     /// that it changed; one is absent if the setting had or has no value.
     #[serde(default, skip_serializing_if = "std::collections::BTreeMap::is_empty")]
@@ -117,6 +122,9 @@ pub struct AuditQuery {
     /// Only logins by this method, such as `two_step`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub method: Option<String>,
+    /// Only logins with this risk level: `safe`, `low`, `moderate` or `high`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub risk: Option<String>,
     /// Only records of this kind.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<String>,

@@ -76,6 +76,14 @@ endpoints! {
         "allowEnrolment" "Users" "Let a user whose factor a directory has removed enrol again".conditional();
     LIST_LOGINS: Nothing => Page<AuditRecord> = Get "/users/{user}/logins"
         "listLogins" "Users" "List a user's logins, the newest first".query::<PageQuery>();
+    SHOW_RISK_PROFILE: Nothing => RiskProfile = Get "/users/{user}/risk"
+        "showRiskProfile" "Users" "Show a user's known networks and browsers, recent incidents and trip";
+    CLEAR_RISK: Nothing => RiskProfile = Post "/users/{user}/clear-risk"
+        "clearRisk" "Users" "Clear a false alarm; for a day, the user's logins are not rated High";
+    SET_TRIP: SetTrip => RiskProfile = Put "/users/{user}/trip"
+        "setTrip" "Users" "Announce a user's trip, in place of any earlier one";
+    CANCEL_TRIP: Nothing => Nothing = Delete "/users/{user}/trip"
+        "cancelTrip" "Users" "Cancel a user's trip".success(204);
     IDENTIFY_CALLER: IdentifyCaller => Identification = Post "/users/{user}/identify"
         "identifyCaller" "Users" "Check that a caller is this user";
     CHANGE_ACCESS: ChangeAccess => Previewed<User> = Patch "/users/{user}/access"
@@ -181,6 +189,15 @@ endpoints! {
         "explain" "Rules" "Explain which factors a login would need, and why";
     WHAT_IF: WhatIf => WhatIfAnswer = Post "/what-if"
         "whatIf" "Rules" "Test a draft of the rules against past logins";
+    RISK_WHAT_IF: RiskWhatIf => RiskWhatIfAnswer = Post "/risk-policies/{risk_policy}/what-if"
+        "riskWhatIf" "Risk policies" "Test draft settings of a risk policy against past logins";
+
+    REFRESH_ADDRESS_SOURCE: Nothing => AddressSource = Post "/address-sources/{address_source}/refresh"
+        "refreshAddressSource" "Address data" "Refresh a source on all nodes; poll it while its state is `updating`";
+    SHOW_ADDRESS_DATA: Nothing => AddressData = Get "/address-data"
+        "showAddressData" "Address data" "Compare the address data of all nodes with what the configuration needs";
+    LOOK_UP_ADDRESS: LookUpAddress => AddressFacts = Post "/address-data/lookup"
+        "lookUpAddress" "Address data" "Show the location, AS number and lists of an IP address";
 
     TEST_GEO_PROFILE: TestGeoProfile => Admission = Post "/geo-profiles/{geo_profile}/test"
         "testGeoProfile" "Portals" "Say whether an address may enter, and why";

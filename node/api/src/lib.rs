@@ -20,6 +20,7 @@
 //! values have no readable `Debug` and are wiped when dropped.
 #![forbid(unsafe_code)]
 
+pub mod address_sources;
 pub mod api_tokens;
 pub mod applications;
 pub mod audit;
@@ -59,10 +60,13 @@ pub mod plans;
 pub mod policy;
 mod portals;
 pub mod problem;
+mod ratings;
 pub mod relink;
 pub mod replies;
 mod reset_profiles;
-pub mod roles;
+pub mod risk_policies;
+mod risk_what_if;
+mod roles;
 pub mod rules;
 pub mod sessions;
 pub mod signing_keys;
@@ -74,6 +78,7 @@ pub mod users;
 pub mod vitals;
 pub mod weakest;
 
+pub use address_sources::{AddressData, AddressFacts, AddressSource, AddressSourceSettings, LookUpAddress};
 pub use api_tokens::{ApiToken, CreateApiToken, CreatedApiToken};
 pub use applications::{Application, ApplicationSettings, Approval, Enrolment, Factor, OwnRules, ReplyTexts, Way};
 pub use audit::{
@@ -127,12 +132,17 @@ pub use portals::{
     TestGeoProfile,
 };
 pub use problem::{FieldProblem, Problem, ProblemKind};
+pub use ratings::{
+    KnownBrowser, KnownNetwork, LoginOrigin, LoginRating, RatingSignal, RiskIncident, RiskProfile, SetTrip, Trip,
+};
 pub use relink::{LinkedEntry, RelinkUsers, RelinkedUser, RelinkedUsers};
 pub use replies::{
     ExplainedAttribute, ExplainedReply, KnownAttribute, OmittedAttribute, ReplyAttribute, ReplyConditions, ReplyRule,
     ReplyRuleSettings,
 };
 pub use reset_profiles::{ResetProfile, ResetProfileSettings};
+pub use risk_policies::{RiskMode, RiskPolicy, RiskPolicySettings};
+pub use risk_what_if::{RiskAffectedUser, RiskExample, RiskOutcomes, RiskScoreCount, RiskWhatIf, RiskWhatIfAnswer};
 pub use roles::{ChangeAccess, ChangeRole, MfaRule, Role, RoleRule, TrustRule};
 pub use rules::{Rule, RuleConditions, RuleSettings};
 pub use sessions::UserSession;
@@ -150,6 +160,7 @@ pub use weakest::{WEAKENED_HEADER, WayAction, WayFix, WayIn, WaySetting, WayStep
 
 /// Passes the endpoints of every kind of configured object to `visitor`.
 fn visit_kinds(visitor: &mut impl endpoints::Visitor) {
+    configured::visit::<AddressSource>(visitor);
     configured::visit::<Application>(visitor);
     configured::visit::<Captcha>(visitor);
     configured::visit::<OauthClient>(visitor);
@@ -161,6 +172,7 @@ fn visit_kinds(visitor: &mut impl endpoints::Visitor) {
     configured::visit::<Portal>(visitor);
     configured::visit::<ReplyRule>(visitor);
     configured::visit::<ResetProfile>(visitor);
+    configured::visit::<RiskPolicy>(visitor);
     configured::visit::<Rule>(visitor);
     configured::visit::<SyslogProfile>(visitor);
 }

@@ -88,6 +88,13 @@ pub struct LoginBrowser {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(example = "Firefox on Linux")]
     pub remember_as: Option<String>,
+    /// The browser's User-Agent header, for the risk rating.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub user_agent: Option<String>,
+    /// A random value of 16 to 256 bytes that your application keeps in a long-lived cookie, so that the risk rating
+    /// recognises the device. If the browser has none, create one and send that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cookie: Option<Confidential>,
 }
 
 /// The result of a login. The reason for a rejection is recorded only in the audit.

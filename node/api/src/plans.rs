@@ -41,6 +41,9 @@ pub struct Explanation {
     /// The user's own address, if the request contains it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
+    /// The country, regions and autonomous system of that address, as far as they are known.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub places: Vec<String>,
     /// What Calling-Station-Id contains: `address`, `mac_address`, `telephone_number` or `unreadable`. Absent if the
     /// request has none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -69,8 +72,8 @@ pub struct AskedRule {
     pub id: String,
     pub name: String,
     pub matched: bool,
-    /// The first condition that is not met: `disabled`, `client`, `user`, `network`, `no_address`, `group`, or the name
-    /// of an attribute.
+    /// The first condition that is not met: `disabled`, `client`, `user`, `network`, `no_address`, `place`, `group`, or
+    /// the name of an attribute.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mismatch: Option<String>,
 }

@@ -59,6 +59,11 @@ pub struct RuleConditions {
     /// else from Framed-IP-Address.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub networks: Vec<String>,
+    /// The user's own address is in one of these countries, regions or autonomous systems. An unknown location matches
+    /// none. If a change has other conditions and omits this one, the rule keeps its places; send `[]` to remove them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(example = json!(["DE", "US-CA", "AS3320"]))]
+    pub places: Option<Vec<String>>,
     /// The request has all of these attributes and values. Addresses and numbers are written in their usual notation;
     /// texts may contain `*` and `?`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -76,7 +81,7 @@ pub struct RuleSettings {
     /// Default: after the last rule.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub position: Option<u32>,
-    /// The conditions, which are replaced as a whole. Default: the rule matches every login.
+    /// The conditions, which are replaced as a whole, except for `places`. Default: the rule matches every login.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub when: Option<RuleConditions>,
     /// ID or name of the application for matching logins, which are then not refused.

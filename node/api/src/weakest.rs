@@ -98,6 +98,9 @@ pub struct WayStep {
     /// The network that the intruder has to be in.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub network: Option<String>,
+    /// The country, region or autonomous system that the intruder has to come from. A VPN or proxy is enough for that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub place: Option<String>,
     /// The setting that prevents this step.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fix: Option<WayFix>,

@@ -6,11 +6,13 @@
 //! way, a user who gets no message asks again.
 
 pub(crate) mod links;
+mod new_places;
 mod notices;
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use parking_lot::Mutex;
 use quorate_core::command::ReportMessage;
 use quorate_core::login::NewCode;
 use quorate_core::method::{self, SALT_BYTES};
@@ -31,6 +33,7 @@ use crate::ports::{CustomTemplates, Delivery, Deps, Message, SendReason, aad};
 pub(crate) struct Courier {
     deps: Deps,
     notices: Arc<notices::Queue>,
+    new_places: Arc<Mutex<new_places::DailyCount>>,
 }
 
 /// A generated code that only this node knows, and its message.
@@ -44,6 +47,7 @@ impl Courier {
         Self {
             deps: deps.clone(),
             notices: Arc::default(),
+            new_places: Arc::default(),
         }
     }
 

@@ -52,6 +52,7 @@ pub mod proxy_header;
 mod received;
 mod secret_text;
 mod sessions;
+mod signals;
 pub mod spares;
 mod statistics;
 #[cfg(test)]
@@ -63,7 +64,8 @@ pub use self::sessions::reset;
 pub use administer::*;
 pub use audit::{
     AuditCount, AuditError, AuditFilter, AuditGrowth, AuditKeeper, AuditPage, AuditQuery, AuditReader, CONFIGURATION,
-    CurrentHead, FailureSpike, INDEX_VERSION, LocalAuditStatus, LoginResult, SignedHead, VerifiedAudit, index_keys,
+    CurrentHead, FailureSpike, INDEX_VERSION, LocalAuditStatus, LoginResult, RiskClass, RiskCounts, SignedHead,
+    VerifiedAudit, index_keys,
 };
 pub use authenticate::*;
 pub use buckets::{Buckets, Rate};
@@ -72,7 +74,10 @@ pub use commit_blocker::CommitBlocker;
 pub use counted::{clock_off, counted, utc};
 pub use drain::{Drain, DrainStage, LoginInProgress};
 pub use fields::{Draft, FieldError, FieldErrors};
-pub use geography::Geography;
+pub use geography::{
+    AddressFiles, AddressReport, AddressStore, CopyVersion, Coverage, GeoFile, Geography, SourceReport, Summary,
+    parse_address_entry,
+};
 pub use groups::read_group;
 pub use hash_queue::{HashFigures, HashLane, HashQueue, HashRefused, HashSource};
 pub use log_time::{TimeAhead, TimeKeeper, TimeRemedy};
@@ -85,6 +90,7 @@ pub use ports::*;
 pub use quorate_seal::{Argon2idParts, ForeignHash, ForeignScheme, PasswordVerifier};
 pub use received::received_text;
 pub use sessions::*;
+pub use signals::describe_signal;
 pub use statistics::{Dimension, LoginGroup, LoginQuery, StatisticsError, count_logins};
 pub use turns::{NoTurn, Turn, Turns};
 pub use webauthn::{

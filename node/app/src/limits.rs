@@ -21,6 +21,45 @@ pub const REFUSALS_MS: u64 = 600_000;
 /// Levels of regions below a country. ISO 3166-2 has no more.
 pub const REGION_LEVELS: usize = 3;
 
+/// Bytes of the file of an address source, packed or unpacked. Nodes keep it in memory. Free city databases have up to
+/// about 130 MB.
+pub const ADDRESS_FILE_BYTES: usize = 256 << 20;
+/// Networks in an address list or an ASN table: four times as many as a table of the whole internet has.
+pub const ADDRESS_FILE_ENTRIES: usize = 2_000_000;
+/// Bytes of one of its lines. A longer line is something else, such as JSON.
+pub const ADDRESS_LINE_BYTES: usize = 4_096;
+/// Lines of titles and headings above the first entry. A page with more text is not a list.
+pub const ADDRESS_HEADINGS: usize = 10;
+/// Bytes of a copy that go to another node at a time: as many as of a snapshot, so that no heartbeat is late.
+pub const ADDRESS_PIECE_BYTES: usize = 256 << 10;
+/// How long a download or a copy may take: a city database at about 1 Mbit/s.
+pub const ADDRESS_FETCH_DEADLINE: Duration = Duration::from_secs(20 * 60);
+/// How long a server may send nothing before the next node tries.
+pub const ADDRESS_SERVER_SILENCE: Duration = Duration::from_secs(30);
+/// Redirects of a download. The latest release of a GitHub project needs two.
+pub const ADDRESS_REDIRECTS: usize = 5;
+/// The first and the longest pause after a failed refresh. Publishers limit the downloads per day.
+pub const ADDRESS_RETRY: std::ops::RangeInclusive<Duration> = Duration::from_secs(60)..=Duration::from_secs(4 * 3_600);
+/// How often nodes compare their copies. An operator who has added a source waits for this.
+pub const ADDRESS_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// How often the coordinator of a refresh asks whether a node has finished.
+pub const ADDRESS_PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
+/// How long a node may take to answer about its address data: one piece on a slow link, and [`ADDRESS_CATCH_UP`].
+pub const ADDRESS_ANSWER_DEADLINE: Duration = Duration::from_secs(5);
+/// How long it waits for the settings that the asking node has: several heartbeats.
+pub const ADDRESS_CATCH_UP: Duration = Duration::from_secs(1);
+/// How long a request waits for a refresh. This is enough for a list; for a database, the caller polls.
+pub const ADDRESS_REFRESH_WAIT: Duration = Duration::from_secs(3);
+
+/// The first networks of an MMDB file, whose records show whether it has regions, coordinates or AS numbers.
+pub const MMDB_SAMPLE: usize = 10_000;
+/// Networks of an MMDB file: more than a tree in [`ADDRESS_FILE_BYTES`] has, unless damage has made it circular.
+pub const MMDB_NETWORKS: usize = 50_000_000;
+/// One in so many records of a new MMDB file is checked. Reading all would take many seconds.
+pub const MMDB_CHECK_INTERVAL: usize = 64;
+/// Coordinates with this accuracy radius stand for a whole country or region, and would look like travel.
+pub const VAGUE_RADIUS_KM: u16 = 500;
+
 /// Ranges of the built-in countries that one search reads at most: a few microseconds, for an index of 90 kB.
 pub const RANGES_PER_MARK: usize = 256;
 
@@ -187,6 +226,9 @@ pub const TYPED_BYTES: usize = 128;
 
 /// Length of an idempotency key in bytes: long enough to rule out collisions, with room for any common format.
 pub const IDEMPOTENCY_KEY_BYTES: std::ops::RangeInclusive<usize> = 16..=128;
+
+/// Length of the value by which an application recognises a browser. A shorter one could be guessed.
+pub const DEVICE_COOKIE_BYTES: std::ops::RangeInclusive<usize> = 16..=256;
 
 /// Buffer size for the digest of such a login, with all fields at their maximum, so that the buffer does not leave
 /// copies of the password behind when it grows.
@@ -405,6 +447,15 @@ pub const AUDIT_PAGE_MAX: usize = 10_000;
 /// Past logins that one request evaluates with draft rules: a few milliseconds of planning.
 pub const WHAT_IF_RECORDS: usize = 4_000;
 
+/// Logins that are replayed with a draft risk policy: enough to show a rate of 1 in 10,000, and few enough for a slider.
+pub const RISK_REPLAY_LOGINS: u64 = 100_000;
+
+/// Time for such a replay: less than load balancers and the command line wait for a response.
+pub const RISK_REPLAY: Duration = Duration::from_secs(4);
+
+/// Users that its result names: a response of about one megabyte.
+pub const RISK_REPLAY_USERS: usize = 1_000;
+
 /// How long a listing may search without an index, if its caller does not wait longer: a few dozen segments.
 pub const AUDIT_LOOK: Duration = Duration::from_secs(2);
 
@@ -538,12 +589,25 @@ pub const TURN_RETRY: Duration = Duration::from_secs(1);
 /// the core accepts in a verdict (`quorate_core::limits::JUDGEMENT_MS`).
 pub const TURN_MARGIN: Duration = Duration::from_secs(10);
 
-/// How many notices of changed addresses wait to be sent; further ones are dropped and logged. Logins and
+/// How many notices to users wait to be sent; further ones are dropped and logged. Logins and
 /// synchronisations each have a queue of this size. A larger change is a migration, whose notices only cost money.
 pub const NOTICES_WAITING: usize = 500;
 
 /// The pause after each notice. Providers commonly accept one message per second, and login codes need their share.
 pub const NOTICE_PAUSE: Duration = Duration::from_secs(3);
+
+/// Notices of a login from a new place that one node sends to one user in a day: enough for a flight with stopovers.
+pub const NEW_PLACE_NOTICES_PER_USER: usize = 3;
+
+/// How many such notices one node sends by SMS in a day. New location data can move many users at once, and each SMS
+/// costs money.
+pub const NEW_PLACE_SMS_PER_NODE: usize = 200;
+
+/// How much earlier than its arrival a login is looked for in the audit, because the clocks of nodes differ.
+pub const NOTIFIED_LOGIN_MARGIN_MS: u64 = 60_000;
+
+/// How many of a user's logins are read from then on: far more than one user completes in that time.
+pub const NOTIFIED_LOGIN_CANDIDATES: usize = 500;
 
 /// How long the report of the weakest ways in is reused if no administrator changes anything. Enrolments by users and
 /// the passing of time change the answer too, but not the state's revision.

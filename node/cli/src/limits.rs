@@ -35,3 +35,8 @@ pub const WATCH_PAUSE: Duration = Duration::from_secs(1);
 pub const LOOK_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub const DAY_MS: u64 = 86_400_000;
+
+/// How often `address-source refresh` asks whether the nodes have finished.
+pub const ADDRESS_REFRESH_POLL: Duration = Duration::from_millis(250);
+/// How long it waits for them: the slowest download that a node accepts, and the slowest copy.
+pub const ADDRESS_REFRESH_TIMEOUT: Duration = quorate_app::limits::ADDRESS_FETCH_DEADLINE.saturating_mul(2);

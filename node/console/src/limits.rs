@@ -44,6 +44,9 @@ pub(crate) const LAST_EVENTS: usize = 10;
 /// Methods or reasons on the dashboard: the most frequent ones.
 pub(crate) const SHARES: usize = 8;
 
+/// Spraying addresses on the dashboard. A botnet has thousands, so the others are only counted.
+pub(crate) const SPRAYING_ADDRESSES: usize = 10;
+
 /// Seconds of logins on the cluster's page: a hand-over with some time before and after.
 pub(crate) const PULSE_S: u64 = 60;
 
@@ -79,3 +82,6 @@ pub(crate) const LIVE_TRIAL: Duration = Duration::from_secs(2);
 
 /// Ways in on one page: those of about a dozen clients.
 pub(crate) const WAYS_PER_PAGE: u64 = 100;
+
+/// Affected users on the page of a risk policy: few enough to keep its settings within reach.
+pub(crate) const RISK_USERS_SHOWN: usize = 10;

@@ -188,6 +188,8 @@ fn consume(state: &State, round: u64, users: u64) -> Vec<u8> {
             node: NodeId(1),
             method: Method::PasscodeOnly,
             attributes: Box::default(),
+            location: None,
+            rating: None,
         },
     };
     Command::ConsumeCode(ConsumeCode {

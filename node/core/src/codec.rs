@@ -118,3 +118,33 @@ pub(crate) fn put<'b>(items: &mut Vec<&'b [u8]>, place: usize, item: &'b [u8]) -
 pub(crate) fn is_false(flag: &bool) -> bool {
     !flag
 }
+
+/// For an optional value behind an `Arc`, which minicbor cannot encode by itself.
+pub(crate) mod shared {
+    use std::sync::Arc;
+
+    use minicbor::{Decode, Decoder, Encode, Encoder, encode::Write};
+
+    pub fn encode<C, T: Encode<C>, W: Write>(
+        value: &Option<Arc<T>>,
+        encoder: &mut Encoder<W>,
+        context: &mut C,
+    ) -> Result<(), minicbor::encode::Error<W::Error>> {
+        value.as_deref().encode(encoder, context)
+    }
+
+    pub fn decode<'b, C, T: Decode<'b, C>>(
+        decoder: &mut Decoder<'b>,
+        context: &mut C,
+    ) -> Result<Option<Arc<T>>, minicbor::decode::Error> {
+        Ok(Option::<T>::decode(decoder, context)?.map(Arc::new))
+    }
+
+    pub fn nil<T>() -> Option<Option<T>> {
+        Some(None)
+    }
+
+    pub fn is_nil<T>(value: &Option<T>) -> bool {
+        value.is_none()
+    }
+}

@@ -14,6 +14,7 @@
 //! - [`login`]: the conversation with one client, as a state machine that asks a shell for what it cannot do itself.
 //! - [`Permission`]: what each role may do, one row each; `command/authority.rs` checks every change against it.
 //! - [`plan`]: which application a login gets and which of its factors must be proven, by rules, groups and networks.
+//! - [`risk`]: the history of each user's logins, and the rating that a verdict carries.
 //! - [`reply`]: what the reply to a login carries besides its verdict: attributes by reply rules, and texts.
 //! - [`weakest`]: the smallest sets of things that let an intruder into each client, found with the same planner.
 //! - [`restore`]: what happens to a state from a backup when a new cluster is founded on it.
@@ -56,6 +57,7 @@ pub mod plan;
 mod records;
 pub mod reply;
 pub mod restore;
+pub mod risk;
 mod state;
 mod violation;
 pub mod weakest;

@@ -12,6 +12,7 @@
 //!
 //! The translations are kept with the pages, because a change to this crate rebuilds almost everything.
 
+pub mod countries;
 mod declare;
 pub mod msg;
 

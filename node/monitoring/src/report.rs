@@ -7,7 +7,7 @@ use quorate_adapters::directories::sync::SyncFailures;
 use quorate_adapters::installer::Spool;
 use quorate_alerts::syslog::Server;
 use quorate_app::nodes::{CertificateUse, Connection, Host, Installer, Job, JobState, NodeReport};
-use quorate_app::{AuditReader, Drain, LoginStatistics, Replica};
+use quorate_app::{AddressStore, AuditReader, Drain, LoginStatistics, Replica};
 use quorate_backup_schedule::Schedule;
 use quorate_core::limits::RECORDS_PER_SEGMENT;
 use quorate_message::Message;
@@ -39,6 +39,7 @@ pub struct Process {
     pub drain: Arc<Drain>,
     pub outside: ExternalServices,
     pub drops: Arc<RecentDrops>,
+    pub address_store: Option<Arc<AddressStore>>,
 }
 
 impl Host for Process {
@@ -72,6 +73,10 @@ impl Host for Process {
 
     fn installer(&self) -> Option<Box<dyn Installer>> {
         Some(Box::new(Spool::of_this_machine()?))
+    }
+
+    fn address_store(&self) -> Option<Arc<AddressStore>> {
+        self.address_store.clone()
     }
 
     fn restart(&self) -> Result<(), Message> {

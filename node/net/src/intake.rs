@@ -223,6 +223,7 @@ impl<L: Logins> Intake<L> {
             received,
             received_ms: self.logins.now_ms(),
             browser: None,
+            seen_browser: None,
         }
     }
 

@@ -34,8 +34,8 @@ pub(crate) async fn converse(
 ) -> ControlFlow<Response, SignedIn> {
     context.lead = Some(t("After signing in, you will return to {site}.").with("site", site));
     if let Some(shared) = shared {
-        let (form, device) = (&browser.form, browser.cookie(protect::TRUST_COOKIE));
-        context.starts_by_sso = match services.sessions.sso_coverage(shared, client, browser.source, device) {
+        let (form, entry) = (&browser.form, browser.sign_in_at(client.id));
+        context.starts_by_sso = match services.sessions.sso_coverage(shared, client, &entry) {
             SsoCoverage::Nothing => false,
             // Any site can link to this page, and that must not be enough to have approvers asked.
             SsoCoverage::NeedsApproval if !browser.is_post => {

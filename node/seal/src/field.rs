@@ -59,6 +59,8 @@ pub enum Field {
     PasswordReset = 80,
     /// The secret key of a CAPTCHA profile.
     CaptchaSecret = 74,
+    /// The URL of an address source.
+    AddressSourceUrl = 125,
     /// The puzzle of a proof of work; the record is its CAPTCHA profile.
     CaptchaPuzzle = 75,
     /// A link in a mail that answers a login.
@@ -110,6 +112,7 @@ impl Field {
             | Field::DirectorySettings
             | Field::UserPin
             | Field::CaptchaSecret
+            | Field::AddressSourceUrl
             | Field::SigningKey
             | Field::RememberedPassword
             | Field::RecentPassword

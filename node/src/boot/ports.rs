@@ -5,7 +5,7 @@ use std::sync::Arc;
 use quorate_adapters::directories::LdapDirectories;
 use quorate_adapters::gateways::Gateways;
 use quorate_adapters::web_push::PushServices;
-use quorate_app::{Clock, Deps, HashQueue, Turns, WatchedDirectories};
+use quorate_app::{Clock, Deps, Geography, HashQueue, Turns, WatchedDirectories};
 use quorate_core::NodeId;
 use quorate_member::SystemEntropy;
 use quorate_seal::KeyRing;
@@ -32,6 +32,7 @@ pub(super) fn connect(
         entropy: Arc::new(SystemEntropy),
         notifier: gateways.clone(),
         directories: Arc::new(WatchedDirectories::new(Arc::new(LdapDirectories::new(keys.clone())))),
+        geography: Geography::new(stack.replica.clone()),
         keys,
         node,
     };

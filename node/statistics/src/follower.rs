@@ -51,6 +51,8 @@ impl Follower {
     async fn follow(&self) -> Result<Infallible, Unusable> {
         self.open().await?;
         self.refuse_counts_ahead().await?;
+        let existing = self.replica.state().audit().next_seq();
+        self.statistics.first_new_seq.fetch_max(existing, Ordering::Relaxed);
         let (begun, first) = (Instant::now(), self.statistics.reached.lock().next_seq);
         let (mut caught_up, mut written) = (false, begun);
         let mut applied = self.replica.applied();
@@ -130,6 +132,7 @@ impl Follower {
         }
         let is_behind = tally.seqs.end < end;
         if !tally.seqs.is_empty() {
+            self.statistics.observe(&tally);
             self.change(|store| store.add(tally)).await?;
         }
         Ok(is_behind)

@@ -7,11 +7,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::{Mutex, RwLock};
-use quorate_app::{LoginCount, LoginResult, LoginStatistics, Replica, StatisticsStatus};
+use quorate_app::{LoginCount, LoginResult, LoginStatistics, Replica, RiskCounts, StatisticsStatus};
 use quorate_core::{ClientId, TokenId};
 
 use crate::store::{Reached, Store, Table, Unusable};
-use crate::tally::Ending;
+use crate::tally::{Ending, Tally, add_rated};
 
 /// The statistics of this node. Without any counts until [`crate::Follower`] has opened the store.
 pub struct Statistics {
@@ -23,6 +23,10 @@ pub struct Statistics {
     /// What a reader could not read: the follower then makes the store again.
     pub(crate) unreadable: Mutex<Option<Unusable>>,
     pub(crate) recounts: AtomicU64,
+    /// The rated logins since the start, for metrics.
+    rated: Mutex<RiskCounts>,
+    /// Earlier audit records are not added to `rated`, so that counting them again does not look like new logins.
+    pub(crate) first_new_seq: AtomicU64,
 }
 
 impl Statistics {
@@ -34,7 +38,17 @@ impl Statistics {
             reached: Mutex::default(),
             unreadable: Mutex::new(None),
             recounts: AtomicU64::new(0),
+            rated: Mutex::default(),
+            first_new_seq: AtomicU64::new(0),
         })
+    }
+
+    /// Adds to the metrics, if all of these records are new.
+    pub(crate) fn observe(&self, tally: &Tally) {
+        if self.first_new_seq.fetch_max(tally.seqs.end, Ordering::Relaxed) <= tally.seqs.start {
+            let mut rated = self.rated.lock();
+            tally.hours.values().for_each(|hour| add_rated(&mut rated, hour));
+        }
     }
 
     /// Closes the store. sled may panic or hang at that when its disk has failed, so readers are not kept waiting.
@@ -65,12 +79,22 @@ impl LoginStatistics for Statistics {
                     .iter()
                     .flat_map(|(client, endings)| endings.iter().map(|(ending, logins)| (*client, *ending, *logins)));
                 for (client, ending, logins) in endings {
-                    if !visit(count(hour, client, ending, logins)) {
+                    if count(hour, client, ending, logins).is_some_and(|count| !visit(count)) {
                         return Ok(());
                     }
                 }
             }
             Ok(())
+        })
+    }
+
+    fn risk_counts(&self, hours: Range<u64>) -> io::Result<RiskCounts> {
+        self.read(|store| {
+            let mut counts = RiskCounts::default();
+            for row in store.hours(hours) {
+                add_rated(&mut counts, &row?.1);
+            }
+            Ok(counts)
         })
     }
 
@@ -94,22 +118,24 @@ impl LoginStatistics for Statistics {
             behind: records.saturating_sub(reached.next_seq),
             complete_from_ms: reached.complete_from_ms,
             recounts: self.recounts.load(Ordering::Relaxed),
+            rated: *self.rated.lock(),
         }
     }
 }
 
-fn count(hour: u64, client: ClientId, ending: Ending, logins: u64) -> LoginCount {
+fn count(hour: u64, client: ClientId, ending: Ending, logins: u64) -> Option<LoginCount> {
     let (method, result, reason) = match ending {
         Ending::Accepted(method) => (Some(method), LoginResult::Accepted, None),
         Ending::Rejected(method, reason) => (Some(method), LoginResult::Rejected, Some(reason.into_str())),
         Ending::Summarized => (None, LoginResult::Rejected, Some("rejects_summarized")),
+        Ending::Rated(_) => return None,
     };
-    LoginCount {
+    Some(LoginCount {
         hour,
         client,
         method,
         result,
         reason,
         logins,
-    }
+    })
 }

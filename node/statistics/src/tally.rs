@@ -6,6 +6,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
+use quorate_app::{RiskClass, RiskCounts};
 use quorate_core::audit::{AuditRecord, Entry, LoginEntry};
 use quorate_core::{ClientId, Method, Reason, Undecodable, Verdict};
 
@@ -22,6 +23,9 @@ pub enum Ending {
     /// Rejected beyond a budget: the audit only says how many there were.
     #[n(2)]
     Summarized,
+    /// Counted in addition to being accepted or rejected.
+    #[n(3)]
+    Rated(#[n(0)] RiskClass),
 }
 
 /// The logins of one hour.
@@ -86,7 +90,12 @@ impl Tally {
     /// Most kinds of records count nothing.
     fn add(&mut self, record: &AuditRecord) {
         match &record.entry {
-            Entry::Login(login) => self.add_login(record.at_ms, login),
+            Entry::Login(login) => {
+                self.add_login(record.at_ms, login);
+                for class in RiskClass::of(&record.entry) {
+                    self.count(record.at_ms, login.client, Ending::Rated(class), 1);
+                }
+            }
             Entry::RejectsSummarized(summary) if summary.refused_place.is_none() => {
                 self.count(record.at_ms, summary.client, Ending::Summarized, summary.rejects);
             }
@@ -119,6 +128,15 @@ pub fn add_hour(to: &mut Hour, counts: Hour) {
         let of_client = to.entry(client).or_default();
         for (ending, logins) in endings {
             *of_client.entry(ending).or_default() += logins;
+        }
+    }
+}
+
+/// Adds the rated logins of an hour.
+pub fn add_rated(to: &mut RiskCounts, hour: &Hour) {
+    for (ending, logins) in hour.values().flatten() {
+        if let Ending::Rated(class) = ending {
+            to.add(*class, *logins);
         }
     }
 }

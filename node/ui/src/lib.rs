@@ -30,6 +30,7 @@ pub mod recovery_codes;
 mod refused;
 pub mod routes;
 pub mod text;
+pub mod trips;
 mod visit;
 pub mod words;
 

@@ -35,3 +35,6 @@ pub(crate) const KEPT_SIGN_IN_BYTES: usize = 4_000;
 
 /// How long that cookie is kept, in seconds: longer than any link works, so that a late one still leads back.
 pub(crate) const KEPT_SIGN_IN_S: u32 = 3_600;
+
+/// How long the device cookie is kept after a sign-in, in seconds: as long as the risk history knows the device.
+pub const DEVICE_COOKIE_S: u32 = (quorate_core::limits::RISK_HISTORY_MS / 1_000) as u32;

@@ -122,6 +122,9 @@ pub const SSO_COOKIE: &str = "sso";
 /// The cookie of a trusted browser. There is one, so a browser is trusted by one user.
 pub const TRUST_COOKIE: &str = "trust";
 
+/// The cookie by which risk ratings recognise a browser. It replaces no factor.
+pub const DEVICE_COOKIE: &str = "device";
+
 /// The name of the cookie with the sealed session at a client.
 pub fn session_cookie(client: ClientId) -> String {
     match client {

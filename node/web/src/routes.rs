@@ -33,9 +33,9 @@ use serde::de::DeserializeOwned;
 
 use crate::admin::configured::{self, Served, clients, federation, gateways, geo_profiles, oauth_clients, replies};
 use crate::admin::{
-    api_tokens, audit, authority, backups, cluster, console, devices, directories, drain, exports, helpdesk, imports,
-    invitations, join_tokens, keys, logins, own_tokens, pending, plans, policy, restart_turn, roles, sessions,
-    statistics, texts, tokens, upgrade, users, vitals, weakest,
+    address_data, api_tokens, audit, authority, backups, cluster, console, devices, directories, drain, exports,
+    helpdesk, imports, invitations, join_tokens, keys, logins, own_tokens, pending, plans, policy, ratings,
+    restart_turn, risk_what_if, roles, sessions, statistics, texts, tokens, upgrade, users, vitals, weakest,
 };
 use crate::call::{self, Answer, Call, Handler, OpenCall};
 use crate::failure::Failure;
@@ -134,6 +134,10 @@ fn administrators() -> Table {
         .at(UnlockUsers, UNLOCK_USER, users::unlock)
         .at(ManageTokens, ALLOW_ENROLMENT, users::allow_enrolment)
         .at(ReadLogins, LIST_LOGINS, helpdesk::logins)
+        .at(ReadLogins, SHOW_RISK_PROFILE, ratings::show_profile)
+        .at(UnlockUsers, CLEAR_RISK, ratings::clear)
+        .at(UnlockUsers, SET_TRIP, ratings::set_trip)
+        .at(UnlockUsers, CANCEL_TRIP, ratings::cancel_trip)
         .at(IdentifyCallers, IDENTIFY_CALLER, helpdesk::identify)
         .at(AssignRoles, CHANGE_ACCESS, roles::change_access)
         .at(ReadUsers, LIST_DEVICES, devices::list)
@@ -183,11 +187,15 @@ fn administrators() -> Table {
         .at(SettleChanges, CONFIRM_CHANGE, pending::confirm)
         .at(SettleChanges, TAKE_BACK_CHANGE, pending::take_back)
         .at(ReadLogins, EXPLAIN, plans::explain)
+        .at(ManagePolicy, REFRESH_ADDRESS_SOURCE, address_data::refresh)
+        .at(ReadConfiguration, SHOW_ADDRESS_DATA, address_data::show)
+        .at(ReadConfiguration, LOOK_UP_ADDRESS, address_data::look_up)
         .at(ReadConfiguration, TEST_GEO_PROFILE, geo_profiles::test)
         .at(ReadUsers, LIST_INVITATIONS, invitations::list)
         .at(ManageUsers, INVITE, invitations::invite)
         .at(ReadConfiguration, LIST_REPLY_ATTRIBUTES, replies::attributes)
         .at(ReadAudit, WHAT_IF, plans::what_if)
+        .at(ReadAudit, RISK_WHAT_IF, risk_what_if::replay)
         .at(ManageDirectories, FORGET_PASSWORDS, directories::forget_passwords)
         .at(ManageDirectories, EXAMINE_DIRECTORY, directories::examine)
         .at(ManageDirectories, SYNC_DIRECTORY, directories::sync)

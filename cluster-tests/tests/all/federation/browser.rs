@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Write};
-use std::net::{SocketAddr, TcpStream};
+use std::net::{Ipv4Addr, SocketAddr, TcpStream};
 use std::{fmt, path::PathBuf, sync::Arc};
 
 use anyhow::{Context, Result, ensure};
@@ -12,14 +12,17 @@ use cluster_tests::{Node, limits, users::PASSWORD};
 use rustls::pki_types::{CertificateDer, pem::PemObject};
 use rustls::{ClientConfig, ClientConnection, RootCertStore, StreamOwned};
 use serde_json::Value;
+use socket2::{Domain, Socket, Type};
 
 use super::{Pairs, changed, decode, encode, site::User};
 
 pub struct Browser {
-    node: SocketAddr,
+    pub node: SocketAddr,
+    /// The loopback address that it connects from.
+    pub source: Ipv4Addr,
     ca: PathBuf,
     host: &'static str,
-    cookies: BTreeMap<String, String>,
+    pub cookies: BTreeMap<String, String>,
 }
 
 /// An HTTP request or response.
@@ -32,6 +35,7 @@ impl Browser {
     pub fn new(node: &Node, host: &'static str) -> Self {
         Self {
             node: node.https,
+            source: Ipv4Addr::LOCALHOST,
             ca: node.ca_file(),
             host,
             cookies: BTreeMap::new(),
@@ -99,7 +103,10 @@ impl Browser {
         let tls = ClientConfig::builder()
             .with_root_certificates(roots)
             .with_no_client_auth();
-        let socket = TcpStream::connect(self.node)?;
+        let socket = Socket::new(Domain::IPV4, Type::STREAM, None)?;
+        socket.bind(&SocketAddr::from((self.source, 0)).into())?;
+        socket.connect(&self.node.into())?;
+        let socket = TcpStream::from(socket);
         socket.set_nodelay(true)?;
         socket.set_read_timeout(Some(limits::PAGE))?;
         let mut stream = StreamOwned::new(ClientConnection::new(Arc::new(tls), self.node.ip().into())?, socket);

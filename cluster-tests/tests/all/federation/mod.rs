@@ -22,6 +22,7 @@ mod entra;
 mod logout;
 mod peer;
 mod relying_party;
+mod risk;
 mod saml_requests;
 mod saml_settings;
 mod service_provider;

@@ -58,7 +58,7 @@ function aim(control) {
 // Selects the content of a field, so that new text replaces it. A field whose picker belongs to the browser takes no
 // text: it gets its value here, and the result is false.
 function prepare(field, value) {
-  if (["date", "time", "datetime-local", "color"].includes(field.type)) {
+  if (["date", "time", "datetime-local", "color", "range"].includes(field.type)) {
     field.value = value;
     for (const kind of ["input", "change"]) field.dispatchEvent(new Event(kind, { bubbles: true }));
     return false;

@@ -1,7 +1,7 @@
 //! What the home page says, and what an outage would do.
 
 use anyhow::{Result, ensure};
-use cluster_tests::{limits, otp, wait};
+use cluster_tests::{limits, otp, risky_logins, wait};
 use serde_json::json;
 
 use super::{Company, comes_to_show};
@@ -42,6 +42,32 @@ pub fn each_number_is_its_list(browser: &Browser, company: &mut Company) -> Resu
     ensure!(links.len() >= 6, "totals, methods or reasons are missing: {links:?}");
     // Neither page has counted this one, whenever the lists are opened.
     company.login(&company.people[1], "", &company.people[1].wrong_code(1))?;
+    lead_to_as_many_records(browser, links)
+}
+
+pub fn ratings_are_their_lists(browser: &Browser, company: &mut Company) -> Result<()> {
+    browser.open("/")?;
+    browser.lacks("Logins by risk")?;
+    risky_logins::play(&company.cluster, "office-vpn")?;
+    wait::until_ok("the statistics", limits::PAGE, || {
+        browser.open("/")?;
+        let shown = browser.texts(".home-risk strong")?;
+        ensure!(shown == ["3", "2", "0", "1", "2", "1"], "{shown:?}");
+        Ok(())
+    })?;
+    browser.see("Password spraying")?;
+    browser.see(risky_logins::SPRAYING_ADDRESS)?;
+    browser.inspect("dashboard-risk")?;
+    lead_to_as_many_records(browser, numbers(browser, ".home-risk a")?)?;
+    let usual = json!({"application": cluster_tests::users::APPLICATION});
+    company
+        .cluster
+        .api()?
+        .patch("/api/v1/clients/office-vpn?allow_lockout=true", &usual)
+        .map(drop)
+}
+
+fn lead_to_as_many_records(browser: &Browser, links: Vec<(String, String)>) -> Result<()> {
     for (number, address) in links {
         browser.open(&address)?;
         let count = browser.texts("#count")?.concat();

@@ -23,10 +23,11 @@ pub const SCENARIOS: &[Scenario] = &[
 type Part = (&'static str, fn(&Browser, &mut Company) -> Result<()>);
 
 fn company(stage: &mut Stage) -> Result<()> {
-    let parts: [Part; 11] = [
+    let parts: [Part; 12] = [
         ("numbers", dashboard::each_number_is_its_list),
         ("outages", dashboard::outages_name_the_stranded),
         ("rise", dashboard::a_rise_names_the_change_before_it),
+        ("risk", dashboard::ratings_are_their_lists),
         ("hand-over", nodes::a_follower_has_the_leader_hand_over),
         ("backup", nodes::a_downloaded_backup_is_whole),
         ("drain", nodes::a_node_is_drained_from_another_and_returns),

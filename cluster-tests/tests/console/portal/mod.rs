@@ -10,6 +10,7 @@ mod inbox;
 mod languages;
 mod login;
 mod my_account;
+mod new_places;
 mod passkeys;
 mod push_service;
 mod qr_login;
@@ -42,6 +43,7 @@ fn portals() {
         approvals::SCENARIOS,
         reset::SCENARIOS,
         reset_directories::SCENARIOS,
+        new_places::SCENARIOS,
     ];
     crate::harness::play(subjects);
 }

@@ -170,6 +170,7 @@ impl Gateways {
             SendReason::Invitation { is_link, is_reminder } => {
                 render(texts::invitations(default_language, is_link, is_reminder))?
             }
+            SendReason::NewPlace(ref place) => texts::new_places::render(message, place, default_language),
             SendReason::AddressChanged => {
                 texts::address_notices::render(message.channel, &message.user, [&message.language, default_language])
             }

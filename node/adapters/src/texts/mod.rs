@@ -3,6 +3,7 @@
 pub mod address_notices;
 mod invitations;
 pub mod links;
+pub mod new_places;
 pub mod resets;
 
 use quorate_app::{CustomTemplates, FieldError, Preview, WrittenText};

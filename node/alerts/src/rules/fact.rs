@@ -19,6 +19,16 @@ pub enum Fact {
         /// The user name.
         user: String,
     },
+    /// A login was rated High, and did not fail because of its credentials.
+    HighRisk {
+        /// The user name.
+        user: String,
+    },
+    /// These addresses are trying passwords for many user names, and no others.
+    Spraying {
+        /// The addresses, or IPv6 networks.
+        addresses: Vec<String>,
+    },
     /// A gateway (SMS, voice, push, email) works or does not.
     Gateway {
         /// Name of the gateway.

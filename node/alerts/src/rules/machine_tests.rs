@@ -169,6 +169,34 @@ fn each_user_who_disowns_a_login_is_reported_at_once_and_not_for_ever() {
 }
 
 #[test]
+fn high_risk_logins_are_reported_once_for_each_user_and_end_by_themselves() {
+    let mut machine = machine([Rule::of(RuleKind::HighRiskLogin)]);
+    for user in ["alice", "bob", "alice"] {
+        machine.observe(0, &Fact::HighRisk { user: user.into() });
+    }
+    let alerts = machine.due(0);
+    let counts = Vec::from_iter(alerts.iter().map(|alert| (&*alert.subject, alert.count)));
+    assert_eq!(counts, [("alice", 2), ("bob", 1)]);
+    assert_eq!(phases(&machine.due(60_000)), [(Phase::Over, 0); 2]);
+}
+
+#[test]
+fn spraying_from_many_addresses_is_one_alert() {
+    let mut machine = machine([Rule::of(RuleKind::PasswordSpraying)]);
+    let mut observe = |now_ms, count| {
+        let addresses = (0..count).map(|host| format!("192.0.2.{host}")).collect();
+        machine.observe(now_ms, &Fact::Spraying { addresses });
+        machine.due(now_ms)
+    };
+    let alerts = observe(0, 200);
+    assert_eq!(phases(&alerts), [(Phase::Begun, 1)]);
+    assert!(alerts[0].text.contains("200 addresses, including 192.0.2.0"));
+    assert!(observe(1_000, 1).is_empty());
+    assert!(observe(2_000, 0).is_empty());
+    assert_eq!(phases(&observe(62_000, 0)), [(Phase::Over, 0)]);
+}
+
+#[test]
 fn quorum_clock_audit_and_backup() {
     // By default, missing parts of the audit are waited for, longer than this test runs.
     let rule = |kind| Rule {

@@ -64,6 +64,10 @@ pub enum RuleKind {
     LoginDisowned,
     /// A node of the cluster from before a recovery has called.
     FormerNode,
+    /// A risk policy rated a login High.
+    HighRiskLogin,
+    /// One address is trying passwords for many user names.
+    PasswordSpraying,
 }
 
 impl RuleKind {
@@ -72,7 +76,11 @@ impl RuleKind {
     pub fn is_of_the_cluster(self) -> bool {
         matches!(
             self,
-            RuleKind::Lockouts | RuleKind::FailureRate | RuleKind::LoginDisowned
+            RuleKind::Lockouts
+                | RuleKind::FailureRate
+                | RuleKind::LoginDisowned
+                | RuleKind::HighRiskLogin
+                | RuleKind::PasswordSpraying
         )
     }
 
@@ -94,7 +102,9 @@ impl RuleKind {
             | RuleKind::BackupFailed
             | RuleKind::BackupOld
             | RuleKind::DiskFilling
-            | RuleKind::LoginDisowned => Urgency::Warning,
+            | RuleKind::LoginDisowned
+            | RuleKind::HighRiskLogin
+            | RuleKind::PasswordSpraying => Urgency::Warning,
         }
     }
 
@@ -112,7 +122,11 @@ impl RuleKind {
             | RuleKind::ClockFenced
             | RuleKind::DiskFull
             | RuleKind::AuditDamaged => &["after_s"],
-            RuleKind::BackupFailed | RuleKind::LoginDisowned | RuleKind::FormerNode => &[],
+            RuleKind::BackupFailed
+            | RuleKind::LoginDisowned
+            | RuleKind::FormerNode
+            | RuleKind::HighRiskLogin
+            | RuleKind::PasswordSpraying => &[],
         }
     }
 }

@@ -73,6 +73,10 @@ impl Watch {
                 let sentence = msg::alert_login_disowned(user);
                 self.on(now_ms, user, sentence, 1);
             }
+            (RuleKind::HighRiskLogin, Fact::HighRisk { user }) => {
+                self.on(now_ms, user, msg::alert_high_risk_login(user), 1);
+            }
+            (RuleKind::PasswordSpraying, Fact::Spraying { addresses }) => self.spraying(now_ms, addresses),
             (RuleKind::FailureRate, Fact::Login { accepted }) => self.login(now_ms, *accepted),
             (RuleKind::GatewayDown, Fact::Gateway { name, down }) => {
                 let sentence = down.as_ref().map(|why| msg::alert_gateway_down(name, why));
@@ -136,7 +140,7 @@ impl Watch {
                 });
             }
             // A report is no state that anything would end.
-            if self.rule.rule == RuleKind::LoginDisowned {
+            if matches!(self.rule.rule, RuleKind::LoginDisowned | RuleKind::HighRiskLogin) {
                 subject.condition.off(now_ms, timing);
             }
         }
@@ -196,6 +200,16 @@ impl Watch {
     fn former_nodes(&mut self, now_ms: u64, names: &[String]) {
         let subjects = names.iter().map(|name| (name.as_str(), msg::alert_former_node(name)));
         self.only(now_ms, subjects.collect());
+    }
+
+    /// All addresses share one alert, or anyone with many addresses could flood the receivers.
+    fn spraying(&mut self, now_ms: u64, addresses: &[String]) {
+        let sentence = match addresses {
+            [] => None,
+            [address] => Some(msg::alert_password_spraying(address)),
+            [address, ..] => Some(msg::alert_password_spraying_from_several(addresses.len(), address)),
+        };
+        self.state(now_ms, "", sentence);
     }
 
     /// Turns these subjects on, each with its description, and all others off.

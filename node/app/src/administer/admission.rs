@@ -9,7 +9,7 @@ use quorate_core::command::SummarizeRejects;
 use quorate_core::{Area, ClientId, Command, Configured, GeoProfile, Place, Portal, site_of};
 
 use super::Submitter;
-use crate::{Geography, limits};
+use crate::{Deps, Geography, limits};
 
 /// The decision of a geographic profile about an address.
 pub struct Admission {
@@ -42,10 +42,10 @@ pub struct GeoAdmission {
 }
 
 impl GeoAdmission {
-    pub(super) fn new(submitter: &Arc<Submitter>) -> Self {
+    pub(super) fn new(deps: &Deps, submitter: &Arc<Submitter>) -> Self {
         Self {
             submitter: Arc::clone(submitter),
-            geography: Arc::default(),
+            geography: Arc::clone(&deps.geography),
             refusals: Arc::default(),
         }
     }

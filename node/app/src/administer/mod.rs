@@ -43,7 +43,10 @@ use quorate_core::{Actor, Permission, State};
 
 pub use self::access::{Access, AccessChange, BearerRefused, IssuedApiToken, SignInLink};
 pub use self::admission::{Admission, GeoAdmission};
-pub use self::analysis::{Analysis, ExplainSpec, Explained, Outage, Rerouted, WhatIf, WhatIfError, WhatIfSpec};
+pub use self::analysis::{
+    Analysis, ExplainSpec, Explained, Outage, ReplayedLogin, ReplayedUser, Rerouted, RiskOutcomes, RiskReplay,
+    RiskReplaySpec, WhatIf, WhatIfError, WhatIfSpec,
+};
 pub use self::bulk::{
     BulkAction, BulkActions, BulkJob, BulkRow, InvitationRound, RowOutcome, TokenAction, UserAction,
     needs_enrolment_allowed, takes_registration_codes,
@@ -58,8 +61,8 @@ pub use self::configured::{ConfiguredObjects, Credentials, Destination, Edit, Re
 pub use self::directories::{Relink, RelinkPlan, RelinkSelection, SyncOrder, SyncReport, UserDirectories};
 pub use self::error::AdminError;
 pub use self::helpdesk::{
-    AskedCaller, EarlierUse, FactorOutcome, Findings, FoundBy, Helpdesk, Identification, LoginStory, RecentLogins,
-    StoryError,
+    AskedCaller, EarlierUse, FactorOutcome, Findings, FoundBy, Helpdesk, Identification, LoginStory, NewTrip,
+    RecentLogins, RiskProfile, StoryError,
 };
 pub use self::imports::{ImportRow, ImportStatus, ImportedPassword, ImportedToken, ImportedUser, Imports, RowVerdict};
 pub use self::listings::{Listings, TokenExportPage, TokenExportRow, UserExportRow};
@@ -103,7 +106,7 @@ impl Administrator {
         Self {
             configured: ConfiguredObjects::new(&deps, &submitter),
             access: Access::new(&submitter),
-            geo: GeoAdmission::new(&submitter),
+            geo: GeoAdmission::new(&deps, &submitter),
             analysis: Analysis::new(&deps, &submitter, &users),
             bulk: BulkActions::new(&submitter, &listings),
             cluster: ClusterOperations::new(&submitter),

@@ -2,8 +2,10 @@
 
 use quorate_core::audit::{AuditRecord, ChangeEntry, Entry, LoginEntry, Object};
 use quorate_core::command::Maintain;
+use quorate_core::risk::RiskLevel;
 use quorate_core::{ClientId, NodeId, UserId, UserName, Verdict};
 
+use super::RiskClass;
 use super::keys::Key;
 use crate::names::{fold_name, fold_received_name};
 
@@ -27,6 +29,8 @@ pub struct AuditFilter {
     pub reason: Option<String>,
     /// Only logins by the method with this label.
     pub method: Option<String>,
+    /// Only logins that were rated at this level.
+    pub risk: Option<RiskLevel>,
     /// Only records of the kind with this label.
     pub kind: Option<String>,
     /// Only records of logins and requests that this node handled.
@@ -59,6 +63,7 @@ impl AuditFilter {
             self.kind.as_ref().map(|kind| Key::Kind(kind).hash()),
             self.reason.as_ref().map(|reason| Key::Reason(reason).hash()),
             self.method.as_ref().map(|method| Key::Method(method).hash()),
+            self.risk.map(|level| Key::Risk(level).hash()),
             self.node.map(|node| Key::Node(node).hash()),
         ];
         let shared = Vec::from_iter(parts.into_iter().flatten());
@@ -85,7 +90,9 @@ impl AuditFilter {
         let entry = &record.entry;
         let (node, client, user) = subjects_of(entry);
         let is_about = |name| self.is_about(name, user, entry);
-        let is_of_kind = |kind: &str| entry.label() == kind || class_of(entry) == Some(kind);
+        let is_of_kind = |kind: &str| {
+            entry.label() == kind || class_of(entry) == Some(kind) || RiskClass::of(entry).any(|it| it.kind() == kind)
+        };
         self.since_ms.is_none_or(|since_ms| record.at_ms >= since_ms)
             && self.until_ms.is_none_or(|until_ms| record.at_ms < until_ms)
             && self.kind.as_deref().is_none_or(is_of_kind)
@@ -94,6 +101,7 @@ impl AuditFilter {
             && (self.user.is_none() || user == self.user)
             && self.user_name.as_ref().is_none_or(is_about)
             && (self.method.is_none() || method_of(entry) == self.method.as_deref())
+            && (self.risk.is_none() || risk_of(entry) == self.risk)
             && (self.result.is_none() || result_of(entry) == self.result)
             && (self.reason.is_none() || reason_of(entry) == self.reason.as_deref())
     }
@@ -194,4 +202,8 @@ pub(super) fn reason_of(entry: &Entry) -> Option<&'static str> {
 
 pub(super) fn method_of(entry: &Entry) -> Option<&'static str> {
     login_of(entry).map(|login| login.facts.method.into_str())
+}
+
+pub(super) fn risk_of(entry: &Entry) -> Option<RiskLevel> {
+    Some(login_of(entry)?.facts.rating.as_ref()?.level)
 }

@@ -5,9 +5,11 @@
 //! with SHA-256, and all else with the faster FNV-1a.
 
 use quorate_core::audit::AuditRecord;
+use quorate_core::risk::RiskLevel;
 use quorate_core::{ClientId, NodeId, UserId, UserName};
 
-use super::filter::{class_of, method_of, name_of, reason_of, subjects_of};
+use super::RiskClass;
+use super::filter::{class_of, method_of, name_of, reason_of, risk_of, subjects_of};
 
 /// Increase this when the keys of a record change: indexes of another version are rebuilt.
 pub const INDEX_VERSION: u32 = 5;
@@ -20,6 +22,7 @@ pub(super) enum Key<'a> {
     Kind(&'a str),
     Reason(&'a str),
     Method(&'a str),
+    Risk(RiskLevel),
     Node(NodeId),
 }
 
@@ -35,9 +38,14 @@ pub fn index_keys(record: &AuditRecord) -> impl Iterator<Item = u64> + use<> {
         Some(Key::Kind(entry.label())),
         reason_of(entry).map(Key::Reason),
         method_of(entry).map(Key::Method),
+        risk_of(entry).map(Key::Risk),
         Some(Key::Node(node)),
     ];
-    keys.map(|key| key.map(|key| key.hash())).into_iter().flatten()
+    let of_risk = RiskClass::of(entry).map(|class| Key::Kind(class.kind()).hash());
+    keys.map(|key| key.map(|key| key.hash()))
+        .into_iter()
+        .flatten()
+        .chain(of_risk)
 }
 
 impl Key<'_> {
@@ -49,6 +57,7 @@ impl Key<'_> {
             Key::Kind(kind) => hash(&[b"kind", kind.as_bytes()]),
             Key::Reason(reason) => hash(&[b"reason", reason.as_bytes()]),
             Key::Method(method) => hash(&[b"method", method.as_bytes()]),
+            Key::Risk(level) => hash(&[b"risk", level.into_str().as_bytes()]),
             Key::Node(node) => hash(&[b"node", &node.0.to_be_bytes()]),
         }
     }

@@ -12,6 +12,7 @@ mod filter;
 mod growth;
 mod keeper;
 mod keys;
+mod risk_class;
 mod search;
 #[cfg(test)]
 mod tests;
@@ -35,6 +36,7 @@ pub use self::filter::{AuditFilter, CONFIGURATION, LoginResult};
 pub use self::growth::AuditGrowth;
 pub use self::keeper::AuditKeeper;
 pub use self::keys::{INDEX_VERSION, index_keys};
+pub use self::risk_class::{RiskClass, RiskCounts};
 use self::search::Search;
 pub use self::verify::{SignedHead, VerifiedAudit};
 use self::walk::Walk;

@@ -11,6 +11,7 @@ use std::net::IpAddr;
 use std::ops::RangeInclusive;
 
 use quorate_core::login::{Credential, QR_WORD};
+use quorate_core::risk::SeenBrowser;
 use quorate_core::{Actor, Attribute, AttributeKind, Client, Fingerprint, limits as core_limits};
 use quorate_message::{Message, msg};
 use strum::IntoEnumIterator;
@@ -49,6 +50,19 @@ pub struct ApiBrowser {
     pub device: Option<Zeroizing<String>>,
     /// The user wants the browser remembered under this name, which may be empty.
     pub remember_as: Option<String>,
+    /// Its User-Agent header.
+    pub user_agent: Option<String>,
+    /// A random value that the application keeps in the browser, to recognise it.
+    pub cookie: Option<Zeroizing<String>>,
+}
+
+impl ApiBrowser {
+    fn seen(&self) -> Option<SeenBrowser> {
+        let (header, cookie) = (self.user_agent.as_deref(), self.cookie.as_deref().map(String::as_str));
+        header
+            .or(cookie)
+            .map(|_| quorate_risk::browser(header.unwrap_or_default(), cookie))
+    }
 }
 
 /// The result of a login over the API.
@@ -113,6 +127,7 @@ impl Authenticator {
             nas: None,
             received,
             received_ms,
+            seen_browser: api_login.browser.as_ref().and_then(ApiBrowser::seen),
             browser: api_login.browser.map(|browser| PresentedBrowser {
                 device: browser.device,
                 sso: None,
@@ -185,6 +200,9 @@ impl Authenticator {
             let answer = (sealed, &assertion.credential_id, &assertion.signature);
             minicbor::encode(answer, &mut *bytes).expect("invariant: writing to memory does not fail");
         }
+        if let Some(seen) = api_login.browser.as_ref().and_then(ApiBrowser::seen) {
+            minicbor::encode(seen, &mut *bytes).expect("invariant: writing to memory does not fail");
+        }
         let is_known = |digest| self.deps.state().remembers_request(Fingerprint(digest));
         Fingerprint(self.deps.keys.digest_login(client.id.0, &bytes, is_known))
     }
@@ -221,6 +239,9 @@ fn check(api_login: &ApiLogin) -> Result<Vec<Attribute>, Vec<FieldError>> {
     if let Some(browser) = &api_login.browser {
         if let Some(device) = &browser.device {
             check_length(&mut errors, "browser.device", device.len(), 0..=core_limits::FACT_BYTES);
+        }
+        if let Some(cookie) = &browser.cookie {
+            check_length(&mut errors, "browser.cookie", cookie.len(), limits::DEVICE_COOKIE_BYTES);
         }
         if let Some(name) = &browser.remember_as {
             devices::check_name(&mut errors, "browser.remember_as", name);

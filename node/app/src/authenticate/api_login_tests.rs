@@ -190,6 +190,7 @@ async fn every_invalid_field_is_reported_and_nothing_is_judged() {
         browser: Some(ApiBrowser {
             device: None,
             remember_as: Some("x".repeat(129)),
+            ..ApiBrowser::default()
         }),
         idempotency_key: Some("1".to_owned()),
         address: None,

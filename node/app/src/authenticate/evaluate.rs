@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use quorate_core::command::Evaluation;
 use quorate_core::login::{self, CheckPassword, EnrolToken, MatchCode, Opening, Propose, SealState, SendCode, Step};
 use quorate_core::{
     CodeRequester, Command, ConversationId, Level, Method, Outcome, Reason, Refusal, Sealed, Stamp, State, TokenId,
@@ -66,8 +67,8 @@ impl Authenticator {
     pub(super) async fn evaluate(&self, login: &Login) -> Result<Answer, Interrupted> {
         let state = self.deps.state();
         let mut step = match login.ruled_out {
-            None => login::begin(&state, login.request.clone(), login.opened.clone()),
-            Some(failure) => login::refuse(&state, login.request.clone(), failure),
+            None => login::begin(&state, self.rated(&state, login), login.opened.clone()),
+            Some(failure) => login::refuse(&state, self.rated(&state, login), failure),
         };
         // Steps that wait anyway are boxed, or every login would carry and copy the room that the largest one needs.
         loop {
@@ -266,7 +267,8 @@ impl Authenticator {
     }
 
     async fn propose(&self, state: Arc<State>, login: &Login, propose: Propose) -> Result<Answer, Interrupted> {
-        let method = method_of(propose.command());
+        let evaluation = evaluation_of(propose.command());
+        let method = evaluation.map(|it| it.facts.method);
         login.checks.lock().skipped += propose.skipped_checks();
         if !self.may_commit(&state, login, propose.command()) {
             return Err(Interrupted::RejectedLocally(Reason::OverBudget, method));
@@ -290,6 +292,9 @@ impl Authenticator {
         match outcome {
             Outcome::Verdict { verdict, replayed } => {
                 if verdict == Verdict::Accept {
+                    if let Some(evaluation) = evaluation.filter(|_| !replayed) {
+                        self.courier.notify_of_new_place(evaluation);
+                    }
                     self.wait_for_reply_rules(index, replayed, login.deadline).await?;
                 }
                 let mut answer = settle(propose, &outcome)?;
@@ -376,12 +381,12 @@ fn finish(decision: login::Decision) -> Answer {
     Answer::new(decision, method)
 }
 
-const fn method_of(command: &Command) -> Option<Method> {
+fn evaluation_of(command: &Command) -> Option<&Evaluation> {
     match command {
-        Command::ConsumeCode(consume) => Some(consume.judged.facts.method),
-        Command::AcceptSingleFactor(accept) => Some(accept.judged.facts.method),
-        Command::ConcludeApproval(conclude) => Some(conclude.judged.facts.method),
-        Command::RecordFailure(record) => Some(record.judged.facts.method),
+        Command::ConsumeCode(consume) => Some(&consume.judged),
+        Command::AcceptSingleFactor(accept) => Some(&accept.judged),
+        Command::ConcludeApproval(conclude) => Some(&conclude.judged),
+        Command::RecordFailure(record) => Some(&record.judged),
         Command::Genesis(_)
         | Command::GrantAccess(_)
         | Command::Federate(_)
@@ -427,10 +432,10 @@ const fn method_of(command: &Command) -> Option<Method> {
         | Command::FoldGroups(_)
         | Command::NoteSync(_)
         | Command::TurnBackTime(_) => None,
-        Command::EnrolToken(enrol) => Some(enrol.proven.judged.facts.method),
-        Command::RenewPassword(renew) => Some(renew.judged.facts.method),
+        Command::EnrolToken(enrol) => Some(&enrol.proven.judged),
+        Command::RenewPassword(renew) => Some(&renew.judged),
         Command::QueueCode(queue) => match &queue.asker {
-            CodeRequester::Login { judged, .. } => Some(judged.facts.method),
+            CodeRequester::Login { judged, .. } => Some(judged),
             CodeRequester::Administrator(_)
             | CodeRequester::Helpdesk(_)
             | CodeRequester::Owner(_)

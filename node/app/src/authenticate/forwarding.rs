@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use minicbor::{Decode, Encode};
 use quorate_core::login::{ChallengeKind, Credential};
+use quorate_core::risk::SeenBrowser;
 use quorate_core::{Attribute, ClientId, Fingerprint, Method, Reason, SsoClaim};
 use tokio::time::Instant;
 use zeroize::{Zeroize, Zeroizing};
@@ -49,6 +50,8 @@ struct ForwardedLogin {
     /// Set if the device sent a name alone. Earlier releases do not say.
     #[n(12)]
     is_absent: Option<bool>,
+    #[n(13)]
+    seen_browser: Option<SeenBrowser>,
 }
 
 #[derive(Encode, Decode)]
@@ -180,6 +183,7 @@ impl Authenticator {
             fingerprint: passed.fingerprint,
             session: passed.session.take(),
             nas: None,
+            seen_browser: passed.seen_browser,
             received: Instant::now().checked_sub(age)?,
             received_ms: self.deps.now_ms().saturating_sub(age.as_millis() as u64),
             browser: passed.browser.as_mut().map(|browser| PresentedBrowser {
@@ -202,6 +206,7 @@ pub(super) fn pack(access: &AccessRequest) -> Option<Zeroizing<Vec<u8>>> {
         user_name: access.user_name.clone(),
         password: access.credential.typed().to_vec(),
         is_absent,
+        seen_browser: access.seen_browser,
         state: access.state.clone(),
         source: access.source,
         calling_station_id: access.calling_station_id.clone(),

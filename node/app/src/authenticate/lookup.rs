@@ -124,7 +124,7 @@ impl Authenticator {
     ) -> Option<(Duration, Duration)> {
         let most = self.deps.directories.groups_max_age(directory);
         let most = most.filter(|_| user.is_active())?;
-        let plan = login::plan_for(state, &login.request, Some(user))?;
+        let plan = login::plan_for(state, &self.rated(state, login), Some(user))?;
         if plan.asks_for_password() && !matches!(login.request.credential, Credential::Passkey { .. }) {
             return None;
         }

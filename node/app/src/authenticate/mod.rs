@@ -48,6 +48,7 @@ mod passkeys;
 mod patience;
 mod phone;
 mod previous_password;
+mod rating;
 mod renewal;
 #[cfg(test)]
 mod renewal_tests;
@@ -67,6 +68,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use quorate_core::login::{Conversation, Credential, OpenedState, Request};
+use quorate_core::risk::SeenBrowser;
 use quorate_core::{
     Client, ClientId, ConversationId, Failure, LoginDigest, ProofDigest, State, Station, UserName, site_of,
 };
@@ -271,6 +273,7 @@ impl Authenticator {
             is_down: AtomicBool::new(false),
             is_held: AtomicBool::new(false),
             is_converted,
+            seen_browser: access.seen_browser,
             checks: Mutex::default(),
             opened,
             request: Request {
@@ -289,6 +292,8 @@ impl Authenticator {
                 nas_identifier: access.nas_identifier.map(Into::into),
                 attributes: access.attributes.into(),
                 browser: access.browser.as_ref().map(devices::read),
+                location: None,
+                rating: None,
             },
         }
     }
@@ -330,6 +335,7 @@ impl Authenticator {
 struct Login {
     request: Request,
     opened: Option<OpenedState>,
+    seen_browser: Option<SeenBrowser>,
     /// What was typed did not arrive in UTF-8.
     is_converted: bool,
     checks: Mutex<PasswordChecks>,

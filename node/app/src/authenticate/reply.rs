@@ -72,7 +72,7 @@ impl Authenticator {
         }
         let name = asked.user.as_ref().map(|name| state.meant(name));
         let user = name.as_ref().and_then(|name| state.user_by_name(name));
-        let question = LoginContext {
+        let mut question = LoginContext {
             client: &asked.client,
             user: user.map(|user| &**user),
             name: name.as_ref(),
@@ -81,8 +81,12 @@ impl Authenticator {
             attributes: &asked.attributes,
             device: None,
             sso: None,
+            location: None,
+            rating: None,
             now_ms: self.deps.now_ms(),
         };
+        let address = question.address(state.level()).filter(|_| state.has_place_rules());
+        question.location = address.map(|it| self.deps.geography.look_up(it).location);
         let application = plan(state, &question)?.application;
         let login = Login {
             client: &asked.client,

@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use quorate_core::login::Credential;
+use quorate_core::risk::SeenBrowser;
 use quorate_core::{Attribute, Client, ClientId, Fingerprint, SsoClaim};
 use sha2::{Digest, Sha256};
 use tokio::time::Instant;
@@ -42,6 +43,8 @@ pub struct AccessRequest {
     pub received_ms: u64,
     /// The browser, if the login comes from one and not through RADIUS.
     pub browser: Option<PresentedBrowser>,
+    /// The user agent and the device cookie, for the risk rating.
+    pub seen_browser: Option<SeenBrowser>,
 }
 
 /// What a login knows about the browser that it comes from.

@@ -119,7 +119,7 @@ impl Courier {
         }
     }
 
-    fn enqueue(&self, notice: Message) {
+    pub(super) fn enqueue(&self, notice: Message) {
         let Ok(place) = self.notices.places.clone().try_acquire_owned() else {
             return log_unsent(&notice, "too many notices are waiting");
         };
@@ -135,10 +135,14 @@ impl Courier {
     }
 }
 
-fn log_unsent(notice: &Message, why: &str) {
+pub(super) fn log_unsent(notice: &Message, why: &str) {
+    let subject = match notice.occasion {
+        SendReason::NewPlace(_) => "a login from a new place",
+        _ => "a changed address",
+    };
     tracing::warn!(
         user = notice.user,
         channel = notice.channel.into_str(),
-        "the notice of a changed address was not sent: {why}"
+        "the notice of {subject} was not sent: {why}"
     );
 }

@@ -30,7 +30,12 @@ pub(super) fn of(address: IpAddr) -> Option<&'static str> {
 }
 
 pub(super) fn exists(country: &str) -> bool {
-    (0..=u8::MAX).any(|number| code(number) == Some(country))
+    let codes = FILE[..CODES_BYTES].as_chunks::<2>().0;
+    country != "--"
+        && country
+            .as_bytes()
+            .try_into()
+            .is_ok_and(|letters| codes.contains(letters))
 }
 
 fn code(number: u8) -> Option<&'static str> {

@@ -1,61 +1,145 @@
-//! Where addresses are: by the built-in countries of DB-IP, or by the operator's own file. Nothing is asked outside.
+//! What this node knows about IP addresses: their place, their autonomous system, and the lists that contain them.
 //!
-//! Nodes may have different data, so a place never decides anything in the log.
+//! A place comes from the node's own `geo_file` if it has one. Otherwise it comes from the first location source that
+//! knows the address, or from the built-in countries of DB-IP. A lookup reads only memory.
+//!
+//! Nodes may have different data for a while, so `decide` never looks an address up.
 
+mod copy;
 mod countries;
+mod lines;
+mod mmdb;
+mod ranges;
+mod report;
+mod store;
+#[cfg(test)]
+mod tests;
 
+use std::collections::BTreeMap;
 use std::net::IpAddr;
+use std::sync::Arc;
 
-use maxminddb::{MaxMindDbError, PathElement, Reader};
 use parking_lot::RwLock;
-use quorate_core::{Area, Place};
+use quorate_core::risk::{AddressInfo, Coordinates, Location};
+use quorate_core::{AddressEntry, AddressSource, AddressSourceId, AddressSourceKind, Area, Place, State};
+use quorate_message::{Message, msg};
 
-use crate::limits;
+use self::copy::{Content, LocalCopy, digest_of};
+pub use self::copy::{CopyVersion, Summary};
+pub use self::lines::parse_address_entry;
+use self::mmdb::Database;
+pub use self::report::{AddressReport, Coverage, GeoFile, SourceReport};
+pub use self::store::{AddressFiles, AddressStore};
+use crate::Replica;
 
-/// This node's knowledge of places.
+/// This node's address data.
+pub struct Geography {
+    replica: Arc<dyn Replica>,
+    loaded: RwLock<Loaded>,
+}
+
 #[derive(Default)]
-pub struct Geography(RwLock<Data>);
+struct Loaded {
+    geo_file: Option<OwnFile>,
+    copies: BTreeMap<AddressSourceId, Arc<LocalCopy>>,
+}
 
 #[derive(Default)]
-enum Data {
-    #[default]
-    BuiltIn,
-    /// The operator's file, until it has been read. No place is known then.
-    Missing,
-    Own(Box<Reader<Vec<u8>>>),
+struct OwnFile {
+    /// None until the file has been read. No place is known until then.
+    database: Option<Database>,
+    status: GeoFile,
 }
 
 impl Geography {
-    /// None for private addresses, and for those that the data lacks.
-    pub fn locate(&self, address: IpAddr) -> Option<Place> {
-        let address = address.to_canonical();
-        match &*self.0.read() {
-            Data::BuiltIn => Some(Place {
-                country: countries::of(address)?.into(),
-                regions: Vec::new(),
-            }),
-            Data::Missing => None,
-            Data::Own(file) => look_up(file, address),
+    /// Starts with the built-in countries and the entries in the settings of address lists.
+    pub fn new(replica: Arc<dyn Replica>) -> Arc<Self> {
+        Arc::new(Self {
+            replica,
+            loaded: RwLock::default(),
+        })
+    }
+
+    /// Everything that the enabled sources say about an address.
+    pub fn look_up(&self, address: IpAddr) -> AddressInfo {
+        let (address, state) = (address.to_canonical(), self.replica.state());
+        let loaded = self.loaded.read();
+        let (place, coordinates) = loaded.locate(&state, address).unzip();
+        let sources = || loaded.sources(&state);
+        let asn = sources().find_map(|(_, content)| content?.asn(address));
+        let lists = sources().filter_map(|(source, content)| {
+            let AddressSourceKind::List(kind) = source.kind else {
+                return None;
+            };
+            let is_entry = source.entries.iter().any(|entry| match entry {
+                AddressEntry::Network(network) => network.contains(address),
+                AddressEntry::Asn(listed) => asn == Some(*listed),
+            });
+            (is_entry || content.is_some_and(|content| content.lists(address, asn))).then_some(kind)
+        });
+        AddressInfo {
+            location: Location::new(place.as_ref(), asn),
+            coordinates: coordinates.flatten(),
+            lists: lists.collect(),
+            is_incomplete: loaded.geo_file.as_ref().is_some_and(|file| file.database.is_none())
+                || sources().any(|(source, content)| source.is_fetched() && content.is_none()),
         }
     }
 
-    /// Whether the data is DB-IP's, which has no regions, and which pages have to name where they use it.
+    /// None for private addresses, and for those that the data lacks.
+    pub fn locate(&self, address: IpAddr) -> Option<Place> {
+        let state = self.replica.state();
+        Some(self.loaded.read().locate(&state, address.to_canonical())?.0)
+    }
+
+    /// What the data in use can tell besides countries.
+    pub fn coverage(&self) -> Coverage {
+        let state = self.replica.state();
+        let loaded = self.loaded.read();
+        let databases = || loaded.location_databases(&state);
+        let is_asn = |source: &AddressSource| source.kind == AddressSourceKind::Asn;
+        Coverage {
+            regions: databases().any(|database| database.has_regions),
+            coordinates: databases().any(|database| database.has_coordinates),
+            asns: (loaded.sources(&state)).any(|(source, content)| is_asn(source) && content.is_some()),
+        }
+    }
+
+    /// When this node's copy of a source was read from its file or URL.
+    pub fn refreshed_ms(&self, source: &AddressSource) -> Option<u64> {
+        Some(self.copy(source.id).filter(|_| source.is_fetched())?.version.fetched_ms)
+    }
+
+    /// Whether places can come from DB-IP's built-in countries, which pages have to credit.
     pub fn is_built_in(&self) -> bool {
-        matches!(*self.0.read(), Data::BuiltIn)
+        self.loaded.read().geo_file.is_none()
     }
 
-    /// Sets the built-in data aside, in favour of a file.
+    /// Sets all other location data aside, in favour of this node's `geo_file`.
     pub fn expect_file(&self) {
-        *self.0.write() = Data::Missing;
+        self.loaded.write().geo_file = Some(OwnFile::default());
     }
 
-    /// Uses a file in the MaxMind DB format from now on.
+    /// Uses this content of the `geo_file` from now on.
     ///
     /// # Errors
-    /// It is no such file. Nothing has changed then.
-    pub fn use_file(&self, content: Vec<u8>) -> Result<(), MaxMindDbError> {
-        *self.0.write() = Data::Own(Box::new(Reader::from_source(content)?));
+    /// It is not in the MaxMind DB format. Nothing has changed then.
+    pub fn use_file(&self, content: Vec<u8>) -> Result<(), Message> {
+        let status = GeoFile {
+            digest: Some(digest_of(&content)),
+            problem: None,
+        };
+        let database = Some(Database::open(content.into()).ok_or_else(msg::address_data_has_no_locations)?);
+        // Freed after the lock is released.
+        let _previous = self.loaded.write().geo_file.replace(OwnFile { database, status });
         Ok(())
+    }
+
+    /// Records why the `geo_file` cannot be read, or that it can be read again.
+    pub fn set_file_problem(&self, problem: Option<String>) {
+        if let Some(file) = &mut self.loaded.write().geo_file {
+            file.status.problem = problem;
+        }
     }
 
     /// Whether the area's country exists. A list that denied `UK` in place of `GB` would deny no one.
@@ -66,59 +150,45 @@ impl Geography {
             Area::Network(_) => true,
         }
     }
-}
 
-/// Understands the layout of GeoIP2, which DB-IP has too, and the flat one of ip-location-db and IPinfo.
-fn look_up(file: &Reader<Vec<u8>>, address: IpAddr) -> Option<Place> {
-    use PathElement::{Index, Key};
-
-    let found = file.lookup(address).ok()?;
-    let code = |path: &[PathElement<'_>]| {
-        let text = found.decode_path::<&str>(path).ok()??;
-        (1..=3).contains(&text.len()).then(|| text.to_ascii_uppercase())
-    };
-    let country = code(&[Key("country"), Key("iso_code")]).or_else(|| code(&[Key("country_code")]));
-    let country = country.filter(|code| countries::exists(code))?;
-    let regions =
-        (0..limits::REGION_LEVELS).map_while(|level| code(&[Key("subdivisions"), Index(level), Key("iso_code")]));
-    Some(Place {
-        regions: regions.map(|region| format!("{country}-{region}").into()).collect(),
-        country: country.into(),
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn place(geography: &Geography, address: &str) -> String {
-        let place = geography.locate(address.parse().unwrap());
-        place.map(|place| place.to_string()).unwrap_or_default()
+    fn copy(&self, id: AddressSourceId) -> Option<Arc<LocalCopy>> {
+        self.loaded.read().copies.get(&id).cloned()
     }
 
-    #[test]
-    fn countries_are_known_from_the_start() {
-        let geography = Geography::default();
-        for (address, country) in [
-            ("129.132.0.0", "CH"),
-            ("::ffff:129.132.255.255", "CH"),
-            ("129.133.0.0", "US"),
-            ("2001:638::1", "DE"),
-            ("10.0.0.1", ""),
-            ("::", ""),
-            ("::129.132.0.1", ""),
-            ("fd00::1", ""),
-            ("ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff", ""),
-        ] {
-            assert_eq!(place(&geography, address), country, "{address}");
+    /// Returns the previous copy, so that lookups do not wait while it is freed.
+    fn replace(&self, id: AddressSourceId, copy: Option<Arc<LocalCopy>>) -> Option<Arc<LocalCopy>> {
+        let copies = &mut self.loaded.write().copies;
+        match copy {
+            Some(copy) => copies.insert(id, copy),
+            None => copies.remove(&id),
         }
     }
+}
 
-    #[test]
-    fn a_broken_file_does_not_bring_the_built_in_data_back() {
-        let geography = Geography::default();
-        geography.expect_file();
-        assert!(geography.use_file(b"<html>".to_vec()).is_err());
-        assert_eq!(place(&geography, "129.132.0.1"), "");
+impl Loaded {
+    /// The enabled sources by name, each with the content of its file or URL if this node has a copy.
+    fn sources<'a>(&'a self, state: &'a State) -> impl Iterator<Item = (&'a AddressSource, Option<&'a Content>)> {
+        let enabled = state.address_sources().filter(|source| source.enabled);
+        enabled.map(|source| {
+            let copy = self.copies.get(&source.id).filter(|_| source.is_fetched());
+            (&**source, copy.map(|copy| &copy.content))
+        })
+    }
+
+    fn location_databases<'a>(&'a self, state: &'a State) -> impl Iterator<Item = &'a Database> {
+        let shared = self.sources(state).filter_map(|(_, content)| match content {
+            Some(Content::Locations(database)) if self.geo_file.is_none() => Some(database),
+            _ => None,
+        });
+        self.geo_file.iter().flat_map(|file| &file.database).chain(shared)
+    }
+
+    fn locate(&self, state: &State, address: IpAddr) -> Option<(Place, Option<Coordinates>)> {
+        let found = (self.location_databases(state)).find_map(|database| database.locate(address));
+        if found.is_some() || self.geo_file.is_some() {
+            return found;
+        }
+        let (country, regions) = (countries::of(address)?.into(), Vec::new());
+        Some((Place { country, regions }, None))
     }
 }

@@ -122,6 +122,7 @@ fn aad_of(state: &State, place: SealedPlace) -> Option<Aad> {
         SealedPlace::Directory(id) => (Field::DirectorySettings, id.0),
         SealedPlace::Gateway(id) => (Field::GatewaySettings, id.0),
         SealedPlace::SigningKey(id) => (Field::SigningKey, id.0),
+        SealedPlace::AddressSource(id) => (Field::AddressSourceUrl, id.0),
         SealedPlace::Captcha(id) => (Field::CaptchaSecret, id.0),
         SealedPlace::ApiToken(id) => (Field::ApiTokenVerifier, id.0),
         SealedPlace::JoinToken(id) => (Field::JoinTokenSecret, id.0),

@@ -6,6 +6,7 @@
 //! Caveats: reports are not replicated, and a member is believed. Orders are in the log of the node that carries them
 //! out, not in the audit.
 
+mod address_data;
 mod readiness;
 mod report;
 mod restart_turn;
@@ -23,10 +24,12 @@ use quorate_message::Message;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
+use self::address_data::AddressRequest;
+pub use self::address_data::{AddressSurvey, CopyState, SourceState};
 pub use self::report::*;
 pub use self::restart_turn::TurnError;
 pub use self::upgrades::{Installer, NotSent, Piece};
-use crate::{AdminError, AuditReader, ClusterStatus, Drain, Member, MemberKind, Replica, limits};
+use crate::{AddressStore, AdminError, AuditReader, ClusterStatus, Drain, Member, MemberKind, Replica, limits};
 
 /// Port for the channel between the members.
 #[async_trait]
@@ -41,6 +44,11 @@ pub trait Host: Send + Sync + 'static {
 
     /// Only an appliance has one.
     fn installer(&self) -> Option<Box<dyn Installer>> {
+        None
+    }
+
+    /// A witness has none.
+    fn address_store(&self) -> Option<Arc<AddressStore>> {
         None
     }
 
@@ -160,6 +168,9 @@ enum NodeRequest {
     Drain(#[n(0)] Actor, #[n(1)] bool),
     #[n(2)]
     Restart(#[n(0)] Actor),
+    /// After this log index.
+    #[n(31)]
+    Addresses(#[n(0)] u64, #[n(1)] AddressRequest),
 }
 
 #[derive(Encode, Decode)]
@@ -236,6 +247,9 @@ impl Nodes {
             Ok(NodeRequest::Drain(actor, draining)) => minicbor::to_vec(self.drain_here(actor, draining)),
             Ok(NodeRequest::HandOver(actor)) => minicbor::to_vec(self.hand_over_here(actor).await),
             Ok(NodeRequest::Restart(actor)) => minicbor::to_vec(self.restart_here(actor).await),
+            Ok(NodeRequest::Addresses(index, request)) => {
+                Ok(self.answer_addresses(index, request).await.unwrap_or_default())
+            }
             Err(_) => return Vec::new(),
         };
         answer.unwrap_or_default()

@@ -10,6 +10,7 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::{Clock, Directories, Entropy, Notifier, ProposeError, Proposed, Replica, random, random_id};
+use crate::geography::Geography;
 use crate::hash_queue::{HashLane, HashQueue, HashRefused};
 use crate::limits;
 use crate::propose::propose_until_known;
@@ -25,6 +26,7 @@ pub struct Deps {
     /// Sends codes to users.
     pub notifier: Arc<dyn Notifier>,
     pub directories: Arc<dyn Directories>,
+    pub geography: Arc<Geography>,
     /// This node.
     pub node: NodeId,
 }

@@ -27,8 +27,8 @@ pub use directory::{
     NoDirectories, NotChanged, People, Person,
 };
 pub use notifier::{
-    CustomTemplates, Delivery, GatewayRequest, GatewayStanding, Message, NoGateways, Notifier, Preview, Reach,
-    ReadGateway, SendReason, ShownGateway, WrittenText,
+    CustomTemplates, Delivery, GatewayRequest, GatewayStanding, Message, NewPlace, NoGateways, Notifier, Preview,
+    Reach, ReadGateway, SendReason, ShownGateway, WrittenText,
 };
 pub use statistics::{LoginCount, LoginStatistics, StatisticsStatus};
 pub use status::{ClockStatus, ClusterStatus, DiskStatus, Member, MemberKind, ProposalCounts, Role};

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use quorate_core::risk::{Country, Site, UserAgent};
 use quorate_core::{Channel, CodeId, Gateway, GatewayId, Level, MessageText, Report, State};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -189,6 +190,8 @@ pub enum SendReason {
     Requested,
     /// There is no code: the message tells a previous address that a directory has changed or removed it.
     AddressChanged,
+    /// There is no code: the message tells the user about a login.
+    NewPlace(NewPlace),
     /// It is a registration code.
     Invitation {
         /// The code is at the end of a link to a portal.
@@ -196,6 +199,17 @@ pub enum SendReason {
         /// It replaces one that was not used.
         is_reminder: bool,
     },
+}
+
+/// A login from a place that is new for its user. It contains no text that the visitor has chosen.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NewPlace {
+    pub at_ms: u64,
+    pub site: Site,
+    pub country: Option<Country>,
+    pub browser: UserAgent,
+    /// The page on which the user can report the login; none without a portal.
+    pub link: Option<String>,
 }
 
 /// The result of sending a message.

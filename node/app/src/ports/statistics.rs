@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use quorate_core::{ClientId, Method, TokenId};
 
-use crate::audit::LoginResult;
+use crate::audit::{LoginResult, RiskCounts};
 
 /// Counts of logins by hour, and when tokens and clients were last used. All calls read from disk and may block.
 pub trait LoginStatistics: Send + Sync + 'static {
@@ -14,6 +14,12 @@ pub trait LoginStatistics: Send + Sync + 'static {
     /// # Errors
     /// The store cannot be read. It is then made again from the audit.
     fn counts(&self, hours: Range<u64>, visit: &mut dyn FnMut(LoginCount) -> bool) -> io::Result<()>;
+
+    /// The rated logins in these hours since 1970.
+    ///
+    /// # Errors
+    /// As [`LoginStatistics::counts`].
+    fn risk_counts(&self, hours: Range<u64>) -> io::Result<RiskCounts>;
 
     /// When this token last proved a factor in an accepted login, in ms since 1970; `None` if that is not known.
     ///
@@ -61,4 +67,6 @@ pub struct StatisticsStatus {
     pub complete_from_ms: u64,
     /// How often the store had to be made again since this node started.
     pub recounts: u64,
+    /// The cluster's rated logins since this node started and caught up.
+    pub rated: RiskCounts,
 }

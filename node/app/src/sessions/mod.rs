@@ -17,6 +17,7 @@ mod links;
 mod passkey_tests;
 mod passkeys;
 pub mod reset;
+mod risk;
 mod sign_in;
 mod sso;
 #[cfg(test)]
@@ -233,7 +234,8 @@ impl Sessions {
         let counts = |record: &&SessionRecord| {
             let counts_at =
                 |from| state.session_holds(record, from, now_ms) || state.is_session_barred(record, from, now_ms);
-            counts_at(source) && (record.source == source || counts_at(record.source))
+            counts_at(source)
+                && (record.source == source || (counts_at(record.source) && self.holds_in_place(state, record, source)))
         };
         let lasting = state.session_at(user, session, now_ms).filter(counts);
         let (record, owner) = lasting.zip(state.user(user)).ok_or(SessionRefused::Ended)?;

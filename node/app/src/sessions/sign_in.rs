@@ -32,6 +32,10 @@ pub struct SignIn<'a> {
     pub source: IpAddr,
     /// The browser, for the list of sessions.
     pub browser: &'a str,
+    /// Its User-Agent header.
+    pub user_agent: &'a str,
+    /// See [`Sessions::device_cookie`].
+    pub device_cookie: Option<&'a str>,
     /// The session that the browser has; see [`Sessions::begin`].
     pub current: Option<&'a Session>,
     /// What the browser stored when it was trusted, by whichever user.
@@ -58,6 +62,8 @@ impl SignIn<'_> {
             challenge: None,
             source,
             browser: "",
+            user_agent: "",
+            device_cookie: None,
             current: None,
             device: None,
             trusts: false,
@@ -169,6 +175,7 @@ impl Sessions {
             fingerprint,
             session: None,
             nas: None,
+            seen_browser: Some(self.seen_browser(entry)),
             received: Instant::now(),
             received_ms: self.now_ms(),
             browser: counts_trust(&self.deps.state(), entry.client, entry.current)

@@ -65,23 +65,29 @@ impl Sessions {
     }
 
     /// How much of a login at this client the session would cover. This only chooses the page that is shown first.
-    /// `device` is what the browser stored when it was trusted.
     #[must_use]
-    pub fn sso_coverage(
-        &self,
-        sso: &SingleSignOn,
-        client: &Client,
-        source: IpAddr,
-        device: Option<&str>,
-    ) -> SsoCoverage {
-        let station = source.to_canonical().to_string();
+    pub fn sso_coverage(&self, sso: &SingleSignOn, client: &Client, entry: &SignIn<'_>) -> SsoCoverage {
+        let (state, station) = (self.deps.state(), entry.source.to_canonical().to_string());
         let context = LoginContext {
             calling_station_id: Some(station.as_bytes()),
-            device: device.and_then(device_claim),
+            device: entry.device.and_then(device_claim),
             sso: Some(sso.claim),
             ..LoginContext::of_user(client, &sso.user, self.now_ms())
         };
-        match plan(&self.deps.state(), &context).filter(|plan| plan.sso.is_some()) {
+        let (location, rating) = self
+            .authenticator
+            .assess(&state, &context, Some(self.seen_browser(entry)), false);
+        let rating = rating.as_ref();
+        match plan(
+            &state,
+            &LoginContext {
+                location,
+                rating,
+                ..context
+            },
+        )
+        .filter(|plan| plan.sso.is_some())
+        {
             None => SsoCoverage::Nothing,
             Some(plan) if plan.application.approval.is_some() => SsoCoverage::NeedsApproval,
             Some(plan) if plan.factors.is_empty() => SsoCoverage::Everything,

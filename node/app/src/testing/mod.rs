@@ -91,6 +91,7 @@ impl World {
             received: Instant::now(),
             received_ms: self.clock.now_ms(),
             browser: None,
+            seen_browser: None,
         }
     }
 
@@ -128,6 +129,7 @@ impl World {
             entropy: entropy.clone(),
             notifier: letters.clone(),
             directories: directories.clone(),
+            geography: crate::Geography::new(replica.clone()),
             node: NodeId(1),
         });
         let node = FoundingNode {
@@ -182,6 +184,7 @@ impl World {
             entropy: self.entropy.clone(),
             notifier: self.letters.clone(),
             directories,
+            geography: crate::Geography::new(self.replica.clone()),
             node,
         }
     }

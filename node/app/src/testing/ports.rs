@@ -293,6 +293,10 @@ impl LoginStatistics for TestStatistics {
         Ok(())
     }
 
+    fn risk_counts(&self, _hours: Range<u64>) -> std::io::Result<crate::RiskCounts> {
+        Ok(Default::default())
+    }
+
     fn token_used_ms(&self, token: TokenId) -> io::Result<Option<u64>> {
         Ok(self.uses.get(&token).copied())
     }

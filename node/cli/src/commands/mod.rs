@@ -21,6 +21,7 @@ mod phone;
 mod plan;
 pub mod policy;
 mod radius;
+mod rating;
 mod restart_turn;
 pub(crate) mod role;
 mod session;

@@ -65,6 +65,7 @@ The draft is a TOML file with the complete list of rules, in their order:
   when.groups = [\"administrators\"]
   when.client = \"vpn\"
   when.networks = [\"10.0.0.0/8\"]
+  when.places = [\"DE\", \"US-CA\", \"AS3320\"]
   when.attributes = { NAS-Port-Type = \"19\" }
 
 Each past login is evaluated with the current rules and with the draft. Both use
@@ -178,7 +179,8 @@ fn tree(explanation: &Explanation, sent: &str) -> String {
     });
     let no_address = no_address(explanation.station.as_deref(), sent);
     lines.push(match &explanation.address {
-        Some(address) => format!("├─ from {address}"),
+        Some(address) if explanation.places.is_empty() => format!("├─ from {address}"),
+        Some(address) => format!("├─ from {address} ({})", explanation.places.join(", ")),
         None => format!("├─ from an unknown address: {no_address}"),
     });
     lines.push("├─ rules".to_owned());
@@ -245,6 +247,7 @@ fn mismatch_text(mismatch: &str) -> String {
         "client" => "different client".to_owned(),
         "user" => "different user name".to_owned(),
         "network" => "different network".to_owned(),
+        "place" => "different or unknown location".to_owned(),
         "group" => "the user is not in any of its groups".to_owned(),
         attribute => format!("different {attribute}"),
     }
@@ -277,6 +280,7 @@ mod tests {
             known: true,
             groups: Vec::new(),
             address: None,
+            places: Vec::new(),
             station: Some("mac_address".into()),
             rules: vec![AskedRule {
                 id: "01".into(),

@@ -12,6 +12,7 @@ use crate::{
     commands::{
         device,
         export::UserExport,
+        rating::RiskCommand,
         role::{self, Access, RoleArg},
         session,
     },
@@ -135,6 +136,8 @@ Examples:
     Enable { user: String },
     /// Unlock a user before the lockout ends
     Unlock { user: String },
+    #[command(flatten)]
+    Risk(RiskCommand),
     /// Allow a user to enrol a first token again, after a directory removed the user's only factor
     #[command(after_help = "\
 Verify the user's identity first. If users may enrol with only a password,
@@ -237,6 +240,7 @@ impl UserCommand {
             Action::RevokeDevice { device } => return device::revoke(&api, context, &device).await,
             Action::RevokeDevices { user } => return device::revoke_all(&api, context, &user).await,
             Action::Sessions { user, listing } => return session::list(&api, &user, &listing).await,
+            Action::Risk(command) => return command.run(&api, context).await,
             Action::SignOut { user, session } => return session::end(&api, context, &user, session).await,
             Action::List { listing, without_token } => {
                 let query = |page: PageQuery| UserQuery {

@@ -19,6 +19,7 @@ Examples:
   quorate application change vpn --factor totp+yubikey
   quorate application change vpn --enrol registration-code
   quorate application change payroll --refuses-trust true
+  quorate application change wiki --risk-policy standard --risk-factor code
   quorate application change vpn --max-code-failures 3 --lock-s 3600 \\
       --reject-text 'Access denied. For help, call extension 555.'
   quorate application disable vpn      # all its logins are rejected";
@@ -50,11 +51,14 @@ impl Kind for Application {
     fn text(&self) -> String {
         let usual = |text: &Option<String>| shown_or(text.as_ref(), "default");
         let approval = self.approval.as_ref().map(approval_text);
+        let risk_factors = Vec::from_iter(self.risk_factors.iter().map(factor_text));
         facts(&[
             ("application", self.name.clone()),
             ("id", self.id.clone()),
             ("state", enabled(self.enabled)),
             ("factors", factors_text(self)),
+            ("risk policy", shown_or(self.risk_policy.as_ref(), "none")),
+            ("risk factors", joined_or(&risk_factors, "none")),
             ("approval", shown_or(approval, "not needed")),
             ("login without a token", until(self.passthru_until_ms)),
             ("first token", enrolment_text(self.enrolment).to_owned()),
@@ -65,6 +69,12 @@ impl Kind for Application {
             ("challenge text", usual(&self.replies.challenge)),
             ("revision", self.revision.to_string()),
         ])
+    }
+
+    fn warnings(&self) -> Vec<String> {
+        let lacks_factors = self.risk_policy.is_some() && self.risk_factors.is_empty();
+        let warning = "Low and Moderate logins are not stepped up, because no --risk-factor is set";
+        Vec::from_iter(lacks_factors.then(|| warning.to_owned()))
     }
 
     async fn advise(&self, api: &Api, sent: &ApplicationSettings, _is_new: bool) {
@@ -121,6 +131,13 @@ pub struct Settings {
     /// Whether codes are required even in a trusted browser
     #[arg(long, value_name = "BOOL")]
     refuses_trust: Option<bool>,
+    /// Risk policy that rates each login ("" for none)
+    #[arg(long, value_name = "POLICY")]
+    risk_policy: Option<String>,
+    /// Factor that Low and Moderate logins must prove; repeat for more ("" for none). If it equals a --factor, it turns
+    /// on risk analysis for that factor. Otherwise, only step-ups ask for it [default: the application's codes]
+    #[arg(long, value_name = "FACTOR", value_delimiter = ',', value_parser = factor_or_none)]
+    risk_factor: Option<Vec<FactorArg>>,
     /// Whether to ask the user's manager to approve each login
     #[arg(long, value_name = "BOOL")]
     manager_approves: Option<bool>,
@@ -162,6 +179,7 @@ pub struct Settings {
 impl Options<ApplicationSettings> for Settings {
     fn request(self, name: Option<String>) -> Done<ApplicationSettings> {
         let factors = self.factor.into_iter().map(|factor| factor.0);
+        let filled = |all: Vec<FactorArg>| all.into_iter().map(|it| it.0).filter(|it| !it.is_empty()).collect();
         let approval = Approval {
             manager: self.manager_approves,
             group: self.approver_group,
@@ -174,6 +192,8 @@ impl Options<ApplicationSettings> for Settings {
             passthru_until_ms: self.passthru_until.as_deref().map(times::coming_ms).transpose()?,
             enrolment: self.enrol.map(Enrol::of),
             refuses_trust: self.refuses_trust,
+            risk_policy: self.risk_policy,
+            risk_factors: self.risk_factor.map(filled),
             approval: (approval != Approval::default()).then_some(approval),
             own: OwnRules {
                 max_code_failures: self.max_code_failures,
@@ -245,6 +265,13 @@ fn factor(typed: &str) -> Result<FactorArg, String> {
         })
     };
     typed.split('+').map(way).collect::<Result<_, _>>().map(FactorArg)
+}
+
+fn factor_or_none(typed: &str) -> Result<FactorArg, String> {
+    match typed {
+        "" => Ok(FactorArg(Factor::new())),
+        typed => factor(typed),
+    }
 }
 
 fn factors_text(application: &Application) -> String {

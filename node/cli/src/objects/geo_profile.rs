@@ -14,7 +14,7 @@ const DETAILS: &str = "\
 The most specific entry that matches an address applies: a network, then a
 region, then a country. Private addresses have no country, so allow them by
 network. Country data is built in (IP Geolocation by DB-IP, https://db-ip.com).
-To use regions, set geo_file in [portals].
+To use regions, add a location database with `quorate address-source`.
 
 Examples:
   quorate geo-profile create alps --allow DE,AT,CH,10.0.0.0/8

@@ -4,6 +4,7 @@
 //! subcommands `list`, `show`, `create`, `change`, `delete`, `disable` and `enable`, with `--preview`, and a question
 //! before it is deleted. `manage.rs` implements these once for all kinds.
 
+mod address_source;
 pub mod application;
 mod captcha;
 mod client;
@@ -16,6 +17,7 @@ mod oauth_client;
 mod portal;
 pub mod reply;
 mod reset_profile;
+mod risk_policy;
 mod rule;
 mod signing_key;
 mod syslog_profile;
@@ -50,6 +52,8 @@ kinds! {
     Client: Client,
     Application: Application,
     Rule: Rule,
+    RiskPolicy: RiskPolicy,
+    AddressSource: AddressSource,
     Reply: ReplyRule,
     Directory: Directory,
     Gateway: Gateway,

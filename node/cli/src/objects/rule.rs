@@ -6,7 +6,7 @@ use quorate_api::{Rule, RuleConditions, RuleSettings};
 use super::{Help, Kind, NoExtras, Options};
 use crate::{
     exit::Done,
-    options::pair,
+    options::{filled, pair},
     output::{Table, enabled, facts, joined_or},
 };
 
@@ -21,6 +21,7 @@ Examples:
       --attribute 'Called-Station-Id=*:guests'
   quorate rule create partners --group partners --network 203.0.113.0/24 \\
       --refuse
+  quorate rule create nearby --place DE,AT --application light
   quorate rule change admins --position 5
   quorate rule disable guests";
 
@@ -36,7 +37,10 @@ impl Kind for Rule {
         none: "No rules; every login uses its client's application.\nTo create one, see: quorate rule create --help",
         notes: &[
             ("list", "They are evaluated in this order"),
-            ("change", "If you give a condition, all conditions are replaced"),
+            (
+                "change",
+                "If you give a condition, all conditions are replaced, except that places are kept without --place",
+            ),
             ("disable", "Logins skip it"),
         ],
     };
@@ -67,7 +71,7 @@ impl Kind for Rule {
 #[derive(Debug, Args)]
 pub struct RuleChange {
     /// Remove all conditions, so that the rule matches every login
-    #[arg(long, conflicts_with_all = ["client", "group", "user", "network", "attribute"])]
+    #[arg(long, conflicts_with_all = ["client", "group", "user", "network", "place", "attribute"])]
     always: bool,
     #[command(flatten)]
     settings: Settings,
@@ -102,6 +106,10 @@ pub struct Settings {
     /// more
     #[arg(long, value_name = "CIDR")]
     network: Vec<String>,
+    /// Match users whose own IP address is in this country (DE), region (US-CA) or autonomous system (AS3320); repeat
+    /// for more ("" for anywhere)
+    #[arg(long, value_delimiter = ',')]
+    place: Option<Vec<String>>,
     /// Match requests with this attribute, such as NAS-Port-Type=19; repeat for more, all of which must match
     #[arg(long, value_name = "NAME=VALUE", value_parser = pair("NAS-Port-Type=19"))]
     attribute: Vec<(String, String)>,
@@ -120,6 +128,7 @@ impl Options<RuleSettings> for Settings {
             groups: self.group,
             user: self.user,
             networks: self.network,
+            places: self.place.map(filled),
             attributes: self.attribute.into_iter().collect(),
         };
         Ok(RuleSettings {
@@ -142,6 +151,11 @@ fn conditions(when: &RuleConditions) -> String {
     if !when.networks.is_empty() {
         parts.push(format!("from {}", when.networks.join(" or ")));
     }
+    parts.extend(
+        when.places
+            .iter()
+            .map(|places| format!("located in {}", places.join(" or "))),
+    );
     parts.extend(when.attributes.iter().map(|(name, value)| format!("{name} = {value}")));
     joined_or(&parts, "always")
 }

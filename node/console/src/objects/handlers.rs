@@ -86,6 +86,9 @@ impl<K: ConfiguredObject> Kind<K> {
 
     async fn impact(&self, visit: &Visit, form: &Form, exists: bool) -> Result<Html, Refused> {
         let request = self.request(visit, form)?;
+        if let Some(impact) = self.hooks.impact.filter(|_| exists) {
+            return impact(visit, request).await;
+        }
         let impact = match exists {
             true => change::preview(visit, K::CHANGE, request.clone()).await?,
             false => change::preview(visit, K::CREATE, request.clone()).await?,

@@ -61,6 +61,8 @@ pub(crate) struct Hooks<K: ConfiguredObject> {
     /// The response after an object is added.
     pub(crate) created: for<'a> fn(&'a Visit, K::Created) -> Pending<'a, Response>,
     pub(crate) trial: Option<Trial>,
+    /// Replaces the preview of a change, for a kind whose effects the check for lockouts does not see.
+    pub(crate) impact: Option<Evaluate>,
 }
 
 /// Tries a draft on past logins while it is typed.
@@ -68,8 +70,11 @@ pub(crate) struct Trial {
     /// The place in the form for the result, given the address that computes it.
     pub(crate) field: fn(&str) -> Field,
     /// The result for this request.
-    pub(crate) run: for<'a> fn(&'a Visit, Value) -> Pending<'a, Html>,
+    pub(crate) run: Evaluate,
 }
+
+/// Shows what a request would do.
+pub(crate) type Evaluate = for<'a> fn(&'a Visit, Value) -> Pending<'a, Html>;
 
 pub(crate) type Pending<'a, T> = Pin<Box<dyn Future<Output = Result<T, Refused>> + Send + 'a>>;
 
@@ -80,6 +85,7 @@ impl<K: ConfiguredObject<Created = K>> Hooks<K> {
         overview: |_, _| Box::pin(async { Ok(Html::default()) }),
         created: |visit, object| Box::pin(async move { change::saved(visit, &address::<K>(object.id())) }),
         trial: None,
+        impact: None,
     };
 }
 

@@ -2,6 +2,7 @@
 
 mod access;
 mod account;
+mod address_sources;
 mod alerts;
 mod appearance;
 mod applications;
@@ -29,9 +30,11 @@ mod pending;
 mod person;
 mod policy;
 mod portals;
+mod ratings;
 mod reply_rules;
 mod reports;
 mod reset_profiles;
+mod risk_policies;
 mod rules;
 mod search;
 mod sessions;
@@ -68,6 +71,7 @@ static MENU: &Menu = &[
         Entry::Objects(&clients::CLIENTS, "server"),
         Entry::Objects(&applications::APPLICATIONS, "grid"),
         Entry::Objects(&rules::RULES, "branch"),
+        Entry::Objects(&risk_policies::RISK_POLICIES, "warning"),
         Entry::Objects(&reply_rules::REPLY_RULES, "reply"),
         Entry::Page(t("Policy"), "/policy", "sliders", ReadConfiguration),
         Entry::Page(t("Weakest ways in"), "/weakest", "shield", ReadConfiguration),
@@ -84,6 +88,7 @@ static MENU: &Menu = &[
         Entry::Objects(&directories::DIRECTORIES, "book"),
         Entry::Objects(&gateways::GATEWAYS, "mail"),
         Entry::Page(t("Message templates"), "/texts", "message", ReadConfiguration),
+        Entry::Objects(&address_sources::ADDRESS_SOURCES, "globe"),
     ]),
     (Some(t("System")), &[
         Entry::Page(t("Cluster"), "/cluster", "cluster", ReadCluster),
@@ -145,6 +150,7 @@ fn routes(console: &Arc<Console>) -> Routes {
     routes = pending::routes(routes);
     routes = person::routes(routes);
     routes = policy::routes(routes);
+    routes = ratings::routes(routes);
     routes = reports::routes(routes);
     routes = search::routes(routes);
     routes = setup::routes(routes);

@@ -15,6 +15,7 @@ use crate::prelude::Text;
 /// The start of a file's path, the schemas that its forms send, and the schemas that they show. The first match counts.
 const FORMS: &[(&str, &str, &str)] = &[
     ("access", "ChangeRole CreateApiToken", "RoleRule ApiToken"),
+    ("address_sources", "AddressSourceSettings", "AddressSource"),
     ("applications", "ApplicationSettings", "Application"),
     ("audit", "SetRetention", "Retention"),
     ("captchas", "CaptchaSettings ChangeConsole", "Captcha ConsoleSettings"),
@@ -35,6 +36,7 @@ const FORMS: &[(&str, &str, &str)] = &[
     ("portals", "PortalSettings", "Portal"),
     ("reply_rules", "ReplyRuleSettings", "ReplyRule"),
     ("reset_profiles", "ResetProfileSettings", "ResetProfile"),
+    ("risk_policies", "RiskPolicySettings", "RiskPolicy"),
     ("rules", "RuleSettings", "Rule"),
     ("signing_keys", "SigningKeySettings", "SigningKey"),
     ("texts", "SetText SetDefaultLanguage", "MessageText DefaultLanguage"),
@@ -54,11 +56,11 @@ const FORMS: &[(&str, &str, &str)] = &[
 const SHORTHANDS: &str = "code generated kinds limit message profile written";
 
 /// Fields that a handler takes out of its form and does not send under this name.
-const NOT_SENT: &str = "expected_head file lacking owner protocol value";
+const NOT_SENT: &str = "expected_head file lacking owner protocol risk_switch step_up value";
 
 /// Fields that the API accepts but does not show.
 const NOT_SHOWN: &str = "account_password code codes keep_current mail mobile password pin \
-    retire_previous_secrets secret secret_key valid_days";
+    retire_previous_secrets secret secret_key url valid_days";
 
 #[test]
 fn every_kind_of_object_is_in_the_menu_once() {

@@ -37,9 +37,12 @@ pub(crate) fn step(step: &WayStep) -> Text {
         WayAction::ReplaceToken => t("Replace a token"),
     };
     let action = action.with("name", &step.at);
-    match &step.network {
-        Some(network) => t("{step} from {network}").with("step", action).with("network", network),
-        None => action,
+    let source = Vec::from_iter(step.network.iter().chain(&step.place));
+    match source.is_empty() {
+        false => t("{step} from {network}")
+            .with("step", action)
+            .with("network", Text::list(source)),
+        true => action,
     }
 }
 

@@ -6,8 +6,8 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     configured::{
-        ApplicationId, CaptchaId, ClientId, DirectoryId, GatewayId, GeoProfileId, OauthClientId, PortalId, ReplyRuleId,
-        ResetProfileId, RuleId, SigningKeyId, SyslogProfileId,
+        AddressSourceId, ApplicationId, CaptchaId, ClientId, DirectoryId, GatewayId, GeoProfileId, OauthClientId,
+        PortalId, ReplyRuleId, ResetProfileId, RiskPolicyId, RuleId, SigningKeyId, SyslogProfileId,
     },
     ids::{ApiTokenId, DeviceId, TokenId, UserId},
 };
@@ -338,6 +338,30 @@ pub enum ChangeKind {
     EnableOauthClient,
     #[n(234)]
     DeleteOauthClient,
+    #[n(235)]
+    CreateRiskPolicy,
+    #[n(236)]
+    ChangeRiskPolicy,
+    #[n(237)]
+    DisableRiskPolicy,
+    #[n(238)]
+    EnableRiskPolicy,
+    #[n(239)]
+    DeleteRiskPolicy,
+    #[n(250)]
+    ClearRisk,
+    #[n(251)]
+    SetTrip,
+    #[n(240)]
+    CreateAddressSource,
+    #[n(241)]
+    ChangeAddressSource,
+    #[n(242)]
+    DisableAddressSource,
+    #[n(243)]
+    EnableAddressSource,
+    #[n(244)]
+    DeleteAddressSource,
 }
 
 /// The object of a change. Do not reorder the variants: a restore writes audit records in their order.
@@ -391,6 +415,10 @@ pub enum Object {
     SigningKey(#[n(0)] SigningKeyId),
     #[n(43)]
     OauthClient(#[n(0)] OauthClientId),
+    #[n(44)]
+    RiskPolicy(#[n(0)] RiskPolicyId),
+    #[n(45)]
+    AddressSource(#[n(0)] AddressSourceId),
 }
 
 impl fmt::Display for Object {
@@ -416,7 +444,9 @@ impl fmt::Display for Object {
             Object::SyslogProfile(id) => id.fmt(f),
             Object::ReplyRule(id) => id.fmt(f),
             Object::SigningKey(id) => id.fmt(f),
+            Object::RiskPolicy(id) => id.fmt(f),
             Object::OauthClient(id) => id.fmt(f),
+            Object::AddressSource(id) => id.fmt(f),
         }
     }
 }

@@ -12,6 +12,7 @@ use crate::{
     outcome::Verdict,
     plan::Waiver,
     records::{Channel, KeyAct, PhoneAnswer, Report, User},
+    risk::RiskAction,
     state::State,
 };
 
@@ -340,6 +341,9 @@ pub struct LoginEntry {
     /// Who approved it, if anyone did.
     #[n(14)]
     pub approvers: Option<Box<[UserId]>>,
+    /// What the risk policy did. The rating is among the facts.
+    #[n(15)]
+    pub risk: Option<RiskAction>,
 }
 
 /// Logins that were rejected beyond a budget.

@@ -97,6 +97,11 @@ impl Values {
         self.put("must_change_password", flag(user.must_change_password));
         self.put("pin", user.pin.as_ref().and_then(|pin| secret(&pin.verifier)));
         self.put("locked_until_ms", user.locked_until_ms.and_then(time));
+        if let Some(trip) = state.risk().history(user.id).and_then(|it| it.trip.as_ref()) {
+            self.put("trip.countries", list(&trip.countries));
+            self.put("trip.from_ms", time(trip.from_ms));
+            self.put("trip.until_ms", time(trip.until_ms));
+        }
         self.put("had_factor", user.had_factor.then_some(true).and_then(flag));
         self.put("address_wait_until_ms", user.address_wait_until_ms.and_then(time));
         if let Some(local) = &user.local {

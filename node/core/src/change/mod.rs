@@ -20,6 +20,7 @@ mod person;
 mod policy;
 mod relink;
 mod retention;
+mod risk;
 mod session;
 mod text;
 mod token;
@@ -45,6 +46,7 @@ pub use self::{
     policy::SetPolicy,
     relink::RelinkUser,
     retention::SetRetention,
+    risk::{ClearRisk, SetTrip},
     session::EndSessions,
     text::{RemoveText, SetDefaultLanguage, SetText},
     token::{
@@ -60,11 +62,11 @@ pub use self::{
 use crate::{
     audit::{ChangeKind, Object},
     configured::{
-        ApplicationId, ApplicationSettings, CaptchaId, CaptchaSettings, ClientId, ClientSettings, DirectoryId,
-        DirectorySettings, GatewayId, GatewaySettings, GeoProfileId, GeoProfileSettings, OauthClientId,
-        OauthClientSettings, PortalId, PortalSettings, ReplyRuleId, ReplyRuleSettings, ResetProfileId,
-        ResetProfileSettings, RuleId, RuleSettings, SigningKeyId, SigningKeySettings, SyslogProfileId,
-        SyslogProfileSettings,
+        AddressSourceId, AddressSourceSettings, ApplicationId, ApplicationSettings, CaptchaId, CaptchaSettings,
+        ClientId, ClientSettings, DirectoryId, DirectorySettings, GatewayId, GatewaySettings, GeoProfileId,
+        GeoProfileSettings, OauthClientId, OauthClientSettings, PortalId, PortalSettings, ReplyRuleId,
+        ReplyRuleSettings, ResetProfileId, ResetProfileSettings, RiskPolicyId, RiskPolicySettings, RuleId,
+        RuleSettings, SigningKeyId, SigningKeySettings, SyslogProfileId, SyslogProfileSettings,
     },
     event::{AdminEvent, Event},
     ids::{Revision, Sealed, UserId},
@@ -339,6 +341,32 @@ with_dispatch! {
         EnableOauthClient(#[n(0)] Enable<OauthClientId>),
         #[n(234)]
         DeleteOauthClient(#[n(0)] Delete<OauthClientId>),
+        #[n(240)]
+        CreateAddressSource(#[n(0)] Create<AddressSourceId, AddressSourceSettings>),
+        #[n(241)]
+        ChangeAddressSource(#[n(0)] Configure<AddressSourceId, AddressSourceSettings>),
+        #[n(242)]
+        DisableAddressSource(#[n(0)] Disable<AddressSourceId>),
+        #[n(243)]
+        EnableAddressSource(#[n(0)] Enable<AddressSourceId>),
+        #[n(244)]
+        DeleteAddressSource(#[n(0)] Delete<AddressSourceId>),
+        #[n(235)]
+        CreateRiskPolicy(#[n(0)] Create<RiskPolicyId, RiskPolicySettings>),
+        #[n(236)]
+        ChangeRiskPolicy(#[n(0)] Configure<RiskPolicyId, RiskPolicySettings>),
+        #[n(237)]
+        DisableRiskPolicy(#[n(0)] Disable<RiskPolicyId>),
+        #[n(238)]
+        EnableRiskPolicy(#[n(0)] Enable<RiskPolicyId>),
+        #[n(239)]
+        DeleteRiskPolicy(#[n(0)] Delete<RiskPolicyId>),
+        /// Clears a false alarm about a user.
+        #[n(250)]
+        ClearRisk(#[n(0)] ClearRisk),
+        /// Announces or cancels a user's trip.
+        #[n(251)]
+        SetTrip(#[n(0)] SetTrip),
         #[n(83)]
         CreatePortal(#[n(0)] Create<PortalId, PortalSettings>),
         #[n(84)]

@@ -1,6 +1,6 @@
 //! What every verdict carries: the revisions that the login was judged by, and the facts for the audit.
 
-use std::net::IpAddr;
+use std::{net::IpAddr, sync::Arc};
 
 use minicbor::{Decode, Encode};
 
@@ -10,6 +10,7 @@ use crate::{
     level::Level,
     limits,
     records::{Attribute, Browser, UserName},
+    risk::{Location, Rating},
 };
 
 /// How a login was judged, and by which revisions.
@@ -70,7 +71,8 @@ pub struct Evaluation {
 impl Evaluation {
     /// See [`crate::Command::required_level`].
     pub(crate) fn required_level(&self) -> Level {
-        if self.facts.method == Method::SingleSignOn || self.browser.is_some_and(|browser| browser.sso.is_some()) {
+        let has_sso = self.facts.method == Method::SingleSignOn || self.browser.is_some_and(|it| it.sso.is_some());
+        if has_sso || self.facts.location.is_some() || self.facts.rating.is_some() {
             return Level::THIRD;
         }
         match self.login.is_some() || matches!(self.facts.method, Method::Passkey | Method::QrCode) {
@@ -104,6 +106,12 @@ pub struct LoginFacts {
     /// Other attributes that rules can match: each at most once, ordered by number.
     #[n(6)]
     pub attributes: Box<[Attribute]>,
+    /// Where the user's address is. It is looked up only where rules, a risk policy or a session may need it.
+    #[n(7)]
+    pub location: Option<Location>,
+    /// The rating, if the application has a risk policy.
+    #[cbor(n(8), with = "crate::codec::shared", has_nil)]
+    pub rating: Option<Arc<Rating>>,
 }
 
 /// How the factors were transmitted.
@@ -143,6 +151,7 @@ impl LoginFacts {
         self.user_name.len() <= limits::FACT_BYTES
             && fits(&self.calling_station_id)
             && fits(&self.nas_identifier)
+            && self.rating.iter().all(|it| it.signals.len() <= limits::RISK_SIGNALS)
             && self.attributes.iter().all(listed)
             && self.attributes.is_sorted_by(|former, next| former.kind < next.kind)
     }

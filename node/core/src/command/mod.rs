@@ -312,6 +312,7 @@ Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::Replace
             Command::SetWakeUp(_) => Level::SECOND,
             Command::ResetPassword(_) => Level::SECOND,
             Command::QueueCode(queue) => queue.asker.required_level(),
+            Command::ChangeOwn(own) if matches!(own.change, OwnAction::SetTrip(_)) => Level::THIRD,
             Command::ChangeOwn(_) | Command::HoldTurn(_) | Command::TurnBackTime(_) => Level::SECOND,
             Command::BeginSession(begin) if begin.sso.is_some() => Level::THIRD,
             Command::OpenConsole

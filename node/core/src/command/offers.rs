@@ -92,9 +92,12 @@ impl Subject<'_> {
         let is_password_waived = grounds.waiver == Some(Waiver::TrustedNetwork) && !tokens.is_empty();
         (self.state.level() >= Level::THIRD).then(|| Proof {
             at_ms: self.now_ms,
+            location: self.judged.facts.location,
             has_password: match grounds.sso {
                 Some(sso) => sso.asked_password,
-                None => self.asks_for_password() && !is_password_waived,
+                None => grounds
+                    .asked_password
+                    .unwrap_or(self.asks_for_password() && !is_password_waived),
             },
             is_approved: grounds.approvers[0].is_some(),
             ..self.state.proof_of_codes(tokens, grounds.device)

@@ -175,6 +175,15 @@ pub enum Failure {
     /// A rule names groups, and the user's groups could not all be read.
     #[n(171)]
     TooManyGroups,
+    /// The login's risk is rated High.
+    #[n(172)]
+    HighRisk,
+    /// The login's risk requires a factor that the user has no token for.
+    #[n(173)]
+    NoStepUpToken,
+    /// The login's risk requires a factor that the client cannot ask for.
+    #[n(174)]
+    NoStepUpPrompt,
 }
 
 impl Failure {
@@ -225,6 +234,9 @@ impl Failure {
             Failure::NoPassword => Reason::NoPassword,
             Failure::ReplacedInDirectory => Reason::ReplacedInDirectory,
             Failure::TooManyGroups => Reason::TooManyGroups,
+            Failure::HighRisk => Reason::HighRisk,
+            Failure::NoStepUpToken => Reason::NoStepUpToken,
+            Failure::NoStepUpPrompt => Reason::NoStepUpPrompt,
         }
     }
 
@@ -237,6 +249,7 @@ impl Failure {
     pub(crate) fn required_level(self) -> Level {
         match self {
             Failure::ReplacedInDirectory | Failure::TooManyGroups => Level::THIRD,
+            Failure::HighRisk | Failure::NoStepUpToken | Failure::NoStepUpPrompt => Level::THIRD,
             Failure::LinkDenied | Failure::LinkUnopened | Failure::NoConsoleRole | Failure::PhoneQuiet => Level::SECOND,
             Failure::PasskeyInvalid | Failure::PasskeyNotAccepted => Level::SECOND,
             _ if self.is_of_device() => Level::SECOND,
@@ -342,6 +355,9 @@ impl RecordFailure {
     fn count_code(&self, subject: &Subject<'_>, user: &User) -> Result<Decided, Refusal> {
         require(subject.asks_for_code() && subject.password_settled(), Field::Judgement)?;
         if let Some(reason) = subject.barred(user) {
+            // A refusal for risk tells the helpdesk that someone has proven a factor.
+            let is_stranger = !subject.plan.follows_password() && subject.plan.risk.is_some_and(|it| it.is_refusal());
+            let reason = if is_stranger { Reason::WrongCode } else { reason };
             return Ok(reject(&self.judged, reason, Vec::new()));
         }
         let counted = match subject.plan.is_open_to_guesses {

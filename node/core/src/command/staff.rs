@@ -55,6 +55,10 @@ fn guards_staff(state: &State, event: &Event) -> bool {
         Event::Saved(ConfiguredRecord::Application(application)) => is_guarding_application(application.id),
         Event::Deleted(Object::Application(id)) => is_guarding_application(*id),
         Event::Saved(ConfiguredRecord::Rule(rule)) => names_guarded(rule) || is_guarding_rule(rule.id),
+        Event::Saved(ConfiguredRecord::RiskPolicy(policy)) => state.applications().any(|application| {
+            application.risk.as_ref().is_some_and(|it| it.policy == policy.id)
+                && is_guarding_application(application.id)
+        }),
         Event::Deleted(Object::Rule(id)) => is_guarding_rule(*id),
         // The controllers check the passwords of the directory's users, and say where their codes are sent. That
         // includes a super admin who has left, because the controllers can bring that user back.

@@ -22,6 +22,7 @@ use crate::{
     outcome::{Field, Reason, Refusal, Verdict},
     plan::{LoginContext, Plan, PlanSummary, plan},
     records::{ClientKind, Policy, User},
+    risk::RiskAction,
     state::{RememberedVerdict, SourceDigest, State},
 };
 
@@ -166,10 +167,13 @@ fn current<'a>(state: &'a State, judged: &'a Evaluation, now_ms: u64) -> Option<
     let still_recalled = judged.recalled_ms.is_none() || judged.recalled_ms == recalled_ms();
     let question = LoginContext::of_verdict(client, user.map(|user| &**user), judged, now_ms);
     // The plan by the current rules, whatever the judging node took them to be.
-    let plan = plan(state, &question).filter(|plan| {
+    let mut plan = plan(state, &question).filter(|plan| {
         let application = &plan.application;
         application.id == judged.application && application.revision == judged.application_revision
     })?;
+    if judged.browser.is_some_and(|it| it.is_stepped_up) && plan.risk == Some(RiskAction::Unchanged) {
+        plan.risk = Some(RiskAction::SteppedUp);
+    }
     let plan = match judged.facts.method {
         Method::Passkey => plan.by_passkey(),
         _ => plan,
@@ -178,7 +182,10 @@ fn current<'a>(state: &'a State, judged: &'a Evaluation, now_ms: u64) -> Option<
     let device = judged.browser.and_then(|browser| browser.device);
     let same_device = device.map(|proof| proof.device) == plan.device;
     let same_sso = judged.browser.is_some_and(|browser| browser.sso.is_some()) == plan.sso.is_some();
-    (same_device && same_sso && still_absent && same_password && still_recalled).then_some(Subject {
+    let rated_by = judged.facts.rating.as_ref().map(|it| (it.policy, it.revision));
+    let same_risk =
+        user.is_none() || rated_by == state.risk_policy_of(&plan.application).map(|it| (it.id, it.revision));
+    (same_risk && same_device && same_sso && still_absent && same_password && still_recalled).then_some(Subject {
         state,
         judged,
         now_ms,

@@ -4,8 +4,8 @@ use minicbor::{Decode, Encode};
 use quorate_message::msg;
 
 use crate::{
-    audit::values::{Values, duration, flag, labels, list, number, text, time},
-    configured::{Behavior, ClientId, Places, Record, Settings},
+    audit::values::{Held, Values, duration, flag, labels, list, number, text, time},
+    configured::{ApplicationRisk, Behavior, ClientId, ConfiguredKind, Places, Record, Reference, Settings},
     ids::identifier,
     level::Level,
     limits,
@@ -14,7 +14,7 @@ use crate::{
     records::{Approval, CodeKind, CodeKinds, Group, Policy},
     reply::ReplyKind,
     state::State,
-    violation::Violations,
+    violation::{Place, Violations},
 };
 
 identifier!(
@@ -70,6 +70,28 @@ impl Factor {
         let may_be_code = |kinds: CodeKinds| !kinds.is_empty() && !kinds.contains(CodeKind::Registration);
         let is_code = |factor: &Factor| factor.code_kinds().is_some_and(may_be_code);
         (1..=limits::FACTORS_PER_APPLICATION).contains(&factors.len()) && codes.iter().all(is_code)
+    }
+
+    /// Checks the factors that one login is asked for, in this order.
+    pub(super) fn check_chain(factors: &[Factor], place: &Place, found: &mut Violations) {
+        let takes = |kind| factors.iter().any(|factor| factor.takes(kind));
+        let mut add = |hint| found.add(place.clone(), msg::is_invalid_combination(), hint);
+        if !Factor::may_be_asked(factors) {
+            add(msg::use_valid_factors());
+        }
+        if factors.iter().filter_map(|factor| factor.code_kinds()).count() != 1 && takes(CodeKind::Passkey) {
+            add(msg::passkey_stands_alone());
+        }
+        if takes(CodeKind::Qr) && factors.last() == Some(&Factor::Password) {
+            add(msg::qr_code_comes_last());
+        }
+    }
+
+    pub(super) fn audit_value(self) -> Option<Held> {
+        match self {
+            Factor::Password => labels(["password"]),
+            Factor::Code(kinds) => labels(kinds.iter().map(|it| it.into_str())),
+        }
     }
 
     /// Whether a token of this kind can prove it, through a client that shows QR codes or not.
@@ -144,6 +166,9 @@ pub struct ApplicationSettings {
     /// Whether a trusted browser never replaces its codes.
     #[cbor(n(7), skip_if = "crate::codec::is_false")]
     pub refuses_trust: bool,
+    /// Its risk policy, and the factors of a step-up.
+    #[n(8)]
+    pub risk: Option<ApplicationRisk>,
 }
 
 impl Settings for ApplicationSettings {
@@ -159,7 +184,7 @@ impl Settings for ApplicationSettings {
         let takes_link = self.factors.iter().any(|factor| factor.takes(CodeKind::Link));
         let approvers = self.approval.iter().flat_map(|approval| &approval.group);
         match self.takes_passkey() || self.takes_qr() || takes_link || self.approval.is_some() {
-            _ if self.refuses_trust => Level::THIRD,
+            _ if self.refuses_trust || self.risk.is_some() => Level::THIRD,
             true => Level::SECOND.max(Group::required_level(approvers)),
             false => Level::FIRST,
         }
@@ -168,17 +193,8 @@ impl Settings for ApplicationSettings {
     fn check(&self, state: &State) -> Violations {
         let mut found = Violations::default();
         found.name::<ApplicationId>(&self.name);
-        if !Factor::may_be_asked(&self.factors) {
-            found.add(Field::Factors, msg::is_invalid_combination(), msg::use_valid_factors());
-        }
-        let codes = self.factors.iter().filter_map(|factor| factor.code_kinds()).count();
-        if codes != 1 && self.takes_passkey() {
-            let hint = msg::passkey_stands_alone();
-            found.add(Field::Factors, msg::is_invalid_combination(), hint);
-        }
-        if self.takes_qr() && self.factors.last() == Some(&Factor::Password) {
-            found.add(Field::Factors, msg::is_invalid_combination(), msg::qr_code_comes_last());
-        }
+        Factor::check_chain(&self.factors, &Field::Factors.into(), &mut found);
+        self.risk.iter().for_each(|risk| risk.check(self, state, &mut found));
         // Users who are let through without a token still have to prove a password.
         let has_both = self.asks_for_password() && self.factors.len() > 1;
         if self.passthru_until_ms.is_some() && !has_both {
@@ -207,8 +223,11 @@ impl Settings for ApplicationSettings {
 impl Behavior for ApplicationId {
     const MAX_COUNT: usize = limits::HAND_MADE;
     const LEVEL: Level = Level::FIRST;
+    const REFERENCES: &'static [Reference<Self>] = &[(ConfiguredKind::RiskPolicy, |application, id| {
+        application.risk.as_ref().is_some_and(|risk| risk.policy.0 == id)
+    })];
 
-    fn audit_values(application: &Application, _: &State, values: &mut Values) {
+    fn audit_values(application: &Application, state: &State, values: &mut Values) {
         let ApplicationSettings {
             name,
             factors,
@@ -218,16 +237,15 @@ impl Behavior for ApplicationId {
             replies,
             approval,
             refuses_trust,
+            risk,
         } = &application.settings;
         values.put("name", text(name));
         values.put("enabled", flag(application.enabled));
         for (place, factor) in (1..).zip(factors) {
-            let ways = match factor {
-                Factor::Password => labels(["password"]),
-                Factor::Code(kinds) => labels(kinds.iter().map(|it| it.into_str())),
-            };
-            values.put(format!("factor.{place}"), ways);
+            values.put(format!("factor.{place}"), factor.audit_value());
         }
+        risk.iter()
+            .for_each(|risk| risk.audit_values(application, state, values));
         values.put("passthru_until_ms", passthru_until_ms.and_then(time));
         let enrolment = match enrolment {
             Enrolment::Off => "off",

@@ -16,6 +16,7 @@ mod expand;
 mod record;
 mod store;
 
+mod address_source;
 mod application;
 mod captcha;
 mod client;
@@ -26,18 +27,15 @@ mod oauth_client;
 mod portal;
 mod reply_rule;
 mod reset_profile;
+mod risk_policy;
 mod rule;
 mod signing_key;
 mod syslog_profile;
 
 use std::sync::Arc;
 
-pub(crate) use self::{
-    any::AnyRecord,
-    behavior::{Behavior, RecordOf, Reference, Registered, Secrets},
-    store::{Rank, Store},
-};
 pub use self::{
+    address_source::*,
     application::*,
     behavior::Configured,
     captcha::*,
@@ -50,9 +48,15 @@ pub use self::{
     record::{Places, Record, Settings},
     reply_rule::*,
     reset_profile::*,
+    risk_policy::*,
     rule::*,
     signing_key::*,
     syslog_profile::*,
+};
+pub(crate) use self::{
+    any::AnyRecord,
+    behavior::{Behavior, RecordOf, Reference, Registered, Secrets},
+    store::{Rank, Store},
 };
 use crate::{
     audit::{ChangeKind, Object},
@@ -146,5 +150,17 @@ expand::kinds! {
         table: 103,
         state: [oauth_client, oauth_client_by_name, oauth_clients],
         changes: [CreateOauthClient, ChangeOauthClient, DisableOauthClient, EnableOauthClient, DeleteOauthClient],
+    }
+    RiskPolicy(RiskPolicyId, RiskPolicySettings) {
+        table: 104,
+        state: [risk_policy, risk_policy_by_name, risk_policies],
+        changes: [CreateRiskPolicy, ChangeRiskPolicy, DisableRiskPolicy, EnableRiskPolicy, DeleteRiskPolicy],
+    }
+    AddressSource(AddressSourceId, AddressSourceSettings) {
+        table: 105,
+        state: [address_source, address_source_by_name, address_sources],
+        changes: [
+            CreateAddressSource, ChangeAddressSource, DisableAddressSource, EnableAddressSource, DeleteAddressSource
+        ],
     }
 }

@@ -12,6 +12,7 @@ use crate::{
     outcome::Field,
     permissions::Permission,
     records::{AttributeKind, Cidr, Group},
+    risk::PlaceTest,
     state::State,
     violation::Violations,
 };
@@ -64,7 +65,10 @@ impl Settings for RuleSettings {
     }
 
     fn required_level(&self) -> Level {
-        Group::required_level(&self.when.groups)
+        match self.when.places.is_empty() {
+            true => Group::required_level(&self.when.groups),
+            false => Level::THIRD,
+        }
     }
 
     fn check(&self, state: &State) -> Violations {
@@ -107,6 +111,7 @@ impl Behavior for RuleId {
             user,
             networks,
             attributes,
+            places,
         } = when;
         values.put("name", text(name));
         values.put("enabled", flag(rule.enabled));
@@ -115,6 +120,7 @@ impl Behavior for RuleId {
         values.put("groups", list(groups));
         values.put("user", list(user));
         values.put("networks", list(networks));
+        values.put("places", list(places));
         let tests = attributes
             .iter()
             .map(|test| format!("{}={}", test.kind.into_str(), test.value));
@@ -145,6 +151,9 @@ pub struct When {
     /// Requests that have all of these attributes.
     #[n(4)]
     pub attributes: Box<[AttributeTest]>,
+    /// Users whose own address is in any of these countries, regions or autonomous systems.
+    #[cbor(n(5), skip_if = "<[PlaceTest]>::is_empty")]
+    pub places: Box<[PlaceTest]>,
 }
 
 impl When {
@@ -158,6 +167,7 @@ impl When {
             found.text(Field::UserPattern, pattern);
         }
         found.networks(Field::Networks, self.networks.iter());
+        found.count(Field::Networks.named("places"), self.places.len(), limits::AREAS);
         let count = self.attributes.len();
         found.count(Field::RadiusAttributes, count, limits::ATTRIBUTES_PER_RULE);
         for test in &self.attributes {

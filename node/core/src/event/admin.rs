@@ -68,7 +68,10 @@ impl AdminEvent {
             Self::ApiTokenDeleted(token) => state.drop_api_token(*token),
             Self::PendingSaved(pending) => state.put_pending(pending.clone()),
             Self::PendingSettled(pending) => state.drop_pending(*pending),
-            Self::ChangeRecorded(entry) => state.append_audit(Entry::Changed(entry.clone())),
+            Self::ChangeRecorded(entry) => {
+                state.learn_from_change(entry);
+                state.append_audit(Entry::Changed(entry.clone()));
+            }
             Self::RequestAnswered { request, revision } => state.answer(*request, *revision, limits::ANSWER_MEMORY_MS),
             Self::AnswerKept { request, revision } => state.answer(*request, *revision, limits::CONVERSATION_MEMORY_MS),
             Self::RevisionSpent(revision) => state.spend(*revision),

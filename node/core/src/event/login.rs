@@ -99,6 +99,7 @@ impl LoginEvent {
                 if judged.client == ClientId::RESET {
                     state.note_reset_login(judged, *verdict);
                 }
+                state.learn_from_verdict(judged, tokens, *verdict, grounds.risk);
                 state.append_audit(Entry::Login(login_entry(judged, tokens, *verdict, *grounds)));
             }
             Self::CodeConsumed { token, used } => {
@@ -155,6 +156,7 @@ fn login_entry(judged: &Evaluation, tokens: &[TokenId], verdict: Verdict, ground
         waiver: grounds.waiver,
         recalled: judged.recalled_ms.is_some(),
         device: grounds.device,
+        risk: grounds.risk,
         clock_s: grounds.clock_s,
         after_restore: grounds.after_restore,
         approvers: grounds.approvers[0].map(|_| grounds.approvers.into_iter().flatten().collect()),

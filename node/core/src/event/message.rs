@@ -4,7 +4,8 @@ use crate::{
     audit::{Entry, PhoneEntry, ReportEntry, SendEntry},
     configured::GatewayId,
     ids::{Fingerprint, NodeId},
-    records::{Dispatch, SentCode},
+    records::{Dispatch, PhoneAnswer, SentCode},
+    risk::Incident,
     state::{SendCount, State},
 };
 
@@ -70,6 +71,9 @@ impl MessageEvent {
             Self::PhoneAnswered(entry) => {
                 state.memory_mut().answer_question(entry.token, entry.answer);
                 state.note_strain(entry.user, entry.token);
+                if entry.answer == PhoneAnswer::Denied {
+                    state.note_incident(entry.user, Incident::DeniedPush);
+                }
                 state.append_audit(Entry::PhoneAnswered(entry.clone()));
             }
             Self::TurnTaken {

@@ -7,6 +7,7 @@ use crate::{
     configured::RememberedPassword,
     ids::{ResetId, Sealed, TokenId, UserId},
     records::{Reset, Standing, Token, User},
+    risk::Trip,
     state::{SendCount, State},
 };
 
@@ -48,10 +49,15 @@ pub enum UserEvent {
     },
     /// A password reset has begun, or taken a step.
     ResetSaved(ResetId, Reset),
+    /// The helpdesk cleared a false alarm.
+    RiskCleared(UserId),
+    /// A trip was announced or cancelled.
+    TripSet(UserId, Option<Trip>),
 }
 
 impl UserEvent {
     pub(super) fn apply(&self, state: &mut State) {
+        let now_ms = state.stamp().ms;
         match self {
             // Any change to a user can revoke the devices that were trusted before it.
             Self::UserSaved(user) => {
@@ -67,6 +73,7 @@ impl UserEvent {
             // Any administrative change to a token voids the code that was sent to its address.
             Self::TokenSaved(token) => {
                 state.withdraw_from_sessions(token.id, (token.standing == Standing::Enabled).then_some(token.user));
+                state.learn_from_token(token);
                 state.put_token(token.clone());
                 state.drop_sent_code(token.id);
             }
@@ -78,7 +85,6 @@ impl UserEvent {
             Self::WakeUpSet(phone, secret) => state.with_token(*phone, |phone| phone.secret = secret.clone()),
             Self::PreferenceNoted { user, preferred } => state.with_user(*user, |user| user.preferred = *preferred),
             Self::OwnActCounted(counts) => {
-                let now_ms = state.stamp().ms;
                 state.memory_mut().count(counts, now_ms);
             }
             Self::PasswordRemembered { user, remembered } => {
@@ -90,6 +96,8 @@ impl UserEvent {
                 user.password = Some(verifier.clone());
                 user.foreign_password = false;
             }),
+            Self::RiskCleared(user) => state.memory_mut().risk.clear(*user, now_ms),
+            Self::TripSet(user, trip) => state.memory_mut().risk.set_trip(*user, trip.clone(), now_ms),
             Self::ResetSaved(id, reset) => state.put_reset(*id, *reset),
         }
     }

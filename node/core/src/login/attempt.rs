@@ -21,6 +21,7 @@ use crate::{
     plan::{LoginContext, Plan, Refused, plan},
     records::{Browser, DeviceClaim, Pin, Policy, SentCode, StartedLogin, Token, TokenKind, User},
     reply::{ReplyKind, text_for_strangers},
+    risk::RiskAction,
     state::State,
 };
 
@@ -123,7 +124,7 @@ impl Attempt {
             (None, name) => name.as_ref().and_then(|name| state.directory_of_domain(&name.domain)),
         };
         let directory = directory.filter(|directory| directory.enabled).cloned();
-        if let Some(account) = account.as_mut().filter(|_| plan.sso.is_some()) {
+        if let Some(account) = &mut account {
             account.tokens.retain(|token| !plan.inherits_token(token.id));
         }
         let user = account.as_ref().map_or(UserId(0), |account| account.user.id);
@@ -477,6 +478,8 @@ impl Attempt {
         Conversation {
             expires_ms: self.request.received_ms.saturating_add(self.policy.challenge_ms),
             renewal: Some(renewal),
+            // The passwords need all the room, and no factor of the step-up has been asked for yet.
+            is_step_up: false,
             ..self.conversation_after(user, proofs)
         }
     }
@@ -511,6 +514,7 @@ impl Attempt {
             enrolling: None,
             kept: Box::default(),
             awaits_approval: false,
+            is_step_up: self.plan.step_up.is_some(),
         }
     }
 
@@ -556,6 +560,8 @@ impl Attempt {
                 node: request.node,
                 method: self.method,
                 attributes: request.attributes.clone(),
+                location: request.location,
+                rating: request.rating.clone(),
             },
             recalled_ms: self.judged_by_memory(),
             browser: self.browser(),
@@ -569,6 +575,7 @@ impl Attempt {
         self.request.browser.map(|browser| Browser {
             device: browser.device.filter(is_counted),
             sso: browser.sso.filter(|_| self.plan.sso.is_some()),
+            is_stepped_up: self.plan.risk == Some(RiskAction::SteppedUp),
         })
     }
 }

@@ -80,6 +80,9 @@ pub struct Conversation {
     /// Whether it belongs to a login that waits for approval. The log then knows what was proven, and until when.
     #[cbor(n(14), skip_if = "crate::codec::is_false")]
     pub(super) awaits_approval: bool,
+    /// Whether its rating has added factors. The next packet must not be rated Safe, or its answer would fit no factor.
+    #[cbor(n(15), skip_if = "crate::codec::is_false")]
+    pub is_step_up: bool,
 }
 
 /// A State attribute after the attempt to unseal it.

@@ -34,7 +34,12 @@ pub(super) fn readings(attempt: &Attempt, due: &[Factor]) -> Vec<Reading> {
         true => joined(attempt, side, *first, rest, whole.clone()),
         false => Vec::new(),
     };
-    if readings.is_empty() || (two_step && side == Side::End) {
+    // The user cannot know about a step-up, and has probably entered only the usual factors.
+    let usual = attempt.plan.step_up.as_ref().map_or(0, |it| it.usual_factors);
+    if one_step && attempt.conversation.is_none() && (2..due.len()).contains(&usual) {
+        readings.splice(..0, joined(attempt, side, *first, &due[1..usual], whole.clone()));
+    }
+    if readings.is_empty() || usual == 1 || (two_step && side == Side::End) {
         readings.push(vec![Part {
             factor: *first,
             range: whole,

@@ -1,4 +1,4 @@
-use std::net::IpAddr;
+use std::{net::IpAddr, sync::Arc};
 
 use zeroize::Zeroizing;
 
@@ -7,6 +7,7 @@ use crate::{
     ids::{ConversationId, Fingerprint, LoginDigest, NodeId, ProofDigest},
     login::PasskeyAnswer,
     records::{Attribute, Browser, UserName},
+    risk::{Location, Rating},
 };
 
 /// What a request presents to prove who the user is. It contains secrets, so it has no `Debug`.
@@ -87,4 +88,8 @@ pub struct Request {
     pub attributes: Box<[Attribute]>,
     /// The browser that the login comes from, if any.
     pub browser: Option<Browser>,
+    /// Where the user's address is.
+    pub location: Option<Location>,
+    /// The rating by [`crate::plan::risk_policy`], if there is such a policy.
+    pub rating: Option<Arc<Rating>>,
 }

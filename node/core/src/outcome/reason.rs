@@ -194,6 +194,15 @@ pub enum Reason {
     #[error("a rule names groups, and the user's groups could not all be read")]
     #[n(171)]
     TooManyGroups,
+    #[error("the login's risk is rated High")]
+    #[n(172)]
+    HighRisk,
+    #[error("the login's risk requires a factor that the user has no token for")]
+    #[n(173)]
+    NoStepUpToken,
+    #[error("the login's risk requires a factor that the client cannot ask for")]
+    #[n(174)]
+    NoStepUpPrompt,
 }
 
 impl Reason {

@@ -5,21 +5,12 @@
 //! portal what they would prove at the console, and at neither less than other users.
 
 use crate::{
-    configured::{Application, ClientId, Enrolment, Factor},
+    configured::{ClientId, Enrolment, Factor},
     level::Level,
     plan::{LoginContext, Plan, Waiver, choice::both, is_newcomer, plan},
     records::{CodeKind, CodeKinds, Role, Standing, TokenKind, User},
     state::State,
 };
-
-/// What only its owner holds. An address is weaker: others can read its messages, or have them redirected.
-const HELD: CodeKinds = CodeKinds::of(&[
-    CodeKind::Totp,
-    CodeKind::Hotp,
-    CodeKind::Yubikey,
-    CodeKind::Push,
-    CodeKind::Passkey,
-]);
 
 /// What takes the place of a factor that is lost.
 const SPARE: CodeKinds = CodeKinds::of(&[CodeKind::Recovery, CodeKind::Temporary]);
@@ -35,17 +26,20 @@ impl Plan {
         }
     }
 
-    pub(super) fn ask_as_portal(&mut self, state: &State, context: &LoginContext<'_>, base: Option<&Application>) {
+    pub(super) fn ask_as_portal(&mut self, state: &State, context: &LoginContext<'_>) {
         let Some(user) = context.user else {
             return;
         };
         let mut asked = self.application.codes();
         // Without the rule, this user would have to prove a token that they hold. The rule must not offer a way around.
-        if base.is_some_and(|base| !base.codes().iter().any(is_held))
+        if self.base.as_ref().is_some_and(|base| !base.codes().iter().any(is_held))
             && is_held(&had(state, user))
             && let Some(kinds) = asked.iter_mut().find(|kinds| is_held(kinds))
         {
-            *kinds = kinds.iter().filter(|kind| HELD.contains(kind.of_token())).collect();
+            *kinds = kinds
+                .iter()
+                .filter(|kind| CodeKinds::HELD.contains(kind.of_token()))
+                .collect();
         }
         let (needs_password, at_console) = match user.role {
             Role::User => (false, Vec::new()),
@@ -89,7 +83,14 @@ impl Plan {
 fn asked_at_console(state: &State, context: &LoginContext<'_>) -> (bool, Vec<CodeKinds>) {
     let client = state.client(ClientId::CONSOLE);
     match client.and_then(|client| plan(state, &LoginContext { client, ..*context })) {
-        Some(console) => (console.application.asks_for_password(), console.application.codes()),
+        Some(Plan { application, .. }) => {
+            let mut codes = application.codes();
+            // Otherwise a password would be enough to enrol the token for the console's step-up.
+            if let Some(risk) = application.risk.as_ref().filter(|_| codes.is_empty()) {
+                codes = risk.extra_codes.to_vec();
+            }
+            (application.asks_for_password(), codes)
+        }
         None => (true, vec![CodeKinds::CARRIED_OR_PASSKEY]),
     }
 }
@@ -102,14 +103,14 @@ fn had(state: &State, user: &User) -> CodeKinds {
 }
 
 fn is_held(kinds: &CodeKinds) -> bool {
-    HELD.iter().any(|kind| kinds.suit(kind))
+    CodeKinds::HELD.iter().any(|kind| kinds.suit(kind))
 }
 
 /// The codes that a portal asks of a user who has had a factor.
 fn own_codes(state: &State, user: &User, asked: Vec<CodeKinds>) -> Vec<CodeKinds> {
     let had = had(state, user);
     let only = match asked[..] {
-        _ if is_held(&had) && !asked.iter().any(is_held) => HELD,
+        _ if is_held(&had) && !asked.iter().any(is_held) => CodeKinds::HELD,
         [] => had,
         [only] => only,
         _ => return asked,
@@ -128,8 +129,11 @@ fn is_staff_guarded(state: &State) -> bool {
 
 /// The console's codes, without what a portal would refuse to a user with the same tokens. Unlike [`own_codes`], this
 /// adds no spare kinds that the console does not accept.
-fn staff_codes(state: &State, user: &User, mut asked: Vec<CodeKinds>) -> Vec<CodeKinds> {
-    let mut held: CodeKinds = had(state, user).iter().filter(|kind| HELD.contains(*kind)).collect();
+pub(super) fn staff_codes(state: &State, user: &User, mut asked: Vec<CodeKinds>) -> Vec<CodeKinds> {
+    let mut held: CodeKinds = had(state, user)
+        .iter()
+        .filter(|kind| CodeKinds::HELD.contains(*kind))
+        .collect();
     if held.is_empty() || !is_staff_guarded(state) {
         return asked;
     }
@@ -141,7 +145,7 @@ fn staff_codes(state: &State, user: &User, mut asked: Vec<CodeKinds>) -> Vec<Cod
     match &mut asked[..] {
         [only] if takes_held => *only = only.without(MAILED),
         [first, ..] if !takes_held => {
-            let is_weak = |kind: &CodeKind| !HELD.contains(kind.of_token());
+            let is_weak = |kind: &CodeKind| !CodeKinds::HELD.contains(kind.of_token());
             let weak: CodeKinds = first.without(SPARE).iter().filter(is_weak).collect();
             if !weak.is_empty() {
                 *first = first.without(weak).with(held);

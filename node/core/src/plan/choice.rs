@@ -85,6 +85,7 @@ fn tightened(base: &Arc<Application>, other: &Arc<Application>) -> Arc<Applicati
             passthru_until_ms: passthru.map(|it| it.passthru_until_ms).min().flatten(),
             enrolment,
             own: base.own,
+            risk: base.risk.clone(),
             refuses_trust: base.refuses_trust || other.refuses_trust || !base.asks_for_password(),
             ..identity.settings.clone()
         },

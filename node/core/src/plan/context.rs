@@ -8,6 +8,7 @@ use crate::{
     level::Level,
     login::Request,
     records::{Attribute, AttributeKind, DeviceClaim, SsoClaim, Station, Trusted, User, UserName},
+    risk::{Location, Rating},
 };
 
 /// A login, as far as rules look at it. All of it travels with the verdict, so every node makes the same plan.
@@ -28,13 +29,17 @@ pub struct LoginContext<'a> {
     pub device: Option<DeviceClaim>,
     /// The single sign-on session that a browser presents.
     pub sso: Option<SsoClaim>,
+    /// Where the user's address is, as the receiving node has looked it up.
+    pub location: Option<Location>,
+    /// The rating of the login. Without one, no risk policy applies.
+    pub rating: Option<&'a Rating>,
     /// The time, in ms since 1970.
     pub now_ms: u64,
 }
 
 impl<'a> LoginContext<'a> {
     /// For a request whose user was looked up.
-    pub(crate) fn of_request(client: &'a Client, user: Option<&'a User>, request: &'a Request, now_ms: u64) -> Self {
+    pub fn of_request(client: &'a Client, user: Option<&'a User>, request: &'a Request, now_ms: u64) -> Self {
         LoginContext {
             client,
             user,
@@ -42,6 +47,8 @@ impl<'a> LoginContext<'a> {
             calling_station_id: request.calling_station_id.as_deref(),
             nas_identifier: request.nas_identifier.as_deref(),
             attributes: &request.attributes,
+            location: request.location,
+            rating: request.rating.as_deref(),
             device: request.browser.and_then(|browser| browser.device),
             sso: request.browser.and_then(|browser| browser.sso),
             now_ms,
@@ -67,6 +74,8 @@ impl<'a> LoginContext<'a> {
             calling_station_id: None,
             nas_identifier: None,
             attributes: &[],
+            location: None,
+            rating: None,
             device: None,
             sso: None,
             now_ms,
@@ -88,6 +97,8 @@ impl<'a> LoginContext<'a> {
             calling_station_id: facts.calling_station_id.as_deref(),
             nas_identifier: facts.nas_identifier.as_deref(),
             attributes: &facts.attributes,
+            location: facts.location,
+            rating: facts.rating.as_deref(),
             device: None,
             sso: None,
             now_ms,

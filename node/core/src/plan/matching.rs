@@ -21,6 +21,8 @@ pub enum Mismatch {
     Network,
     /// The client does not report the user's address, or not in a readable form.
     NoAddress,
+    /// The user's address is in none of the places, or its location is unknown.
+    Place,
     /// This attribute has another value, or is missing.
     Attribute(AttributeKind),
     /// The user is in none of the groups.
@@ -36,6 +38,7 @@ pub(super) fn mismatch(rule: &Rule, context: &LoginContext<'_>, level: Level) ->
         user,
         networks,
         attributes,
+        places,
     } = &rule.when;
     if !rule.enabled {
         return Some(Mismatch::Disabled);
@@ -53,6 +56,13 @@ pub(super) fn mismatch(rule: &Rule, context: &LoginContext<'_>, level: Level) ->
             Some(address) if networks.iter().any(|network| network.contains(address)) => (),
             Some(_) => return Some(Mismatch::Network),
         }
+    }
+    if !places.is_empty()
+        && !context
+            .location
+            .is_some_and(|it| places.iter().any(|place| place.matches(&it)))
+    {
+        return Some(Mismatch::Place);
     }
     if let Some(test) = attributes.iter().find(|test| !holds(test, context)) {
         return Some(Mismatch::Attribute(test.kind));

@@ -4,12 +4,13 @@
 //! claims), by *explain*, and by *what-if* with draft rules. A login that no rule matches gets its client's
 //! application.
 //!
-//! Every plan takes the same four steps:
+//! Every plan takes the same five steps:
 //!
 //! 1. The rules choose an application (`choice`).
 //! 2. The kind of client waives factors, or asks for others (`waivers`, `account`).
 //! 3. The guards run (`guards`).
 //! 4. Single sign-on covers the factors that the browser has proven already (`sso`).
+//! 5. The rating of the login adds factors, or refuses it (`risk`, `step_up`).
 //!
 //! Caveats
 //! - Values of attributes are compared without regard to ASCII case. Beyond ASCII, case matters, because `decide` has
@@ -25,7 +26,9 @@ mod guards;
 mod link;
 mod matching;
 mod proof;
+mod risk;
 mod sso;
+mod step_up;
 mod waivers;
 
 use std::sync::Arc;
@@ -37,12 +40,13 @@ pub(crate) use self::matching::is_named_like;
 pub use self::{context::LoginContext, matching::Mismatch, sso::Inherited};
 use crate::{
     command::Failure,
-    configured::{Application, Client, DirectoryId, Factor, OwnRules, Rule, RuleAction, RuleId},
+    configured::{Application, Client, DirectoryId, Factor, OwnRules, RiskPolicySettings, Rule, RuleAction, RuleId},
     ids::{DeviceId, UserId},
     level::Level,
     limits,
     outcome::Reason,
     records::{ClientKind, CodeKind, CodeKinds, Group, Policy, SsoUse, Standing, TokenKind, User},
+    risk::RiskAction,
     state::State,
 };
 
@@ -56,6 +60,8 @@ pub struct Plan {
     /// The rules that were checked before it and do not apply, in order.
     pub passed: Vec<(RuleId, Mismatch)>,
     pub application: Arc<Application>,
+    /// The application that a rule without a client has tightened, if one has.
+    pub(crate) base: Option<Arc<Application>>,
     /// The application's values that replace the policy's in this login.
     pub own: OwnRules,
     /// The factors that must be proven here, in the order in which they are judged: the password first, whenever it is
@@ -81,6 +87,9 @@ pub struct Plan {
     pub device: Option<DeviceId>,
     /// The single sign-on session that covers some or all of the factors.
     pub sso: Option<Inherited>,
+    /// What the risk policy has done; none if the login was not rated.
+    pub risk: Option<RiskAction>,
+    pub(crate) step_up: Option<step_up::StepUp>,
     /// Why this login is refused, whatever is proven.
     pub refused: Option<Refused>,
 }
@@ -129,12 +138,25 @@ pub enum Refused {
     NoReset,
     /// The user has no role that may use the console.
     NoConsoleRole,
+    /// The login is rated High.
+    HighRisk,
+    /// The user has no token for the step-up.
+    NoStepUpToken,
+    /// The client cannot ask for the step-up.
+    NoStepUpPrompt,
 }
 
 impl Refused {
     /// The reason for the audit.
     pub fn reason(self) -> Reason {
         self.failure().reason()
+    }
+
+    fn is_lifted_by_passkey(self) -> bool {
+        matches!(
+            self,
+            Self::MfaRequired | Self::NoPin | Self::NoStepUpToken | Self::NoStepUpPrompt
+        )
     }
 
     pub(crate) fn failure(self) -> Failure {
@@ -147,6 +169,9 @@ impl Refused {
             Refused::NoPin => Failure::NoPin,
             Refused::NoReset => Failure::Voided,
             Refused::NoConsoleRole => Failure::NoConsoleRole,
+            Refused::HighRisk => Failure::HighRisk,
+            Refused::NoStepUpToken => Failure::NoStepUpToken,
+            Refused::NoStepUpPrompt => Failure::NoStepUpPrompt,
         }
     }
 }
@@ -166,6 +191,10 @@ pub struct PlanSummary {
     pub clock_s: Option<i32>,
     /// Whether the code is not valid yet after a restore, and only counts as used.
     pub after_restore: bool,
+    /// What the risk policy has done.
+    pub risk: Option<RiskAction>,
+    /// Whether a rated login had to prove the password, which depends on its rating.
+    pub asked_password: Option<bool>,
     /// Who has approved the login.
     pub approvers: [Option<UserId>; limits::APPROVALS_NEEDED],
 }
@@ -202,7 +231,8 @@ impl Plan {
     /// Whether a passkey may answer the challenge for the code. It need not verify its user then, so this is allowed
     /// only after a password, or the PIN of a reset.
     pub fn may_ask_passkey(&self) -> bool {
-        self.takes_passkey && (self.follows_password() || self.kind.follows_first_factor()) && self.kind.has_browser()
+        let is_taken = self.takes_passkey || (self.step_up.is_some() && self.takes(CodeKind::Passkey));
+        is_taken && (self.follows_password() || self.kind.follows_first_factor()) && self.kind.has_browser()
     }
 
     /// Whether wrong codes have locked this login.
@@ -229,6 +259,8 @@ impl Plan {
                 .find(|it| !is_implied(it))
                 .map(|(_, waiver)| waiver),
             device: self.device,
+            risk: self.risk,
+            asked_password: self.risk.map(|_| self.asks_for_password()),
             sso: self.sso.as_ref().map(|sso| SsoUse {
                 session: sso.session,
                 asked_password: self.asks_for_password(),
@@ -252,9 +284,13 @@ impl Plan {
             enrols: false,
             device: None,
             sso: None,
-            refused: self
-                .refused
-                .filter(|why| !matches!(why, Refused::MfaRequired | Refused::NoPin)),
+            step_up: None,
+            // A passkey proves every switched factor of an application that accepts it.
+            risk: self.risk.map(|action| match action {
+                RiskAction::Observed | RiskAction::Refused => action,
+                _ => RiskAction::Unchanged,
+            }),
+            refused: self.refused.filter(|why| !why.is_lifted_by_passkey()),
             ..self
         }
     }
@@ -267,6 +303,29 @@ pub fn plan(state: &State, context: &LoginContext<'_>) -> Option<Plan> {
 
 /// The plan for a login if these were the rules, in this order.
 pub fn plan_by<'a>(
+    state: &State,
+    rules: impl IntoIterator<Item = &'a Arc<Rule>>,
+    context: &LoginContext<'_>,
+) -> Option<Plan> {
+    let plan = guarded_plan(state, rules, context)?;
+    let policy = state.risk_policy_of(&plan.application).map(|it| &it.settings);
+    Some(plan.with_rating(state, context, policy))
+}
+
+/// What would be done with a rated login if the risk policy of its application had these settings.
+pub fn risk_action(state: &State, context: &LoginContext<'_>, policy: &RiskPolicySettings) -> Option<RiskAction> {
+    let plan = guarded_plan(state, state.rules(), context)?;
+    plan.with_rating(state, context, Some(policy)).risk
+}
+
+/// The policy by which a login has to be rated before it is planned.
+pub fn risk_policy<'a>(state: &'a State, context: &LoginContext<'_>) -> Option<&'a crate::RiskPolicy> {
+    let choice = choice::choose(state, state.rules(), state.kind_of(context.client), context)?;
+    state.risk_policy_of(&choice.application)
+}
+
+/// The first three steps.
+fn guarded_plan<'a>(
     state: &State,
     rules: impl IntoIterator<Item = &'a Arc<Rule>>,
     context: &LoginContext<'_>,
@@ -292,10 +351,13 @@ pub fn plan_by<'a>(
         is_open_to_guesses: false,
         device: None,
         sso: None,
+        risk: None,
+        step_up: None,
+        base: choice.base,
     };
-    let is_multi_factor = plan.apply_kind(state, context, choice.base.as_deref());
+    let is_multi_factor = plan.apply_kind(state, context);
     plan.guard(state, context, is_multi_factor);
-    plan.with_sso(state, context).or(Some(plan))
+    Some(plan)
 }
 
 fn refused(rule: Option<&Arc<Rule>>, context: &LoginContext<'_>, level: Level) -> Option<Refused> {

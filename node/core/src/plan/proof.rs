@@ -3,7 +3,7 @@
 
 use crate::{
     plan::Plan,
-    records::{CodeKinds, Proof, ProvenCode, Standing},
+    records::{Proof, ProvenCode, Standing},
     state::State,
 };
 
@@ -18,26 +18,31 @@ impl Plan {
         let counts =
             |code: &&ProvenCode| code.token.is_none_or(is_in_use) && (self.accepts_trust || !proof.is_from_trust);
         let asked = Vec::from_iter(self.factors.iter().filter_map(|factor| factor.code_kinds()));
+        let codes = Vec::from_iter(proof.codes.iter().filter(counts));
         self.application.enabled
             && self.refused.is_none()
             && !self.enrols
             && !self.factors.is_empty()
             && (proof.has_password || !self.asks_for_password())
             && (proof.is_approved || self.application.approval.is_none())
-            && has_code_for_each(&asked, &Vec::from_iter(proof.codes.iter().filter(counts)))
+            && has_one_for_each(&asked, &codes, |kinds, code| code.suits(kinds))
     }
 }
 
-/// Whether there is a different code for each factor. There are at most three factors, so every assignment is tried.
-fn has_code_for_each(asked: &[CodeKinds], codes: &[&ProvenCode]) -> bool {
-    let Some((kinds, rest)) = asked.split_first() else {
+/// Whether there is a different candidate for each factor. There are at most three factors, so every assignment is tried.
+pub(super) fn has_one_for_each<F: Copy, C: Copy>(
+    asked: &[F],
+    candidates: &[C],
+    suits: impl Fn(F, C) -> bool + Copy,
+) -> bool {
+    let Some((factor, rest)) = asked.split_first() else {
         return true;
     };
-    (0..codes.len())
-        .filter(|place| codes[*place].suits(*kinds))
+    (0..candidates.len())
+        .filter(|place| suits(*factor, candidates[*place]))
         .any(|place| {
-            let mut others = codes.to_vec();
+            let mut others = candidates.to_vec();
             others.remove(place);
-            has_code_for_each(rest, &others)
+            has_one_for_each(rest, &others, suits)
         })
 }

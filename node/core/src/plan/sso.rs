@@ -38,7 +38,10 @@ impl Plan {
             plan = self.clone();
         }
         let (covered, tokens) = match plan.is_met_by(state, &proof) {
-            true => (std::mem::take(&mut plan.factors), Vec::new()),
+            true => {
+                let (_, tokens) = plan.clone().remove_covered(&proof);
+                (std::mem::take(&mut plan.factors), tokens)
+            }
             false if plan.can_be_completed(state, user, &proof, context.now_ms) => plan.remove_covered(&proof),
             false => plan.remove_covered(&proof.with_codes_where(|_| false)),
         };
@@ -67,9 +70,13 @@ impl Plan {
         self.waived.contains(&(Factor::Password, Waiver::SingleSignOn))
     }
 
-    /// Whether single sign-on covers a factor with this token.
+    /// Whether single sign-on or a trusted browser covers a factor with this token.
     pub(crate) fn inherits_token(&self, token: TokenId) -> bool {
         self.sso.as_ref().is_some_and(|sso| sso.tokens.contains(&token))
+            || self
+                .step_up
+                .as_ref()
+                .is_some_and(|it| it.trusted_tokens.contains(&token))
     }
 
     /// Whether the token was used in a way that this login would accept too.

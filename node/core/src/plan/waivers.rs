@@ -2,7 +2,7 @@
 //! application's. The guards run afterwards, for every kind alike.
 
 use crate::{
-    configured::{Application, Enrolment, Factor},
+    configured::{Enrolment, Factor},
     level::Level,
     plan::{LoginContext, Plan, Refused, Waiver, has_never_enrolled, has_passkey, is_newcomer},
     records::{ClientKind, CodeKind, CodeKinds, FactorKind, Proof, Role, TokenKind, Trusted, is_multi_factor},
@@ -11,7 +11,7 @@ use crate::{
 
 impl Plan {
     /// Returns whether the login counts as more than one factor.
-    pub(super) fn apply_kind(&mut self, state: &State, context: &LoginContext<'_>, base: Option<&Application>) -> bool {
+    pub(super) fn apply_kind(&mut self, state: &State, context: &LoginContext<'_>) -> bool {
         let (is_multi_factor, may_enrol) = match self.kind {
             ClientKind::Radius | ClientKind::Api | ClientKind::LoginPage => {
                 (self.waive_as_configured(state, context), true)
@@ -25,7 +25,7 @@ impl Plan {
                 (self.waive_as_configured(state, context), true)
             }
             ClientKind::Portal => {
-                self.ask_as_portal(state, context, base);
+                self.ask_as_portal(state, context);
                 // A newcomer is here to get a second factor.
                 let is_new = context.user.is_some_and(|user| is_newcomer(state, user));
                 (self.factors.len() > 1 || is_new, false)
@@ -58,7 +58,7 @@ impl Plan {
     }
 
     /// Entra ID has no name for these methods, so it would refuse them after the user has proven one.
-    fn ask_as_external_mfa(&mut self) {
+    pub(super) fn ask_as_external_mfa(&mut self) {
         for factor in &mut self.factors {
             if let Factor::Code(kinds) = factor {
                 *kinds = kinds.without(CodeKinds::of(&[CodeKind::Email, CodeKind::Link, CodeKind::Static]));

@@ -11,6 +11,7 @@ use crate::{
     outcome::Field,
     plan::{self, Waiver},
     records::{Group, PhoneQuestion, SsoUse, User},
+    risk::{Rating, RiskAction},
     state::State,
     violation::Violations,
 };
@@ -186,6 +187,13 @@ pub(crate) struct Proven {
     pub offers_trust: bool,
     #[n(10)]
     pub sso: Option<SsoUse>,
+    /// The packet that concludes the login may come from elsewhere, and have another rating.
+    #[cbor(n(11), with = "crate::codec::shared", has_nil)]
+    pub rating: Option<std::sync::Arc<Rating>>,
+    #[n(12)]
+    pub risk: Option<RiskAction>,
+    #[n(13)]
+    pub asked_password: Option<bool>,
 }
 
 /// Where a waiting login stands.

@@ -105,6 +105,14 @@ impl CodeKinds {
 
     /// A passkey.
     pub(crate) const PASSKEY: CodeKinds = CodeKinds::of(&[CodeKind::Passkey]);
+    /// What only its owner holds. An address is weaker: others can read its messages, or have them redirected.
+    pub(crate) const HELD: CodeKinds = CodeKinds::of(&[
+        CodeKind::Totp,
+        CodeKind::Hotp,
+        CodeKind::Yubikey,
+        CodeKind::Push,
+        CodeKind::Passkey,
+    ]);
     /// What arrives in a message.
     pub(crate) const SENT: CodeKinds =
         CodeKinds::of(&[CodeKind::Email, CodeKind::Sms, CodeKind::Voice, CodeKind::Registration]);

@@ -50,6 +50,9 @@ pub struct Browser {
     /// The single sign-on session that the login relies on.
     #[n(1)]
     pub sso: Option<SsoClaim>,
+    /// In a verdict: whether the login was stepped up. `decide` cannot tell if the step-up only set one of these aside.
+    #[cbor(n(2), skip_if = "crate::codec::is_false")]
+    pub is_stepped_up: bool,
 }
 
 /// A trusted device.

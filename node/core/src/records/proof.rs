@@ -6,6 +6,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     ids::TokenId,
     records::{CodeKinds, Token},
+    risk::Location,
     state::State,
 };
 
@@ -27,6 +28,10 @@ pub struct Proof {
     /// Whether approvers have approved the login.
     #[n(4)]
     pub is_approved: bool,
+    /// Where the login came from. Rules test this for as long as the proof is used, because `decide` cannot look
+    /// addresses up.
+    #[n(5)]
+    pub location: Option<Location>,
 }
 
 /// One code of a proof.

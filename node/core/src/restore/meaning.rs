@@ -110,6 +110,8 @@ impl ChangeKind {
             Kind::IssueSignInLink          => Nothing,
             Kind::RedeemSignInLink         => Nothing,
             Kind::EndSession               => Nothing,
+            Kind::ClearRisk                => Nothing,
+            Kind::SetTrip                  => Nothing,
             Kind::EnrolPhone               => Nothing,
         }
     }

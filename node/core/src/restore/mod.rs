@@ -4,7 +4,7 @@
 //! more, whether it was used or not (`tokens.rs`): time-based codes are valid only from now on, counter-based tokens
 //! are suspended until they show a code, and written codes are used up. Everything in progress is void: remembered
 //! requests, conversations, sent codes, sessions, trusted devices, remembered passwords and join tokens. Pending
-//! changes are taken back.
+//! changes are taken back. The risk history starts again, because it may include logins that were reported later.
 //!
 //! A user who enrolled a first token after the backup has none again. So that no one can take such a user's place with
 //! only the password, applications no longer let users without a token through, and first tokens require a registration
@@ -174,7 +174,15 @@ fn end_password_only_access(state: &mut State) -> Vec<ApplicationId> {
     for application in &found {
         let mut narrowed = Application::clone(application);
         if !application.asks_for_code() {
-            narrowed.settings.factors = [Factor::Password, Factor::ANY_CODE].into();
+            let mut code = Factor::ANY_CODE;
+            // The code of the step-up becomes the usual one, or users would need two tokens.
+            if let Some(risk) = &mut narrowed.settings.risk
+                && let Some((first, rest)) = risk.extra_codes.split_first()
+            {
+                code = Factor::Code(*first);
+                (risk.codes, risk.extra_codes) = ([0].into(), rest.into());
+            }
+            narrowed.settings.factors = [Factor::Password, code].into();
         }
         if application.enrols_by_password() {
             narrowed.settings.enrolment = Enrolment::ByRegistrationCode;

@@ -49,6 +49,9 @@ impl<K: Digits, V: Clone> Expiring<K, V> {
 
     pub fn insert(&mut self, key: K, value: V, expires_ms: u64) {
         if let Some(former) = self.rows.insert(key, ExpiringValue { expires_ms, value }) {
+            if former.expires_ms == expires_ms {
+                return;
+            }
             self.queue.remove(&(former.expires_ms, key));
         }
         self.queue.insert((expires_ms, key));
@@ -71,11 +74,16 @@ impl<K: Digits, V: Clone> Expiring<K, V> {
     /// Removes up to `limit` expired rows.
     pub fn prune(&mut self, now_ms: u64, limit: usize) {
         for _ in 0..limit {
-            match self.queue.get_min() {
-                Some(&(expires_ms, key)) if expires_ms <= now_ms => self.remove(&key),
-                _ => return,
+            match self.first_expired(now_ms) {
+                Some(key) => self.remove(&key),
+                None => return,
             }
         }
+    }
+
+    pub fn first_expired(&self, now_ms: u64) -> Option<K> {
+        let &(expires_ms, key) = self.queue.get_min()?;
+        (expires_ms <= now_ms).then_some(key)
     }
 
     pub fn first_expiry_ms(&self) -> Option<u64> {

@@ -31,7 +31,13 @@ impl State {
             code.token
                 .is_none_or(|id| self.token(id).is_some_and(|it| it.active_at(now_ms)))
         };
-        let plan = self.plan_on_page(grant.client, grant.user, Some(grant.source), now_ms);
+        let plan = self.plan_on_page(
+            grant.client,
+            grant.user,
+            Some(grant.source),
+            grant.proof.location,
+            now_ms,
+        );
         now_ms < self.grant_ends_ms(grant)
             && grant.device.is_none_or(|device| self.device(device).is_some())
             && plan.is_some_and(|plan| match grant.is_offline() {

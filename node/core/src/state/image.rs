@@ -87,6 +87,9 @@ mod table {
     pub const GRANTS: u8 = 99;
     pub const LOGOUTS: u8 = 100;
     pub const DEVICE_REQUESTS: u8 = 101;
+    pub const RISK_HISTORIES: u8 = 106;
+    pub const FAILED_NAMES: u8 = 107;
+    pub const CLIENTS_WITHOUT_ADDRESS: u8 = 108;
 }
 
 /// The one row that changes with every command.
@@ -124,7 +127,7 @@ impl State {
     /// Every row. The digest depends on their order, so it never changes, although a few tables are out of key order.
     pub fn rows(&self) -> impl Iterator<Item = Row> + '_ {
         let level = (self.level > Level::FIRST).then(|| (vec![table::LEVEL], codec::to_bytes(&self.level)));
-        let records = self.audit.open_records();
+        let (records, risk) = (self.audit.open_records(), self.risk());
         (level.into_iter())
             .chain(std::iter::once(self.head_row()))
             .chain(self.cluster.iter().map(|cluster| cluster_row(cluster)))
@@ -142,7 +145,7 @@ impl State {
             .chain(table_rows(table::SEALS, self.audit.seal_table()))
             .chain(shared_rows(table::SIGNATURES, self.audit.signature_table()))
             .chain(self.configured_rows(7..=17))
-            .chain(self.sent_code_rows())
+            .chain(shared_expiring_rows(table::SENT_CODES, &self.memory.sent_codes))
             .chain(table_rows(table::DISPATCHES, self.memory.dispatches.rows()))
             .chain(table_rows(table::SEND_COUNTS, self.memory.send_counts.rows()))
             .chain(self.configured_rows(18..=22))
@@ -169,6 +172,9 @@ impl State {
             .chain(table_rows(table::LOGOUTS, self.memory.logouts.rows()))
             .chain(table_rows(table::DEVICE_REQUESTS, self.memory.device_requests.rows()))
             .chain(self.configured_rows(96..=u8::MAX))
+            .chain(shared_expiring_rows(table::RISK_HISTORIES, &risk.histories))
+            .chain(table_rows(table::FAILED_NAMES, risk.failed_names.rows()))
+            .chain(table_rows(table::CLIENTS_WITHOUT_ADDRESS, risk.without_address.rows()))
     }
 
     /// Builds the state from these rows, in any order.
@@ -200,14 +206,6 @@ impl State {
         kinds.flat_map(|(table, kind)| {
             let records = self.records(kind);
             records.map(move |record| (row_key(table, &record.number()), record.to_bytes()))
-        })
-    }
-
-    fn sent_code_rows(&self) -> impl Iterator<Item = Row> {
-        self.memory.sent_codes.rows().iter().map(|(token, row)| {
-            let (value, expires_ms) = (&*row.value, row.expires_ms);
-            let row = ExpiringValue { expires_ms, value };
-            (row_key(table::SENT_CODES, token), codec::to_bytes(&row))
         })
     }
 
@@ -256,6 +254,19 @@ fn shared_rows<'a, K: Key + 'a, V: Encode<()> + 'a>(
     rows: impl IntoIterator<Item = (&'a K, &'a Arc<V>)>,
 ) -> impl Iterator<Item = Row> {
     table_rows(table, rows.into_iter().map(|(key, value)| (key, &**value)))
+}
+
+fn shared_expiring_rows<K: Key + Digits, V: Encode<()>>(
+    table: u8,
+    rows: &Expiring<K, Arc<V>>,
+) -> impl Iterator<Item = Row> {
+    rows.rows().iter().map(move |(key, row)| {
+        let (value, expires_ms) = (&*row.value, row.expires_ms);
+        (
+            row_key(table, key),
+            codec::to_bytes(&ExpiringValue { expires_ms, value }),
+        )
+    })
 }
 
 fn row_key<K: Key>(table: u8, key: &K) -> Vec<u8> {
@@ -324,6 +335,12 @@ impl StateBuilder {
             table::GRANTS => take_expiring_row(&mut state.memory.grants, key, value)?,
             table::LOGOUTS => take_expiring_row(&mut state.memory.logouts, key, value)?,
             table::DEVICE_REQUESTS => take_expiring_row(&mut state.memory.device_requests, key, value)?,
+            table::RISK_HISTORIES => {
+                let ExpiringValue { expires_ms, value } = codec::from_bytes(value)?;
+                state.memory.risk.put(read_key(key)?, value, expires_ms);
+            }
+            table::FAILED_NAMES => take_expiring_row(&mut state.memory.risk.failed_names, key, value)?,
+            table::CLIENTS_WITHOUT_ADDRESS => take_expiring_row(&mut state.memory.risk.without_address, key, value)?,
             table::CONSOLE => state.console = codec::from_bytes(value)?,
             table::LOGINS => take_expiring_row(&mut state.memory.logins, key, value)?,
             table::TURNS => take_expiring_row(&mut state.memory.turns, key, value)?,

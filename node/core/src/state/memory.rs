@@ -217,6 +217,7 @@ pub(crate) struct Memory {
     pub logins: Expiring<LoginDigest, RememberedVerdict>,
     /// Turns at gateways that take only so many messages at a time, and the nodes that hold them.
     pub turns: Expiring<(GatewayId, u64), NodeId>,
+    pub risk: crate::risk::RiskModel,
 }
 
 impl Memory {
@@ -243,6 +244,7 @@ impl Memory {
         self.session_offers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.offers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.logins.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        self.risk.prune(now_ms);
         self.turns.prune(now_ms, limits::PRUNED_PER_COMMAND);
     }
 

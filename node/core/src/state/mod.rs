@@ -19,6 +19,7 @@ mod prefetch;
 mod proofs;
 mod recent_passwords;
 mod resets;
+mod risk;
 mod sealed;
 mod sessions;
 mod sso;
@@ -34,8 +35,8 @@ use imbl::{OrdMap, OrdSet};
 pub use self::image::{DamagedImage, StateBuilder};
 pub(crate) use self::memory::{Delay, Memory, RememberedVerdict, SendCount, SourceDigest, TrustOffer};
 pub use self::sealed::SealedPlace;
-pub(crate) use self::table::Table;
 use self::{devices::Devices, networks::Networks};
+pub(crate) use self::{expiring::Expiring, table::Table};
 use crate::{
     audit::Chain,
     command::{Evaluation, RestartTurn},
@@ -314,6 +315,11 @@ impl State {
             .flat_map(|client| client.attribute_rules())
             .flat_map(|rule| &rule.if_group);
         rules.chain(clients).chain(mapped).chain(approvers).chain(replies)
+    }
+
+    /// Whether a plan can depend on the location of an address.
+    pub fn has_place_rules(&self) -> bool {
+        self.rules().any(|rule| rule.enabled && !rule.when.places.is_empty())
     }
 
     /// The user with this ID in the directory.

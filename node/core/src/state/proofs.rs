@@ -7,6 +7,7 @@ use crate::{
     ids::{DeviceId, TokenId, UserId},
     plan::{LoginContext, Plan, Refused, plan},
     records::{ClientKind, CodeKinds, Device, Proof, ProvenCode, SessionOffer, SessionRecord, Standing},
+    risk::Location,
     state::State,
 };
 
@@ -19,7 +20,7 @@ impl State {
         }
         match &session.proof {
             Some(proof) => {
-                let plan = self.plan_on_page(session.client, session.user, Some(source), now_ms);
+                let plan = self.plan_on_page(session.client, session.user, Some(source), proof.location, now_ms);
                 plan.is_some_and(|plan| plan.is_satisfied_by(self, proof))
             }
             None => !self.is_session_barred(session, source, now_ms),
@@ -29,14 +30,22 @@ impl State {
     /// Whether a session is at a login page that would refuse its user from this address, whatever was proven. Signing
     /// in again would not help.
     pub fn is_session_barred(&self, session: &SessionRecord, source: IpAddr, now_ms: u64) -> bool {
-        self.is_barred_at(session.client, session.user, source, now_ms)
+        let location = session.proof.as_ref().and_then(|proof| proof.location);
+        self.is_barred_at(session.client, session.user, source, location, now_ms)
     }
 
     /// The same for a user who has no session at the client yet.
-    pub fn is_barred_at(&self, client: ClientId, user: UserId, source: IpAddr, now_ms: u64) -> bool {
+    pub fn is_barred_at(
+        &self,
+        client: ClientId,
+        user: UserId,
+        source: IpAddr,
+        location: Option<Location>,
+        now_ms: u64,
+    ) -> bool {
         use Refused::{ByRule, NetworkBlocked, NotInGroups, TooManyGroups};
         let bars = |why| matches!(why, NetworkBlocked | ByRule | NotInGroups | TooManyGroups);
-        let plan = || self.plan_on_page(client, user, Some(source), now_ms);
+        let plan = || self.plan_on_page(client, user, Some(source), location, now_ms);
         self.client_kind(client) == Some(ClientKind::LoginPage)
             && plan().is_none_or(|plan| !plan.application.enabled || plan.refused.is_some_and(bars))
     }
@@ -102,7 +111,7 @@ impl State {
         tokens: &[TokenId],
         device: Option<DeviceId>,
     ) -> Option<Proof> {
-        let plan = self.plan_on_page(client, user, source, self.stamp.ms);
+        let plan = self.plan_on_page(client, user, source, None, self.stamp.ms);
         let asks = |what: fn(&Plan) -> bool| plan.as_ref().is_some_and(what);
         let takes_password_alone = asks(|plan| !plan.asks_for_code() && plan.refused.is_none());
         if client == ClientId::CONSOLE && tokens.is_empty() && !takes_password_alone {
@@ -122,11 +131,13 @@ impl State {
         client: ClientId,
         user: UserId,
         source: Option<IpAddr>,
+        location: Option<Location>,
         now_ms: u64,
     ) -> Option<Plan> {
         let station = source.map(|source| source.to_canonical().to_string());
         let question = LoginContext {
             calling_station_id: station.as_deref().map(str::as_bytes),
+            location,
             ..LoginContext::of_user(self.client(client)?, self.user(user)?, now_ms)
         };
         plan(self, &question)

@@ -10,7 +10,7 @@ use strum::IntoEnumIterator;
 
 use crate::{
     command::Resealed,
-    configured::{CaptchaId, ClientId, ConfiguredKind, DirectoryId, GatewayId, SigningKeyId},
+    configured::{AddressSourceId, CaptchaId, ClientId, ConfiguredKind, DirectoryId, GatewayId, SigningKeyId},
     event::{AdminEvent, ClusterEvent, Event, MessageEvent, UserEvent},
     ids::{ApiTokenId, CodeId, JoinTokenId, Sealed, TokenId, UserId},
     records::{Cluster, KeysInUse, PreviousObject, User},
@@ -56,6 +56,9 @@ pub enum SealedPlace {
     /// A private signing key.
     #[n(28)]
     SigningKey(#[n(0)] SigningKeyId),
+    /// The URL of an address source.
+    #[n(29)]
+    AddressSource(#[n(0)] AddressSourceId),
     /// An API token's verifier.
     #[n(9)]
     ApiToken(#[n(0)] ApiTokenId),
@@ -124,6 +127,7 @@ impl State {
             }
             SealedPlace::Gateway(id) => self.with_secrets(id, swap),
             SealedPlace::Captcha(id) => self.with_secrets(id, swap),
+            SealedPlace::AddressSource(id) => self.with_secrets(id, swap),
             SealedPlace::SigningKey(id) => self.with_secrets(id, swap),
             SealedPlace::ApiToken(id) => edit(self.api_tokens.get_mut(&id), |it| swap(&mut it.verifier)),
             SealedPlace::JoinToken(id) => edit(self.join_tokens.get_mut(&id), |it| swap(&mut it.secret)),

@@ -212,6 +212,8 @@ impl Memory {
         self.waiting = Expiring::default();
         self.approvers = Expiring::default();
         self.resets = Expiring::default();
+        // Logins in the future would look like impossible travel, and never expire.
+        self.risk = crate::risk::RiskModel::default();
         self.offers.expire_by(in_ms(limits::TRUST_OFFER_MS));
         self.logins.expire_by(in_ms(limits::SAME_LOGIN_MS_MAX));
         self.turns.expire_by(in_ms(limits::TURN_MS_MAX));

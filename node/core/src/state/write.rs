@@ -140,6 +140,7 @@ impl State {
                 self.drop_record(rule);
             }
             self.memory.recent_passwords.remove(&id);
+            self.memory.risk.forget(id);
             if let Some(origin) = &user.origin {
                 self.people.remove(&person_key(&user, origin));
             }

@@ -1,7 +1,7 @@
 //! The clients that an intruder can try, and the places to try each from.
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     net::{IpAddr, Ipv4Addr, Ipv6Addr},
     sync::Arc,
 };
@@ -10,6 +10,7 @@ use crate::{
     configured::{Area, AttributeTest, Client, ClientId, Place, Portal, PortalId, Rule},
     plan::LoginContext,
     records::{Attribute, AttributeKind, Cidr, ClientKind, User},
+    risk::{Location, PlaceTest},
     state::State,
 };
 
@@ -32,6 +33,8 @@ pub(super) struct ClientClass {
 pub(super) struct Approach {
     /// The narrowest named network that its address is in.
     pub network: Option<Cidr>,
+    /// The country, region or autonomous system that its address is in, if a rule names it.
+    pub place: Option<PlaceTest>,
     /// The portals that admit its address.
     pub portals: Vec<PortalId>,
     calling_station_id: Option<Box<[u8]>>,
@@ -66,7 +69,7 @@ pub(super) fn doors(state: &State) -> Vec<ClientClass> {
     doors.into_values().collect()
 }
 
-/// One approach for each combination of networks and attributes that the client or a rule tells apart.
+/// One approach for each combination of networks, places and attributes that the client or a rule tells apart.
 fn approaches(state: &State, client: &Client, kind: ClientKind) -> Vec<Approach> {
     let applies = |rule: &&Arc<Rule>| rule.enabled && rule.when.client.is_none_or(|id| id == client.id);
     let rules = Vec::from_iter(state.rules().filter(applies));
@@ -92,25 +95,59 @@ fn approaches(state: &State, client: &Client, kind: ClientKind) -> Vec<Approach>
                 Area::Country(_) | Area::Region(_) => None,
             })),
     );
-    let mut places = Vec::from_iter(addresses(&networks).map(|(address, network)| (Some(address), network)));
+    let places = places(&rules);
+    let mut sources = Vec::from_iter(addresses(&networks).map(|(address, network)| (Some(address), network)));
     // Devices need not report an address, and only they send attributes.
     let mut tests: Vec<&[AttributeTest]> = vec![&[]];
     if !kind.has_pages() {
-        places.truncate(if networks.is_empty() { 0 } else { places.len() });
-        places.push((None, None));
+        if networks.is_empty() && places.is_empty() {
+            sources.clear();
+        }
+        sources.push((None, None));
         let of_rules = rules.iter().map(|rule| &*rule.when.attributes);
         tests.extend(of_rules.filter(|tests| !tests.is_empty()));
     }
     let mut approaches = Vec::new();
-    for (address, network) in places {
+    for (address, network) in sources {
         let admitting = all_portals().filter(|it| address.is_some_and(|from| admits(state, it, from)));
         let admitting = Vec::from_iter(admitting.map(|portal| portal.id));
         if portals.is_none() || !admitting.is_empty() {
-            approaches.extend(tests.iter().map(|it| Approach::new(address, network, &admitting, it)));
+            let named = places.iter().copied().filter(|_| address.is_some());
+            for place in [None].into_iter().chain(named.map(Some)) {
+                approaches.extend(tests.iter().map(|it| Approach {
+                    place,
+                    ..Approach::new(address, network, &admitting, it)
+                }));
+            }
         }
     }
-    approaches.sort_by_key(|approach| approach.network.is_some());
+    approaches.sort_by_key(|approach| (approach.network.is_some(), approach.place.is_some()));
     approaches
+}
+
+/// One named place for each set of rules that it matches. An address can be in a named country and a named autonomous
+/// system at once, but only the first matching rule applies, and one of the two alone leads to the same rule.
+fn places(rules: &[&Arc<Rule>]) -> Vec<PlaceTest> {
+    let mut seen = BTreeSet::new();
+    let mut places = Vec::from_iter(rules.iter().flat_map(|rule| rule.when.places.iter().copied()));
+    places.retain(|place| {
+        let location = location_in(*place);
+        let matching = rules
+            .iter()
+            .filter(|rule| rule.when.places.iter().any(|it| it.matches(&location)));
+        seen.insert(Vec::from_iter(matching.map(|rule| rule.id)))
+    });
+    places
+}
+
+/// A location that is in this place, and in as few others as possible.
+fn location_in(place: PlaceTest) -> Location {
+    let (country, regions, asn) = match place {
+        PlaceTest::Country(country) => (Some(country), None, None),
+        PlaceTest::Region(country, region) => (Some(country), Some([region, 0, 0]), None),
+        PlaceTest::Network(asn) => (None, None, Some(asn)),
+    };
+    Location { country, asn, regions }
 }
 
 /// An address for each way of being inside and outside these networks, with the narrowest one that contains it.
@@ -157,6 +194,7 @@ impl Approach {
     fn new(address: Option<IpAddr>, network: Option<Cidr>, portals: &[PortalId], tests: &[AttributeTest]) -> Self {
         let mut approach = Approach {
             network,
+            place: None,
             portals: portals.to_vec(),
             calling_station_id: address.map(|address| address.to_string().into_bytes().into()),
             nas_identifier: None,
@@ -182,6 +220,7 @@ impl Approach {
             calling_station_id: self.calling_station_id.as_deref(),
             nas_identifier: self.nas_identifier.as_deref(),
             attributes: &self.attributes,
+            location: self.place.map(location_in),
             ..LoginContext::of_user(client, user, now_ms)
         }
     }

@@ -307,7 +307,12 @@ impl Position {
             .things
             .with(things.iter())
             .with(network.map(|_| Capability::Network));
-        next.steps.push(Step { action, network, fix });
+        next.steps.push(Step {
+            action,
+            network,
+            place: by.place,
+            fix,
+        });
         next
     }
 
@@ -383,6 +388,7 @@ impl Position {
         next.steps.push(Step {
             action,
             network: None,
+            place: None,
             fix: Some(Fix::HelpdeskRole),
         });
         Some(next)

@@ -10,6 +10,7 @@
 //! - It assumes that messages are delivered, that approvers can be reached, and that a passkey works at every host.
 //!   Locks and delays end by themselves, so it ignores them.
 //! - Single sign-on only moves the proof of a factor to an earlier login, so the search leaves it out.
+//! - It assumes that the intruder is rated Safe, and can come from any place that a rule names, through a VPN or proxy.
 //! - Administrators can change the configuration, so their roles are not among the things.
 
 mod capabilities;
@@ -31,6 +32,7 @@ use crate::{
     lockout::{affected_users, state_after},
     outcome::Refusal,
     records::{Cidr, Role},
+    risk::PlaceTest,
     state::State,
 };
 
@@ -66,6 +68,8 @@ pub struct Step {
     pub action: Action,
     /// The network that the intruder has to be in for it, if any.
     pub network: Option<Cidr>,
+    /// The country, region or autonomous system that the intruder has to come from, if any.
+    pub place: Option<PlaceTest>,
     /// The setting that prevents it; none if it is an ordinary login with two factors.
     pub fix: Option<Fix>,
 }

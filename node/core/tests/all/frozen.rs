@@ -163,6 +163,29 @@ fn a_single_sign_on_session_keeps_its_bytes() {
 }
 
 #[test]
+fn ratings_and_the_risk_history_keep_their_bytes() {
+    let login = samples::risk::rated_login();
+    let frozen = thaw("rating.txt", &[("login".to_owned(), login.to_bytes())]);
+    assert_eq!(Command::from_bytes(&frozen["login"]).unwrap(), login);
+
+    let mut world = World::founded(Level::THIRD);
+    world.run_lines(&[
+        "admin create-risk-policy staff ; create-application app risk=staff switched=0 extra=password,sms",
+        "admin create-client vpn modes=one ; create-rule near places=DE,US-CA,AS64500",
+        "admin create-user alice password=pw ; create-token app user=alice ; set-trip alice to=PT for=60s",
+        "login vpn alice pw{app} station=203.0.113.1 in=US-CA rated=safe",
+        "admin clear-risk alice ; set-password alice password=other",
+        "login vpn alice pw station=203.0.113.2 rated=safe",
+        "login vpn alice pw rated=low",
+    ]);
+    let frozen = thaw_rows("image_risk.txt", &world.state, |_| true);
+    for table in [104, 106, 107, 108] {
+        assert!(frozen.iter().any(|(key, _)| key[0] == table), "no row in table {table}");
+    }
+    assert!(State::from_rows(frozen).unwrap() == world.state);
+}
+
+#[test]
 fn the_tables_of_the_identity_provider_keep_their_bytes() {
     let pages = "secrets=none networks=none";
     let mut world = World::founded(Level::THIRD);

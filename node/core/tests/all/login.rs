@@ -44,6 +44,8 @@ pub fn request(client: &str, user: &str, field: &[u8]) -> Request {
         nas_identifier: None,
         attributes: Box::default(),
         browser: None,
+        location: None,
+        rating: None,
     }
 }
 

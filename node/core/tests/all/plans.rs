@@ -136,7 +136,11 @@ impl Run<'_> {
             2 => None,
             _ => return None,
         };
-        Some(Browser { device, sso: None })
+        Some(Browser {
+            device,
+            sso: None,
+            is_stepped_up: false,
+        })
     }
 
     /// True if another packet follows.
@@ -225,6 +229,8 @@ impl Run<'_> {
             device: request.browser.and_then(|browser| browser.device),
             sso: None,
             now_ms: self.world.now_ms,
+            location: None,
+            rating: None,
         };
         plan(state, &question).unwrap()
     }

@@ -19,6 +19,10 @@ messages! {
     alert_certificate_expired(name, time) = "the certificate of {name} has expired: {time}";
     alert_certificate_expires(name, time) = "the certificate of {name} expires: {time}";
     alert_login_disowned(user) = "{user} reported a login by someone else; ask the user to change their password";
+    alert_high_risk_login(user) = "a login as {user} was rated High risk; review it in the audit log";
+    alert_password_spraying(address) = "logins from {address} are failing for many different user names";
+    alert_password_spraying_from_several(count, address) =
+        "logins from {count} addresses, including {address}, are failing for many different user names";
     alert_member_down(name, time) = "the node {name} has been down since {time}";
     alert_former_node(name) =
         "the node {name} from before the recovery is running again; stop it and empty its data directory";

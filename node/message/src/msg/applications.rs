@@ -24,6 +24,7 @@ messages! {
     use_single_lines(max) = "use single lines of 1 to {max} bytes, without spaces at the start or end";
     is_not_for_rules() = "cannot be used in rules";
     use_attribute_value() = "use an address, a number or a short text";
+    use_place() = "use a country such as DE or GB, a region such as US-CA, or an AS number such as AS3320";
     reply_is_empty() = "is empty, and no message is set";
     add_attribute_or_message() = "add an attribute or a message";
     reveals_users() = "would reveal which users exist";

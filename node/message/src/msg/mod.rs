@@ -8,6 +8,7 @@
 //!
 //! The build fails if a message has no translation, or if nothing uses it.
 
+mod address_data;
 mod alerts;
 mod applications;
 mod attempts;
@@ -26,21 +27,23 @@ mod limits;
 mod passwords;
 mod portals;
 mod presets;
+mod ratings;
 mod requests;
 mod templates;
 mod tokens;
 mod users;
 
 pub use self::{
-    alerts::*, applications::*, attempts::*, changes::*, clients::*, cluster::*, directories::*, examinations::*,
-    federation::*, fields::*, gateways::*, imported_tokens::*, imported_users::*, imports::*, limits::*, passwords::*,
-    portals::*, presets::*, requests::*, templates::*, tokens::*, users::*,
+    address_data::*, alerts::*, applications::*, attempts::*, changes::*, clients::*, cluster::*, directories::*,
+    examinations::*, federation::*, fields::*, gateways::*, imported_tokens::*, imported_users::*, imports::*,
+    limits::*, passwords::*, portals::*, presets::*, ratings::*, requests::*, templates::*, tokens::*, users::*,
 };
 use crate::Declaration;
 
 /// Every message of the catalogue.
 pub fn all() -> impl Iterator<Item = &'static Declaration> {
     let subjects = [
+        address_data::DECLARED,
         alerts::DECLARED,
         applications::DECLARED,
         attempts::DECLARED,
@@ -59,6 +62,7 @@ pub fn all() -> impl Iterator<Item = &'static Declaration> {
         passwords::DECLARED,
         portals::DECLARED,
         presets::DECLARED,
+        ratings::DECLARED,
         requests::DECLARED,
         templates::DECLARED,
         tokens::DECLARED,

@@ -31,7 +31,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 pub use self::board::Board;
 pub use self::notice::{Certificates, expiry_ms, overdue_ms};
-use self::notice::{SamlCertificates, audit, clock, disk, members, of_record, quorum};
+use self::notice::{SamlCertificates, audit, clock, disk, members, of_record, quorum, spraying};
 pub use self::settings::{Alerting, Prepared, Settings};
 use crate::MonitoringError;
 use crate::report::Process;
@@ -247,6 +247,10 @@ impl Watch {
         }
         self.machine
             .observe(now_ms, &disk(&status, &self.deps.process.replica.state(), now_ms));
+        if self.rules.iter().any(|rule| rule.rule == RuleKind::PasswordSpraying) {
+            let fact = spraying(&self.deps.process.replica.state(), now_ms);
+            self.machine.observe(now_ms, &fact);
+        }
         self.observe_backup();
     }
 

@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 
 use quorate_alerts::Fact;
 use quorate_app::limits::NODE_CERTIFICATE_OVERDUE_MS;
-use quorate_app::{ArchiveStatus, AuditGrowth};
+use quorate_app::{ArchiveStatus, AuditGrowth, RiskClass};
 use quorate_core::audit::{AuditRecord, ChangeKind, Entry, LoginEntry};
-use quorate_core::{State, Verdict};
+use quorate_core::{State, Verdict, risk::RiskLevel};
 use quorate_member::identity::OWN_PURPOSE;
 use quorate_raft::RaftStatus;
 use rustls_pki_types::CertificateDer;
@@ -60,6 +60,13 @@ pub fn audit(standing: ArchiveStatus) -> Fact {
     }
 }
 
+/// The addresses that are spraying passwords.
+pub fn spraying(state: &State, now_ms: u64) -> Fact {
+    Fact::Spraying {
+        addresses: state.risk().spraying(now_ms).map(|it| it.site.to_string()).collect(),
+    }
+}
+
 /// The facts in an audit record.
 pub fn of_record(state: &State, record: &AuditRecord) -> Vec<Fact> {
     let login = match &record.entry {
@@ -76,6 +83,13 @@ pub fn of_record(state: &State, record: &AuditRecord) -> Vec<Fact> {
     if locks(state, record, login) {
         let user = quorate_app::received_text(&login.facts.user_name).into_owned();
         facts.push(Fact::Locked { user });
+    }
+    if RiskClass::of(&record.entry).any(|class| class == RiskClass::Rated(RiskLevel::High)) {
+        // The stored name, so that other spellings of it do not raise further alerts.
+        let user = login.user.and_then(|id| state.user(id));
+        facts.extend(user.map(|it| Fact::HighRisk {
+            user: it.name.to_string(),
+        }));
     }
     facts
 }

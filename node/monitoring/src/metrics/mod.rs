@@ -6,6 +6,7 @@
 
 mod consensus;
 mod node;
+mod risk;
 mod scrape;
 
 use std::sync::Arc;
@@ -111,6 +112,7 @@ impl Collector for Sources {
         consensus::collect(&mut scrape, &status);
         node::state(&mut scrape, &state);
         node::audit(&mut scrape, process, &state, status.disk.free_bytes);
+        risk::collect(&mut scrape, &state, &process.statistics.standing().rated);
         node::hashing(&mut scrape, &self.hashes.figures());
         node::certificates(&mut scrape, process);
         if let Some(schedule) = &process.backups {

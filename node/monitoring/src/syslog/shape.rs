@@ -55,13 +55,20 @@ pub fn record(state: &State, stored: &AuditRecord) -> Record {
     fact("node", told.node.map(|node| node.to_string()));
     fact("actor", told.actor.clone());
     fact("actor_name", told.actor_name.clone());
+    if let Some(risk) = &told.risk {
+        let signals = Vec::from_iter(risk.signals.iter().map(|it| format!("{}:{}", it.signal, it.points)));
+        fact("risk_level", Some(risk.level.clone()));
+        fact("risk_score", Some(risk.score.to_string()));
+        fact("risk_action", risk.action.clone());
+        fact("risk_signals", (!signals.is_empty()).then(|| signals.join(",")));
+    }
     for &name in DETAILS {
         fact(name, told.details.get(name).cloned());
     }
     Record {
         at_ms: stored.at_ms,
         kind: kind(&stored.entry),
-        text: sentence(&told, &stored.entry),
+        text: sentence(&told, &stored.entry) + &told.risk.as_ref().map(rating).unwrap_or_default(),
         name: told.kind,
         facts,
         seq: Some(stored.seq),
@@ -145,7 +152,14 @@ fn is_suspicious(reason: Reason) -> bool {
             | Reason::LinkDenied
             | Reason::PhoneDenied
             | Reason::PasskeyCopied
+            | Reason::HighRisk
     )
+}
+
+/// Continues the sentence about a login.
+fn rating(risk: &quorate_api::LoginRating) -> String {
+    let signals = String::from_iter(risk.signals.iter().map(|it| format!("; {}", it.message.text)));
+    format!(" (risk {}{signals})", risk.level)
 }
 
 fn sentence(told: &quorate_api::AuditRecord, entry: &Entry) -> String {

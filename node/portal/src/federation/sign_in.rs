@@ -61,7 +61,8 @@ pub(super) async fn page(mut call: Call<'_>) -> Handled {
         |user: &User, proven_ms| proven_ms >= request.not_before_ms && request.user.is_none_or(|id| id == user.id);
     let shared = known(sso::resume(services, browser).await)?
         .filter(|it| client.sso_portal().is_some() && counts(&it.user, it.proven_ms));
-    let own = known(resume_at(services, browser, client.id).await)?;
+    let own = known(resume_at(services, browser, client.id).await)?
+        .filter(|it| !services.sessions.needs_new_login(it, browser.source));
     let step = match own
         .filter(|it| counts(&it.user, it.authenticated_ms) && sign_in::is_done_by(services, browser, &it.user))
     {
@@ -96,7 +97,7 @@ async fn converse(
     let coverage = |shared| {
         services
             .sessions
-            .sso_coverage(shared, client, browser.source, browser.cookie(protect::TRUST_COOKIE))
+            .sso_coverage(shared, client, &browser.sign_in_at(client.id))
     };
     if request.is_passive && shared.map(coverage) != Some(SsoCoverage::Everything) {
         return Break(None);

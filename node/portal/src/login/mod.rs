@@ -151,7 +151,12 @@ async fn login(services: Arc<Services>, browser: Browser) -> Response {
 /// Sends the browser back with an answer, or shows the next page of its sign-in.
 async fn admit(services: &Services, browser: &Browser, site: &Site, shared: Option<&SingleSignOn>) -> Response {
     let mut signed_in = match resume_at(services, browser, site.client.id).await {
-        Ok(session) if sign_in::is_done_by(services, browser, &session.user) => SignedIn::from(session),
+        Ok(session)
+            if sign_in::is_done_by(services, browser, &session.user)
+                && !services.sessions.needs_new_login(&session, browser.source) =>
+        {
+            SignedIn::from(session)
+        }
         Err(SessionRefused::NoQuorum) => return NoSite::NoQuorum.show(browser),
         Ok(_) | Err(SessionRefused::Ended) => match sso::converse(
             services,

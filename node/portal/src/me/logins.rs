@@ -3,7 +3,7 @@
 use quorate_app::{LoginStory, received_text};
 use quorate_core::{State, Verdict};
 use quorate_ui::prelude::*;
-use quorate_ui::protect;
+use quorate_ui::{geography, protect};
 
 use super::{Item, list};
 use crate::enrol::account;
@@ -13,6 +13,7 @@ const REPORTED: &str = "/logins/reported";
 
 pub(super) fn routes(routes: Routes) -> Routes {
     routes
+        .own_page("/new-login/{received_ms}", show_notified)
         .own_change("/logins/{seq}/not-me", disown)
         // The session has ended by then.
         .open(REPORTED, |services, browser| async move {
@@ -53,7 +54,6 @@ fn item(state: &State, LoginStory { seq, at_ms, login, .. }: &LoginStory) -> Ite
     // The login's own source is the address of a gateway, which tells its user nothing.
     let station = login.facts.calling_station_id.as_ref();
     let from = station.map(|station| received_text(station).text());
-    let question = t("We will sign you out here and on all web pages, and notify your helpdesk.");
     Item {
         symbol: tone.name(),
         tone,
@@ -63,10 +63,36 @@ fn item(state: &State, LoginStory { seq, at_ms, login, .. }: &LoginStory) -> Ite
             Text::Joined([result].into_iter().chain(from).collect(), " · "),
         ],
         page: None,
-        more: Action::new(t("This was not me"), format!("/logins/{seq}/not-me"))
-            .confirmed(question)
-            .html(),
+        more: not_me(*seq).html(),
     }
+}
+
+fn not_me(seq: u64) -> Action {
+    let question = t("We will sign you out here and on all web pages, and notify your helpdesk.");
+    Action::new(t("This was not me"), format!("/logins/{seq}/not-me")).confirmed(question)
+}
+
+/// The page that the notice of a login from a new place links to.
+async fn show_notified(visit: Visit) -> Outcome {
+    let received_ms = visit.segment(0).parse().map_err(|_| ProblemKind::NotFound)?;
+    let (audit, state) = (&visit.services.audit, visit.state());
+    let story = account(&visit)
+        .notified_login(&visit.session, audit, received_ms)
+        .await?;
+    let seen = story.login.facts.rating.map(|it| it.sighting).unwrap_or_default();
+    let browser = seen.browser.map(|it| it.agent.to_string());
+    let facts = Facts::default()
+        .with(t("Time"), Text::Time(received_ms))
+        .optional(t("App"), state.client(story.login.client).map(|it| it.name.text()))
+        .optional(t("Location"), seen.address.map(geography::network))
+        .optional(t("Browser"), browser.filter(|name| !name.is_empty()));
+    let page = Page::new(t("Was this you?"))
+        .symbol("globe")
+        .lead(t("Someone signed in to your account from a new place."))
+        .part(facts)
+        .part(not_me(story.seq).class("danger"))
+        .part(Link::new(t("Yes, this was me"), "/").class("button"));
+    visit.show(page.part(geography::credit(&visit.services)))
 }
 
 async fn disown(visit: Visit) -> Outcome {

@@ -1,8 +1,9 @@
-//! My account: my apps, sign-in methods, sessions, trusted browsers, recent logins and language.
+//! My account: my apps, sign-in methods, sessions, trusted browsers, recent logins, trip and language.
 
 mod factors;
 mod logins;
 mod sessions;
+mod trip;
 
 use quorate_core::{Device, TokenKind};
 use quorate_ui::prelude::*;
@@ -13,7 +14,7 @@ use super::enrol::{self, ENROL, account, recovery};
 use crate::my_apps;
 
 pub(super) fn routes(routes: Routes) -> Routes {
-    logins::routes(factors::routes(routes))
+    logins::routes(factors::routes(trip::routes(routes)))
         .own_page("/", show)
         .own_change("/browsers/{id}/revoke", revoke)
         .own_change("/sessions/{id}/end", sessions::end)
@@ -52,7 +53,8 @@ async fn show(visit: Visit) -> Outcome {
         .part(Html::all(recovery::second_way(&visit, &owner)))
         .part(Html::all(sessions::card(&visit)))
         .part(Html::all(browsers(&visit)))
-        .part(logins::card(&visit).await);
+        .part(logins::card(&visit).await)
+        .part(Html::all(trip::card(&visit)));
     visit.show(page.part(language(&visit)))
 }
 

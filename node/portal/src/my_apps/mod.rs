@@ -30,7 +30,8 @@ struct Tile {
 /// The tiles for a user at this browser's address; none if there is no app to show.
 pub(crate) fn tiles(services: &Services, browser: &Browser, user: &User) -> Option<Html> {
     let (state, now_ms) = (services.administrator.state(), services.sessions.now_ms());
-    let is_open = |client: &&Client| !state.is_barred_at(client.id, user.id, browser.source, now_ms);
+    let location = services.sessions.location(browser.source);
+    let is_open = |client: &&Client| !state.is_barred_at(client.id, user.id, browser.source, location, now_ms);
     let tile = |client: &Client| {
         let home = home(client)?;
         Some(Tile {

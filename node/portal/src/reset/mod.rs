@@ -186,7 +186,7 @@ impl Resetting<'_> {
             typed: if challenge.is_some() { typed.as_str() } else { "" },
             passkey: challenge.and(passkey.as_ref()),
             challenge,
-            ..SignIn::at(door.client, self.browser.source)
+            ..self.browser.sign_in_at(door.client)
         };
         self.services.sessions.prove_for_reset(&self.ticket, entry).await
     }

@@ -19,7 +19,8 @@ use quorate_app::{
 };
 use quorate_core::login::Credential;
 use quorate_core::{
-    Actor, Appearance, ApplicationSettings, Client, ClientSettings, Factor, Fingerprint, Modes, OtpAlgorithm, otp,
+    Actor, Appearance, ApplicationRisk, ApplicationSettings, Client, ClientSettings, Factor, Fingerprint, Modes,
+    OtpAlgorithm, RiskPolicyId, RiskPolicySettings, otp,
 };
 use quorate_member::{SystemClock, random};
 use quorate_raft::WallClock;
@@ -91,9 +92,20 @@ impl Company {
             ..Appearance::default()
         };
         administrator.settings.set_appearance(actor, appearance).await?;
+        let policy = RiskPolicySettings {
+            name: "sample".into(),
+            ..RiskPolicySettings::default()
+        };
+        let policy = administrator.configured.create::<RiskPolicyId>(actor, policy).await?.id;
         let application = ApplicationSettings {
             name: "sample".into(),
             factors: [Factor::Password, Factor::ANY_CODE].into(),
+            risk: Some(ApplicationRisk {
+                policy,
+                password: false,
+                codes: [0].into(),
+                extra_codes: [].into(),
+            }),
             ..ApplicationSettings::default()
         };
         let application = administrator
@@ -195,6 +207,7 @@ impl Company {
             received: Instant::now(),
             received_ms: login.at_ms,
             browser: None,
+            seen_browser: None,
         };
         self.authenticator.authenticate(request).await.decision
     }

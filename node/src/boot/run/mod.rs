@@ -173,6 +173,9 @@ impl Node {
         let drain = drain::Steps::new(parts.drain.clone(), drain_wait, &metrics.registry)?;
         background.spawn(drain.clone().follow(stack.raft.clone()));
         background.spawn(drain::stand_in_when_needed(nodes.clone()));
+        if let Some(store) = parts.address_store.clone() {
+            background.spawn(nodes.clone().keep_address_data(store));
+        }
         let (http_stop, stopping) = watch::channel(false);
         let setup = setup::resume(config, &stack, keys, &mut background);
         let web = web(config, &parts, &stack, &metrics, nodes.clone())?;

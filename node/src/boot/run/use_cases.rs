@@ -2,13 +2,15 @@
 
 use std::sync::Arc;
 
+use quorate_adapters::address_files::AddressFolder;
 use quorate_adapters::directories::sync::SyncFailures;
 use quorate_adapters::gateways::Gateways;
 use quorate_adapters::peers::PeerHttps;
 use quorate_app::federation::IdentityProvider;
 use quorate_app::keys::Keys;
 use quorate_app::{
-    Administrator, AuditReader, Authenticator, ClientSecrets, Drain, HashQueue, Phones, Replica, Sessions,
+    AddressStore, Administrator, AuditReader, Authenticator, ClientSecrets, Deps, Drain, HashQueue, Phones, Replica,
+    Sessions,
 };
 use quorate_backup_schedule::{Schedule, Source};
 use quorate_core::NodeId;
@@ -46,6 +48,8 @@ pub(super) struct UseCases {
     pub(super) drain: Arc<Drain>,
     pub(super) sync_failures: SyncFailures,
     pub(super) drops: Arc<RecentDrops>,
+    /// A witness has none.
+    pub(super) address_store: Option<Arc<AddressStore>>,
 }
 
 impl UseCases {
@@ -96,6 +100,15 @@ impl UseCases {
             drain: Arc::default(),
             sync_failures: Arc::default(),
             drops: Arc::default(),
+            address_store: address_store(config, &deps, chores),
         })
     }
+}
+
+fn address_store(config: &Config, deps: &Deps, chores: &tokio::runtime::Handle) -> Option<Arc<AddressStore>> {
+    let folder = AddressFolder {
+        path: config.node.data_dir.join("addresses"),
+        reserve_bytes: u64::from(config.limits.disk_reserve_mib) << 20,
+    };
+    (!is_witness(&config.node.data_dir)).then(|| AddressStore::new(deps, Arc::new(folder), chores.clone()))
 }

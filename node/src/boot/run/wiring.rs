@@ -104,6 +104,7 @@ pub(super) fn process(
         outside: parts.outside.clone(),
         drain: parts.drain.clone(),
         drops: parts.drops.clone(),
+        address_store: parts.address_store.clone(),
     })
 }
 

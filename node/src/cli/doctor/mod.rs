@@ -1,5 +1,6 @@
 //! `quorate doctor`: checks whether this machine can be a node, and whether its node is healthy.
 
+mod addresses;
 mod finding;
 mod machine;
 mod members;
@@ -26,8 +27,8 @@ pub use self::finding::text;
 /// Check this machine and its node, and suggest fixes
 ///
 /// Checks file permissions, disk flush speed, the clock, ports, UDP buffers, DNS, the MTU between nodes, load
-/// balancers, the node and its cluster, and whether a single factor is enough to log in anywhere. Does not change
-/// anything.
+/// balancers, the node and its cluster, address data, and whether a single factor is enough to log in anywhere. Does
+/// not change anything.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples:
@@ -67,6 +68,7 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
             }
             buffer_bytes = receive_buffer_bytes(&api).await;
             findings.push(weakest::check(&api).await);
+            findings.extend(addresses::check(&api).await);
         }
     }
     let is_running = !answer.is_err_and(|failure| failure.exit == Exit::Unavailable);

@@ -30,6 +30,8 @@ pub fn login(client: u64, method: Method, verdict: Verdict, token: u64) -> Entry
             node: NodeId(1),
             method,
             attributes: [].into(),
+            location: None,
+            rating: None,
         },
         rule: None,
         waiver: None,
@@ -38,6 +40,7 @@ pub fn login(client: u64, method: Method, verdict: Verdict, token: u64) -> Entry
         clock_s: None,
         after_restore: false,
         approvers: None,
+        risk: None,
     })
 }
 

@@ -39,6 +39,7 @@ pub(super) enum Kind {
     Switch,
     List,
     Pairs,
+    Day,
     Moment,
     File,
     Hidden,
@@ -90,6 +91,8 @@ impl Field {
         list => List;
         /// An object, with `name = value` on each line.
         pairs => Pairs;
+        /// A date, as a text such as `2027-03-01`.
+        day => Day;
         /// Day and time; ms since 1970 in the API.
         moment => Moment;
         file => File;

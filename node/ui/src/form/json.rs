@@ -122,7 +122,7 @@ fn read_one(field: &Field, values: &Values, reader: &Reader) -> Result<Value, Te
         Kind::List => filled_lines(typed).map(|(_, line)| line).collect(),
         Kind::Verbatim => json!(typed),
         _ if text.is_empty() => field.if_empty.clone(),
-        Kind::Line | Kind::Hidden => json!(text),
+        Kind::Line | Kind::Day | Kind::Hidden => json!(text),
         Kind::Choice(_) => text.parse().map_or(json!(text), Value::Bool),
         Kind::Secret | Kind::Password => json!(typed),
         Kind::Area => json!(typed.replace("\r\n", "\n")),

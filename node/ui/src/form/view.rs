@@ -63,6 +63,7 @@ impl<'a> FieldView<'a> {
         match self.field.kind {
             Kind::Secret | Kind::Password => "password",
             Kind::Number => "number",
+            Kind::Day => "date",
             Kind::Moment => "datetime-local",
             _ => "text",
         }

@@ -1,6 +1,6 @@
 //! The translations of the bundle.
 
-use quorate_message::Message;
+use quorate_message::{Message, countries};
 
 use super::Reader;
 use crate::Translation;
@@ -11,6 +11,9 @@ pub(super) fn own(english: &'static str, reader: &Reader) -> &'static str {
 
 /// A message stays English if it has no code, or a code that only a later release knows.
 pub(super) fn message(message: &Message, reader: &Reader) -> String {
+    if let Some(name) = countries::translate(message, reader.language.tag()) {
+        return name.to_owned();
+    }
     let translated = |code| find(reader.bundle.messages, code, reader);
     let Some(text) = message.code().and_then(translated) else {
         return message.to_string();

@@ -62,6 +62,9 @@ pub(super) fn name(reason: Reason) -> Text {
         Reason::PasskeyInvalid => t("Invalid passkey"),
         Reason::PasskeyCopied => t("Passkey may be cloned"),
         Reason::PasskeyNotAccepted => t("Passkey not accepted"),
+        Reason::HighRisk => t("Risk too high"),
+        Reason::NoStepUpToken => t("No token for the step-up"),
+        Reason::NoStepUpPrompt => t("Client cannot show the step-up"),
         Reason::NoConsoleRole => t("No role for the console"),
     }
 }
@@ -123,6 +126,9 @@ pub(super) fn sentence(reason: Reason) -> Text {
         Reason::PasskeyInvalid => t("The passkey is unknown, or its response was not valid."),
         Reason::PasskeyCopied => t("The passkey’s counter did not increase, so it may have been cloned."),
         Reason::PasskeyNotAccepted => t("The application does not accept passkeys."),
+        Reason::HighRisk => t("The login was rejected because its risk was rated High."),
+        Reason::NoStepUpToken => t("The risk rating required another factor, but the user has no token for it."),
+        Reason::NoStepUpPrompt => t("The risk rating required another factor, but the client cannot prompt for it."),
         Reason::NoConsoleRole => t("The user’s role does not allow access to the console."),
     }
 }

@@ -43,6 +43,9 @@ pub(super) fn remedy(reason: Reason) -> Text {
             t("If both belong to the same individual, link the user to the new account. Otherwise, delete the user.")
         }
         NoConsoleRole => t("If this login should work, give the user a role."),
+        HighRisk => t("Identify the caller. If the login was theirs, clear the false alarm."),
+        NoStepUpToken => t("Identify the caller, then issue a temporary code or help them enrol a token."),
+        NoStepUpPrompt => t("Allow two-step logins for the client, or change the risk policy."),
         NoPin => t("Set a PIN for the user."),
         PasskeyInvalid | PasskeyNotAccepted => t("Sign in with another factor."),
         PasskeyCopied => t("Block this passkey, and have the user add a new one."),
@@ -60,10 +63,12 @@ pub(super) fn who(reason: Reason) -> Text {
         | PasswordChanged | ConversationExpired | ConversationSpent | Voided | PlanChanged | OverBudget | QueueFull
         | PasswordExpired | NotEnrolled | LinkUnopened | ApprovalDenied | ApprovalExpired | PhoneDenied
         | LinkDenied | PhoneSilent | PhoneQuiet | ClockOff | PasskeyInvalid | PasskeyNotAccepted => t("The user"),
-        NoToken | SendLimit | NotValidYet | Locked | PasswordDelayed | PasskeyCopied => t("The helpdesk"),
+        NoToken | SendLimit | NotValidYet | Locked | PasswordDelayed | PasskeyCopied | HighRisk | NoStepUpToken => {
+            t("The helpdesk")
+        }
         NoApprover | UserDisabled | ClientDisabled | ApplicationDisabled | UnreadableState | ConversationMismatch
         | NothingToProve | MfaRequired | NetworkBlocked | RefusedByRule | NotInGroups | TooManyGroups
-        | ReplacedInDirectory | NoConsoleRole | NoPin => t("An administrator"),
+        | ReplacedInDirectory | NoConsoleRole | NoPin | NoStepUpPrompt => t("An administrator"),
         ChapUsed | MsChapUsed | EapUsed | NoPassword => t("The device administrator"),
         DisabledInDirectory | LockedInDirectory | ExpiredInDirectory | NotPermittedNow => {
             t("The directory administrator")

@@ -41,11 +41,13 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<AuditPage> {
 }
 
 pub(crate) fn filter(state: &State, query: &AuditQuery) -> Result<AuditFilter, Failure> {
+    let risk = query.risk.as_deref().map(str::parse).transpose();
     let mut filter = AuditFilter {
         client: query.client.as_deref().map(|text| client(state, text)).transpose()?,
         result: query.result.map(LoginResult::internal),
         reason: query.reason.clone(),
         method: query.method.clone(),
+        risk: risk.map_err(|_| Failure::field("risk", msg::is_invalid(), msg::use_risk_level()))?,
         kind: query.kind.clone(),
         since_ms: query.since_ms,
         until_ms: query.until_ms,

@@ -85,6 +85,8 @@ fn api_login(asked: JudgeLogin) -> Result<ApiLogin, Failure> {
         browser: asked.browser.map(|browser| ApiBrowser {
             device: browser.device.as_ref().map(clear),
             remember_as: browser.remember_as,
+            user_agent: browser.user_agent,
+            cookie: browser.cookie.as_ref().map(clear),
         }),
         idempotency_key: asked.idempotency_key,
     })

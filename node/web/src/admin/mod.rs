@@ -1,6 +1,7 @@
 //! The handlers under `/api/v1`, one file per subject. Each parses the request, calls the use case in
 //! `quorate-app`, and formats the result. They contain no business rules.
 
+pub(crate) mod address_data;
 pub(crate) mod api_tokens;
 pub(crate) mod audit;
 pub(crate) mod authority;
@@ -27,8 +28,10 @@ mod password_rules;
 pub(crate) mod pending;
 pub(crate) mod plans;
 pub(crate) mod policy;
+pub(crate) mod ratings;
 pub(crate) mod relink;
 pub(crate) mod restart_turn;
+pub(crate) mod risk_what_if;
 pub(crate) mod roles;
 pub(crate) mod sessions;
 pub(crate) mod statistics;

@@ -42,11 +42,12 @@ pub(crate) async fn what_if(call: Call<WhatIf>) -> Answer<WhatIfAnswer> {
         until_ms: asked.until_ms,
         from: asked.after.unwrap_or(0),
     };
-    let answer = call.site.administrator.analysis.what_if(&call.site.audit, &spec).await;
-    let answer = answer.map_err(|error| match error {
-        WhatIfError::Admin(error) => Failure::from(error),
-        WhatIfError::Audit(error) => Failure::from(error),
-    })?;
+    let answer = call
+        .site
+        .administrator
+        .analysis
+        .what_if(&call.site.audit, &spec)
+        .await?;
     let state = call.site.replica.state();
     let changes = answer.changes.into_iter().map(|(rerouted, logins)| WhatIfChange {
         user: rerouted.user,
@@ -62,6 +63,15 @@ pub(crate) async fn what_if(call: Call<WhatIf>) -> Answer<WhatIfAnswer> {
         unavailable: answer.unavailable,
         next: answer.next,
     }))
+}
+
+impl From<WhatIfError> for Failure {
+    fn from(error: WhatIfError) -> Self {
+        match error {
+            WhatIfError::Admin(error) => error.into(),
+            WhatIfError::Audit(error) => error.into(),
+        }
+    }
 }
 
 fn shape(explained: &Explained) -> Explanation {
@@ -86,6 +96,7 @@ fn shape(explained: &Explained) -> Explanation {
         known: explained.user.is_some(),
         groups: explained.groups.clone(),
         address: explained.address.map(|address| address.to_string()),
+        places: strings(explained.places.iter()),
         station: explained.station.map(|station| station.into_str().to_owned()),
         rules: rules.collect(),
         application: explained.plan.application.name.to_string(),

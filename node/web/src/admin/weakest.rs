@@ -100,6 +100,7 @@ fn step(state: &State, step: &Step) -> WayStep {
         action,
         at: at.map(|at| at.name),
         network: step.network.map(|network| network.to_string()),
+        place: step.place.map(|place| place.to_string()),
         fix: step.fix.map(|one| fix(state, one)),
     }
 }
@@ -112,8 +113,11 @@ fn chain(way: &Way, steps: &[WayStep]) -> String {
     };
     let words = steps.iter().map(|step| {
         let at = step.at.as_deref().unwrap_or_default();
-        let from = step.network.as_ref().map(|network| format!(" from {network}"));
-        let from = from.unwrap_or_default();
+        let from = match (&step.network, &step.place) {
+            (Some(network), Some(place)) => format!(" from {network} in {place}"),
+            (Some(source), None) | (None, Some(source)) => format!(" from {source}"),
+            (None, None) => String::new(),
+        };
         match step.action {
             WayAction::LogIn => format!("{at}{from}"),
             WayAction::Enrol => format!("enrolment at {at}{from}"),

@@ -18,6 +18,7 @@ fn kinds() -> Vec<Kind> {
     let reply = json!([{"name": "Filter-Id", "value": "staff"}]);
     #[rustfmt::skip]
     let table = [
+        ("address-sources", json!({"kind": "tor", "entries": ["AS64500"]}), json!({"refresh_hours": 2})),
         ("applications", json!({"factors": [["password"]]}), json!({"refuses_trust": true})),
         ("captchas", json!({"min_score_percent": 70}), json!({"effort": 2000})),
         ("clients", json!({"application": "vpn", "networks": ["192.0.2.0/24"]}), json!({"retry_tries": 5})),
@@ -28,6 +29,7 @@ fn kinds() -> Vec<Kind> {
         ("portals", json!({"url": "https://portal.a.test"}), json!({"help": "Call 123"})),
         ("reply-rules", json!({"attributes": reply}), json!({"last": true})),
         ("reset-profiles", json!({"per_user": 3}), json!({"per_address": 9})),
+        ("risk-policies", json!({"low": 7, "without_token": "allow"}), json!({"mode": "enforce"})),
         ("rules", json!({"application": "vpn", "when": {"user": "adm-*"}}), json!({"position": 5})),
         ("signing-keys", json!({"algorithm": "ES256"}), json!({"active_from_ms": 5})),
         ("syslog-profiles", json!({"address": "a.test:514", "transport": "udp"}), json!({"address": "b.test:514"})),

@@ -44,6 +44,8 @@ async fn trust(node: &Node, number: u64) {
             node: NodeId(1),
             method: Method::PasscodeOnly,
             attributes: Box::default(),
+            location: None,
+            rating: None,
         },
         recalled_ms: None,
         login: None,

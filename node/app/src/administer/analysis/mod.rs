@@ -3,14 +3,17 @@
 mod available_factors;
 mod outage;
 mod planning;
+mod risk_replay;
 mod weakest;
 
 use std::sync::Arc;
 
 pub use self::outage::Outage;
 pub use self::planning::{ExplainSpec, Explained, Rerouted, WhatIf, WhatIfError, WhatIfSpec};
+pub use self::risk_replay::{ReplayedLogin, ReplayedUser, RiskOutcomes, RiskReplay, RiskReplaySpec};
 use self::weakest::LatestReport;
 use super::{Submitter, Users};
+use crate::Geography;
 use crate::ports::{Deps, Notifier};
 
 /// Explanations and forecasts, which change nothing.
@@ -19,6 +22,7 @@ pub struct Analysis {
     submitter: Arc<Submitter>,
     users: Users,
     notifier: Arc<dyn Notifier>,
+    geography: Arc<Geography>,
     latest_report: Arc<LatestReport>,
 }
 
@@ -28,6 +32,7 @@ impl Analysis {
             submitter: Arc::clone(submitter),
             users: users.clone(),
             notifier: Arc::clone(&deps.notifier),
+            geography: Arc::clone(&deps.geography),
             latest_report: Arc::default(),
         }
     }

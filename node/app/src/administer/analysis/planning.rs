@@ -10,6 +10,7 @@ use std::sync::Arc;
 use quorate_core::audit::{Entry, LoginEntry};
 use quorate_core::plan::{LoginContext, Mismatch, Plan, Waiver, groups_of, plan, plan_by};
 use quorate_core::reply::{Login, Reply, ReplyKind, reply, text_for_strangers};
+use quorate_core::risk::{Location, PlaceTest};
 use quorate_core::{
     Attribute, Client, ClientId, Factor, Reason, Revision, Rule, RuleId, RuleSettings, State, Station, User, UserName,
     limits as core_limits,
@@ -49,6 +50,8 @@ pub struct Explained {
     pub groups: Vec<String>,
     /// The user's own IP address.
     pub address: Option<IpAddr>,
+    /// The known places that contain that address.
+    pub places: Vec<PlaceTest>,
     /// What Calling-Station-Id contains; none if it is missing.
     pub station: Option<Station>,
     /// The rules that were checked, each with the reason why it does not apply.
@@ -84,7 +87,7 @@ impl Analysis {
         };
         let attributes = attributes(&mut errors, &spec.attributes);
         let (client, name) = errors.finish_with(client.zip(name))?;
-        let question = LoginContext {
+        let mut question = LoginContext {
             client: &client,
             user: user.as_deref(),
             name: Some(&name),
@@ -93,8 +96,11 @@ impl Analysis {
             attributes: &attributes,
             device: None,
             sso: None,
+            location: None,
+            rating: None,
             now_ms: self.submitter.clock.now_ms(),
         };
+        question.location = self.locate(&state, &question);
         let plan = plan(&state, &question).ok_or(AdminError::NotFound { what: "application" })?;
         let available = AvailableFactors::of(&state, &plan, &question);
         let found = |id| state.rule(id).cloned();
@@ -109,6 +115,7 @@ impl Analysis {
             rules: passed.chain(plan.rule.clone().map(|rule| (rule, None))).collect(),
             groups: groups.collect(),
             address: question.address(state.level()),
+            places: question.location.map(places_of).unwrap_or_default(),
             station: question.calling_station_id.map(Station::read),
             factors: factors(&plan, &available),
             refusals,
@@ -118,6 +125,20 @@ impl Analysis {
             plan,
         })
     }
+
+    /// Where the user's address is, according to this node's current data.
+    fn locate(&self, state: &State, question: &LoginContext<'_>) -> Option<Location> {
+        let address = question.address(state.level())?;
+        self.geography.look_up(address).location.if_known()
+    }
+}
+
+fn places_of(location: Location) -> Vec<PlaceTest> {
+    let regions = location.regions.into_iter().flatten().filter(|region| *region != 0);
+    let mut places = Vec::from_iter(location.country.map(PlaceTest::Country));
+    places.extend(regions.filter_map(|region| Some(PlaceTest::Region(location.country?, region))));
+    places.extend(location.asn.map(PlaceTest::Network));
+    places
 }
 
 fn reply_to(state: &State, plan: &Plan, question: &LoginContext<'_>, is_accepted: bool) -> Reply {
@@ -243,10 +264,14 @@ impl Analysis {
         let name = user.map(|user| &user.name).or(typed.as_ref());
         // A device that has been revoked since does not count: the plan uses the current state.
         let device = login.device.and_then(|device| state.device(device));
-        let question = LoginContext {
+        let mut question = LoginContext {
             device: device.map(|device| device.claim()),
+            // A rating belongs to the policy of one application, and the draft may choose another one.
+            rating: None,
             ..LoginContext::of_facts(client, user.map(|user| &**user), name, &login.facts, now_ms)
         };
+        // Logins from before the first rule with places were recorded without a location.
+        question.location = question.location.or_else(|| self.locate(state, &question));
         Some(Rerouted {
             user: name.map_or_else(|| "?".to_owned(), ToString::to_string),
             client: client.id,

@@ -4,6 +4,7 @@
 //! plain kind needs no code here. A kind with a secret, or with objects that are created together with it, has a file
 //! with one more step for the edit, such as [`ConfiguredObjects::set_captcha_secret`].
 
+mod address_sources;
 mod captchas;
 mod clients;
 mod destination;

@@ -4,6 +4,7 @@
 
 mod callers;
 mod replace;
+mod risk;
 mod search;
 mod story;
 #[cfg(test)]
@@ -12,6 +13,7 @@ mod tests;
 use std::sync::Arc;
 
 pub use self::callers::{AskedCaller, Identification};
+pub use self::risk::{NewTrip, RiskProfile};
 pub use self::search::{Findings, FoundBy};
 pub use self::story::{EarlierUse, FactorOutcome, LoginStory, RecentLogins, StoryError};
 pub(super) use self::story::{newest, of_user, tell};

@@ -195,7 +195,13 @@ impl LoginStory {
     #[must_use]
     pub fn second_factor(&self) -> FactorOutcome {
         match self.login.verdict {
-            Verdict::Reject(reason) if is_about_code(reason) || matches!(reason, Reason::Locked | Reason::NoPin) => {
+            Verdict::Reject(reason)
+                if is_about_code(reason)
+                    || matches!(
+                        reason,
+                        Reason::Locked | Reason::NoPin | Reason::NoStepUpToken | Reason::NoStepUpPrompt
+                    ) =>
+            {
                 FactorOutcome::Failed(reason)
             }
             _ if !self.login.tokens.is_empty() => FactorOutcome::Right,

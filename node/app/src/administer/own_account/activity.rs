@@ -1,13 +1,14 @@
-//! Users look after their own logins, trusted browsers and language, and the helpdesk reads what they report.
+//! Users look after their own logins, trusted browsers, trips and language, and the helpdesk reads what they report.
 
 use quorate_core::audit::{AuditRecord, ChangeKind, Entry, Object, Value};
-use quorate_core::command::OwnAction;
+use quorate_core::command::{OwnAction, Owner};
 use quorate_core::{Actor, DeviceId, UserId};
 
 use super::OwnAccount;
+use super::factors::require_fresh;
 use crate::administer::helpdesk::{newest, of_user, tell};
-use crate::administer::{AdminError, LoginStory, StoryError};
-use crate::{AuditFilter, AuditReader, LoginResult, Session, limits};
+use crate::administer::{AdminError, LoginStory, NewTrip, StoryError};
+use crate::{AuditFilter, AuditQuery, AuditReader, LoginResult, Order, Session, limits};
 
 /// A user has said that a login was somebody else's.
 #[derive(Debug, Clone)]
@@ -40,6 +41,34 @@ impl OwnAccount {
         }
         stories.sort_by_key(|story| std::cmp::Reverse(story.seq));
         Ok(stories)
+    }
+
+    /// The user's login from a new place that was received at this time. The node that sends the notice of such a
+    /// login does not know the number of its audit record.
+    ///
+    /// # Errors
+    /// [`StoryError`].
+    pub async fn notified_login(
+        &self,
+        session: &Session,
+        audit: &AuditReader,
+        received_ms: u64,
+    ) -> Result<LoginStory, StoryError> {
+        let filter = AuditFilter {
+            result: Some(LoginResult::Accepted),
+            since_ms: Some(received_ms.saturating_sub(limits::NOTIFIED_LOGIN_MARGIN_MS)),
+            ..of_user(session.user.id)
+        };
+        let query = AuditQuery {
+            order: Order::OldestFirst,
+            ..newest(filter, 0..u64::MAX, limits::NOTIFIED_LOGIN_CANDIDATES)
+        };
+        let page = audit.list(query).await?;
+        let mut stories = page.records.iter().filter_map(|record| tell(record, &[]));
+        let story = stories.find(|LoginStory { login, .. }| {
+            login.received_ms == received_ms && login.facts.rating.iter().any(|it| it.is_from_new_place())
+        });
+        Ok(story.ok_or(AdminError::NotFound { what: "login" })?)
     }
 
     /// Reports one of the user's logins as somebody else's. Ends the user's sessions, this one too, and all trust.
@@ -85,6 +114,21 @@ impl OwnAccount {
     /// [`AdminError`].
     pub async fn revoke_own_device(&self, session: &Session, device: DeviceId) -> Result<(), AdminError> {
         self.change_own(session, OwnAction::RevokeDevice(device)).await
+    }
+
+    /// Replaces or cancels the user's trip. A trip suppresses notices of logins, so it needs the same proof as a change
+    /// of factors.
+    ///
+    /// # Errors
+    /// [`AdminError::NotAllowed`] unless the user has just signed in, or another [`AdminError`].
+    pub async fn set_own_trip(&self, session: &Session, trip: Option<NewTrip>) -> Result<(), AdminError> {
+        require_fresh(session)?;
+        let now_ms = self.submitter.clock.now_ms();
+        if !Owner::of(&self.submitter.state(), session.actor, self.submitter.node, now_ms)?.may_change_factors() {
+            return Err(AdminError::NotAllowed);
+        }
+        let trip = trip.map(|trip| trip.check(now_ms)).transpose()?;
+        self.change_own(session, OwnAction::SetTrip(trip)).await
     }
 
     /// Sets the language of the messages to the user.

@@ -3,6 +3,8 @@
 mod activity;
 mod factors;
 mod passkeys;
+#[cfg(test)]
+mod trip_tests;
 
 use std::sync::Arc;
 

@@ -101,7 +101,14 @@ pub(crate) fn can_weaken(kind: ConfiguredKind, action: ConfiguredAction) -> bool
     match kind {
         Kind::Client | Kind::Portal | Kind::ResetProfile => matches!(action, Create | Configure | Enable),
         Kind::Application | Kind::Directory | Kind::GeoProfile => matches!(action, Configure | Enable),
-        Kind::Captcha | Kind::Gateway | Kind::ReplyRule | Kind::SyslogProfile | Kind::SigningKey => false,
+        Kind::AddressSource
+        | Kind::Captcha
+        | Kind::Gateway
+        | Kind::ReplyRule
+        | Kind::SyslogProfile
+        | Kind::SigningKey => false,
+        // The search assumes that an intruder is rated Safe.
+        Kind::RiskPolicy => false,
         _ => true,
     }
 }

@@ -23,6 +23,9 @@ pub struct Filter {
     /// Only logins that used this method, such as two_step
     #[arg(long)]
     method: Option<String>,
+    /// Only logins with this risk level
+    #[arg(long, value_name = "LEVEL", value_parser = ["safe", "low", "moderate", "high"])]
+    risk: Option<String>,
     /// Only records of this kind, such as login_accepted or create_user
     #[arg(long)]
     kind: Option<String>,
@@ -77,6 +80,7 @@ impl Filter {
             }),
             reason: self.reason,
             method: self.method,
+            risk: self.risk,
             kind: self.kind,
             since_ms: time(self.since)?,
             until_ms: time(self.until)?,

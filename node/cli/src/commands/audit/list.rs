@@ -7,6 +7,7 @@ use quorate_api::{AuditPage, AuditQuery, AuditRecord, endpoints};
 use super::filter::cursor;
 use crate::{
     api::Api,
+    commands::rating,
     exit::{Done, Exit, Failure},
     output::{Format, Table, clock_off, or_dash, remark, say, shown_or, utc},
 };
@@ -31,8 +32,9 @@ pub async fn show(api: &Api, format: Format, seq: u64) -> Done {
         let message = format!("the audit log has no record {seq}");
         return Err(Failure::new(Exit::NotFound, message));
     };
-    let text = |record| format!("{}\n\n{}", table(&page.items).render(""), details(record));
-    format.show(record, |_| text(record));
+    let mut sections = vec![table(&page.items).render(""), details(record)];
+    sections.extend(record.risk.as_ref().map(rating::describe));
+    format.show(record, |_| sections.join("\n\n"));
     Ok(())
 }
 
@@ -116,7 +118,7 @@ pub async fn follow(api: &Api, format: Format, mut query: AuditQuery) -> Done {
 fn table(records: &[AuditRecord]) -> Table<&AuditRecord> {
     let text = |field: &Option<String>| or_dash(field.as_deref().unwrap_or(""));
     let subject = |record: &AuditRecord| record.client.clone().or_else(|| object(record));
-    Table::of(records)
+    let table = Table::of(records)
         .column("SEQ", |record| record.seq)
         .column("TIME (UTC)", |record| utc(record.at_ms))
         .column("KIND", |record| &record.kind)
@@ -124,7 +126,11 @@ fn table(records: &[AuditRecord]) -> Table<&AuditRecord> {
         .column("CLIENT/OBJECT", |record| text(&subject(record)))
         .column("SOURCE", |record| text(&record.source))
         .column("NODE", |record| shown_or(record.node, "-"))
-        .column("REASON OR ACTOR", |record| text(&reason_or_actor(record)))
+        .column("REASON OR ACTOR", |record| text(&reason_or_actor(record)));
+    match records.iter().any(|record| record.risk.is_some()) {
+        true => table.column("RISK", |record| text(&record.risk.as_ref().map(rating::level))),
+        false => table,
+    }
 }
 
 fn reason_or_actor(record: &AuditRecord) -> Option<String> {

@@ -77,6 +77,8 @@ fn rule(label: &str) -> Text {
         "member_down" => t("A node is down"),
         "quorum_lost" => t("A node has no quorum"),
         "login_disowned" => t("User reported a login as not theirs"),
+        "high_risk_login" => t("A login was rated High risk"),
+        "password_spraying" => t("Password spraying"),
         "backup_failed" => t("A backup failed"),
         "backup_old" => t("The last backup is too old"),
         "clock_fenced" => t("A node’s clock is wrong"),

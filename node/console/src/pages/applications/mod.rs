@@ -1,5 +1,7 @@
 //! Applications: the factors that a login needs.
 
+mod risk;
+
 use quorate_api::{Application, Enrolment, Way};
 use quorate_core::{CodeKind, ConfiguredKind};
 use quorate_ui::words;
@@ -26,7 +28,8 @@ pub(super) static APPLICATIONS: Kind<Application> = Kind {
     columns: &[(t("Factors"), |_, application| factors(application))],
     fields,
     hooks: Hooks {
-        request: |_, request| {
+        request: |visit, request| {
+            risk::join(visit, request);
             // The form has all of these settings, so one that is empty is removed and not kept.
             request["as_policy"] = true.into();
             if request["factors"].is_null() {
@@ -74,25 +77,32 @@ pub(crate) fn way(way: Way) -> Text {
     })
 }
 
+fn alternatives(ways: &[Way]) -> Text {
+    Text::Joined(ways.iter().copied().map(way).collect(), " / ")
+}
+
 fn factors(application: &Application) -> Text {
-    let factor = |ways: &Vec<Way>| Text::Joined(ways.iter().copied().map(way).collect(), " / ");
-    let factors = application.factors.iter().map(factor);
+    let factors = application.factors.iter().map(|ways| alternatives(ways));
     let approval = application.approval.as_ref().map(|_| t("Approval by other users"));
     Text::Joined(factors.chain(approval).collect(), " + ")
 }
 
-fn fields(_: &Visit, application: Option<&Application>) -> Vec<Field> {
+fn fields(visit: &Visit, application: Option<&Application>) -> Vec<Field> {
     let factor = |place: usize, label, usual: Option<&str>| {
         let usual = Vec::from_iter(usual.filter(|_| application.is_none()));
         Field::choices(&format!("factors[{place}]"), label, ways()).initially(usual)
     };
-    let factors = vec![
-        factor(0, t("First factor"), Some("password")),
-        factor(1, t("Second factor"), Some("code")),
-        factor(2, t("Third factor"), None),
+    let labels = [t("First factor"), t("Second factor"), t("Third factor")];
+    let risk = risk::fields(visit, application, &labels);
+    let mut factors = Vec::new();
+    for (place, label) in labels.into_iter().enumerate() {
+        factors.push(factor(place, label, ["password", "code"].get(place).copied()));
+        factors.extend(risk.switches.get(place).cloned());
+    }
+    factors.push(
         Field::switch("refuses_trust", t("Ignore trusted browsers"))
             .hint(t("Codes are required at every login, even in a trusted browser.")),
-    ];
+    );
     let enrolment = [
         ("off", t("Not allowed")),
         ("registration_code", t("With a registration code")),
@@ -111,6 +121,7 @@ fn fields(_: &Visit, application: Option<&Application>) -> Vec<Field> {
     vec![
         Field::line("name", t("Name")).example("vpn").required(),
         Field::group(t("Factors"), factors).hint(t("Users can prove a factor with any one of the selected methods.")),
+        risk.section,
         Field::folded(t("Approval by other users"), Field::all_under("approval", approval)).hint(t(
             "Approval is requested after all factors are verified. Users cannot approve their own logins.",
         )),
@@ -142,16 +153,27 @@ async fn overview(visit: &Visit, application: &Application) -> Result<Html, Refu
     };
     let rules = visit.api(quorate_api::Rule::LIST).all().await?;
     let rules = rules.iter().filter(|rule| rule.application.as_deref() == Some(id));
+    let risk_policy = application
+        .risk_policy
+        .as_ref()
+        .and_then(|name| state.risk_policy_by_name(name));
+    let risk_policy = risk_policy.map(|it| Link::new(&it.name, format!("/risk-policies/{}", it.id)));
+    let step_up = Vec::from_iter(application.risk_factors.iter().map(|ways| alternatives(ways)));
+    let step_up = (!step_up.is_empty()).then_some(Text::Joined(step_up, " + "));
     let facts = Facts::default()
         .with(t("Factors"), factors(application))
+        .optional(t("Risk policy"), risk_policy)
+        .optional(t("Risk analysis"), step_up)
         .with(t("Clients"), clients)
         .with(t("Rules"), links("/rules", rules.map(|rule| (&*rule.name, &rule.id))));
     let warning = policy::password_enrolment_warning(visit).filter(|_| application.enrolment == Enrolment::Password);
-    Ok(Html::all(warning).and(Card::new(t("Factors and usage")).part(facts)))
+    Ok(Html::all(warning)
+        .and(risk::warning(application))
+        .and(Card::new(t("Factors and usage")).part(facts)))
 }
 
 /// Links to objects, given their list and the name and ID of each.
-fn links<'a>(list: &str, objects: impl Iterator<Item = (&'a str, impl std::fmt::Display)>) -> Html {
+pub(crate) fn links<'a>(list: &str, objects: impl Iterator<Item = (&'a str, impl std::fmt::Display)>) -> Html {
     let link = |(name, id)| Link::new(name, format!("{list}/{id}"));
     let mut links = objects.map(link).peekable();
     match links.peek() {

@@ -8,6 +8,7 @@ use quorate_ui::words;
 
 use super::{kinds, settings};
 use crate::limits;
+use crate::pages::ratings;
 use crate::prelude::*;
 
 /// A table of records, in the given order. Each leads to its own page.
@@ -147,10 +148,13 @@ fn origin(state: &State, entry: &Entry, actor_name: Option<String>) -> Option<Te
 
 fn note(visit: &Visit, state: &State, entry: &Entry) -> Option<Text> {
     Some(match entry {
-        Entry::Login(login) => match login.verdict {
-            Verdict::Accept => words::method(login.facts.method),
-            Verdict::Reject(reason) => words::reason(reason).name,
-        },
+        Entry::Login(login) => {
+            let result = match login.verdict {
+                Verdict::Accept => words::method(login.facts.method),
+                Verdict::Reject(reason) => words::reason(reason).name,
+            };
+            Text::Joined([result].into_iter().chain(ratings::summary(login)).collect(), " · ")
+        }
         Entry::Changed(change) => {
             let is_short = |all: &&[Difference]| all.len() <= limits::AUDIT_SETTINGS_NAMED;
             let differences = change.differences.as_deref().filter(is_short)?.iter();

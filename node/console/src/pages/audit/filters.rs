@@ -2,11 +2,13 @@
 
 use quorate_api::AuditQuery;
 use quorate_app::AuditFilter;
+use quorate_core::risk::RiskLevel;
 use quorate_core::{Method, Reason};
 use quorate_ui::{trouble, words};
 use strum::IntoEnumIterator;
 
 use super::kinds;
+use crate::pages::ratings;
 use crate::prelude::*;
 
 #[derive(Default, Template)]
@@ -45,6 +47,10 @@ impl Filters {
         filters.choice(visit, "result", t("Result"), results);
         filters.choice(visit, "reason", t("Reason"), reasons);
         filters.choice(visit, "method", t("Method"), methods);
+        if state.risk_policies().next().is_some() || !visit.query.get("risk").is_empty() {
+            let levels = RiskLevel::iter().map(|level| (level.into_str().to_owned(), ratings::level(level).1));
+            filters.add(visit, "risk", t("Risk level"), Input::Chosen(levels.collect()));
+        }
         filters.moment(visit, "since", t("Since"));
         filters.moment(visit, "until", t("Until"));
         filters

@@ -1,5 +1,6 @@
 //! What each kind of record is called.
 
+use quorate_app::RiskClass;
 use quorate_core::audit::{ChangeKind, Entry, FederationAct};
 use strum::IntoEnumIterator;
 
@@ -65,6 +66,11 @@ pub(super) fn of(menu: &'static Menu, entry: &Entry) -> Text {
 pub(super) fn all(menu: &'static Menu) -> impl Iterator<Item = (&'static str, Text)> {
     let changes = ChangeKind::iter().map(move |kind| (kind.into_str(), change_words(menu, kind)));
     let configuration = (quorate_app::CONFIGURATION, t("Any configuration change"));
+    let rated = [
+        (RiskClass::RATED, t("Logins by risk")),
+        (RiskClass::STEPPED_UP, t("Accepted after a step-up")),
+        (RiskClass::REFUSED, t("Rejected because of risk")),
+    ];
     let federated = FederationAct::iter().map(|act| (act.into_str(), federation::title(act)));
     OTHERS
         .iter()
@@ -72,6 +78,7 @@ pub(super) fn all(menu: &'static Menu) -> impl Iterator<Item = (&'static str, Te
         .chain(federated)
         .chain(changes)
         .chain([configuration])
+        .chain(rated)
 }
 
 /// The changes of configured objects have their titles in the declaration of their kind.
@@ -87,6 +94,8 @@ pub(crate) fn change_words(menu: &'static Menu, kind: ChangeKind) -> Text {
         ChangeKind::SetPassword => t("Password set"),
         ChangeKind::DisableUser => t("User disabled"),
         ChangeKind::EnableUser => t("User enabled"),
+        ChangeKind::ClearRisk => t("False alarm cleared"),
+        ChangeKind::SetTrip => t("Trip changed"),
         ChangeKind::UnlockUser => t("User unlocked"),
         ChangeKind::DeleteUser => t("User deleted"),
         ChangeKind::CreateToken => t("Token created"),

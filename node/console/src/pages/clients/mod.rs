@@ -42,6 +42,7 @@ pub(super) static CLIENTS: Kind<Client> = Kind {
         // A new client comes with its secret.
         created: |visit, shown| Box::pin(connect(visit, shown)),
         trial: None,
+        impact: None,
     },
 };
 

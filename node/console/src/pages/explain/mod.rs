@@ -70,7 +70,11 @@ fn answer(explanation: &Explanation) -> Html {
         false => Html::all(rejections),
     };
     let rules = Table::new([t("Rule"), t("Result")], explanation.rules.iter().map(rule));
-    let rules = Card::new(t("Rules")).part(rules.or(t("There are no rules, so the client’s own application applies.")));
+    let places = (!explanation.places.is_empty())
+        .then(|| Facts::default().with(t("Locations"), Text::list(&explanation.places)));
+    let rules = Card::new(t("Rules"))
+        .part(Html::all(places))
+        .part(rules.or(t("There are no rules, so the client’s own application applies.")));
     let factors = Table::new([t("Factor"), t("Status")], explanation.factors.iter().map(factor));
     let factors = Card::new(t("Application {name}").with("name", &explanation.application)).part(factors);
     let attributes = &explanation.reply.attributes;
@@ -88,6 +92,7 @@ fn rule(rule: &AskedRule) -> [Html; 2] {
         "user" => t("For other names"),
         "network" => t("For other networks"),
         "no_address" => t("Requires the user’s IP address"),
+        "place" => t("For other locations"),
         "group" => t("For other groups"),
         attribute => t("For another value of {attribute}").with("attribute", attribute),
     });

@@ -34,14 +34,14 @@ struct Logins {
 /// Bars beside each other's lengths, the longest first.
 #[derive(Template)]
 #[template(path = "pages/home/shares.html")]
-struct Shares(Vec<Share>);
+pub(super) struct Shares(pub Vec<Share>);
 
-struct Share {
-    label: Text,
-    count: u64,
-    percent: u64,
-    class: &'static str,
-    address: String,
+pub(super) struct Share {
+    pub label: Text,
+    pub count: u64,
+    pub percent: u64,
+    pub class: &'static str,
+    pub address: String,
 }
 
 /// Counts of logins that have a record each, and the audit's filter for the same time.
@@ -87,7 +87,8 @@ pub(super) async fn cards(visit: &Visit) -> Result<Html, Refused> {
         Card::new(t("By method")).part(methods),
         Card::new(t("Rejections by reason")).part(reasons),
     ];
-    Ok(Html::of(logins).and(Html::all(cards).within("columns")))
+    let risk = super::risk::card(visit, from_ms / HOUR_MS..until_ms / HOUR_MS + 1, &period.filter).await?;
+    Ok(Html::of(logins).and(Html::all(cards).within("columns")).and(risk))
 }
 
 /// The audit log's filter for this time.

@@ -4,6 +4,7 @@
 
 mod findings;
 mod logins;
+mod risk;
 mod services;
 
 use quorate_app::AuditFilter;

@@ -11,6 +11,7 @@ use quorate_ui::words;
 pub(crate) use self::disowned::disowned;
 pub(crate) use self::told::Told;
 use crate::limits;
+use crate::pages::ratings;
 use crate::prelude::*;
 use crate::{federation, users};
 
@@ -33,6 +34,7 @@ async fn show(visit: Visit) -> Outcome {
         .lead(Text::Time(story.at_ms))
         .part(Html::of(Told::of(&visit, &story)))
         .part(Card::new(t("Step by step")).part(steps::of(&visit, &story)))
+        .part(Html::all(ratings::card(&visit, &story.login)))
         .part(Card::new(t("What the client sent")).part(facts(&story)));
     if state
         .client(story.login.client)

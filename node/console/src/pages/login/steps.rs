@@ -72,7 +72,11 @@ fn application(visit: &Visit, login: &LoginEntry) -> Step {
     let is_cause = |reason| {
         matches!(
             reason,
-            Reason::ApplicationDisabled | Reason::RefusedByRule | Reason::NothingToProve | Reason::MfaRequired
+            Reason::ApplicationDisabled
+                | Reason::RefusedByRule
+                | Reason::NothingToProve
+                | Reason::MfaRequired
+                | Reason::HighRisk
         )
     };
     Step {

@@ -6,6 +6,7 @@ use quorate_app::{FactorOutcome, LoginStory};
 use quorate_core::{ClientId, ClientKind, Reason, State, Token, Verdict};
 use quorate_ui::words;
 
+use crate::pages::ratings;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -17,6 +18,9 @@ pub(crate) struct Told {
     /// When and where it was.
     pub(crate) place: Text,
     pub(crate) address: String,
+    /// The risk rating with its signals.
+    pub(crate) rating: Option<Text>,
+    clear_button: Html,
     /// What to do, and who can.
     remedy: Option<(Text, Text)>,
     is_on_own_page: bool,
@@ -36,11 +40,17 @@ impl Told {
         };
         let place = [Text::Ago(story.at_ms), client_name(&state, login.client)];
         let station = login.facts.calling_station_id.as_deref().map(super::received);
+        let is_alarm = login.verdict == Verdict::Reject(Reason::HighRisk) && !is_cleared(visit, story);
+        let alarmed_user = login.user.filter(|user| is_alarm && state.user(*user).is_some());
         Self {
             tone,
             sentence,
             place: Text::Joined(place.into_iter().chain(station).collect(), " · "),
             address: super::address(story.seq, login.user),
+            rating: ratings::summary(login),
+            clear_button: Html::all(
+                alarmed_user.and_then(|user| Some(ratings::clear_button(visit, user)?.class("small"))),
+            ),
             remedy,
             is_on_own_page: visit.path().starts_with("/logins/"),
         }
@@ -92,9 +102,17 @@ fn present_remedy(visit: &Visit, story: &LoginStory, reason: Reason) -> Option<(
     let has_passed = match reason {
         Reason::Locked => !is_locked,
         Reason::UserDisabled => user.enabled,
+        Reason::HighRisk => is_cleared(visit, story),
         _ => false,
     };
     has_passed.then(|| (t("This no longer applies. Log in again."), t("The user")))
+}
+
+/// Whether the user's logins cannot be rated High now, because a false alarm was cleared.
+fn is_cleared(visit: &Visit, story: &LoginStory) -> bool {
+    let state = visit.state();
+    let history = story.login.user.and_then(|user| state.risk().history(user));
+    history.is_some_and(|it| it.cleared_until_ms(visit.reader.now_ms).is_some())
 }
 
 /// Whether the login was on a page that asked for no password, and such pages are locked for the user now.

@@ -34,6 +34,7 @@ pub(super) static OAUTH_CLIENTS: Kind<OauthClient> = Kind {
         overview: |visit, client| Box::pin(async { Ok(overview(visit, client)) }),
         created: |visit, shown| Box::pin(async { show_secret(visit, shown) }),
         trial: None,
+        impact: None,
     },
 };
 

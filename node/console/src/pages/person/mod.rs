@@ -40,6 +40,7 @@ async fn show(visit: Visit) -> Outcome {
         .part(desk)
         .part(tokens)
         .part(Html::all(logins).and(cards::account(&visit, &user)).within("columns"))
+        .part(Html::all(super::ratings::profile_card(&visit, user.id)))
         .part(Html::all(cards::sessions(&visit, &user)))
         .part(devices);
     visit.show(badges(&visit, &user).into_iter().fold(page, Page::badge))

@@ -32,7 +32,7 @@ pub(crate) static GEO_PROFILES: Kind<GeoProfile> = Kind {
 
 #[derive(Template)]
 #[template(path = "pages/portals/test.html")]
-struct Test(String);
+pub(crate) struct AddressForm(pub(crate) String);
 
 fn fields(_: &Visit, _: Option<&GeoProfile>) -> Vec<Field> {
     let areas = vec![
@@ -57,14 +57,14 @@ async fn overview(visit: &Visit, shown: &GeoProfile) -> Result<Html, Refused> {
     let profile = administrator.configured.find::<GeoProfileId>(&shown.id)?;
     let mut areas = profile.allow.iter().chain(&profile.deny);
     let has_regions = areas.any(|area| matches!(area, Area::Region(_)));
-    let warning = t("Regions require a geo_file on each node. Without one, denying a region denies its whole country.");
-    let warning = Notice::warning(warning).only_if(has_regions && administrator.geo.geography().is_built_in());
+    let warning = t("Regions require a location database. Without one, denying a region denies its whole country.");
+    let warning = Notice::warning(warning).only_if(has_regions && !administrator.geo.geography().coverage().regions);
     let address = match visit.query.get("address").trim() {
         "" => visit.source.to_canonical().to_string(),
         typed => typed.to_owned(),
     };
     let test = Card::new(t("Test an address"))
-        .part(Html::of(Test(address.clone())))
+        .part(Html::of(AddressForm(address.clone())))
         .part(verdict(visit, address).await?)
         .part(credit(&visit.services));
     let portals = super::users_of(visit, |portal| portal.geo_profile == Some(profile.id));

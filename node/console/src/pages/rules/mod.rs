@@ -54,6 +54,7 @@ fn conditions(visit: &Visit, Rule { when, .. }: &Rule) -> Text {
         (t("Groups"), &when.groups),
         (t("Name"), when.user.as_slice()),
         (t("Networks"), &when.networks),
+        (t("Locations"), when.places.as_deref().unwrap_or_default()),
     ];
     let attributes = when.attributes.iter();
     let attributes = attributes.map(|(name, value)| (name.text(), std::slice::from_ref(value)));
@@ -92,6 +93,9 @@ fn fields(visit: &Visit, rule: Option<&Rule>) -> Vec<Field> {
         Field::line("when.user", t("User name pattern")).example("adm-*"),
         groups_field(),
         Field::list("when.networks", t("Networks")).hint(t("Compared with the user’s own IP address.")),
+        Field::list("when.places", t("Locations")).hint(t(
+            "Countries (DE), regions (US-CA) or AS numbers (AS3320). An unknown location never matches.",
+        )),
         Field::pairs("when.attributes", t("RADIUS attributes")).example("NAS-Port-Type = 19"),
     ];
     let mut outcomes = names::applications(visit);

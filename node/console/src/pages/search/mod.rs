@@ -50,7 +50,8 @@ async fn people(visit: &Visit, found: &Findings, is_first_shown: bool) -> Result
         let last = match login::last(visit, user.id).await? {
             Ok(told) => Link::new(told.sentence, told.address)
                 .html()
-                .and(told.place.within("muted")),
+                .and(told.place.within("muted"))
+                .and(Html::all(told.rating.map(|rating| rating.within("muted small")))),
             Err(why) => why.within("muted"),
         };
         rows.push([name.and(users::details(visit, user).within("muted")), last]);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use quorate_app::{AccessChange, AdminError, NewUser, TokenSpec, limits};
 use quorate_core::{Actor, Level, Policy, Role, TokenKind, User};
 use quorate_ui::protect::redirect;
-use quorate_ui::{protect, sign_in, trouble};
+use quorate_ui::{protect, trouble};
 use url::Url;
 use zeroize::Zeroizing;
 
@@ -125,7 +125,7 @@ fn first(name: &str, password: &str) -> NewUser {
 async fn session(console: &Console, browser: &Browser, root: Actor, user: &User) -> Option<Zeroizing<String>> {
     let (access, sessions) = (&console.services.administrator.access, &console.services.sessions);
     let link = access.issue_sign_in_link(root, user.id).await.ok()?;
-    let name = sign_in::browser_name(browser);
+    let name = browser.name();
     let session = sessions.redeem_link(&link.code, browser.source, &name).await.ok()?;
     Some(session.cookie)
 }

@@ -80,6 +80,9 @@ fn proven(subject: &Subject<'_>, user: &User, tokens: Box<[TokenId]>, offers_tru
         waiver: grounds.waiver,
         device: grounds.device,
         sso: grounds.sso,
+        rating: judged.facts.rating.clone(),
+        risk: grounds.risk,
+        asked_password: grounds.asked_password,
         recalled_ms: judged.recalled_ms,
         offers_trust,
     }

@@ -174,12 +174,15 @@ impl ConcludeApproval {
         if let Some(user) = subject.user.filter(|_| is_accept && proven.offers_trust) {
             events.extend(subject.trust_offer(user, &proven.tokens));
         }
+        let (mut judged, mut grounds) = (self.judged.clone(), subject.plan.grounds());
+        judged.recalled_ms = proven.recalled_ms;
+        if is_accept {
+            judged.facts.rating.clone_from(&proven.rating);
+            (grounds.risk, grounds.asked_password) = (proven.risk, proven.asked_password);
+        }
         let mut approvers = waiting.approved_by(subject.state, subject.now_ms);
         events.push(Event::Login(LoginEvent::LoginJudged {
-            judged: Evaluation {
-                recalled_ms: proven.recalled_ms,
-                ..self.judged.clone()
-            },
+            judged,
             tokens: proven.tokens.clone(),
             verdict,
             grounds: PlanSummary {
@@ -187,7 +190,7 @@ impl ConcludeApproval {
                 device: proven.device,
                 sso: proven.sso,
                 approvers: std::array::from_fn(|_| approvers.next()),
-                ..subject.plan.grounds()
+                ..grounds
             },
         }));
         Decided::judged(verdict, events)

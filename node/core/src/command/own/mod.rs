@@ -16,7 +16,7 @@ pub use self::{
 };
 use crate::{
     audit::{ChangeEntry, ChangeKind, Difference, Value},
-    change::{RevokeDevice, SetLocal},
+    change::{RevokeDevice, SetLocal, SetTrip},
     command::Actor,
     decide::Decided,
     event::{AdminEvent, Event, SessionEvent},
@@ -25,6 +25,7 @@ use crate::{
     method::Use,
     outcome::Refusal,
     records::{Local, Used, User},
+    risk::Trip,
     state::{SendCount, State},
 };
 
@@ -78,6 +79,9 @@ pub enum OwnAction {
     /// Someone else has the token that the awaited one is to replace. It stops working now, not when that is in use.
     #[n(9)]
     DisownReplaced(#[n(0)] TokenId),
+    /// Announces or cancels a trip.
+    #[n(10)]
+    SetTrip(#[n(0)] Option<Trip>),
 }
 
 impl ChangeOwn {
@@ -104,6 +108,10 @@ impl ChangeOwn {
             OwnAction::DisownReplaced(token) => owner.disown_replaced(*token),
             OwnAction::Resync(token, used) => owner.resync(*token, *used),
             OwnAction::RevokeDevice(device) => owner.revoke(*device),
+            OwnAction::SetTrip(trip) => {
+                let (user, trip) = (owner.user.id, trip.clone());
+                owner.make(ChangeKind::SetTrip, &SetTrip { user, trip })
+            }
             OwnAction::ChooseLanguage(language) => owner.choose(language),
             OwnAction::DisownLogin(seq) => Ok(disowned(state, self.actor, self.node, owner.user, Some(*seq))),
         }?;

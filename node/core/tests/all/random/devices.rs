@@ -31,7 +31,11 @@ impl Dice<'_> {
             true => shown.filter(|proof| counted() == Some(proof.device)),
             false => shown,
         };
-        Browser { device, sso: None }
+        Browser {
+            device,
+            sso: None,
+            is_stepped_up: false,
+        }
     }
 
     /// Once there is a device, mostly uses it.
@@ -64,6 +68,7 @@ impl Dice<'_> {
                 browser: Some(Browser {
                     device: Some(device.claim()),
                     sso: None,
+                    is_stepped_up: false,
                 }),
                 ..judged
             };

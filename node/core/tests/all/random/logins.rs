@@ -69,6 +69,8 @@ impl Dice<'_> {
             node: NodeId(self.roll(4)),
             method: Method::TwoStep,
             attributes: port.into_iter().collect(),
+            location: None,
+            rating: None,
         }
     }
 

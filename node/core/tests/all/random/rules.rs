@@ -166,6 +166,7 @@ impl Dice<'_> {
                 user: self.maybe(|dice| dice.pick(&["*", "user ?", "*2", "x@*"]).into()),
                 networks: self.some_networks(),
                 attributes: attributes.into(),
+                places: Box::default(),
             },
             then: match self.roll(4) {
                 0 => RuleAction::Refuse,

@@ -328,6 +328,8 @@ pub fn changes() -> Vec<Change> {
     .into_iter()
     .chain(crate::script::portals::samples())
     .chain(super::federation::changes())
+    .chain(super::risk::changes())
+    .chain(crate::script::address_sources::samples())
     .collect()
 }
 
@@ -362,6 +364,7 @@ fn rule_settings() -> RuleSettings {
                 value: "5".into(),
             }]
             .into(),
+            places: Box::default(),
         },
         then: RuleAction::Application(ApplicationId(4)),
     }

@@ -29,7 +29,7 @@ pub fn changes() -> Vec<Change> {
     .concat()
 }
 
-fn changes_of<Id: Configured>(id: Id, settings: Id::Settings) -> [Change; 5] {
+pub fn changes_of<Id: Configured>(id: Id, settings: Id::Settings) -> [Change; 5] {
     let expected = Some(Revision(300));
     [
         id.create(settings.clone()),

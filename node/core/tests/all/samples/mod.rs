@@ -4,6 +4,7 @@ mod changes;
 mod commands;
 pub mod federation;
 mod outcomes;
+pub mod risk;
 mod states;
 
 use quorate_core::{command::*, *};
@@ -43,6 +44,8 @@ pub fn judged() -> Evaluation {
                 value: vec![0, 0, 0, 5].into(),
             }]
             .into(),
+            location: None,
+            rating: None,
         },
         browser: Some(Browser {
             sso: None,
@@ -50,6 +53,7 @@ pub fn judged() -> Evaluation {
                 device: DeviceId(21),
                 digest: DeviceDigest([22; 32]),
             }),
+            is_stepped_up: false,
         }),
         login: None,
     }

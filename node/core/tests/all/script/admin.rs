@@ -311,6 +311,11 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
         "revoke-device" => Change::RevokeDevice(RevokeDevice {
             device: DeviceId(id(name)),
         }),
+        "clear-risk" => Change::ClearRisk(ClearRisk { user }),
+        "set-trip" => Change::SetTrip(SetTrip {
+            user,
+            trip: world.trip(words),
+        }),
         "revoke-devices" => Change::RevokeDevices(RevokeDevices { user, expected }),
         "end-sessions" => Change::EndSessions(EndSessions {
             user,

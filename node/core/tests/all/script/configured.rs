@@ -2,14 +2,14 @@
 //! `delete-…`.
 
 use quorate_core::{
-    ApplicationId, ApplicationSettings, CaptchaId, Change, ClientId, ClientSettings, CodeKind, CodeKinds, Configured,
-    DirectoryId, DirectorySettings, Enrolment, Factor, GatewayId, GeoProfileId, Modes, Naming, OauthClientId, OwnRules,
-    PasscodeSplit, PasswordMemory, PortalId, ReplyRuleId, ReplyTexts, ResetProfileId, RuleId, SigningKeyId,
-    SyslogProfileId,
+    AddressSourceId, ApplicationId, ApplicationSettings, CaptchaId, Change, ClientId, ClientSettings, CodeKind,
+    CodeKinds, Configured, DirectoryId, DirectorySettings, Enrolment, Factor, GatewayId, GeoProfileId, Modes, Naming,
+    OauthClientId, OwnRules, PasscodeSplit, PasswordMemory, PortalId, ReplyRuleId, ReplyTexts, ResetProfileId,
+    RiskPolicyId, RuleId, SigningKeyId, SyslogProfileId,
 };
 
 use super::{
-    World, captchas, federation, portals, replies, resets, rules, sending,
+    World, address_sources, captchas, federation, portals, replies, resets, risk, rules, sending,
     words::{Words, duration_ms, id, sealed},
 };
 
@@ -17,6 +17,7 @@ pub fn change(world: &World, words: &Words) -> Change {
     let name = words.word(1);
     let renamed = words.or("name", name).into();
     match words.word(0).split_once('-').unwrap().1 {
+        "address-source" => change_of::<AddressSourceId>(words, address_sources::settings(words, name)),
         "application" => change_of::<ApplicationId>(words, application(world, words, renamed)),
         "captcha" => change_of::<CaptchaId>(words, captchas::settings(words, name)),
         "client" => change_of::<ClientId>(words, client(words, renamed)),
@@ -27,6 +28,7 @@ pub fn change(world: &World, words: &Words) -> Change {
         "portal" => change_of::<PortalId>(words, portals::portal(words, name)),
         "reply-rule" => change_of::<ReplyRuleId>(words, replies::settings(words, name)),
         "reset-profile" => change_of::<ResetProfileId>(words, resets::profile(words, name)),
+        "risk-policy" => change_of::<RiskPolicyId>(words, risk::policy(words)),
         "rule" => change_of::<RuleId>(words, rules::settings(words, renamed)),
         "signing-key" => change_of::<SigningKeyId>(words, federation::signing_key(world, words)),
         "syslog-profile" => change_of::<SyslogProfileId>(words, portals::syslog_profile(words, name)),
@@ -75,6 +77,7 @@ fn application(world: &World, words: &Words, name: Box<str>) -> ApplicationSetti
         name,
         factors: factors(words),
         approval: super::approvals::approval(words),
+        risk: risk::switches(words),
         refuses_trust: words.key("trust") == Some("no"),
         passthru_until_ms: words.key("passthru").map(|lasts| world.now_ms + duration_ms(lasts)),
         enrolment: match words.key("enrol") {
@@ -96,13 +99,16 @@ fn application(world: &World, words: &Words, name: Box<str>) -> ApplicationSetti
     }
 }
 
-fn factors(words: &Words) -> Box<[Factor]> {
-    let factor = |name: &str| match name {
+pub fn factor(name: &str) -> Factor {
+    match name {
         "password" => Factor::Password,
         "code" => Factor::ANY_CODE,
         "nothing" => Factor::Code(CodeKinds::default()),
         kinds => Factor::Code(kinds.split('|').map(|kind| kind.parse::<CodeKind>().unwrap()).collect()),
-    };
+    }
+}
+
+fn factors(words: &Words) -> Box<[Factor]> {
     let names = words.key("factors").unwrap_or("password,code").split(',');
     names.filter(|name| !name.is_empty()).map(factor).collect()
 }

@@ -21,7 +21,11 @@ pub fn proof(device: &str, secret: &str) -> DeviceClaim {
 pub fn browser(words: &Words) -> Option<Browser> {
     let device = words.key("device").map(|name| proof(name, &words.or("secret", name)));
     let sso = super::sessions::sso(words);
-    (device.is_some() || sso.is_some() || words.has("browser")).then_some(Browser { device, sso })
+    (device.is_some() || sso.is_some() || words.has("browser")).then_some(Browser {
+        device,
+        sso,
+        is_stepped_up: false,
+    })
 }
 
 impl World {

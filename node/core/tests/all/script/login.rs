@@ -8,7 +8,7 @@ use quorate_core::{
 use zeroize::Zeroizing;
 
 use super::{
-    World, devices, enrolling, rules, show, tokens,
+    World, devices, enrolling, risk, rules, show, tokens,
     words::{Words, digest, duration_ms, id},
 };
 
@@ -17,7 +17,8 @@ impl World {
     /// it is the same login as others of that name; `by=chap` names another protocol than PAP.
     pub fn login(&mut self, line: &str) {
         let words = Words::parse(line);
-        let request = self.request(&words);
+        let mut request = self.request(&words);
+        request.rating = risk::rating(&self.state, &request, &words);
         let opened = words
             .key("state")
             .map(|name| self.conversations.get(name).cloned().unwrap_or(OpenedState::Unreadable));
@@ -180,6 +181,8 @@ impl World {
             nas_identifier: super::resets::named(words).or(words.key("nas").map(|nas| nas.as_bytes().into())),
             attributes: rules::attributes(words),
             browser: devices::browser(words),
+            location: risk::location(words),
+            rating: None,
         }
     }
 

@@ -4,6 +4,7 @@
 //! sealed. In an input field, `{phone}` is the current code of token `phone`, and `{phone-1}` the one before.
 //! `QUORATE_GOLDEN=write cargo test -p quorate-core` writes the results into the files; review the difference.
 
+pub mod address_sources;
 mod admin;
 mod approvals;
 mod audit;
@@ -27,6 +28,7 @@ pub mod portals;
 pub mod replies;
 mod resets;
 mod restore;
+mod risk;
 mod roles;
 mod rules;
 mod sending;

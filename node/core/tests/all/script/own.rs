@@ -69,6 +69,7 @@ impl World {
             "revoke" => OwnAction::RevokeDevice(DeviceId(id(name))),
             "language" => OwnAction::ChooseLanguage(name.into()),
             "disown-replaced" => OwnAction::DisownReplaced(token),
+            "trip" => OwnAction::SetTrip(self.trip(words)),
             "disown" => OwnAction::DisownLogin(7),
             other => panic!("no such thing to do for oneself: {other}"),
         }

@@ -28,6 +28,7 @@ pub fn settings(words: &Words, name: Box<str>) -> RuleSettings {
             user: words.key("user").map(Into::into),
             networks: words.list("from", |text| text.parse().unwrap()),
             attributes: words.list("with", |text| test(attribute(text))),
+            places: words.list("places", |text| text.parse().unwrap()),
         },
         then: match &*words.or("then", "app") {
             "refuse" => RuleAction::Refuse,
@@ -103,6 +104,8 @@ impl World {
             attributes: &attributes,
             device: super::devices::browser(words).and_then(|browser| browser.device),
             sso: super::sessions::sso(words),
+            location: super::risk::location(words),
+            rating: None,
             now_ms: self.now_ms,
         };
         let plan = plan(&self.state, &question).unwrap();

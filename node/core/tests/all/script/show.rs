@@ -117,6 +117,8 @@ impl World {
                 format!("{role} mfa={mfa} ({needed}) trust={trust} ({may})")
             }),
             "devices" => self.show_devices(name),
+            "history" => self.show_history(name),
+            "risk" => self.show_risk(),
             "grants" => self.show_grants(name),
             "logouts" => self.show_logouts(),
             "device-request" => self.show_device_request(name),

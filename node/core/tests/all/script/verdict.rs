@@ -93,6 +93,8 @@ impl World {
                 node: NodeId(1),
                 method: Method::TwoStep,
                 attributes: super::rules::attributes(words),
+                location: None,
+                rating: None,
             },
             browser: super::devices::browser(words),
             login: words.key("same").map(|name| LoginDigest(digest(name))),

@@ -9,7 +9,7 @@ use quorate_core::ClientId;
 use quorate_core::login::{ChallengeKind, QR_WORD};
 use zeroize::Zeroizing;
 
-use super::{browser_name, show, view, waiting, without_cookies, words};
+use super::{show, view, waiting, without_cookies, words};
 use crate::pages::passkeys;
 use crate::prelude::*;
 use crate::{captcha, protect};
@@ -70,6 +70,7 @@ pub struct SignedIn {
     pub session: Session,
     trusted: Option<TrustedDevice>,
     sso_cookie: Option<Zeroizing<String>>,
+    device_cookie: Option<Zeroizing<String>>,
     /// For the next page, in the reader's language.
     pub news: Option<String>,
 }
@@ -80,6 +81,7 @@ impl From<Session> for SignedIn {
             session,
             trusted: None,
             sso_cookie: None,
+            device_cookie: None,
             news: None,
         }
     }
@@ -95,6 +97,14 @@ impl SignedIn {
         }
         if let Some(cookie) = &self.sso_cookie {
             protect::set_cookie(response, protect::SSO_COOKIE, cookie, None);
+        }
+        if let Some(cookie) = &self.device_cookie {
+            protect::set_cookie(
+                response,
+                protect::DEVICE_COOKIE,
+                cookie,
+                Some(crate::limits::DEVICE_COOKIE_S),
+            );
         }
         if let Some(news) = &self.news {
             crate::layout::carry(response, news);
@@ -220,17 +230,18 @@ async fn judge(
     door: &SignInContext,
     asked: Option<Challenge>,
 ) -> ControlFlow<Response, SignedIn> {
-    let (name, typed, passkey) = (browser_name(browser), typed(&browser.form), passkeys::proof(browser));
+    let (name, typed, passkey) = (browser.name(), typed(&browser.form), passkeys::proof(browser));
+    let device_cookie = services.sessions.device_cookie(browser.cookie(protect::DEVICE_COOKIE));
     let entry = || SignIn {
         user_name: door.user_name(browser),
         browser: &name,
         current: door.current.as_ref(),
-        device: browser.cookie(protect::TRUST_COOKIE),
+        device_cookie: device_cookie.as_deref().map(String::as_str),
         trusts: browser.form.has("trust"),
         sso: browser.cookie(protect::SSO_COOKIE),
         starts_by_sso: door.starts_by_sso,
         is_forced: door.is_forced,
-        ..SignIn::at(door.client, browser.source)
+        ..browser.sign_in_at(door.client)
     };
     let entered = SignIn {
         typed: &typed,
@@ -266,6 +277,7 @@ async fn judge(
                 session: done.session,
                 trusted: done.trusted,
                 sso_cookie: done.sso_cookie,
+                device_cookie,
                 news,
             });
         }

@@ -3,7 +3,6 @@
 //! All that a sign-in needs is in its own form, so tabs do not disturb each other, and no form grows stale before
 //! something is entered. Forms without a session have no token; `protect` keeps other sites from sending them.
 
-mod agent;
 pub mod conversation;
 mod onward;
 mod qr;
@@ -13,10 +12,9 @@ pub mod words;
 
 use std::{ops::ControlFlow, sync::Arc};
 
-use quorate_app::{Session, SessionRefused};
+use quorate_app::{Session, SessionRefused, SignIn};
 use quorate_core::{ClientId, SessionId, User};
 
-pub use self::agent::browser_name;
 pub use self::conversation::{SignInContext, SignedIn, aside, converse, enter, first, typed};
 use self::onward::Onward;
 pub use self::{view::challenge, words::unanswered};
@@ -31,6 +29,21 @@ impl Browser {
     /// The client of the console or the portal that is asked.
     pub fn client(&self) -> ClientId {
         self.portal.as_ref().map_or(ClientId::CONSOLE, |portal| portal.client)
+    }
+
+    /// The name in the list of sessions, such as `Firefox, Linux`; empty if neither part is known.
+    pub fn name(&self) -> String {
+        quorate_risk::user_agent(self.header("user-agent")).to_string()
+    }
+
+    /// What this browser presents at a sign-in, before anything is entered.
+    pub fn sign_in_at(&self, client: ClientId) -> SignIn<'_> {
+        SignIn {
+            user_agent: self.header("user-agent"),
+            device_cookie: self.cookie(protect::DEVICE_COOKIE),
+            device: self.cookie(protect::TRUST_COOKIE),
+            ..SignIn::at(client, self.source)
+        }
     }
 }
 
@@ -115,7 +128,7 @@ pub async fn link(services: Arc<Services>, browser: Browser) -> Response {
     if let Some(notice) = without_cookies(&browser) {
         return show(&browser, page.part(notice).part(button(code).class("primary")));
     }
-    let name = browser_name(&browser);
+    let name = browser.name();
     match services.sessions.redeem_link(code, browser.source, &name).await {
         Ok(session) => finish(services, browser, &session.into()),
         Err(SessionRefused::Ended) => again(

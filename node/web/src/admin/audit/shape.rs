@@ -12,7 +12,7 @@ use quorate_core::audit::{
 use quorate_core::command::{AuthorityAct, Maintenance};
 use quorate_core::{Actor, ClientId, KeyAct, NodeId, Report, State, UserId, Verdict};
 
-use crate::admin::{name_of, strings, user_name};
+use crate::admin::{name_of, ratings, strings, user_name};
 
 /// Converts a record to the API's format; objects get their current names in `state`.
 pub fn record(state: &State, stored: &Stored) -> AuditRecord {
@@ -111,6 +111,7 @@ impl Builder<'_> {
     fn login(&mut self, login: &LoginEntry) -> &mut Self {
         let (state, facts) = (self.state, &login.facts);
         self.record.user = Some(printable(&facts.user_name));
+        self.record.risk = ratings::of_login(state, login);
         if let Verdict::Reject(reason) = login.verdict {
             self.record.reason = Some(reason.into_str().to_owned());
             self.with_any("advice", reason.advice());

@@ -5,8 +5,9 @@ use quorate_app::{Draft, Edit, FieldErrors};
 use quorate_core::{ApplicationId, CodeKind, CodeKinds, State};
 use quorate_message::msg;
 
-use super::Served;
-use super::read::{set, set_or_remove};
+use super::read::{set, set_or_remove, set_reference};
+use super::{Served, application_risk};
+use crate::admin::name_of;
 use crate::failure::Failure;
 use crate::site::Site;
 
@@ -20,8 +21,19 @@ impl Served for Application {
     fn read(site: &Site, asked: ApplicationSettings, edit: &mut Edit<ApplicationId>) -> Result<(), Failure> {
         let Draft { settings, errors } = &mut edit.draft;
         set(&mut settings.name, asked.name);
-        let factors = asked.factors.map(|factors| core_factors(errors, &factors));
+        let factors = asked.factors.map(|factors| core_factors(errors, "factors", &factors));
+        let previous = settings.clone();
         set(&mut settings.factors, factors);
+        let risk_factors = asked
+            .risk_factors
+            .map(|factors| core_factors(errors, "risk_factors", &factors));
+        let mut policy = previous.risk.as_ref().map(|risk| risk.policy);
+        set_reference(site, &mut policy, asked.risk_policy);
+        if policy.is_none() && risk_factors.as_ref().is_some_and(|factors| !factors.is_empty()) {
+            errors.add("risk_policy", msg::is_missing(), None);
+        }
+        let risk_factors = risk_factors.unwrap_or_else(|| application_risk::kept_factors(&previous, settings));
+        settings.risk = policy.map(|policy| application_risk::switches(policy, &risk_factors, settings));
         let until_ms = asked.passthru_until_ms.map(|at_ms| (at_ms > 0).then_some(at_ms));
         set(&mut settings.passthru_until_ms, until_ms);
         set(&mut settings.enrolment, asked.enrolment.map(core_enrolment));
@@ -37,7 +49,9 @@ impl Served for Application {
         Ok(())
     }
 
-    fn shape(_: &Site, application: &quorate_core::Application) -> Result<Self, Failure> {
+    fn shape(site: &Site, application: &quorate_core::Application) -> Result<Self, Failure> {
+        let risk = application.risk.as_ref();
+        let risk_factors = risk.map(|risk| risk.factors(application)).unwrap_or_default();
         Ok(Application {
             id: application.id.to_string(),
             name: application.name.to_string(),
@@ -50,6 +64,8 @@ impl Served for Application {
                 quorate_core::Enrolment::ByRegistrationCode => Enrolment::RegistrationCode,
             },
             refuses_trust: application.refuses_trust,
+            risk_policy: risk.map(|risk| name_of(&site.replica.state(), risk.policy)),
+            risk_factors: risk_factors.iter().map(api_factor).collect(),
             own: OwnRules {
                 max_code_failures: application.own.max_code_failures,
                 lock_ms: application.own.lock_ms,
@@ -124,12 +140,12 @@ const fn core_enrolment(way: Enrolment) -> quorate_core::Enrolment {
     }
 }
 
-fn core_factors(errors: &mut FieldErrors, factors: &[Factor]) -> Box<[quorate_core::Factor]> {
+fn core_factors(errors: &mut FieldErrors, name: &str, factors: &[Factor]) -> Box<[quorate_core::Factor]> {
     let numbered = factors.iter().enumerate();
     let read = numbered.filter_map(|(place, ways)| {
         let factor = core_factor(ways);
         if factor.is_none() {
-            let field = format!("factors[{place}]");
+            let field = format!("{name}[{place}]");
             errors.add(field, msg::is_invalid_factor(), msg::use_factor_kinds());
         }
         factor

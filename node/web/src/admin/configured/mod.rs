@@ -3,6 +3,8 @@
 //! A kind implements [`Served`] in its own file, which converts between the API's types and the stored ones, and is
 //! named in [`routes`]. Paging, partial changes, previews, lockout checks and pending changes follow from that.
 
+mod address_sources;
+mod application_risk;
 pub(crate) mod applications;
 mod captchas;
 pub(crate) mod clients;
@@ -17,6 +19,7 @@ mod portals;
 mod read;
 pub(crate) mod replies;
 mod reset_profiles;
+pub(crate) mod risk_policies;
 pub(crate) mod rules;
 mod saml;
 mod signing_keys;
@@ -38,6 +41,7 @@ use crate::site::Site;
 /// The routes of every kind.
 pub(crate) fn routes() -> Table {
     Table::default()
+        .configured::<quorate_api::AddressSource>()
         .configured::<quorate_api::Application>()
         .configured::<quorate_api::Captcha>()
         .configured::<quorate_api::Client>()
@@ -48,6 +52,7 @@ pub(crate) fn routes() -> Table {
         .configured::<quorate_api::Portal>()
         .configured::<quorate_api::ReplyRule>()
         .configured::<quorate_api::ResetProfile>()
+        .configured::<quorate_api::RiskPolicy>()
         .configured::<quorate_api::Rule>()
         .configured::<quorate_api::SigningKey>()
         .configured::<quorate_api::SyslogProfile>()

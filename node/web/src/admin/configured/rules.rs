@@ -1,9 +1,10 @@
 //! Rules, which choose the application for a login.
 
 use quorate_api::{Rule, RuleConditions, RuleSettings};
-use quorate_app::{Draft, Edit, FieldErrors};
+use quorate_app::{Draft, Edit, FieldErrors, Geography};
+use quorate_core::risk::PlaceTest;
 use quorate_core::{ApplicationId, AttributeTest, RuleAction, RuleId, State, When};
-use quorate_message::msg;
+use quorate_message::{Message, msg};
 
 use super::read::{groups, referenced, set};
 use super::{Order, Served};
@@ -39,6 +40,7 @@ impl Served for Rule {
                 groups: strings(when.groups.iter()),
                 user: when.user.as_deref().map(str::to_owned),
                 networks: strings(when.networks.iter()),
+                places: (!when.places.is_empty()).then(|| strings(when.places.iter())),
                 attributes: tests
                     .map(|test| (test.kind.into_str().to_owned(), test.value.to_string()))
                     .collect(),
@@ -57,7 +59,7 @@ pub(crate) fn read_settings(site: &Site, asked: RuleSettings, draft: &mut Draft<
     let Draft { settings, errors } = draft;
     set(&mut settings.name, asked.name);
     set(&mut settings.position, asked.position);
-    let when = asked.when.map(|when| conditions(site, errors, when));
+    let when = asked.when.map(|when| conditions(site, errors, when, &settings.when));
     set(&mut settings.when, when);
     match (asked.application, asked.refuse) {
         (None, false) => {}
@@ -67,7 +69,13 @@ pub(crate) fn read_settings(site: &Site, asked: RuleSettings, draft: &mut Draft<
     }
 }
 
-fn conditions(site: &Site, errors: &mut FieldErrors, asked: RuleConditions) -> When {
+fn conditions(site: &Site, errors: &mut FieldErrors, asked: RuleConditions, previous: &When) -> When {
+    let places = match &asked.places {
+        Some(texts) => errors.read_list("when.places", texts, parse_place).into(),
+        None if asked == RuleConditions::default() => Box::default(),
+        // A script that predates places must not turn a rule for one country into a rule for all.
+        None => previous.places.clone(),
+    };
     let tests = asked.attributes.into_iter().filter_map(|(name, value)| {
         let kind = errors.read_attribute(&format!("when.attributes.{name}"), &name)?;
         let value = value.into();
@@ -80,5 +88,14 @@ fn conditions(site: &Site, errors: &mut FieldErrors, asked: RuleConditions) -> W
         user: asked.user.map(|pattern| pattern.to_lowercase().into()),
         networks: errors.read_networks("when.networks", &asked.networks),
         attributes,
+        places,
+    }
+}
+
+fn parse_place(entry: &str) -> Result<Vec<PlaceTest>, (Message, Message)> {
+    let is_known = entry.parse().ok().is_none_or(|area| Geography::knows(&area));
+    match entry.parse() {
+        Ok(place) if is_known => Ok(vec![place]),
+        _ => Err((msg::is_invalid(), msg::use_place())),
     }
 }

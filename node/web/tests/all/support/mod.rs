@@ -111,6 +111,7 @@ impl Node {
             entropy: Arc::new(Counting(AtomicU64::new(1))),
             notifier: Arc::new(gateways::IdleGateways),
             directories: Arc::new(quorate_app::NoDirectories),
+            geography: quorate_app::Geography::new(replica.clone()),
             node: NODE,
         };
         let phones = Arc::new(quorate_app::Phones::new(&house));
@@ -549,6 +550,10 @@ impl LoginStatistics for OneHour {
         Ok(())
     }
 
+    fn risk_counts(&self, _hours: Range<u64>) -> std::io::Result<quorate_app::RiskCounts> {
+        Ok(Default::default())
+    }
+
     fn token_used_ms(&self, _token: quorate_core::TokenId) -> std::io::Result<Option<u64>> {
         Ok(Some(NOW_MS - 1))
     }
@@ -565,7 +570,7 @@ impl LoginStatistics for OneHour {
         StatisticsStatus {
             behind: 3,
             complete_from_ms: NOW_MS,
-            recounts: 0,
+            ..StatisticsStatus::default()
         }
     }
 }

@@ -1,0 +1,140 @@
+//! Address data reaches every node, survives restarts and damage, and never stops logins.
+
+use std::fs;
+use std::io::{BufRead, BufReader, Write};
+use std::net::{Ipv4Addr, TcpListener};
+
+use anyhow::{Context, Result, ensure};
+use cluster_tests::{Node, limits::READY, process, wait, with_cluster};
+use quorate_gateways::{Certificates, tls_in_front_of};
+use serde_json::{Value, json};
+
+use crate::guide::{Stage, perform};
+
+const REFRESH: [&str; 3] = ["address-source", "refresh", "exits"];
+
+fn look_up(node: &Node, address: &str) -> Result<Value> {
+    node.json(&["address-source", "lookup", address, "--json"])
+}
+
+fn is_listed(node: &Node, address: &str) -> Result<bool> {
+    Ok(look_up(node, address)?["lists"] == json!(["tor"]))
+}
+
+fn until_listed(node: &Node, address: &str) -> Result<()> {
+    wait::until_true(address, READY, || is_listed(node, address))
+}
+
+fn doctor_says(node: &Node, words: &[&str]) -> Result<()> {
+    let said = process::text(&node.try_quorate(&["doctor", "--json"])?);
+    ensure!(words.iter().all(|words| said.contains(words)), "{said}");
+    Ok(())
+}
+
+#[test]
+fn a_file_reaches_all_nodes_and_the_last_good_copy_stays() {
+    with_cluster(3, |cluster| {
+        let file = cluster.folder().join("exits.txt");
+        fs::write(&file, "192.0.2.1")?;
+        let create = format!("address-source create exits --kind tor --file {}", file.display());
+        let source = cluster.nodes[0].cli_json(&create)?;
+        let id = source["id"].as_str().context("no ID")?;
+        (cluster.nodes.iter()).try_for_each(|node| until_listed(node, "192.0.2.1"))?;
+
+        // Large enough for several pieces.
+        let lines = (0..1 << 16).map(|host| format!("{}\n", Ipv4Addr::from_bits(0x0a00_0000 + host)));
+        fs::write(&file, String::from_iter(lines))?;
+        let away = cluster.follower()?;
+        let [asked, other] = [1, 2].map(|step| (away + step) % 3);
+        cluster.nodes[away].stop()?;
+        cluster.nodes[asked].quorate(&REFRESH)?;
+        ensure!(is_listed(&cluster.nodes[other], "10.0.255.255")? && !is_listed(&cluster.nodes[other], "192.0.2.1")?);
+
+        fs::write(&file, "<html>")?;
+        cluster.nodes[asked].exits_with(1, &REFRESH, "the last refresh failed")?;
+        doctor_says(&cluster.nodes[other], &["The file is not a list"])?;
+        ensure!(is_listed(&cluster.nodes[asked], "10.0.255.255")?);
+
+        // From here on, the data exists only in the copies of two nodes, and one of those is damaged.
+        fs::remove_file(&file)?;
+        cluster.nodes[asked].kill()?;
+        cluster.nodes[other].kill()?;
+        let saved = cluster.nodes[other].data_dir().join("addresses").join(id);
+        fs::write(&saved, &fs::read(&saved)?[..1_000])?;
+        cluster.nodes.iter_mut().try_for_each(Node::start)?;
+        for node in &cluster.nodes {
+            node.ready()?;
+            until_listed(node, "10.0.255.255")?;
+        }
+        cluster.nodes[0].cli("address-source delete exits")?;
+        wait::until_true("the copy to be deleted", READY, || Ok(!saved.exists()))
+    });
+}
+
+/// Redirects a request with the licence key to a list, and rejects all others.
+fn publisher() -> Result<u16> {
+    let listener = TcpListener::bind("127.0.0.1:0")?;
+    let port = listener.local_addr()?.port();
+    std::thread::spawn(move || {
+        for mut stream in listener.incoming().flatten() {
+            let lines = BufReader::new(&stream).lines().map_while(Result::ok);
+            let head = String::from_iter(lines.take_while(|line| !line.is_empty()));
+            let status = match head.split(' ').nth(1) {
+                Some("/?key=s3cret-valid") => "302 Found\r\nLocation: /list",
+                Some("/list") => "200 OK",
+                _ => "401 Unauthorized",
+            };
+            let _ = write!(stream, "HTTP/1.1 {status}\r\nContent-Length: 9\r\n\r\n192.0.2.1");
+        }
+    });
+    Ok(port)
+}
+
+#[test]
+fn a_failed_download_stops_no_login_and_the_url_is_never_shown() {
+    with_cluster(1, |cluster| {
+        let (certificates, ca) = (Certificates::new(), cluster.folder().join("publisher.pem"));
+        fs::write(&ca, &certificates.ca_pem)?;
+        let server = tls_in_front_of(publisher()?, &certificates);
+        let url = format!("https://localhost:{}/?key=s3cret", server.port("tls"));
+        let (node, ca) = (&cluster.nodes[0], ca.display());
+        node.cli(&format!(
+            "address-source create exits --kind tor --url {url}-expired --server-ca {ca}"
+        ))?;
+        node.exits_with(1, &REFRESH, "no node has any data")?;
+        ensure!(look_up(node, "192.0.2.1")?["incomplete"] == true);
+        cluster.accepts(0, &mut cluster.add_users("user", 1)?[0])?;
+        node.cli("risk-policy create usual")?;
+        node.cli("rule create west --place US-CA --refuse")?;
+        doctor_says(
+            node,
+            &["401 Unauthorized", "no ASN data", "no coordinates", "no region data"],
+        )?;
+
+        let mut shown = node.cli("address-source show exits --json")?;
+        let plain = url.replace("https", "http");
+        node.exits_with(3, &["address-source", "change", "exits", "--url", &plain], "https://")?;
+        node.cli(&format!("address-source change exits --url {url}-valid"))?;
+        until_listed(node, "192.0.2.1")?;
+        node.cli("address-source change exits --refresh-hours 1")?;
+        node.cli("key rotate")?;
+        shown += &node.quorate(&REFRESH)?;
+        shown += &node.cli("audit list --json")?;
+        ensure!(shown.contains("change_address_source") && !shown.contains("s3cret") && !node.has_logged("s3cret"));
+        Ok(())
+    });
+}
+
+#[test]
+fn the_chapter_on_address_data_works_as_it_is_written() {
+    with_cluster(1, |cluster| {
+        let file = cluster.folder().join("asn.csv");
+        fs::write(&file, "198.51.100.0,198.51.100.255,64500,Example\n")?;
+        let stage = Stage::default().replace("/var/lib/GeoIP/asn-ipv4.csv", file.display().to_string());
+        perform(cluster, "address-data", &stage)?;
+        for address in ["198.51.100.7", "192.0.2.15"] {
+            ensure!(look_up(&cluster.nodes[0], address)?["lists"] == json!(["company_vpn"]));
+        }
+        Ok(())
+    });
+}

@@ -1,0 +1,63 @@
+//! Looks up the address of a login and rates it, before the conversation starts.
+
+use std::sync::Arc;
+
+use quorate_core::login::{OpenedState, Request};
+use quorate_core::plan::{self, LoginContext};
+use quorate_core::risk::{Location, Rating, SeenBrowser};
+use quorate_core::{Configured, Level, RiskPolicyId, State};
+
+use super::{Authenticator, Login};
+
+impl Authenticator {
+    /// The request of a login, with its location and its rating as of this state.
+    pub(super) fn rated(&self, state: &State, login: &Login) -> Request {
+        let mut request = login.request.clone();
+        let Some(client) = state.client(request.client).filter(|_| state.level() >= Level::THIRD) else {
+            return request;
+        };
+        // A session keeps its location, in case a rule about places is added later.
+        if RiskPolicyId::count(state) == 0 && !state.has_place_rules() && !state.kind_of(client).has_sessions() {
+            return request;
+        }
+        let name = request.user.as_ref().map(|name| state.meant(name));
+        let user = name.as_ref().and_then(|name| state.user_by_name(name)).map(|it| &**it);
+        let context = LoginContext {
+            name: name.as_ref(),
+            ..LoginContext::of_request(client, user, &login.request, state.stamp().ms.max(request.received_ms))
+        };
+        let is_step_up = matches!(&login.opened, Some(OpenedState::Conversation(it)) if it.is_step_up);
+        let (location, rating) = self.assess(state, &context, login.seen_browser, is_step_up);
+        (request.location, request.rating) = (location, rating.map(Arc::new));
+        request
+    }
+
+    /// The location of a login, and its rating if its application has a risk policy. An unknown name is rated like a
+    /// user without a history, so that the prompts do not reveal who exists.
+    pub(crate) fn assess(
+        &self,
+        state: &State,
+        context: &LoginContext<'_>,
+        browser: Option<SeenBrowser>,
+        is_step_up: bool,
+    ) -> (Option<Location>, Option<Rating>) {
+        let address = context.address(state.level());
+        let info = address.map(|it| self.deps.geography.look_up(it)).unwrap_or_default();
+        let location = info.location.if_known();
+        let login = quorate_risk::Login {
+            user: context.user.map(|user| user.id),
+            address,
+            info,
+            browser,
+            is_step_up,
+            now_ms: context.now_ms,
+        };
+        let policy = context
+            .name
+            .and(plan::risk_policy(state, &LoginContext { location, ..*context }));
+        (
+            location,
+            policy.map(|policy| quorate_risk::rate(state.risk(), policy, &login)),
+        )
+    }
+}

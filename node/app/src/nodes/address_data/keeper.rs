@@ -1,0 +1,85 @@
+//! The background job that keeps a node's address data current.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use quorate_core::{AddressSourceId, Revision};
+use tokio::time::{Instant, sleep};
+
+use crate::nodes::Nodes;
+use crate::{AddressStore, CopyVersion, Role, limits};
+
+/// The settings and the newest version at the time of an attempt. If either changes, the next attempt need not wait.
+type Situation = (Revision, Option<CopyVersion>);
+
+/// When each source may be tried again.
+#[derive(Default)]
+struct Retries(BTreeMap<AddressSourceId, (Situation, Instant, Duration)>);
+
+impl Retries {
+    /// Whether to make an attempt now. The pause doubles with each attempt that changes nothing.
+    fn admit(&mut self, id: AddressSourceId, situation: Situation) -> bool {
+        let pause = match self.0.get(&id).filter(|(previous, ..)| *previous == situation) {
+            Some((_, at, pause)) if at.elapsed() < *pause => return false,
+            Some((_, _, pause)) => (*pause * 2).min(*limits::ADDRESS_RETRY.end()),
+            None => *limits::ADDRESS_RETRY.start(),
+        };
+        self.0.insert(id, (situation, Instant::now(), pause));
+        true
+    }
+}
+
+impl Nodes {
+    /// Loads the saved copies, and then follows the other nodes. On the leader, it also runs the schedules.
+    pub async fn keep_address_data(self: Arc<Self>, store: Arc<AddressStore>) {
+        store.load().await;
+        let (mut copies, mut refreshes) = Default::default();
+        loop {
+            self.check_address_data(&store, &mut copies, &mut refreshes).await;
+            store.remove_unused().await;
+            sleep(limits::ADDRESS_CHECK_INTERVAL).await;
+        }
+    }
+
+    async fn check_address_data(&self, store: &Arc<AddressStore>, copies: &mut Retries, refreshes: &mut Retries) {
+        let mut sources = Vec::from_iter(self.replica.state().address_sources().cloned());
+        sources.retain(|source| source.enabled && source.is_fetched());
+        for retries in [&mut *copies, &mut *refreshes] {
+            retries.0.retain(|id, _| sources.iter().any(|source| source.id == *id));
+        }
+        if sources.is_empty() {
+            return;
+        }
+        let (survey, status) = (self.address_survey().await, self.replica.status());
+        for source in sources {
+            let (id, newest) = (source.id, survey.newest(source.id));
+            let situation = (source.revision, newest);
+            if survey.newer_than(status.node, id).is_some() && copies.admit(id, situation) {
+                self.start_catch_up(store, source.clone());
+            }
+            let is_due = newest.is_none_or(|version| version.is_due(&source, store.now_ms()));
+            if is_due && status.role == Role::Leader && !survey.is_updating(id) && refreshes.admit(id, situation) {
+                tokio::spawn(self.clone().coordinate(store.clone(), source));
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn failures_are_retried_less_and_less_often_until_the_settings_change() {
+        let mut retries = Retries::default();
+        let mut admit = |revision| retries.admit(AddressSourceId(1), (Revision(revision), None));
+        let mut attempts = Vec::new();
+        for minute in 0..10 {
+            attempts.extend(admit(1).then_some(minute));
+            tokio::time::advance(Duration::from_secs(60)).await;
+        }
+        assert_eq!(attempts, [0, 1, 3, 7]);
+        assert!(admit(2));
+    }
+}

@@ -1,0 +1,75 @@
+//! Applies the rating of a login to its plan: no change, a step-up, or a refusal.
+
+use crate::{
+    configured::{ApplicationRisk, RiskPolicySettings, StepUpFallback},
+    plan::{LoginContext, Plan, Refused},
+    risk::{RiskAction, RiskLevel, Signal},
+    state::State,
+};
+
+impl Plan {
+    /// The last steps of planning: single sign-on, and what the rating requires under this policy.
+    pub(super) fn with_rating(
+        self,
+        state: &State,
+        context: &LoginContext<'_>,
+        policy: Option<&RiskPolicySettings>,
+    ) -> Plan {
+        let by_sso = self.with_sso(state, context);
+        let (Some(policy), Some(rating), Some(switches)) = (policy, context.rating, &self.application.risk) else {
+            return by_sso.unwrap_or(self);
+        };
+        if !policy.enforces {
+            return by_sso.unwrap_or(self).after(RiskAction::Observed);
+        }
+        if rating.level == RiskLevel::Safe {
+            return by_sso.unwrap_or(self).after(RiskAction::Unchanged);
+        }
+        let usual = by_sso.unwrap_or_else(|| self.clone());
+        let mut stepped = self.stepped_up(state, context, switches);
+        // A missing database or address must not stop a login that gives no other cause for concern.
+        let lacks_only_data = rating.score < policy.thresholds.low && rating.has(Signal::is_missing_data);
+        let allows = |fallback| fallback == StepUpFallback::Allow || lacks_only_data;
+        let is_same = stepped.factors == usual.factors;
+        let can_prompt = !is_same && (context.client.modes.two_step || stepped.narrow_to_push(state, context, &usual));
+        let action = match usual.refused {
+            Some(why) if !why.is_lifted_by_passkey() => RiskAction::Unchanged,
+            _ if rating.level == RiskLevel::High => RiskAction::Refused,
+            Some(_) => RiskAction::Unchanged,
+            None if is_same => RiskAction::Unchanged,
+            None if !can_prompt && allows(policy.without_prompt) => RiskAction::AllowedWithoutPrompt,
+            None if !can_prompt => RiskAction::RefusedWithoutPrompt,
+            None if stepped.can_be_proven(state, context) => RiskAction::SteppedUp,
+            None if !allows(policy.without_token) => RiskAction::RefusedWithoutToken,
+            None => {
+                let partial = self.partly_stepped_up(state, context, switches);
+                return partial.unwrap_or(usual).after(RiskAction::AllowedWithoutToken);
+            }
+        };
+        // A refused login starts like a step-up, so that a stranger cannot tell the two apart.
+        if can_prompt { stepped } else { usual }.after(action)
+    }
+
+    /// As much of a step-up as the user has tokens for.
+    fn partly_stepped_up(&self, state: &State, context: &LoginContext<'_>, switches: &ApplicationRisk) -> Option<Plan> {
+        [switches.codes.clone(), Box::default()].into_iter().find_map(|codes| {
+            let fewer = ApplicationRisk {
+                codes,
+                extra_codes: Box::default(),
+                ..*switches
+            };
+            Some(self.stepped_up(state, context, &fewer)).filter(|plan| plan.can_be_proven(state, context))
+        })
+    }
+
+    fn after(mut self, action: RiskAction) -> Plan {
+        self.risk = Some(action);
+        self.refused = match action {
+            RiskAction::Refused => Some(Refused::HighRisk),
+            RiskAction::RefusedWithoutToken => Some(Refused::NoStepUpToken),
+            RiskAction::RefusedWithoutPrompt => Some(Refused::NoStepUpPrompt),
+            _ => self.refused,
+        };
+        self
+    }
+}

@@ -1,0 +1,175 @@
+//! The plan of a login that has to prove the switched factors of its application.
+//!
+//! A step-up starts from the finished plan and only adds to it. So a rating can never admit a login that would be
+//! refused without it, and a session that was stepped up also satisfies the usual plan.
+
+use crate::{
+    configured::{ApplicationRisk, Factor},
+    ids::TokenId,
+    limits, method,
+    plan::{
+        LoginContext, Plan, Refused, Waiver, account::staff_codes, choice::both, is_newcomer, proof::has_one_for_each,
+    },
+    records::{ClientKind, CodeKind, CodeKinds},
+    state::State,
+};
+
+/// How a plan differs from the usual one.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct StepUp {
+    /// How many factors the user usually enters, and so may have joined in the first field.
+    pub usual_factors: usize,
+    /// The tokens that a trusted browser still stands for. They cannot prove a switched factor as well.
+    pub trusted_tokens: Vec<TokenId>,
+}
+
+impl Plan {
+    /// The plan in which nothing waives the switched factors. `self` is the plan before single sign-on.
+    pub(super) fn stepped_up(&self, state: &State, context: &LoginContext<'_>, switches: &ApplicationRisk) -> Plan {
+        let (factors, marks): (Vec<_>, Vec<_>) = self.factors_of_step_up(state, context, switches).into_iter().unzip();
+        let only = |plan: &Plan, switched: bool| {
+            Vec::from_iter(
+                plan.factors
+                    .iter()
+                    .zip(&marks)
+                    .filter_map(|(factor, mark)| (*mark == switched).then_some(*factor)),
+            )
+        };
+        let mut plan = Plan {
+            factors,
+            ..self.clone()
+        };
+        plan.end_waivers(switches);
+        plan.step_up = Some(StepUp {
+            usual_factors: self.factors.len(),
+            trusted_tokens: plan.trusted_tokens(state),
+        });
+        if self.kind == ClientKind::ExternalMfa {
+            plan.ask_as_external_mfa();
+        }
+        if plan.asks_for_password() && !self.asks_for_password() {
+            // The user does not expect the password, and starts with the codes.
+            plan.typed_before = self.code_count();
+        }
+        plan.takes_passkey &= switches.extra_codes.is_empty() || plan.takes(CodeKind::Passkey);
+        plan.guard(state, context, true);
+        let (switched, others) = (only(&plan, true), only(&plan, false));
+        let rest = Plan {
+            factors: others,
+            takes_passkey: plan.takes_passkey && switched.is_empty(),
+            ..plan.clone()
+        };
+        match rest.with_sso(state, context) {
+            None => plan,
+            Some(by_sso) => Plan {
+                factors: Factor::in_order_of_judging(&[&by_sso.factors[..], &switched].concat()),
+                takes_passkey: plan.takes_passkey,
+                ..by_sso
+            },
+        }
+    }
+
+    /// The factors in their order, each with whether it is switched.
+    fn factors_of_step_up(
+        &self,
+        state: &State,
+        context: &LoginContext<'_>,
+        switches: &ApplicationRisk,
+    ) -> Vec<(Factor, bool)> {
+        // A code that a portal or a general rule has added takes the place of an extra one.
+        let own = self.base.as_ref().unwrap_or(&self.application).codes();
+        // Codes are waived all together, or not at all.
+        let waived = self.waived.iter().map(|(factor, _)| factor);
+        let mut codes = Vec::from_iter(self.factors.iter().chain(waived).filter_map(|it| it.code_kinds()));
+        let has_extra = !switches.extra_codes.is_empty();
+        if has_extra || codes.is_empty() {
+            codes = both(codes, &[&own[..], &switches.extra_codes].concat());
+        }
+        let is_switched = |index: u8| switches.codes.contains(&index) || (has_extra && usize::from(index) >= own.len());
+        let codes = (0..).zip(self.guard_added_codes(state, context, codes));
+        let codes = codes.map(|(index, kinds)| (Factor::Code(kinds), is_switched(index)));
+        let is_checked_elsewhere = context.client.checks_password() || self.kind.follows_first_factor();
+        let password = (Factor::Password, switches.password && !is_checked_elsewhere);
+        let password = (password.1 || self.asks_for_password()).then_some(password);
+        password
+            .into_iter()
+            .chain(codes.filter(|it| it.1 || self.asks_for_code()))
+            .collect()
+    }
+
+    /// Holds the added codes to what this kind of client requires of the usual ones.
+    fn guard_added_codes(
+        &self,
+        state: &State,
+        context: &LoginContext<'_>,
+        mut codes: Vec<CodeKinds>,
+    ) -> Vec<CodeKinds> {
+        let Some(user) = context.user else {
+            return codes;
+        };
+        let is_enrolling = self.enrols || (self.kind == ClientKind::Portal && is_newcomer(state, user));
+        match self.kind {
+            // An invitation is the only code that a new user can have.
+            _ if is_enrolling && !self.asks_for_code() => vec![CodeKinds::REGISTRATION],
+            ClientKind::Console if !self.asks_for_code() => staff_codes(state, user, codes),
+            // The PIN of the reset may have gone to the same address.
+            ClientKind::Reset => {
+                let sent = CodeKinds::SENT.with(CodeKinds::of(&[CodeKind::Link]));
+                codes.iter_mut().skip(1).for_each(|kinds| *kinds = kinds.without(sent));
+                codes
+            }
+            _ => codes,
+        }
+    }
+
+    fn end_waivers(&mut self, switches: &ApplicationRisk) {
+        let (asks_for_password, mut indexes) = (self.asks_for_password(), 0..);
+        self.waived.retain(|(factor, _)| match factor {
+            Factor::Password => !asks_for_password,
+            Factor::Code(_) => indexes.next().is_some_and(|index| !switches.codes.contains(&index)),
+        });
+        match self.waived.iter().any(|(_, why)| *why == Waiver::Device) {
+            // Trust must not renew itself.
+            true => self.accepts_trust &= !self.asks_for_code(),
+            false => self.device = None,
+        }
+    }
+
+    fn trusted_tokens(&self, state: &State) -> Vec<TokenId> {
+        let proof = state.proof_of_codes(&[], self.device);
+        let waived = self.waived.iter().filter_map(|(factor, _)| factor.code_kinds());
+        waived
+            .filter_map(|kinds| proof.codes.iter().find(|code| code.suits(kinds))?.token)
+            .collect()
+    }
+
+    /// A client without challenges can still wait for a phone. Returns whether that is all that the step-up needs.
+    pub(super) fn narrow_to_push(&mut self, state: &State, context: &LoginContext<'_>, usual: &Plan) -> bool {
+        let added = self.factors.strip_prefix(&usual.factors[..]);
+        let is_possible = matches!(added, Some([only]) if only.takes(CodeKind::Push));
+        self.factors = [&usual.factors[..], &[Factor::Code(CodeKinds::of(&[CodeKind::Push]))]].concat();
+        is_possible && self.can_be_proven(state, context)
+    }
+
+    /// Whether the user has a different token for each code. An unknown name is treated as if it had.
+    pub(super) fn can_be_proven(&self, state: &State, context: &LoginContext<'_>) -> bool {
+        let Some(user) = context.user else {
+            return true;
+        };
+        let shows_pictures = context.client.shows_pictures();
+        let may_scan = shows_pictures && self.takes(CodeKind::Qr) && user.pin_by(state.policy()).is_none();
+        let mut tokens = method::ready(state.tokens_of(user.id), context.now_ms);
+        tokens.retain(|token| match token.kind.code_kind() {
+            _ if self.inherits_token(token.id) => false,
+            CodeKind::Passkey => self.may_ask_passkey() || (self.takes_passkey && self.kind.has_browser()),
+            CodeKind::Push => may_scan || self.may_ask_phone(context.client, user, state.policy()),
+            _ => true,
+        });
+        let codes = &self.factors[usize::from(self.asks_for_password())..];
+        self.factors.len() <= limits::FACTORS_PER_APPLICATION
+            && self.refused != Some(Refused::NoPin)
+            && has_one_for_each(codes, &tokens, |factor, token| {
+                factor.is_met(token.kind.code_kind(), shows_pictures)
+            })
+    }
+}
