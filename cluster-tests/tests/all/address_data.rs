@@ -117,7 +117,7 @@ fn a_failed_download_stops_no_login_and_the_url_is_never_shown() {
         node.cli(&format!("address-source change exits --url {url}-valid"))?;
         until_listed(node, "192.0.2.1")?;
         node.cli("address-source change exits --refresh-hours 1")?;
-        node.cli("key rotate")?;
+        node.cli("key rotate --grace 0")?;
         shown += &node.quorate(&REFRESH)?;
         shown += &node.cli("audit list --json")?;
         ensure!(shown.contains("change_address_source") && !shown.contains("s3cret") && !node.has_logged("s3cret"));
