@@ -115,6 +115,13 @@ fn syslog_explains(syslog: &Rsyslog) -> Result<()> {
 fn the_helpdesk_clears(portal: &Portal) -> Result<()> {
     portal.open_at(portal.cluster.leader()?, "/sign-in")?;
     portal.open_as("auditor", "/audit?user=vasco&risk=high")?;
+    ensure!(
+        portal
+            .get(&portal.href("Export as CSV")?)?
+            .body
+            .contains("First login from Japan")
+    );
+    portal.click(portal.texts(".rating summary")?.first().context("no rating")?)?;
     portal.see("First login from Japan")?;
     portal.lacks("Portugal")?;
     portal.inspect("risk-audit")?;

@@ -39,6 +39,7 @@ pub(super) struct Event {
     pub(super) time: String,
     pub(super) title: Text,
     pub(super) note: Option<Text>,
+    pub(super) rating: Option<ratings::Summary>,
     pub(super) subject: Option<Text>,
     /// Who made a change, or the client of a login, or else the node.
     pub(super) origin: Text,
@@ -49,8 +50,10 @@ pub(super) struct Event {
 impl Event {
     pub(super) fn of(visit: &Visit, state: &State, record: &AuditRecord) -> Self {
         let (entry, told) = (&record.entry, quorate_web::audit_record(state, record));
-        let is_login = matches!(entry, Entry::Login(_));
-        let section = if is_login { "logins" } else { "audit" };
+        let (section, rating) = match entry {
+            Entry::Login(login) => ("logins", ratings::Summary::of(login)),
+            _ => ("audit", None),
+        };
         let day = Text::Date(record.at_ms).read_by(&visit.reader);
         let node = told.node.map(|id| node(state, NodeId(id))).text();
         let (tone, symbol) = look(entry);
@@ -62,6 +65,7 @@ impl Event {
             time: format!("{day} {}", visit.reader.format(record.at_ms, "%T")),
             title: kinds::of(visit.menu, entry),
             note: note(visit, state, entry),
+            rating,
             subject: subject(state, entry).or(told.user.map(Text::Plain)),
             origin: origin(state, entry, told.actor_name).unwrap_or_else(|| node.clone()),
             source: told.source,
@@ -148,13 +152,10 @@ fn origin(state: &State, entry: &Entry, actor_name: Option<String>) -> Option<Te
 
 fn note(visit: &Visit, state: &State, entry: &Entry) -> Option<Text> {
     Some(match entry {
-        Entry::Login(login) => {
-            let result = match login.verdict {
-                Verdict::Accept => words::method(login.facts.method),
-                Verdict::Reject(reason) => words::reason(reason).name,
-            };
-            Text::Joined([result].into_iter().chain(ratings::summary(login)).collect(), " · ")
-        }
+        Entry::Login(login) => match login.verdict {
+            Verdict::Accept => words::method(login.facts.method),
+            Verdict::Reject(reason) => words::reason(reason).name,
+        },
         Entry::Changed(change) => {
             let is_short = |all: &&[Difference]| all.len() <= limits::AUDIT_SETTINGS_NAMED;
             let differences = change.differences.as_deref().filter(is_short)?.iter();

@@ -85,7 +85,10 @@ fn cells(visit: &Visit, state: &State, record: &AuditRecord) -> [String; 8] {
             let differences = change.differences.iter().flatten();
             Vec::from_iter(differences.map(|one| changed(change.object, one))).join(" | ")
         }
-        _ => event.note.map(read).unwrap_or_default(),
+        _ => {
+            let rating = event.rating.map(|it| it.in_full());
+            read(Text::Joined(event.note.into_iter().chain(rating).collect(), " · "))
+        }
     };
     [
         record.seq.to_string(),

@@ -44,7 +44,8 @@ pub(super) async fn show(visit: Visit) -> Outcome {
         .with(t("Source"), event.origin)
         .with(t("Node"), event.node)
         .optional(t("Address"), event.source)
-        .optional(t("Details"), event.note.filter(|_| differences.is_none()));
+        .optional(t("Details"), event.note.filter(|_| differences.is_none()))
+        .optional(t("Risk rating"), event.rating.map(|it| it.in_full()));
     let page = Page::new(event.title)
         .under(t("Audit log"), "/audit")
         .lead(t("Record {n}, {time}").with("n", seq).with("time", event.time));

@@ -19,7 +19,7 @@ pub(crate) struct Told {
     pub(crate) place: Text,
     pub(crate) address: String,
     /// The risk rating with its signals.
-    pub(crate) rating: Option<Text>,
+    pub(crate) rating: Option<ratings::Summary>,
     clear_button: Html,
     /// What to do, and who can.
     remedy: Option<(Text, Text)>,
@@ -47,7 +47,7 @@ impl Told {
             sentence,
             place: Text::Joined(place.into_iter().chain(station).collect(), " · "),
             address: super::address(story.seq, login.user),
-            rating: ratings::summary(login),
+            rating: ratings::Summary::of(login),
             clear_button: Html::all(
                 alarmed_user.and_then(|user| Some(ratings::clear_button(visit, user)?.class("small"))),
             ),

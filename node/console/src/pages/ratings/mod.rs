@@ -2,6 +2,7 @@
 
 mod profile;
 
+use askama::filters::HtmlSafe;
 use quorate_app::describe_signal;
 use quorate_core::audit::LoginEntry;
 use quorate_core::risk::{RiskAction, RiskLevel, SeenBrowser};
@@ -30,14 +31,37 @@ pub(crate) fn card(visit: &Visit, login: &LoginEntry) -> Option<Card> {
     Some(card.part(geography::credit(&visit.services)))
 }
 
-/// The level, score, action and signals as running text, for lists.
-pub(crate) fn summary(login: &LoginEntry) -> Option<Text> {
-    let rating = login.facts.rating.as_ref()?;
-    let rated = t("Risk: {level}, {points}").with("level", level(rating.level).1);
-    let mut parts = vec![rated.with("points", points(rating.score))];
-    parts.extend(login.risk.filter(|it| *it != RiskAction::Unchanged).map(action));
-    parts.extend(rating.signals.iter().map(|it| describe_signal(it.signal).text()));
-    Some(Text::Joined(parts, " · "))
+/// A rating in a list of logins, with its signals folded away.
+#[derive(Template)]
+#[template(path = "pages/ratings/summary.html")]
+pub(crate) struct Summary {
+    /// The level, score and action.
+    headline: Text,
+    signals: Vec<Text>,
+}
+
+impl HtmlSafe for Summary {}
+
+impl Summary {
+    pub(crate) fn of(login: &LoginEntry) -> Option<Self> {
+        let rating = login.facts.rating.as_ref()?;
+        let rated = t("Risk: {level}, {points}").with("level", level(rating.level).1);
+        let mut headline = vec![rated.with("points", points(rating.score))];
+        headline.extend(login.risk.filter(|it| *it != RiskAction::Unchanged).map(action));
+        let signals = rating.signals.iter().map(|it| describe_signal(it.signal).text());
+        Some(Self {
+            headline: Text::Joined(headline, " · "),
+            signals: signals.collect(),
+        })
+    }
+
+    /// The headline and all signals as running text.
+    pub(crate) fn in_full(&self) -> Text {
+        Text::Joined(
+            [&self.headline].into_iter().chain(&self.signals).cloned().collect(),
+            " · ",
+        )
+    }
 }
 
 pub(crate) fn level(level: RiskLevel) -> Badge {

@@ -26,10 +26,14 @@ pub(crate) fn card(visit: &Visit, user: UserId) -> Option<Card> {
     let trip = trip.only_if(users::may(visit, Permission::UnlockUsers, user));
     let networks = known(t("Known network"), &history.addresses, geography::network);
     let browsers = known(t("Known browser"), &history.browsers, super::browser);
+    let was_reset =
+        history.addresses.iter().any(|it| it.logins == 0) || history.browsers.iter().any(|it| it.logins == 0);
+    let reset = t("The counts restarted at 0 when the user reported a login as not theirs.");
     let card = Card::new(t("Risk profile"))
         .action(trip.and(Html::all(clear_button(visit, user))))
         .part(facts(&profile))
-        .part(networks.and(browsers).within("columns"));
+        .part(networks.and(browsers).within("columns"))
+        .part(reset.within("muted small").only_if(was_reset));
     Some(card.part(geography::credit(&visit.services)))
 }
 

@@ -51,7 +51,7 @@ async fn people(visit: &Visit, found: &Findings, is_first_shown: bool) -> Result
             Ok(told) => Link::new(told.sentence, told.address)
                 .html()
                 .and(told.place.within("muted"))
-                .and(Html::all(told.rating.map(|rating| rating.within("muted small")))),
+                .and(Html::all(told.rating.map(Html::of))),
             Err(why) => why.within("muted"),
         };
         rows.push([name.and(users::details(visit, user).within("muted")), last]);
