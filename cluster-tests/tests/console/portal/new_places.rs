@@ -160,13 +160,13 @@ fn save_trip(portal: &Portal, days: u32) -> Result<()> {
 }
 
 fn trips_and_policies(portal: &mut Portal) -> Result<()> {
-    let mut person = portal.person("wanda")?;
+    let mut person = portal.person("zelia")?;
     portal.cli("risk-policy create roaming")?;
     portal.cli("application create roaming --factor password --risk-policy roaming")?;
     let client = json!({"name": "roaming", "networks": [VPN], "secret": SECRET, "application": "roaming"});
     portal.api()?.post("/api/v1/clients", &client)?;
     portal.enter(&mut person)?;
-    portal.reach_at("wanda", "+491715550102")?;
+    portal.reach_at("zelia", "+491715550102")?;
     announce(portal, "Portugal", 200)?;
     portal.see("more than 120 days from now")?;
     portal.look("trip")?;
@@ -182,7 +182,7 @@ fn trips_and_policies(portal: &mut Portal) -> Result<()> {
     ensure!(is_accepted(portal, PORTUGAL, PASSWORD)? && !is_accepted(portal, JAPAN, "wrong")?);
     ensure!(
         portal
-            .cli("user trip wanda --to es,fr --until 2d")?
+            .cli("user trip zelia --to es,fr --until 2d")?
             .contains("Spain, France")
     );
     portal.click("Cancel trip")?;
@@ -199,7 +199,7 @@ fn trips_and_policies(portal: &mut Portal) -> Result<()> {
 fn is_accepted(portal: &Portal, address: &str, password: &str) -> Result<bool> {
     portal.cluster.converged()?;
     let attributes = format!(
-        "User-Name = wanda\nUser-Password = \"{password}\"\nCalling-Station-Id = \"{address}\"\n\
+        "User-Name = zelia\nUser-Password = \"{password}\"\nCalling-Station-Id = \"{address}\"\n\
          Packet-Src-IP-Address = {VPN}\nMessage-Authenticator = 0x00\n"
     );
     let reply = radclient::send(
