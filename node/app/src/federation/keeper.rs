@@ -12,6 +12,7 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
 use super::{IdentityProvider, Rejection, detail, form, limits};
+use crate::CommitBlocker;
 
 impl IdentityProvider {
     /// Never returns.
@@ -22,7 +23,7 @@ impl IdentityProvider {
     async fn watch_quorum(&self) {
         loop {
             let (status, from_ms) = (self.deps.replica.status(), self.now_ms());
-            let is_down = !status.has_quorum || status.disk.majority_short || self.deps.keys.is_empty();
+            let is_down = CommitBlocker::of(&status).is_some() || self.deps.keys.is_empty();
             sleep(limits::KEEPER_INTERVAL).await;
             if is_down {
                 self.quorum.lock().note_outage(from_ms..self.now_ms());
