@@ -67,7 +67,10 @@ impl IdentityProvider {
                 self.redeem(&state, exchange, &client, code)?
             }
             DEVICE_GRANT => self.redeem(&state, exchange, &client, self.poll_device(&state, &client, form)?)?,
-            "refresh_token" => self.refresh(&state, exchange, &client, form)?,
+            "refresh_token" => {
+                let found = RefreshToken::find(&state, client.id, form.require("refresh_token")?);
+                self.refresh(&state, exchange, &client, form, found.ok_or(Problem::InvalidGrant)?)?
+            }
             _ => {
                 return Err(ErrorCode::UnsupportedGrantType
                     .because("this grant_type is not supported here")
@@ -76,7 +79,9 @@ impl IdentityProvider {
         };
         // While a state is held, every change to the next one has to copy what they share.
         drop(state);
-        self.issue(exchange, portal, &client, issue).await
+        let act = issue.act;
+        let result = self.issue(exchange, portal, &client, issue).await;
+        result.inspect(|_| self.count(act, None))
     }
 
     /// Saves a busy node one round trip to the quorum for an ordinary refresh: the log checks the grant again, and the
@@ -97,12 +102,14 @@ impl IdentityProvider {
             .filter(|it| !matches!(it.proof, ClientProof::Assertion(_)))?;
         let state = self.deps.state();
         let client = self.check_client(&state, exchange, portal, &credentials).await.ok()?;
-        RefreshToken::find(&state, client.id, form.get("refresh_token")?)
+        let found = RefreshToken::find(&state, client.id, form.get("refresh_token")?)
             .filter(|(token, grant)| token.digest() == grant.refresh.current)?;
-        let (issue, revision) = (self.refresh(&state, exchange, &client, form).ok()?, state.revision());
+        let issue = self.refresh(&state, exchange, &client, form, found).ok()?;
+        let (act, revision) = (issue.act, state.revision());
         drop(state);
         let result = self.issue(exchange, portal, &client, issue).await;
-        (result.is_err() || self.deps.state().revision() == revision).then_some(result)
+        let is_final = result.is_err() || self.deps.state().revision() == revision;
+        is_final.then(|| result.inspect(|_| self.count(act, None)))
     }
 
     /// A request that does not fit the code uses nothing up.
@@ -175,9 +182,8 @@ impl IdentityProvider {
         exchange: &mut Exchange,
         client: &Client,
         form: &Parameters,
+        (token, grant): (RefreshToken, &Grant),
     ) -> Result<Issue, Rejection> {
-        let (token, grant) =
-            RefreshToken::find(state, client.id, form.require("refresh_token")?).ok_or(Problem::InvalidGrant)?;
         exchange.user = Some(grant.user);
         if !state.grant_holds(grant, self.now_ms()) {
             return Err(if self.now_ms() < state.grant_ends_ms(grant) {
@@ -240,7 +246,6 @@ impl IdentityProvider {
             .grant(refresh.user, refresh.grant)
             .zip(state.user(refresh.user))
             .ok_or_else(revoked)?;
-        self.count(issue.act, None);
         let now_s = self.now_ms() / 1_000;
         let expires_s = (now_s + oidc.token_lifetime_ms / 1_000).min(state.grant_ends_ms(grant) / 1_000);
         let access_token = self.access_token(grant, issue.scopes, now_s..expires_s);
