@@ -1,14 +1,118 @@
 //! URLs and server addresses.
 //!
-//! Input that cannot be repaired is returned as it was typed, and the setting's own check then says what is wrong with
-//! it. Paths and queries are never changed, because they may contain placeholders. That is also why the crate `url` is
-//! not used here: it would encode them. It would also rewrite IP addresses, and return addresses must match exactly.
+//! [`UrlParts`] parses a URL. The functions repair what a user typed: input that cannot be repaired is returned as it
+//! was typed, and the setting's own check then says what is wrong with it.
+//!
+//! Paths and queries never go through the crate `url`, which would encode their placeholders and remove `..`.
 
-use std::fmt::Display;
+use std::{fmt::Display, net::Ipv6Addr};
 
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
+use url::{Host, Url};
 
 use crate::text::{ascii_domain, trim_pasted};
+
+/// The parts of a URL, exactly as they were written. Origins are compared as text, and a provider must receive a
+/// request as the operator wrote it, so nothing is normalised.
+#[derive(Clone, Copy)]
+pub struct UrlParts<'a> {
+    /// The text before `://`, which the caller must check.
+    pub scheme: &'a str,
+    /// The host and the port, as in a Host header.
+    pub authority: &'a str,
+    /// A name or an address, without brackets.
+    pub host: &'a str,
+    /// The port, if the URL has one, even if it is the default.
+    pub port: Option<u16>,
+    /// The path, query and fragment. They are not checked or copied, so they may contain placeholders and secrets.
+    pub rest: &'a str,
+}
+
+/// Why a text is not the URL of a server.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum UrlError<'a> {
+    /// The text contains no `://`.
+    NoScheme,
+    /// This authority has an invalid host or port, or contains a user name or password.
+    Authority(&'a str),
+}
+
+impl<'a> UrlParts<'a> {
+    /// Parses `SCHEME://HOST[:PORT]`, followed by anything that starts with `/`, `?` or `#`.
+    ///
+    /// # Errors
+    /// [`UrlError`].
+    pub fn parse(text: &'a str) -> Result<Self, UrlError<'a>> {
+        let (scheme, rest) = text.split_once("://").ok_or(UrlError::NoScheme)?;
+        let (authority, rest) = split_authority(rest);
+        let (host, port) = parse_authority(authority).ok_or(UrlError::Authority(authority))?;
+        Ok(Self {
+            scheme,
+            authority,
+            host,
+            port,
+            rest,
+        })
+    }
+
+    /// Whether the host is an IP address or a name that can be resolved, and the port is not 0.
+    #[must_use]
+    pub fn is_connectable(&self) -> bool {
+        (self.host.contains(':') || is_host_name(self.host)) && self.port != Some(0)
+    }
+
+    /// Whether the URL is [connectable](Self::is_connectable), and nothing but slashes follows its host and port.
+    #[must_use]
+    pub fn is_bare_server(&self) -> bool {
+        self.is_connectable() && self.rest.bytes().all(|byte| byte == b'/')
+    }
+
+    /// The host, unless browsers read it as an IP address or as a different name.
+    #[must_use]
+    pub fn domain(&self) -> Option<&'a str> {
+        matches!(Host::parse(self.host), Ok(Host::Domain(name)) if name.eq_ignore_ascii_case(self.host))
+            .then_some(self.host)
+    }
+
+    /// The text before and after the first `?`. A `#` has no special meaning here.
+    #[must_use]
+    pub fn path_and_query(&self) -> (&'a str, Option<&'a str>) {
+        self.rest
+            .split_once('?')
+            .map_or((self.rest, None), |(path, query)| (path, Some(query)))
+    }
+}
+
+/// Whether this may be a host name or an IPv4 address. Underscores are not for host names, but resolvers take them.
+#[must_use]
+pub fn is_host_name(text: &str) -> bool {
+    let is_label = |label: &str| {
+        let mut bytes = label.bytes();
+        (1..=63).contains(&label.len())
+            && !label.starts_with('-')
+            && bytes.all(|byte| byte.is_ascii_alphanumeric() || byte == b'-' || byte == b'_')
+    };
+    // The dot at the end says that the name is complete.
+    text.len() <= 253 && text.strip_suffix('.').unwrap_or(text).split('.').all(is_label)
+}
+
+/// Rewrites the spellings of a directory server that earlier releases stored, but that are not URLs: brackets around
+/// a name or an IPv4 address, ignored text after the brackets, and a plus sign before the port.
+#[must_use]
+pub fn stored_controller(stored: &str) -> String {
+    let text = stored.replacen(":+", ":", 1);
+    let bracketed = text
+        .split_once("://[")
+        .and_then(|(scheme, rest)| Some((scheme, rest.split_once(']')?)));
+    let Some((scheme, (host, after))) = bracketed else {
+        return text;
+    };
+    let port = if after.starts_with(':') { after } else { "" };
+    match host.contains(':') {
+        true => format!("{scheme}://[{host}]{port}"),
+        false => format!("{scheme}://{host}{port}"),
+    }
+}
 
 /// Splits off the scheme, in lower case, if there is one.
 #[must_use]
@@ -91,13 +195,35 @@ pub fn percent_decode(text: &str) -> Option<String> {
 /// The repaired scheme and authority, and the rest. `None` without a host, or if a scheme was mistyped (`https//`).
 fn split_url(typed: &str) -> Option<(String, &str)> {
     let (scheme, rest) = split_scheme(typed);
-    let (authority, rest) = rest.split_at(rest.find(['/', '?', '#']).unwrap_or(rest.len()));
+    let (authority, rest) = split_authority(rest);
     let is_scheme = |word: &str| authority.trim_end_matches(':').eq_ignore_ascii_case(word);
     if authority.is_empty() || is_scheme("http") || is_scheme("https") {
         return None;
     }
     let scheme = scheme.as_deref().unwrap_or("https");
     Some((format!("{scheme}://{}", ascii_authority(authority)), rest))
+}
+
+fn split_authority(text: &str) -> (&str, &str) {
+    text.split_at(text.find(['/', '?', '#']).unwrap_or(text.len()))
+}
+
+fn parse_authority(authority: &str) -> Option<(&str, Option<u16>)> {
+    // Earlier releases accept an IPv6 address without brackets.
+    if authority.parse::<Ipv6Addr>().is_ok() {
+        return Some((authority, None));
+    }
+    // The parser would skip or encode these characters, and ignore an empty port.
+    if authority.contains(|c: char| !c.is_ascii_graphic() || matches!(c, '@' | '\\')) || authority.ends_with(':') {
+        return None;
+    }
+    // With an unknown scheme, the parser keeps a default port, and rewrites only IPv6 addresses.
+    let url = Url::parse(&format!("any://{authority}")).ok()?;
+    let host = match url.host()? {
+        Host::Domain(name) => authority.get(..name.len())?,
+        Host::Ipv4(_) | Host::Ipv6(_) => authority.get(1..authority.find(']')?)?,
+    };
+    Some((host, url.port()))
 }
 
 fn ascii_authority(authority: &str) -> String {
@@ -110,6 +236,44 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
+
+    #[test]
+    fn the_parts_of_a_url_stay_as_they_were_written() {
+        for (text, wanted) in [
+            ("https://A.test:443/../{to}?'", ("A.test", Some(443), "/../{to}?'")),
+            ("https://127.1:0443?a@b", ("127.1", Some(443), "?a@b")),
+            ("https://a_b.1", ("a_b.1", None, "")),
+            ("https://[2001:DB8:0::1]:1", ("2001:DB8:0::1", Some(1), "")),
+            ("https://2001:db8::1/", ("2001:db8::1", None, "/")),
+        ] {
+            let url = UrlParts::parse(text).expect(text);
+            assert_eq!((url.host, url.port, url.rest), wanted);
+        }
+    }
+
+    #[test]
+    fn an_authority_that_browsers_would_repair_is_rejected() {
+        for authority in [
+            "", "a:", "@a", "u:p@a", "a\tb", "a ", "a\\b", "a:1\\b", "ü", "[a]", "[::1]1",
+        ] {
+            let text = format!("https://{authority}/");
+            assert_eq!(UrlParts::parse(&text).err(), Some(UrlError::Authority(authority)));
+        }
+    }
+
+    #[test]
+    fn an_ip_address_is_not_a_domain() {
+        let domain = |text| UrlParts::parse(text).expect(text).domain();
+        assert_eq!(domain("https://a.test:8443"), Some("a.test"));
+        for text in [
+            "https://192.0.2.1",
+            "https://0x7f.1",
+            "https://[::1]",
+            "https://%61.test",
+        ] {
+            assert_eq!(domain(text), None, "{text}");
+        }
+    }
 
     #[test]
     fn a_url_is_completed_and_its_path_is_kept() {

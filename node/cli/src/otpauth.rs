@@ -4,6 +4,7 @@
 //! `quorate radius test` say what an app says, and not what the server expects.
 
 use data_encoding::BASE32_NOPAD;
+use quorate_address::url::UrlParts;
 use quorate_app::otpauth;
 use quorate_core::{OtpAlgorithm, TokenKind};
 use quorate_import::{Algorithm, ImportedToken};
@@ -29,9 +30,9 @@ impl Totp {
     /// # Errors
     /// A sentence that says what is wrong.
     pub fn parse(text: &str) -> Result<Totp, String> {
-        let totp = match text.trim().strip_prefix("otpauth://") {
-            None => Builder::new().with_secret(seed(text)?).build_noncompliant(),
-            Some(rest) => from_uri(rest)?,
+        let totp = match UrlParts::parse(text.trim()) {
+            Ok(url) if url.scheme == "otpauth" => from_uri(url)?,
+            _ => Builder::new().with_secret(seed(text)?).build_noncompliant(),
         };
         match (totp.digits(), totp.step()) {
             _ if totp.secret().as_bytes().is_empty() => Err("the seed is empty".to_owned()),
@@ -54,9 +55,8 @@ impl Totp {
 
 /// The library is strict where apps are not: it refuses a label that contradicts the issuer, on neither of which a code
 /// depends, and secrets in lower case or with padding.
-fn from_uri(rest: &str) -> Result<totp_rs::Totp, String> {
-    let (kind, rest) = rest.split_once('/').unwrap_or((rest, ""));
-    let (_, parameters) = rest.split_once('?').unwrap_or_default();
+fn from_uri(url: UrlParts<'_>) -> Result<totp_rs::Totp, String> {
+    let (kind, parameters) = (url.host, url.path_and_query().1.unwrap_or_default());
     let mut uri = Zeroizing::new(format!("otpauth://{kind}/?"));
     for parameter in parameters.split('&') {
         match parameter.strip_prefix("secret=") {
@@ -161,6 +161,7 @@ mod tests {
         let strict = code("GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ");
         for loose in [
             " gezd gnbv gy3t qojq-gezd gnbv gy3t qojq==",
+            "otpauth://totp/Desk #1?secret=GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ",
             "otpauth://totp/Bank:alice?issuer=Other&secret=gezdgnbvgy3tqojqgezdgnbvgy3tqojq%3D%3D",
         ] {
             assert_eq!(code(loose), strict, "{loose}");

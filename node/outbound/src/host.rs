@@ -2,6 +2,7 @@
 
 use std::net::{IpAddr, Ipv6Addr};
 
+use quorate_address::url::is_host_name;
 use url::{Host, Position, Url};
 
 /// A URL that names a server, in any scheme.
@@ -23,7 +24,7 @@ impl ServerUrl {
     pub fn parse(text: &str) -> Option<Self> {
         let url = Url::parse(text).ok()?;
         let host = match url.host()? {
-            Host::Domain(name) => is_name(name).then(|| name.to_owned())?,
+            Host::Domain(name) => is_host_name(name).then(|| name.to_owned())?,
             Host::Ipv4(address) => address.to_string(),
             Host::Ipv6(address) => address.to_string(),
         };
@@ -62,7 +63,7 @@ pub fn host_and_port(text: &str) -> Option<(&str, Option<u16>)> {
         Some((host, digits)) => (host, Some(port(digits)?)),
         None => (text, None),
     };
-    is_name(host).then_some((host, port))
+    is_host_name(host).then_some((host, port))
 }
 
 /// Writes a host and its port as in a URL: an IPv6 address gets brackets.
@@ -79,21 +80,10 @@ fn port(digits: &str) -> Option<u16> {
     digits.parse().ok().filter(|port| all_digits && *port != 0)
 }
 
-/// Whether this may be a host name or an IPv4 address. Underscores are not for host names, but resolvers take them.
-fn is_name(text: &str) -> bool {
-    let is_label = |label: &str| {
-        let mut bytes = label.bytes();
-        (1..=63).contains(&label.len())
-            && !label.starts_with('-')
-            && bytes.all(|byte| byte.is_ascii_alphanumeric() || byte == b'-' || byte == b'_')
-    };
-    // The dot at the end says that the name is complete.
-    text.len() <= 253 && text.strip_suffix('.').unwrap_or(text).split('.').all(is_label)
-}
-
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;
+    use quorate_address::url::UrlParts;
 
     use super::*;
 
@@ -160,6 +150,13 @@ mod tests {
         ) {
             let written = authority(&host, port);
             prop_assert_eq!(host_and_port(&written), Some((&host[..], Some(port))));
+        }
+
+        #[test]
+        fn a_url_accepts_the_same_hosts(text in r"([aX01._@%-]{0,5}|\[?[0aF]{0,2}::(1|1\.2\.3\.4)?\]?)(:[+046]{0,5})?") {
+            let url = format!("https://{text}");
+            let url = UrlParts::parse(&url).ok().filter(UrlParts::is_bare_server);
+            prop_assert_eq!(url.map(|url| (url.host, url.port)), host_and_port(&text));
         }
 
         #[test]

@@ -1,10 +1,10 @@
 //! `[backup]`: where this node stores scheduled backups of the whole state, how often, and how many it keeps.
 
-use std::net::Ipv6Addr;
 use std::path::Path;
 
+use quorate_address::url::UrlParts;
 use quorate_backup_schedule::{BackupPlace, Bucket, BucketKey, Endpoint};
-use quorate_outbound::{ServerUrl, host_and_port};
+use quorate_outbound::host_and_port;
 
 use super::{DEFAULT_DATA_DIR, section::Section};
 
@@ -123,12 +123,12 @@ fn parsed<T>(
 }
 
 fn bucket_and_prefix(url: &str) -> Option<(String, String)> {
-    let path = url.strip_prefix("s3://")?.trim_end_matches('/');
-    let (name, prefix) = match path.split_once('/') {
-        Some((name, folder)) => (name, format!("{folder}/")),
-        None => (path, String::new()),
+    let url = UrlParts::parse(url).ok().filter(|url| url.scheme == "s3")?;
+    let prefix = match url.rest.trim_end_matches('/') {
+        "" => String::new(),
+        path => format!("{}/", path.strip_prefix('/')?),
     };
-    path.split('/').all(is_word).then(|| (name.to_owned(), prefix))
+    (is_word(url.authority) && prefix.split_terminator('/').all(is_word)).then(|| (url.authority.to_owned(), prefix))
 }
 
 /// Whether it reads the same in a URL and in XML.
@@ -137,22 +137,16 @@ fn is_word(text: &str) -> bool {
 }
 
 fn endpoint(typed: &str) -> Option<Endpoint> {
-    let mut typed = quorate_address::url::web(typed);
-    // Earlier releases accept an IPv6 address without brackets.
-    if let (Some(scheme), rest) = quorate_address::url::split_scheme(&typed)
-        && let Ok(address) = rest.trim_end_matches('/').parse::<Ipv6Addr>()
-    {
-        typed = format!("{scheme}://[{address}]");
-    }
-    let url = ServerUrl::parse(&typed).filter(ServerUrl::is_bare)?;
-    let (is_tls, usual_port) = match url.scheme.as_str() {
+    let typed = quorate_address::url::web(typed);
+    let url = UrlParts::parse(&typed).ok().filter(UrlParts::is_bare_server)?;
+    let (is_tls, usual_port) = match url.scheme {
         "https" => (true, 443),
         "http" => (false, 80),
         _ => return None,
     };
     Some(Endpoint {
         is_tls,
-        host: url.host,
+        host: url.host.to_ascii_lowercase(),
         port: url.port.unwrap_or(usual_port),
     })
 }

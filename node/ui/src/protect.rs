@@ -81,7 +81,7 @@ fn is_from_here(headers: &HeaderMap) -> bool {
     let text = |name| headers.get(name).and_then(|value| value.to_str().ok());
     match (text("sec-fetch-site"), text("origin"), text("host")) {
         (Some(site), _, _) => site == "same-origin",
-        (None, Some(origin), Some(host)) => origin.strip_prefix("https://") == Some(host),
+        (None, Some(origin), Some(host)) => origin == format!("https://{host}"),
         _ => false,
     }
 }

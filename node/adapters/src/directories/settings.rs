@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use quorate_address::url::{UrlParts, stored_controller};
 use quorate_api::{DirectoryAttributes, DirectoryConnection, DirectoryGroups, DirectoryKind};
 use quorate_app::{Allowed, FieldError};
 use quorate_core::Channel;
@@ -226,26 +227,20 @@ fn controllers(said: &[String], problems: &mut Vec<FieldError>) -> Vec<Controlle
     read
 }
 
-// This also reads stored settings. Release 0.2 stored addresses that a URL parser rejects, such as `ldaps://[192.0.2.1]`.
 fn controller(text: &str) -> Option<Controller> {
-    let (scheme, rest) = text.split_once("://")?;
-    let (security, usual_port) = match scheme {
+    let text = stored_controller(text);
+    let url = UrlParts::parse(&text).ok()?;
+    let (security, usual_port) = match url.scheme {
         "ldaps" => (Security::Ldaps, 636),
         "starttls" => (Security::StartTls, 389),
         "plain" => (Security::Plain, 389),
         _ => return None,
     };
-    let (host, port) = match rest.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
-        Some((host, port)) => (host, port.strip_prefix(':')),
-        None => match rest.split_once(':') {
-            Some((host, port)) => (host, Some(port)),
-            None => (rest, None),
-        },
-    };
-    let port = port.map_or(Some(usual_port), |port| port.parse().ok())?;
-    (!host.is_empty()).then(|| Controller {
-        host: host.to_owned(),
-        port,
+    // Without brackets, the end of an IPv6 address could be meant as a port.
+    let is_ambiguous = url.host.contains(':') && url.host == url.authority;
+    (url.rest.is_empty() && !is_ambiguous).then(|| Controller {
+        host: url.host.to_owned(),
+        port: url.port.unwrap_or(usual_port),
         security,
     })
 }
@@ -340,8 +335,18 @@ mod tests {
     use super::controller;
 
     #[test]
-    fn an_ipv4_address_in_brackets_is_still_read() {
-        let read = controller("ldaps://[192.0.2.1]").unwrap();
-        assert_eq!((read.host.as_str(), read.port), ("192.0.2.1", 636));
+    fn controllers_that_earlier_releases_stored_are_still_read() {
+        for (stored, wanted) in [
+            ("ldaps://[192.0.2.1]", ("192.0.2.1", 636)),
+            ("plain://[DC.test]:1", ("DC.test", 1)),
+            ("ldaps://dc.test:+0637", ("dc.test", 637)),
+            ("starttls://[0::1]/", ("0::1", 389)),
+        ] {
+            let read = controller(stored).unwrap();
+            assert_eq!((read.host.as_str(), read.port), wanted);
+        }
+        for wrong in ["ldaps://", "ldaps://a@b", "ldaps://a:1/b", "ldaps://2001:db8::1:636"] {
+            assert!(controller(wrong).is_none(), "{wrong}");
+        }
     }
 }

@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use quorate_address::url::UrlParts;
 use quorate_outbound::{host_and_port, is_server_name};
 
 /// Those of Chrome and Android, Chrome's other channels and Chromium, Safari and iOS, Firefox, and Edge.
@@ -40,9 +41,10 @@ impl Default for PushSettings {
 impl PushSettings {
     /// The origin of an endpoint, if it belongs to one of the services. Users choose endpoints, so this is what keeps
     /// them from having requests sent into the operator's network. It compares the exact text that is then
-    /// requested: a URL parser would accept spellings that the HTTP client reads differently.
+    /// requested: normalising it would allow spellings that the HTTP client reads differently.
     pub fn origin_of<'a>(&self, endpoint: &'a str) -> Option<&'a str> {
-        let (authority, path) = endpoint.strip_prefix("https://")?.split_once('/')?;
+        let url = UrlParts::parse(endpoint).ok().filter(|url| url.scheme == "https")?;
+        let (authority, path) = (url.authority, url.rest.strip_prefix('/')?);
         let is_plain = |labels: &str| {
             labels
                 .bytes()

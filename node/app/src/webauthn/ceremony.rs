@@ -1,9 +1,9 @@
 //! A ceremony between its beginning and its end. Nothing is stored: it travels sealed with the browser, to any node.
 
 use minicbor::{Decode, Encode};
+use quorate_address::url::UrlParts;
 use quorate_core::{ClientId, ClientKind, ConversationId, State, UserId, limits as core_limits};
 use quorate_seal::{Aad, Field, KeyRing};
-use url::Url;
 
 use crate::ports::{Deps, aad};
 use crate::{Session, limits};
@@ -160,8 +160,6 @@ pub(super) fn relying_party<'a>(urls: &'a [impl AsRef<str>], origin: &str) -> Op
 
 /// The host of an HTTPS origin, as it is written there. None for an IP address.
 fn host_name(origin: &str) -> Option<&str> {
-    let url = Url::parse(origin).ok()?;
-    let domain = url.domain()?;
-    let (host, port) = origin.strip_prefix("https://")?.split_at_checked(domain.len())?;
-    (host.eq_ignore_ascii_case(domain) && (port.is_empty() || port.starts_with(':'))).then_some(host)
+    let url = UrlParts::parse(origin).ok()?;
+    url.domain().filter(|_| url.scheme == "https" && url.rest.is_empty())
 }

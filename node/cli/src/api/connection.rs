@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use quorate_address::url::UrlParts;
 use quorate_outbound::{Authorities, BoxStream, ConnectTimeout, Tls, TlsError, Trust, authority, read_pem, resolve};
 use tokio::{net::UnixStream, time::Instant};
 use zeroize::Zeroizing;
@@ -170,12 +171,11 @@ fn host_and_port(url: &str) -> Done<(String, u16)> {
             .advise("use https://HOST or https://HOST:PORT, such as https://[2001:db8::1]:8443")
     };
     let repaired = quorate_address::url::web(url);
-    if repaired.starts_with("http://") {
-        return Err(bad("is not encrypted and would expose the API token"));
+    match UrlParts::parse(&repaired) {
+        Ok(url) if url.scheme == "http" => Err(bad("is not encrypted and would expose the API token")),
+        Ok(url) if url.scheme == "https" && url.is_bare_server() => Ok((url.host.to_owned(), url.port.unwrap_or(443))),
+        _ => Err(bad("has no valid host and port")),
     }
-    let rest = repaired.trim_start_matches("https://").trim_end_matches('/');
-    let (host, port) = quorate_outbound::host_and_port(rest).ok_or_else(|| bad("has no valid host and port"))?;
-    Ok((host.to_owned(), port.unwrap_or(443)))
 }
 
 #[cfg(test)]
@@ -192,6 +192,7 @@ mod tests {
         assert!(host_and_port("http://mfa.example.org").is_err());
         assert_eq!(ok("HTTPS://mfa.example.org/"), ("mfa.example.org".into(), 443));
         assert!(host_and_port("HTTP://mfa.example.org").is_err());
+        assert_eq!(ok("https://2001:db8::1/"), ("2001:db8::1".into(), 443));
         assert!(host_and_port("https://").is_err());
         assert!(host_and_port("https://mfa:port").is_err());
     }

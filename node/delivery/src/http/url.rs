@@ -1,13 +1,10 @@
 //! URLs with placeholders in path and query. Scheme, host and port are fixed by the operator: a placeholder there could
 //! send a code, and the password with it, to a host chosen by someone else.
-//!
-//! The crate `url` is not used, because a provider must get the request as the operator wrote it. That crate would
-//! encode the braces of placeholders, remove `.` and `..` from the path, encode `'` in the query, and drop a default
-//! port from the Host header.
 
 use std::borrow::Cow;
 
 use hyper::Uri;
+use quorate_address::url::{UrlError, UrlParts};
 use quorate_message::{Message, msg};
 use zeroize::Zeroizing;
 
@@ -35,14 +32,12 @@ impl Url {
     ///
     /// What is wrong, as the rest of a sentence that starts with the field.
     pub(crate) fn parse(text: &str, known: impl Fn(&str) -> bool) -> Result<Self, Message> {
-        let (secure, rest) = scheme(text)?;
-        let end = rest.find(['/', '?', '#']).unwrap_or(rest.len());
-        let (authority, rest) = rest.split_at(end);
-        let (host, port) = host_and_port(authority)?;
-        let (path, query) = match rest.split_once('?') {
-            None => (rest, None),
-            Some((path, query)) => (path, Some(query)),
-        };
+        let parts = UrlParts::parse(text).map_err(problem)?;
+        let secure = is_secure(parts.scheme)?;
+        if !parts.is_connectable() {
+            return Err(problem(UrlError::Authority(parts.authority)));
+        }
+        let (path, query) = parts.path_and_query();
         let in_path = |name: &str| {
             known(name) && (IN_PATH.contains(&name) || name.starts_with("parameter.") || name.starts_with("secret."))
         };
@@ -51,9 +46,9 @@ impl Url {
         let query = query.map(|query| Template::parse(query, known)).transpose();
         let url = Self {
             secure,
-            host,
-            port: port.unwrap_or(if secure { 443 } else { 80 }),
-            authority: authority.to_owned(),
+            host: parts.host.to_ascii_lowercase(),
+            port: parts.port.unwrap_or(if secure { 443 } else { 80 }),
+            authority: parts.authority.to_owned(),
             path,
             query: query.map_err(msg::is_invalid_because)?,
         };
@@ -91,25 +86,20 @@ impl Url {
     }
 }
 
-fn scheme(text: &str) -> Result<(bool, &str), Message> {
-    let (scheme, rest) = text.split_once("://").ok_or_else(msg::has_no_http_scheme)?;
+fn is_secure(scheme: &str) -> Result<bool, Message> {
     match scheme.to_ascii_lowercase().as_str() {
-        "https" => Ok((true, rest)),
-        "http" => Ok((false, rest)),
+        "https" => Ok(true),
+        "http" => Ok(false),
         _ => Err(msg::has_no_http_scheme()),
     }
 }
 
-fn host_and_port(authority: &str) -> Result<(String, Option<u16>), Message> {
-    if authority.contains(['{', '}', '%', '<']) {
-        return Err(msg::has_placeholder_in_host());
-    }
-    if authority.contains('@') {
-        return Err(msg::has_credentials());
-    }
-    match quorate_outbound::host_and_port(authority) {
-        Some((host, port)) => Ok((host.to_ascii_lowercase(), port)),
-        None => Err(msg::has_no_host()),
+fn problem(error: UrlError<'_>) -> Message {
+    match error {
+        UrlError::NoScheme => msg::has_no_http_scheme(),
+        UrlError::Authority(text) if text.contains(['{', '}', '%', '<']) => msg::has_placeholder_in_host(),
+        UrlError::Authority(text) if text.contains('@') => msg::has_credentials(),
+        UrlError::Authority(_) => msg::has_no_host(),
     }
 }
 

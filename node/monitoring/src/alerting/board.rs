@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use quorate_address::url::{UrlError, UrlParts};
 use quorate_alerts::{Alert, Outbox, Rule};
 use quorate_app::nodes::{Alerts, Connection, Firing};
 
@@ -32,5 +33,10 @@ pub(super) fn firing(alert: &Alert) -> Firing {
 
 /// Chat services put the secret of a webhook into its path.
 fn without_path(name: &str) -> String {
-    name.split('/').take(3).collect::<Vec<_>>().join("/")
+    match UrlParts::parse(name) {
+        Ok(url) => format!("{}://{}", url.scheme, url.authority),
+        // An email address.
+        Err(UrlError::NoScheme) => name.to_owned(),
+        Err(UrlError::Authority(_)) => "…".to_owned(),
+    }
 }

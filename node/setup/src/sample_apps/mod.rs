@@ -14,8 +14,9 @@ use std::sync::Arc;
 use axum::Router;
 use axum::body::Bytes;
 use axum::http::{Request, StatusCode, header, request};
+use quorate_address::url::UrlParts;
 use quorate_api::ClientSettings;
-use quorate_outbound::{Authorities, BoxError, Tls, Trust, host_and_port, http};
+use quorate_outbound::{Authorities, BoxError, Tls, Trust, http};
 use tokio::net::{TcpListener, TcpStream};
 
 use crate::limits;
@@ -55,8 +56,8 @@ impl SampleApps {
     }
 
     async fn send(&self, request: request::Builder, body: String) -> Result<(StatusCode, String), BoxError> {
-        let authority = self.portal.trim_start_matches("https://");
-        let (host, _) = host_and_port(authority).ok_or("the portal's URL is not valid")?;
+        let UrlParts { authority, host, .. } =
+            UrlParts::parse(&self.portal).map_err(|_| "the portal's URL is not valid")?;
         let request = request.header(header::HOST, authority).body(Bytes::from(body))?;
         let tls = Tls::new(Trust::Authorities(self.authorities.clone())).for_http();
         let exchange = async {
