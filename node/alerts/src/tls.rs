@@ -5,6 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
+use quorate_message::{Message, msg};
 use quorate_outbound::{
     Authorities, BoxStream, CertificateRefused, Identity, NoSystemAuthorities, Tls, Trust, Unusable, read_pem,
 };
@@ -13,28 +14,38 @@ use zeroize::Zeroizing;
 
 /// Why a TLS connection failed.
 #[derive(Debug, thiserror::Error)]
+#[error("{}", self.message())]
 pub enum TlsError {
     /// A file cannot be read.
-    #[error("cannot read {}: {source}", file.display())]
     Unreadable { file: PathBuf, source: std::io::Error },
     /// A file does not have the expected content.
-    #[error("{} {source}", file.display())]
     Unusable { file: PathBuf, source: Unusable },
     /// No CA is configured, and the system has none.
-    #[error(transparent)]
     NoAuthorities(#[from] NoSystemAuthorities),
     /// The server's certificate is not trusted.
-    #[error("the certificate of {server} is not trusted: {source}")]
     Certificate {
         server: String,
         source: Box<CertificateRefused>,
     },
     /// The handshake failed for another reason.
-    #[error("TLS handshake with {server} failed: {source}")]
     Handshake {
         server: String,
         source: quorate_outbound::TlsError,
     },
+}
+
+impl TlsError {
+    /// The error with its code.
+    #[must_use]
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Unreadable { file, source } => msg::local_file_unreadable(file.display(), source),
+            Self::Unusable { file, source } => msg::local_file_unusable(file.display(), source.message()),
+            Self::NoAuthorities(_) => msg::no_system_authorities(),
+            Self::Certificate { server, source } => msg::server_not_trusted(server, source.message()),
+            Self::Handshake { server, source } => msg::handshake_failed(server, source.message()),
+        }
+    }
 }
 
 /// The certificate files for a connection.

@@ -32,4 +32,7 @@ pub struct BackupStatus {
     /// Why the last attempt failed; absent if it succeeded.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failed: Option<String>,
+    /// `failed` with its code and arguments.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failed_message: Option<crate::CodedMessage>,
 }

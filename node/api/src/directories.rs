@@ -50,6 +50,9 @@ pub struct ControllerState {
     pub well: bool,
     /// The last error, or whether it is in use.
     pub said: String,
+    /// `said` with its code and arguments.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub said_message: Option<crate::CodedMessage>,
 }
 
 /// How to reach and search a directory.

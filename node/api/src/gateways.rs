@@ -50,6 +50,9 @@ pub struct GatewayStanding {
     pub well: bool,
     /// The last error; empty if there is none.
     pub said: String,
+    /// `said` with its code and arguments.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub said_message: Option<crate::CodedMessage>,
     /// Messages that it accepted.
     pub sent: u64,
     /// Attempts that certainly delivered nothing.
@@ -91,6 +94,9 @@ pub struct GatewayHealth {
     /// The last error, even if messages were accepted since; or why it cannot be used.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub last_error: String,
+    /// `last_error` with its code and arguments.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_error_message: Option<crate::CodedMessage>,
     /// When that error occurred, in milliseconds since 1970.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_error_ms: Option<u64>,

@@ -4,6 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use quorate_api::Confidential;
+use quorate_message::{Message, msg};
 use serde::Deserialize;
 use zeroize::Zeroizing;
 
@@ -22,7 +23,7 @@ pub struct Credentials {
 }
 
 impl Credentials {
-    pub fn read(key: &BucketKey) -> Result<Credentials, String> {
+    pub fn read(key: &BucketKey) -> Result<Credentials, Message> {
         match key {
             BucketKey::Fixed { id, secret_file } => Ok(Credentials {
                 key_id: id.clone(),
@@ -30,17 +31,14 @@ impl Credentials {
                 session_token: None,
             }),
             // The parser's own message is left out, because it may quote the secret.
-            BucketKey::File(file) => serde_json::from_str(&text_of(file)?).map_err(|_| {
-                format!(
-                    "{} is not a JSON file with AccessKeyId and SecretAccessKey",
-                    file.display()
-                )
-            }),
+            BucketKey::File(file) => {
+                serde_json::from_str(&text_of(file)?).map_err(|_| msg::s3_credentials_invalid(file.display()))
+            }
         }
     }
 }
 
-fn text_of(file: &Path) -> Result<Zeroizing<String>, String> {
-    let text = fs::read_to_string(file).map_err(|error| format!("cannot read {}: {error}", file.display()))?;
+fn text_of(file: &Path) -> Result<Zeroizing<String>, Message> {
+    let text = fs::read_to_string(file).map_err(|error| msg::local_file_unreadable(file.display(), error))?;
     Ok(Zeroizing::new(text))
 }

@@ -5,6 +5,7 @@ use std::io;
 
 use quorate_alerts::rfc3339;
 use quorate_backup::{BackupError, BackupMetadata};
+use quorate_message::{Message, msg};
 
 use crate::place::{self, Reserve};
 use crate::settings::BackupPlace;
@@ -20,13 +21,16 @@ const TIME: usize = "2026-01-31T02-00-00Z".len();
 ///
 /// # Errors
 /// A message for operators. A backup that fails verification is deleted, or it would push a good one out.
-pub fn write(place: &BackupPlace, node: &str, at_ms: u64, source: &Source, reserve: &Reserve) -> Result<u64, String> {
+pub fn write(place: &BackupPlace, node: &str, at_ms: u64, source: &Source, reserve: &Reserve) -> Result<u64, Message> {
     let name = name(node, at_ms);
     let address = place::address(place, &name);
-    place::store(place, &name, source, reserve).map_err(|error| format!("cannot create {address}: {error}"))?;
+    place::store(place, &name, source, reserve).map_err(|error| {
+        let cause = error.downcast::<Message>().unwrap_or_else(Message::verbatim);
+        msg::backup_not_created(&address, cause)
+    })?;
     verify(place, &name, source).map(|(_, bytes)| bytes).map_err(|error| {
         let _ = place::remove(place, &name);
-        format!("{address} was written but failed verification: {error}")
+        msg::backup_not_verified(&address, error)
     })
 }
 

@@ -24,10 +24,11 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use quorate_alerts::Fact;
-use quorate_api::BackupStatus;
+use quorate_api::{BackupStatus, CodedMessage};
 use quorate_app::nodes::Backups;
 use quorate_app::{Administrator, Clock as _, Replica};
 use quorate_member::{SystemClock, random};
+use quorate_message::Message;
 use quorate_replica::Published;
 use quorate_seal::KeyRing;
 use tokio::time::{Instant, sleep};
@@ -71,7 +72,7 @@ struct TakenBackup {
 #[derive(Debug, Clone, Default)]
 struct Standing {
     last: Option<TakenBackup>,
-    failed: Option<String>,
+    failed: Option<Message>,
     failures: u64,
     /// When the last attempt ended, in ms since 1970. `None` before the first, unless an older backup was found at
     /// startup.
@@ -140,8 +141,8 @@ impl Schedule {
         true
     }
 
-    fn note_failure(&self, why: String) {
-        tracing::error!(why, place = %self.settings.place, "backup failed; retrying in 10 minutes");
+    fn note_failure(&self, why: Message) {
+        tracing::error!(why = &*why, place = %self.settings.place, "backup failed; retrying in 10 minutes");
         let mut standing = self.standing.lock();
         standing.failed = Some(why);
         standing.failures += 1;
@@ -155,12 +156,12 @@ impl Schedule {
         left_ms(last.at_ms, every_ms, SystemClock.now_ms()).map(Duration::from_millis)
     }
 
-    async fn attempt(self: &Arc<Self>) -> Result<(), String> {
+    async fn attempt(self: &Arc<Self>) -> Result<(), Message> {
         let permitted = self.administrator.cluster.permit_backup(None).await;
-        permitted.map_err(|error| error.to_string())?;
+        permitted.map_err(|error| error.job_failure())?;
         let this = self.clone();
         let written = tokio::task::spawn_blocking(move || this.write_and_check()).await;
-        let taken = written.map_err(|error| error.to_string())??;
+        let taken = written.map_err(Message::verbatim)??;
         let mut standing = self.standing.lock();
         standing.last = Some(taken);
         standing.ended_ms = Some(taken.at_ms);
@@ -168,7 +169,7 @@ impl Schedule {
         Ok(())
     }
 
-    fn write_and_check(&self) -> Result<TakenBackup, String> {
+    fn write_and_check(&self) -> Result<TakenBackup, Message> {
         let at_ms = SystemClock.now_ms();
         let place = &self.settings.place;
         let bytes = files::write(place, &self.settings.node, at_ms, &self.source, &self.reserve)?;
@@ -182,13 +183,14 @@ impl Schedule {
 
     /// For the console.
     pub fn report(&self) -> Backups {
-        let status = self.status();
+        let standing = self.standing.lock().clone();
         Backups {
-            directory: status.directory,
+            directory: self.settings.place.to_string(),
             every_hours: self.settings.every_hours,
             keep: self.settings.keep,
-            last: status.last_ms.zip(status.last_bytes),
-            failed: status.failed,
+            last: standing.last.map(|last| (last.at_ms, last.bytes)),
+            failed: standing.failed.as_deref().map(str::to_owned),
+            failed_message: standing.failed,
         }
     }
 
@@ -199,7 +201,8 @@ impl Schedule {
             directory: self.settings.place.to_string(),
             last_ms: standing.last.map(|last| last.at_ms),
             last_bytes: standing.last.map(|last| last.bytes),
-            failed: standing.failed,
+            failed: standing.failed.as_deref().map(str::to_owned),
+            failed_message: standing.failed.as_ref().and_then(CodedMessage::of),
         }
     }
 

@@ -5,6 +5,7 @@ use std::io::{self, Cursor, Read, Write};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::path::{Path, PathBuf};
 
+use quorate_message::msg;
 use quorate_storage::NewFile;
 
 use crate::settings::{BackupPlace, Settings};
@@ -106,11 +107,7 @@ struct Bounded {
 
 impl Write for Bounded {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let full = || {
-            io::Error::other(
-                "the remaining disk space is reserved for the node; free up space, or store backups on another disk",
-            )
-        };
+        let full = || io::Error::other(msg::backup_space_reserved());
         self.room_bytes = self.room_bytes.checked_sub(bytes.len() as u64).ok_or_else(full)?;
         self.file.write_all(bytes).map(|()| bytes.len())
     }

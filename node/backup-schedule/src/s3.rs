@@ -4,9 +4,7 @@
 //!
 //! Caveats: the bucket is named in the path, and a backup travels in one request, from and to memory.
 
-use std::error::Error;
 use std::io;
-use std::path::Path;
 use std::time::Duration;
 
 use data_encoding::BASE64;
@@ -15,6 +13,7 @@ use md5::{Digest, Md5};
 use quorate_address::url::percent_encode;
 use quorate_app::Clock;
 use quorate_member::SystemClock;
+use quorate_message::{Message, msg};
 use quorate_outbound::{Authorities, BoxError, BoxStream, Tls, Trust, http, reach, read_pem};
 
 use crate::credentials::Credentials;
@@ -30,9 +29,7 @@ const LARGE: Bounds = Bounds(limits::TRANSFER, limits::OBJECT_BYTES);
 
 pub fn put(bucket: &Bucket, name: &str, bytes: Vec<u8>) -> io::Result<()> {
     if bytes.len() > limits::OBJECT_BYTES {
-        return Err(io::Error::other(
-            "the backup is too large for S3; store backups in a directory instead",
-        ));
+        return Err(io::Error::other(msg::s3_backup_too_large()));
     }
     ask(bucket, "PUT", &path(bucket, name), bytes, LARGE).map(drop)
 }
@@ -77,8 +74,13 @@ fn ask(bucket: &Bucket, method: &str, target: &str, body: Vec<u8>, bounds: Bound
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime
         .block_on(async { tokio::time::timeout(time, exchange(bucket, request, bytes)).await })
-        .unwrap_or_else(|_| Err(format!("no answer within {} seconds", time.as_secs()).into()))
-        .map_err(|error| io::Error::other(format!("{}: {error}", bucket.endpoint)))
+        .unwrap_or_else(|_| Err(msg::server_silent(time.as_secs()).into()))
+        .map_err(|error| {
+            let cause = error
+                .downcast::<Message>()
+                .map_or_else(Message::verbatim, |cause| *cause);
+            io::Error::other(msg::with_detail(Message::verbatim(&bucket.endpoint), cause))
+        })
 }
 
 fn signed(bucket: &Bucket, method: &str, target: &str, body: Vec<u8>) -> Result<Request<Bytes>, BoxError> {
@@ -119,41 +121,34 @@ async fn connect(bucket: &Bucket) -> Result<BoxStream, BoxError> {
     }
     let authorities = match &bucket.ca {
         Some(file) => {
-            let pem = read_pem(file).map_err(|error| unreadable(file, &error))?;
-            Authorities::from_pem(&pem).map_err(|error| unreadable(file, &error))?
+            let pem = read_pem(file).map_err(|error| msg::local_file_unreadable(file.display(), error))?;
+            Authorities::from_pem(&pem).map_err(|error| msg::local_file_unusable(file.display(), error.message()))?
         }
-        None => Authorities::system()?,
+        None => Authorities::system().map_err(|_| msg::no_system_authorities())?,
     };
     let tls = Tls::new(Trust::Authorities(authorities)).for_http();
-    Ok(Box::new(tls.connect(stream, &server.host).await?))
+    let connected = tls.connect(stream, &server.host).await;
+    Ok(Box::new(connected.map_err(|error| error.message())?))
 }
 
-fn unreadable(file: &Path, error: &dyn Error) -> String {
-    format!("cannot read {}: {error}", file.display())
-}
-
-fn refusal(key: &BucketKey, status: StatusCode, body: &[u8]) -> String {
+fn refusal(key: &BucketKey, status: StatusCode, body: &[u8]) -> Message {
     let body = String::from_utf8_lossy(body);
-    let said = texts(&body, "Message").next().unwrap_or("no explanation");
-    let why = match texts(&body, "Code").next() {
-        Some("SignatureDoesNotMatch" | "InvalidAccessKeyId" | "ExpiredToken" | "InvalidToken" | "InvalidTokenId")
-            if matches!(key, BucketKey::File(_)) =>
-        {
-            "the credentials are wrong or have expired; check backup.s3_credentials_file"
-        }
-        Some("SignatureDoesNotMatch") => "the secret is wrong; check backup.s3_secret_file",
-        Some("InvalidAccessKeyId") => "the key is unknown; check backup.s3_key_id",
-        Some("NoSuchBucket") => "the bucket does not exist; create it first",
-        Some("NoSuchKey") => "the backup does not exist; see `quorate backup list`",
-        Some("AuthorizationHeaderMalformed" | "PermanentRedirect") => "check backup.s3_region and s3_endpoint",
-        _ => said,
-    };
-    let why: String = why
-        .chars()
-        .filter(|c| !c.is_control())
-        .take(limits::EXPLANATION_CHARS)
-        .collect();
-    format!("{why} (HTTP {})", status.as_u16())
+    let printable =
+        |text: &str| String::from_iter(text.chars().filter(|c| !c.is_control()).take(limits::EXPLANATION_CHARS));
+    let said = texts(&body, "Message").next().map(printable);
+    let why =
+        match texts(&body, "Code").next() {
+            Some(
+                "SignatureDoesNotMatch" | "InvalidAccessKeyId" | "ExpiredToken" | "InvalidToken" | "InvalidTokenId",
+            ) if matches!(key, BucketKey::File(_)) => msg::s3_credentials_rejected(),
+            Some("SignatureDoesNotMatch") => msg::s3_secret_wrong(),
+            Some("InvalidAccessKeyId") => msg::s3_key_unknown(),
+            Some("NoSuchBucket") => msg::s3_bucket_missing(),
+            Some("NoSuchKey") => msg::s3_backup_missing(),
+            Some("AuthorizationHeaderMalformed" | "PermanentRedirect") => msg::s3_region_wrong(),
+            _ => said.map_or_else(msg::s3_no_explanation, Message::verbatim),
+        };
+    msg::s3_refused(why, status.as_u16())
 }
 
 /// The text of each element of this name. Entities stay as they are: no name of ours has one.

@@ -10,6 +10,7 @@ use std::{
 };
 
 use parking_lot::Mutex;
+use quorate_message::Message;
 use tokio::time::Instant;
 
 use crate::{
@@ -33,7 +34,7 @@ struct HealthState {
     refused: HashSet<u64>,
     backing_off_until: Option<Instant>,
     last_success: Option<Instant>,
-    last_error: Option<(String, Instant)>,
+    last_error: Option<(Message, Instant)>,
 }
 
 /// Counters of a gateway since the process started.
@@ -54,8 +55,8 @@ pub struct Counters {
 pub struct GatewayStatus {
     /// Name of the gateway.
     pub name: String,
-    /// Why it cannot be used at all, such as a CA file missing on this node; empty if it can.
-    pub unusable: String,
+    /// Why it cannot be used at all, such as a CA file missing on this node.
+    pub unusable: Option<Message>,
     /// Failures since the last success. A refusal that only concerns one recipient does not count.
     pub consecutive_failures: u32,
     /// How long it will still be tried after all others.
@@ -63,7 +64,7 @@ pub struct GatewayStatus {
     /// Time since it last accepted a message.
     pub last_success: Option<Duration>,
     /// The last error, and the time since.
-    pub last_error: Option<(String, Duration)>,
+    pub last_error: Option<(Message, Duration)>,
     /// Counters.
     pub counters: Counters,
 }
@@ -90,7 +91,7 @@ impl Health {
             }
             Outcome::RateLimited { .. } | Outcome::TooLate => false,
             Outcome::Refused { .. } | Outcome::Unreachable { .. } | Outcome::Unknown { .. } => {
-                state.last_error = Some((outcome.to_string(), now));
+                state.last_error = Some((outcome.message(), now));
                 match blame {
                     Blame::Gateway => state.fail(now),
                     Blame::Busy => state.fail_at_once(now),
@@ -110,12 +111,12 @@ impl Health {
         self.now.lock().backing_off_until.is_some_and(|until| now < until)
     }
 
-    pub(crate) fn status(&self, name: &str, unusable: &str, now: Instant) -> GatewayStatus {
+    pub(crate) fn status(&self, name: &str, unusable: Option<&Message>, now: Instant) -> GatewayStatus {
         let state = self.now.lock();
         let ago = |then: Instant| now.saturating_duration_since(then);
         GatewayStatus {
             name: name.to_owned(),
-            unusable: unusable.to_owned(),
+            unusable: unusable.cloned(),
             consecutive_failures: state.consecutive_failures,
             backing_off_for: state
                 .backing_off_until
@@ -147,7 +148,6 @@ impl HealthState {
 
 #[cfg(test)]
 mod tests {
-    use quorate_message::Message;
 
     use super::*;
     use crate::Phone;
@@ -188,7 +188,7 @@ mod tests {
         assert!(!health.is_backing_off(begun + BACKOFF_MAX));
         health.record(&accepted(), Blame::Gateway, &number(1), begun);
         assert!(!health.is_backing_off(begun));
-        let status = health.status("a", "", begun);
+        let status = health.status("a", None, begun);
         assert_eq!(status.consecutive_failures, 0);
         assert_eq!((status.counters.sent, status.counters.failed), (1, 104));
         assert_eq!(status.last_error.unwrap().0, "unreachable: gone");
@@ -211,7 +211,7 @@ mod tests {
         (0..100).for_each(|at| assert!(!refuse(Blame::Message, at % 10)));
         (0..100).for_each(|at| assert!(!refuse(Blame::Unclear, at % 2)));
         assert!(!health.is_backing_off(begun));
-        let status = health.status("a", "", begun);
+        let status = health.status("a", None, begun);
         assert_eq!((status.consecutive_failures, status.counters.failed), (0, 200));
     }
 

@@ -134,7 +134,7 @@ impl Routes {
     pub fn status(&self) -> Vec<GatewayStatus> {
         let now = Instant::now();
         let status = |gateway: &ActiveGateway| {
-            let unusable = gateway.engine.as_ref().err().map_or("", |problems| problems);
+            let unusable = gateway.engine.as_ref().err();
             gateway.health.status(&gateway.settings.name, unusable, now)
         };
         self.gateways.iter().map(status).collect()

@@ -231,7 +231,7 @@ impl Walk<'_> {
                 msg::make_filter_specific(),
             ),
             Ok(Err(FindError::NoName { dn, attribute })) => msg::entry_lacks_attribute(dn, attribute),
-            Ok(Err(FindError::Unavailable(why))) => Message::verbatim(why),
+            Ok(Err(FindError::Unavailable(why))) => why.message(),
         };
         self.note(Step::Search, Outcome::Failed, took, says);
         None

@@ -27,11 +27,11 @@ pub use crate::declare::Declaration;
 ///
 /// Nodes of different releases exchange messages. Each message includes its text, so that a node can show one whose
 /// code it does not know.
-#[derive(Clone, PartialEq, Eq, Encode, Decode)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 #[cbor(transparent)]
 pub struct Message(#[n(0)] Box<Parts>);
 
-#[derive(Clone, PartialEq, Eq, Encode, Decode)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 struct Parts {
     #[n(0)]
     text: Str,
@@ -61,6 +61,16 @@ impl Message {
         Self(Box::new(Parts { text, code, arguments }))
     }
 
+    /// Limits the length of the text. A longer message loses its code together with its end, so that its arguments are
+    /// bounded too.
+    #[must_use]
+    pub fn truncated(self, max_chars: usize) -> Self {
+        match self.char_indices().nth(max_chars) {
+            Some((end, _)) => Self::verbatim(&self[..end]),
+            None => self,
+        }
+    }
+
     /// The stable code, unless the message is [verbatim](Self::verbatim).
     pub fn code(&self) -> Option<&str> {
         self.0.code.as_deref()
@@ -71,6 +81,9 @@ impl Message {
         self.0.arguments.iter().map(|(name, value)| (&**name, value))
     }
 }
+
+/// Allows a message to keep its code inside an `io::Error`.
+impl std::error::Error for Message {}
 
 impl Deref for Message {
     type Target = str;

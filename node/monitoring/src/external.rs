@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use prometheus::{IntCounterVec, Opts, Registry};
-use quorate_adapters::directories::UNTRIED;
 use quorate_alerts::Fact;
 use quorate_app::nodes::Connection;
 use quorate_app::{Administrator, DirectoryStatus, GatewayStanding};
 use quorate_core::{Directory, DirectoryId, Gateway, GatewayId};
+use quorate_message::{Message, msg};
 
 use crate::metrics::Scrape;
 
@@ -26,7 +26,7 @@ impl ExternalServices {
     pub fn facts(&self) -> Vec<Fact> {
         let gateways = self.gateways().into_iter().map(|(gateway, standing)| Fact::Gateway {
             name: gateway.name.to_string(),
-            down: (!standing.well).then_some(standing.said),
+            down: standing.said,
         });
         let directories = self.directories().into_iter().map(|(it, standing)| Fact::Directory {
             name: it.name.to_string(),
@@ -37,15 +37,16 @@ impl ExternalServices {
 
     pub fn gateway_connections(&self) -> Vec<(GatewayId, Connection)> {
         let connection = |(gateway, standing): (Arc<Gateway>, GatewayStanding)| {
-            let (name, problem) = (gateway.name.to_string(), (!standing.well).then_some(standing.said));
+            let (name, problem) = (gateway.name.to_string(), standing.said);
             (gateway.id, Connection::new(name, standing.sent > 0, problem))
         };
         self.gateways().into_iter().map(connection).collect()
     }
 
     pub fn controller_connections(&self) -> Vec<(DirectoryId, Vec<Connection>)> {
-        let connection =
-            |(name, well, said): (_, bool, String)| Connection::new(name, said != UNTRIED, (!well).then_some(said));
+        let connection = |(name, well, said): (_, bool, Message)| {
+            Connection::new(name, said != msg::controller_untried(), (!well).then_some(said))
+        };
         let connections = |(directory, standing): (Arc<Directory>, DirectoryStatus)| {
             (directory.id, standing.controllers.into_iter().map(connection).collect())
         };
@@ -84,11 +85,13 @@ impl ExternalServices {
 }
 
 /// A directory is down when all of its controllers are down.
-fn why_down(standing: &DirectoryStatus) -> Option<String> {
+fn why_down(standing: &DirectoryStatus) -> Option<Message> {
     let controllers = &standing.controllers;
-    let down = !controllers.is_empty() && controllers.iter().all(|(_, well, _)| !well);
-    let reasons = controllers.iter().map(|(name, _, said)| format!("{name}: {said}"));
-    down.then(|| Vec::from_iter(reasons).join("; "))
+    let down = controllers.iter().all(|(_, well, _)| !well);
+    let reasons = controllers
+        .iter()
+        .map(|(name, _, said)| msg::with_detail(Message::verbatim(name), said.clone()));
+    reasons.reduce(msg::several_failures).filter(|_| down)
 }
 
 /// Counts the attempts to send messages. Unlike the other metrics, it keeps the series of a gateway that was disabled

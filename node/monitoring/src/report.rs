@@ -88,8 +88,8 @@ impl Process {
     /// What there is to say about a job besides that it runs. One segment of backlog is usual on a busy node.
     fn progress(&self, job: Job) -> Option<JobState> {
         match job {
-            Job::Synchronisation => self.sync_failures.lock().values().next().cloned().map(JobState::Failed),
-            Job::Backups => self.backups.as_ref()?.report().failed.map(JobState::Failed),
+            Job::Synchronisation => self.sync_failures.lock().values().next().cloned().map(JobState::failed),
+            Job::Backups => self.backups.as_ref()?.report().failed_message.map(JobState::failed),
             Job::Archive => {
                 let archive = self.audit.archive_standing();
                 (archive.missing > 0 || archive.indexed + 1 < archive.segments).then_some(JobState::CatchingUp)

@@ -67,7 +67,7 @@ impl Unusable {
 
 /// The package ca-certificates is missing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("the system has no CA certificates; install the package ca-certificates")]
+#[error("{}", msg::no_system_authorities())]
 pub struct NoSystemAuthorities;
 
 impl Authorities {

@@ -16,7 +16,7 @@ use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_app::{
     Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, FieldError,
-    ListedGroup, NotChanged, People, Person, counted,
+    ListedGroup, NotChanged, People, Person,
 };
 use quorate_core::{Directory, DirectoryId, Revision};
 use quorate_directory::{AccountState, AuthenticateError, FindError, Health, Outcome};
@@ -230,7 +230,7 @@ impl Directories for LdapDirectories {
         tokio::spawn(async move {
             let adapter = match adapter {
                 Ok(adapter) => adapter,
-                Err(why) => return drop(pages.send(People::Failed(why)).await),
+                Err(why) => return drop(pages.send(People::Failed(Message::verbatim(why))).await),
             };
             let mut people = adapter.people();
             loop {
@@ -239,7 +239,7 @@ impl Directories for LdapDirectories {
                         People::Page(page.into_iter().map(|one| person(&adapter.addresses, one)).collect())
                     }
                     Ok(None) => People::End,
-                    Err(why) => People::Failed(why.to_string()),
+                    Err(why) => People::Failed(why.message()),
                 };
                 let is_over = !matches!(said, People::Page(_));
                 if pages.send(said).await.is_err() || is_over {
@@ -292,12 +292,13 @@ impl Directories for LdapDirectories {
         let status = adapter.status();
         let controller = |one: quorate_directory::ControllerStatus| {
             let (well, said) = match one.health {
-                Health::Untried => (true, UNTRIED.to_owned()),
-                Health::Up if one.is_active => (true, "in use".to_owned()),
-                Health::Up => (true, "standby".to_owned()),
-                Health::Down { reason, failures, .. } => {
-                    (false, format!("down after {}: {reason}", counted(failures, "failure")))
-                }
+                Health::Untried => (true, msg::controller_untried()),
+                Health::Up if one.is_active => (true, msg::controller_in_use()),
+                Health::Up => (true, msg::controller_on_standby()),
+                Health::Down {
+                    reason, failures: 1, ..
+                } => (false, msg::controller_failed_once(reason.message())),
+                Health::Down { reason, failures, .. } => (false, msg::controller_failed(failures, reason.message())),
             };
             (one.controller.to_string(), well, said)
         };
@@ -306,9 +307,6 @@ impl Directories for LdapDirectories {
         }
     }
 }
-
-/// What is said about a controller before the first request to it.
-pub const UNTRIED: &str = "not asked yet";
 
 /// A lockout ends by itself, and an expired password can be changed: only a disabled or expired account is inactive.
 fn person(addresses: &Addresses, found: quorate_directory::Person) -> Person {

@@ -9,6 +9,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use quorate_app::{Administrator, SyncOrder};
 use quorate_core::{Directory, DirectoryId, Level, Revision};
+use quorate_message::{Message, msg};
 use tokio::time::{Instant, sleep};
 
 /// How often to check whether a synchronisation is due.
@@ -21,7 +22,7 @@ const PREVIEW_TIME: Duration = Duration::from_secs(300);
 type Schedule = BTreeMap<DirectoryId, (Revision, Instant)>;
 
 /// Why the last synchronisation of a directory failed, with its name.
-pub type SyncFailures = Arc<Mutex<BTreeMap<DirectoryId, String>>>;
+pub type SyncFailures = Arc<Mutex<BTreeMap<DirectoryId, Message>>>;
 
 /// Never returns.
 pub async fn synchronise(is_leader: impl Fn() -> bool, administrator: Arc<Administrator>, failures: SyncFailures) {
@@ -82,7 +83,8 @@ async fn synchronise_directory(administrator: &Administrator, directory: &Direct
             refused = report.refused_count, "directory synchronised"
         ),
         Err(error) => {
-            failures.lock().insert(directory.id, format!("{name}: {error}"));
+            let failure = msg::with_detail(Message::verbatim(name), error.job_failure());
+            failures.lock().insert(directory.id, failure);
             tracing::warn!(directory = %name, %error, "cannot synchronise a directory; retrying at the next interval")
         }
     }

@@ -85,17 +85,17 @@ impl Gateways {
         gateways: &[Arc<Gateway>],
         letter: OperatorMail<'_>,
         deadline: Instant,
-    ) -> Result<(), String> {
+    ) -> Result<(), quorate_message::Message> {
         let to = Recipient::Mail(letter.to.clone());
         let text = Zeroizing::new(letter.text);
         let message = quorate_delivery::Message::new(quorate_delivery::Channel::Email, to, letter.reference, text)
             .and_then(|made| made.with_subject(letter.subject))
-            .map_err(|error| error.to_string())?;
+            .map_err(quorate_message::Message::verbatim)?;
         match self.routes(gateways).send(&message, deadline).await {
             Sent::Delivered { .. } => Ok(()),
             Sent::Failed { attempts, .. } => Err(attempts
                 .last()
-                .map_or_else(|| msg::no_email_gateway().to_string(), |last| last.outcome.to_string())),
+                .map_or_else(msg::no_email_gateway, |last| last.outcome.message())),
         }
     }
 
@@ -345,11 +345,11 @@ impl Notifier for Gateways {
             .into_iter()
             .find(|one| one.name == id)
             .map_or(unasked, |one| GatewayStanding {
-                well: one.unusable.is_empty() && one.consecutive_failures == 0,
+                well: one.unusable.is_none() && one.consecutive_failures == 0,
                 said: match &one.last_error {
-                    _ if !one.unusable.is_empty() => one.unusable,
-                    Some((said, _)) if one.consecutive_failures > 0 => said.clone(),
-                    _ => String::new(),
+                    _ if one.unusable.is_some() => one.unusable,
+                    Some((said, _)) if one.consecutive_failures > 0 => Some(said.clone()),
+                    _ => None,
                 },
                 sent: one.counters.sent,
                 failed: one.counters.failed,

@@ -11,6 +11,7 @@ mod signature;
 mod webhook;
 
 use async_trait::async_trait;
+use quorate_message::{Message, msg};
 
 use crate::rules::Alert;
 
@@ -37,11 +38,21 @@ pub trait AlertSink: Send + Sync + 'static {
 
 /// Why an attempt failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{}", self.message())]
 pub enum DeliveryError {
     /// A retry may succeed: the receiver does not respond or has a temporary error.
-    #[error("{0}")]
-    Later(String),
+    Later(Message),
     /// The receiver refuses the alert; a retry is unlikely to help.
-    #[error("refused: {0}")]
-    Refused(String),
+    Refused(Message),
+}
+
+impl DeliveryError {
+    /// The error with its code.
+    #[must_use]
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Later(reason) => reason.clone(),
+            Self::Refused(answer) => msg::attempt_refused(answer.clone()),
+        }
+    }
 }

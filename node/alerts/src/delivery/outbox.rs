@@ -8,6 +8,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use quorate_message::{Message, msg};
 use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
@@ -39,7 +40,7 @@ pub struct OutboxStatus {
     /// Alerts dropped because the queue was full.
     pub lost: u64,
     /// The last error, which may be long resolved.
-    pub last_error: Option<String>,
+    pub last_error: Option<Message>,
     /// Whether the last attempt failed.
     pub failing: bool,
 }
@@ -142,7 +143,7 @@ async fn deliver(shared: &Shared, dice: &Dice, since: Instant, alert: &Alert) ->
         let error = match attempt {
             Ok(Ok(())) => return Outcome::Delivered,
             Ok(Err(error)) => error,
-            Err(_) => DeliveryError::Later(format!("no response within {} s", limits::ATTEMPT.as_secs())),
+            Err(_) => DeliveryError::Later(msg::server_silent(limits::ATTEMPT.as_secs())),
         };
         refusals += u32::from(matches!(error, DeliveryError::Refused(_)));
         let give_up = refusals >= limits::REFUSALS_MAX || since.elapsed() >= limits::ALERT_AGE;
@@ -155,14 +156,14 @@ async fn deliver(shared: &Shared, dice: &Dice, since: Instant, alert: &Alert) ->
 }
 
 fn note(shared: &Shared, alert: &Alert, error: &DeliveryError, give_up: bool) {
-    let message: String = error.to_string().chars().take(limits::ERROR_BYTES).collect();
+    let message = error.message().truncated(limits::ERROR_BYTES);
     let mut status = shared.status.lock();
     status.failures += 1;
     status.failing = true;
     if give_up {
-        tracing::error!(to = status.name, alert = %alert.id, error = message, "alert not delivered; giving up");
+        tracing::error!(to = status.name, alert = %alert.id, error = &*message, "alert not delivered; giving up");
     } else if status.last_error.as_ref() != Some(&message) {
-        tracing::warn!(to = status.name, alert = %alert.id, error = message, "alert not delivered; retrying");
+        tracing::warn!(to = status.name, alert = %alert.id, error = &*message, "alert not delivered; retrying");
     }
     status.last_error = Some(message);
 }
@@ -213,7 +214,7 @@ mod tests {
         let mut machine = Machine::new(vec![rule], "n", 0);
         let mut alerts = Vec::new();
         for second in 0..count {
-            let damaged = Some("x".to_owned());
+            let damaged = Some(Message::verbatim("x"));
             machine.observe(second * 10_000, &Fact::Audit { damaged });
             alerts.extend(machine.due(second * 10_000));
             machine.observe(second * 10_000 + 1, &Fact::Audit { damaged: None });
@@ -241,7 +242,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_successor_delivers_what_was_waiting() {
-        let busy = DeliveryError::Later("busy".to_owned());
+        let busy = DeliveryError::Later(Message::verbatim("busy"));
         let ((former, _), (successor, taken)) = (outbox(u32::MAX, busy.clone()), outbox(0, busy));
         assert!(alerts(2).into_iter().all(|alert| former.offer(alert)));
         until(|| former.status().failing).await;
@@ -252,7 +253,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn retries_back_off_and_keep_the_order() {
-        let (outbox, taken) = outbox(4, DeliveryError::Later("busy".to_owned()));
+        let (outbox, taken) = outbox(4, DeliveryError::Later(Message::verbatim("busy")));
         let begun = Instant::now();
         let alerts = alerts(3);
         for alert in &alerts {
@@ -272,7 +273,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_refused_alert_is_given_up_and_does_not_block_others() {
-        let (outbox, taken) = outbox(limits::REFUSALS_MAX, DeliveryError::Refused("404".to_owned()));
+        let (outbox, taken) = outbox(limits::REFUSALS_MAX, DeliveryError::Refused(Message::verbatim("404")));
         for alert in alerts(2) {
             outbox.offer(alert);
         }
@@ -282,7 +283,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn an_alert_is_given_up_after_a_day() {
-        let (outbox, _) = outbox(u32::MAX, DeliveryError::Later("gone".to_owned()));
+        let (outbox, _) = outbox(u32::MAX, DeliveryError::Later(Message::verbatim("gone")));
         let begun = Instant::now();
         outbox.offer(alerts(1)[0].clone());
         until(|| outbox.status().given_up == 1).await;
@@ -292,7 +293,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn the_queue_is_bounded_and_counts() {
-        let (outbox, _) = outbox(u32::MAX, DeliveryError::Later("gone".to_owned()));
+        let (outbox, _) = outbox(u32::MAX, DeliveryError::Later(Message::verbatim("gone")));
         let alert = alerts(1)[0].clone();
         let taken = (0..limits::OUTBOX + 7).filter(|_| outbox.offer(alert.clone())).count();
         assert_eq!((taken, outbox.status().lost), (limits::OUTBOX, 7));

@@ -21,7 +21,8 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use hyper::header::{CONTENT_TYPE, HOST, USER_AGENT};
 use hyper::{Method, Request, StatusCode, Uri};
-use quorate_outbound::{BoxStream, ConnectError, ConnectTimeout, host_and_port, http, resolve};
+use quorate_message::{Message, msg};
+use quorate_outbound::{BoxStream, ConnectTimeout, host_and_port, http, resolve};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -30,7 +31,7 @@ use super::{AlertSink, DeliveryError};
 use crate::limits;
 use crate::problem::{Problem, none_of};
 use crate::rules::Alert;
-use crate::tls::{self, TlsError};
+use crate::tls;
 
 const SIGNATURE: &str = "quorate-signature";
 const IDEMPOTENCY_KEY: &str = "idempotency-key";
@@ -120,17 +121,6 @@ fn is_this_machine(host: &str) -> bool {
     host == "localhost" || host.parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback())
 }
 
-/// Why there is no connection to a receiver.
-#[derive(Debug, thiserror::Error)]
-enum ConnectionError {
-    #[error("cannot be resolved: {0}")]
-    Name(#[from] std::io::Error),
-    #[error(transparent)]
-    Connect(#[from] ConnectError),
-    #[error(transparent)]
-    Tls(#[from] TlsError),
-}
-
 /// Posts alerts to one receiver.
 pub struct Webhook {
     target: Target,
@@ -153,18 +143,23 @@ impl Webhook {
     }
 
     async fn post(&self, alert: &Alert) -> Result<StatusCode, DeliveryError> {
-        let later = |why: String| DeliveryError::Later(format!("{}: {why}", self.target.authority));
-        let stream = self.connect().await.map_err(|error| later(error.to_string()))?;
+        let later = |why| DeliveryError::Later(msg::with_detail(Message::verbatim(&self.target.authority), why));
+        let stream = self.connect().await.map_err(later)?;
         let response = http::exchange(stream, self.request(alert)?).await;
         response
             .map(|response| response.status())
-            .map_err(|error| later(error.to_string()))
+            .map_err(|error| later(Message::verbatim(error)))
     }
 
-    async fn connect(&self) -> Result<BoxStream, ConnectionError> {
+    async fn connect(&self) -> Result<BoxStream, Message> {
         let Target { host, port, .. } = &self.target;
         let patience = ConnectTimeout::Until(Instant::now() + limits::CONNECT);
-        let stream = quorate_outbound::connect(&resolve(host, *port).await?, patience).await?;
+        let addresses = resolve(host, *port)
+            .await
+            .map_err(|error| msg::host_not_resolved(host, error))?;
+        let stream = quorate_outbound::connect(&addresses, patience)
+            .await
+            .map_err(Message::verbatim)?;
         if !self.target.secure {
             return Ok(Box::new(stream));
         }
@@ -172,11 +167,14 @@ impl Webhook {
             ca: self.ca.as_deref(),
             identity: None,
         };
-        Ok(tls::connect(stream, &files.client()?.for_http(), host).await?)
+        let client = files.client().map_err(|error| error.message())?.for_http();
+        tls::connect(stream, &client, host)
+            .await
+            .map_err(|error| error.message())
     }
 
     fn request(&self, alert: &Alert) -> Result<Request<Bytes>, DeliveryError> {
-        let unfit = |error: &dyn std::fmt::Display| DeliveryError::Refused(error.to_string());
+        let unfit = |error: &dyn std::fmt::Display| DeliveryError::Refused(Message::verbatim(error));
         let body = serde_json::to_vec(alert).map_err(|error| unfit(&error))?;
         Request::builder()
             .method(Method::POST)
@@ -202,7 +200,7 @@ impl AlertSink for Webhook {
 
     async fn deliver(&self, alert: &Alert) -> Result<(), DeliveryError> {
         let status = self.post(alert).await?;
-        let reason = format!("{} returned {status}", self.target.authority);
+        let reason = msg::server_returned(&self.target.authority, status);
         match status.as_u16() {
             200..=299 => Ok(()),
             408 | 425 | 429 | 500..=599 => Err(DeliveryError::Later(reason)),

@@ -1,5 +1,7 @@
 //! Facts that the rules evaluate.
 
+use quorate_message::Message;
+
 /// Something that was observed. States (a gateway is up, there is a quorum) may be reported repeatedly; only changes
 /// matter.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -34,14 +36,14 @@ pub enum Fact {
         /// Name of the gateway.
         name: String,
         /// Why it is down; `None` if it is not.
-        down: Option<String>,
+        down: Option<Message>,
     },
     /// A directory responds or does not.
     Directory {
         /// Name of the directory.
         name: String,
         /// Why it does not respond; `None` if it does.
-        down: Option<String>,
+        down: Option<Message>,
     },
     /// A certificate is in use.
     Certificate {
@@ -68,7 +70,7 @@ pub enum Fact {
     /// A backup finished.
     Backup {
         /// The error; `None` if it succeeded.
-        failed: Option<String>,
+        failed: Option<Message>,
     },
     /// The node's clock agrees with the cluster's time, or the node is fenced because it does not.
     Clock {
@@ -85,6 +87,6 @@ pub enum Fact {
     /// The audit was checked.
     Audit {
         /// What is damaged; `None` if nothing is.
-        damaged: Option<String>,
+        damaged: Option<Message>,
     },
 }

@@ -1,6 +1,7 @@
 use std::collections::HashSet;
 
 use proptest::prelude::*;
+use quorate_message::Message;
 use strum::IntoEnumIterator;
 
 use super::super::RuleKind;
@@ -29,7 +30,7 @@ fn lockouts(count: u32, within_s: u64) -> Rule {
 }
 
 fn gateway(name: &str, down: Option<&str>) -> Fact {
-    let (name, down) = (name.to_owned(), down.map(str::to_owned));
+    let (name, down) = (name.to_owned(), down.map(Message::verbatim));
     Fact::Gateway { name, down }
 }
 
@@ -207,7 +208,10 @@ fn quorum_clock_audit_and_backup() {
     machine.observe(0, &Fact::Quorum { held: false });
     let fenced_ahead_ms = Some(-7_200);
     machine.observe(0, &Fact::Clock { fenced_ahead_ms });
-    let (damaged, failed) = (Some("segment 3".to_owned()), Some("disk full".to_owned()));
+    let (damaged, failed) = (
+        Some(Message::verbatim("segment 3")),
+        Some(Message::verbatim("disk full")),
+    );
     machine.observe(0, &Fact::Audit { damaged });
     machine.observe(0, &Fact::Backup { failed });
     let alerts = over(&mut machine, 0..60);
@@ -250,7 +254,7 @@ fn subjects_are_bounded() {
 }
 
 fn any_fact() -> impl Strategy<Value = Fact> {
-    let why = || prop::option::of("[a-z]{1,5}");
+    let why = || prop::option::of("[a-z]{1,5}".prop_map(Message::verbatim));
     prop_oneof![
         any::<bool>().prop_map(|accepted| Fact::Login { accepted }),
         "[ab]".prop_map(|user| Fact::Locked { user }),

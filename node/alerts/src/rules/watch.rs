@@ -79,11 +79,11 @@ impl Watch {
             (RuleKind::PasswordSpraying, Fact::Spraying { addresses }) => self.spraying(now_ms, addresses),
             (RuleKind::FailureRate, Fact::Login { accepted }) => self.login(now_ms, *accepted),
             (RuleKind::GatewayDown, Fact::Gateway { name, down }) => {
-                let sentence = down.as_ref().map(|why| msg::alert_gateway_down(name, why));
+                let sentence = down.clone().map(|why| msg::alert_gateway_down(name, why));
                 self.state(now_ms, name, sentence);
             }
             (RuleKind::DirectoryDown, Fact::Directory { name, down }) => {
-                let sentence = down.as_ref().map(|why| msg::alert_directory_down(name, why));
+                let sentence = down.clone().map(|why| msg::alert_directory_down(name, why));
                 self.state(now_ms, name, sentence);
             }
             (RuleKind::CertificateExpires, Fact::Certificate { name, expires_ms }) => {
@@ -96,7 +96,7 @@ impl Watch {
             (RuleKind::MemberDown, Fact::Members { down }) => self.members(now_ms, down),
             (RuleKind::FormerNode, Fact::FormerNodes { names }) => self.former_nodes(now_ms, names),
             (RuleKind::BackupFailed, Fact::Backup { failed }) => {
-                let sentence = failed.as_ref().map(msg::alert_backup_failed);
+                let sentence = failed.clone().map(msg::alert_backup_failed);
                 self.state(now_ms, "", sentence);
             }
             (RuleKind::BackupOld, Fact::Backup { failed: None }) => {
@@ -119,7 +119,7 @@ impl Watch {
                 self.state(now_ms, "", sentence);
             }
             (RuleKind::AuditDamaged, Fact::Audit { damaged }) => {
-                let sentence = damaged.as_ref().map(msg::alert_audit_damaged);
+                let sentence = damaged.clone().map(msg::alert_audit_damaged);
                 self.state(now_ms, "", sentence);
             }
             _ => {}
@@ -168,11 +168,7 @@ impl Watch {
     fn on(&mut self, now_ms: u64, name: &str, sentence: Message, times: u64) {
         let full = self.subjects.len() >= limits::SUBJECTS_MAX && !self.subjects.contains_key(name);
         let name = shortened(if full { OTHERS } else { name });
-        // A sentence that is too long loses its code together with its end, so that its arguments are bounded too.
-        let sentence = match sentence.char_indices().nth(limits::SENTENCE_BYTES / 4) {
-            Some((end, _)) => Message::verbatim(&sentence[..end]),
-            None => sentence,
-        };
+        let sentence = sentence.truncated(limits::SENTENCE_BYTES / 4);
         let subject = self.subjects.entry(name).or_insert_with(|| Subject {
             condition: Condition::new(),
             sentence: sentence.clone(),

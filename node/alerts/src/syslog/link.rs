@@ -8,6 +8,7 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
+use quorate_message::{Message, msg};
 use quorate_outbound::{BoxStream, ConnectTimeout};
 use socket2::SockRef;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, ReadHalf, WriteHalf};
@@ -20,21 +21,31 @@ use crate::tls::{self, TlsError};
 
 /// Why a connection failed or ended.
 #[derive(Debug, thiserror::Error)]
+#[error("{}", self.message())]
 pub(super) enum ConnectionError {
-    #[error("cannot resolve {0}: {1}")]
     Name(String, #[source] io::Error),
-    #[error("cannot connect to {0}: {1}")]
     Connect(String, #[source] io::Error),
-    #[error(transparent)]
     Tls(#[from] TlsError),
-    #[error("connecting to {0} timed out")]
     Slow(String),
-    #[error("the server closed the connection")]
     Closed,
-    #[error("the server stopped accepting data")]
     Stuck,
-    #[error("connection lost: {0}")]
     Broken(#[from] io::Error),
+}
+
+impl ConnectionError {
+    /// The error with its code.
+    #[must_use]
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Name(server, cause) => msg::host_not_resolved(server, cause),
+            Self::Connect(server, cause) => msg::server_unreachable(server, cause),
+            Self::Tls(error) => error.message(),
+            Self::Slow(server) => msg::timed_out_connecting(server),
+            Self::Closed => msg::server_closed_connection(),
+            Self::Stuck => msg::server_stopped_reading(),
+            Self::Broken(cause) => msg::server_connection_lost(cause),
+        }
+    }
 }
 
 /// The two directions of a connection, which are used concurrently.

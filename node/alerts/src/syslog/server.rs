@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use quorate_message::Message;
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
@@ -40,7 +41,7 @@ pub struct ServerStatus {
     /// Messages dropped because the queue was full.
     pub lost: u64,
     /// The last error, which may be long resolved.
-    pub last_error: Option<String>,
+    pub last_error: Option<Message>,
 }
 
 /// One syslog server.
@@ -59,7 +60,7 @@ struct Shared {
     /// Signals that there is room in the queue.
     room: Notify,
     connected: AtomicBool,
-    last_error: Mutex<Option<String>>,
+    last_error: Mutex<Option<Message>>,
 }
 
 impl Server {
@@ -192,13 +193,15 @@ impl Shared {
     }
 
     fn note(&self, error: &ConnectionError) {
-        let message = error.to_string();
-        let message: String = message.chars().map(visible).take(limits::ERROR_BYTES).collect();
+        let mut message = error.message().truncated(limits::ERROR_BYTES);
+        if message.chars().any(|c| visible(c) != c) {
+            message = Message::verbatim(String::from_iter(message.chars().map(visible)));
+        }
         let mut last = self.last_error.lock();
         if last.as_ref() != Some(&message) {
             tracing::warn!(
                 server = self.settings.address,
-                error = message,
+                error = &*message,
                 "syslog delivery interrupted; retrying"
             );
         }

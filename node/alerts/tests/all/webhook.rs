@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::world::{Ca, Receiver, dice, until};
 use anyhow::{Context as _, Result, ensure};
 use quorate_alerts::{Alert, Fact, Machine, Outbox, OutboxStatus, Rule, RuleKind, Webhook, WebhookSettings};
+use quorate_message::Message;
 use serde_json::Value;
 
 const SECRET: &str = "a secret that only two know";
@@ -47,7 +48,7 @@ impl FlappingGateway {
         self.down = !self.down;
         let gateway = Fact::Gateway {
             name: "sms-ş".to_owned(),
-            down: self.down.then(|| "no \"answer\"\n".to_owned()),
+            down: self.down.then(|| Message::verbatim("no \"answer\"\n")),
         };
         self.machine.observe(self.now_ms, &gateway);
         // A condition is reported as over only after a while.

@@ -65,10 +65,10 @@ pub enum AdminError {
     #[error("refused: {0}")]
     Refused(Refusal),
     /// No quorum. Nothing was changed.
-    #[error("no quorum: this node cannot reach a majority of the cluster; nothing was changed")]
+    #[error("{}", msg::job_without_quorum())]
     NoQuorum,
     /// This node's disk is full, or too many of the others' are. Nothing was changed.
-    #[error("the disk of this node, or of too many others, is full; nothing was changed")]
+    #[error("{}", msg::job_disk_full())]
     DiskFull,
     /// This node has not applied what the cluster has committed. Nothing was changed.
     #[error("this node is behind the cluster, so its data is out of date; try again, or use another node")]
@@ -77,14 +77,14 @@ pub enum AdminError {
     #[error("the change was made, but this node is behind the cluster and cannot show it; check on another node")]
     NotApplied,
     /// Too many requests are waiting. Nothing was changed.
-    #[error("the node is overloaded and nothing was changed; try again")]
+    #[error("{}", msg::job_overloaded())]
     Overloaded,
     /// No answer in time: the change may or may not have been made.
     #[error("no answer in time: the change may or may not have been made; check before you retry")]
     Unknown,
     /// The directory could not be asked, or its answer was incomplete. Only what was acknowledged before has changed.
     #[error("the request to the directory failed: {0}")]
-    Directory(String),
+    Directory(Message),
     /// The certificate authority cannot do this now, for this reason.
     #[error("{0}")]
     Authority(Message),
@@ -112,6 +112,27 @@ pub enum AdminError {
     /// A stored secret cannot be opened: this node has another application key.
     #[error("a stored secret cannot be decrypted with this node's application key")]
     Seal(#[from] quorate_seal::SealError),
+}
+
+impl AdminError {
+    /// The error as the failure of a background job. Errors that only a request can cause have no code here.
+    #[must_use]
+    pub fn job_failure(&self) -> Message {
+        match self {
+            Self::NoQuorum => msg::job_without_quorum(),
+            Self::DiskFull => msg::job_disk_full(),
+            Self::Overloaded => msg::job_overloaded(),
+            Self::Unknown => msg::change_outcome_unknown(msg::no_answer_before_deadline()),
+            Self::Behind => msg::node_behind(),
+            Self::NotApplied => msg::change_not_applied_here(),
+            Self::Conflict => msg::object_changed(),
+            Self::Refused(refusal) => msg::request_refused(refusal.message()),
+            Self::Directory(reason) => msg::directory_request_failed(reason.clone()),
+            Self::TooManyLeave { leaving, of, allowed } => msg::too_many_leavers(leaving, of, allowed),
+            Self::Key(reason) => reason.clone(),
+            _ => Message::verbatim(self),
+        }
+    }
 }
 
 fn list(errors: &[FieldError]) -> String {

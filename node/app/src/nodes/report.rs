@@ -85,6 +85,17 @@ pub struct Backups {
     /// Why the last attempt failed.
     #[n(4)]
     pub failed: Option<String>,
+    /// The same with its code. Earlier releases send only the text.
+    #[n(5)]
+    pub failed_message: Option<Message>,
+}
+
+impl Backups {
+    /// Why the last attempt failed; empty if it succeeded.
+    #[must_use]
+    pub fn failure(&self) -> Message {
+        or_text(self.failed_message.as_ref(), self.failed.as_deref().unwrap_or_default())
+    }
 }
 
 /// Work that a node does in the background.
@@ -115,12 +126,28 @@ pub enum JobState {
     Running,
     #[n(1)]
     CatchingUp,
-    /// Its last attempt failed for this reason; it tries again.
+    /// Its last attempt failed for this reason; it tries again. Earlier releases send only the text.
     #[n(2)]
-    Failed(#[n(0)] String),
+    Failed(#[n(0)] String, #[n(1)] Option<Message>),
     /// Only a restart of the node brings it back.
     #[n(3)]
     Stopped,
+}
+
+impl JobState {
+    #[must_use]
+    pub fn failed(reason: Message) -> Self {
+        Self::Failed(reason.to_string(), Some(reason))
+    }
+
+    /// Why the last attempt failed; empty in any other state.
+    #[must_use]
+    pub fn failure(&self) -> Message {
+        match self {
+            Self::Failed(text, message) => or_text(message.as_ref(), text),
+            Self::Running | Self::CatchingUp | Self::Stopped => Message::verbatim(""),
+        }
+    }
 }
 
 /// A node's alert rules, where it sends alerts, and those that are not over.
@@ -161,18 +188,31 @@ pub struct Connection {
     /// What went wrong; empty unless it is down.
     #[n(2)]
     pub problem: String,
+    /// The same with its code. Earlier releases send only the text.
+    #[n(3)]
+    pub problem_message: Option<Message>,
 }
 
 impl Connection {
     #[must_use]
-    pub fn new(name: String, was_tried: bool, problem: Option<String>) -> Self {
+    pub fn new(name: String, was_tried: bool, problem: Option<Message>) -> Self {
         let health = match (&problem, was_tried) {
             (Some(_), _) => Health::Down,
             (None, true) => Health::Up,
             (None, false) => Health::Untried,
         };
-        let problem = problem.unwrap_or_default();
-        Self { name, health, problem }
+        Self {
+            name,
+            health,
+            problem: problem.as_deref().unwrap_or_default().to_owned(),
+            problem_message: problem,
+        }
+    }
+
+    /// What went wrong; empty unless the server is down.
+    #[must_use]
+    pub fn failure(&self) -> Message {
+        or_text(self.problem_message.as_ref(), &self.problem)
     }
 }
 
@@ -223,4 +263,50 @@ pub enum DropCause {
     /// The request was in order, but the node could not answer.
     #[n(5)]
     NotServing,
+}
+
+fn or_text(message: Option<&Message>, text: &str) -> Message {
+    message.cloned().unwrap_or_else(|| Message::verbatim(text))
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_message::msg;
+
+    use super::*;
+
+    #[derive(Encode, Decode)]
+    struct ReleasedConnection(#[n(0)] String, #[n(1)] Health, #[n(2)] String);
+
+    #[derive(Encode, Decode)]
+    struct ReleasedBackups(#[n(0)] String, #[n(1)] u32, #[n(2)] u32, #[n(4)] Option<String>);
+
+    #[derive(Encode, Decode)]
+    enum ReleasedJobState {
+        #[n(2)]
+        Failed(#[n(0)] String),
+    }
+
+    fn sent<T: for<'a> Decode<'a, ()>>(value: impl Encode<()>) -> T {
+        minicbor::decode(&minicbor::to_vec(value).expect("encodes")).expect("decodes")
+    }
+
+    #[test]
+    fn a_failure_keeps_its_code_and_earlier_releases_exchange_its_text() {
+        let reason = msg::server_silent(5);
+        let backups = Backups {
+            failed: Some(reason.to_string()),
+            failed_message: Some(reason.clone()),
+            ..Backups::default()
+        };
+        let connection = Connection::new("a".to_owned(), true, Some(reason.clone()));
+        let current = (connection, backups, JobState::failed(reason.clone()));
+        let released: (ReleasedConnection, ReleasedBackups, ReleasedJobState) = sent(&current);
+        for (received, wanted) in [(sent(released), Message::verbatim(&reason)), (sent(current), reason)] {
+            let (connection, backups, job): (Connection, Backups, JobState) = received;
+            for failure in [connection.failure(), backups.failure(), job.failure()] {
+                assert_eq!(failure, wanted);
+            }
+        }
+    }
 }

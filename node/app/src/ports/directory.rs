@@ -123,7 +123,7 @@ pub enum People {
     /// The list is complete. No further message follows.
     End,
     /// The list is incomplete, with the reason. No further message follows.
-    Failed(String),
+    Failed(Message),
 }
 
 /// A user in a directory.
@@ -243,7 +243,7 @@ pub struct ExaminedStep {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct DirectoryStatus {
     /// In their configured order: address, whether the controller is considered healthy, and its last problem.
-    pub controllers: Vec<(String, bool, String)>,
+    pub controllers: Vec<(String, bool, Message)>,
 }
 
 /// For a node without directories: every request fails.

@@ -227,8 +227,8 @@ pub struct Delivery {
 pub struct GatewayStanding {
     /// Whether it accepted the last message, or has not been given one.
     pub well: bool,
-    /// The last problem; empty if there is none.
-    pub said: String,
+    /// The last problem, unless the gateway is well.
+    pub said: Option<quorate_message::Message>,
     /// Messages that it accepted.
     pub sent: u64,
     /// Attempts in which it certainly did not accept the message.
@@ -240,7 +240,7 @@ pub struct GatewayStanding {
     /// How much longer it is only tried after all others, in ms, because it failed several times in a row.
     pub backing_off_ms: Option<u64>,
     /// The last error, even if a message was accepted since, and how long ago it was, in ms.
-    pub last_error: Option<(String, u64)>,
+    pub last_error: Option<(quorate_message::Message, u64)>,
 }
 
 /// For a node without gateways: every message fails.

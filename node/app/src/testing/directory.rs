@@ -195,7 +195,7 @@ impl Directories for TestDirectories {
         let (pages, read) = mpsc::channel(3);
         let say = |said| pages.try_send(said).expect("room for what is said");
         if *self.is_down.lock() {
-            say(People::Failed("no controller answers".to_owned()));
+            say(People::Failed(quorate_message::msg::no_controller_available()));
             return read;
         }
         let mut people: Vec<Person> = self.people.lock().values().map(|(person, ..)| person.clone()).collect();

@@ -21,7 +21,7 @@ pub(crate) async fn card(visit: &Visit, pick: impl Fn(&NodeReport) -> Vec<&Conne
 
 fn line(connection: &Connection) -> Html {
     let badge = health(connection.health);
-    let problem = (&connection.problem).within("muted");
+    let problem = connection.failure().text().within("muted");
     badge.html().and(&connection.name).within("row").and(problem)
 }
 

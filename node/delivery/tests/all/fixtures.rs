@@ -111,7 +111,7 @@ pub fn smpp_gateway(name: &str, ports: &[u16]) -> Gateway {
 pub fn routes(gateways: &[Gateway]) -> Routes {
     let routes = Routes::new(gateways, console(), None).unwrap();
     for status in routes.status() {
-        assert_eq!(status.unusable, "");
+        assert_eq!(status.unusable, None);
     }
     routes
 }

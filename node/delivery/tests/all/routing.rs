@@ -238,7 +238,7 @@ async fn an_unusable_gateway_does_not_affect_the_others() {
         "{sent:?}"
     );
     assert_eq!(
-        routes.status()[0].unusable,
+        routes.status()[0].unusable.as_deref().unwrap(),
         "kind.smtp.trust.ca_file cannot be read: No such file or directory"
     );
     let twice = Routes::new(&[named("a"), named("a")], console(), None).err().unwrap();

@@ -22,6 +22,8 @@ pub use self::{
     passwords::{ChangeError, PasswordRefused, PasswordSet},
     people::People,
 };
+use quorate_message::{Message, msg};
+
 use crate::{
     attempt::Endpoints,
     bulkhead::{Load, NoSlot},
@@ -69,22 +71,32 @@ pub enum NotUsable {
 
 /// Why an operation got no answer.
 #[derive(Debug, Clone, thiserror::Error)]
+#[error("{}", self.message())]
 pub enum Unavailable {
     /// The directory's bulkhead is full, and so is its queue.
-    #[error("too many operations are waiting for this directory")]
     Full,
     /// The deadline has passed. Earlier failures are listed by controller.
-    #[error("no answer before the deadline{}", listed(.0))]
     TimedOut(Vec<(String, Failure)>),
     /// No controller could be asked. Each is listed with the reason.
-    #[error("no controller is available{}", listed(.0))]
     Controllers(Vec<(String, Failure)>),
     /// An earlier page of this listing has failed.
-    #[error("the listing of all users was interrupted; start it again")]
     BrokenOff,
     /// A controller refused, and no other would do better: a wrong base, a missing right.
-    #[error("{0}: {1}")]
     Refused(String, #[source] Failure),
+}
+
+impl Unavailable {
+    /// The error with its code.
+    #[must_use]
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Full => msg::directory_queue_full(),
+            Self::TimedOut(failures) => listed(msg::no_answer_before_deadline(), failures),
+            Self::Controllers(failures) => listed(msg::no_controller_available(), failures),
+            Self::BrokenOff => msg::directory_listing_interrupted(),
+            Self::Refused(controller, failure) => failure_at(controller, failure),
+        }
+    }
 }
 
 /// Status of a directory, for operators.
@@ -199,9 +211,13 @@ impl From<NoSlot> for Unavailable {
     }
 }
 
-fn listed(failures: &[(String, Failure)]) -> String {
+fn listed(summary: Message, failures: &[(String, Failure)]) -> Message {
     let each = failures
         .iter()
-        .map(|(controller, failure)| format!("; {controller}: {failure}"));
-    each.collect()
+        .map(|(controller, failure)| failure_at(controller, failure));
+    each.fold(summary, msg::several_failures)
+}
+
+fn failure_at(controller: &str, failure: &Failure) -> Message {
+    msg::with_detail(Message::verbatim(controller), failure.message())
 }

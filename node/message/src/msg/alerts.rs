@@ -3,14 +3,14 @@
 use crate::declare::messages;
 
 messages! {
-    alert_gateway_down(name, reason) = "the gateway {name} is down: {reason}";
-    alert_directory_down(name, reason) = "the directory {name} does not respond: {reason}";
+    alert_gateway_down(name, reason: Message) = "the gateway {name} is down: {reason}";
+    alert_directory_down(name, reason: Message) = "the directory {name} does not respond: {reason}";
     alert_quorum_lost() = "this node cannot reach a quorum and is not accepting one-time codes";
     alert_disk_full() = "this node's disk is full, so the node is not answering logins";
     alert_disk_filling(time) =
         "the audit log will fill this node's disk by {time}; limit its retention or enlarge the disk";
-    alert_audit_damaged(reason) = "the audit log is damaged: {reason}";
-    alert_backup_failed(reason) = "the backup failed: {reason}";
+    alert_audit_damaged(reason: Message) = "the audit log is damaged: {reason}";
+    alert_backup_failed(reason: Message) = "the backup failed: {reason}";
     alert_backup_old(time) = "no backup since {time}";
     alert_clock_fenced(offset) =
         "this node's clock is {offset} ms off the cluster's time, so the node is not verifying one-time codes";

@@ -3,7 +3,7 @@
 use crate::declare::messages;
 
 messages! {
-    directory_request_failed(reason) = "The request to the directory failed: {reason}.";
+    directory_request_failed(reason: Message) = "The request to the directory failed: {reason}.";
     directory_refused_change(reason) = "The directory refused the change: {reason}.";
     too_many_leavers(leaving, total, allowed) =
         "{leaving} of {total} users would lose access, but at most {allowed} may at once, so no one was removed. If \

@@ -17,6 +17,7 @@ mod clients;
 mod cluster;
 mod directories;
 mod examinations;
+mod failures;
 mod federation;
 mod fields;
 mod gateways;
@@ -35,8 +36,9 @@ mod users;
 
 pub use self::{
     address_data::*, alerts::*, applications::*, attempts::*, changes::*, clients::*, cluster::*, directories::*,
-    examinations::*, federation::*, fields::*, gateways::*, imported_tokens::*, imported_users::*, imports::*,
-    limits::*, passwords::*, portals::*, presets::*, ratings::*, requests::*, templates::*, tokens::*, users::*,
+    examinations::*, failures::*, federation::*, fields::*, gateways::*, imported_tokens::*, imported_users::*,
+    imports::*, limits::*, passwords::*, portals::*, presets::*, ratings::*, requests::*, templates::*, tokens::*,
+    users::*,
 };
 use crate::Declaration;
 
@@ -52,6 +54,7 @@ pub fn all() -> impl Iterator<Item = &'static Declaration> {
         cluster::DECLARED,
         directories::DECLARED,
         examinations::DECLARED,
+        failures::DECLARED,
         federation::DECLARED,
         fields::DECLARED,
         gateways::DECLARED,

@@ -8,6 +8,7 @@ use quorate_app::{ArchiveStatus, AuditGrowth, RiskClass};
 use quorate_core::audit::{AuditRecord, ChangeKind, Entry, LoginEntry};
 use quorate_core::{State, Verdict, risk::RiskLevel};
 use quorate_member::identity::OWN_PURPOSE;
+use quorate_message::msg;
 use quorate_raft::RaftStatus;
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject;
@@ -50,14 +51,12 @@ pub fn disk(status: &RaftStatus, state: &State, now_ms: u64) -> Fact {
 /// Whether this node has the whole audit. Missing or damaged segments are fetched from other nodes within minutes, as
 /// long as one of them has them.
 pub fn audit(standing: ArchiveStatus) -> Fact {
-    let segments = match standing.missing {
-        1 => "a segment is".to_owned(),
-        several => format!("{several} segments are"),
+    let damaged = match standing.missing {
+        0 => None,
+        1 => Some(msg::audit_segment_missing()),
+        count => Some(msg::audit_segments_missing(count)),
     };
-    let damaged = format!("{segments} missing or damaged on this node, and no other node has supplied them");
-    Fact::Audit {
-        damaged: (standing.missing > 0).then_some(damaged),
-    }
+    Fact::Audit { damaged }
 }
 
 /// The addresses that are spraying passwords.

@@ -95,7 +95,7 @@ impl From<AdminError> for Failure {
             AdminError::Overloaded => Failure::new(ProblemKind::Overloaded).because(said),
             AdminError::Key(why) => Failure::conflict(why),
             AdminError::Unknown => Failure::new(ProblemKind::OutcomeUnknown).because(said),
-            AdminError::Directory(why) => Failure::conflict(msg::directory_request_failed(&why)),
+            AdminError::Directory(why) => Failure::conflict(msg::directory_request_failed(why)),
             AdminError::RowsWrong(rows) => Failure::conflict(msg::import_has_invalid_rows(rows)),
             AdminError::Authority(why) => Failure::conflict(msg::request_refused(why)),
             AdminError::DirectoryRefuses(why) => Failure::conflict(msg::directory_refused_change(&why)),

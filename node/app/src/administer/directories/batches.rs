@@ -2,6 +2,7 @@
 
 use quorate_core::change::SyncPerson;
 use quorate_core::{Change, Group};
+use quorate_message::msg;
 use tokio::sync::mpsc::Receiver;
 
 use crate::administer::AdminError;
@@ -14,7 +15,7 @@ pub(super) async fn next_page(people: &mut Receiver<People>) -> Result<Option<Ve
         Some(People::Page(page)) => Ok(Some(page)),
         Some(People::End) => Ok(None),
         Some(People::Failed(why)) => Err(AdminError::Directory(why)),
-        None => Err(AdminError::Directory("the list of its users is incomplete".to_owned())),
+        None => Err(AdminError::Directory(msg::directory_listing_incomplete())),
     }
 }
 

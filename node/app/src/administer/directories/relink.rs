@@ -13,6 +13,7 @@ use std::sync::Arc;
 
 use quorate_core::change::{RelinkUser, SyncPerson};
 use quorate_core::{Actor, Change, Directory, Level, Origin, State, User, UserId, UserName};
+use quorate_message::msg;
 use sha2::{Digest, Sha256};
 
 use super::UserDirectories;
@@ -94,7 +95,7 @@ impl UserDirectories {
         }
         // A disabled directory could not update the users afterwards.
         if !directory.enabled {
-            return Err(AdminError::Directory("it is disabled".to_owned()));
+            return Err(AdminError::Directory(msg::directory_is_disabled()));
         }
         let plan = self.preview_relink(directory, selection).await?;
         if plan.digest != digest {

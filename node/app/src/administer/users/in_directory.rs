@@ -11,7 +11,7 @@ use std::sync::Arc;
 use quorate_core::change::{AskDirectory, AskStage, DirectoryWrite};
 use quorate_core::command::OwnPassword;
 use quorate_core::{Actor, Change, Directory, Revision, User};
-use quorate_message::msg;
+use quorate_message::{Message, msg};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -151,10 +151,10 @@ impl Users {
     async fn person(&self, directory: &Directory, user: &User, deadline: Instant) -> Result<Person, AdminError> {
         let found = self.directories.find(directory, user.directory_name(), deadline).await;
         found.map_err(|why| match why {
-            DirectoryRefused::Unavailable(why) | DirectoryRefused::Down(why) => AdminError::Directory(why),
-            DirectoryRefused::Wrong | DirectoryRefused::Account(_) => {
-                AdminError::Directory("the user can no longer be found there".to_owned())
+            DirectoryRefused::Unavailable(why) | DirectoryRefused::Down(why) => {
+                AdminError::Directory(Message::verbatim(why))
             }
+            DirectoryRefused::Wrong | DirectoryRefused::Account(_) => AdminError::Directory(msg::directory_user_gone()),
         })
     }
 
@@ -238,7 +238,7 @@ fn not_changed(field: &str, why: NotChanged) -> AdminError {
         NotChanged::WrongOld => AdminError::WrongPassword,
         NotChanged::Refused(problem) => AdminError::field(field, problem, msg::directory_rules_apply()),
         NotChanged::NotPossible(why) => AdminError::DirectoryRefuses(why),
-        NotChanged::Unavailable(why) => AdminError::Directory(why),
+        NotChanged::Unavailable(why) => AdminError::Directory(Message::verbatim(why)),
         NotChanged::Unknown(why) => {
             tracing::warn!(
                 why,

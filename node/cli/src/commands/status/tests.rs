@@ -60,6 +60,7 @@ fn a_gateway_says_how_it_stands_and_what_went_wrong_last() {
         state,
         backing_off_ms,
         last_error: last_error.into(),
+        last_error_message: None,
         last_error_ms,
     };
     let (mut status, at_ms) = (status(1), Some(1_760_000_000_000));

@@ -76,7 +76,7 @@ fn rows(survey: &Survey, now_ms: u64, only_due: bool) -> Vec<[Html; 4]> {
             .with("count", backups.keep);
         [
             words::link(member),
-            words::because(standing(backups, now_ms), backups.failed.as_deref().unwrap_or_default()),
+            words::because(standing(backups, now_ms), backups.failure()),
             backups.last.map(last).html(),
             plan.html().and((&backups.directory).within("muted")),
         ]

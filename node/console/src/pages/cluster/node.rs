@@ -1,6 +1,6 @@
 //! One node: its services and jobs, its restart, and its removal.
 
-use quorate_app::nodes::{JobState, NodeReport, Survey, Surveyed};
+use quorate_app::nodes::{NodeReport, Survey, Surveyed};
 use quorate_core::Node;
 
 use super::{appliance, live, named, words};
@@ -35,10 +35,7 @@ pub(super) async fn show(visit: Visit) -> Outcome {
 
 fn jobs(report: &NodeReport) -> Card {
     let rows = report.jobs.iter().map(|(job, state)| {
-        let why = match state {
-            JobState::Failed(why) => why.as_str(),
-            _ => "",
-        };
+        let why = state.failure();
         [words::job(*job).html(), words::because(words::job_state(state), why)]
     });
     Card::new(t("Background jobs")).part(Table::new([t("Job"), t("Status")], rows))

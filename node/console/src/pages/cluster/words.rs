@@ -127,7 +127,7 @@ pub(crate) fn job_state(state: &JobState) -> Badge {
     match state {
         JobState::Running => Badge(Tone::Good, t("Running")),
         JobState::CatchingUp => Badge(Tone::Neutral, t("Catching up")),
-        JobState::Failed(_) => Badge(Tone::Bad, t("Failed")),
+        JobState::Failed(..) => Badge(Tone::Bad, t("Failed")),
         JobState::Stopped => Badge(Tone::Bad, t("Stopped: restart the node")),
     }
 }
@@ -138,7 +138,7 @@ pub(crate) fn because(badge: Badge, why: impl ToText) -> Html {
 }
 
 pub(crate) fn connection(to: &Connection) -> Html {
-    because(connections::health(to.health), &to.problem)
+    because(connections::health(to.health), to.failure())
 }
 
 pub(crate) fn size(bytes: u64) -> Text {

@@ -1,6 +1,6 @@
 //! The settings of directories. Their connection is stored, sealed, in the format of the API.
 
-use quorate_api::{ControllerState, Directory, DirectoryConnection, DirectorySettings};
+use quorate_api::{CodedMessage, ControllerState, Directory, DirectoryConnection, DirectorySettings};
 use quorate_app::{Destination, Draft, Edit, FieldErrors, RedirectedSecret};
 use quorate_core::{DirectoryId, Level, State};
 use quorate_message::msg;
@@ -67,7 +67,12 @@ impl Served for Directory {
             synced_ms: directory.synced_ms,
             settings,
             controllers: controllers
-                .map(|(controller, well, said)| ControllerState { controller, well, said })
+                .map(|(controller, well, said)| ControllerState {
+                    controller,
+                    well,
+                    said: said.to_string(),
+                    said_message: CodedMessage::of(&said),
+                })
                 .collect(),
             enabled: directory.enabled,
             revision: directory.revision.0,

@@ -1,6 +1,8 @@
 //! Message gateways. Their settings are passed through unchanged; the adapter interprets them.
 
-use quorate_api::{Examination, Gateway, GatewayHealth, GatewaySettings, GatewayStanding, GatewayState, TestGateway};
+use quorate_api::{
+    CodedMessage, Examination, Gateway, GatewayHealth, GatewaySettings, GatewayStanding, GatewayState, TestGateway,
+};
 use quorate_app::{Draft, Edit, FieldErrors};
 use quorate_core::{Channel, GatewayId, State};
 use quorate_message::msg;
@@ -59,7 +61,8 @@ impl Served for Gateway {
             warnings: shown.warnings.into_iter().map(field_problem).collect(),
             standing: GatewayStanding {
                 well: standing.well,
-                said: standing.said,
+                said: standing.said.as_deref().unwrap_or_default().to_owned(),
+                said_message: standing.said.as_ref().and_then(CodedMessage::of),
                 sent: standing.sent,
                 failed: standing.failed,
                 unknown: standing.unknown,
@@ -102,7 +105,7 @@ fn summary(site: &Site, gateway: &quorate_core::Gateway, now_ms: u64) -> Gateway
         GatewayState::Up
     };
     let (last_error, last_error_ms) = match standing.last_error {
-        Some((said, ago_ms)) => (said, Some(now_ms.saturating_sub(ago_ms))),
+        Some((said, ago_ms)) => (Some(said), Some(now_ms.saturating_sub(ago_ms))),
         None => (standing.said, None),
     };
     GatewayHealth {
@@ -111,7 +114,8 @@ fn summary(site: &Site, gateway: &quorate_core::Gateway, now_ms: u64) -> Gateway
         channels: gateway.channels.iter().map(|one| one.into_str().to_owned()).collect(),
         state,
         backing_off_ms: standing.backing_off_ms,
-        last_error,
+        last_error: last_error.as_deref().unwrap_or_default().to_owned(),
+        last_error_message: last_error.as_ref().and_then(CodedMessage::of),
         last_error_ms,
     }
 }
