@@ -96,21 +96,28 @@ pub fn is_host_name(text: &str) -> bool {
     text.len() <= 253 && text.strip_suffix('.').unwrap_or(text).split('.').all(is_label)
 }
 
-/// Rewrites the spellings of a directory server that earlier releases stored, but that are not URLs: brackets around
-/// a name or an IPv4 address, ignored text after the brackets, and a plus sign before the port.
+/// Rewrites two spellings of a server that earlier releases accept, but that are not URLs: brackets around a name or
+/// an IPv4 address, and a plus sign before the port.
 #[must_use]
-pub fn stored_controller(stored: &str) -> String {
-    let text = stored.replacen(":+", ":", 1);
+pub fn legacy_server(text: &str) -> String {
+    let text = text.replacen(":+", ":", 1);
     let bracketed = text
         .split_once("://[")
         .and_then(|(scheme, rest)| Some((scheme, rest.split_once(']')?)));
-    let Some((scheme, (host, after))) = bracketed else {
-        return text;
-    };
-    let port = if after.starts_with(':') { after } else { "" };
-    match host.contains(':') {
-        true => format!("{scheme}://[{host}]{port}"),
-        false => format!("{scheme}://{host}{port}"),
+    match bracketed {
+        Some((scheme, (host, after))) if !host.contains(':') && (after.is_empty() || after.starts_with([':', '/'])) => {
+            format!("{scheme}://{host}{after}")
+        }
+        _ => text,
+    }
+}
+
+/// Like [`legacy_server`], for a directory server. Earlier releases also ignore anything but a port after brackets.
+#[must_use]
+pub fn stored_controller(stored: &str) -> String {
+    match stored.split_once(']') {
+        Some((start, after)) if !after.starts_with(':') => legacy_server(&format!("{start}]")),
+        _ => legacy_server(stored),
     }
 }
 

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use quorate_address::url::UrlParts;
+use quorate_address::url::{UrlParts, legacy_server, web};
 use quorate_outbound::{Authorities, BoxStream, ConnectTimeout, Tls, TlsError, Trust, authority, read_pem, resolve};
 use tokio::{net::UnixStream, time::Instant};
 use zeroize::Zeroizing;
@@ -170,7 +170,7 @@ fn host_and_port(url: &str) -> Done<(String, u16)> {
         Failure::refused(format!("--server \"{url}\" {why}"))
             .advise("use https://HOST or https://HOST:PORT, such as https://[2001:db8::1]:8443")
     };
-    let repaired = quorate_address::url::web(url);
+    let repaired = legacy_server(&web(url));
     match UrlParts::parse(&repaired) {
         Ok(url) if url.scheme == "http" => Err(bad("is not encrypted and would expose the API token")),
         Ok(url) if url.scheme == "https" && url.is_bare_server() => Ok((url.host.to_owned(), url.port.unwrap_or(443))),
@@ -193,6 +193,8 @@ mod tests {
         assert_eq!(ok("HTTPS://mfa.example.org/"), ("mfa.example.org".into(), 443));
         assert!(host_and_port("HTTP://mfa.example.org").is_err());
         assert_eq!(ok("https://2001:db8::1/"), ("2001:db8::1".into(), 443));
+        assert_eq!(ok("https://[192.0.2.1]:+8443"), ("192.0.2.1".into(), 8443));
+        assert!(host_and_port("https://[192.0.2.1]8").is_err());
         assert!(host_and_port("https://").is_err());
         assert!(host_and_port("https://mfa:port").is_err());
     }
