@@ -160,6 +160,7 @@ fn a_dead_gateway_is_skipped_and_reported_and_mail_is_sent_by_smtp() {
         let (dead, well, mail) = (seen("dead"), seen("provider"), seen("mail"));
         dead.must_have(json!({"state": "down", "kind": "http"}))?;
         ensure!(dead["last_error_ms"].is_u64() && dead["last_error"] != "", "{dead}");
+        ensure!(dead["last_error_message"]["text"] == dead["last_error"], "{dead}");
         ensure!(well["state"] == "up" && well["last_error"].is_null(), "{status}");
         ensure!(mail["state"] == "unasked" && mail["kind"] == "smtp", "{status}");
         let shown = cluster.nodes[0].quorate(&["status"])?;

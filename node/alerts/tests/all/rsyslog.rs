@@ -317,6 +317,7 @@ async fn refused(server: &Server, words: &str) -> Result<()> {
         error.contains(words).then_some(error)
     });
     let said = said.await.with_context(|| format!("{:?}", server.status()))?;
+    ensure!(said.code().is_some(), "no code: {said}");
     println!("refused: {said}");
     Ok(())
 }

@@ -66,6 +66,7 @@ async fn reached(outbox: &Outbox, what: &str, condition: impl Fn(&OutboxStatus) 
 
 #[track_caller]
 fn assert_last_error(status: &OutboxStatus, words: &str) {
+    assert!(status.last_error.as_ref().and_then(Message::code).is_some());
     let error = status.last_error.as_deref().unwrap_or_default();
     assert!(error.contains(words), "{status:?}");
 }
