@@ -1,7 +1,7 @@
 //! How well the risk model tells intruders from users, and what it costs.
 //!
-//! `simulation` generates logins, and `csv` reads recorded ones. `evaluation` passes either kind through the real model,
-//! and `report` prints the result. `rate` measures the cost in a real cluster.
+//! `simulation` generates logins, and `csv` reads recorded ones. `evaluation` passes either kind through the real
+//! model, and `report` prints the result. `rate` measures the cost in a real cluster.
 
 mod csv;
 mod evaluation;
@@ -21,7 +21,7 @@ use crate::table::whole;
 
 #[derive(Args)]
 pub struct Options {
-    /// Seed of the first simulated organisation. The model was tuned on seeds below 100
+    /// Seed of the first simulated organisation. Seeds below 100 are for tuning the model
     #[arg(long, default_value_t = 1_000)]
     seed: u32,
     /// Sizes of the simulated organisations. --rate uses the largest

@@ -100,7 +100,7 @@ mod tests {
         check(Client::Browser, 0.1);
     }
 
-    /// Without a cookie, stopping targeted intruders takes a step-up at every new address, which exceeds the 10 % target.
+    /// Without a cookie, stopping targeted intruders takes a step-up at every new address: more than the target.
     #[test]
     fn radius_stops_as_many_intruders_with_more_step_ups() {
         check(Client::Radius, 0.25);

@@ -1,5 +1,5 @@
-//! The model of Freeman et al. ("Who Are You?", NDSS 2016, equation 7), with the features and weights of Wiefling et al.
-//! ("Pump Up Password Security!", ACM TOPS 2022):
+//! The model of Freeman et al. ("Who Are You?", NDSS 2016, equation 7), with the features and weights of Wiefling
+//! et al. ("Pump Up Password Security!", ACM TOPS 2022):
 //!
 //! ```text
 //! score = Π p(value | everyone) / p(value | this user)  ×  mean logins of a user / logins of this user
@@ -11,8 +11,8 @@
 //! - The last factor is limited, because the busiest accounts would otherwise always score lowest.
 //! - Logins are counted from the bounded histories, and rounded down to powers of two. A browser with a cookie keeps
 //!   its count when it is updated. Only major versions are compared, and only the /64 of an IPv6 address.
-//! - The notebook's smoothing adds the number of distinct networks and countries, or browsers and systems, to the number
-//!   of all logins. That is left out, because it would need further counts and soon becomes negligible.
+//! - The notebook's smoothing adds the number of distinct networks and countries, or browsers and systems, to the
+//!   number of all logins. That is left out, because it needs further counts and soon becomes negligible.
 
 use quorate_core::risk::Feature;
 

@@ -1,6 +1,6 @@
 //! A simulated organisation: thirteen weeks of its users' logins, and of intruders who know their passwords.
 //!
-//! This module knows nothing about the risk model, and was written before the model was tuned. Do not change it to
+//! This module knows nothing about the risk model, and was written before any evaluation. Do not change it to
 //! improve a result. Its numbers are estimates, not measurements, so results are not comparable with published ones.
 //!
 //! # Assumptions
