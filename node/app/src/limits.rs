@@ -28,6 +28,9 @@ pub const ADDRESS_FILE_BYTES: usize = 256 << 20;
 pub const ADDRESS_FILE_ENTRIES: usize = 2_000_000;
 /// Bytes of one of its lines. A longer line is something else, such as JSON.
 pub const ADDRESS_LINE_BYTES: usize = 4_096;
+
+/// Bytes outside ASCII in a text file of addresses. They occur only in names and comments.
+pub const ADDRESS_NON_ASCII_BYTES: usize = 16 << 20;
 /// Lines of titles and headings above the first entry. A page with more text is not a list.
 pub const ADDRESS_HEADINGS: usize = 10;
 /// Bytes of a copy that go to another node at a time: as many as of a snapshot, so that no heartbeat is late.

@@ -3,7 +3,8 @@
 //!
 //! "Could log in" means what can be known without any input: the user is not barred, and has something to prove each
 //! factor of the login's plan with. Locks and delays end by themselves and do not count. The user's location does not
-//! count either, so a rule or network that depends on an address or attribute is taken not to match.
+//! count either, so a rule or network that depends on an address or attribute is taken not to match. Losing only
+//! the logins that need a step-up counts too, because every new device needs one.
 //!
 //! This is a read-only query. It searches the whole state if the change concerns everyone, so no command in the log
 //! uses it.
@@ -19,8 +20,9 @@ use crate::{
     ids::UserId,
     method,
     outcome::{Outcome, Refusal},
-    plan::{LoginContext, Plan, plan},
+    plan::{LoginContext, Plan, has_one_for_each, plan},
     records::{Group, Role, Token, TokenKind, User},
+    risk::Rating,
     state::State,
 };
 
@@ -67,11 +69,22 @@ pub fn lockouts(state: &State, command: &Administer, bound: usize) -> Result<Loc
     let after = state_after(state, command)?;
     let distinct_clients = distinct_clients(state, &after);
     let mut found = Lockouts::default();
+    let mut ratings = vec![None];
+    ratings.extend(
+        after
+            .risk_policies()
+            .any(|it| it.enforces)
+            .then(|| Some(Rating::assumed_low())),
+    );
     let mut look = |user: &User| {
         let then = after.user(user.id);
-        let lost = distinct_clients.iter().find_map(|client_id| {
-            let application = reachable_application(state, *client_id, user, &|_| true)?;
-            let stays = then.is_some_and(|user| reachable_application(&after, *client_id, user, &|_| true).is_some());
+        let mut logins = distinct_clients
+            .iter()
+            .flat_map(|id| ratings.iter().map(move |rating| (id, rating.as_ref())));
+        let lost = logins.find_map(|(client_id, rating)| {
+            let application = reachable_application(state, *client_id, user, rating, &|_| true)?;
+            let stays =
+                then.is_some_and(|user| reachable_application(&after, *client_id, user, rating, &|_| true).is_some());
             // Losing the console with one's role is no surprise.
             let is_meant = *client_id == ClientId::CONSOLE && then.is_some_and(|user| user.role == Role::User);
             (!stays && !is_meant).then_some(application)
@@ -117,9 +130,9 @@ type Works<'a> = &'a dyn Fn(Evidence<'_>) -> bool;
 pub fn stranded(state: &State, now: Works<'_>, then: Works<'_>) -> Lockouts {
     let clients = distinct_clients(state, state);
     let lost = state.users_after(None).filter_map(|user| {
-        let is_closed = |client: &&ClientId| reachable_application(state, **client, user, then).is_none();
+        let is_closed = |client: &&ClientId| reachable_application(state, **client, user, None, then).is_none();
         let mut closed = clients.iter().filter(is_closed);
-        let application = closed.find_map(|client| reachable_application(state, *client, user, now))?;
+        let application = closed.find_map(|client| reachable_application(state, *client, user, None, now))?;
         Some((user.id, application))
     });
     let first: Vec<_> = lost.collect();
@@ -151,9 +164,21 @@ fn distinct_clients(state: &State, after: &State) -> Vec<ClientId> {
 }
 
 /// The application that a user can log in to through this client, with the right password and codes.
-fn reachable_application(state: &State, client_id: ClientId, user: &User, works: Works<'_>) -> Option<ApplicationId> {
+fn reachable_application(
+    state: &State,
+    client_id: ClientId,
+    user: &User,
+    rating: Option<&Rating>,
+    works: Works<'_>,
+) -> Option<ApplicationId> {
     let client = state.client(client_id).filter(|client| client.enabled)?;
-    let plan = plan(state, &LoginContext::of_user(client, user, state.stamp().ms))?;
+    let plan = plan(
+        state,
+        &LoginContext {
+            rating,
+            ..LoginContext::of_user(client, user, state.stamp().ms)
+        },
+    )?;
     let open = plan.application.enabled && user.enabled && user.is_active();
     let is_way_in = |plan: &Plan| plan.refused.is_none() && can_prove(state, client, plan, user, works);
     let by_passkey = || plan.kind.has_sessions() && is_way_in(&plan.clone().by_passkey());
@@ -168,7 +193,8 @@ fn can_prove(state: &State, client: &Client, plan: &Plan, user: &User, works: Wo
     tokens.retain(|token| works(Evidence::Token(token)));
     let tokens: Vec<&Token> = tokens.into_iter().map(|token| &**token).collect();
     let password = !plan.asks_for_password() || (has_password(state, user) && works(Evidence::Password(user)));
-    !plan.factors.is_empty() && password && has_tokens(client, &codes, &tokens)
+    let suits = |factor: Factor, token: &Token| factor.is_met(token.kind.code_kind(), client.shows_pictures());
+    !plan.factors.is_empty() && password && has_one_for_each(&codes, &tokens, suits)
 }
 
 /// Only the directory knows whether a directory user has a password, so this assumes it if the directory can be asked.
@@ -177,17 +203,4 @@ pub(crate) fn has_password(state: &State, user: &User) -> bool {
         Some(_) => state.enabled_directory_of(user).is_some(),
         None => user.password.is_some(),
     }
-}
-
-/// Whether there is a different token for each factor. There are at most three factors, so trying all combinations
-/// costs nothing.
-fn has_tokens(client: &Client, factors: &[Factor], tokens: &[&Token]) -> bool {
-    let Some((factor, rest)) = factors.split_first() else {
-        return true;
-    };
-    (0..tokens.len()).any(|place| {
-        let mut others = tokens.to_vec();
-        let token = others.remove(place);
-        factor.is_met(token.kind.code_kind(), client.shows_pictures()) && has_tokens(client, rest, &others)
-    })
 }

@@ -49,6 +49,13 @@ pub fn rate(model: &RiskModel, policy: &RiskPolicy, login: &Login) -> Rating {
     signals.add_if(login.info.is_incomplete, Signal::MissingData, 0);
     novelty::find(&subject, &mut signals);
     threats::find(&subject, &mut signals);
+    if login.info.is_incomplete {
+        signals
+            .0
+            .iter_mut()
+            .filter(|it| relies_on_complete_data(it.signal))
+            .for_each(|it| it.points = 0);
+    }
     let would_be_safe = level(&signals.0, policy.thresholds) == RiskLevel::Safe;
     signals.add_if(login.is_step_up && would_be_safe, Signal::StepUpStarted, 0);
     signals.0.sort_by_key(|it| Reverse(it.points));
@@ -90,6 +97,20 @@ fn is_evidence_of_attack(signal: Signal) -> bool {
             | Signal::Failures(_)
             | Signal::Spraying(_)
             | Signal::Recent(Incident::Reported | Incident::DeniedPush)
+    )
+}
+
+/// Whether a missing database or list can cause the signal.
+fn relies_on_complete_data(signal: Signal) -> bool {
+    matches!(
+        signal,
+        Signal::Unfamiliar
+            | Signal::NewNetwork(_)
+            | Signal::NetworkNewToOrganisation
+            | Signal::NewCountry(_)
+            | Signal::NewPlace { .. }
+            | Signal::ImpossibleTravel { .. }
+            | Signal::Listed(ListKind::Hosting | ListKind::Vpn)
     )
 }
 

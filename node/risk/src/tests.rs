@@ -230,6 +230,19 @@ fn missing_history_or_data_is_never_safe_and_never_high() {
 }
 
 #[test]
+fn missing_data_adds_no_points_of_its_own() {
+    let mut login = listed(lisbon(), &[ListKind::Hosting]);
+    login.info.is_incomplete = true;
+    assert_eq!(Organisation::new().rate(login).score, points::NEW_ADDRESS);
+}
+
+#[test]
+fn no_list_gets_the_company_vpn_refused() {
+    let login = listed(lisbon(), &[ListKind::CompanyVpn, ListKind::Hostile]);
+    assert_eq!(Organisation::new().rate(login).level, RiskLevel::Safe);
+}
+
+#[test]
 fn failures_of_others_do_not_affect_a_known_device() {
     let mut site = Organisation::new();
     site.spray_from(home());

@@ -25,6 +25,7 @@ fn lists(subject: &Subject<'_>, signals: &mut Signals) {
         .any(|it| subject.is_listed(it));
     for kind in subject.login.info.lists.iter() {
         let points = match kind {
+            ListKind::Hostile | ListKind::Tor if subject.is_listed(ListKind::CompanyVpn) => continue,
             ListKind::Hosting | ListKind::Vpn if is_harmless => continue,
             ListKind::Hosting if subject.is_listed(ListKind::Vpn) => continue,
             ListKind::Hosting | ListKind::Vpn if is_usual_network(subject) => 0,
@@ -43,9 +44,16 @@ fn is_usual_network(subject: &Subject<'_>) -> bool {
 
 fn attacks(subject: &Subject<'_>, signals: &mut Signals) {
     let now_ms = subject.login.now_ms;
-    // The user's own device cannot be told from others here, so these would affect it too.
+    // The user's own device cannot be told from others here, so only what the user has said counts.
     if subject.sighting.address.is_none() && subject.device().is_none() {
-        return;
+        let is_reported = subject
+            .history
+            .is_some_and(|it| it.incident(Incident::Reported, now_ms).is_some());
+        return signals.add_if(
+            is_reported,
+            Signal::Recent(Incident::Reported),
+            points::incident(Incident::Reported),
+        );
     }
     if let Some(spraying) = subject
         .sighting

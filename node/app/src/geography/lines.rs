@@ -62,6 +62,10 @@ fn read<T>(
     parse: fn(&str) -> Option<Vec<T>>,
     wrong_format: fn() -> Message,
 ) -> Result<(Vec<T>, Summary), Message> {
+    // Decoding triples every invalid byte, and a real list is almost all ASCII.
+    if content.iter().filter(|byte| !byte.is_ascii()).count() > limits::ADDRESS_NON_ASCII_BYTES {
+        return Err(wrong_format());
+    }
     let text = decode(content);
     let (mut found, mut summary, mut headings) = (Vec::new(), Summary::default(), 0);
     for (number, line) in (1..).zip(text.lines().flat_map(|line| line.split('\r'))) {
@@ -104,8 +108,8 @@ fn decode(content: &[u8]) -> Cow<'_, str> {
         [0xfe, 0xff, ..] | [0, 1..=0x7f, ..] => u16::from_be_bytes,
         _ => return String::from_utf8_lossy(content),
     };
-    let units = Vec::from_iter(content.as_chunks().0.iter().copied().map(unit));
-    String::from_utf16_lossy(&units).into()
+    let characters = char::decode_utf16(content.as_chunks().0.iter().copied().map(unit));
+    characters.map(|it| it.unwrap_or(char::REPLACEMENT_CHARACTER)).collect()
 }
 
 /// Spamhaus starts its comments with a semicolon.

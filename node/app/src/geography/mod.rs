@@ -20,7 +20,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use parking_lot::RwLock;
-use quorate_core::risk::{AddressInfo, Coordinates, Location};
+use quorate_core::risk::{AddressInfo, Coordinates, ListKind, Location};
 use quorate_core::{AddressEntry, AddressSource, AddressSourceId, AddressSourceKind, Area, Place, State};
 use quorate_message::{Message, msg};
 
@@ -75,6 +75,8 @@ impl Geography {
                 AddressEntry::Network(network) => network.contains(address),
                 AddressEntry::Asn(listed) => asn == Some(*listed),
             });
+            // Public blocklists include the private ranges, which would get the whole office refused.
+            let content = content.filter(|_| kind == ListKind::CompanyVpn || !is_private(address));
             (is_entry || content.is_some_and(|content| content.lists(address, asn))).then_some(kind)
         });
         AddressInfo {
@@ -190,5 +192,13 @@ impl Loaded {
         }
         let (country, regions) = (countries::of(address)?.into(), Vec::new());
         Some((Place { country, regions }, None))
+    }
+}
+
+fn is_private(address: IpAddr) -> bool {
+    match address {
+        // The second range is the shared one of RFC 6598.
+        IpAddr::V4(it) => it.is_private() || matches!(it.octets(), [100, 64..128, ..]) || it.is_link_local(),
+        IpAddr::V6(it) => it.is_unique_local() || it.is_unicast_link_local(),
     }
 }

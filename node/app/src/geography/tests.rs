@@ -246,3 +246,14 @@ fn a_refresh_is_due_by_the_schedule_or_for_another_file() {
     source.file = Some("/other".into());
     assert!(version.is_due(&source, 0));
 }
+
+#[tokio::test]
+async fn a_public_list_does_not_match_private_addresses() {
+    let world = World::current();
+    add(&world, TOR, "10.0.0.0/8\n100.64.0.0/10\nfc00::/7\n129.132.0.0/16").await;
+    let is_listed = |address| (world.admin.geo.geography().look_up(ip(address)).lists).contains(ListKind::Tor);
+    assert_eq!(
+        ["10.0.0.1", "100.64.0.1", "fd00::1", SWISS].map(is_listed),
+        [false, false, false, true]
+    );
+}

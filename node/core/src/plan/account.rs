@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// What takes the place of a factor that is lost.
-const SPARE: CodeKinds = CodeKinds::of(&[CodeKind::Recovery, CodeKind::Temporary]);
+pub(super) const SPARE: CodeKinds = CodeKinds::of(&[CodeKind::Recovery, CodeKind::Temporary]);
 
 /// A mailbox often opens with the same password, so it does not count for a user who holds a token.
 const MAILED: CodeKinds = CodeKinds::of(&[CodeKind::Email, CodeKind::Link]);
@@ -83,11 +83,13 @@ impl Plan {
 fn asked_at_console(state: &State, context: &LoginContext<'_>) -> (bool, Vec<CodeKinds>) {
     let client = state.client(ClientId::CONSOLE);
     match client.and_then(|client| plan(state, &LoginContext { client, ..*context })) {
-        Some(Plan { application, .. }) => {
+        Some(Plan { application, base, .. }) => {
             let mut codes = application.codes();
             // Otherwise a password would be enough to enrol the token for the console's step-up.
-            if let Some(risk) = application.risk.as_ref().filter(|_| codes.is_empty()) {
-                codes = risk.extra_codes.to_vec();
+            if let Some(risk) = application.risk.as_ref()
+                && !base.as_ref().unwrap_or(&application).asks_for_code()
+            {
+                codes = both(risk.extra_codes.to_vec(), &codes);
             }
             (application.asks_for_password(), codes)
         }

@@ -111,8 +111,7 @@ fn tightened_factors(base: &Application, other: &Application) -> Box<[Factor]> {
 /// Codes that satisfy both lists. Where two codes have no kind in common, the one of `base` stays as it is.
 pub(super) fn both(mut base: Vec<CodeKinds>, other: &[CodeKinds]) -> Vec<CodeKinds> {
     for (kinds, other) in base.iter_mut().zip(other) {
-        let is_common = |kind: &CodeKind| kinds.contains(*kind) || kinds.contains(kind.of_token());
-        let common: CodeKinds = other.iter().filter(is_common).collect();
+        let common = common(*kinds, *other);
         if !common.is_empty() {
             *kinds = common;
         }
@@ -124,4 +123,10 @@ pub(super) fn both(mut base: Vec<CodeKinds>, other: &[CodeKinds]) -> Vec<CodeKin
             .for_each(|kinds| *kinds = kinds.without(CodeKinds::PASSKEY));
     }
     base
+}
+
+/// The kinds of `other` that also prove a code of these kinds.
+pub(super) fn common(kinds: CodeKinds, other: CodeKinds) -> CodeKinds {
+    let is_common = |kind: &CodeKind| kinds.contains(*kind) || kinds.contains(kind.of_token());
+    other.iter().filter(is_common).collect()
 }

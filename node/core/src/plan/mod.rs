@@ -37,6 +37,7 @@ use minicbor::{Decode, Encode};
 
 pub(crate) use self::glob::is_like;
 pub(crate) use self::matching::is_named_like;
+pub(crate) use self::proof::has_one_for_each;
 pub use self::{context::LoginContext, matching::Mismatch, sso::Inherited};
 use crate::{
     command::Failure,

@@ -52,10 +52,18 @@ impl Plan {
 
     /// As much of a step-up as the user has tokens for.
     fn partly_stepped_up(&self, state: &State, context: &LoginContext<'_>, switches: &ApplicationRisk) -> Option<Plan> {
-        [switches.codes.clone(), Box::default()].into_iter().find_map(|codes| {
+        // Each bit selects one of the codes, of which there are at most three.
+        let own = switches.codes.len();
+        let mut subsets = Vec::from_iter(0..1u8 << (own + switches.extra_codes.len()));
+        subsets.sort_by_key(|bits| bits.count_zeros());
+        subsets.into_iter().find_map(|bits| {
+            let (codes, extra_codes) = (
+                selected(&switches.codes, bits),
+                selected(&switches.extra_codes, bits >> own),
+            );
             let fewer = ApplicationRisk {
                 codes,
-                extra_codes: Box::default(),
+                extra_codes,
                 ..*switches
             };
             Some(self.stepped_up(state, context, &fewer)).filter(|plan| plan.can_be_proven(state, context))
@@ -72,4 +80,11 @@ impl Plan {
         };
         self
     }
+}
+
+fn selected<T: Copy>(items: &[T], bits: u8) -> Box<[T]> {
+    (0..items.len())
+        .filter(|place| bits >> place & 1 == 1)
+        .map(|place| items[place])
+        .collect()
 }

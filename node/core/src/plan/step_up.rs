@@ -8,7 +8,11 @@ use crate::{
     ids::TokenId,
     limits, method,
     plan::{
-        LoginContext, Plan, Refused, Waiver, account::staff_codes, choice::both, is_newcomer, proof::has_one_for_each,
+        LoginContext, Plan, Refused, Waiver,
+        account::{SPARE, staff_codes},
+        choice::common,
+        is_newcomer,
+        proof::has_one_for_each,
     },
     records::{ClientKind, CodeKind, CodeKinds},
     state::State,
@@ -76,47 +80,71 @@ impl Plan {
         context: &LoginContext<'_>,
         switches: &ApplicationRisk,
     ) -> Vec<(Factor, bool)> {
-        // A code that a portal or a general rule has added takes the place of an extra one.
-        let own = self.base.as_ref().unwrap_or(&self.application).codes();
-        // Codes are waived all together, or not at all.
-        let waived = self.waived.iter().map(|(factor, _)| factor);
-        let mut codes = Vec::from_iter(self.factors.iter().chain(waived).filter_map(|it| it.code_kinds()));
-        let has_extra = !switches.extra_codes.is_empty();
-        if has_extra || codes.is_empty() {
-            codes = both(codes, &[&own[..], &switches.extra_codes].concat());
-        }
-        let is_switched = |index: u8| switches.codes.contains(&index) || (has_extra && usize::from(index) >= own.len());
-        let codes = (0..).zip(self.guard_added_codes(state, context, codes));
-        let codes = codes.map(|(index, kinds)| (Factor::Code(kinds), is_switched(index)));
         let is_checked_elsewhere = context.client.checks_password() || self.kind.follows_first_factor();
-        let password = (Factor::Password, switches.password && !is_checked_elsewhere);
-        let password = (password.1 || self.asks_for_password()).then_some(password);
-        password
+        let is_switched = switches.password && !is_checked_elsewhere;
+        let password = (is_switched || self.asks_for_password()).then_some((Factor::Password, is_switched));
+        let mut codes = self.codes_of_step_up(state, context, switches);
+        // Codes are waived all together, or not at all.
+        codes.retain(|(_, is_switched)| *is_switched || self.asks_for_code());
+        // A passkey signs in alone, so it cannot be one of several codes.
+        let excluded = if codes.len() > 1 {
+            CodeKinds::PASSKEY
+        } else {
+            CodeKinds::default()
+        };
+        let codes = codes
             .into_iter()
-            .chain(codes.filter(|it| it.1 || self.asks_for_code()))
-            .collect()
+            .map(|(kinds, is_switched)| (Factor::Code(kinds.without(excluded)), is_switched));
+        password.into_iter().chain(codes).collect()
     }
 
-    /// Holds the added codes to what this kind of client requires of the usual ones.
-    fn guard_added_codes(
+    /// The usual codes, waived or not, and the extra ones.
+    fn codes_of_step_up(
         &self,
         state: &State,
         context: &LoginContext<'_>,
-        mut codes: Vec<CodeKinds>,
-    ) -> Vec<CodeKinds> {
-        let Some(user) = context.user else {
-            return codes;
-        };
-        let is_enrolling = self.enrols || (self.kind == ClientKind::Portal && is_newcomer(state, user));
-        match self.kind {
-            // An invitation is the only code that a new user can have.
-            _ if is_enrolling && !self.asks_for_code() => vec![CodeKinds::REGISTRATION],
-            ClientKind::Console if !self.asks_for_code() => staff_codes(state, user, codes),
+        switches: &ApplicationRisk,
+    ) -> Vec<(CodeKinds, bool)> {
+        let is_new_at_portal = |user| self.kind == ClientKind::Portal && is_newcomer(state, user);
+        let has_no_other_code = !self.asks_for_code() || self.takes(CodeKind::Registration);
+        // An invitation is the only code that a new user can have.
+        if self.enrols || (has_no_other_code && context.user.is_some_and(is_new_at_portal)) {
+            return vec![(
+                CodeKinds::REGISTRATION,
+                switches.codes.len() + switches.extra_codes.len() > 0,
+            )];
+        }
+        let waived = self.waived.iter().map(|(factor, _)| factor);
+        let usual = self.factors.iter().chain(waived).filter_map(|it| it.code_kinds());
+        let mut codes = Vec::from_iter(
+            (0..)
+                .zip(usual)
+                .map(|(index, kinds)| (kinds, switches.codes.contains(&index))),
+        );
+        let own_count = self.base.as_ref().unwrap_or(&self.application).codes().len();
+        for extra in self.guard_extra_codes(state, context, switches.extra_codes.to_vec()) {
+            // A code that a portal or a general rule has added can take the place of an extra one.
+            let mut added = codes.iter_mut().skip(own_count).filter(|(_, is_switched)| !is_switched);
+            match added.find(|(kinds, _)| !common(*kinds, extra).without(SPARE).is_empty()) {
+                // A portal accepts a passkey wherever it asks for one code.
+                Some(code) if self.kind == ClientKind::Portal => {
+                    *code = (common(code.0, extra.with(CodeKinds::PASSKEY)), true)
+                }
+                Some(code) => *code = (common(code.0, extra), true),
+                None => codes.push((extra, true)),
+            }
+        }
+        codes
+    }
+
+    /// Holds the extra codes to what this kind of client requires of the usual ones.
+    fn guard_extra_codes(&self, state: &State, context: &LoginContext<'_>, codes: Vec<CodeKinds>) -> Vec<CodeKinds> {
+        match (self.kind, context.user) {
+            (ClientKind::Console, Some(user)) if !self.asks_for_code() => staff_codes(state, user, codes),
             // The PIN of the reset may have gone to the same address.
-            ClientKind::Reset => {
+            (ClientKind::Reset, _) => {
                 let sent = CodeKinds::SENT.with(CodeKinds::of(&[CodeKind::Link]));
-                codes.iter_mut().skip(1).for_each(|kinds| *kinds = kinds.without(sent));
-                codes
+                codes.into_iter().map(|kinds| kinds.without(sent)).collect()
             }
             _ => codes,
         }

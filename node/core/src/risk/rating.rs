@@ -28,6 +28,18 @@ pub struct Rating {
 }
 
 impl Rating {
+    /// For planning a step-up without a login. `decide` never accepts it, because it names no policy.
+    pub(crate) fn assumed_low() -> Self {
+        Rating {
+            policy: RiskPolicyId(0),
+            revision: Revision(0),
+            level: RiskLevel::Low,
+            score: 0,
+            signals: Box::default(),
+            sighting: Sighting::default(),
+        }
+    }
+
     /// Whether the user has a history, has never logged in from this area, and has not announced a trip there.
     pub fn is_from_new_place(&self) -> bool {
         self.has(|it| matches!(it, Signal::NewCountry(_) | Signal::NewPlace { .. }))

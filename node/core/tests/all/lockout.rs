@@ -195,3 +195,23 @@ fn a_refused_change_is_refused_and_names_are_bounded() {
     let found = lockouts(&world.state, &by_root(vec![mfa_for_users()]), 2).unwrap();
     assert!(found.users > 2 && found.first.len() == 2, "{found:?}");
 }
+
+#[test]
+fn enforcing_a_risk_policy_locks_out_those_who_cannot_step_up() {
+    let mut world = World::founded(Level::THIRD);
+    world.run_lines(&[
+        "admin create-risk-policy staff mode=observe ; create-application app factors=password risk=staff extra=code",
+        "admin create-client vpn ; create-user ann password=pw ; create-token app user=ann ; create-user ben password=pw",
+    ]);
+    let policy = world.state.risk_policy_by_name("staff").unwrap();
+    let mut settings = policy.settings.clone();
+    settings.enforces = true;
+    let command = Administer {
+        request: Fingerprint([1; 16]),
+        actor: Actor::Root { uid: 0 },
+        node: NodeId(1),
+        changes: vec![policy.id.configure(None, settings)],
+    };
+    let found = lockouts(&world.state, &command, 10).unwrap();
+    assert_eq!(Vec::from_iter(found.first.iter().map(|(user, _)| user.0)), [id("ben")]);
+}

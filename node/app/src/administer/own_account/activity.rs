@@ -1,7 +1,7 @@
 //! Users look after their own logins, trusted browsers, trips and language, and the helpdesk reads what they report.
 
 use quorate_core::audit::{AuditRecord, ChangeKind, Entry, Object, Value};
-use quorate_core::command::{OwnAction, Owner};
+use quorate_core::command::OwnAction;
 use quorate_core::{Actor, DeviceId, UserId};
 
 use super::OwnAccount;
@@ -124,9 +124,6 @@ impl OwnAccount {
     pub async fn set_own_trip(&self, session: &Session, trip: Option<NewTrip>) -> Result<(), AdminError> {
         require_fresh(session)?;
         let now_ms = self.submitter.clock.now_ms();
-        if !Owner::of(&self.submitter.state(), session.actor, self.submitter.node, now_ms)?.may_change_factors() {
-            return Err(AdminError::NotAllowed);
-        }
         let trip = trip.map(|trip| trip.check(now_ms)).transpose()?;
         self.change_own(session, OwnAction::SetTrip(trip)).await
     }

@@ -109,6 +109,8 @@ impl ChangeOwn {
             OwnAction::Resync(token, used) => owner.resync(*token, *used),
             OwnAction::RevokeDevice(device) => owner.revoke(*device),
             OwnAction::SetTrip(trip) => {
+                // A trip turns notices off, so a password must not be enough for it.
+                Refusal::NotAllowed.unless(owner.may_change_factors())?;
                 let (user, trip) = (owner.user.id, trip.clone());
                 owner.make(ChangeKind::SetTrip, &SetTrip { user, trip })
             }
