@@ -22,6 +22,7 @@ mod import;
 mod oauth;
 mod proxy;
 mod radius;
+mod risk;
 mod saml;
 mod webauthn;
 
@@ -73,6 +74,11 @@ pub const TARGETS: &[Target] = &[
         name: "oauth",
         run: oauth::run,
         seeds: oauth::seeds,
+    },
+    Target {
+        name: "risk",
+        run: risk::run,
+        seeds: risk::seeds,
     },
 ];
 

@@ -56,6 +56,7 @@ fn choose(stage: &mut Stage) -> Result<()> {
     stage.press(ARROW_LEFT)?;
     stage.click("Update chart")?;
     stage.click_and_confirm("Enforce these thresholds")?;
+    stage.click("Lock out these users")?;
     stage.see("This policy is enforced")?;
     ensure!(stored(stage)? == json!(["enforce", 98, 99, 99]));
     Ok(())

@@ -14,7 +14,7 @@ configured!(RiskPolicy {
     nouns: "a" "risk policy" / "risk policies",
     order: "by name",
     when_disabled: "logins are not rated",
-    safeguards: { create: Preview, change: Preview, state: Preview },
+    safeguards: { create: Preview, change: LockoutCheck, state: LockoutCheck },
 });
 
 /// A risk policy. `RiskPolicySettings` explains the fields.

@@ -39,6 +39,7 @@ impl PreviousObject {
             }),
             Object::Client(id) => copy(id, state).map(PreviousObject::Client),
             Object::Application(id) => copy(id, state).map(PreviousObject::Application),
+            Object::RiskPolicy(id) => copy(id, state).map(PreviousObject::RiskPolicy),
             Object::Directory(id) => copy(id, state).map(PreviousObject::Directory),
             _ => None,
         }
@@ -103,6 +104,7 @@ impl PreviousObject {
             PreviousObject::Rule { former: Some(rule), .. } => saved_again(&**rule, state, revision),
             PreviousObject::Client(client) => saved_again(&**client, state, revision),
             PreviousObject::Application(application) => saved_again(&**application, state, revision),
+            PreviousObject::RiskPolicy(policy) => saved_again(&**policy, state, revision),
             PreviousObject::Directory(directory) => saved_again(&**directory, state, revision),
         }
     }

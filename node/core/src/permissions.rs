@@ -187,7 +187,9 @@ impl PreviousObject {
     /// The permission needed to confirm or take back a change of such an object: the one that the change itself needs.
     pub fn permission(&self) -> Permission {
         match self {
-            PreviousObject::Rule { .. } | PreviousObject::Application(_) => Permission::ManageApplications,
+            PreviousObject::Rule { .. } | PreviousObject::Application(_) | PreviousObject::RiskPolicy(_) => {
+                Permission::ManageApplications
+            }
             PreviousObject::Policy(_) => Permission::ManagePolicy,
             PreviousObject::Client(_) => Permission::ManageClients,
             PreviousObject::Directory(_) => Permission::ManageDirectories,

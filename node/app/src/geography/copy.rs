@@ -70,6 +70,14 @@ pub struct Summary {
 }
 
 impl Summary {
+    /// Checks a file without keeping its data.
+    ///
+    /// # Errors
+    /// Why it is not a file of this kind.
+    pub fn of(kind: AddressSourceKind, file: &[u8]) -> Result<Self, Message> {
+        Ok(Content::read(kind, &Bytes::copy_from_slice(file), None)?.1)
+    }
+
     #[must_use]
     pub fn warning(&self) -> Option<Message> {
         let line = self.first_ignored_line?;

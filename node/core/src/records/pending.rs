@@ -3,7 +3,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     audit::{ChangeKind, Object},
     command::Actor,
-    configured::{AnyRecord, Application, Client, Directory, Rule, RuleId},
+    configured::{AnyRecord, Application, Client, Directory, RiskPolicy, Rule, RuleId},
     ids::{NodeId, PendingId, Revision},
     records::Policy,
 };
@@ -65,6 +65,9 @@ pub enum PreviousObject {
     /// A directory.
     #[n(4)]
     Directory(#[n(0)] Box<Directory>),
+    /// A risk policy.
+    #[n(5)]
+    RiskPolicy(#[n(0)] Box<RiskPolicy>),
 }
 
 impl PreviousObject {
@@ -76,6 +79,7 @@ impl PreviousObject {
             PreviousObject::Client(client) => Object::Client(client.id),
             PreviousObject::Application(application) => Object::Application(application.id),
             PreviousObject::Directory(directory) => Object::Directory(directory.id),
+            PreviousObject::RiskPolicy(policy) => Object::RiskPolicy(policy.id),
         }
     }
 
@@ -87,6 +91,7 @@ impl PreviousObject {
             PreviousObject::Client(client) => Some(&**client),
             PreviousObject::Application(application) => Some(&**application),
             PreviousObject::Directory(directory) => Some(&**directory),
+            PreviousObject::RiskPolicy(policy) => Some(&**policy),
         }
     }
 }

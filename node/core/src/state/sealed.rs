@@ -140,7 +140,10 @@ impl State {
             edit(self.pending.get_mut(&id), |pending| match &mut pending.former {
                 PreviousObject::Client(client) => client.settings.secrets.iter_mut().for_each(&swap),
                 PreviousObject::Directory(directory) => swap(&mut directory.settings.adapter),
-                PreviousObject::Rule { .. } | PreviousObject::Policy(_) | PreviousObject::Application(_) => {}
+                PreviousObject::Rule { .. }
+                | PreviousObject::Policy(_)
+                | PreviousObject::Application(_)
+                | PreviousObject::RiskPolicy(_) => {}
             });
         }
     }

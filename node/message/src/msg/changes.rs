@@ -23,7 +23,8 @@ messages! {
     change_limit_reached() = "the user has made too many changes today";
     is_not_supported_for_change() = "is not supported for this change";
     use_confirmation_elsewhere() =
-        "use it for changes to rules, clients, applications, directories and the policy, and for new rules";
+        "use it for changes to rules, clients, applications, risk policies, directories and the policy, and for new \
+         rules";
     request_too_old() = "it took too long; try again";
     request_clock_ahead() = "this node's clock is ahead of the cluster's time";
     id_taken() = "the ID is already in use";

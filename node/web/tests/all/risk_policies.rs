@@ -158,7 +158,7 @@ async fn what_if_shows_that_higher_thresholds_would_have_spared_a_step_up() {
     wiki.rate_logins().await;
     wiki.log_in("alice", PASSWORD, HOME).await;
     wiki.node
-        .patch("risk-policies/standard", json!({"mode": "enforce"}))
+        .patch("risk-policies/standard?allow_lockout=true", json!({"mode": "enforce"}))
         .await;
     let challenge = wiki.log_in("alice", PASSWORD, ABROAD).await;
     let answer = json!({"user": "alice", "typed": code(), "address": ABROAD, "state": challenge["state"]});
