@@ -42,18 +42,18 @@ fn a_file_reaches_all_nodes_and_the_last_good_copy_stays() {
         (cluster.nodes.iter()).try_for_each(|node| until_listed(node, "192.0.2.1"))?;
 
         // Large enough for several pieces.
-        let lines = (0..1 << 16).map(|host| format!("{}\n", Ipv4Addr::from_bits(0x0a00_0000 + host)));
+        let lines = (0..1 << 16).map(|host| format!("{}\n", Ipv4Addr::from_bits(0xc612_0000 + host)));
         fs::write(&file, String::from_iter(lines))?;
         let away = cluster.follower()?;
         let [asked, other] = [1, 2].map(|step| (away + step) % 3);
         cluster.nodes[away].stop()?;
         cluster.nodes[asked].quorate(&REFRESH)?;
-        ensure!(is_listed(&cluster.nodes[other], "10.0.255.255")? && !is_listed(&cluster.nodes[other], "192.0.2.1")?);
+        ensure!(is_listed(&cluster.nodes[other], "198.18.255.255")? && !is_listed(&cluster.nodes[other], "192.0.2.1")?);
 
         fs::write(&file, "<html>")?;
         cluster.nodes[asked].exits_with(1, &REFRESH, "the last refresh failed")?;
         doctor_says(&cluster.nodes[other], &["The file is not a list"])?;
-        ensure!(is_listed(&cluster.nodes[asked], "10.0.255.255")?);
+        ensure!(is_listed(&cluster.nodes[asked], "198.18.255.255")?);
 
         // From here on, the data exists only in the copies of two nodes, and one of those is damaged.
         fs::remove_file(&file)?;
@@ -64,7 +64,7 @@ fn a_file_reaches_all_nodes_and_the_last_good_copy_stays() {
         cluster.nodes.iter_mut().try_for_each(Node::start)?;
         for node in &cluster.nodes {
             node.ready()?;
-            until_listed(node, "10.0.255.255")?;
+            until_listed(node, "198.18.255.255")?;
         }
         cluster.nodes[0].cli("address-source delete exits")?;
         wait::until_true("the copy to be deleted", READY, || Ok(!saved.exists()))

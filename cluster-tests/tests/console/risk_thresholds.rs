@@ -10,7 +10,7 @@ use crate::harness::{Scenario, Stage};
 
 pub const SCENARIOS: &[Scenario] = &[("risk thresholds: observe, choose on the chart, enforce", choose)];
 
-const USERS: [&str; 4] = ["nora.lindqvist", "omar.lindqvist", "pia.lindqvist", "rui.lindqvist"];
+const USERS: [&str; 4] = ["nora.valdemar", "omar.valdemar", "pia.valdemar", "rui.valdemar"];
 const PAGE: &str = "/risk-policies/everyday";
 const ARROW_LEFT: &str = "\u{e012}";
 
@@ -72,7 +72,7 @@ fn create(stage: &Stage) -> Result<()> {
         "/api/v1/applications",
         &json!({"name": "handbook", "factors": [["password"]]}),
     )?;
-    let rule = json!({"name": "handbook", "position": 1, "application": "handbook", "when": {"user": "*.lindqvist"}});
+    let rule = json!({"name": "handbook", "position": 1, "application": "handbook", "when": {"user": "*.valdemar"}});
     api.post("/api/v1/rules", &rule)?;
     stage.cluster.converged()?;
     stage.open("/applications/handbook")?;

@@ -4,7 +4,7 @@ use anyhow::{Context, Result, ensure};
 use cluster_tests::application::Application;
 use cluster_tests::radclient::{self, Habits, Reply};
 use cluster_tests::users::{APPLICATION, PASSWORD};
-use cluster_tests::{Expect, Node, cluster, wire, with_cluster};
+use cluster_tests::{Expect, Node, cluster, process, wire, with_cluster};
 use serde_json::{Value, json};
 
 use super::browser::{Browser, Message};
@@ -135,6 +135,7 @@ fn a_mac_address_stops_no_login(site: &Site<'_>) -> Result<()> {
         .api()
         .post("/api/v1/users", &json!({"name": "gus", "password": PASSWORD}))?;
     ensure!(by_radius(site.node, "gus", PASSWORD, MAC, None)?.code == wire::ACCESS_ACCEPT);
+    process::text(&site.node.try_quorate(&["doctor", "--json"])?).must_have(["not a MAC address"])?;
     ensure!(by_radius(site.node, "gus", PASSWORD, HOME, None)?.code == wire::ACCESS_REJECT);
     site.audited("login_rejected", json!({"reason": "no_step_up_token"}), "")
         .map(drop)
