@@ -450,7 +450,8 @@ pub const AUDIT_PAGE_MAX: usize = 10_000;
 /// Past logins that one request evaluates with draft rules: a few milliseconds of planning.
 pub const WHAT_IF_RECORDS: usize = 4_000;
 
-/// Logins that are replayed with a draft risk policy: enough to show a rate of 1 in 10,000, and few enough for a slider.
+/// Logins that are replayed with a draft risk policy: enough to show a rate of 1 in 10,000, and few enough for a
+/// slider.
 pub const RISK_REPLAY_LOGINS: u64 = 100_000;
 
 /// Time for such a replay: less than load balancers and the command line wait for a response.

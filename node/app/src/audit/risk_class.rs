@@ -1,9 +1,9 @@
 //! The groups of rated logins that the dashboard, the metrics and the alerts count.
 
 use minicbor::{Decode, Encode};
+use quorate_core::Verdict;
 use quorate_core::audit::Entry;
 use quorate_core::risk::{RiskAction, RiskLevel};
-use quorate_core::{Reason, Verdict};
 
 /// A rated login is in the class of its level, and may also be in one of the others.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
@@ -34,7 +34,7 @@ impl RiskClass {
         let level = Self::Rated(login.facts.rating.as_ref()?.level);
         let outcome = match login.verdict {
             Verdict::Accept => (login.risk == Some(RiskAction::SteppedUp)).then_some(Self::SteppedUp),
-            Verdict::Reject(Reason::HighRisk | Reason::NoStepUpToken | Reason::NoStepUpPrompt) => Some(Self::Refused),
+            Verdict::Reject(reason) if reason.is_risk() => Some(Self::Refused),
             Verdict::Reject(_) => return None,
         };
         Some([Some(level), outcome])

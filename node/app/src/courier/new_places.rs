@@ -9,7 +9,7 @@ use std::collections::HashMap;
 
 use quorate_core::command::Evaluation;
 use quorate_core::risk::Site;
-use quorate_core::{Channel, CodeId, State, User, UserId};
+use quorate_core::{Channel, State, User, UserId};
 use zeroize::Zeroizing;
 
 use super::Courier;
@@ -53,16 +53,8 @@ impl Courier {
             link: portal.map(|portal| format!("{}/new-login/{}", portal.url, login.received_ms)),
         };
         let notice = Message {
-            id: CodeId(self.deps.random_id()),
-            channel,
-            address,
-            code: Zeroizing::default(),
-            lifetime_ms: 0,
-            user: user.name.to_string(),
-            occasion: SendReason::NewPlace(place),
-            application: String::new(),
             client: client.name.to_string(),
-            language: user.language().to_owned(),
+            ..self.notice_to(user, channel, address, SendReason::NewPlace(place))
         };
         Some((user.id, seen.site, notice))
     }

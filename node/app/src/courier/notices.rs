@@ -85,18 +85,29 @@ impl Courier {
             );
             return None;
         };
-        Some(Message {
+        Some(self.notice_to(user, channel, address, SendReason::AddressChanged))
+    }
+
+    /// A message without a code.
+    pub(super) fn notice_to(
+        &self,
+        user: &User,
+        channel: Channel,
+        address: Zeroizing<String>,
+        occasion: SendReason,
+    ) -> Message {
+        Message {
             id: CodeId(self.deps.random_id()),
             channel,
             address,
             code: Zeroizing::default(),
             lifetime_ms: 0,
             user: user.name.to_string(),
-            occasion: SendReason::AddressChanged,
+            occasion,
             application: String::new(),
             client: String::new(),
             language: user.language().to_owned(),
-        })
+        }
     }
 
     /// Prefers the address in the directory's token, which is the one that codes were sent to.

@@ -47,7 +47,8 @@ impl Sessions {
         state.session_holds(&moved, source, self.now_ms())
     }
 
-    /// Whether a session has moved, so that a risk policy has to rate a new login before its client gets another answer.
+    /// Whether a session has moved, so that a risk policy has to rate a new login before its client gets another
+    /// answer.
     #[must_use]
     pub fn needs_new_login(&self, session: &Session, source: IpAddr) -> bool {
         let state = self.deps.state();

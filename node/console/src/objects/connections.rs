@@ -95,3 +95,15 @@ pub(crate) fn health(health: Health) -> Badge {
         Health::Down => Badge(Tone::Bad, t("Failing")),
     }
 }
+
+/// The proxy and the CAs for the HTTPS requests that nodes make for an object.
+pub(crate) fn outbound_fields() -> Vec<Field> {
+    vec![
+        Field::line("proxy", t("Proxy"))
+            .example("proxy.example.org:3128")
+            .if_empty(""),
+        Field::area("ca_pem", t("Trusted CAs"))
+            .example("-----BEGIN CERTIFICATE-----")
+            .if_empty(""),
+    ]
+}

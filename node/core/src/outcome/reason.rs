@@ -211,6 +211,11 @@ impl Reason {
         matches!(self, Reason::WrongCode | Reason::ClockOff)
     }
 
+    /// Whether a risk policy has refused the login.
+    pub fn is_risk(self) -> bool {
+        matches!(self, Reason::HighRisk | Reason::NoStepUpToken | Reason::NoStepUpPrompt)
+    }
+
     /// The text that a rejected user sees. It does not reveal whether the password is wrong or the user unknown. Only
     /// those whose login has come as far as a phone, a link or its approval learn more.
     pub fn reply_text(self) -> &'static str {

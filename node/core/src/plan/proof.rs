@@ -29,7 +29,8 @@ impl Plan {
     }
 }
 
-/// Whether there is a different candidate for each factor. There are at most three factors, so every assignment is tried.
+/// Whether there is a different candidate for each factor. There are at most three factors, so every assignment is
+/// tried.
 pub(crate) fn has_one_for_each<F: Copy, C: Copy>(
     asked: &[F],
     candidates: &[C],

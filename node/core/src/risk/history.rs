@@ -43,8 +43,8 @@ pub struct Known<T> {
     pub logins: u16,
     #[n(2)]
     pub last: Minute,
-    /// Until a token that only the user holds is proven from here, the entry counts only for the policy that learned it.
-    /// Otherwise a password or a mailbox at a lenient application would make an intruder familiar to a strict one.
+    /// Until a token that only the user holds is proven from here, the entry counts only for the policy that learned
+    /// it. Otherwise a password or a mailbox at a lenient application would make an intruder familiar to a strict one.
     #[n(3)]
     only_for: Option<u32>,
 }

@@ -8,7 +8,7 @@ use crate::{
     ids::UserId,
     limits,
     risk::{Feature, History, Incident, Sighting, Site, Trip, Usage, population::Population},
-    state::Expiring,
+    state::{Expiring, next_midnight_ms},
 };
 
 /// Part of the state. It also works on its own, to evaluate the scoring on simulated or recorded logins.
@@ -165,10 +165,6 @@ impl RiskModel {
             self.put(user, history, expires_ms);
         }
     }
-}
-
-fn next_midnight_ms(now_ms: u64) -> u64 {
-    (now_ms / limits::DAY_MS + 1).saturating_mul(limits::DAY_MS)
 }
 
 fn digest(name: &[u8]) -> u32 {

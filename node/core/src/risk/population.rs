@@ -1,7 +1,7 @@
 //! How often each address, network, country and browser occurs among all users.
 //!
-//! This is an index over the histories. It is not stored, and it forgets what they forget. Numbers of logins are rounded
-//! down to a power of two, so that most logins leave it unchanged.
+//! This is an index over the histories. It is not stored, and it forgets what they forget. Numbers of logins are
+//! rounded down to a power of two, so that most logins leave it unchanged.
 
 use crate::{
     risk::{History, Known, SeenAddress, System, UserAgent},

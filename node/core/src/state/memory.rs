@@ -160,6 +160,10 @@ impl SendCount {
     }
 }
 
+pub(crate) fn next_midnight_ms(now_ms: u64) -> u64 {
+    (now_ms / limits::DAY_MS + 1).saturating_mul(limits::DAY_MS)
+}
+
 fn day(now_ms: u64) -> [u8; 8] {
     (now_ms / limits::DAY_MS).to_be_bytes()
 }
@@ -277,7 +281,7 @@ impl Memory {
 
     /// Adds one to each of these counters, which last until midnight.
     pub fn count(&mut self, counts: &[SendCount], now_ms: u64) {
-        let midnight_ms = (now_ms / limits::DAY_MS + 1).saturating_mul(limits::DAY_MS);
+        let midnight_ms = next_midnight_ms(now_ms);
         for count in counts {
             let value = self.sends(*count).saturating_add(1);
             self.send_counts.insert(*count, value, midnight_ms);

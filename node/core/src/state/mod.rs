@@ -33,7 +33,9 @@ use std::{net::IpAddr, ops::Bound, sync::Arc};
 use imbl::{OrdMap, OrdSet};
 
 pub use self::image::{DamagedImage, StateBuilder};
-pub(crate) use self::memory::{Delay, Memory, RememberedVerdict, SendCount, SourceDigest, TrustOffer};
+pub(crate) use self::memory::{
+    Delay, Memory, RememberedVerdict, SendCount, SourceDigest, TrustOffer, next_midnight_ms,
+};
 pub use self::sealed::SealedPlace;
 use self::{devices::Devices, networks::Networks};
 pub(crate) use self::{expiring::Expiring, table::Table};

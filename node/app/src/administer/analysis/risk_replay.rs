@@ -12,7 +12,7 @@ use std::sync::Arc;
 use quorate_core::audit::{Entry, LoginEntry};
 use quorate_core::plan::{LoginContext, Waiver, plan, risk_action};
 use quorate_core::risk::{Rating, RiskAction, RiskLevel, Signal};
-use quorate_core::{ApplicationRisk, Reason, RiskPolicyId, RiskPolicySettings, State, UserId, Verdict};
+use quorate_core::{ApplicationRisk, RiskPolicyId, RiskPolicySettings, State, UserId, Verdict};
 use tokio::time::Instant;
 
 use super::{Analysis, WhatIfError};
@@ -156,10 +156,10 @@ impl Replayer {
     }
 
     fn examine(&self, seq: u64, login: &LoginEntry, found: &mut RiskReplay) {
-        let has_valid_credentials = matches!(
-            login.verdict,
-            Verdict::Accept | Verdict::Reject(Reason::HighRisk | Reason::NoStepUpToken | Reason::NoStepUpPrompt)
-        );
+        let has_valid_credentials = match login.verdict {
+            Verdict::Accept => true,
+            Verdict::Reject(reason) => reason.is_risk(),
+        };
         match login.facts.rating.as_deref().filter(|it| it.policy == self.policy) {
             None => found.unrated += 1,
             Some(_) if !has_valid_credentials => found.failed += 1,

@@ -6,6 +6,7 @@ use quorate_api::AddressSource;
 use quorate_core::risk::ListKind;
 use quorate_core::{AddressSourceKind, AddressSourceSettings, ConfiguredKind};
 
+use crate::objects::connections::outbound_fields;
 use crate::objects::{Hooks, Kind, Titles};
 use crate::prelude::*;
 
@@ -80,21 +81,13 @@ fn fields(_: &Visit, source: Option<&AddressSource>) -> Vec<Field> {
                 .hint(hint),
         );
     }
-    let connection = vec![
-        Field::line("proxy", t("Proxy"))
-            .example("proxy.example.org:3128")
-            .if_empty(""),
-        Field::area("ca_pem", t("Trusted CAs"))
-            .example("-----BEGIN CERTIFICATE-----")
-            .if_empty(""),
-    ];
     // The kind of an existing source cannot be changed.
     let kinds = kinds().filter(|kind| source.is_none_or(|source| source.kind == kind.0));
     vec![
         Field::line("name", t("Name")).required(),
         Field::choice("kind", t("Kind"), kinds),
         Field::group(t("Data"), data),
-        Field::folded(t("Proxy and CAs"), connection),
+        Field::folded(t("Proxy and CAs"), outbound_fields()),
     ]
 }
 

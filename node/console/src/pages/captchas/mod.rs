@@ -4,6 +4,7 @@ use quorate_api::Captcha;
 use quorate_core::{CaptchaKind, CaptchaSettings, ConfiguredKind};
 use strum::IntoEnumIterator;
 
+use crate::objects::connections::outbound_fields;
 use crate::objects::{Hooks, Kind, Titles, change};
 use crate::prelude::*;
 
@@ -48,19 +49,14 @@ fn kinds() -> impl Iterator<Item = (&'static str, Text)> {
 fn fields(_: &Visit, _: Option<&Captcha>) -> Vec<Field> {
     let default = CaptchaSettings::default();
     let warning = t("Google’s script will run on the page where users enter their password.");
-    let recaptcha = vec![
+    let mut recaptcha = vec![
         Field::part(Notice::warning(warning)),
         Field::line("site_key", t("Site key")),
         Field::secret("secret_key", t("Secret key")).hint(change::kept_secret()),
         Field::number("min_score_percent", t("Minimum score in percent")).initially(default.min_score_percent),
         Field::line("service_url", t("Service URL")).initially(&*default.service_url),
-        Field::line("proxy", t("Proxy"))
-            .example("proxy.example.org:3128")
-            .if_empty(""),
-        Field::area("ca_pem", t("Trusted CAs"))
-            .example("-----BEGIN CERTIFICATE-----")
-            .if_empty(""),
     ];
+    recaptcha.extend(outbound_fields());
     vec![
         Field::line("name", t("Name")).required(),
         Field::choice("kind", t("Kind"), kinds()).initially(default.kind.into_str()),

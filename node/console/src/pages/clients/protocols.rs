@@ -6,6 +6,7 @@ use quorate_core::KeyPurpose;
 use quorate_core::federation::{EntraSettings, OidcSettings};
 use strum::IntoEnumIterator;
 
+use crate::objects::connections::outbound_fields;
 use crate::prelude::*;
 
 /// The links between the forms for a new client.
@@ -50,18 +51,10 @@ pub(super) fn fields(visit: &Visit, protocol: &str, client: Option<&Client>) -> 
         ("saml", None) => new_saml(),
         _ => entra(),
     };
-    let connection = vec![
-        Field::line("proxy", t("Proxy"))
-            .example("proxy.example.org:3128")
-            .if_empty(""),
-        Field::area("ca_pem", t("Trusted CAs"))
-            .example("-----BEGIN CERTIFICATE-----")
-            .if_empty(""),
-    ];
     [
         own,
         vec![
-            Field::folded(t("Requests from Quorate to the application"), connection),
+            Field::folded(t("Requests from Quorate to the application"), outbound_fields()),
             Field::hidden("protocol", protocol),
         ],
     ]
