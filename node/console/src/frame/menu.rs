@@ -1,51 +1,85 @@
-//! The menu: every page that the visitor may open, and no other. Its entries are listed in `pages/mod.rs`.
+//! The navigation: sections in the menu, and the pages of the current section as tabs. Visitors see only the pages that
+//! they may open. The entries are listed in `pages/mod.rs`.
 
 use crate::objects::AnyKind;
 use crate::prelude::*;
 
-/// Groups of entries, each with its heading.
-pub(crate) type Menu = [(Option<Text>, &'static [Entry])];
+pub(crate) type Menu = [Section];
+
+/// The label, icon and pages of one subject.
+pub(crate) struct Section(pub(crate) Text, pub(crate) &'static str, pub(crate) &'static [Entry]);
 
 pub(crate) enum Entry {
-    /// Label, path, icon, and who sees it.
-    Page(Text, &'static str, &'static str, Permission),
-    /// A kind of configured object, and its icon. The entry also gives the kind its routes and its words in the audit.
-    Objects(&'static dyn AnyKind, &'static str),
+    /// Label, path, and who sees it.
+    Page(Text, &'static str, Permission),
+    /// A kind of configured object. The entry also gives the kind its routes and its words in the audit.
+    Objects(&'static dyn AnyKind),
 }
 
-/// An entry as one visitor sees it.
+/// The menu as one visitor sees it on one page.
+#[derive(Default)]
+pub(super) struct Navigation {
+    /// Each with its icon.
+    pub(super) sections: Vec<(&'static str, Item)>,
+    pub(super) tabs: Vec<Item>,
+}
+
 pub(super) struct Item {
     pub(super) label: Text,
     pub(super) path: &'static str,
-    pub(super) icon: &'static str,
     pub(super) is_current: bool,
 }
 
+impl Navigation {
+    pub(super) fn of(visit: &Visit) -> Self {
+        let mut navigation = Self::default();
+        let here = format!("{}/", visit.path());
+        let contains_page = |path: &&str| here.strip_prefix(path).is_some_and(|rest| rest.starts_with('/'));
+        let paths = entries(visit.menu).map(|entry| entry.parts().1);
+        let current = paths.filter(contains_page).max_by_key(|path| path.len());
+        for Section(label, icon, entries) in visit.menu {
+            let pages = Vec::from_iter(entries.iter().filter_map(|entry| entry.item(visit, current)));
+            let Some(first) = pages.first() else { continue };
+            let section = Item {
+                // The section's own name could promise a page that this role cannot open.
+                label: if pages.len() == 1 { &first.label } else { label }.clone(),
+                path: first.path,
+                is_current: pages.iter().any(|page| page.is_current),
+            };
+            if section.is_current && pages.len() > 1 {
+                navigation.tabs = pages;
+            }
+            navigation.sections.push((icon, section));
+        }
+        navigation
+    }
+}
+
+impl Entry {
+    fn parts(&self) -> (&Text, &'static str, Permission) {
+        match self {
+            Self::Page(label, path, permission) => (label, path, *permission),
+            Self::Objects(kind) => (&kind.titles().list, kind.path(), Permission::ReadConfiguration),
+        }
+    }
+
+    fn item(&self, visit: &Visit, current: Option<&str>) -> Option<Item> {
+        let (label, path, permission) = self.parts();
+        visit.may(permission).then(|| Item {
+            label: label.clone(),
+            path,
+            is_current: current == Some(path),
+        })
+    }
+}
+
 pub(crate) fn kinds(menu: &'static Menu) -> impl Iterator<Item = &'static dyn AnyKind> {
-    menu.iter().flat_map(|group| group.1).filter_map(|entry| match entry {
-        Entry::Objects(kind, _) => Some(*kind),
+    entries(menu).filter_map(|entry| match entry {
+        Entry::Objects(kind) => Some(*kind),
         Entry::Page(..) => None,
     })
 }
 
-pub(super) fn of(visit: &Visit) -> Vec<(Option<Text>, Vec<Item>)> {
-    let groups = visit.menu.iter().map(|(heading, entries)| {
-        let items = entries.iter().filter_map(|entry| item(visit, entry));
-        (heading.clone(), Vec::from_iter(items))
-    });
-    groups.filter(|(_, items)| !items.is_empty()).collect()
-}
-
-fn item(visit: &Visit, entry: &Entry) -> Option<Item> {
-    let (label, path, icon, permission) = match entry {
-        Entry::Page(label, path, icon, permission) => (label, *path, *icon, *permission),
-        Entry::Objects(kind, icon) => (&kind.titles().list, kind.path(), *icon, Permission::ReadConfiguration),
-    };
-    let section = visit.path().split('/').nth(1).unwrap_or_default();
-    visit.may(permission).then(|| Item {
-        label: label.clone(),
-        path,
-        icon,
-        is_current: path[1..] == *section,
-    })
+fn entries(menu: &'static Menu) -> impl Iterator<Item = &'static Entry> {
+    menu.iter().flat_map(|section| section.2)
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use askama::FastWritable;
 use quorate_ui::{Content, Frame};
 
-use self::menu::{Item, Menu};
+use self::menu::{Menu, Navigation};
 use crate::prelude::*;
 use crate::ways_in;
 
@@ -37,7 +37,7 @@ struct Document<'a> {
 /// What only a visitor who is signed in sees.
 #[derive(Default)]
 struct Extras {
-    menu: Vec<(Option<Text>, Vec<Item>)>,
+    navigation: Navigation,
     pending: usize,
     banner: Option<Html>,
     reminder: Option<Notice>,
@@ -52,7 +52,7 @@ impl Frame for Full {
                 menu: self.menu,
             };
             Extras {
-                menu: menu::of(&visit),
+                navigation: Navigation::of(&visit),
                 pending: pending(&visit),
                 banner: (self.banner)(&visit),
                 reminder: (self.reminder)(&visit),

@@ -18,6 +18,7 @@ mod directories;
 mod explain;
 mod exports;
 pub(crate) mod gateways;
+mod groups;
 mod home;
 pub(crate) mod imports;
 mod key;
@@ -59,55 +60,69 @@ use quorate_ui::routes::Host;
 use quorate_ui::{captcha, language, protect, sign_in};
 
 use crate::frame;
-use crate::frame::menu::{self, Entry, Menu};
+use crate::frame::menu::{self, Entry, Menu, Section};
 use crate::prelude::*;
 
 #[rustfmt::skip]
 static MENU: &Menu = &[
-    (None, &[
-        Entry::Page(t("Home"), "/", "home", ReadUsers),
-        Entry::Page(t("Users"), "/people", "people", ReadUsers),
-        Entry::Page(t("Tokens"), "/tokens", "key", ReadUsers),
-        Entry::Page(t("RADIUS sessions"), "/radius-sessions", "globe", ReadLogins),
-        Entry::Page(t("Audit log"), "/audit", "list", ReadAudit),
-        Entry::Page(t("Reports"), "/reports", "chart", ReadAudit),
+    Section(t("Home"), "home", &[
+        Entry::Page(t("Home"), "/", ReadUsers),
     ]),
-    (Some(t("Logins")), &[
-        Entry::Objects(&clients::CLIENTS, "server"),
-        Entry::Page(t("Machines"), "/machines", "machine", ReadConfiguration),
-        Entry::Objects(&applications::APPLICATIONS, "grid"),
-        Entry::Objects(&rules::RULES, "branch"),
-        Entry::Objects(&risk_policies::RISK_POLICIES, "warning"),
-        Entry::Objects(&reply_rules::REPLY_RULES, "reply"),
-        Entry::Page(t("Policy"), "/policy", "sliders", ReadConfiguration),
-        Entry::Page(t("Weakest ways in"), "/weakest", "shield", ReadConfiguration),
-        Entry::Page(t("Pending changes"), "/pending", "clock", ReadConfiguration),
+    Section(t("Users"), "people", &[
+        Entry::Page(t("Users"), "/people", ReadUsers),
+        Entry::Page(t("Tokens"), "/tokens", ReadUsers),
+        Entry::Page(t("Import"), "/imports", ManageUsers),
     ]),
-    (Some(t("Self-service")), &[
-        Entry::Objects(&portals::PORTALS, "phone"),
-        Entry::Objects(&reset_profiles::RESET_PROFILES, "lock"),
-        Entry::Objects(&portals::geo::GEO_PROFILES, "globe"),
-        Entry::Objects(&portals::syslog::SYSLOG_PROFILES, "list"),
-        Entry::Objects(&captchas::CAPTCHAS, "lock"),
+    Section(t("Audit log"), "list", &[
+        Entry::Page(t("Audit log"), "/audit", ReadAudit),
+        Entry::Page(t("RADIUS sessions"), "/radius-sessions", ReadLogins),
     ]),
-    (Some(t("Connections")), &[
-        Entry::Objects(&directories::DIRECTORIES, "book"),
-        Entry::Objects(&gateways::GATEWAYS, "mail"),
-        Entry::Page(t("Message templates"), "/texts", "message", ReadConfiguration),
-        Entry::Objects(&address_sources::ADDRESS_SOURCES, "globe"),
-        Entry::Objects(&upstreams::UPSTREAMS, "server"),
-        Entry::Objects(&tls_profiles::TLS_PROFILES, "lock"),
+    Section(t("Reports"), "chart", &[
+        Entry::Page(t("Reports"), "/reports", ReadAudit),
+        Entry::Page(t("Weakest ways in"), "/weakest", ReadConfiguration),
     ]),
-    (Some(t("System")), &[
-        Entry::Page(t("Cluster"), "/cluster", "cluster", ReadCluster),
-        Entry::Page(t("Import"), "/imports", "upload", ManageUsers),
-        Entry::Page(t("Backups"), "/backups", "archive", ReadCluster),
-        Entry::Page(t("Application key"), "/key", "key", ReadCluster),
-        Entry::Objects(&signing_keys::SIGNING_KEYS, "key"),
-        Entry::Page(t("Alerts"), "/alerts", "bell", ReadCluster),
-        Entry::Page(t("Access"), "/access", "shield", ReadApiTokens),
-        Entry::Objects(&oauth_clients::OAUTH_CLIENTS, "server"),
-        Entry::Page(t("Appearance"), "/appearance", "contrast", ManagePolicy),
+    Section(t("Clients"), "server", &[
+        Entry::Objects(&clients::CLIENTS),
+        Entry::Page(t("Machines"), "/machines", ReadConfiguration),
+        Entry::Objects(&reply_rules::REPLY_RULES),
+        Entry::Objects(&tls_profiles::TLS_PROFILES),
+        Entry::Objects(&signing_keys::SIGNING_KEYS),
+    ]),
+    Section(t("Applications"), "grid", &[
+        Entry::Objects(&applications::APPLICATIONS),
+        Entry::Objects(&rules::RULES),
+        Entry::Page(t("Policy"), "/policy", ReadConfiguration),
+        Entry::Objects(&risk_policies::RISK_POLICIES),
+        Entry::Objects(&address_sources::ADDRESS_SOURCES),
+        Entry::Page(t("Pending changes"), "/pending", ReadConfiguration),
+    ]),
+    Section(t("Portals"), "phone", &[
+        Entry::Objects(&portals::PORTALS),
+        Entry::Page(t("Appearance"), "/appearance", ManagePolicy),
+        Entry::Objects(&reset_profiles::RESET_PROFILES),
+        Entry::Objects(&portals::geo::GEO_PROFILES),
+        Entry::Objects(&captchas::CAPTCHAS),
+        Entry::Objects(&portals::syslog::SYSLOG_PROFILES),
+    ]),
+    Section(t("Directories"), "book", &[
+        Entry::Objects(&directories::DIRECTORIES),
+        Entry::Objects(&upstreams::UPSTREAMS),
+    ]),
+    Section(t("Messages"), "mail", &[
+        Entry::Objects(&gateways::GATEWAYS),
+        Entry::Page(t("Message templates"), "/texts", ReadConfiguration),
+    ]),
+    Section(t("Alerts"), "bell", &[
+        Entry::Page(t("Alerts"), "/alerts", ReadCluster),
+    ]),
+    Section(t("Cluster"), "cluster", &[
+        Entry::Page(t("Cluster"), "/cluster", ReadCluster),
+        Entry::Page(t("Backups"), "/backups", ReadCluster),
+        Entry::Page(t("Application key"), "/key", ReadCluster),
+    ]),
+    Section(t("Access"), "shield", &[
+        Entry::Page(t("Access"), "/access", ReadApiTokens),
+        Entry::Objects(&oauth_clients::OAUTH_CLIENTS),
     ]),
 ];
 
@@ -121,6 +136,7 @@ pub(crate) fn router(console: &Arc<Console>) -> Router {
     let host = Host {
         services: console.services.clone(),
         frame: Arc::new(frame),
+        nodes: Some(console.nodes.clone()),
     };
     let pages = routes(console).otherwise(unknown::show).finish(&host);
     protect::around(host.services.bundle, pages)
@@ -132,6 +148,7 @@ fn routes(console: &Arc<Console>) -> Routes {
         .shared(|shared| shared.open("/sign-in/link", sign_in::link))
         .shared(|shared| shared.open("/sign-out", sign_in::sign_out))
         .shared(captcha::routes)
+        .shared(quorate_ui::recovery_codes::routes)
         .shared(language::routes);
     for kind in menu::kinds(MENU) {
         routes = kind.routes(routes);
@@ -148,6 +165,7 @@ fn routes(console: &Arc<Console>) -> Routes {
     routes = desk::routes(routes);
     routes = explain::routes(routes);
     routes = exports::routes(routes);
+    routes = groups::routes(routes);
     routes = home::routes(routes);
     routes = imports::routes(routes);
     routes = key::routes(routes);
