@@ -1,8 +1,9 @@
 //! A request of someone who is signed in to the console.
 
-use std::{ops::Deref, sync::Arc};
+use std::{io, ops::Deref, sync::Arc};
 
 use quorate_api::Endpoint;
+use quorate_app::LoginStatistics;
 use quorate_app::nodes::Survey;
 use quorate_ui::Refused;
 
@@ -27,6 +28,16 @@ impl Visit {
     /// The same for the object that the first placeholder in the page's address names.
     pub(crate) fn api_here<Req, Res>(&self, endpoint: Endpoint<Req, Res>) -> Call<'_, Req, Res> {
         self.api(endpoint).at(self.segment(0))
+    }
+
+    /// Reads the statistics on a thread that may block.
+    pub(crate) async fn statistics<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&dyn LoginStatistics) -> io::Result<T> + Send + 'static,
+    ) -> Result<T, Refused> {
+        let statistics = self.services.statistics.clone();
+        let result = tokio::task::spawn_blocking(move || read(&*statistics)).await;
+        result.map_err(Refused::internal)?.map_err(Refused::internal)
     }
 
     /// What all nodes report now.

@@ -128,7 +128,9 @@ impl Follower {
             && let Some(segment) = self.segment(tally.seqs.end / RECORDS_PER_SEGMENT).await
         {
             let counted = (tally.seqs.end % RECORDS_PER_SEGMENT) as usize;
-            tally = blocking(move || Ok(tally.and(segment.records().get(counted..).unwrap_or_default())?)).await?;
+            let state = self.replica.state();
+            let count = move || Ok(tally.and(segment.records().get(counted..).unwrap_or_default(), &state)?);
+            tally = blocking(count).await?;
         }
         let is_behind = tally.seqs.end < end;
         if !tally.seqs.is_empty() {

@@ -1,4 +1,4 @@
-//! Counts of logins by hour, and when tokens and clients were last used.
+//! Counts of logins by hour and of users by month, and when tokens and configured objects were last used.
 //!
 //! ```text
 //!   audit ──► Follower ──► Tally ──► Store (sled) ──► Statistics ──► web
@@ -16,6 +16,7 @@
 #![forbid(unsafe_code)]
 #![cfg_attr(test, allow(clippy::unwrap_used, reason = "a panic is a failing test"))]
 
+mod active;
 mod examine;
 mod follower;
 pub mod limits;

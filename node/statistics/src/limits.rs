@@ -33,7 +33,7 @@ pub const SEGMENTS_PER_BATCH: u64 = 32;
 /// How often the newest counts are written. Writing all [`USE_ROWS`] takes up to half a second.
 pub const WRITE_EVERY: Duration = Duration::from_secs(60);
 
-/// Last uses of tokens from which they are written sooner: about 4 MB, and a dozen for each row.
+/// Last uses and active users from which they are written sooner: about 4 MB, and a dozen for each row.
 pub const UNWRITTEN_USES: usize = 200_000;
 
 /// Pause while this node fetches missing audit records from others.
@@ -48,3 +48,6 @@ pub const RETRY_MAX: Duration = Duration::from_secs(600);
 
 /// How long to wait for a quorum before asking again how far the audit reaches.
 pub const BARRIER: Duration = Duration::from_secs(10);
+
+/// Months for which active users are reported: two years, and the current month.
+pub const MONTHS_REPORTED: usize = 25;

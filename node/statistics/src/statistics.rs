@@ -7,9 +7,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::{Mutex, RwLock};
-use quorate_app::{LoginCount, LoginResult, LoginStatistics, Replica, RiskCounts, StatisticsStatus};
+use quorate_app::{ActiveUsers, LoginCount, LoginResult, LoginStatistics, Replica, RiskCounts, StatisticsStatus};
+use quorate_core::audit::Object;
 use quorate_core::{ClientId, TokenId};
 
+use crate::active;
+use crate::limits::MONTHS_REPORTED;
 use crate::store::{Reached, Store, Table, Unusable};
 use crate::tally::{Ending, Tally, add_rated};
 
@@ -107,8 +110,23 @@ impl LoginStatistics for Statistics {
         Ok(uses.into_iter().map(|(id, at_ms)| (TokenId(id), at_ms)).collect())
     }
 
-    fn client_used_ms(&self, client: ClientId) -> io::Result<Option<u64>> {
-        self.read(|store| store.used_ms(Table::Clients, client.0))
+    fn object_used_ms(&self, object: Object) -> io::Result<Option<u64>> {
+        let (table, id) = match object {
+            Object::Client(id) => (Table::Clients, id.0),
+            Object::Application(id) => (Table::Applications, id.0),
+            Object::Rule(id) => (Table::Rules, id.0),
+            Object::Directory(id) => (Table::Directories, id.0),
+            _ => return Ok(None),
+        };
+        self.read(|store| store.used_ms(table, id))
+    }
+
+    fn active_users(&self) -> io::Result<Vec<ActiveUsers>> {
+        let (months, from_ms) = self.read(Store::months)?;
+        let newest = months.iter().rev().take(MONTHS_REPORTED);
+        Ok(Vec::from_iter(
+            newest.map(|(month, totals)| active::report(*month, totals, from_ms)),
+        ))
     }
 
     fn standing(&self) -> StatisticsStatus {

@@ -4,7 +4,9 @@
 //! 0                  head: format, position in the audit, digest of all other rows
 //! 1 hour u64         counts of this hour, by client and ending
 //! 2 row u64          last uses of tokens, those whose IDs end in the same bits in one row
-//! 3 row u64          last uses of clients
+//! 3 to 6, row u64    last uses of clients, applications, rules and directories
+//! 7 row u64          the month in which each user was last counted as active
+//! 8 month u64        active users of this month
 //! ```
 //!
 //! Numbers in keys are big-endian; rows are CBOR. Large rows and few of them, because sled needs more memory for a row
@@ -26,6 +28,7 @@ use std::path::Path;
 use minicbor::{Decode, Encode};
 use sha2::{Digest, Sha256};
 
+use crate::active::{Counted, Seen, Totals};
 use crate::limits::{CACHE_BYTES, FLUSH_MS, HOURS_BYTES, HOURS_DROPPED, HOURS_KEPT, UNWRITTEN_USES, USE_ROWS};
 use crate::tally::{HOUR_MS, Hour, Tally, Uses, add_hour};
 
@@ -35,11 +38,16 @@ const FORMAT: u32 = 2;
 const HEAD: &[u8] = &[0];
 
 /// The first byte of a row's key.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Table {
     Hours = 1,
     Tokens = 2,
     Clients = 3,
+    Applications = 4,
+    Rules = 5,
+    Directories = 6,
+    Users = 7,
+    Months = 8,
 }
 
 /// Why a store cannot be used.
@@ -90,6 +98,9 @@ struct Head {
     /// The digests of all other rows, combined by XOR.
     #[n(4)]
     digest: u64,
+    /// Active users before this time are incomplete. Release 0.2 does not count them, and leaves this out.
+    #[n(5)]
+    users_from_ms: Option<u64>,
 }
 
 /// How much of the audit is counted.
@@ -123,6 +134,7 @@ impl Store {
                 complete_from_ms: 0,
                 hours_bytes: 0,
                 digest: 0,
+                users_from_ms: Some(0),
             },
         };
         let unwritten = Tally::starting_at(head.next_seq);
@@ -165,9 +177,9 @@ impl Store {
         })
     }
 
-    /// When this token or client was last used, in ms since 1970.
+    /// When this token or object was last used, in ms since 1970.
     pub fn used_ms(&self, table: Table, id: u64) -> Result<Option<u64>, Unusable> {
-        if let Some(at_ms) = self.unwritten_uses(table).get(&id) {
+        if let Some(at_ms) = self.unwritten.uses.get(&table).and_then(|uses| uses.get(&id)) {
             return Ok(Some(*at_ms));
         }
         let Some(bytes) = self.rows.get(key(table, id % USE_ROWS))? else {
@@ -176,9 +188,10 @@ impl Store {
         Ok(minicbor::decode::<Uses>(&bytes)?.get(&id).copied())
     }
 
-    /// All tokens or clients with their last uses, in the order of their IDs.
+    /// All tokens or objects with their last uses, in the order of their IDs.
     pub fn uses(&self, table: Table) -> Result<Vec<(u64, u64)>, Unusable> {
-        let mut uses = Vec::from_iter(self.unwritten_uses(table).iter().map(|(id, at_ms)| (*id, *at_ms)));
+        let unwritten = self.unwritten.uses.get(&table).into_iter().flatten();
+        let mut uses = Vec::from_iter(unwritten.map(|(id, at_ms)| (*id, *at_ms)));
         for row in self.rows.scan_prefix([table as u8]) {
             for last_use in minicbor::Decoder::new(&row?.1).map_iter::<u64, u64>()? {
                 uses.push(last_use?);
@@ -200,7 +213,7 @@ impl Store {
             is_due |= !self.rows.contains_key(key(Table::Hours, *hour))?;
         }
         self.unwritten.append(tally);
-        match is_due || self.unwritten.tokens.len() >= UNWRITTEN_USES {
+        match is_due || self.unwritten.size() >= UNWRITTEN_USES {
             true => self.write(),
             false => Ok(()),
         }
@@ -217,13 +230,16 @@ impl Store {
         if tally.seqs.start > change.head.next_seq {
             // The records in between were deleted before they could be counted.
             change.head.complete_from_ms = tally.first_ms;
+            change.head.users_from_ms = None;
         }
+        change.head.users_from_ms.get_or_insert(tally.first_ms);
+        change.count_users(&tally.users)?;
         change.head.next_seq = tally.seqs.end;
         change.drop_old(&mut tally.hours)?;
         for (hour, counts) in tally.hours {
             change.update(Table::Hours, hour, |stored| add_hour(stored, counts))?;
         }
-        for (table, uses) in [(Table::Tokens, tally.tokens), (Table::Clients, tally.clients)] {
+        for (table, uses) in tally.uses {
             for (row, uses) in by_row(uses) {
                 change.update(table, row, |stored: &mut Uses| {
                     stored.extend(uses);
@@ -238,11 +254,11 @@ impl Store {
         Ok(())
     }
 
-    fn unwritten_uses(&self, table: Table) -> &Uses {
-        match table {
-            Table::Clients => &self.unwritten.clients,
-            Table::Tokens | Table::Hours => &self.unwritten.tokens,
-        }
+    /// The active users of each month, and the time from which they are complete.
+    pub fn months(&self) -> Result<(BTreeMap<u64, Totals>, u64), Unusable> {
+        // The change is not applied: it only adds the users that wait in memory.
+        let months = Change::of(self).count_users(&self.unwritten.users)?;
+        Ok((months, self.head.users_from_ms.unwrap_or(self.unwritten.first_ms)))
     }
 }
 
@@ -281,8 +297,34 @@ impl<'a> Change<'a> {
             None => Row::default(),
         };
         change(&mut row);
-        self.replace(&key, former.as_deref(), Some(encode(&row)));
+        let new = encode(&row);
+        if former.as_deref() != Some(&new) {
+            self.replace(&key, former.as_deref(), Some(new));
+        }
         Ok(())
+    }
+
+    /// Counts the users who are new in their month. Returns the totals of all months.
+    fn count_users(&mut self, seen: &Seen) -> Result<BTreeMap<u64, Totals>, Unusable> {
+        let mut months = BTreeMap::<u64, Totals>::new();
+        for row in self.rows.scan_prefix([Table::Months as u8]) {
+            let (key, bytes) = row?;
+            months.insert(number_of(&key), minicbor::decode(&bytes)?);
+        }
+        let logins =
+            (seen.iter()).flat_map(|(month, users)| users.iter().map(|(user, groups)| (*user, (*month, *groups))));
+        for (row, logins) in by_row(logins) {
+            self.update(Table::Users, row, |users: &mut BTreeMap<u64, Counted>| {
+                for (user, (month, groups)) in logins {
+                    let totals = months.entry(month).or_default();
+                    users.entry(user).or_default().add(month, groups, totals);
+                }
+            })?;
+        }
+        for (month, totals) in &months {
+            self.update(Table::Months, *month, |stored: &mut Totals| stored.clone_from(totals))?;
+        }
+        Ok(months)
     }
 
     /// Drops hours that are too old, and the oldest ones while the store is too large. Those in `new` are not stored
@@ -350,11 +392,11 @@ pub(crate) fn open_rows(dir: &Path) -> Result<sled::Db, Unusable> {
     Ok(config.flush_every_ms(Some(FLUSH_MS)).open()?)
 }
 
-/// Groups last uses by the row that they belong to.
-fn by_row(uses: Uses) -> BTreeMap<u64, Vec<(u64, u64)>> {
+/// Groups values by the row that their IDs belong to.
+fn by_row<T>(values: impl IntoIterator<Item = (u64, T)>) -> BTreeMap<u64, Vec<(u64, T)>> {
     let mut rows: BTreeMap<u64, Vec<_>> = BTreeMap::new();
-    for (id, at_ms) in uses {
-        rows.entry(id % USE_ROWS).or_default().push((id, at_ms));
+    for (id, value) in values {
+        rows.entry(id % USE_ROWS).or_default().push((id, value));
     }
     rows
 }

@@ -8,7 +8,10 @@ use std::sync::Arc;
 use minicbor::{Decode, Encode};
 use quorate_app::{RiskClass, RiskCounts};
 use quorate_core::audit::{AuditRecord, Entry, LoginEntry};
-use quorate_core::{ClientId, Method, Reason, Undecodable, Verdict};
+use quorate_core::{ClientId, Method, Reason, State, Undecodable, Verdict};
+
+use crate::active::{Seen, groups_of, month_of};
+use crate::store::Table;
 
 /// Milliseconds in an hour.
 pub const HOUR_MS: u64 = 3_600_000;
@@ -31,7 +34,7 @@ pub enum Ending {
 /// The logins of one hour.
 pub type Hour = BTreeMap<ClientId, BTreeMap<Ending, u64>>;
 
-/// When tokens or clients were last used, in ms since 1970, by the number of their ID. The last use is that of the last
+/// When tokens or objects were last used, in ms since 1970, by the number of their ID. The last use is that of the last
 /// record, even if its time is earlier: the log's time may have been ahead before.
 pub type Uses = HashMap<u64, u64>;
 
@@ -44,8 +47,8 @@ pub struct Tally {
     pub first_ms: u64,
     /// By hours since 1970.
     pub hours: BTreeMap<u64, Hour>,
-    pub tokens: Uses,
-    pub clients: Uses,
+    pub uses: BTreeMap<Table, Uses>,
+    pub users: Seen,
 }
 
 impl Tally {
@@ -67,31 +70,43 @@ impl Tally {
         for (hour, counts) in next.hours {
             add_hour(self.hours.entry(hour).or_default(), counts);
         }
-        self.tokens.extend(next.tokens);
-        self.clients.extend(next.clients);
+        for (table, uses) in next.uses {
+            self.uses.entry(table).or_default().extend(uses);
+        }
+        for (month, users) in next.users {
+            let seen = self.users.entry(month).or_default();
+            for (user, groups) in users {
+                *seen.entry(user).or_default() |= groups;
+            }
+        }
     }
 
-    /// Counts the records that follow.
+    /// The number of last uses and active users.
+    pub fn size(&self) -> usize {
+        self.uses.values().chain(self.users.values()).map(HashMap::len).sum()
+    }
+
+    /// Counts the records that follow. The state has the kinds of tokens and the directories of users.
     ///
     /// # Errors
     /// One of them cannot be read.
-    pub fn and(mut self, records: &[Arc<[u8]>]) -> Result<Tally, Undecodable> {
+    pub fn and(mut self, records: &[Arc<[u8]>], state: &State) -> Result<Tally, Undecodable> {
         for bytes in records {
             let record = AuditRecord::from_bytes(bytes)?;
             if self.seqs.is_empty() {
                 self.first_ms = record.at_ms;
             }
             self.seqs.end += 1;
-            self.add(&record);
+            self.add(&record, state);
         }
         Ok(self)
     }
 
     /// Most kinds of records count nothing.
-    fn add(&mut self, record: &AuditRecord) {
+    fn add(&mut self, record: &AuditRecord, state: &State) {
         match &record.entry {
             Entry::Login(login) => {
-                self.add_login(record.at_ms, login);
+                self.add_login(record.at_ms, login, state);
                 for class in RiskClass::of(&record.entry) {
                     self.count(record.at_ms, login.client, Ending::Rated(class), 1);
                 }
@@ -103,22 +118,39 @@ impl Tally {
         }
     }
 
-    fn add_login(&mut self, at_ms: u64, login: &LoginEntry) {
+    fn add_login(&mut self, at_ms: u64, login: &LoginEntry, state: &State) {
         let method = login.facts.method;
         let ending = match login.verdict {
             Verdict::Accept => Ending::Accepted(method),
             Verdict::Reject(reason) => Ending::Rejected(method, reason),
         };
         self.count(at_ms, login.client, ending, 1);
+        self.note_use(Table::Applications, [login.application.0], at_ms);
+        self.note_use(Table::Rules, login.rule.map(|rule| rule.0), at_ms);
         if login.verdict == Verdict::Accept {
-            self.tokens.extend(login.tokens.iter().map(|token| (token.0, at_ms)));
+            self.add_accept(at_ms, login, state);
+        }
+    }
+
+    fn add_accept(&mut self, at_ms: u64, login: &LoginEntry, state: &State) {
+        self.note_use(Table::Tokens, login.tokens.iter().map(|token| token.0), at_ms);
+        let Some(user) = login.user else { return };
+        let origin = state.user(user).and_then(|user| user.origin.as_ref());
+        self.note_use(Table::Directories, origin.map(|origin| origin.directory.0), at_ms);
+        let seen = self.users.entry(month_of(at_ms)).or_default();
+        *seen.entry(user.0).or_default() |= groups_of(login, state);
+    }
+
+    fn note_use(&mut self, table: Table, ids: impl IntoIterator<Item = u64>, at_ms: u64) {
+        for id in ids {
+            self.uses.entry(table).or_default().insert(id, at_ms);
         }
     }
 
     fn count(&mut self, at_ms: u64, client: ClientId, ending: Ending, logins: u64) {
         let hour = self.hours.entry(at_ms / HOUR_MS).or_default();
         *hour.entry(client).or_default().entry(ending).or_default() += logins;
-        self.clients.insert(client.0, at_ms);
+        self.note_use(Table::Clients, [client.0], at_ms);
     }
 }
 

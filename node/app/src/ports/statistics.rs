@@ -1,9 +1,11 @@
 //! Port for what this node has counted in the audit.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::ops::Range;
 
-use quorate_core::{ClientId, Method, TokenId};
+use quorate_core::audit::Object;
+use quorate_core::{ClientId, CodeKind, Method, TokenId};
 
 use crate::audit::{LoginResult, RiskCounts};
 
@@ -33,11 +35,18 @@ pub trait LoginStatistics: Send + Sync + 'static {
     /// As [`LoginStatistics::counts`].
     fn token_uses(&self) -> io::Result<Vec<(TokenId, u64)>>;
 
-    /// When someone last tried to log in through this client, in ms since 1970; `None` if that is not known.
+    /// The last login attempt with this client, application or rule, or the last accepted login of a user from this
+    /// directory, in ms since 1970; `None` if that is not known.
     ///
     /// # Errors
     /// As [`LoginStatistics::counts`].
-    fn client_used_ms(&self, client: ClientId) -> io::Result<Option<u64>>;
+    fn object_used_ms(&self, object: Object) -> io::Result<Option<u64>>;
+
+    /// The latest months that had logins, the newest first.
+    ///
+    /// # Errors
+    /// As [`LoginStatistics::counts`].
+    fn active_users(&self) -> io::Result<Vec<ActiveUsers>>;
 
     /// How far the counts reach. Does not block.
     fn standing(&self) -> StatisticsStatus;
@@ -55,6 +64,20 @@ pub struct LoginCount {
     /// The label of the reason why they were rejected.
     pub reason: Option<&'static str>,
     pub logins: u64,
+}
+
+/// How many different users had an accepted login in one month.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ActiveUsers {
+    /// Such as `2026-12`, in UTC.
+    pub month: String,
+    pub users: u64,
+    /// A user is counted once for each kind of token that they used.
+    pub by_kind: BTreeMap<CodeKind, u64>,
+    /// Users with a login that needed no token.
+    pub without_token: u64,
+    /// Whether this node has counted the month from its start.
+    pub is_complete: bool,
 }
 
 /// How much of the audit is counted.

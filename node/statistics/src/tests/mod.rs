@@ -1,5 +1,6 @@
 //! Counts are the same however the audit is cut, survive in the store, and are never believed when it is damaged.
 
+mod active;
 mod damage;
 mod records;
 mod store;
@@ -7,14 +8,16 @@ mod store;
 use std::collections::BTreeMap;
 
 use proptest::prelude::*;
-use quorate_core::Verdict;
 use quorate_core::audit::{AuditRecord, Entry};
+use quorate_core::{State, Verdict};
 
 use self::records::{any_records, bytes};
-use crate::tally::{Ending, HOUR_MS, Hour, Tally, Uses, add_hour};
+use crate::tally::{Ending, HOUR_MS, Hour, Tally, add_hour};
 
 fn tally(first_seq: u64, records: &[AuditRecord]) -> Tally {
-    Tally::starting_at(first_seq).and(&bytes(records)).unwrap()
+    Tally::starting_at(first_seq)
+        .and(&bytes(records), &State::default())
+        .unwrap()
 }
 
 /// Cuts records into runs of random lengths, and counts each.
@@ -60,11 +63,8 @@ proptest! {
         turned in any::<prop::sample::Index>(),
     ) {
         let mut runs = runs(&records, &lengths);
-        let (mut tokens, mut clients) = (Uses::new(), Uses::new());
-        for run in &runs {
-            tokens.extend(&run.tokens);
-            clients.extend(&run.clients);
-        }
+        let mut joined = Tally::default();
+        runs.iter().for_each(|run| joined.append(run.clone()));
         let first = turned.index(runs.len());
         runs.rotate_left(first);
         let mut hours: BTreeMap<u64, Hour> = BTreeMap::new();
@@ -74,7 +74,7 @@ proptest! {
             }
         }
         let whole = tally(0, &records);
-        prop_assert_eq!((&hours, &tokens, &clients), (&whole.hours, &whole.tokens, &whole.clients));
+        prop_assert_eq!((&hours, &joined), (&whole.hours, &whole));
 
         for (hour, counts) in &hours {
             for (client, endings) in counts {

@@ -5,18 +5,20 @@ use std::sync::Arc;
 use minicbor::encode;
 use proptest::prelude::*;
 use quorate_core::audit::{AuditRecord, Entry, LoginEntry, RejectsEntry};
-use quorate_core::{ApplicationId, ClientId, Fingerprint, LoginFacts, Method, NodeId, Reason, TokenId, Verdict};
+use quorate_core::{
+    ApplicationId, ClientId, Fingerprint, LoginFacts, Method, NodeId, Reason, TokenId, UserId, Verdict,
+};
 use strum::IntoEnumIterator;
 
 pub const START_MS: u64 = 1_700_000_000_000;
 
 const SOURCE: std::net::IpAddr = std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST);
 
-/// A login through this client, accepted with a code of this token, or rejected.
+/// A login through this client, accepted with a code of this token, or rejected. The user has the token's number.
 pub fn login(client: u64, method: Method, verdict: Verdict, token: u64) -> Entry {
     Entry::Login(LoginEntry {
         verdict,
-        user: None,
+        user: Some(UserId(token)),
         client: ClientId(client),
         application: ApplicationId(1),
         tokens: [TokenId(token)].into(),

@@ -7,6 +7,7 @@ use quorate_api::{
     ClientUse, LoginCount, LoginResult, Nothing, Page, PageQuery, Statistics, StatisticsQuery, TokenUse, TokenUseQuery,
 };
 use quorate_app::{Dimension, LoginGroup, LoginQuery, LoginStatistics, StatisticsError, count_logins};
+use quorate_core::audit::Object;
 use quorate_core::{State, Token, TokenId, UserId};
 use quorate_message::msg;
 
@@ -99,7 +100,7 @@ pub(crate) async fn clients(call: Call<Nothing>) -> Answer<Page<ClientUse>> {
         let items = page.items.iter().map(|client| {
             Ok(ClientUse {
                 client: client.name.to_string(),
-                last_used_ms: statistics.client_used_ms(client.id)?,
+                last_used_ms: statistics.object_used_ms(Object::Client(client.id))?,
             })
         });
         items.collect::<Result<Vec<_>, StatisticsError>>()

@@ -17,9 +17,9 @@ pub(super) async fn card(visit: &Visit, hours: Range<u64>, period: &Values) -> R
     if visit.state().risk_policies().next().is_none() {
         return Ok(Html::default());
     }
-    let statistics = visit.services.statistics.clone();
-    let counts = tokio::task::spawn_blocking(move || statistics.risk_counts(hours)).await;
-    let counts = counts.map_err(Refused::internal)?.map_err(Refused::internal)?;
+    let counts = visit
+        .statistics(move |statistics| statistics.risk_counts(hours))
+        .await?;
     let all: u64 = RiskLevel::iter().map(|level| counts.of(RiskClass::Rated(level))).sum();
     let share = |class: RiskClass, label, style, filter: &Values| Share {
         label,

@@ -1,11 +1,15 @@
 //! Reports: the lists that auditors ask for, each with its number, its share and its first rows.
 
+mod active;
+
 use crate::limits;
 use crate::pages::lists::{Extent, List};
 use crate::prelude::*;
 
 pub(super) fn routes(routes: Routes) -> Routes {
-    routes.page("/reports", Permission::ReadAudit, show)
+    routes
+        .page("/reports", Permission::ReadAudit, show)
+        .page(active::EXPORT, Permission::ReadAudit, active::export)
 }
 
 #[derive(Template)]
@@ -35,6 +39,7 @@ async fn show(visit: Visit) -> Outcome {
     )?;
     let exports = Link::new(t("Export for another system"), "/reports/exports").class("button");
     let page = Page::new(t("Reports")).action(exports.only_if(visit.may(Permission::ExportUsers)));
+    let page = page.part(active::card(&visit).await?);
     visit.show(page.part(without).part(awaited).part(unused).part(privileged))
 }
 

@@ -1,0 +1,50 @@
+use quorate_core::{Method, Reason, Verdict};
+
+use super::records::{login, records};
+use super::{runs, tally};
+use crate::active::report;
+use crate::limits::USE_ROWS;
+use crate::store::Store;
+use crate::tally::HOUR_MS;
+
+/// From the first record, on 14 November 2023 at 22:13:20 UTC.
+const UNTIL_DECEMBER_MS: u64 = 16 * 24 * HOUR_MS + 6_400_000;
+
+fn months(store: &Store) -> Vec<String> {
+    let (months, from_ms) = store.months().unwrap();
+    let reports = months.iter().map(|(month, totals)| report(*month, totals, from_ms));
+    Vec::from_iter(reports.map(|it| format!("{} {} {}", it.month, it.users, it.is_complete)))
+}
+
+#[test]
+fn a_user_counts_once_in_each_month_however_the_audit_is_cut() {
+    let accept = |user| login(1, Method::OneStep, Verdict::Accept, user);
+    let records = records([
+        (0, accept(7)),
+        (0, accept(7 + USE_ROWS)),
+        (0, login(1, Method::OneStep, Verdict::Reject(Reason::WrongCode), 8)),
+        (UNTIL_DECEMBER_MS - 1, accept(7)),
+        (0, accept(9)),
+        (1, accept(7)),
+        (1, accept(7)),
+        (1, accept(10)),
+    ]);
+    let wanted = ["2023-11 3 true", "2023-12 2 true"];
+    for length in 1..=records.len() {
+        let dir = tempfile::tempdir().unwrap();
+        let mut store = Store::open(dir.path()).unwrap();
+        for run in runs(&records, &[length]) {
+            store.add(run).unwrap();
+        }
+        assert_eq!(months(&store), wanted);
+        drop(store);
+        let store = Store::open(dir.path()).unwrap();
+        store.verify().unwrap();
+        assert_eq!(months(&store), wanted);
+    }
+
+    let dir = tempfile::tempdir().unwrap();
+    let mut late = Store::open(dir.path()).unwrap();
+    late.add(tally(4, &records[4..])).unwrap();
+    assert_eq!(months(&late), ["2023-11 1 false", "2023-12 2 true"]);
+}
