@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use quorate_app::nodes::Connection;
 use quorate_app::{Replica, TlsProfiles, upstream_secret};
 use quorate_core::{Revision, State, Upstream, UpstreamId};
 use quorate_radius::{AttributeType, Packet, ReceivedReply, Request, SharedSecret};
@@ -109,6 +110,16 @@ impl UpstreamClient {
     pub fn has_sent(&self, request: &Packet<'_>) -> bool {
         let mut states = request.all(AttributeType::PROXY_STATE);
         states.any(|state| state == marker(&self.replica.state()))
+    }
+
+    /// The servers of the upstreams that this node has used since their last change.
+    pub fn connections(&self) -> Vec<(UpstreamId, Vec<Connection>)> {
+        let (state, groups) = (self.replica.state(), self.groups.lock());
+        let used = state.upstreams().filter_map(|upstream| {
+            let group = groups.get(&upstream.id).filter(|it| it.revision == upstream.revision)?;
+            Some((upstream.id, group.servers.iter().map(Server::report).collect()))
+        });
+        used.collect()
     }
 
     fn group(&self, upstream: &Upstream) -> Option<Arc<Group>> {

@@ -5,6 +5,8 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use quorate_app::nodes;
+use quorate_message::Message;
 use quorate_outbound::{ConnectError, ConnectTimeout, connect, host_and_port, resolve};
 use quorate_radius::{ReceivedReply, Request, SharedSecret};
 use tokio::sync::Semaphore;
@@ -42,6 +44,7 @@ pub(crate) struct Server {
 struct Health {
     last_reply: Option<Instant>,
     dead_until: Option<Instant>,
+    last_failure: String,
 }
 
 impl Server {
@@ -90,6 +93,15 @@ impl Server {
         result
     }
 
+    pub(crate) fn report(&self) -> nodes::Connection {
+        let health = self.health.lock();
+        let problem = health.dead_until.map(|_| Message::verbatim(&health.last_failure));
+        nodes::Connection {
+            idle: health.last_reply.map(|at| at.elapsed()),
+            ..nodes::Connection::new(self.name.to_string(), health.last_reply.is_some(), problem)
+        }
+    }
+
     fn note_reply(&self, now: Instant) {
         let mut health = self.health.lock();
         health.last_reply = Some(now);
@@ -104,6 +116,7 @@ impl Server {
         if health.last_reply.is_some_and(|at| at > sent) {
             return;
         }
+        health.last_failure = error.to_string();
         if health.dead_until.replace(now + DEAD_FOR).is_none() {
             tracing::warn!(server = &*self.name, "an upstream server has failed: {error}");
         }

@@ -1,6 +1,7 @@
 //! The list of one kind of object. Filter, order and page are in its address.
 
-use super::{AnyKind, Kind, NEW, address, state};
+use super::condition::{self, Condition};
+use super::{AnyKind, Kind, NEW, address};
 use crate::prelude::*;
 use crate::{csv, limits};
 
@@ -28,37 +29,48 @@ impl List {
 /// An object as the reader sees it.
 struct Row {
     address: String,
-    is_enabled: bool,
-    /// The name, the kind's own columns, and the state.
-    cells: Vec<String>,
+    /// The name, the kind's own columns, the last use if the kind has one, and the status.
+    cells: Vec<Text>,
+    tone: Tone,
 }
 
 impl Row {
-    fn of<K: ConfiguredObject>(kind: &Kind<K>, visit: &Visit, object: &K) -> Self {
-        let own = kind.columns.iter().map(|column| column.1(visit, object));
-        let (name, state) = (object.name().text(), state(object.is_enabled()).1);
-        let cells = [name].into_iter().chain(own).chain([state]);
-        Self {
-            address: address::<K>(object.id()),
-            is_enabled: object.is_enabled(),
-            cells: cells.map(|cell| cell.read_by(&visit.reader)).collect(),
-        }
+    fn of<K: ConfiguredObject>(kind: &Kind<K>, visit: &Visit, object: &K, condition: Condition) -> Self {
+        let Badge(tone, status) = condition.status;
+        let mut cells = vec![object.name().text()];
+        cells.extend(kind.columns.iter().map(|column| column.1(visit, object)));
+        cells.extend(condition::tracks_use(kind.stored).then(|| condition.used_ms.map_or("–".text(), Text::Ago)));
+        cells.push(status);
+        let address = address::<K>(object.id());
+        Self { address, cells, tone }
     }
 
     fn html(&self) -> Vec<Html> {
+        let last = self.cells.len() - 1;
         let name = Link::new(&self.cells[0], &self.address).html();
-        let own = self.cells[1..self.cells.len() - 1].iter().map(IntoHtml::html);
-        let state = state(self.is_enabled).html();
-        [name].into_iter().chain(own).chain([state]).collect()
+        let own = self.cells[1..last].iter().map(IntoHtml::html);
+        let status = Badge(self.tone, self.cells[last].clone()).html();
+        [name].into_iter().chain(own).chain([status]).collect()
+    }
+
+    /// The cells as plain text, with times in a form that can be sorted.
+    fn plain(&self, visit: &Visit) -> impl Iterator<Item = String> {
+        self.cells.iter().map(|cell| match cell {
+            Text::Ago(at_ms) => visit.reader.format(*at_ms, "%Y-%m-%d %H:%M:%S"),
+            _ => cell.read_by(&visit.reader),
+        })
     }
 }
 
 pub(super) async fn show<K: ConfiguredObject>(kind: &Kind<K>, visit: Visit) -> Outcome {
     let objects = visit.api(K::LIST).all().await?;
-    let own = kind.columns.iter().map(|column| column.0.clone());
-    let columns = [t("Name")].into_iter().chain(own).chain([t("Status")]).collect();
-    let rows = objects.iter().map(|object| Row::of(kind, &visit, object)).collect();
-    respond(kind, &visit, columns, rows)
+    let conditions = condition::of(&visit, kind.stored, &objects).await?;
+    let mut columns = vec![t("Name")];
+    columns.extend(kind.columns.iter().map(|column| column.0.clone()));
+    columns.extend(condition::tracks_use(kind.stored).then(|| t("Last used")));
+    columns.push(t("Status"));
+    let row = |(object, condition)| Row::of(kind, &visit, object, condition);
+    respond(kind, &visit, columns, objects.iter().zip(conditions).map(row).collect())
 }
 
 fn respond(kind: &dyn AnyKind, visit: &Visit, columns: Vec<Text>, all: Vec<Row>) -> Outcome {
@@ -66,15 +78,20 @@ fn respond(kind: &dyn AnyKind, visit: &Visit, columns: Vec<Text>, all: Vec<Row>)
     let rows = matching(visit, all);
     if visit.query.has("csv") {
         let mut file = csv::begin(&columns, &visit.reader);
-        rows.iter().for_each(|row| csv::line(&mut file, &row.cells));
+        rows.iter().for_each(|row| csv::line(&mut file, row.plain(visit)));
         return Ok(csv::download(&path[1..], file));
     }
     let last_page = rows.len().div_ceil(limits::OBJECTS_PER_PAGE).max(1);
     let page = visit.query.get("page").parse().unwrap_or(1).clamp(1, last_page);
     let shown = rows.chunks(limits::OBJECTS_PER_PAGE).nth(page - 1).unwrap_or_default();
     let table = Table::new(columns.clone(), shown.iter().map(Row::html));
+    let may_add = visit.may(kind.stored().permission());
+    let advice = match may_add {
+        true => t("This list is empty. To get started, select “{button}”.").with("button", &titles.add),
+        false => t("This list is empty. Ask an administrator if you need an entry here."),
+    };
     let list = match is_empty {
-        true => table.html(),
+        true => table.or(advice).html(),
         false => Html::of(List {
             path,
             query: visit.query.clone(),
@@ -85,15 +102,15 @@ fn respond(kind: &dyn AnyKind, visit: &Visit, columns: Vec<Text>, all: Vec<Row>)
         }),
     };
     let add = Link::new(&titles.add, format!("{path}/{NEW}")).class("button primary");
-    let add = add.only_if(visit.may(kind.stored().permission()));
+    let add = add.only_if(may_add);
     visit.show(Page::new(&titles.list).lead(&titles.lead).action(add).part(list))
 }
 
 fn matching(visit: &Visit, mut rows: Vec<Row>) -> Vec<Row> {
     let wanted = visit.query.get("filter").trim().to_lowercase();
-    rows.retain(|row| row.cells.iter().any(|cell| cell.to_lowercase().contains(&wanted)));
+    rows.retain(|row| row.plain(visit).any(|cell| cell.to_lowercase().contains(&wanted)));
     if let Ok(column) = visit.query.get("sort").parse::<usize>() {
-        rows.sort_by_cached_key(|row| row.cells.get(column).map(|cell| natural_order(cell)));
+        rows.sort_by_cached_key(|row| row.plain(visit).nth(column).map(|cell| natural_order(&cell)));
     }
     rows
 }

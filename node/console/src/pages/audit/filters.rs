@@ -8,6 +8,7 @@ use quorate_ui::{trouble, words};
 use strum::IntoEnumIterator;
 
 use super::kinds;
+use super::presets::{self, Preset};
 use crate::pages::ratings;
 use crate::prelude::*;
 
@@ -16,6 +17,7 @@ use crate::prelude::*;
 pub(super) struct Filters {
     /// The filters that are set, and nothing else.
     pub(super) query: Values,
+    presets: Vec<(Text, Vec<Preset>)>,
     fields: Vec<Filter>,
     problems: Vec<Notice>,
 }
@@ -53,6 +55,7 @@ impl Filters {
         }
         filters.moment(visit, "since", t("Since"));
         filters.moment(visit, "until", t("Until"));
+        filters.presets = presets::groups(visit, &filters.query);
         filters
     }
 

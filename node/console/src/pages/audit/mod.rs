@@ -5,6 +5,7 @@ mod export;
 mod filters;
 mod integrity;
 mod kinds;
+mod presets;
 mod record;
 mod settings;
 
