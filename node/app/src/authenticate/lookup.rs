@@ -45,12 +45,12 @@ impl Authenticator {
             Some(user)
                 if user.origin.is_none()
                     && typed.domain.is_empty()
-                    && bypasses_directory(&state, login, Some(&user)) =>
+                    && self.bypasses_directory(&state, login, Some(&user)) =>
             {
                 self.rule_out_namesake(&state, login, &user).await
             }
             Some(user) if user.enabled => self.read_again(&state, login, &user).await,
-            None if bypasses_directory(&state, login, None) => self.read_newcomer(login).await,
+            None if self.bypasses_directory(&state, login, None) => self.read_newcomer(login).await,
             Some(_) | None => Ok(()),
         }
     }
@@ -139,7 +139,7 @@ impl Authenticator {
         };
         let ages = self.ages_of_groups(state, login, directory, user);
         let is_due = ages.is_some_and(|(age, most)| age >= most.min(limits::GROUPS_READ_AFTER));
-        if user.is_active() && !is_due && !bypasses_directory(state, login, Some(user)) {
+        if user.is_active() && !is_due && !self.bypasses_directory(state, login, Some(user)) {
             return Ok(());
         }
         let is_too_old = ages.is_some_and(|(age, most)| age >= most) && state.level() >= Level::THIRD;
@@ -196,6 +196,17 @@ impl Authenticator {
         Some((age_ms.map_or(Duration::MAX, Duration::from_millis), most))
     }
 
+    /// Whether a resumed session, a certificate or an upstream takes the place of the directory's password check.
+    fn bypasses_directory(&self, state: &State, login: &Login, user: Option<&User>) -> bool {
+        let options = login.client.radius();
+        let has_upstream = options.password_upstream.or(options.migration_upstream).is_some();
+        // With the location, because a rule about places can choose the application.
+        let plan = || login::plan_for(state, &self.rated(state, login), user);
+        let is_bypass = |plan: Plan| plan.has_certificate || plan.upstream.is_some();
+        resumed(state, login).is_some()
+            || ((has_upstream || login.request.network.is_some()) && plan().is_some_and(is_bypass))
+    }
+
     fn may_look_up(&self, state: &State, login: &Login, user: Option<&User>) -> bool {
         !is_blocked(state, login, user) && self.may_guess_at_directory(login)
     }
@@ -224,12 +235,6 @@ impl Authenticator {
         }
         reads.insert(user, (directory.revision, self.deps.now_ms()));
     }
-}
-
-fn bypasses_directory(state: &State, login: &Login, user: Option<&User>) -> bool {
-    let is_bypass = |plan: Plan| plan.has_certificate || plan.upstream.is_some();
-    resumed(state, login).is_some()
-        || (login.client.radius.is_some() && login::plan_for(state, &login.request, user).is_some_and(is_bypass))
 }
 
 /// The proof of the TLS session that the login resumes.
