@@ -59,7 +59,6 @@ fn the_tour_of_the_readme() -> Result<()> {
     browser.click("Authenticator app")?;
     let seed = otp::seed_from_base32(&browser.texts(".shown code")?.concat().replace(' ', "")).context("no key")?;
     browser.fill("Code", &otp::code(&seed, otp::timestep()))?;
-    browser.click("Confirm")?;
     browser.see("Setup complete")?;
 
     // Markup in a name must reach the sample applications' pages as text.

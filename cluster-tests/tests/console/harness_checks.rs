@@ -58,7 +58,7 @@ fn sends_a_form(stage: &mut Stage) -> Result<()> {
     send()?;
     stage.press(&format!("{TAB}typed{ENTER}"))?;
     assert!(stage.path()?.contains("name=typed"));
-    Ok(())
+    stage.took(2)
 }
 
 fn show(stage: &Stage, body: &str) -> Result<()> {

@@ -48,7 +48,7 @@ fn life(stage: &mut Stage) -> Result<()> {
     stage.steps();
     stage.click("Use a passkey")?;
     stage.see("Your passkeys")?;
-    ensure!(stage.steps() == 1, "unlocking the device is the second step");
+    stage.took(2)?;
 
     stage.fill("Name", "Laptop")?;
     stage.click("Rename")?;

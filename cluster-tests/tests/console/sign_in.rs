@@ -48,6 +48,10 @@ fn password_and_code(stage: &mut Stage) -> Result<()> {
     stage.inspect("sign-in")?;
     let fields = stage.texts("[autocomplete=username], [autocomplete=current-password]")?;
     ensure!(fields.len() == 2);
+    for hidden in [0, 1] {
+        stage.click("Show password")?;
+        ensure!(stage.texts("[type=password]")?.len() == hidden);
+    }
     stage.keyboard_only();
     enter(stage, &ines.name, PASSWORD)?;
     ensure!(stage.texts("[autocomplete=one-time-code]")?.len() == 1);
@@ -63,8 +67,10 @@ fn password_and_code(stage: &mut Stage) -> Result<()> {
     enter(stage, &ines.name, PASSWORD)?;
     answer(stage, "Code", &code)?;
     stage.see("Each code works only once")?;
-    ensure!(stage.value("User name")? == ines.name);
-    stage.inspect_layout("sign-in-refused")
+    stage.inspect_layout("sign-in-refused")?;
+    stage.reload()?;
+    answer(stage, "Code", &ines.code())?;
+    stage.see("Signed in as ines.duarte")
 }
 
 fn refusals(stage: &mut Stage) -> Result<()> {
@@ -120,7 +126,7 @@ fn newcomer(stage: &mut Stage) -> Result<()> {
     let key = stage.texts(".shown code")?.concat().replace(' ', "");
     let seed = otp::seed_from_base32(&key).context("no key is shown")?;
     answer(stage, "Code", &otp::wrong_code(&seed, 0))?;
-    ensure!(stage.href("Open in the app")?.contains(&key));
+    ensure!(stage.href("Open in app")?.contains(&key));
     stage.inspect("sign-in-enrol")?;
     answer(stage, "Code", &otp::code(&seed, otp::timestep()))?;
     api.patch(application, &json!({"enrolment": "off"}))?;

@@ -259,6 +259,12 @@ pub const SYNC_BYTES_PER_COMMAND: usize = 128 * 1024;
 /// of a log entry.
 pub const GROUP_BYTES_PER_USER: usize = 104 * 1024;
 
+/// Groups in the result of one search: more than an object can name, and few enough for a list of options.
+pub const GROUPS_PER_SEARCH: usize = 200;
+
+/// Searches for groups that a node sends to directories at a time. They share their connections with logins.
+pub const GROUP_SEARCHES: usize = 2;
+
 /// Time limit for what a login asks a directory before anything is checked. It leaves time for the password check, and
 /// a NAS does not give up that soon.
 pub const DIRECTORY_LOOKUP: Duration = Duration::from_secs(2);
@@ -391,6 +397,30 @@ pub const BULK_STEP: Duration = Duration::from_millis(800);
 /// How long a bulk action may rest between two steps, in ms: enough to read a long preview, or to hand out codes.
 pub const BULK_IDLE_MS: u64 = 3_600_000;
 
+/// How often a node checks whether it has become the leader, which sends reminders.
+pub const REMINDER_POLL: Duration = Duration::from_secs(1);
+
+/// The pause between two rounds of reminders. Each round looks at all tokens.
+pub const REMINDER_PAUSE: Duration = Duration::from_secs(60);
+
+/// Reminders in one round. Exchange Online accepts 30 emails a minute, and login codes need some of them.
+pub const REMINDERS_PER_ROUND: usize = 20;
+
+/// Consecutive failed reminders that suggest an outage, rather than a wrong address.
+pub const REMINDER_FAILURES: usize = 3;
+
+/// The pause after them, so that an outage does not use up everyone's reminders.
+pub const REMINDER_BACKOFF: Duration = Duration::from_secs(3_600);
+
+/// Users whose unfinished login a node remembers at least. It keeps at most twice as many, in about 15 MB.
+pub const UNFINISHED_LOGINS: usize = 50_000;
+
+/// How long the helpdesk's page waits for a directory. The page must also load quickly during an outage.
+pub const DIAGNOSIS_DEADLINE: Duration = Duration::from_millis(200);
+
+/// For how long a login or a failed message can be what a caller is calling about, in ms.
+pub const DIAGNOSIS_RECENT_MS: u64 = 30 * 60_000;
+
 /// Invitations that are emailed at once. Mail servers limit connections, and login codes need some too.
 pub const INVITATIONS_AT_ONCE: usize = 4;
 
@@ -522,6 +552,9 @@ pub const NAME_CHARS_BARRED: usize = 3;
 /// more.
 pub const COMMON_PASSWORD_EXTRAS: usize = 6;
 
+/// The different characters that a passphrase must have. Any four ordinary words have more.
+pub const PASSPHRASE_DIFFERENT_CHARS: usize = 8;
+
 /// The part of a login's time that is reserved when a directory does not answer but a password is remembered: for a
 /// queued Argon2id and the verdict.
 pub const RECALL_RESERVE: Duration = Duration::from_secs(3);
@@ -600,6 +633,12 @@ pub const NOTICES_WAITING: usize = 500;
 /// The pause after each notice. Providers commonly accept one message per second, and login codes need their share.
 pub const NOTICE_PAUSE: Duration = Duration::from_secs(3);
 
+/// Up to this many waiting notices of changed passwords and factors are sent without a pause. More are a bulk action.
+pub const NOTICES_WITHOUT_PAUSE: usize = 10;
+
+/// How long a change to a password or factor waits for this node to catch up, in order to prepare its notices.
+pub const NOTICE_BARRIER: Duration = Duration::from_secs(1);
+
 /// Notices of a login from a new place that one node sends to one user in a day: enough for a flight with stopovers.
 pub const NEW_PLACE_NOTICES_PER_USER: usize = 3;
 
@@ -663,3 +702,18 @@ pub const AGENT_VERSION_BYTES: usize = 64;
 
 /// Lifetime of a machine token. Tokens stay in deployment scripts, which should be renewed at least once a year.
 pub const MACHINE_TOKEN_LIFETIME_S_MAX: u64 = 366 * 86_400;
+
+/// Further tries at a code in one sign-in. Malformed codes do not count towards a lock, but each spends a conversation.
+pub const CODE_RETRIES: u8 = 10;
+
+/// Bytes of the large pages that a node holds for Back and reload: about 2,000 long forms.
+pub const HELD_PAGES_BYTES: usize = 16 << 20;
+
+/// How long Back and reload show the result of a form, in ms: as long as any challenge can be answered.
+pub const KEPT_PAGE_MS: u64 = quorate_core::limits::CHALLENGE_MS_MAX;
+
+/// Bytes of the changes of one configuration file. They are one command, whose log entry also needs room for its header.
+pub const STAGED_BYTES: usize = quorate_core::limits::COMMAND_BYTES - 1024;
+
+/// A name, path or URL in the cluster's settings. S3 allows keys of this length.
+pub const SETTING_BYTES: usize = 1_024;

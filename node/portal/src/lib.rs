@@ -25,7 +25,7 @@ use std::sync::Arc;
 use axum::Router;
 use axum::middleware::from_fn_with_state;
 use quorate_ui::routes::{Host, Routes};
-use quorate_ui::{Services, branding, captcha, language, passkeys, protect, sign_in};
+use quorate_ui::{Services, branding, captcha, language, passkeys, protect, recovery_codes, sign_in};
 
 /// The pages of portals, for [`quorate_web::Web::with_portals`].
 pub fn router(services: &Arc<Services>) -> Router {
@@ -51,6 +51,7 @@ fn host(services: &Arc<Services>) -> Host {
     Host {
         services: services.clone(),
         frame: Arc::new(frame::PortalFrame),
+        nodes: None,
     }
 }
 
@@ -61,6 +62,7 @@ fn routes() -> Routes {
         .own_dangerous(passkeys::PAGE, passkeys::add);
     routes = passkeys::routes(routes);
     routes = captcha::routes(routes);
+    routes = recovery_codes::routes(routes);
     routes = app::routes(routes);
     routes = enrol::routes(routes);
     routes = me::routes(routes);

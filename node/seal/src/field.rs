@@ -65,6 +65,16 @@ pub enum Field {
     TlsProfileKey = 160,
     /// The shared secret of an upstream RADIUS server.
     UpstreamSecret = 161,
+    /// The URL or the signing secret of a webhook for alerts.
+    Webhook = 150,
+    /// The key of the client certificate for a syslog server.
+    SyslogKey = 151,
+    /// The secret key for backups to S3. There is only one, and its record is 0, as for the next two.
+    S3Secret = 165,
+    /// The private key of the uploaded HTTPS certificate.
+    HttpsKey = 166,
+    /// The key of the external account for ACME.
+    AcmeKey = 167,
     /// A secret value of a reply rule.
     ReplySecret = 169,
     /// The puzzle of a proof of work; the record is its CAPTCHA profile.
@@ -73,6 +83,8 @@ pub enum Field {
     Link = 100,
     /// A sign-in to the console that waits for an answer.
     SignIn = 45,
+    /// A page that a browser keeps for Back and reload; the record is the client of its console or portal.
+    KeptPage = 185,
     /// The verifier of a password that the user's directory accepted, for outages of the directory.
     RememberedPassword = 42,
     /// The verifier of a password that was recently set in the user's directory.
@@ -109,6 +121,7 @@ impl Field {
             | Field::Link
             | Field::PasswordReset
             | Field::BulkJob
+            | Field::KeptPage
             | Field::CaptchaPuzzle
             | Field::TlsSession
             | Field::SignIn => true,
@@ -124,6 +137,11 @@ impl Field {
             | Field::AddressSourceUrl
             | Field::TlsProfileKey
             | Field::UpstreamSecret
+            | Field::Webhook
+            | Field::SyslogKey
+            | Field::S3Secret
+            | Field::HttpsKey
+            | Field::AcmeKey
             | Field::ReplySecret
             | Field::SigningKey
             | Field::RememberedPassword

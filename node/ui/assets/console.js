@@ -88,6 +88,17 @@ addEventListener("change", async ({ target }) => {
   if (area instanceof HTMLTextAreaElement && texts.some(Boolean)) area.value = texts.join("\n");
 });
 
+// If this page answers a form and was too large to keep, Back and reload now open its address without the form.
+history.replaceState(history.state, "", location.href);
+
+const languages = document.querySelector("details.languages");
+document.addEventListener("click", ({ target }) => {
+  if (target instanceof Node && !languages?.contains(target)) languages?.removeAttribute("open");
+});
+document.addEventListener("keydown", ({ key }) => {
+  if (key === "Escape") languages?.removeAttribute("open");
+});
+
 const atOnce = document.querySelector("button.at-once");
 if (atOnce instanceof HTMLButtonElement) atOnce.click();
 

@@ -16,7 +16,7 @@ use zeroize::Zeroizing;
 use crate::limits::{self, UPLOAD_EXCESS_BYTES};
 use crate::parts::HiddenFields;
 use crate::text::{Language, Reader};
-use crate::{Bundle, Frame, Refused, protect};
+use crate::{Bundle, Frame, Refused, kept, protect};
 
 /// What a browser asks for.
 pub struct Browser {
@@ -49,6 +49,7 @@ impl Browser {
     /// The request without its form.
     pub async fn of(parts: &mut Parts, bundle: &'static Bundle, frame: Arc<dyn Frame>, now_ms: u64) -> Self {
         let segments = RawPathParams::from_request_parts(parts, &()).await;
+        let (address, _) = kept::split(parts.uri.path_and_query().map_or("/", |all| all.as_str()));
         Self {
             reader: Reader::of(bundle, &parts.headers, now_ms),
             appearance: Arc::default(),
@@ -57,7 +58,7 @@ impl Browser {
                 Some(Peer::Tls(address)) => address.ip(),
                 _ => Ipv6Addr::UNSPECIFIED.into(),
             },
-            address: protect::local(parts.uri.path_and_query().map_or("/", |all| all.as_str())).to_owned(),
+            address: protect::local(address).to_owned(),
             is_post: !parts.method.is_safe(),
             query: Values::parse(parts.uri.query().unwrap_or_default().as_bytes()),
             form: Values::default(),
@@ -158,6 +159,10 @@ impl Browser {
         protect::cookie(&self.headers, name)
     }
 
+    pub(crate) fn cookies(&self) -> impl Iterator<Item = (&str, &str)> {
+        protect::cookies(&self.headers)
+    }
+
     /// The languages that the visitor can choose.
     pub fn languages(&self) -> Vec<Language> {
         Language::offered(&self.appearance)
@@ -179,7 +184,7 @@ impl Browser {
 }
 
 fn referrer(headers: &HeaderMap) -> Option<Url> {
-    let url = Url::parse(protect::header_text(headers, "referer")).ok()?;
+    let url = Url::parse(kept::split(protect::header_text(headers, "referer")).0).ok()?;
     (url.scheme() == "https").then_some(url)
 }
 

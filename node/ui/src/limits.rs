@@ -38,3 +38,16 @@ pub(crate) const KEPT_SIGN_IN_S: u32 = 3_600;
 
 /// How long the device cookie is kept after a sign-in, in seconds: as long as the risk history knows the device.
 pub const DEVICE_COOKIE_S: u32 = (quorate_core::limits::RISK_HISTORY_MS / 1_000) as u32;
+
+/// Bytes of the cookies and the address in the redirect to a kept page. By default, nginx accepts 4,096 bytes of
+/// response headers, and the other headers need the rest.
+pub(crate) const KEPT_REDIRECT_BYTES: usize = 3_200;
+
+/// Bytes of all kept pages of a browser. By default, nginx and Apache accept 8 KiB for all cookies together.
+pub(crate) const KEPT_PAGES_BYTES: usize = 5_000;
+
+/// Cookies with kept pages that are read from one request: more than fit into [`KEPT_PAGES_BYTES`].
+pub(crate) const KEPT_COOKIES: usize = 16;
+
+/// Bytes of markup above which a page is not kept. Only a bulk action on many thousands of rows is larger.
+pub(crate) const KEPT_MARKUP_BYTES: usize = 256 * 1024;

@@ -93,25 +93,39 @@ pub(crate) fn header_text<'a>(headers: &'a HeaderMap, name: &str) -> &'a str {
 
 /// The value of a cookie. By its prefix, browsers let no other host set it.
 pub fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
+    cookies(headers).find_map(|(other, value)| (other == name).then_some(value))
+}
+
+/// The names and values of all such cookies.
+pub(crate) fn cookies(headers: &HeaderMap) -> impl Iterator<Item = (&str, &str)> {
     // Split as bytes: the cookie of another application in the same domain need not be ASCII.
     let lines = headers.get_all(header::COOKIE).into_iter();
     let pairs = lines.flat_map(|line| line.as_bytes().split(|byte| *byte == b';'));
+    pairs.filter_map(|pair| {
+        str::from_utf8(pair)
+            .ok()?
+            .trim()
+            .strip_prefix("__Host-")?
+            .split_once('=')
+    })
+}
+
+/// The value that a response gives to a cookie.
+pub(crate) fn cookie_set_by<'a>(response: &'a Response, name: &str) -> Option<&'a str> {
     let start = format!("__Host-{name}=");
-    let mut pairs = pairs.filter_map(|pair| str::from_utf8(pair).ok());
-    pairs.find_map(|pair| pair.trim().strip_prefix(&start))
+    let mut lines = response.headers().get_all(header::SET_COOKIE).into_iter();
+    lines.find_map(|line| line.to_str().ok()?.strip_prefix(&start)?.split(';').next())
 }
 
 /// Sets a cookie, unless the response already does. Without a lifetime it ends with the browser; 0 removes it.
 /// Lifetimes are relative, so the browser's clock may be wrong.
 pub fn set_cookie(response: &mut Response, name: &str, value: &str, lifetime_s: Option<u32>) {
-    let start = format!("__Host-{name}=");
-    let mut lines = response.headers().get_all(header::SET_COOKIE).into_iter();
-    if lines.any(|line| line.as_bytes().starts_with(start.as_bytes())) || value.contains(';') {
+    if cookie_set_by(response, name).is_some() || value.contains(';') {
         return;
     }
     let lifetime = lifetime_s.map_or(String::new(), |seconds| format!("; Max-Age={seconds}"));
     // Lax, so that a link in a mail or a ticket opens its page; no GET changes anything.
-    if let Ok(line) = format!("{start}{value}; Path=/; Secure; HttpOnly; SameSite=Lax{lifetime}").parse() {
+    if let Ok(line) = format!("__Host-{name}={value}; Path=/; Secure; HttpOnly; SameSite=Lax{lifetime}").parse() {
         response.headers_mut().append(header::SET_COOKIE, line);
     }
 }

@@ -16,6 +16,7 @@ use std::{pin::Pin, sync::Arc};
 use axum::Router;
 use axum::extract::{Request, State};
 use axum::http::{StatusCode, request::Parts};
+use axum::middleware::from_fn_with_state;
 use axum::response::IntoResponse;
 use axum::routing::{MethodFilter, MethodRouter, on};
 use quorate_app::{FormRefused, Session, SessionRefused};
@@ -25,7 +26,7 @@ use quorate_web::Caller;
 use crate::layout::FORM_TOKEN;
 use crate::pages::{sign_in, trouble, trouble::Held};
 use crate::prelude::*;
-use crate::{Frame, protect};
+use crate::{Frame, kept, protect};
 
 /// The result of a handler.
 pub type Outcome = Result<Response, Refused>;
@@ -73,6 +74,8 @@ pub struct Gate {
 pub struct Host {
     pub services: Arc<Services>,
     pub frame: Arc<dyn Frame>,
+    /// Holds pages that are too large for a cookie. Portals have none, so that users cannot fill its memory.
+    pub nodes: Option<Arc<quorate_app::nodes::Nodes>>,
 }
 
 impl Host {
@@ -144,7 +147,10 @@ impl Routes {
     }
 
     pub fn finish(self, host: &Host) -> Router {
-        self.0.method_not_allowed_fallback(trouble::up).with_state(host.clone())
+        let routes = self.0.method_not_allowed_fallback(trouble::up);
+        routes
+            .layer(from_fn_with_state(host.clone(), kept::layer))
+            .with_state(host.clone())
     }
 }
 
@@ -227,6 +233,12 @@ pub async fn resume_at(services: &Services, browser: &Browser, client: ClientId)
 }
 
 fn without_session(services: &Services, browser: &Browser, refused: SessionRefused) -> Response {
+    if refused == SessionRefused::NoQuorum
+        && !browser.is_post
+        && let Some(response) = browser.frame.without_quorum(browser)
+    {
+        return response;
+    }
     match refused {
         // The page stays as it is, with whatever is typed in it, and says that it is no longer updated.
         _ if browser.is_live() => (StatusCode::NO_CONTENT, [("hx-trigger", "interrupted")]).into_response(),

@@ -1,4 +1,7 @@
-//! What a person does on a page. A click, a filled field and a choice count as one step each.
+//! What a user does on a page, and how many steps that takes.
+//!
+//! Every click, tap, filled field, scan, device unlock and submit is one step, and so is a path through the menu. Moving
+//! the focus is none. [`Browser::open`] is not counted, so a job may use it only to reach its start.
 
 use std::path::Path;
 
@@ -10,6 +13,7 @@ use super::{Browser, webdriver::string};
 
 pub const TAB: &str = "\u{e004}";
 pub const ENTER: &str = "\u{e007}";
+const ARROW_DOWN: &str = "\u{e015}";
 const BACKSPACE: &str = "\u{e003}";
 
 const CONTROLS: &str = "a[href], button, summary, input[type=submit], input[type=checkbox], input[type=radio]";
@@ -29,9 +33,44 @@ impl Browser {
         self.steps.take()
     }
 
+    /// Fails unless exactly this many steps were taken since they were last read.
+    pub fn took(&self, expected: u32) -> Result<()> {
+        let taken = self.steps();
+        ensure!(taken == expected, "the job took {taken} steps instead of {expected}");
+        Ok(())
+    }
+
+    pub(super) fn count(&self, steps: u32) {
+        self.steps.set(self.steps.get() + steps);
+    }
+
+    /// Clicks a link in a message.
+    pub fn follow(&self, url: &str) -> Result<()> {
+        self.count(1);
+        self.open(url)
+    }
+
+    /// Scans the QR code of an enrolment, and returns the link that the page offers with it.
+    pub fn scan(&self) -> Result<String> {
+        self.count(1);
+        let link = self.href("Open in app")?;
+        ensure!(self.texts(".qr-code")?.len() == 1, "the page has no QR code");
+        Ok(link)
+    }
+
     /// Clicks a link, a button, a summary, a checkbox or a radio button.
     pub fn click(&self, label: &str) -> Result<()> {
         self.click_in("", label)
+    }
+
+    /// Opens a page by its section in the menu and its tab. A menu path is one step.
+    pub fn menu(&self, section: &str, tab: &str) -> Result<()> {
+        let before = self.steps.get();
+        for (links, label) in [("#menu a", section), ("#section a", tab)] {
+            self.operate(&self.step_to(links, label, "")?)?;
+        }
+        self.steps.set(before + 1);
+        Ok(())
     }
 
     /// Clicks a button that asks for confirmation, and confirms. These are two steps.
@@ -42,7 +81,11 @@ impl Browser {
 
     /// Clicks the control that is nearest to the text `near`, such as the name in a row.
     pub fn click_in(&self, near: &str, label: &str) -> Result<()> {
-        let control = self.step_to(CONTROLS, label, near)?;
+        self.operate(&self.step_to(CONTROLS, label, near)?)
+    }
+
+    fn operate(&self, control: &Value) -> Result<()> {
+        self.count((self.call("needsUnlock", json!([control]))? == true).into());
         if self.keyboard_only.get() {
             self.strike(&string(&self.call("keyFor", json!([control]))?)?)?;
         } else {
@@ -65,7 +108,8 @@ impl Browser {
         match text {
             "" => self.strike(BACKSPACE),
             _ => self.devtools("Input.insertText", json!({"text": text})).map(drop),
-        }
+        }?;
+        self.settle()
     }
 
     /// Chooses an option of a list.
@@ -73,10 +117,35 @@ impl Browser {
         let list = self.step_to("select", label, "")?;
         let option = self.call("option", json!([list, option]))?;
         if self.keyboard_only.get() {
-            return self.press(&string(&self.script("return arguments[0].text", json!([option]))?)?);
+            self.strike(&string(&self.script("return arguments[0].text", json!([option]))?)?)?;
+            // Typing in a long list opens its search.
+            if !self.texts(".dropdown:popover-open")?.is_empty() {
+                self.strike(ENTER)?;
+            }
+        } else {
+            self.on(&option, "click", json!({}))?;
         }
-        self.on(&option, "click", json!({}))?;
         self.settle()
+    }
+
+    /// Searches for a text in a picker, and picks one of the options that it finds. These are two steps.
+    pub fn pick(&self, label: &str, text: &str, option: &str) -> Result<()> {
+        self.fill(label, text)?;
+        self.count(1);
+        wait::until_true("the search", limits::PAGE, || {
+            Ok(self.texts(".dropdown:popover-open > p")? != ["…"])
+        })?;
+        let (element, _) = self.approach("[role=option]", option, "")?;
+        if !self.keyboard_only.get() {
+            return self.on(&element, "click", json!({}));
+        }
+        for _ in 0..TAB_STOPS {
+            if self.texts("[role=option][aria-selected]")? == [option] {
+                return self.strike(ENTER);
+            }
+            self.strike(ARROW_DOWN)?;
+        }
+        bail!("the keyboard does not reach {option:?}")
     }
 
     pub fn upload(&self, label: &str, file: &Path) -> Result<()> {
@@ -84,8 +153,11 @@ impl Browser {
         self.on(&field, "value", json!({"text": file.canonicalize()?}))
     }
 
-    /// Presses keys, wherever the focus is.
+    /// Presses keys, wherever the focus is. The text for each field is a step, and so is Enter.
     pub fn press(&self, keys: &str) -> Result<()> {
+        let texts = keys.split(TAB).flat_map(|keys| keys.split(ENTER));
+        let steps = texts.filter(|text| !text.is_empty()).chain(keys.matches(ENTER));
+        self.count(steps.count().try_into()?);
         self.strike(keys.trim_end_matches(ENTER))?;
         if keys.ends_with(ENTER) {
             self.call("anticipate", json!([]))?;
@@ -111,7 +183,7 @@ impl Browser {
 
     fn step_to(&self, selector: &str, label: &str, near: &str) -> Result<Value> {
         let (element, mut next) = self.approach(selector, label, near)?;
-        self.steps.set(self.steps.get() + 1);
+        self.count(1);
         if !self.keyboard_only.get() {
             return Ok(element);
         }

@@ -15,7 +15,9 @@ const WCAG_22_AA: &[&str] = &["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag2
 const COLOURS: &[&str] = &["color-contrast", "link-in-text-block"];
 
 const DESKTOP_PX: u64 = 1280;
+/// The narrowest screen that must work.
 const PHONE_PX: u64 = 320;
+const USUAL_PHONE_PX: u64 = 360;
 const TARGET_PX: u64 = 44;
 const WINDOW_HEIGHT_PX: u64 = 800;
 /// The rest of a longer page is more rows of the same list.
@@ -25,6 +27,7 @@ impl Browser {
     /// Checks WCAG 2.2 AA in light and dark, and the layout. Scripts must be on.
     pub fn inspect(&self, name: &str) -> Result<()> {
         let mut findings = self.violations(name)?;
+        findings.extend(self.broken_words(name)?);
         findings.extend(self.inspect_layout(name).err().map(|error| error.to_string()));
         ensure!(findings.is_empty(), "{name}: {}", findings.join("\n"));
         Ok(())
@@ -32,21 +35,33 @@ impl Browser {
 
     /// The same for a page of a portal, on a phone, where targets must be large too. Flaws fail the scenario at its end.
     pub fn look(&self, name: &str) -> Result<()> {
+        let mut findings = self.broken_words(name)?;
         self.resize(PHONE_PX, WINDOW_HEIGHT_PX)?;
-        let mut findings = self.violations(name)?;
+        findings.extend(self.violations(name)?);
         findings.extend(self.findings("overflow", json!([]))?);
         findings.extend(self.findings("overflowInOtherLanguages", json!([]))?);
         findings.extend(self.findings("smallTargets", json!([TARGET_PX]))?);
         self.flaws
             .borrow_mut()
             .extend(findings.iter().map(|finding| format!("{name}: {finding}")));
-        self.screenshot(name)
+        Ok(())
     }
 
     /// Gives this tab a phone's screen, and has paths lead to this origin.
     pub fn as_phone_at(&self, origin: &str) -> Result<()> {
         self.origin.replace(origin.to_owned());
         self.resize(PHONE_PX, WINDOW_HEIGHT_PX)
+    }
+
+    /// Finds split words on a phone and a desktop, and takes a screenshot of each.
+    fn broken_words(&self, name: &str) -> Result<Vec<String>> {
+        let mut findings = Vec::new();
+        for width_px in [USUAL_PHONE_PX, DESKTOP_PX] {
+            self.resize(width_px, WINDOW_HEIGHT_PX)?;
+            findings.extend(self.findings("brokenWords", json!([]))?);
+            self.screenshot(&format!("{name}-{width_px}"))?;
+        }
+        Ok(findings)
     }
 
     fn violations(&self, name: &str) -> Result<Vec<String>> {
@@ -67,10 +82,9 @@ impl Browser {
     /// Checks that the page does not scroll sideways on a phone or a desktop.
     pub fn inspect_layout(&self, name: &str) -> Result<()> {
         let mut findings = Vec::new();
-        for (width_px, suffix) in [(PHONE_PX, "-320"), (DESKTOP_PX, "")] {
+        for width_px in [PHONE_PX, DESKTOP_PX] {
             self.resize(width_px, WINDOW_HEIGHT_PX)?;
             findings.extend(self.findings("overflow", json!([]))?);
-            self.screenshot(&format!("{name}{suffix}"))?;
         }
         ensure!(findings.is_empty(), "{name}: {}", findings.join("\n"));
         Ok(())
@@ -89,7 +103,7 @@ impl Browser {
         self.screenshot(name)
     }
 
-    pub(super) fn screenshot(&self, name: &str) -> Result<()> {
+    pub fn screenshot(&self, name: &str) -> Result<()> {
         env::var_os("QUORATE_PICTURES").map_or(Ok(()), |folder| self.capture(folder.as_ref(), name, PICTURE_HEIGHT_PX))
     }
 

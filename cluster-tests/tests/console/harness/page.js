@@ -66,6 +66,9 @@ function prepare(field, value) {
   field.focus();
   field.select();
   if (document.activeElement !== field || field.readOnly) throw new Error(`${field.name} does not take text`);
+  const submitsItself = field.matches(".submits-itself *") && field.autocomplete === "one-time-code";
+  const mayLeave = submitsItself && matchMedia("(scripting: enabled)").matches;
+  document.isLeaving = mayLeave && !field.form.querySelector("details[open]") && /^ *(\d *){6}$/.test(value);
   return true;
 }
 
@@ -92,8 +95,13 @@ function keyFor(control) {
 // form is about to be sent is marked first. It stays only for a file, or if a script takes over the form.
 function anticipate(control = document.activeElement) {
   const sends = control.type === "submit" || control.matches("input:not([type=checkbox], [type=radio])");
-  const stays = /^(Download|Export)/.test(control.innerText) || control.closest("form.passkey, [hx-post]");
-  document.isLeaving = sends && !stays && control.form?.matches(":valid");
+  const stays = /^(Download|Export)/.test(control.innerText) || control.closest("form.passkey, [role=combobox][aria-expanded=true], [hx-post]");
+  document.isLeaving = sends && !stays && (control.formNoValidate || control.form?.matches(":valid"));
+}
+
+// The virtual authenticator answers at once, where a user would have to unlock the device.
+function needsUnlock(control) {
+  return control.matches("form[data-passkey] button");
 }
 
 function isSettled() {
@@ -116,7 +124,24 @@ function overflow() {
   return [`scrolls sideways at ${clientWidth} px, to ${scrollWidth} px: ${widest?.outerHTML.slice(0, 200)}`];
 }
 
-// The same from right to left, with every text 40 % longer. The page is left as it was.
+// Words of a usual length that are split over two lines.
+function brokenWords() {
+  const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  const [range, found] = [new Range(), []];
+  while (walker.nextNode()) {
+    const node = walker.currentNode;
+    if (node.parentElement.closest("code, pre, .unseen, thead")) continue;
+    for (const { 0: word, index } of node.data.matchAll(/(?<!\S)[\p{L}\d.]{2,20}(?!\S)/gu)) {
+      range.setStart(node, index);
+      range.setEnd(node, index + word.length);
+      const [first, ...others] = range.getClientRects();
+      if (others.some((box) => box.top > first.top + first.height / 2)) found.push(word);
+    }
+  }
+  return found.map((word) => `'${word}' is split over two lines at ${innerWidth} px`);
+}
+
+// The check for overflow from right to left, with every text 40 % longer. The page is left as it was.
 function overflowInOtherLanguages() {
   const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
   const [texts, direction] = [[], document.dir];

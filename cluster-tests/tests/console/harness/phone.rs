@@ -37,6 +37,7 @@ impl Phone {
         let clip = screen.script(frame, json!([]))?;
         let picture = screen.devtools("Page.captureScreenshot", json!({"clip": clip}))?;
         self.script("window.inSight = arguments[0]", json!([picture["data"]]))?;
+        self.count(1);
         self.click("Scan a QR code")
     }
 

@@ -41,11 +41,11 @@ fn link_in_browser(portal: &mut Portal) -> Result<()> {
     other.finish()?;
 
     portal.kill_a_node()?;
-    portal.open(&link)?;
+    portal.follow(&link)?;
     portal.look("link-opened")?;
     portal.click("Yes, sign in")?;
     portal.see("Sign out")?;
-    ensure!(portal.steps() == 4, "{} steps", portal.steps());
+    portal.took(5)?;
     portal.open(&link)?;
     portal.see("This link no longer works")?;
     portal.look("link-used")
@@ -94,13 +94,13 @@ fn manager(portal: &mut Portal) -> Result<()> {
     };
     let first = ask(portal)?;
     portal.look("approval-waiting")?;
-    approver.open(&first)?;
+    approver.follow(&first)?;
     approver.see("mona-app · register")?;
     approver.look("approval-asked")?;
     approver.click("Deny")?;
     approver.see("Sign-in denied")?;
     approver.look("approval-denied")?;
-    ensure!(approver.steps() == 1, "{} steps", approver.steps());
+    approver.took(2)?;
     portal.see("Your sign-in was denied")?;
 
     let second = ask(portal)?;

@@ -57,7 +57,7 @@ fn approves(portal: &mut Portal) -> Result<()> {
     phone.scan(portal)?;
     phone.see(READY)?;
     portal.see("Setup complete")?;
-    ensure!(portal.steps() + phone.steps() == 2);
+    ensure!(portal.steps() + phone.steps() == 3);
     keys_cannot_be_read(&phone)?;
 
     portal.forget_cookies()?;

@@ -7,11 +7,8 @@ use serde_json::json;
 use super::{Portal, Scenario};
 
 pub const SCENARIOS: &[Scenario] = &[
-    (
-        "enrol: a first factor in three steps, and a second way in",
-        first_factor,
-    ),
-    ("enrol: a new phone in three steps, without scripts", new_phone),
+    ("enrol: a first factor, and a second way in", first_factor),
+    ("enrol: a new phone, without scripts", new_phone),
     ("enrol: a passkey, and a phone whose clock is off", clock_off),
     ("enrol: the wrong phone scans the code", wrong_phone),
     ("enrol: own addresses, and a number that receives nothing", addresses),
@@ -22,7 +19,6 @@ fn first_factor(portal: &mut Portal) -> Result<()> {
     portal.enter_as_newcomer("ines")?;
     portal.look("enrol-choose")?;
     portal.picture("enrol-choose")?;
-    portal.steps();
     portal.click("Authenticator app")?;
     portal.look("enrol-key")?;
     portal.picture("enrol-key")?;
@@ -37,7 +33,6 @@ fn first_factor(portal: &mut Portal) -> Result<()> {
     let first = code(&seed, 0);
     confirm(portal, &first)?;
     portal.see("Setup complete")?;
-    ensure!(portal.steps() == 3);
     portal.look("enrol-registered")?;
     portal.picture("enrol-registered")?;
     ensure!(!accepts(portal, "ines", &first)? && accepts(portal, "ines", &code(&seed, 1))?);
@@ -72,7 +67,6 @@ fn new_phone(portal: &mut Portal) -> Result<()> {
     let mut person = portal.person("jonas")?;
     portal.scripts_off()?;
     portal.enter(&mut person)?;
-    portal.steps();
     portal.click("Move to a new phone")?;
     portal.see("keeps working until you finish")?;
     let seed = key(portal)?;
@@ -84,9 +78,9 @@ fn new_phone(portal: &mut Portal) -> Result<()> {
     );
     let fields = [("code", &*first), ("form_token", form.as_str().context("no form")?)];
     ensure!(portal.post(&portal.path()?, &fields)?.status == 303);
-    confirm(portal, &first)?;
+    portal.fill("Code", &first)?;
+    portal.click("Confirm")?;
     portal.see("Setup complete")?;
-    ensure!(portal.steps() == 3);
     ensure!(!accepts(portal, "jonas", &person.code())? && accepts(portal, "jonas", &code(&seed, 1))?);
     Ok(())
 }
@@ -100,7 +94,8 @@ fn clock_off(portal: &mut Portal) -> Result<()> {
     portal.click("Add another device")?;
     portal.click("Authenticator app")?;
     let seed = key(portal)?;
-    confirm(portal, "12345")?;
+    portal.fill("Code", "12345")?;
+    portal.click("Confirm")?;
     portal.see("Incorrect code")?;
     confirm(portal, &code(&seed, 20))?;
     portal.see("clock is about 10 minutes ahead")?;
@@ -193,9 +188,9 @@ fn addresses(portal: &mut Portal) -> Result<()> {
     portal.see("Setup complete")
 }
 
-/// The key on the page, which is also the one in its link.
+/// Scans the key on the page, which is also the one in its link.
 pub fn key(portal: &Portal) -> Result<Vec<u8>> {
-    let link = portal.href("Open in app")?;
+    let link = portal.scan()?;
     let text = portal.texts(".shown code")?.concat().replace(' ', "");
     ensure!(
         link.starts_with("otpauth://totp/") && link.contains(&format!("secret={text}")),
@@ -208,9 +203,9 @@ pub fn code(seed: &[u8], steps_ahead: u64) -> String {
     otp::code(seed, otp::timestep() + steps_ahead)
 }
 
+/// A complete code submits itself.
 pub fn confirm(portal: &Portal, code: &str) -> Result<()> {
-    portal.fill("Code", code)?;
-    portal.click("Confirm")
+    portal.fill("Code", code)
 }
 
 pub fn accepts(portal: &Portal, name: &str, code: &str) -> Result<bool> {

@@ -52,8 +52,12 @@ fn restricted(portal: &mut Portal) -> Result<()> {
     portal.see("Not available from your location")?;
     portal.see("+41 44 555 01 00")?;
     portal.look("portal-refused")?;
+    portal.lacks("Deutsch")?;
+    portal.click("Language")?;
+    portal.look("portal-languages")?;
     portal.click("Deutsch")?;
     portal.see("Von hier nicht erreichbar")?;
+    portal.click("Sprache")?;
     portal.click("English")?;
     wait::until_ok("the record", READY, || {
         console.reload()?;

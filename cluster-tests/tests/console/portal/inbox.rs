@@ -4,7 +4,6 @@ use std::{cell::RefCell, collections::BTreeMap};
 
 use anyhow::{Context, Result};
 use cluster_tests::{api::Api, limits, wait};
-use data_encoding::BASE64_MIME;
 use quorate_gateways::{Server, http_server, mail_server};
 use serde_json::{Value, json};
 
@@ -25,7 +24,7 @@ pub struct Message {
 impl Inbox {
     /// Starts the servers, and creates the gateways `mail` and `sms` for them. The latter serves only +49.
     pub fn behind(api: &Api) -> Result<Self> {
-        let (mail, sms) = (mail_server(&[], None), http_server(&[], None));
+        let (mail, sms) = (mail_server(&["--notices"], None), http_server(&[], None));
         api.add_mail_gateway(mail.port("port"))?;
         let url = format!("http://127.0.0.1:{}/ok", sms.port("port"));
         let kind = json!({"http": {"url": url, "body": {"json": r#"{"to": "{to}", "text": "{text}"}"#}}});
@@ -49,26 +48,36 @@ impl Inbox {
         Ok(message)
     }
 
-    /// All that has arrived there so far.
+    /// Waits for an email with this subject, as the mail server has recorded it. Only this finds notifications.
+    pub fn email(&self, address: &str, subject: &str) -> Result<Value> {
+        wait::until_ok(subject, limits::PAGE, || {
+            let mut mails = self.mail.recorded().into_iter();
+            mails
+                .rfind(|mail| mail["to"][0] == address && mail["subject"] == subject)
+                .context("no such email")
+        })
+    }
+
+    /// All that has arrived there so far, except notifications of changed passwords and factors.
     pub fn all(&self, address: &str) -> Result<Vec<Message>> {
         let (mails, texts) = (self.mail.recorded(), self.sms.recorded());
-        let mails = mails.iter().filter(|mail| mail["to"][0] == address);
+        let mails = mails.iter().filter(|mail| mail["to"][0] == address && !is_notice(mail));
         let texts = texts.iter().filter(|sms| sms["body"]["to"] == address);
         mails.map(Message::of_mail).chain(texts.map(Message::of_sms)).collect()
     }
 }
 
+fn is_notice(mail: &Value) -> bool {
+    mail["content"].to_string().contains("Message-ID: <notice.")
+}
+
 impl Message {
-    fn of_mail(mail: &Value) -> Result<Self> {
+    pub fn of_mail(mail: &Value) -> Result<Self> {
         let content = mail["content"].as_str().context("no content")?;
         let (headers, body) = content.split_once("\r\n\r\n").context("no body")?;
-        let text = match headers.contains("Encoding: base64") {
-            true => String::from_utf8(BASE64_MIME.decode(body.as_bytes())?)?,
-            false => body.to_owned(),
-        };
         Ok(Self {
             headers: headers.to_owned(),
-            text,
+            text: body.to_owned(),
         })
     }
 

@@ -2,11 +2,16 @@
 
 mod approvals;
 mod authenticator;
+mod callers;
 mod captcha;
+mod emails;
 mod enrol;
+mod enrolment_links;
 mod entrance;
 mod federation;
-mod inbox;
+mod history;
+pub mod inbox;
+mod jobs;
 mod languages;
 mod login;
 mod my_account;
@@ -30,11 +35,15 @@ fn portals() {
         // They share the stage, and none depends on another.
         entrance::SCENARIOS,
         sign_in::SCENARIOS,
+        history::SCENARIOS,
+        jobs::SCENARIOS,
         passkeys::SCENARIOS,
         login::SCENARIOS,
         federation::SCENARIOS,
         captcha::SCENARIOS,
         welcome::SCENARIOS,
+        enrolment_links::SCENARIOS,
+        callers::SCENARIOS,
         authenticator::SCENARIOS,
         qr_login::SCENARIOS,
         enrol::SCENARIOS,
@@ -43,6 +52,7 @@ fn portals() {
         approvals::SCENARIOS,
         reset::SCENARIOS,
         reset_directories::SCENARIOS,
+        emails::SCENARIOS,
         new_places::SCENARIOS,
     ];
     crate::harness::play(subjects);

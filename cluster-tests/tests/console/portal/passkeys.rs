@@ -26,8 +26,8 @@ fn alone(portal: &mut Portal) -> Result<()> {
     portal.steps();
     portal.click("Use a passkey")?;
     portal.see("pia.keller")?;
-    // Unlocking the device is the second step.
-    ensure!(portal.steps() == 1 && is_signed_in(portal)?);
+    portal.took(2)?;
+    ensure!(is_signed_in(portal)?);
     over_the_api(portal, "pia.keller")
 }
 

@@ -22,13 +22,12 @@ impl PushService {
         format!("127.0.0.1:{}", self.server.port("port"))
     }
 
-    /// Its section of a node's configuration.
-    pub fn section(&self) -> String {
-        format!(
-            "[web_push]\nservices = ['{}']\nproxy = '127.0.0.1:{}'\nca = '{}'",
-            self.address(),
-            self.proxy.port("proxy"),
-            self.certificates.ca_file().display()
-        )
+    /// The cluster's Web Push settings for this service.
+    pub fn settings(&self) -> serde_json::Value {
+        serde_json::json!({
+            "services": [self.address()],
+            "proxy": format!("127.0.0.1:{}", self.proxy.port("proxy")),
+            "ca_pem": self.certificates.ca_pem,
+        })
     }
 }

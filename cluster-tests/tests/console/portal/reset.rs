@@ -9,7 +9,7 @@ use super::{Portal, Scenario};
 use crate::harness::ENTER;
 
 pub const SCENARIOS: &[Scenario] = &[
-    ("reset: four steps, while a node dies", four_steps),
+    ("reset: with a CAPTCHA, while a node dies", with_captcha),
     ("reset: slips lead somewhere", slips),
     ("reset: strangers learn nothing, and are limited", strangers),
     ("reset: a PIN goes to a national number in a directory", national_number),
@@ -53,7 +53,7 @@ pub fn audited(portal: &Portal, kind: &str, name: &str) -> Result<()> {
     })
 }
 
-fn four_steps(portal: &mut Portal) -> Result<()> {
+fn with_captcha(portal: &mut Portal) -> Result<()> {
     let mut rosa = portal.person("rosalind")?;
     portal.enter(&mut rosa)?;
     portal.reach_at("rosalind", "r.franklin@example.org")?;
@@ -72,7 +72,6 @@ fn four_steps(portal: &mut Portal) -> Result<()> {
     portal.look("reset-link")?;
     portal.click("Forgot your password?")?;
     portal.look("reset-name")?;
-    portal.steps();
     answer(portal, "User name or email address", "R.Franklin@example.org")?;
     portal.see("valid for 3 minutes")?;
     portal.look("reset-pin")?;
@@ -81,9 +80,8 @@ fn four_steps(portal: &mut Portal) -> Result<()> {
     portal.look("reset-factor")?;
     portal.lacks("Send a code")?;
     portal.kill_a_node()?;
-    answer(portal, "Code", &rosa.code())?;
+    portal.fill("Code", &rosa.code())?;
     portal.see(DONE)?;
-    ensure!(portal.steps() == 4);
     portal.look("reset-done")?;
 
     ensure!(portal.get(&my_page)?.status == 303, "her session goes on");
@@ -128,12 +126,12 @@ fn slips(portal: &mut Portal) -> Result<()> {
     portal.see("The password is too common")?;
     // That this is his password is told only to someone who has his factor.
     answer(portal, "New password", users::PASSWORD)?;
-    answer(portal, "Code", &rui.wrong_code(1))?;
+    portal.fill("Code", &rui.wrong_code(1))?;
     portal.see("Attempts left: 2")?;
     portal.open("/reset/next")?;
     portal.look("reset-resumed")?;
     portal.click("Continue")?;
-    answer(portal, "Code", &rui.code())?;
+    portal.fill("Code", &rui.code())?;
     portal.see("Do not reuse any of your last 5 passwords")?;
     answer(portal, "New password", NEW)?;
     portal.see(DONE)

@@ -40,7 +40,6 @@ fn password_and_clock(portal: &mut Portal) -> Result<()> {
     answer(portal, "Code", &otp::code(seed, ahead))?;
     portal.see("If your phone shows a different time")?;
     portal.look("portal-sign-in-refused")?;
-    enter(portal, name, NEW_PASSWORD)?;
     portal.fill("Code", &otp::code(seed, ahead))?;
     portal.click("My codes do not work")?;
     portal.look("portal-sign-in-clock")?;

@@ -35,10 +35,8 @@ impl Venue for Portal {
             node.sections += "\n[[alert]]\nrule = 'login_disowned'\n";
         }
         let push = PushService::start();
-        configure(
-            &mut stage.cluster.nodes,
-            &format!("http_proxies = '{BALANCER}'\n{}", push.section()),
-        )?;
+        configure(&mut stage.cluster.nodes, &format!("http_proxies = '{BALANCER}'"))?;
+        stage.api()?.patch("/api/v1/web-push", &push.settings())?;
         self_signed_for(stage.cluster.folder(), "balancer", "register.localhost")?;
         let front = free();
         let portal = Self {

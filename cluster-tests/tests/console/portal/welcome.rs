@@ -22,12 +22,10 @@ fn give_password(portal: &Portal, password: &str, expected: &str) -> Result<()> 
 
 /// Returns the app's next code.
 fn enrol_app(portal: &Portal) -> Result<String> {
-    portal.click("Authenticator app")?;
     portal.see("Open in app")?;
     let key = portal.texts("main code")?.concat().replace(' ', "");
     let (seed, now) = (otp::seed_from_base32(&key).context("no key")?, otp::timestep());
     portal.fill("Code", &otp::code(&seed, now))?;
-    portal.click("Confirm")?;
     portal.see("Setup complete")?;
     Ok(otp::code(&seed, now + 1))
 }
@@ -48,7 +46,7 @@ fn from_a_login(portal: &mut Portal) -> Result<()> {
     portal.lacks("passkey")?;
     portal.look("welcome")?;
     portal.kill_a_node()?;
-    give_password(portal, PASSWORD, "Protect your account")?;
+    give_password(portal, PASSWORD, "Set up an authenticator app")?;
     ensure!(portal.steps() == 2);
     ensure!(portal.get(link)?.body.contains(DEAD));
     let code = enrol_app(portal)?;
@@ -104,7 +102,7 @@ fn invited(portal: &mut Portal) -> Result<()> {
     portal.open(&reminder.link()?)?;
     give_password(portal, "a guess", "failed")?;
     portal.kill_a_node()?;
-    give_password(portal, PASSWORD, "Protect your account")?;
+    give_password(portal, PASSWORD, "Set up an authenticator app")?;
     enrol_app(portal)?;
     ensure!(!portal.quorate(&["invitation", "list"])?.contains(user));
     Ok(())

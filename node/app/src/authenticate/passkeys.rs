@@ -17,12 +17,22 @@ pub struct PasskeyProof {
 impl Authenticator {
     /// The conversation in the state of a challenge.
     pub(crate) fn conversation(&self, client: ClientId, sealed: &[u8]) -> Option<Conversation> {
-        let binding = StateBinding {
+        let opened = self.deps.keys.open_state(&self.binding(client)?, sealed);
+        Conversation::from_bytes(&opened.ok()?).ok()
+    }
+
+    /// The reverse of [`Self::conversation`].
+    pub(crate) fn seal_conversation(&self, client: ClientId, conversation: &Conversation) -> Option<Vec<u8>> {
+        let (binding, bytes) = (self.binding(client)?, conversation.to_bytes());
+        self.deps.keys.seal_state(self.deps.random(), &binding, &bytes).ok()
+    }
+
+    fn binding(&self, client: ClientId) -> Option<StateBinding<'static>> {
+        Some(StateBinding {
             cluster: self.deps.state().cluster()?.id,
             client: client.0,
             user_name: b"",
-        };
-        Conversation::from_bytes(&self.deps.keys.open_state(&binding, sealed).ok()?).ok()
+        })
     }
 
     /// What a passkey is asked for: to answer the challenge with this state, or else to log in alone.

@@ -12,11 +12,13 @@ mod answers;
 mod captcha;
 mod forms;
 mod jwt;
+mod kept_pages;
 mod links;
 #[cfg(test)]
 mod passkey_tests;
 mod passkeys;
 pub mod reset;
+mod retry;
 mod risk;
 mod sign_in;
 mod sso;
@@ -127,13 +129,39 @@ impl Sessions {
     /// [`SessionRefused`].
     pub async fn resume(&self, client: ClientId, cookie: &str, source: IpAddr) -> Result<Session, SessionRefused> {
         let cookie: Cookie = self.deps.open_text(COOKIE, cookie).ok_or(SessionRefused::Ended)?;
-        let state = self.confirmed_state().await?;
+        self.resume_in(&*self.confirmed_state().await?, client, &cookie, source)
+    }
+
+    /// Whether a session of the console had this permission when this node last heard from the cluster. The session
+    /// may have been ended since, so use this only to decide how much to show about an outage.
+    #[must_use]
+    pub fn had_permission(&self, cookie: &str, source: IpAddr, permission: Permission) -> bool {
+        let resume = |cookie| {
+            self.resume_in(&self.deps.state(), ClientId::CONSOLE, &cookie, source)
+                .ok()
+        };
+        let session = self.deps.open_text(COOKIE, cookie).and_then(resume);
+        session.is_some_and(|session| session.has(permission))
+    }
+
+    /// Whether this node has been without a quorum for longer than an election takes.
+    pub async fn is_quorum_lost(&self) -> bool {
+        !self.deps.replica.status().has_quorum && self.confirmed_state().await.is_err()
+    }
+
+    fn resume_in(
+        &self,
+        state: &State,
+        client: ClientId,
+        cookie: &Cookie,
+        source: IpAddr,
+    ) -> Result<Session, SessionRefused> {
         let record = state.sessions_of(cookie.user).find(|it| it.id == cookie.session);
         let record = record.ok_or(SessionRefused::Ended)?;
         if self.now_ms().saturating_sub(cookie.used_ms) >= cookie.idle_ms.min(state.session_idle_ms(record)) {
             return Err(SessionRefused::Ended);
         }
-        let session = self.session(&state, (cookie.user, cookie.session), cookie.proven_ms, source)?;
+        let session = self.session(state, (cookie.user, cookie.session), cookie.proven_ms, source)?;
         (session.client == client)
             .then_some(session)
             .ok_or(SessionRefused::Ended)
@@ -241,7 +269,9 @@ impl Sessions {
         let (record, owner) = lasting.zip(state.user(user)).ok_or(SessionRefused::Ended)?;
         // Installing an app takes a while, and the invitation that a new user came with cannot be proven twice.
         let is_at_portal = state.client_kind(record.client) == Some(ClientKind::Portal);
-        let is_enrolling = proven_ms > 0 && is_at_portal && plan::is_newcomer(state, owner);
+        let mut proven = record.tokens.iter().filter_map(|id| state.token(*id));
+        let is_invited = proven.any(|token| token.kind == quorate_core::TokenKind::Registration);
+        let is_enrolling = proven_ms > 0 && is_at_portal && (is_invited || plan::is_newcomer(state, owner));
         let proven_ms = if is_enrolling { now_ms } else { proven_ms };
         let is_fresh = record.is_proven && now_ms.saturating_sub(proven_ms) < settings.step_up_ms;
         // A proof that has grown too old stays so, whatever is set later.

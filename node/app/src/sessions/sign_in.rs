@@ -115,6 +115,9 @@ pub struct Challenge {
     /// Earlier releases do not say.
     #[cbor(n(4), default)]
     pub relies_on_sso: bool,
+    /// How often this sign-in has continued after a rejected code.
+    #[cbor(n(5), default)]
+    pub(super) retries: u8,
     /// The question in English, for programs. It is not sealed with the rest.
     #[cbor(skip)]
     pub prompt: String,
@@ -228,6 +231,7 @@ impl Sessions {
                 state,
                 client: entry.client,
                 relies_on_sso: entry.relies_on_sso(),
+                retries: entry.challenge.map_or(0, |previous| previous.retries),
                 prompt: prompt.into(),
             }),
             Decision::Reject(reason) => SignInStep::Rejected(reason),
@@ -247,7 +251,7 @@ impl Sessions {
         self.deps.open_text(CHALLENGE, text)
     }
 
-    fn conversation(&self, challenge: &Challenge) -> Option<Conversation> {
+    pub(super) fn conversation(&self, challenge: &Challenge) -> Option<Conversation> {
         self.authenticator.conversation(challenge.client, &challenge.state)
     }
 

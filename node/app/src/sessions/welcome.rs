@@ -113,7 +113,7 @@ impl Sessions {
         let ticket = ticket.filter(|ticket| !state.is_ticket_spent(*ticket));
         let user = state
             .user(link.user)
-            .filter(|user| plan::has_never_enrolled(&state, user));
+            .filter(|user| plan::needs_first_token(&state, user) || plan::is_invited_again(&state, user));
         let (ticket, user) = ticket.zip(user.cloned()).ok_or(WelcomeRefused::Invalid)?;
         Ok(Welcome {
             user,

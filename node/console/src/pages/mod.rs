@@ -20,11 +20,13 @@ mod exports;
 pub(crate) mod gateways;
 mod groups;
 mod home;
+mod https;
 pub(crate) mod imports;
 mod key;
 mod lists;
 mod login;
 mod machines;
+mod node_settings;
 mod oauth_clients;
 mod outages;
 mod passkeys;
@@ -32,6 +34,7 @@ mod pending;
 mod person;
 mod policy;
 mod portals;
+mod quorum;
 mod radius_sessions;
 mod ratings;
 mod reply_rules;
@@ -51,6 +54,7 @@ mod token;
 mod unknown;
 mod upstreams;
 mod weakest;
+mod web_push;
 
 use std::sync::Arc;
 
@@ -111,12 +115,18 @@ static MENU: &Menu = &[
     Section(t("Messages"), "mail", &[
         Entry::Objects(&gateways::GATEWAYS),
         Entry::Page(t("Message templates"), "/texts", ReadConfiguration),
+        Entry::Page(t("Web Push"), "/web-push", ReadConfiguration),
     ]),
     Section(t("Alerts"), "bell", &[
         Entry::Page(t("Alerts"), "/alerts", ReadCluster),
+        Entry::Objects(&alerts::rules::RULES),
+        Entry::Objects(&alerts::receivers::RECEIVERS),
+        Entry::Objects(&alerts::syslog::SERVERS),
     ]),
     Section(t("Cluster"), "cluster", &[
         Entry::Page(t("Cluster"), "/cluster", ReadCluster),
+        Entry::Page(t("Node settings"), "/node-settings", ReadCluster),
+        Entry::Page(t("HTTPS"), "/https", ReadConfiguration),
         Entry::Page(t("Backups"), "/backups", ReadCluster),
         Entry::Page(t("Application key"), "/key", ReadCluster),
     ]),
@@ -132,6 +142,7 @@ pub(crate) fn router(console: &Arc<Console>) -> Router {
         menu: MENU,
         banner: setup::banner,
         reminder: passkeys::recovery_warning,
+        outage: quorum::page,
     };
     let host = Host {
         services: console.services.clone(),
@@ -167,16 +178,19 @@ fn routes(console: &Arc<Console>) -> Routes {
     routes = exports::routes(routes);
     routes = groups::routes(routes);
     routes = home::routes(routes);
+    routes = https::routes(routes);
     routes = imports::routes(routes);
     routes = key::routes(routes);
     routes = lists::routes(routes);
     routes = login::routes(routes);
     routes = machines::routes(routes);
+    routes = node_settings::routes(routes);
     routes = outages::routes(routes);
     routes = passkeys::routes(routes);
     routes = pending::routes(routes);
     routes = person::routes(routes);
     routes = policy::routes(routes);
+    routes = quorum::routes(routes);
     routes = radius_sessions::routes(routes);
     routes = ratings::routes(routes);
     routes = reports::routes(routes);
@@ -185,10 +199,17 @@ fn routes(console: &Arc<Console>) -> Routes {
     routes = texts::routes(routes);
     routes = token::routes(routes);
     routes = weakest::routes(routes);
+    routes = web_push::routes(routes);
     routes
 }
 
 async fn sign_in_or_setup(console: Arc<Console>, browser: Browser) -> Response {
+    if !browser.is_post
+        && console.services.sessions.is_quorum_lost().await
+        && let Some(outage) = quorum::page(&console, &browser)
+    {
+        return outage;
+    }
     match setup::instead_of_sign_in(&console) {
         Some(to_setup) => to_setup,
         None => sign_in::sign_in(console.services.clone(), browser).await,

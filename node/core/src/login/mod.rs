@@ -59,6 +59,7 @@ mod qr;
 mod reading;
 mod renewal;
 mod request;
+mod retry;
 mod sending;
 mod step;
 mod untyped;

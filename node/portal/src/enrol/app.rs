@@ -2,19 +2,11 @@
 
 use quorate_app::{AdminError, FirstCode};
 use quorate_core::{Token, TokenId};
-use quorate_ui::parts::QrCode;
+use quorate_ui::handover;
 use quorate_ui::prelude::*;
 use zeroize::Zeroizing;
 
 use super::{account, code_field, code_form, page_of, waiting};
-
-/// Three ways for a secret to reach an app: a phone cannot scan its own screen.
-#[derive(Template)]
-#[template(path = "enrol/handover.html")]
-struct Handover {
-    link: Zeroizing<String>,
-    as_text: Shown,
-}
 
 pub(super) fn key(visit: &Visit, token: &Token, checked: Option<FirstCode>) -> Result<Page, Refused> {
     if let Some(FirstCode::ClockOff(ahead_s)) = checked {
@@ -26,15 +18,11 @@ pub(super) fn key(visit: &Visit, token: &Token, checked: Option<FirstCode>) -> R
     let enrolment = account(visit).own_enrolment(&visit.session, token.id)?;
     let link = enrolment.otpauth_uri.ok_or(ProblemKind::NotFound)?;
     let key = enrolment.seed_base32.ok_or(ProblemKind::NotFound)?;
-    let fours = Vec::from_iter(key.as_bytes().chunks(4).map(String::from_utf8_lossy));
-    let as_text = Shown::new(t("Or enter this key in the app"), &Zeroizing::new(fours.join(" ")));
     let problem =
         checked.map(|_| t("Incorrect code. Enter the six digits that the app currently shows for this account."));
-    Ok(Page::new(t("Scan the QR code"))
-        .lead(t(
-            "Scan it with your authenticator app, then enter the code that the app shows.",
-        ))
-        .part(Html::of(Handover { link, as_text }))
+    Ok(Page::new(t("Set up an authenticator app"))
+        .lead(handover::INSTRUCTIONS)
+        .part(handover::of_key(&link, &key))
         .part(code_form(visit, token.id, problem)))
 }
 
@@ -47,7 +35,7 @@ pub(super) fn phone(visit: &Visit, token: &Token) -> Result<Page, Refused> {
     let as_text = Shown::new(t("Or paste this link into the app"), &link);
     Ok(Page::new(t("Scan the QR code"))
         .lead(t("Scan it with your phone’s camera. Do not let anyone else scan it."))
-        .part(Html::of(Handover { link, as_text }))
+        .part(handover::of_link(&link, as_text))
         .part(waiting(token.id, t("Waiting for the phone…"))))
 }
 

@@ -12,7 +12,17 @@ use super::{ENROL, address, passkey_button};
 struct Choices {
     /// Each with what it means, and the page that asks for an address if it needs one.
     offered: Vec<(CodeKind, Text, Option<String>)>,
-    passkey: Option<Html>,
+}
+
+#[derive(Template)]
+#[template(path = "enrol/passkey.html")]
+struct Passkey(Html);
+
+/// The recommendation of a passkey, if the portal offers passkeys.
+pub(super) fn passkey(visit: &Visit, owner: &Owner<'_>) -> Option<Html> {
+    owner
+        .is_offered(CodeKind::Passkey)
+        .then(|| Html::of(Passkey(passkey_button(visit))))
 }
 
 pub(super) fn choices(visit: &Visit, owner: &Owner<'_>) -> Html {
@@ -33,10 +43,10 @@ pub(super) fn choices(visit: &Visit, owner: &Owner<'_>) -> Html {
         let needs_address = !matches!(kind, CodeKind::Totp | CodeKind::Push);
         (kind, lead, needs_address.then(|| address::page(kind, None)))
     }));
-    let passkey = owner.is_offered(CodeKind::Passkey).then(|| passkey_button(visit));
+    let passkey = passkey(visit, owner);
     match offered.is_empty() && passkey.is_none() {
         true => Notice::warning(managed()).html(),
-        false => Html::of(Choices { offered, passkey }),
+        false => Html::all(passkey).and(Html::of(Choices { offered })),
     }
 }
 

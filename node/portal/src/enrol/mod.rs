@@ -8,12 +8,15 @@ mod app;
 pub(super) mod methods;
 pub(super) mod recovery;
 
+use std::sync::Arc;
+
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use quorate_app::{AdminError, FirstCode, Material, OwnAccount, TokenSpec};
 use quorate_core::command::Owner;
 use quorate_core::{Channel, CodeKind, Refusal, Standing, State, Token, TokenId, TokenKind};
 use quorate_ui::prelude::*;
+use quorate_ui::sign_in::{self, SignedIn};
 use quorate_ui::{passkeys, protect};
 
 pub(super) use self::app::{clock_form, clock_notice, resync};
@@ -48,6 +51,22 @@ pub(super) fn token_of_path(visit: &Visit) -> Result<TokenId, ProblemKind> {
 
 fn page_of(token: TokenId, below: &str) -> String {
     format!("{ENROL}/{token}{below}")
+}
+
+/// Takes an invited user straight to the key for an app, which works with every kind of client. That page leads to the
+/// other methods too. If the portal offers no apps, the user chooses.
+pub(super) async fn start(services: Arc<Services>, browser: Browser, signed_in: &SignedIn) -> Response {
+    let visit = Visit::new(services, signed_in.session.clone(), browser);
+    let spec = TokenSpec {
+        name: methods::free_name(&visit, CodeKind::Totp, None),
+        kind: TokenKind::DEFAULT,
+        material: Material::Drawn,
+        ..TokenSpec::default()
+    };
+    match account(&visit).add_own_factor(&visit.session, spec, None).await {
+        Ok((token, _)) => sign_in::enter(signed_in, &page_of(token, "")),
+        Err(_) => sign_in::enter(signed_in, ENROL),
+    }
 }
 
 async fn choose(visit: Visit) -> Outcome {
@@ -138,7 +157,12 @@ fn step(visit: &Visit, id: TokenId, checked: Option<FirstCode>) -> Outcome {
             page.under(t("My account"), "/")
                 .part(Notice::new(Tone::Neutral, note.with("name", methods::name(old))))
         }
-        None => page.under(t("Choose another method"), ENROL),
+        None => {
+            let is_first_app = token.kind.is_device() && owner.daily_factors().next().is_none();
+            let passkey = methods::passkey(visit, &owner).filter(|_| is_first_app && checked.is_none());
+            page.under(t("Choose another method"), ENROL)
+                .part(Html::all(passkey).within("enrol-ways"))
+        }
     })
 }
 
@@ -159,7 +183,7 @@ async fn confirm(visit: Visit) -> Outcome {
 }
 
 /// The form for a first code.
-fn code_form(visit: &Visit, token: TokenId, problem: Option<Text>) -> Form {
+fn code_form(visit: &Visit, token: TokenId, problem: Option<Text>) -> Html {
     let field = code_field("code", t("Code"));
     // Focus would scroll the QR code away on a small screen, so it comes only with a mistake.
     let field = if problem.is_some() { field.focused() } else { field };
@@ -167,6 +191,8 @@ fn code_form(visit: &Visit, token: TokenId, problem: Option<Text>) -> Form {
     problem
         .into_iter()
         .fold(form, |form, problem| form.error("code", problem))
+        .part(t("This page continues automatically after the sixth digit.").within("notes scripted"))
+        .within("submits-itself")
 }
 
 fn code_field(name: &str, label: Text) -> Field {

@@ -4,7 +4,7 @@ use quorate_app::{TokenSpec, limits::RECOVERY_CODES};
 use quorate_core::command::Owner;
 use quorate_core::{CodeKind, TokenKind};
 use quorate_ui::prelude::*;
-use quorate_ui::recovery_codes::recovery_codes_left;
+use quorate_ui::recovery_codes::{download, recovery_codes_left};
 use zeroize::Zeroizing;
 
 use super::{ENROL, account, leave, passkey_button, refused};
@@ -17,6 +17,7 @@ struct Sheet {
     /// Names the account, so that the sheet can be identified later.
     caption: Text,
     codes: Vec<Zeroizing<String>>,
+    download: Action,
 }
 
 pub(super) async fn create(visit: Visit) -> Outcome {
@@ -31,13 +32,19 @@ pub(super) async fn create(visit: Visit) -> Outcome {
     };
     let (brand, name) = (visit.brand().text(), visit.session.user.name.text());
     let caption = Text::Joined(vec![brand, name, Text::Date(visit.reader.now_ms)], " · ");
+    let lines = Zeroizing::new(Vec::from_iter(codes.iter().map(|code| code.as_str())).join("\n"));
+    let download = download(&visit.session.user.name, &lines).class("primary");
     let page = Page::new(t("Recovery codes"))
         .lead(t(
             "Each code works once, together with your password. Store them separately from your devices.",
         ))
         .script("print.js")
         .part(Notice::warning(t("The codes are shown only once.")))
-        .part(Html::of(Sheet { caption, codes }));
+        .part(Html::of(Sheet {
+            caption,
+            codes,
+            download,
+        }));
     visit.show(page.part(leave().class("button quiet")))
 }
 

@@ -69,7 +69,18 @@ pub(super) async fn page(mut call: Call<'_>) -> Handled {
         Some(session) => Continue(SignedIn::from(session)),
         None => converse(&call, &request, &client, shared.as_ref()).await,
     };
+    let can_answer_by_get = |SignedIn { session, news, .. }: &SignedIn| {
+        browser.is_post
+            && browser.has_history()
+            && news.is_none()
+            && counts(&session.user, session.authenticated_ms)
+            && !services.sessions.needs_new_login(session, browser.source)
+    };
     let mut response = match step {
+        // The form that posts an assertion stays in the history if scripts are off, and it cannot be kept.
+        Continue(signed_in) if client.saml().is_some() && can_answer_by_get(&signed_in) => {
+            sign_in::enter(&signed_in, &browser.address)
+        }
         Continue(mut signed_in) => {
             let answered = answer(&mut call, &request, &client, &signed_in.session, signed_in.news.take()).await;
             // The session has started even if the answer fails, and the browser must be able to end it.

@@ -43,7 +43,7 @@ async fn show(visit: Visit) -> Outcome {
     let owner = enrol::owner(&visit, &state)?;
     let mut tokens = Vec::from_iter(owner.tokens());
     tokens.retain(|token| !token.is_awaited() && token.kind != TokenKind::Registration);
-    if quorate_core::plan::is_newcomer(&state, &visit.session.user) {
+    if quorate_core::plan::is_newcomer(&state, &visit.session.user) || owner.has_proven_invitation() {
         return Ok(protect::redirect(ENROL));
     }
     let apps = my_apps::tiles(&visit.services, &visit, &visit.session.user);

@@ -23,9 +23,22 @@ pub(super) fn routes(routes: Routes) -> Routes {
     routes.open(BEGIN, begin).open(NEXT, next)
 }
 
+/// Submits the form of a sign-in here, so that a name that is already in it need not be entered again.
+#[derive(Template)]
+#[template(path = "reset/forgot.html")]
+struct Forgot;
+
 /// The way here from a sign-in, if this portal offers resets.
-pub(crate) fn link(state: &State, browser: &Browser) -> Option<Link> {
-    (!offered(state, browser).is_empty()).then(|| Link::new(t("Forgot your password?"), BEGIN).class("button quiet"))
+pub(crate) fn link(state: &State, browser: &Browser) -> Option<Html> {
+    match &offered(state, browser)[..] {
+        [] => None,
+        [only] if only.captcha.is_none() => Some(Html::of(Forgot)),
+        _ => Some(
+            Link::new(t("Forgot your password?"), BEGIN)
+                .class("button quiet")
+                .html(),
+        ),
+    }
 }
 
 fn offered(state: &State, browser: &Browser) -> Vec<Arc<ResetProfile>> {
@@ -165,6 +178,11 @@ impl Resetting<'_> {
     /// A phone that has not approved is asked again only on request.
     async fn ask_again(&self, door: &SignInContext, previous: &Challenge) -> Result<Response, SessionRefused> {
         let progress = self.progress().await?;
+        if self.awaits_factor(&progress)
+            && let Some(next) = sign_in::retry(self.services, self.browser, previous).await
+        {
+            return Ok(self.ask(door, &next, Some(view::wrong(&progress))));
+        }
         let was_phone = matches!(&previous.asks, ChallengeKind::Code(code) if code.number.is_some());
         if !was_phone
             && self.awaits_factor(&progress)

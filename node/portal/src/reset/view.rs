@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use quorate_app::reset::{Progress, ResetPasswordError};
 use quorate_app::{NotChanged, Silence};
-use quorate_core::{Channel, PasswordRules, ResetProfile, ResetStage, User};
+use quorate_core::{Channel, ResetProfile, ResetStage};
 use quorate_ui::prelude::*;
 use quorate_ui::sign_in;
 
@@ -39,8 +39,7 @@ struct Code {
 #[template(path = "reset/password.html")]
 struct Password {
     user: String,
-    /// Each with its name and value for the script.
-    rules: Vec<(&'static str, String, Text)>,
+    rules: Html,
 }
 
 pub(super) fn at_step(page: Page, step: usize) -> Page {
@@ -110,12 +109,12 @@ pub(super) fn stage(services: &Services, progress: &Progress, notice: Option<Not
         (ResetStage::Password | ResetStage::Proven { .. }, Some(user)) => {
             let form = Password {
                 user: user.name.to_string(),
-                rules: rules(&services.administrator.state().policy().passwords, user),
+                rules: quorate_ui::password_rules::list(
+                    &services.administrator.state().policy().passwords,
+                    Some(&user.name.name),
+                ),
             };
-            let page = Page::new(t("Choose a new password"))
-                .script("reset.js")
-                .part(notice)
-                .part(Html::of(form));
+            let page = Page::new(t("Choose a new password")).part(notice).part(Html::of(form));
             match reset.stage {
                 ResetStage::Password => at_step(page, 3),
                 _ => at_step(page.lead(t("No additional code is needed.")), LAST_STEP),
@@ -158,24 +157,7 @@ fn code(profile: &ResetProfile, stage: ResetStage, notice: Html) -> Page {
             "message"
         })
         .lead(lead.with("duration", Text::duration(u64::from(lasts_s) * 1_000)));
-    at_step(page.script("reset.js").part(notice).part(Html::of(form)), step)
-}
-
-fn rules(rules: &PasswordRules, user: &User) -> Vec<(&'static str, String, Text)> {
-    let length = t("At least {least} characters").with("least", rules.min_chars.to_string());
-    let all = [
-        Some(("length", rules.min_chars.to_string(), length)),
-        rules.upper.then(|| ("upper", String::new(), t("An upper-case letter"))),
-        rules.lower.then(|| ("lower", String::new(), t("A lower-case letter"))),
-        rules.digit.then(|| ("digit", String::new(), t("A digit"))),
-        rules
-            .special
-            .then(|| ("special", String::new(), t("A special character or space"))),
-        rules
-            .not_the_name
-            .then(|| ("name", user.name.name.to_string(), t("Does not contain your user name"))),
-    ];
-    all.into_iter().flatten().collect()
+    at_step(page.part(notice).part(Html::of(form)), step)
 }
 
 pub(super) fn stranded() -> Page {

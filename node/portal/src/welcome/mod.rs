@@ -35,7 +35,7 @@ async fn welcome(services: Arc<Services>, browser: Browser) -> Response {
     {
         tracing::debug!(%error, "a link to the portal was not used up by this sign-in");
     }
-    sign_in::enter(&signed_in, "/enrol")
+    crate::enrol::start(services, browser, &signed_in).await
 }
 
 async fn without_link(services: &Services, browser: &Browser, refused: WelcomeRefused) -> Response {

@@ -12,6 +12,7 @@ use quorate_core::State;
 
 pub use self::page::Page;
 use crate::assets::Asset;
+use crate::kept::KeptPage;
 use crate::parts::{FormToken, Icon};
 use crate::prelude::*;
 use crate::text::Reader;
@@ -36,6 +37,11 @@ pub trait Frame: Send + Sync {
         Html::default()
     }
 
+    /// The response to a request for a page that the cluster did not confirm, in place of the usual one.
+    fn without_quorum(&self, _browser: &Browser) -> Option<Response> {
+        None
+    }
+
     /// What the page of a refusal says, if the usual sentence does not suit its readers.
     fn sentence(&self, _refused: &Refused) -> Option<Text> {
         None
@@ -58,6 +64,9 @@ fn respond(mut page: Page, browser: &Browser, visit: Option<&Visit>) -> Response
     let carried = |name| browser.cookie(name).filter(|_| !browser.is_live());
     let read = |name| String::from_utf8(BASE64URL_NOPAD.decode(carried(name)?.as_bytes()).ok()?).ok();
     let (status, allowed) = (page.status, std::mem::take(&mut page.allowed));
+    let context = Context::new(browser, visit);
+    let is_kept = (browser.is_post || page.follows_action) && browser.has_history();
+    let kept = is_kept.then(|| KeptPage::of(&page, &context, browser, visit));
     let document = browser.frame.around(Content {
         page,
         browser,
@@ -65,7 +74,10 @@ fn respond(mut page: Page, browser: &Browser, visit: Option<&Visit>) -> Response
         notice: read(NOTICE).map(Notice::good),
         warning: visit.and_then(|visit| visit.warning.get().cloned().or_else(|| read(WARNING))),
     });
-    let mut response = Context::new(browser, visit).respond(status, &*document);
+    let mut response = context.respond(status, &*document);
+    if let Some(kept) = kept.flatten() {
+        response.extensions_mut().insert(kept);
+    }
     for (directive, source) in allowed {
         protect::allow(&mut response, directive, source);
     }
@@ -146,10 +158,15 @@ impl Context {
         askama::get_value(values, "context")
     }
 
-    fn respond(&self, status: StatusCode, what: &dyn FastWritable) -> Response {
+    pub(crate) fn write(&self, what: &dyn FastWritable) -> askama::Result<String> {
         let mut html = String::new();
-        match what.write_into(&mut html, &("context", self as &dyn Any)) {
-            Ok(()) => (status, axum::response::Html(html)).into_response(),
+        what.write_into(&mut html, &("context", self as &dyn Any))?;
+        Ok(html)
+    }
+
+    fn respond(&self, status: StatusCode, what: &dyn FastWritable) -> Response {
+        match self.write(what) {
+            Ok(html) => (status, axum::response::Html(html)).into_response(),
             Err(error) => {
                 tracing::error!(%error, "a page of the console cannot be written");
                 StatusCode::INTERNAL_SERVER_ERROR.into_response()

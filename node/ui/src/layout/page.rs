@@ -10,16 +10,31 @@ use crate::prelude::*;
 pub struct Page {
     pub title: Text,
     pub lead: Option<Text>,
-    pub parent: Option<Link>,
-    pub badges: Vec<Badge>,
+    pub parent: Option<Html>,
+    pub badges: Vec<Html>,
     pub actions: Vec<Html>,
     pub parts: Vec<Html>,
-    pub scripts: Vec<&'static str>,
     pub head: Vec<Html>,
-    pub(super) allowed: Vec<(&'static str, String)>,
-    pub symbol: Option<&'static str>,
-    pub(super) status: StatusCode,
+    pub(crate) allowed: Vec<(&'static str, String)>,
+    pub symbol: Option<Html>,
+    pub(crate) status: StatusCode,
+    /// Whether a reload must not repeat its request, even though that was no form.
+    pub(crate) follows_action: bool,
 }
+
+#[derive(Template)]
+#[template(
+    ext = "html",
+    source = r#"<script type="module" src="{{ asset(self.0) }}"></script>"#
+)]
+struct Script(&'static str);
+
+#[derive(Template)]
+#[template(
+    ext = "html",
+    source = r#"<span class="symbol {{ self.0 }}">{{ icon(self.0) }}</span>"#
+)]
+struct Symbol(&'static str);
 
 impl Page {
     pub fn new(title: impl ToText) -> Self {
@@ -37,12 +52,12 @@ impl Page {
 
     /// The page that this one belongs to.
     pub fn under(mut self, label: impl ToText, address: impl Into<String>) -> Self {
-        self.parent = Some(Link::new(label, address));
+        self.parent = Some(Link::new(label, address).html());
         self
     }
 
     pub fn badge(mut self, badge: impl Into<Option<Badge>>) -> Self {
-        self.badges.extend(badge.into());
+        self.badges.extend(badge.into().map(Badge::html));
         self
     }
 
@@ -58,9 +73,8 @@ impl Page {
     }
 
     /// A script of `assets` that only this page needs.
-    pub fn script(mut self, name: &'static str) -> Self {
-        self.scripts.push(name);
-        self
+    pub fn script(self, name: &'static str) -> Self {
+        self.head(Html::of(Script(name)))
     }
 
     /// An element for the head of the document.
@@ -77,7 +91,7 @@ impl Page {
 
     /// An icon that a portal shows above the title.
     pub fn symbol(mut self, name: &'static str) -> Self {
-        self.symbol = Some(name);
+        self.symbol = Some(Html::of(Symbol(name)));
         self
     }
 

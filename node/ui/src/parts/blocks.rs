@@ -145,12 +145,18 @@ impl QrCode {
     /// `None` if the text is too long for one.
     pub fn of(text: &str) -> Option<Self> {
         let code = qrcode::QrCode::new(text).ok()?;
-        let (width, modules) = (code.width(), code.into_colors().into_iter().enumerate());
-        let dark = modules.filter(|(_, colour)| *colour == qrcode::Color::Dark);
-        let squares = dark.map(|(place, _)| format!("M{} {}h1v1h-1z", place % width, place / width));
+        let (width, modules) = (code.width(), code.into_colors());
+        // One dashed line for each row compresses well enough for a kept page.
+        let run = |run: &[qrcode::Color]| match run[0] {
+            qrcode::Color::Dark => format!("h{}", run.len()),
+            qrcode::Color::Light => format!("m{} 0", run.len()),
+        };
+        let lines = modules
+            .chunks(width)
+            .map(|row| String::from_iter(row.chunk_by(PartialEq::eq).map(run)));
         Some(Self {
             width,
-            path: squares.collect(),
+            path: format!("M0 .5{}", Vec::from_iter(lines).join(&format!("m-{width} 1"))),
         })
     }
 }

@@ -114,8 +114,27 @@ fn saving_keeps_everything(portal: &Portal, admin: &Browser) -> Result<()> {
             json!([]),
         )?;
         admin.inspect(&format!("client-{name}"))?;
+        duplicate(portal, admin, name)?;
     }
     Ok(())
+}
+
+fn duplicate(portal: &Portal, admin: &Browser, name: &str) -> Result<()> {
+    let mut original = portal.api()?.get(&format!("/api/v1/clients/{name}"))?;
+    admin.click("Duplicate")?;
+    if let Some(entity_id) = original.pointer_mut("/saml/entity_id") {
+        *entity_id = "urn:example:copy".into();
+        admin.click("Service provider")?;
+        admin.fill("Entity ID", "urn:example:copy")?;
+    }
+    admin.click("Add")?;
+    admin.lacks("Nothing was changed.")?;
+    let path = format!("/api/v1/clients/{name}-2");
+    let copy = portal.api()?.get(&path)?;
+    for part in ["oidc", "saml", "attributes", "portal", "single_sign_on"] {
+        ensure!(original[part] == copy[part], "{original}\n{copy}");
+    }
+    portal.api()?.ask("DELETE", &path, None).map(drop)
 }
 
 fn signing_key(portal: &Portal, admin: &Browser) -> Result<()> {

@@ -49,7 +49,12 @@ pub fn web_applications(portal: &mut Portal) -> Result<()> {
     saml.shows(portal, "/logout", &["Back to the application"])?;
     portal.click("Continue")?;
     portal.see("Public page")?;
-    saml.shows(portal, "/private/", &["User name"])
+    saml.shows(portal, "/private/", &["User name"])?;
+    sign_in(portal, &mut employee(portal, "nina.berg")?)?;
+    portal.click("Continue")?;
+    portal.see("nameID=nina.berg@example.org")?;
+    portal.back()?;
+    portal.see("Back to the application")
 }
 
 pub fn device(portal: &mut Portal) -> Result<()> {

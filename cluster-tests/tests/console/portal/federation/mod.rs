@@ -50,7 +50,10 @@ fn sign_in(portal: &Portal, user: &mut Person) -> Result<()> {
 
 fn sign_in_while_a_node_dies(portal: &mut Portal, user: &mut Person) -> Result<()> {
     enter(portal, &user.name, PASSWORD)?;
+    answer(portal, "Code", &user.wrong_code(0))?;
     portal.kill_a_node()?;
+    portal.reload()?;
+    portal.see("The code was not accepted")?;
     answer(portal, "Code", &user.code())
 }
 

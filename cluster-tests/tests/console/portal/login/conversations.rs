@@ -122,7 +122,7 @@ pub fn passkey(portal: &mut Portal) -> Result<()> {
     portal.steps();
     portal.click("Use a passkey")?;
     arrives(portal, "willa.berg")?;
-    ensure!(portal.steps() == 1, "unlocking the device is the second step");
+    portal.took(2)?;
     Ok(())
 }
 

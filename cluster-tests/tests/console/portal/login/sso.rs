@@ -23,7 +23,6 @@ pub fn only_what_is_missing(portal: &mut Portal) -> Result<()> {
     answer(portal, "Code", &user.wrong_code(1))?;
     portal.see("The code was not accepted")?;
     portal.look("sso-wrong-code")?;
-    portal.click("Try again")?;
     portal.kill_a_node()?;
     answer(portal, "Code", &user.code())?;
     arrives(portal, "sana.oda")?;

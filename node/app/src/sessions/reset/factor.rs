@@ -34,6 +34,7 @@ impl Sessions {
                 state,
                 client: ClientId::RESET,
                 relies_on_sso: false,
+                retries: entry.challenge.map_or(0, |previous| previous.retries),
                 prompt: String::new(),
             }),
             Decision::Reject(_) => FactorStep::Rejected,

@@ -90,13 +90,13 @@ impl Sessions {
             user: user.id.0,
             ..HashLane::ADMINISTRATION
         };
-        let password = in_normal_form(password.as_bytes());
+        let normalised = in_normal_form(password.as_bytes());
         let rules = deps.state().policy().passwords;
         let history = History::open(&deps.keys, &rules, user).map_err(|_| ResetPasswordError::Busy)?;
-        let used = history.check(&deps.hashes, lane, &password, deadline).await?;
+        let used = history.check(&deps.hashes, lane, &normalised, deadline).await?;
         self.refuse_unfit(ticket, used.as_slice()).await?;
         let aad = verifier_aad(user.id);
-        let verifier = deps.seal_password(aad, password, lane, deadline).await?;
+        let verifier = deps.seal_password(aad, password.as_bytes(), lane, deadline).await?;
         self.step(ticket, ResetStep::Set(verifier)).await?;
         Ok(())
     }

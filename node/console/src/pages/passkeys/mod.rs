@@ -6,7 +6,7 @@ use quorate_app::AdminError;
 use quorate_core::{Token, TokenId, TokenKind, method};
 use quorate_ui::limits;
 use quorate_ui::passkeys::{self, PAGE, registration};
-use quorate_ui::recovery_codes::{codes_left, recovery_codes_left};
+use quorate_ui::recovery_codes::{codes_left, download, recovery_codes_left};
 
 use crate::pages::token;
 use crate::prelude::*;
@@ -136,6 +136,7 @@ async fn create_recovery_codes(visit: Visit) -> Outcome {
     let codes = zeroize::Zeroizing::new(Vec::from_iter(made.codes.iter().map(|code| code.expose())).join("\n"));
     let page = Page::new(t("Recovery codes")).under(t("My account"), "/account");
     let lead = t("Each code works once, together with your password. Store them separately from your devices.");
+    let download = download(&visit.session.user.name, &codes).class("primary");
     let codes = Shown::new(t("The codes are shown only once."), &codes);
-    visit.show(page.lead(lead).part(codes))
+    visit.show(page.lead(lead).part(codes).part(download))
 }

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use quorate_app::{AccessChange, AdminError, NewUser, TokenSpec, limits};
-use quorate_core::{Actor, Level, Policy, Role, TokenKind, User};
+use quorate_core::{Actor, Level, PasswordRules, Policy, Role, State, TokenKind, User};
 use quorate_ui::protect::redirect;
-use quorate_ui::{protect, trouble};
+use quorate_ui::{password_rules, protect, trouble};
 use url::Url;
 use zeroize::Zeroizing;
 
@@ -34,7 +34,7 @@ async fn guarded(console: &Console, browser: &Browser) -> Outcome {
         return Ok(response);
     }
     match state.console().urls.first() {
-        _ if browser.path() == name::PATH => Ok(name::serve(console, machine, browser).await),
+        _ if browser.path() == name::PATH => name::serve(console, machine, browser).await,
         None => Ok(redirect(name::PATH)),
         Some(url) => administrator(console, machine, browser, url).await,
     }
@@ -50,6 +50,7 @@ async fn administrator(console: &Console, machine: &dyn Machine, browser: &Brows
             .autocomplete("username"),
         Field::secret("password", t("Password")).required(),
         Field::secret("again", t("Repeat the password")).required(),
+        Field::part(password_rules::list(&first_rules(&state), None)),
     ];
     if state.level() >= Level::THIRD {
         let choice = policy::password_enrolment_field(false).initially(state.policy().password_enrolment == Some(true));
@@ -63,7 +64,7 @@ async fn administrator(console: &Console, machine: &dyn Machine, browser: &Brows
             let root = root(machine);
             let users = &console.services.administrator.users;
             let created = async {
-                decide_enrolment(console, root, typed("password_enrolment") == "true").await?;
+                set_policy(console, root, typed("password_enrolment") == "true").await?;
                 users.create_user(root, first(typed("name"), typed("password"))).await
             };
             match created.await {
@@ -89,14 +90,24 @@ async fn administrator(console: &Console, machine: &dyn Machine, browser: &Brows
     Ok(browser.show(page.part(Html::all(elsewhere(machine, browser, url))).part(form)))
 }
 
-/// Records the choice in the policy. A cluster that an earlier release has founded may not know the setting yet.
-async fn decide_enrolment(console: &Console, root: Actor, is_password_enough: bool) -> Result<(), AdminError> {
+/// A new cluster accepts passphrases. A policy that an operator has already changed keeps its rules.
+fn first_rules(state: &State) -> PasswordRules {
+    let mut rules = state.policy().passwords;
+    if state.level() >= Level::THIRD && state.policy().revision == Policy::default().revision {
+        rules.passphrase_chars = Some(crate::limits::PASSPHRASE_CHARS);
+    }
+    rules
+}
+
+/// Records the choice and the password rules. A cluster that an earlier release has founded cannot store them yet.
+async fn set_policy(console: &Console, root: Actor, is_password_enough: bool) -> Result<(), AdminError> {
     let state = console.services.administrator.state();
     if state.level() < Level::THIRD {
         return Ok(());
     }
     let policy = Policy {
         password_enrolment: Some(is_password_enough),
+        passwords: first_rules(&state),
         ..state.policy().clone()
     };
     let settings = &console.services.administrator.settings;
@@ -155,5 +166,6 @@ fn sheet(user: &User, url: &str, codes: &[Zeroizing<String>]) -> Page {
         .part(Notice::warning(warning))
         .part(facts.with(t("User name"), &user.name))
         .part(Shown::new(t("Recovery codes"), &lines))
+        .part(quorate_ui::recovery_codes::download(&user.name, &lines))
         .part(way_on.within("row"))
 }

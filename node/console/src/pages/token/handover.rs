@@ -42,11 +42,14 @@ pub(crate) fn secrets(created: &CreatedToken) -> Html {
         .into_iter()
         .filter_map(|(label, key)| Some(Shown::new(label, key.as_ref()?.expose())));
     let codes: Vec<_> = created.codes.iter().map(|code| code.expose()).collect();
+    let lines = Zeroizing::new(codes.join("\n"));
+    let download = quorate_ui::recovery_codes::download(created.token.user.as_deref().unwrap_or_default(), &lines);
     let codes = match codes[..] {
         [] => Html::default(),
         [code] => Shown::new(t("Code"), code).within("token-code"),
-        _ => Shown::new(t("Each code works once"), &Zeroizing::new(codes.join("\n"))).html(),
+        _ => Shown::new(t("Each code works once"), &lines).html(),
     };
+    let codes = codes.and(download.only_if(created.token.kind == TokenKind::Recovery));
     let seed = created.secret_base32.as_ref();
     let seed = seed.map(|key| Shown::new(t("Key for manual entry"), &in_groups(key.expose())));
     Html::all(app).and(Html::all(seed)).and(Html::all(keys)).and(codes)

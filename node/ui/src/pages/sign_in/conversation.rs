@@ -6,13 +6,13 @@ use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use quorate_app::{Challenge, Session, SessionRefused, SignIn, SignInStep, Silence, TrustedDevice};
 use quorate_core::ClientId;
-use quorate_core::login::{ChallengeKind, QR_WORD};
+use quorate_core::login::QR_WORD;
 use zeroize::Zeroizing;
 
 use super::{show, view, waiting, without_cookies, words};
 use crate::pages::passkeys;
 use crate::prelude::*;
-use crate::{captcha, protect};
+use crate::{captcha, kept, protect};
 
 /// Where a conversation is held.
 #[derive(Clone)]
@@ -68,6 +68,8 @@ impl SignInContext {
 /// The end of a conversation.
 pub struct SignedIn {
     pub session: Session,
+    /// Whether this request has completed a login.
+    is_new: bool,
     trusted: Option<TrustedDevice>,
     sso_cookie: Option<Zeroizing<String>>,
     device_cookie: Option<Zeroizing<String>>,
@@ -79,6 +81,7 @@ impl From<Session> for SignedIn {
     fn from(session: Session) -> Self {
         Self {
             session,
+            is_new: false,
             trusted: None,
             sso_cookie: None,
             device_cookie: None,
@@ -91,6 +94,9 @@ impl SignedIn {
     /// Gives the browser its cookies. That of another user's trust stays, unless this user's replaces it.
     pub fn remember(&self, response: &mut Response) {
         protect::set_session(response, &self.session);
+        if self.is_new {
+            kept::forget(response);
+        }
         if let Some(TrustedDevice { device, text }) = &self.trusted {
             let lifetime_s = device.expires_ms.saturating_sub(device.trusted_ms) / 1_000;
             protect::set_cookie(response, protect::TRUST_COOKIE, text, lifetime_s.try_into().ok());
@@ -251,7 +257,7 @@ async fn judge(
     };
     let relies_on_sso = entered.relies_on_sso();
     let step = match (services.sessions.sign_in(entered).await, &door.invitation) {
-        (SignInStep::Asks(asked), Some(code)) if asked.asks == ChallengeKind::RegistrationCode => {
+        (SignInStep::Asks(asked), Some(code)) if asked.asks.takes_invitation() => {
             let invited = SignIn {
                 typed: code,
                 challenge: Some(&asked),
@@ -262,7 +268,11 @@ async fn judge(
         (step, _) => step,
     };
     let ask = |asked: &Challenge, notice| {
-        let mut response = browser.show(view::challenge(services, browser, door, asked, notice));
+        let mut response = browser.show(Page {
+            // Such a sign-in starts with a GET, which may have sent a code.
+            follows_action: door.follows_first_factor,
+            ..view::challenge(services, browser, door, asked, notice)
+        });
         waiting::keep(services, browser, door, asked, &mut response);
         response
     };
@@ -270,11 +280,17 @@ async fn judge(
         true => browser.show(view::after_failed_sso(browser, door, notice)),
         false => first(services, browser, door, Some(notice)),
     };
+    if let (SignInStep::Rejected(_), Some(rejected)) = (&step, &asked)
+        && let Some(next) = retry(services, browser, rejected).await
+    {
+        return Break(ask(&next, Some(words::wrong_code(browser, &next.asks))));
+    }
     Break(match (step, asked) {
         (SignInStep::Done(done), _) => {
             let news = words::news(services, browser, &done).map(|news| news.read_by(&browser.reader));
             return Continue(SignedIn {
                 session: done.session,
+                is_new: true,
                 trusted: done.trusted,
                 sso_cookie: done.sso_cookie,
                 device_cookie,
@@ -293,6 +309,14 @@ async fn judge(
             again(words::rejected(browser, reason, asks, is_known))
         }
     })
+}
+
+/// The challenge for another try, if the form's answer was a typed code and the sign-in can continue.
+pub async fn retry(services: &Services, browser: &Browser, rejected: &Challenge) -> Option<Challenge> {
+    match browser.form.has("choice") || browser.form.has("passkey") {
+        true => None,
+        false => services.sessions.retry(rejected).await,
+    }
 }
 
 /// What the form answers: a choice, two consecutive codes, or what is in its field.

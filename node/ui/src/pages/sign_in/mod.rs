@@ -15,15 +15,15 @@ use std::{ops::ControlFlow, sync::Arc};
 use quorate_app::{Session, SessionRefused, SignIn};
 use quorate_core::{ClientId, SessionId, User};
 
-pub use self::conversation::{SignInContext, SignedIn, aside, converse, enter, first, typed};
+pub use self::conversation::{SignInContext, SignedIn, aside, converse, enter, first, retry, typed};
 use self::onward::Onward;
 pub use self::{view::challenge, words::unanswered};
 use crate::pages::trouble;
 use crate::prelude::*;
-use crate::{protect, routes::resume};
+use crate::{kept, protect, routes::resume};
 
 /// A cookie, and a field of the form that came with it. If only the field comes back, cookies are off.
-const PROBE: &str = "probe";
+pub(crate) const PROBE: &str = "probe";
 
 impl Browser {
     /// The client of the console or the portal that is asked.
@@ -157,6 +157,7 @@ pub async fn sign_out(services: Arc<Services>, browser: Browser) -> Response {
     };
     let mut response = again(&services, &browser, notice);
     protect::set_cookie(&mut response, &protect::session_cookie(browser.client()), "", Some(0));
+    kept::forget(&mut response);
     response
 }
 

@@ -2,11 +2,11 @@
 
 use quorate_app::{Challenge, FirstKey};
 use quorate_core::login::{ChallengeKind, CodeAsked, QR_WORD, Qr};
-use quorate_core::{Channel, Factor, Level, RuleAction};
+use quorate_core::{Channel, ClientId, Factor, Level, RuleAction, TokenKind};
 
 use super::{Onward, PROBE, SignInContext, qr, words};
+use crate::handover;
 use crate::pages::passkeys;
-use crate::parts::QrCode;
 use crate::prelude::*;
 
 // What password managers and browsers may fill in.
@@ -26,6 +26,8 @@ struct PromptView {
     field: Option<(Text, &'static str)>,
     is_secret: bool,
     takes_two_codes: bool,
+    /// Whether six digits submit the form.
+    submits_itself: bool,
     /// Whether the answer is given elsewhere.
     waits: bool,
     /// Whether there is no other way than to wait.
@@ -163,6 +165,8 @@ pub fn challenge(
         is_secret: challenge.is_secret,
         trust: trust_ms.map(|ms| t("Trust this browser for {duration}").with("duration", Text::duration(ms))),
         trusts: browser.form.has("trust"),
+        // Elsewhere, the user may still want to trust the browser, and the page must not reveal the length of a code.
+        submits_itself: door.client == ClientId::RESET && !challenge.is_secret && has_six_digit_codes(services, user),
         ..PromptView::default()
     };
     let new_password = || Page::new(t("Choose a new password"));
@@ -184,7 +188,15 @@ pub fn challenge(
                 Some(sentences) => Text::Joined(sentences.iter().map(ToText::text).collect(), " "),
                 None => english.text(),
             });
-            (new_password().part(why), t("New password"), NEW_PASSWORD)
+            // A directory has its own rules, which Quorate does not know.
+            let state = services.administrator.state();
+            let local = quorate_app::user_named(&state, user).filter(|user| user.origin.is_none());
+            let rules = local.map(|user| crate::password_rules::list(&state.policy().passwords, Some(&user.name.name)));
+            (
+                new_password().part(why).part(Html::all(rules)),
+                t("New password"),
+                NEW_PASSWORD,
+            )
         }
         ChallengeKind::NewPasswordAgain => (new_password(), t("Repeat the new password"), NEW_PASSWORD),
         ChallengeKind::FirstCode { is_again } => {
@@ -196,6 +208,20 @@ pub fn challenge(
     page.part(Html::all(fault))
         .part(Html::of(Who(user.to_owned())))
         .part(Html::of(question))
+}
+
+fn has_six_digit_codes(services: &Services, name: &str) -> bool {
+    let is_longer = |kind| {
+        matches!(
+            kind,
+            TokenKind::Totp { digits: 7.., .. } | TokenKind::Hotp { digits: 7.., .. }
+        )
+    };
+    let (state, user) = (
+        services.administrator.state(),
+        services.administrator.users.find_user(name),
+    );
+    user.is_ok_and(|user| !state.tokens_of(user.id).any(|token| is_longer(token.kind)))
 }
 
 fn for_code(
@@ -227,7 +253,8 @@ fn for_code(
         return page.script("phone.js").part(Html::all(fault)).part(Html::of(question));
     }
     let only_chooses = asked.lacks_code && (asked.takes_passkey || !asked.choices.is_empty());
-    let has_field = by_code || asked.sent_to.is_some() || !only_chooses;
+    let is_retry = fault.is_some() && browser.form.has("typed");
+    let has_field = by_code || is_retry || asked.sent_to.is_some() || !only_chooses;
     let label = match asked.has_pin {
         true => t("PIN followed by the code"),
         false => t("Code"),
@@ -240,6 +267,10 @@ fn for_code(
         false => t("Confirm your identity"),
     });
     let (lead, help) = match asked.sent_to.as_ref().filter(|_| asked.link.is_none()) {
+        Some(address) if asked.is_advance => (
+            t("We sent it to {address} after your last sign-in.").with("address", address),
+            Help::Message,
+        ),
         Some(address) => (t("We sent it to {address}.").with("address", address), Help::Message),
         None if has_field => (
             t("Use a code from your authenticator app, hardware token or recovery sheet."),
@@ -248,7 +279,7 @@ fn for_code(
         None => (t("Choose a sign-in method."), Help::Device),
     };
     let passkey = passkeys::sign_in_button(services, browser, door, &question.hidden.with("user", &question.user));
-    let page = match asked.sent_to {
+    let page = match asked.sent_to.as_ref().filter(|_| !asked.is_advance && !is_retry) {
         Some(_) => page.script("sent.js").part(Html::of(Unsent(words::unsent()))),
         None => page,
     };
@@ -278,15 +309,10 @@ fn choice((channel, address): &(Option<Channel>, Box<str>), is_link: bool) -> Te
 }
 
 fn enrolment(key: Option<FirstKey>, is_again: bool) -> Page {
-    let shown = key.map(|key| {
-        let app = Link::new(t("Open in the app"), key.uri.as_str()).class("button");
-        let picture = Html::all(QrCode::of(&key.uri)).and(app).within("first-key");
-        let fours = Vec::from_iter(key.base32.as_bytes().chunks(4).map(String::from_utf8_lossy));
-        picture.and(Shown::new(t("Or enter this key"), &fours.join(" ")))
-    });
+    let shown = key.map(|key| handover::of_key(&key.uri, &key.base32));
     let wrong = Notice::bad(t("Incorrect code. Enter the code that the app shows now."));
     Page::new(t("Set up an authenticator app"))
-        .lead(t("Scan this with the app, then enter the code that it shows."))
+        .lead(handover::INSTRUCTIONS)
         .part(Html::all(shown))
         .part(wrong.only_if(is_again))
 }

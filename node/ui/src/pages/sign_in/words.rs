@@ -3,10 +3,12 @@
 
 use quorate_app::{SignedIn, Silence};
 use quorate_core::Reason;
-use quorate_core::login::ChallengeKind;
+use quorate_core::login::{ChallengeKind, CodeAsked};
 
 use crate::pages::trouble;
 use crate::prelude::*;
+
+const NOT_ACCEPTED: Text = t("The code was not accepted.");
 
 pub(super) fn expired() -> Notice {
     Notice::warning(t("This sign-in has expired. Start again."))
@@ -28,7 +30,6 @@ pub fn rejected(browser: &Browser, reason: Reason, asked: Option<&ChallengeKind>
     if let Some(notice) = super::waiting::rejected(reason) {
         return notice;
     }
-    let wrong_code = |advice: Text| Notice::bad(t("The code was not accepted.")).part(advice);
     match (reason, asked) {
         _ if browser.form.has("passkey") => passkey_rejected(),
         (Reason::ConversationExpired | Reason::ConversationSpent, _) => expired(),
@@ -38,22 +39,29 @@ pub fn rejected(browser: &Browser, reason: Reason, asked: Option<&ChallengeKind>
         )),
         (Reason::SendLimit, _) if is_known => Notice::bad(t("No more messages can be sent to you for now."))
             .part(t("Try again later, or ask your helpdesk for a temporary code.")),
-        (_, Some(ChallengeKind::Code(code))) if code.sent_to.is_some() => wrong_code(t(
-            "Only the latest code works, and only for a few minutes. Sign in again to get a new one.",
-        )),
-        // The time helps only in the zone of its reader.
-        (_, Some(ChallengeKind::Code(code))) if code.takes_two_codes && browser.cookie("zone").is_some() => wrong_code(
-            t("It is now {time}. If your phone shows a different time, sign in again and open “My codes do not work”.")
-                .with("time", Text::Clock(browser.reader.now_ms)),
-        ),
-        (_, Some(ChallengeKind::Code(_) | ChallengeKind::FirstCode { .. })) => wrong_code(t(
-            "Each code works only once. Use the next code, and check your phone’s clock.",
+        (_, Some(ChallengeKind::Code(_) | ChallengeKind::FirstCode { .. })) => Notice::bad(NOT_ACCEPTED).part(t(
+            "Sign in again. After too many incorrect codes, you have to wait or ask your helpdesk.",
         )),
         _ => Notice::bad(t("The sign-in failed.")).part(match browser.portal {
             Some(_) => t("Check your name and password. If they are correct, your helpdesk can look up the reason."),
             None => t("Check what you entered. If it is correct, an administrator can look up the reason."),
         }),
     }
+}
+
+/// Above the field in which the user can try again. It is the same for every reason.
+pub(super) fn wrong_code(browser: &Browser, asked: &ChallengeKind) -> Notice {
+    Notice::bad(NOT_ACCEPTED).part(match asked {
+        ChallengeKind::RegistrationCode | ChallengeKind::Code(CodeAsked { sent_to: Some(_), .. }) => {
+            t("Check the code in the most recent message, and enter it again.")
+        }
+        // The time helps only in the zone of its reader.
+        ChallengeKind::Code(code) if code.takes_two_codes && browser.cookie("zone").is_some() => {
+            t("Each code works only once. It is now {time}. If your phone shows a different time, open “My codes do not work”.")
+                .with("time", Text::Clock(browser.reader.now_ms))
+        }
+        _ => t("Each code works only once. Use the next code, and check your phone’s clock."),
+    })
 }
 
 /// For a login by single sign-on that was rejected before the user entered anything.

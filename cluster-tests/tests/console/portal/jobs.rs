@@ -1,0 +1,88 @@
+//! What users come for, with every step counted from their email or from being signed out.
+
+use anyhow::{Result, ensure};
+use cluster_tests::users::PASSWORD;
+use serde_json::json;
+
+use super::enrol::{accepts, code, confirm, key};
+use super::{Portal, Scenario, reset, sign_in::is_signed_in};
+use crate::sign_in::answer;
+
+pub const SCENARIOS: &[Scenario] = &[
+    ("jobs: enrol an app in five steps", enrol_an_app),
+    (
+        "jobs: a new phone in five steps with a passkey, or eight without",
+        new_phone,
+    ),
+    ("jobs: reset a password in six steps", reset_password),
+];
+
+fn enrol_an_app(portal: &mut Portal) -> Result<()> {
+    let (name, address, api) = ("jola.witt", "jola.witt@example.org", portal.api()?);
+    portal.newcomer(name)?;
+    api.patch(&format!("/api/v1/users/{name}"), &json!({"groups": ["joiners"]}))?;
+    api.add_token(name, &json!({"kind": "email", "address": address}))?;
+    portal.cli("invitation send --group joiners")?;
+    let tokens = || portal.api()?.get(&format!("/api/v1/users/{name}/tokens"));
+    let before = tokens()?;
+
+    portal.follow(&portal.inbox.next(address)?.link()?)?;
+    ensure!(
+        !is_signed_in(portal)? && tokens()? == before,
+        "the mailbox alone was enough"
+    );
+    answer(portal, "Password", PASSWORD)?;
+    portal.see("Google Authenticator")?;
+    portal.see("Recommended Passkey")?;
+    let is_link_first = "const top = (selector) => document.querySelector(selector).getBoundingClientRect().top;
+        return top('#open-in-app') < top('.qr-code')";
+    ensure!(portal.script(is_link_first, json!([]))? == true);
+    let seed = key(portal)?;
+    confirm(portal, &code(&seed, 0))?;
+    portal.see("Setup complete")?;
+    portal.took(5)?;
+    ensure!(accepts(portal, name, &code(&seed, 1))?);
+    Ok(())
+}
+
+fn new_phone(portal: &mut Portal) -> Result<()> {
+    let moves = || {
+        portal.click("Move to a new phone")?;
+        let seed = key(portal)?;
+        confirm(portal, &code(&seed, 0))?;
+        portal.see("Setup complete").map(|()| seed)
+    };
+    portal.authenticator()?;
+    portal.enter(&mut portal.person("joris.bak")?)?;
+    let old = moves()?;
+    portal.took(8)?;
+
+    portal.click("Add a passkey")?;
+    portal.see("The passkey was saved")?;
+    portal.click("Sign out")?;
+    portal.steps();
+    portal.click("Use a passkey")?;
+    let new = moves()?;
+    portal.took(5)?;
+    ensure!(!accepts(portal, "joris.bak", &code(&old, 1))? && accepts(portal, "joris.bak", &code(&new, 1))?);
+    Ok(())
+}
+
+fn reset_password(portal: &mut Portal) -> Result<()> {
+    let (mut user, address) = (portal.person("juna.holm")?, "juna.holm@example.org");
+    portal.reach_at(&user.name, address)?;
+    reset::offer(portal, "reset-six", &[])?;
+    portal.open("/")?;
+    portal.click("Forgot your password?")?;
+    portal.see("User name or email address")?;
+
+    portal.open("/")?;
+    portal.steps();
+    portal.fill("User name", &user.name)?;
+    portal.click("Forgot your password?")?;
+    reset::pin_from(portal, address)?;
+    answer(portal, "New password", reset::NEW)?;
+    portal.fill("Code", &user.code())?;
+    portal.see(reset::DONE)?;
+    portal.took(6)
+}

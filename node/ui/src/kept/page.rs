@@ -1,0 +1,137 @@
+//! A page as it is kept: already written, but without its frame, which would not fit into a cookie.
+
+use std::sync::Arc;
+
+use axum::http::{StatusCode, header};
+use miniz_oxide::{deflate, inflate};
+use quorate_app::SessionRefused;
+use serde::{Deserialize, Serialize};
+use zeroize::{ZeroizeOnDrop, Zeroizing};
+
+use crate::layout::Context;
+use crate::prelude::*;
+use crate::routes::resume;
+use crate::{limits, protect, trouble};
+
+/// The headers that a page can set for itself.
+const HEADERS: [&str; 2] = ["content-security-policy", "cross-origin-opener-policy"];
+
+#[derive(Clone, Serialize, Deserialize, ZeroizeOnDrop)]
+pub(crate) struct KeptPage {
+    path: String,
+    /// The only session that may see it, if its response belonged to one.
+    session: Option<u64>,
+    has_menu: bool,
+    status: u16,
+    headers: [Option<String>; 2],
+    warning: Option<String>,
+    title: String,
+    lead: Option<String>,
+    parent: Option<String>,
+    symbol: Option<String>,
+    badges: String,
+    actions: String,
+    parts: String,
+    head: String,
+}
+
+/// Markup that our templates have written. The seal of the cookie proves that.
+#[derive(Template)]
+#[template(ext = "html", source = "{{ self.0.as_str()|safe }}")]
+struct Written(Zeroizing<String>);
+
+impl KeptPage {
+    /// None if the page is far too large to keep.
+    pub(crate) fn of(page: &Page, context: &Context, browser: &Browser, visit: Option<&Visit>) -> Option<Self> {
+        let write = |part: &Html| context.write(part).ok();
+        let write_all = |parts: &[Html]| write(&Html::all(parts.iter().cloned()));
+        Some(Self {
+            path: browser.path().to_owned(),
+            session: None,
+            has_menu: visit.is_some(),
+            status: page.status.as_u16(),
+            headers: [None, None],
+            warning: visit.and_then(|visit| visit.warning.get().cloned()),
+            title: page.title.read_by(&browser.reader),
+            lead: page.lead.as_ref().map(|lead| lead.read_by(&browser.reader)),
+            parent: page.parent.as_ref().and_then(write),
+            symbol: page.symbol.as_ref().and_then(write),
+            badges: write_all(&page.badges)?,
+            actions: write_all(&page.actions)?,
+            parts: write_all(&page.parts).filter(|parts| parts.len() <= limits::KEPT_MARKUP_BYTES)?,
+            head: write_all(&page.head)?,
+        })
+    }
+
+    /// The value of its cookie. A page that carries a login on to another site is never kept.
+    pub(super) fn seal(mut self, services: &Services, browser: &Browser, response: &Response) -> Option<String> {
+        let headers = response.headers();
+        if headers.contains_key(header::REFRESH) || headers.contains_key(header::REFERRER_POLICY) {
+            return None;
+        }
+        let cookie = protect::cookie_set_by(response, &protect::session_cookie(browser.client()));
+        self.session = cookie
+            .and_then(|cookie| services.sessions.named_by(cookie))
+            .map(|(_, id)| id.0);
+        self.headers = HEADERS.map(|name| Some(headers.get(name)?.to_str().ok()?.to_owned()));
+        let json = Zeroizing::new(serde_json::to_vec(&self).ok()?);
+        let packed = Zeroizing::new(deflate::compress_to_vec(
+            &json,
+            deflate::CompressionLevel::DefaultLevel as u8,
+        ));
+        Some(services.sessions.seal_page(browser.client(), &packed))
+    }
+
+    pub(super) fn unpack(packed: &[u8]) -> Option<Self> {
+        serde_json::from_slice(&Zeroizing::new(inflate::decompress_to_vec(packed).ok()?)).ok()
+    }
+
+    pub(super) async fn show(self, services: Arc<Services>, browser: Browser) -> Response {
+        if self.path != browser.path() {
+            return super::to_plain_address(&browser);
+        }
+        if self.session.is_none() && !self.has_menu {
+            return self.with_headers(browser.show(self.page()));
+        }
+        let visit = match resume(&services, &browser).await {
+            Ok(session) if Some(session.id.0) == self.session => Visit::new(services, session, browser),
+            Ok(_) | Err(SessionRefused::Ended) => return super::to_plain_address(&browser),
+            Err(SessionRefused::NoQuorum) => {
+                return browser.show(trouble::page(&trouble::standstill(&services), &browser));
+            }
+        };
+        if let Some(warning) = &self.warning {
+            visit.warn(&warning.text());
+        }
+        self.with_headers(match self.has_menu {
+            true => visit.render(self.page()),
+            false => visit.browser.show(self.page()),
+        })
+    }
+
+    fn page(&self) -> Page {
+        let html = |markup: &String| Html::of(Written(markup.clone().into()));
+        Page {
+            title: self.title.text(),
+            lead: self.lead.as_ref().map(|lead| lead.text()),
+            parent: self.parent.as_ref().map(html),
+            symbol: self.symbol.as_ref().map(html),
+            badges: vec![html(&self.badges)],
+            actions: vec![html(&self.actions)],
+            parts: vec![html(&self.parts)],
+            head: vec![html(&self.head)],
+            status: StatusCode::from_u16(self.status).unwrap_or_default(),
+            allowed: Vec::new(),
+            follows_action: false,
+        }
+    }
+
+    fn with_headers(&self, mut response: Response) -> Response {
+        for (name, value) in HEADERS.into_iter().zip(&self.headers) {
+            if let Some(Ok(value)) = value.as_deref().map(str::parse) {
+                response.headers_mut().insert(name, value);
+            }
+        }
+        response
+    }
+}
