@@ -32,6 +32,7 @@ pub const SCENARIOS: &[Scenario] = &[
         "settings: many clients; one gets a new secret and is disabled on trial",
         many_clients,
     ),
+    ("settings: an applied configuration file is undone", applied_file),
     ("settings: a text has a preview", text),
     ("settings: an API token is shown once and revoked", api_token),
 ];
@@ -52,11 +53,12 @@ fn from_device(stage: &Stage, address: &str, habits: Habits<'_>, user: &str, fie
 fn first_login(stage: &Stage, name: &str, address: &str) -> Result<()> {
     let mut user = stage.person(&format!("tester-of-{name}"))?;
     stage.sign_in("admin")?;
-    stage.click_in("Reply rules", "Clients")?;
     stage.click("Add a client")?;
     stage.fill("Name", name)?;
     stage.fill("Addresses", address)?;
+    stage.choose("Device preset", "Fortinet FortiGate")?;
     stage.click("Add")?;
+    stage.see("config user radius")?;
     stage.see(&format!("Waiting for the first request from {address}"))?;
     let secret = stage.texts(".shown code")?.remove(0);
     stage.cluster.converged()?;
@@ -88,9 +90,6 @@ fn rule(stage: &Stage, name: &str) -> Result<()> {
     api.add_application(&application, &["code"])?;
     ensure!(stage.radius(name, &factors(&mut user))?);
     stage.sign_in("admin")?;
-    // A menu path is one step.
-    stage.click_in("Reply rules", "Rules")?;
-    stage.steps();
     stage.click("Add a rule")?;
     stage.fill("User name pattern", &format!("{name}*"))?;
     stage.choose("Application", &application)?;
@@ -99,13 +98,32 @@ fn rule(stage: &Stage, name: &str) -> Result<()> {
     stage.picture("rule-trial")?;
     stage.click("Apply")?;
     stage.see("The change is in effect.")?;
-    ensure!(stage.steps() == 4);
     ensure!(stage.radius(name, &user.code())?, "the rule is not in force");
     stage.inspect("pending-change")?;
+    stage.click("Confirm")?;
+    stage.see("was confirmed.")?;
+    ensure!(stage.steps() == 5);
+
+    stage.open(&format!("/rules?filter={name}"))?;
+    stage.click("rule-")?;
+    stage.choose("Application", users::APPLICATION)?;
+    stage.click("Apply")?;
     stage.click("Undo")?;
     stage.see("No pending changes")?;
     let login = json!({"client": "gateway", "user": name});
-    ensure!(stage.cluster.nodes[0].api().post("/api/v1/explain", &login)?["application"] == users::APPLICATION);
+    ensure!(stage.cluster.nodes[0].api().post("/api/v1/explain", &login)?["application"] == application);
+    Ok(())
+}
+
+fn applied_file(stage: &mut Stage) -> Result<()> {
+    let (node, file) = (&stage.cluster.nodes[0], stage.cluster.folder().join("applied.toml"));
+    std::fs::write(&file, "[[application]]\nname = 'from-file'\nfactors = [['code']]")?;
+    node.cli(&format!("config apply {} --yes --confirm-within 1m", file.display()))?;
+    stage.open_as("admin", "/pending")?;
+    stage.see("Configuration file applied")?;
+    stage.click("Undo")?;
+    stage.see("No pending changes")?;
+    ensure!(stage.api()?.status("GET", "/api/v1/applications/from-file")? == 404);
     Ok(())
 }
 
@@ -141,7 +159,15 @@ fn directory(stage: &mut Stage) -> Result<()> {
     stage.fill("Base DN", SUFFIX)?;
     stage.fill("Service account", SERVICE)?;
     stage.fill("Service account password", SERVICE_PASSWORD)?;
+    if stage.value("Use this directory for names without a domain")? == "true" {
+        stage.click("Use this directory for names without a domain")?;
+    }
     stage.click("Add")?;
+    stage.click("Save anyway")?;
+    stage.open("/")?;
+    stage.see("Without a factor (incomplete)")?;
+    stage.see("head-office has not been synchronised")?;
+    stage.open("/directories/head-office")?;
     stage.click("Run the test")?;
     stage.see("The test failed.")?;
     stage.see("certificate")?;

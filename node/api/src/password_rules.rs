@@ -24,6 +24,9 @@ pub struct PasswordRules {
     pub history: u8,
     /// Days after which the password must be changed. 0: never.
     pub max_age_days: u16,
+    /// The length from which `upper`, `lower`, `digit` and `special` do not apply. 0: they always apply.
+    #[serde(default)]
+    pub passphrase_chars: u8,
 }
 
 /// Changes to the password rules. Absent fields keep their value. Existing passwords are not checked again.
@@ -48,4 +51,6 @@ pub struct ChangePasswordRules {
     pub history: Option<u8>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_age_days: Option<u16>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub passphrase_chars: Option<u8>,
 }

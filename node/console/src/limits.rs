@@ -85,3 +85,12 @@ pub(crate) const WAYS_PER_PAGE: u64 = 100;
 
 /// Affected users on the page of a risk policy: few enough to keep its settings within reach.
 pub(crate) const RISK_USERS_SHOWN: usize = 10;
+
+/// How long a page waits for the first synchronisation of a directory. A large one continues in the background.
+pub(crate) const FIRST_SYNC_WAIT: Duration = Duration::from_secs(10);
+
+/// The passphrase length that the setup gives a new cluster: about four words.
+pub(crate) const PASSPHRASE_CHARS: u8 = 20;
+
+/// The names that the setup suggests for its first user. Any other name can be typed.
+pub(crate) const SUGGESTED_USERS: usize = 50;

@@ -43,3 +43,9 @@ pub(crate) fn details(visit: &Visit, user: &User) -> Text {
     let name = (!user.display_name.is_empty()).then(|| user.name.text());
     Text::Joined(name.into_iter().chain([source]).collect(), " · ")
 }
+
+/// The rules for the password of this user, or of a new one. A directory has its own, which Quorate does not know.
+pub(crate) fn password_rules(state: &quorate_core::State, user: Option<&User>) -> Field {
+    let list = quorate_ui::password_rules::list(&state.policy().passwords, user.map(|user| &*user.name.name));
+    Field::part(list.only_if(user.is_none_or(|user| user.origin.is_none())))
+}

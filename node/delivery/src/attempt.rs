@@ -166,6 +166,8 @@ pub enum StepName {
     Token,
     /// Logging in.
     Authenticate,
+    /// Naming the sender, in a test that sends no message.
+    Sender,
     /// Sending the message and reading the response.
     Send,
 }
@@ -264,6 +266,14 @@ impl Trace {
 
     pub(crate) fn failed(&mut self, detail: &Message) {
         self.end(detail, false);
+    }
+
+    /// Also records a failure between two steps, such as that of the EHLO after STARTTLS.
+    pub(crate) fn failed_anywhere(&mut self, detail: &Message) {
+        if self.current.is_none() {
+            self.begin(StepName::Greeting, detail.clone());
+        }
+        self.failed(detail);
     }
 
     fn end(&mut self, detail: &Message, ok: bool) {

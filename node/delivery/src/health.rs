@@ -30,6 +30,8 @@ pub(crate) struct Health {
 struct HealthState {
     counters: Counters,
     consecutive_failures: u32,
+    /// Whether the last attempt failed before the message was offered.
+    is_unreachable: bool,
     /// Hashes of the recipients that it refused without saying why, since it last accepted a message.
     refused: HashSet<u64>,
     backing_off_until: Option<Instant>,
@@ -73,6 +75,7 @@ impl Health {
     /// Records an attempt. Returns whether the gateway has just started to back off.
     pub(crate) fn record(&self, outcome: &Outcome, blame: Blame, to: &Recipient, now: Instant) -> bool {
         let mut state = self.now.lock();
+        state.is_unreachable = matches!(outcome, Outcome::Unreachable { .. });
         let counters = &mut state.counters;
         match outcome {
             Outcome::Accepted { .. } => counters.sent += 1,
@@ -104,6 +107,18 @@ impl Health {
                     Blame::Message | Blame::Recipient => false,
                 }
             }
+        }
+    }
+
+    pub(crate) fn is_unreachable(&self) -> bool {
+        self.now.lock().is_unreachable
+    }
+
+    /// Records that a gateway responds again, although it has not been given a message.
+    pub(crate) fn record_reached(&self) {
+        let mut state = self.now.lock();
+        if std::mem::take(&mut state.is_unreachable) {
+            (state.consecutive_failures, state.backing_off_until) = (0, None);
         }
     }
 

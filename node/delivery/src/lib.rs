@@ -24,7 +24,7 @@
 //! Caveats
 //! - "Accepted" is the gateway's word. Whether a phone received the message is not known: delivery reports are not
 //!   read.
-//! - Emails are plain text, in a single part.
+//! - Emails without a [`Layout`], such as alerts, are plain text.
 //! - Nothing is queued. When all gateways fail, the caller is told whether another try may help, and when.
 
 #![forbid(unsafe_code)]
@@ -39,6 +39,7 @@ mod escape;
 mod gateway;
 mod health;
 mod http;
+mod layout;
 mod mask;
 mod message;
 mod problem;
@@ -56,6 +57,7 @@ mod turnstile;
 pub use attempt::{Attempt, Outcome, Sent, Step, StepName};
 pub use gateway::ConsoleWriter;
 pub use health::{Counters, GatewayStatus};
+pub use layout::{Layout, Logo};
 pub use message::{Channel, Message, MessageError, Recipient};
 pub use problem::Problem;
 pub use quorate_address::{MailAddress, Phone};

@@ -56,6 +56,17 @@ impl Mask {
         mask
     }
 
+    /// A mask for a connection that carries no message.
+    pub(crate) fn of_secrets(words: Vec<Zeroizing<String>>) -> Self {
+        let mut mask = Self {
+            words,
+            code: Zeroizing::default(),
+            number: String::new(),
+        };
+        mask.order();
+        mask
+    }
+
     /// Adds a secret.
     pub(crate) fn hide(&mut self, secret: &str) {
         self.words.extend(encodings(secret));

@@ -7,7 +7,7 @@ use thiserror::Error;
 use zeroize::Zeroizing;
 
 use crate::{
-    MailAddress, Phone,
+    Layout, Logo, MailAddress, Phone,
     limits::{CODE_BYTES, NAME_BYTES, REFERENCE_BYTES, SUBJECT_BYTES, TEXT_BYTES},
     secret::Secret,
 };
@@ -67,6 +67,7 @@ pub struct Message {
     pub(crate) user: String,
     pub(crate) application: String,
     pub(crate) language: String,
+    pub(crate) layout: Option<Layout>,
 }
 
 /// Why a message is not valid.
@@ -120,6 +121,7 @@ impl Message {
             user: String::new(),
             application: String::new(),
             language: String::new(),
+            layout: None,
         })
     }
 
@@ -157,6 +159,31 @@ impl Message {
         self.application = line("application", application.to_owned(), NAME_BYTES)?;
         self.language = line("language", language.to_owned(), NAME_BYTES)?;
         Ok(self)
+    }
+
+    /// Gives an email an HTML part and a footer.
+    #[must_use]
+    pub fn with_layout(self, layout: Option<Layout>) -> Self {
+        Self { layout, ..self }
+    }
+
+    /// The text with its footer, if it has one.
+    pub(crate) fn full_text(&self) -> Zeroizing<String> {
+        self.layout
+            .as_ref()
+            .map_or_else(|| self.text.clone(), |layout| layout.text(&self.text))
+    }
+
+    pub(crate) fn html(&self, attaches_logo: bool) -> Zeroizing<String> {
+        let plain = Layout::default();
+        self.layout
+            .as_ref()
+            .unwrap_or(&plain)
+            .html(&self.subject, &self.text, attaches_logo)
+    }
+
+    pub(crate) fn logo(&self) -> Option<&Logo> {
+        self.layout.as_ref()?.logo.as_ref()
     }
 
     /// An SMS with this text.

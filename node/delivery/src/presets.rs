@@ -508,7 +508,9 @@ fn kannel_sms(filled: &Filled<'_>) -> Http {
 
 fn microsoft_graph_mail(filled: &Filled<'_>) -> Http {
     let body = concat!(
-        r#"{"message":{"subject":"{subject}","body":{"contentType":"Text","content":"{text}"},"#,
+        r#"{"message":{"subject":"{subject}","body":{"contentType":"HTML","content":"{html}"},"#,
+        r##""attachments":[{"@odata.type":"#microsoft.graph.fileAttachment","name":"{logo_name}","##,
+        r#""contentType":"{logo_type}","contentBytes":"{logo}","contentId":"{logo_id}","isInline":true}],"#,
         r#""toRecipients":[{"emailAddress":{"address":"{to}"}}]},"saveToSentItems":false}"#
     );
     let mut http = filled.http(

@@ -129,6 +129,23 @@ impl Routes {
         }
     }
 
+    /// Finds out whether unreachable SMTP gateways respond again. Other kinds cannot be tried without a message.
+    pub async fn recheck(&self) {
+        for gateway in self
+            .gateways
+            .iter()
+            .filter(|it| it.settings.enabled && it.health.is_unreachable())
+        {
+            let servers = gateway
+                .settings
+                .probe(Instant::now() + gateway.settings.timeout())
+                .await;
+            if servers.iter().any(|(_, steps)| steps.iter().all(|step| step.ok)) {
+                gateway.health.record_reached();
+            }
+        }
+    }
+
     /// The state of all gateways, in the order of the settings.
     #[must_use]
     pub fn status(&self) -> Vec<GatewayStatus> {

@@ -32,10 +32,12 @@ pub struct MessageTemplate {
     pub subject: String,
     /// The text. For its placeholders see [`Values`].
     pub text: String,
+    /// The placeholders that it may contain. If the code is among them, it must contain the code.
+    pub placeholders: &'static [&'static str],
 }
 
 /// The values for a message. Each field has a placeholder of the same name (`{code}`); `{code_spoken}` is the code with
-/// its characters separated, to be read aloud. Missing values are empty, but there is no message without a code.
+/// its characters separated, to be read aloud. Missing values are empty, except that a template with a code needs one.
 #[derive(Clone, Copy, Default)]
 pub struct Values<'a> {
     /// The one-time code.
@@ -48,6 +50,12 @@ pub struct Values<'a> {
     pub client: &'a str,
     /// How many minutes the code is valid.
     pub minutes: &'a str,
+    /// When something happened, or until when the code is valid.
+    pub time: &'a str,
+    /// The sign-in methods that a notice is about.
+    pub method: &'a str,
+    /// Several lines about a login. They are not cleaned.
+    pub details: &'a str,
 }
 
 /// A rendered message text.
@@ -107,9 +115,12 @@ pub const SAMPLE: Values<'static> = Values {
     application: "VPN",
     client: "vpn-1",
     minutes: "5",
+    time: "2030-01-31 12:00 UTC",
+    method: "Passkey",
+    details: "",
 };
 
-/// The placeholders for [`Values`].
+/// The placeholders of a message with a code.
 pub const PLACEHOLDERS: [&str; 6] = ["code", "code_spoken", "user", "application", "client", "minutes"];
 
 /// The placeholders for the code.
@@ -140,7 +151,7 @@ impl MessageTemplate {
             }
         }
         let mut parse = |field: &str, text: &str| {
-            Template::parse(text, |name| PLACEHOLDERS.contains(&name)).map_err(|error| {
+            Template::parse(text, |name| self.placeholders.contains(&name)).map_err(|error| {
                 checker.wrong(field, msg::is_invalid_because(error));
             })
         };
@@ -151,7 +162,7 @@ impl MessageTemplate {
         };
         if self.text.trim().is_empty() {
             checker.wrong("text", msg::is_empty());
-        } else if !text.names().any(|name| CODES.contains(&name)) {
+        } else if self.placeholders.contains(&"code") && !has_code(&text) {
             checker.wrong("text", msg::has_no_code("{code}, {code_spoken}"));
         }
         match self.channel {
@@ -165,6 +176,10 @@ impl MessageTemplate {
     }
 }
 
+fn has_code(text: &Template) -> bool {
+    text.names().any(|name| CODES.contains(&name))
+}
+
 /// Also counts with the longest names: a text that fits for some users only would leave the others without a code.
 fn check_segments(text: &Template, checker: &mut Checker) {
     let of = |values: Values<'_>| Segments::of(&text.render(|name| values.of(name), append));
@@ -175,6 +190,7 @@ fn check_segments(text: &Template, checker: &mut Checker) {
         application: &long,
         client: &long,
         minutes: "60",
+        ..SAMPLE
     };
     let (usual, most) = (of(SAMPLE), of(longest).count);
     if usual.count <= SEGMENTS_MAX {
@@ -209,6 +225,9 @@ impl<'a> Values<'a> {
             "application" => person(self.application),
             "client" => person(self.client),
             "minutes" => person(self.minutes),
+            "time" => person(self.time),
+            "method" => person(self.method),
+            "details" => Some(Cow::from(self.details)),
             _ => None,
         }
     }
@@ -248,7 +267,7 @@ impl Texts {
     /// There is no template for the channel, no code, or the text is too long.
     pub fn render(&self, channel: Channel, language: &str, values: &Values<'_>) -> Result<Rendered, RenderError> {
         let (language, template) = self.find(channel, language).ok_or(RenderError::NoText(channel))?;
-        if values.code.is_empty() {
+        if values.code.is_empty() && has_code(&template.text) {
             let language = language.to_owned();
             return Err(RenderError::NoCode { channel, language });
         }
@@ -268,6 +287,12 @@ impl Texts {
             text,
             segments,
         })
+    }
+
+    /// The language that [`Texts::render`] would use.
+    #[must_use]
+    pub fn language_for(&self, channel: Channel, language: &str) -> Option<&str> {
+        self.find(channel, language).map(|(found, _)| found)
     }
 
     /// Looks for `zh-hant-tw`, then `zh-hant`, then `zh`, then the defaults.
@@ -327,6 +352,7 @@ mod tests {
             channel,
             subject: subject.to_owned(),
             text: text.to_owned(),
+            placeholders: &PLACEHOLDERS,
         }
     }
 

@@ -131,6 +131,50 @@ impl Endpoints {
         }
     }
 
+    /// Like [`Self::run`], but a failure does not count against a controller. For searches that can be slow on a
+    /// controller that serves logins well.
+    pub(crate) async fn run_unrated<'a, T>(
+        &self,
+        deadline: Instant,
+        work: impl Fn(Attempt) -> Work<'a, T>,
+    ) -> Result<T, Unavailable> {
+        let _slot = self.bulkhead.enter(deadline).await?;
+        let (active, mut failures) = (self.active.load(Ordering::Relaxed), Vec::new());
+        let (before, from_active) = self.all.split_at(active.min(self.all.len()));
+        for endpoint in from_active.iter().chain(before) {
+            if Instant::now() >= deadline {
+                return Err(Unavailable::TimedOut(failures));
+            }
+            match self.once(endpoint, deadline, &work).await {
+                Ok(done) => return Ok(done),
+                Err(failure) => failures.push((endpoint.at.to_string(), failure)),
+            }
+        }
+        Err(Unavailable::Controllers(failures))
+    }
+
+    /// Tries the failed controllers that no operation has tried since their pause ended. A rejected service account is
+    /// not tried again, because that could lock it.
+    pub(crate) async fn recheck(&self) {
+        for (index, endpoint) in self.all.iter().enumerate() {
+            let is_due = endpoint.try_permit(Instant::now(), false).is_some();
+            if !is_due || matches!(endpoint.reason(), None | Some(Failure::ServiceAccount { .. })) {
+                continue;
+            }
+            let attempt = self.attempt(endpoint, Instant::now() + self.shared.timeouts.operation);
+            let logged_in = async {
+                attempt
+                    .log_in(&mut attempt.fresh_to(&endpoint.at, &endpoint.resolver).await?)
+                    .await
+            };
+            match logged_in.await {
+                Ok(()) => self.recovered(endpoint),
+                Err(failure @ Failure::ServiceAccount { .. }) => self.note(index, endpoint, &failure),
+                Err(_) => {}
+            }
+        }
+    }
+
     /// An attempt on this controller, whatever its health.
     pub(crate) fn attempt(&self, endpoint: &Arc<Endpoint>, until: Instant) -> Attempt {
         Attempt {
@@ -192,10 +236,14 @@ impl Endpoints {
         !self.all.iter().any(|endpoint| endpoint.is_well())
     }
 
-    fn answered(&self, index: usize, endpoint: &Endpoint) {
+    fn recovered(&self, endpoint: &Endpoint) {
         if endpoint.succeeded() {
             tracing::info!(directory = self.name, controller = %endpoint.at, "the controller has recovered");
         }
+    }
+
+    fn answered(&self, index: usize, endpoint: &Endpoint) {
+        self.recovered(endpoint);
         let before = self.active.swap(index, Ordering::Relaxed);
         if before != index {
             tracing::info!(directory = self.name, controller = %endpoint.at, "this controller is now in use");

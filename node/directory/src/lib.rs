@@ -63,8 +63,8 @@ pub use bulkhead::Load;
 pub use connection::fuzzing;
 pub use controller::{ControllerStatus, Health};
 pub use directory::{
-    AuthenticateError, ChangeError, Contact, Denied, Directory, FindError, NotUsable, PasswordRefused, PasswordSet,
-    People, Status, Unavailable, WriteBackError,
+    AuthenticateError, ChangeError, Contact, Denied, Directory, FindError, FoundGroups, NotUsable, PasswordRefused,
+    PasswordSet, People, Status, Unavailable, WriteBackError,
 };
 pub use examine::{Outcome, Step, StepReport};
 pub use failure::{Diagnostic, Failure, Operation};

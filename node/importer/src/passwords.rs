@@ -24,6 +24,7 @@ pub async fn password_rules<D: Destination>(api: &D) -> Result<PasswordRules, D:
         not_common: rules.not_common,
         history: rules.history,
         max_age_days: Some(rules.max_age_days).filter(|days| *days > 0),
+        passphrase_chars: Some(rules.passphrase_chars).filter(|chars| *chars > 0),
     })
 }
 

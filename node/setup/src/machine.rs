@@ -7,7 +7,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use quorate_app::Replica;
 use quorate_console::setup::{Gate, Installation, Machine, Probe, Step};
-use quorate_core::State;
+use quorate_core::{State, UserId};
 use quorate_outbound::{Authorities, ConnectTimeout, Leaf, Tls, TlsError, Trust, connect, host_and_port, resolve};
 use quorate_seal::{KeyRing, constant_time_eq};
 use tokio::task::JoinSet;
@@ -73,6 +73,14 @@ impl Machine for FirstNode {
 
     fn pass(&self, step: Step) -> io::Result<()> {
         self.notes.pass(step)
+    }
+
+    fn first_user(&self) -> Option<UserId> {
+        self.notes.first_user()
+    }
+
+    fn set_first_user(&self, user: UserId) -> io::Result<()> {
+        self.notes.set_first_user(user)
     }
 
     fn finish(&self) -> io::Result<()> {

@@ -12,7 +12,7 @@ use data_encoding::{BASE32_NOPAD, HEXLOWER};
 use parking_lot::Mutex;
 use quorate_app::{Buckets, Clock, Entropy};
 use quorate_console::setup::{CodeRefused, Gate, Step};
-use quorate_core::site_of;
+use quorate_core::{UserId, site_of};
 use quorate_member::SystemEntropy;
 use quorate_seal::constant_time_eq;
 use quorate_storage::{DataDir, write_whole};
@@ -46,6 +46,7 @@ struct Progress {
     pass: Option<String>,
     closed: bool,
     passed: BTreeSet<Step>,
+    first_user: Option<u64>,
 }
 
 impl Notes {
@@ -85,6 +86,14 @@ impl Notes {
 
     pub fn pass(&self, step: Step) -> io::Result<()> {
         self.change(|progress| progress.passed.extend([step]))
+    }
+
+    pub fn first_user(&self) -> Option<UserId> {
+        self.progress.lock().as_ref()?.first_user.map(UserId)
+    }
+
+    pub fn set_first_user(&self, user: UserId) -> io::Result<()> {
+        self.change(|progress| progress.first_user = Some(user.0))
     }
 
     pub fn finish(&self) -> io::Result<()> {

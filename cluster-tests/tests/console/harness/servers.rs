@@ -78,7 +78,8 @@ pub fn self_signed(folder: &Path, name: &str) -> Result<()> {
 pub fn self_signed_for(folder: &Path, name: &str, host: &str) -> Result<()> {
     let line = format!(
         "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN={name} -out {name}.pem \
-         -keyout {name}.pem.key -addext basicConstraints=CA:FALSE -addext subjectAltName=DNS:{host},IP:127.0.0.1"
+         -keyout {name}.pem.key -addext basicConstraints=CA:FALSE -addext subjectAltName=DNS:{host},IP:127.0.0.1 \
+         -addext extendedKeyUsage=serverAuth"
     );
     process::succeed(command(folder, &line)).map(drop)
 }

@@ -9,7 +9,7 @@ use serde_json::json;
 
 use crate::harness::servers::{BALANCER, Server, certificate, configure, curl, self_signed};
 
-const CLUSTER_CA: &str = "n1/data/certificates/ca.pem";
+pub(super) const CLUSTER_CA: &str = "n1/data/certificates/ca.pem";
 
 #[test]
 fn files_are_read_again_and_half_a_pair_changes_nothing() {
@@ -196,7 +196,7 @@ fn account(node: &Node) -> Result<Vec<u8>> {
 
 /// Starts an authority that requires an external account and validates every name at `target`, and writes its
 /// `root.pem`. Returns the settings for a node, too.
-fn pebble(folder: &Path, target: SocketAddr, lifetime_s: u32) -> Result<([Server; 2], String)> {
+pub fn pebble(folder: &Path, target: SocketAddr, lifetime_s: u32) -> Result<([Server; 2], String)> {
     const KEY: &str = "YW4gaW52ZW50ZWQga2V5IGZvciB0aGlzIHRlc3Qgb25seQ";
     let [dns, dns_management, directory, management] = [(); 4].map(|()| free());
     let line = format!(
@@ -228,14 +228,14 @@ fn pebble(folder: &Path, target: SocketAddr, lifetime_s: u32) -> Result<([Server
     Ok(([names, authority], settings))
 }
 
-fn awaited(folder: &Path, server: SocketAddr, name: &str, ca: &str) -> Result<String> {
+pub fn awaited(folder: &Path, server: SocketAddr, name: &str, ca: &str) -> Result<String> {
     wait::for_command(&format!("a certificate for {name}"), READY, || {
         certificate(folder, server, name, ca)
     })
 }
 
 /// Whether a client at the address `from` gets `Strict-Transport-Security` when it asks for `name`.
-fn is_strict(folder: &Path, server: SocketAddr, name: &str, from: &str) -> Result<bool> {
+pub(super) fn is_strict(folder: &Path, server: SocketAddr, name: &str, from: &str) -> Result<bool> {
     let options = format!("--insecure --include --interface {from} --connect-to ::{server} https://{name}/livez");
     Ok(curl(folder, &options)?.contains("strict-transport-security: max-age=15552000\r\n"))
 }

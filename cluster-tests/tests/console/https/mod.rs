@@ -1,6 +1,7 @@
 //! Who reaches the console, directly and through HAProxy.
 
-mod certificates;
+pub mod certificates;
+mod cluster_settings;
 mod portals;
 
 use std::{collections::BTreeSet, fs, mem, net::SocketAddr};
@@ -13,7 +14,13 @@ use crate::harness::{
     servers::{BALANCER, Server, configure, curl},
 };
 
-pub const SCENARIOS: &[Scenario] = &[("https: through a balancer without stickiness", balanced)];
+pub const SCENARIOS: &[Scenario] = &[
+    ("https: through a balancer without stickiness", balanced),
+    (
+        "cluster settings: forms, and a node that differs",
+        cluster_settings::in_the_console,
+    ),
+];
 
 fn balanced(stage: &mut Stage) -> Result<()> {
     let mut own = Cluster::on_loopback(3)?;

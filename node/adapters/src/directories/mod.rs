@@ -17,7 +17,7 @@ use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_app::{
     Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, FieldError,
-    ListedGroup, NotChanged, People, Person,
+    FoundGroups, GroupQuery, ListedGroup, NotChanged, People, Person,
 };
 use quorate_chap::{MsChapV2, Success};
 use quorate_core::{Directory, DirectoryId, Revision};
@@ -29,6 +29,7 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use self::mschap::MsChapSupport;
+pub use self::settings::defaults;
 use self::settings::{Addresses, NO_DOMAIN, listed, read};
 
 /// Time limit for a diagnostic run, and for one page of a directory's users.
@@ -127,6 +128,10 @@ impl LdapDirectories {
             mschap_support: read.mschap_support,
             synced_ms: AtomicU64::new(0),
         });
+        // Testing a draft must not replace the connections that logins use.
+        if directory.revision == quorate_app::ConfiguredObjects::UNSAVED {
+            return Ok(made);
+        }
         // Concurrent first logins must share one adapter, or their Netlogon sessions would replace each other.
         let mut adapters = self.adapters.lock();
         adapters.retain(|id, (revision, _)| *id != directory.id || *revision == directory.revision);
@@ -264,6 +269,22 @@ impl Directories for LdapDirectories {
         }
     }
 
+    async fn search_groups(&self, directory: &Directory, query: &GroupQuery, deadline: Instant) -> Option<FoundGroups> {
+        let (adapter, most) = (self.adapter(directory).ok()?, quorate_app::limits::GROUPS_PER_SEARCH);
+        let found = match query {
+            GroupQuery::Containing(text) => adapter.groups_containing(text, most, deadline).await.ok()?,
+            GroupQuery::Named(names) => adapter.groups_named(names, most, deadline).await.ok()?,
+        };
+        let groups = found
+            .groups
+            .into_iter()
+            .map(|it| ListedGroup { name: it.cn, dn: it.dn });
+        Some(FoundGroups {
+            groups: groups.collect(),
+            is_cut: found.is_cut,
+        })
+    }
+
     fn groups_max_age(&self, directory: &Directory) -> Option<Duration> {
         self.adapter(directory).ok()?.groups_max_age
     }
@@ -337,6 +358,12 @@ impl Directories for LdapDirectories {
             said,
         });
         reports.into_iter().map(step).chain(missing_account).collect()
+    }
+
+    async fn recheck(&self, directory: &Directory) {
+        if let Ok(adapter) = self.adapter(directory) {
+            adapter.recheck().await;
+        }
     }
 
     fn standing(&self, directory: &Directory) -> DirectoryStatus {

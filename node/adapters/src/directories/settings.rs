@@ -211,6 +211,45 @@ fn field_of(field: &str) -> String {
     format!("settings.{known}")
 }
 
+/// What applies where settings are left out, in the shape of [`DirectoryConnection`]. A default that depends on the
+/// kind of directory is a text that names both values.
+#[must_use]
+pub fn defaults() -> serde_json::Value {
+    let by_kind = |value: fn(Kind) -> Option<String>| {
+        let [ldap, active] = [Kind::Ldap, Kind::ActiveDirectory].map(|kind| value(kind).unwrap_or("–".into()));
+        format!("{ldap} (Active Directory: {active})")
+    };
+    let (timeouts, attributes, groups) = (
+        Timeouts::default(),
+        Attributes::usual(Kind::Ldap),
+        Groups::usual(Kind::Ldap),
+    );
+    serde_json::json!({
+        "user_filter": by_kind(|kind| Some(usual_filter(kind).into())),
+        "width": DEFAULT_WIDTH,
+        "connect_timeout_ms": timeouts.connect.as_millis(),
+        "operation_timeout_ms": timeouts.operation.as_millis(),
+        "groups": {
+            "filter": by_kind(|kind| Some(Groups::usual(kind).filter)),
+            "member_attribute": groups.member_attribute,
+            "remember_s": groups.remember.as_secs(),
+            "max_age_s": DEFAULT_GROUPS_MAX_AGE_S,
+        },
+        "attributes": {
+            "name": by_kind(|kind| Some(Attributes::usual(kind).name)),
+            "unique_id": by_kind(|kind| Attributes::usual(kind).unique_id),
+            "display_name": by_kind(|kind| Attributes::usual(kind).display_name),
+            "principal_name": by_kind(|kind| principal_name(kind, &DirectoryAttributes::default())),
+            "mail": attributes.mail,
+            "login_mail": attributes.mail,
+            "mobile": attributes.mobile,
+            "phone": attributes.phone,
+            "language": attributes.language,
+            "manager": attributes.manager,
+        },
+    })
+}
+
 const fn usual_filter(kind: Kind) -> &'static str {
     match kind {
         Kind::Ldap => "(&(objectClass=person)(uid={name}))",

@@ -106,7 +106,8 @@ impl BrokenRule {
 pub fn broken_rules(rules: &PasswordRules, name: &UserName, password: &str) -> Vec<BrokenRule> {
     let bytes = limits::PASSWORD_BYTES;
     let password = Zeroizing::new(password.nfc().collect::<String>());
-    let lacks = |is: fn(char) -> bool| !password.chars().any(is);
+    let is_passphrase = is_passphrase(rules, &password);
+    let lacks = |is: fn(char) -> bool| !is_passphrase && !password.chars().any(is);
     // Longer passwords are not folded: that would waste time on a megabyte.
     let too_long = password.len() > *bytes.end();
     let folded = Zeroizing::new(if too_long { String::new() } else { fold_text(&password) });
@@ -139,6 +140,7 @@ const NO_RULES: PasswordRules = PasswordRules {
     not_common: false,
     history: 0,
     max_age_days: None,
+    passphrase_chars: None,
 };
 
 /// The rules that every password has to follow, wherever it is checked, because RADIUS could not carry it otherwise.
@@ -174,6 +176,16 @@ pub(crate) fn in_normal_form(typed: &[u8]) -> Zeroizing<Vec<u8>> {
     }
 }
 
+/// Repeating a key or a short word does not make a passphrase.
+fn is_passphrase(rules: &PasswordRules, password: &str) -> bool {
+    let mut different = password.char_indices().filter(|(at, c)| password.find(*c) == Some(*at));
+    password.len() <= *limits::PASSWORD_BYTES.end()
+        && rules
+            .passphrase_chars
+            .is_some_and(|least| password.chars().count() >= usize::from(least))
+        && different.nth(limits::PASSPHRASE_DIFFERENT_CHARS - 1).is_some()
+}
+
 fn is_special(c: char) -> bool {
     !c.is_alphanumeric()
 }
@@ -200,6 +212,21 @@ mod tests {
         min_chars: 4,
         ..NO_RULES
     };
+
+    #[test]
+    fn a_passphrase_needs_no_kinds_of_character_if_the_policy_says_so() {
+        use BrokenRule::*;
+        let rules = PasswordRules {
+            passphrase_chars: Some(20),
+            ..PasswordRules::default()
+        };
+        let lenient = |password| broken_rules(&rules, &UserName::new("", "alice"), password);
+        assert_eq!(broken("seven lanterns at sea"), [NoUpper, NoDigit]);
+        assert_eq!(lenient("seven lanterns at it"), []);
+        assert_eq!(lenient("seven lanterns at i"), [NoUpper, NoDigit]);
+        assert_eq!(lenient("tick tock tick tock tick"), [NoUpper, NoDigit]);
+        assert_eq!(lenient("seven lanterns for alice"), [HasName]);
+    }
 
     #[test]
     fn every_broken_rule_is_named_at_once() {

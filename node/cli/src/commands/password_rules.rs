@@ -36,6 +36,9 @@ pub struct RuleOptions {
     /// Days after which a password must be changed; 0 for never
     #[arg(long, value_name = "DAYS")]
     password_max_age_days: Option<u16>,
+    /// Length from which a password needs no particular kinds of character, 15 to 64; 0 for none
+    #[arg(long, value_name = "N")]
+    password_passphrase_chars: Option<u8>,
 }
 
 impl RuleOptions {
@@ -51,6 +54,7 @@ impl RuleOptions {
             not_common: self.password_not_common,
             history: self.password_history,
             max_age_days: self.password_max_age_days,
+            passphrase_chars: self.password_passphrase_chars,
         };
         (change != ChangePasswordRules::default()).then_some(change)
     }
@@ -66,10 +70,14 @@ pub fn lines(rules: &PasswordRules) -> [(&'static str, String); 6] {
     ];
     let wanted = wanted.into_iter().filter(|(is_wanted, _)| *is_wanted);
     let wanted = Vec::from_iter(wanted.map(|(_, what)| what.to_owned()));
+    let wanted = match rules.passphrase_chars {
+        chars if chars > 0 && !wanted.is_empty() => format!("{}; or {chars} characters", wanted.join(", ")),
+        _ => joined_or(&wanted, "no requirements"),
+    };
     let max_age = (rules.max_age_days > 0).then(|| format!("after {}", counted(rules.max_age_days, "day")));
     [
         ("password: minimum length", rules.min_chars.to_string()),
-        ("password: must contain", joined_or(&wanted, "no requirements")),
+        ("password: must contain", wanted),
         ("password: may contain user name", yes_no(!rules.not_the_name)),
         ("password: may be a common one", yes_no(!rules.not_common)),
         ("password: not reusable", format!("the last {}", rules.history)),

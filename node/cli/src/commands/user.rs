@@ -299,7 +299,7 @@ impl UserCommand {
             } => {
                 let password = match password.given()? {
                     Some(given) => given,
-                    None => Some(ask_password()?),
+                    None => Some(ask_password(&api).await?),
                 };
                 let create = CreateUser {
                     name,
@@ -324,7 +324,7 @@ impl UserChange {
     /// The changed user, or `None` after a preview.
     async fn perform(self, api: &Api) -> Done<Option<User>> {
         let new_password = match (self.other.given()?, self.password) {
-            (None, true) => Some(Some(ask_password()?)),
+            (None, true) => Some(Some(ask_password(api).await?)),
             (given, _) => given,
         };
         let sets_password = matches!(new_password, Some(Some(_)));
@@ -362,7 +362,13 @@ impl UserChange {
     }
 }
 
-fn ask_password() -> Done<Confidential> {
+async fn ask_password(api: &Api) -> Done<Confidential> {
+    if terminal::is_interactive()
+        && let Ok(policy) = api.ask(endpoints::SHOW_POLICY, &[]).await
+    {
+        let rules = crate::output::facts(&super::password_rules::lines(&policy.passwords));
+        crate::output::remark(format!("Rules for local passwords:\n{rules}"));
+    }
     terminal::ask_new_password(PASSWORD_INSTEAD).map(|password| Confidential::new(password.as_str()))
 }
 

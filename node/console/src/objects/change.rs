@@ -51,7 +51,15 @@ pub(super) fn can_be_undone<Req, Res>(endpoint: Endpoint<Req, Res>) -> bool {
 pub(crate) fn undo_field(initial_ms: Option<u64>) -> Field {
     let hint = t("The change is undone unless you confirm it in time. Leave empty to apply it permanently.");
     let field = Field::duration(CONFIRM_WITHIN, t("Undo after")).initially(initial_ms);
-    Field::group(t("Automatic undo"), vec![field.hint(hint)])
+    let section = if initial_ms.is_some() {
+        Field::group
+    } else {
+        Field::folded
+    };
+    section(
+        t("Automatic undo"),
+        vec![field.by_default(initial_ms.unwrap_or(0)).hint(hint)],
+    )
 }
 
 /// The hint for a stored secret.

@@ -74,6 +74,10 @@ fn servers<'a>(report: &'a NodeReport, kind: ConfiguredKind, id: &str, name: &st
         ConfiguredKind::Directory => with_id(&report.directories, id).flatten().collect(),
         ConfiguredKind::Gateway => with_id(&report.gateways, id).collect(),
         ConfiguredKind::Upstream => with_id(report.upstreams.as_ref()?, id).flatten().collect(),
+        ConfiguredKind::AlertReceiver => report.alerts.targets.iter().filter(|it| it.name == name).collect(),
+        ConfiguredKind::SyslogServer => {
+            Vec::from_iter((report.syslog.iter()).filter(|it| it.name.strip_prefix("server:") == Some(name)))
+        }
         ConfiguredKind::SyslogProfile => {
             Vec::from_iter((report.syslog.iter()).filter(|it| it.name.strip_prefix("profile:") == Some(name)))
         }

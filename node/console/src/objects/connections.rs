@@ -66,17 +66,31 @@ pub(crate) fn tested(page: Page, form: Form, result: Result<Examination, Refused
         Ok(examination) => examination.steps,
         Err(refused) => return page.part(form.refused(&refused)),
     };
-    let verdict = match steps.iter().map(|step| outcome(step).0).max() {
-        Some(Tone::Bad) => Notice::bad(t("The test failed. See the steps for details.")),
-        Some(Tone::Warning) => Notice::warning(t("The test passed with warnings.")),
-        _ => Notice::good(t("The test passed.")),
-    };
-    let by_server = steps.chunk_by(|a, b| server_and_name(a).0 == server_and_name(b).0);
-    let servers = by_server.map(|steps| {
+    let servers = by_server(&steps).map(|steps| {
         let server = server_and_name(&steps[0]).0;
         Card::new(if server.is_empty() { t("Steps") } else { server.text() }).part(Html::of(Steps(steps.to_vec())))
     });
-    page.part(verdict).part(Html::all(servers).within("columns")).part(form)
+    page.part(verdict(&steps))
+        .part(Html::all(servers).within("columns"))
+        .part(form)
+}
+
+pub(super) fn verdict(steps: &[ExaminedStep]) -> Notice {
+    match steps.iter().map(|step| outcome(step).0).max() {
+        Some(Tone::Bad) => Notice::bad(t("The test failed. See the steps for details.")),
+        Some(Tone::Warning) => Notice::warning(t("The test passed with warnings.")),
+        _ => Notice::good(t("The test passed.")),
+    }
+}
+
+pub(super) fn by_server(steps: &[ExaminedStep]) -> impl Iterator<Item = &[ExaminedStep]> {
+    steps.chunk_by(|a, b| server_and_name(a).0 == server_and_name(b).0)
+}
+
+/// The result of one step, with its server.
+pub(super) fn line_of(step: &ExaminedStep) -> Html {
+    let subject = step.step.rsplit_once(": ").map_or(&*step.step, |(server, _)| server);
+    Text::Joined(vec![subject.text(), result(step)], ": ").within("small")
 }
 
 fn outcome(step: &ExaminedStep) -> Badge {

@@ -11,6 +11,10 @@ use crate::prelude::*;
 impl<K: ConfiguredObject> Kind<K> {
     pub(super) fn standard_routes(&'static self, routes: Routes) -> Routes {
         let (read, manage, at) = (Permission::ReadConfiguration, self.permission(), address::<K>);
+        let routes = match &self.hooks.connection {
+            Some(test) => routes.dangerous(&at("{id}/check"), manage, move |visit| self.test_draft(visit, test)),
+            None => routes,
+        };
         routes
             .page(K::LIST.path, read, move |visit| list::show(self, visit))
             .page(&at(NEW), manage, move |visit| self.blank(visit))
@@ -28,7 +32,8 @@ impl<K: ConfiguredObject> Kind<K> {
     }
 
     async fn blank(&self, visit: Visit) -> Outcome {
-        self.respond(&visit, None, self.form(&visit, None)).await
+        let form = self.with_original(&visit, self.form(&visit, None)).await?;
+        self.respond(&visit, None, form).await
     }
 
     async fn show(&self, visit: Visit) -> Outcome {
@@ -38,6 +43,9 @@ impl<K: ConfiguredObject> Kind<K> {
     }
 
     async fn create(&self, visit: Visit) -> Outcome {
+        if let Some(form) = self.objection(&visit, None).await {
+            return self.respond(&visit, None, form).await;
+        }
         let form = self.form(&visit, None);
         let sent = async { change::send(&visit, K::CREATE, self.request(&visit, &form)?).await };
         match sent.await {
@@ -51,6 +59,9 @@ impl<K: ConfiguredObject> Kind<K> {
             Err(refused) if refused.kind == ProblemKind::NotFound => return self.add_again(&visit).await,
             found => found?,
         };
+        if let Some(form) = self.objection(&visit, Some(&object)).await {
+            return self.respond(&visit, Some(&object), form).await;
+        }
         let form = self.form(&visit, Some(&object));
         let sent = async { change::send(&visit, K::CHANGE, self.request(&visit, &form)?).await };
         match sent.await {
@@ -111,7 +122,7 @@ impl<K: ConfiguredObject> Kind<K> {
         act(&visit, K::DELETE, K::LIST.path, done).await
     }
 
-    fn request(&self, visit: &Visit, form: &Form) -> Result<Value, Refused> {
+    pub(super) fn request(&self, visit: &Visit, form: &Form) -> Result<Value, Refused> {
         let mut request = form.read()?;
         (self.hooks.request)(visit, &mut request);
         Ok(request)

@@ -5,7 +5,10 @@
 //! addresses and what it can undo follow from the API's endpoints, and its permission from the core.
 
 pub(crate) mod change;
+mod condition;
 pub(crate) mod connections;
+pub(crate) mod draft;
+pub(crate) mod duplicate;
 mod handlers;
 mod list;
 pub(crate) mod names;
@@ -63,6 +66,8 @@ pub(crate) struct Hooks<K: ConfiguredObject> {
     pub(crate) trial: Option<Trial>,
     /// Replaces the preview of a change, for a kind whose effects the check for lockouts does not see.
     pub(crate) impact: Option<Evaluate>,
+    /// Tests the connection before the form is saved.
+    pub(crate) connection: Option<draft::ConnectionTest<K>>,
 }
 
 /// Tries a draft on past logins while it is typed.
@@ -86,6 +91,7 @@ impl<K: ConfiguredObject<Created = K>> Hooks<K> {
         created: |visit, object| Box::pin(async move { change::saved(visit, &address::<K>(object.id())) }),
         trial: None,
         impact: None,
+        connection: None,
     };
 }
 
@@ -164,11 +170,4 @@ pub(crate) fn kind(menu: &'static Menu, stored: ConfiguredKind) -> Option<&'stat
 /// The page of an object. The console has the same paths as the API.
 fn address<K: ConfiguredObject>(id: &str) -> String {
     format!("{}/{id}", K::LIST.path)
-}
-
-fn state(is_enabled: bool) -> Badge {
-    match is_enabled {
-        true => Badge(Tone::Good, t("Enabled")),
-        false => Badge(Tone::Neutral, t("Disabled")),
-    }
 }

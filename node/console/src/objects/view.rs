@@ -1,9 +1,9 @@
 //! The page of one object, or of a new one: its form and its buttons.
 
 use super::change::{can_be_undone, undo_field};
-use super::{Kind, NEW, address, state};
-use crate::limits;
+use super::{Kind, NEW, address, condition};
 use crate::prelude::*;
+use crate::{groups, limits};
 
 impl<K: ConfiguredObject> Kind<K> {
     pub(super) fn form(&self, visit: &Visit, object: Option<&K>) -> Form {
@@ -13,7 +13,7 @@ impl<K: ConfiguredObject> Kind<K> {
             Some(_) => (t("Save"), can_be_undone(K::CHANGE)),
             None => (t("Add"), can_be_undone(K::CREATE)),
         };
-        let mut fields = (self.fields)(visit, object);
+        let mut fields = Field::stating_defaults((self.fields)(visit, object), &serde_json::Value::Null);
         let trial = self.hooks.trial.as_ref().filter(|_| may);
         if let Some(trial) = trial {
             fields.push((trial.field)(&preview));
@@ -22,13 +22,14 @@ impl<K: ConfiguredObject> Kind<K> {
         if may && offers_undo {
             fields.push(undo_field(trial.map(|_| limits::UNDO_MS)));
         }
-        Form::new(visit, action, button, fields)
+        self.with_test(Form::new(visit, action, button, fields), object)
             .showing(&object)
             .button(t("Preview impact"), preview)
             .editable(may)
     }
 
-    pub(super) async fn respond(&self, visit: &Visit, object: Option<&K>, form: Form) -> Outcome {
+    pub(super) async fn respond(&self, visit: &Visit, object: Option<&K>, mut form: Form) -> Outcome {
+        let unknown_groups = groups::complete(visit, &mut form).await;
         let titles = &self.titles;
         let Some(object) = object else {
             let page = Page::new(&titles.add).under(&titles.list, K::LIST.path);
@@ -37,11 +38,14 @@ impl<K: ConfiguredObject> Kind<K> {
         // A form that was sent has something to say, which the overview would push out of sight.
         let overview = match form.was_sent() {
             true => Html::default(),
-            false => (self.hooks.overview)(visit, object).await?,
+            false => unknown_groups.and((self.hooks.overview)(visit, object).await?),
         };
+        let condition = condition::of(visit, self.stored, std::slice::from_ref(object))
+            .await?
+            .pop();
         let page = Page::new(object.name())
             .under(&titles.list, K::LIST.path)
-            .badge(state(object.is_enabled()))
+            .badge(condition.map(|it| it.status))
             .action(Html::all(visit.may(self.permission()).then(|| self.buttons(object))));
         visit.show(page.part(overview).part(Card::new(t("Settings")).part(form)))
     }
@@ -60,6 +64,6 @@ impl<K: ConfiguredObject> Kind<K> {
         let delete = button(t("Delete"), "delete", can_be_undone(K::DELETE))
             .class("danger")
             .confirmed(t("Delete {name}? This cannot be undone.").with("name", object.name()));
-        switch.html().and(delete)
+        Self::duplicate_link(object).html().and(switch).and(delete)
     }
 }

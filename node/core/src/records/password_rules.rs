@@ -34,6 +34,9 @@ pub struct PasswordRules {
     /// The number of days after which a password must be changed.
     #[n(8)]
     pub max_age_days: Option<u16>,
+    /// The length, in characters, from which a password needs no particular kinds of character.
+    #[n(9)]
+    pub passphrase_chars: Option<u8>,
 }
 
 impl PasswordRules {
@@ -45,6 +48,10 @@ impl PasswordRules {
         if let Some(days) = self.max_age_days {
             let range = limits::PASSWORD_AGE_DAYS;
             found.within(Field::PasswordMaxAge, days, range, msg::use_range_or_zero);
+        }
+        if let Some(chars) = self.passphrase_chars {
+            let field = Field::PasswordMinChars.named("passwords.passphrase_chars");
+            found.within(field, chars, limits::PASSPHRASE_CHARS_MIN, msg::use_range_or_zero);
         }
     }
 
@@ -72,6 +79,7 @@ impl Default for PasswordRules {
             not_common: true,
             history: 5,
             max_age_days: None,
+            passphrase_chars: None,
         }
     }
 }

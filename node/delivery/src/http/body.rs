@@ -146,6 +146,15 @@ impl Json {
         Self::Object(fields.into_iter().map(compile).collect())
     }
 
+    /// Whether it has the logo, other than in an array of its own.
+    fn is_logo(&self) -> bool {
+        match self {
+            Self::Text(template) => template.names().any(|name| name == "logo"),
+            Self::Object(fields) => fields.iter().any(|(_, field)| field.is_logo()),
+            Self::Fixed(_) | Self::Array(_) => false,
+        }
+    }
+
     /// Written by hand, so that no value stays behind in a tree of plain strings.
     fn render<'a>(&self, value: &dyn Fn(&str) -> Option<Cow<'a, str>>, into: &mut String) {
         match self {
@@ -159,7 +168,9 @@ impl Json {
             }
             Self::Array(values) => {
                 into.push('[');
-                for (at, item) in values.iter().enumerate() {
+                // Providers reject an attachment without content.
+                let items = values.iter().filter(|item| !item.is_logo() || value("logo").is_some());
+                for (at, item) in items.enumerate() {
                     into.push_str(if at == 0 { "" } else { "," });
                     item.render(value, into);
                 }

@@ -1,8 +1,9 @@
 //! The HTTP request: method, URL, headers and body of the template, filled in for one message.
 
-use std::{borrow::Cow, collections::BTreeMap};
+use std::{borrow::Cow, cell::Cell, collections::BTreeMap};
 
 use bytes::Bytes;
+use data_encoding::BASE64;
 use hyper::{
     Method, Request,
     header::{AUTHORIZATION, CONNECTION, CONTENT_TYPE, HOST, HeaderName, HeaderValue, PROXY_AUTHORIZATION, USER_AGENT},
@@ -14,6 +15,7 @@ use super::{body::BodyTemplate, url::Url};
 use crate::{
     attempt::AttemptError,
     escape,
+    layout::LOGO_ID,
     limits::ENTRIES,
     mask::encodings,
     message::{Message, Recipient},
@@ -41,6 +43,27 @@ const PLACEHOLDERS: [&str; 12] = [
     "text_type",
 ];
 
+/// Placeholders for HTML emails. The logo is in base64.
+const HTML_PLACEHOLDERS: [&str; 5] = ["html", "logo", "logo_type", "logo_name", "logo_id"];
+
+impl Http {
+    /// Whether it has a placeholder for HTML emails, which releases 0.1 and 0.2 do not know.
+    #[must_use]
+    pub fn sends_html(&self) -> bool {
+        HTML_PLACEHOLDERS.iter().any(|name| self.body_has(name))
+    }
+
+    fn body_has(&self, placeholder: &str) -> bool {
+        let is_found = Cell::new(false);
+        let note = |name: &str| {
+            is_found.set(is_found.get() || name == placeholder);
+            true
+        };
+        BodyTemplate::compile(&self.body, &note, &mut Checker::default());
+        is_found.get()
+    }
+}
+
 /// Headers that HTTP itself needs, or that could change where a request ends.
 const RESERVED_HEADERS: [&str; 9] = [
     "host",
@@ -60,6 +83,7 @@ pub(crate) struct RequestTemplate {
     url: Url,
     headers: Vec<(HeaderName, Template)>,
     body: BodyTemplate,
+    attaches_logo: bool,
     parameters: BTreeMap<String, String>,
     secrets: BTreeMap<String, Secret>,
 }
@@ -73,7 +97,8 @@ impl RequestTemplate {
         };
         let url = Url::parse(&http.url, known).inspect_err(|problem| checker.wrong("url", problem.clone()));
         let headers = headers(&http.headers, &known, checker);
-        let body = BodyTemplate::compile(&http.body, &known, checker);
+        let known_in_body = |name: &str| known(name) || HTML_PLACEHOLDERS.contains(&name);
+        let body = BodyTemplate::compile(&http.body, &known_in_body, checker);
         if http.method == settings::Method::Get && http.body != settings::Body::None {
             checker.wrong("body", msg::is_not_allowed_with_get());
         }
@@ -86,6 +111,7 @@ impl RequestTemplate {
             url: url.ok()?,
             headers,
             body,
+            attaches_logo: http.body_has("logo"),
             parameters: http.parameters.clone(),
             secrets: http.secrets.clone(),
         })
@@ -139,7 +165,13 @@ impl RequestTemplate {
                 Recipient::Phone(phone) => phone.digits().into(),
                 Recipient::Mail(_) => "".into(),
             },
+            "text" if message.layout.is_some() => message.full_text().to_string().into(),
             "text" => message.text.as_str().into(),
+            "html" => message.html(self.attaches_logo).to_string().into(),
+            "logo" => BASE64.encode(&message.logo()?.content).into(),
+            "logo_type" => message.logo()?.media_type.into(),
+            "logo_name" => message.logo()?.file_name().into(),
+            "logo_id" => LOGO_ID.into(),
             "subject" => message.subject.as_str().into(),
             "code" => message.code.expose().into(),
             "code_spoken" => spoken(message.code.expose()).into(),

@@ -28,6 +28,7 @@ fn smtp(settings: &Smtp) -> Pairs {
         servers,
         authentication,
         trust,
+        pins,
         allow_clear_authentication: _,
         from: _,
         from_name: _,
@@ -35,6 +36,7 @@ fn smtp(settings: &Smtp) -> Pairs {
         helo_name: _,
     } = settings;
     let mut pairs = servers_and_trust(servers, trust);
+    pairs.push(pair("pins", pins));
     if let Some(settings) = authentication.oauth2() {
         pairs.extend(under("authentication.token", oauth2(settings)));
     }

@@ -137,6 +137,17 @@ const fn timeout_ms() -> u32 {
 }
 
 impl Gateway {
+    /// The numbers that apply where settings are left out, in the shape of the settings.
+    #[must_use]
+    pub fn defaults() -> serde_json::Value {
+        serde_json::json!({
+            "retries": 0,
+            "connect_timeout_ms": connect_timeout_ms(),
+            "timeout_ms": timeout_ms(),
+            "kind": {"smpp": {"sessions": smpp::sessions()}},
+        })
+    }
+
     /// A gateway with default settings.
     #[must_use]
     pub fn new(name: impl Into<String>, channels: impl Into<Vec<Channel>>, kind: Kind) -> Self {

@@ -163,7 +163,7 @@ pub(super) const fn port() -> u16 {
 }
 
 /// Most accounts allow one or two binds.
-const fn sessions() -> u8 {
+pub(super) const fn sessions() -> u8 {
     2
 }
 

@@ -2,8 +2,10 @@
 
 use std::time::Duration;
 
+use data_encoding::HEXLOWER_PERMISSIVE;
 use quorate_address::{MailAddress, is_domain};
 use quorate_message::msg;
+use quorate_outbound::Tls;
 use serde::{Deserialize, Serialize};
 
 use super::{OAuth2, Trust, check_host, check_secret};
@@ -42,6 +44,9 @@ pub struct Smtp {
     /// The CAs trusted for the servers.
     #[serde(default)]
     pub trust: Trust,
+    /// SHA-256 fingerprints, in hexadecimal. If there are any, only these certificates are trusted, and no CA.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub pins: Vec<String>,
 }
 
 /// One mail server.
@@ -149,7 +154,7 @@ impl Smtp {
         checker.line("from_name", &self.from_name, NAME_BYTES, true);
         let helo_name = self.helo_name(from.as_ref(), checker);
         let wants_tls = self.servers.iter().any(|server| server.tls != SmtpTls::None);
-        let tls = wants_tls.then(|| checker.within("trust", |checker| tls(&self.trust, checker)));
+        let tls = wants_tls.then(|| self.tls(checker));
         let authentication = checker.within("authentication", |checker| self.authentication(connect, checker));
         Some(SmtpEngine {
             servers: self.servers.clone(),
@@ -161,6 +166,23 @@ impl Smtp {
             helo_name,
             connect,
         })
+    }
+
+    fn tls(&self, checker: &mut Checker) -> Option<Tls> {
+        if self.pins.is_empty() {
+            return checker.within("trust", |checker| tls(&self.trust, checker));
+        }
+        let digest = |pin: &String| {
+            HEXLOWER_PERMISSIVE
+                .decode(pin.replace(':', "").as_bytes())
+                .ok()?
+                .try_into()
+                .ok()
+        };
+        let pins: Option<Vec<[u8; 32]>> = self.pins.iter().map(digest).collect();
+        checker.require(pins.is_some(), "pins", msg::has_invalid_digest());
+        checker.require(self.trust == Trust::default(), "pins", msg::cannot_be_combined("trust"));
+        Some(Tls::new(quorate_outbound::Trust::Pinned(pins?)))
     }
 
     fn check_servers(&self, checker: &mut Checker) {

@@ -1,5 +1,5 @@
-//! The email as it is sent: headers (RFC 5322), subject and names in any script (RFC 2047), and a single text part in
-//! ASCII or base64 (RFC 2045).
+//! The email as it is sent: headers (RFC 5322), subject and names in any script (RFC 2047), and the MIME parts:
+//! text, HTML and the logo.
 //!
 //! Every line is short ASCII, whatever the text is. The only exception are non-ASCII addresses, which appear unencoded
 //! in the headers (RFC 6532); they are only used if the server supports them.
@@ -8,16 +8,14 @@ use std::time::SystemTime;
 
 use data_encoding::BASE64;
 use jiff::Timestamp;
+use mail_builder::{headers::content_type::ContentType, mime::MimePart};
 use zeroize::Zeroizing;
 
 use super::SmtpEngine;
-use crate::{MailAddress, message::Message};
+use crate::{MailAddress, layout::LOGO_ID, message::Message};
 
 /// Bytes of text in one encoded word, so that it stays within 75 characters (RFC 2047 section 2).
 const ENCODED_WORD_BYTES: usize = 42;
-
-/// Bytes that fill a base64 line of 76 characters (RFC 2045 section 6.8).
-const BASE64_LINE_BYTES: usize = 57;
 
 /// Longest line that is sent unencoded; RFC 5322 section 2.1.1 allows 998.
 const LINE_BYTES: usize = 900;
@@ -32,7 +30,11 @@ pub(super) fn compose(engine: &SmtpEngine, to: &MailAddress, message: &Message, 
         mail.push_str("\r\n");
     };
     header("Date", &date(now));
-    header("From", &mailbox(&engine.from_name, &engine.from));
+    let sender = match &message.layout {
+        Some(layout) if engine.from_name.is_empty() => &layout.organisation,
+        _ => &engine.from_name,
+    };
+    header("From", &mailbox(sender, &engine.from));
     if let Some(reply_to) = &engine.reply_to {
         header("Reply-To", reply_to.as_str());
     }
@@ -42,11 +44,10 @@ pub(super) fn compose(engine: &SmtpEngine, to: &MailAddress, message: &Message, 
     header("Message-ID", &id);
     header("Auto-Submitted", "auto-generated");
     header("MIME-Version", "1.0");
-    header("Content-Type", "text/plain; charset=utf-8");
-    let (encoding, body) = encode(&message.text);
-    header("Content-Transfer-Encoding", encoding);
-    mail.push_str("\r\n");
-    mail.push_str(&body);
+    mail.push_str(&String::from_utf8_lossy(&body(message)));
+    if !mail.ends_with("\r\n") {
+        mail.push_str("\r\n");
+    }
     stuffed(&mail)
 }
 
@@ -88,26 +89,29 @@ fn encoded_words(text: &str) -> String {
     words.join("\r\n ")
 }
 
-/// The text in its transfer encoding, ending with a line break.
-fn encode(text: &str) -> (&'static str, Zeroizing<String>) {
-    let lines = Zeroizing::new(text.lines().flat_map(|line| [line, "\r\n"]).collect::<String>());
-    let short = lines.lines().all(|line| line.len() <= LINE_BYTES);
-    let plain = lines
-        .bytes()
-        .all(|byte| matches!(byte, b' ' | b'\t' | b'\r' | b'\n') || byte.is_ascii_graphic());
-    if short && plain && !has_bare_return(text) {
-        return ("7bit", lines);
+/// The content headers and the body.
+fn body(message: &Message) -> Zeroizing<Vec<u8>> {
+    let text = Zeroizing::new(String::from_iter(message.full_text().lines().map(|line| {
+        line.replace(|character: char| character.is_control() && character != '\t', " ") + "\n"
+    })));
+    let html = message.layout.as_ref().map(|_| message.html(true));
+    let mut part = MimePart::new("text/plain", text.as_str());
+    if let Some(html) = &html {
+        part = MimePart::new("multipart/alternative", vec![part, html_part(html, message)]);
     }
-    let mut body = Zeroizing::new(String::with_capacity(lines.len() * 3 / 2));
-    for chunk in lines.as_bytes().chunks(BASE64_LINE_BYTES) {
-        body.push_str(&BASE64.encode(chunk));
-        body.push_str("\r\n");
-    }
-    ("base64", body)
+    let mut body = Zeroizing::new(Vec::new());
+    part.write_part(&mut *body)
+        .expect("invariant: writing to memory does not fail");
+    body
 }
 
-fn has_bare_return(text: &str) -> bool {
-    text.replace("\r\n", "\n").contains('\r')
+fn html_part<'a>(html: &'a str, message: &'a Message) -> MimePart<'a> {
+    let html = MimePart::new("text/html", html);
+    let Some(logo) = message.logo() else { return html };
+    let kind = ContentType::new(logo.media_type).attribute("name", logo.file_name());
+    let logo = MimePart::new(kind, logo.content.as_slice()).inline().cid(LOGO_ID);
+    let related = ContentType::new("multipart/related").attribute("type", "text/html");
+    MimePart::new(related, vec![html, logo])
 }
 
 /// Doubles leading dots (RFC 5321 section 4.5.2).
@@ -161,7 +165,7 @@ mod tests {
         let wanted = "Date: Tue, 14 Nov 2023 22:13:20 +0000\r\nFrom: Quorate MFA <mfa@example.com>\r\n\
                       Reply-To: help@example.com\r\nTo: alice@example.com\r\nSubject: Your code\r\n\
                       Message-ID: <m-1@example.com>\r\nAuto-Submitted: auto-generated\r\n\
-                      MIME-Version: 1.0\r\nContent-Type: text/plain; charset=utf-8\r\n\
+                      MIME-Version: 1.0\r\nContent-Type: text/plain; charset=\"utf-8\"\r\n\
                       Content-Transfer-Encoding: 7bit\r\n\r\n\
                       492039\r\n..\r\nbye\r\n";
         assert_eq!(composed("Quorate MFA", "Your code", "492039\n.\nbye"), wanted);
@@ -174,7 +178,7 @@ mod tests {
         for part in [
             "From: =?utf-8?B?R8O8dmVubGlrLCAiTUZBIg==?= <mfa@example.com>\r\n",
             "Subject: =?utf-8?B?",
-            "Content-Transfer-Encoding: base64\r\n\r\nS29kdW51eiA0OTIwMzkgxZ8NCg==\r\n",
+            "Content-Transfer-Encoding: quoted-printable\r\n\r\nKodunuz 492039 =C5=9F\r\n",
         ] {
             assert!(mail.contains(part), "{mail}");
         }

@@ -9,6 +9,7 @@
 
 mod authenticate;
 mod mail;
+mod probe;
 mod reply;
 mod session;
 

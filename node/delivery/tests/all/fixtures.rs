@@ -80,6 +80,7 @@ pub fn mail_gateway(servers: &[(u16, SmtpTls)], authentication: SmtpAuthenticati
         from_name: "Quorate".to_owned(),
         reply_to: "help@example.com".to_owned(),
         helo_name: "node-1.example.com".to_owned(),
+        pins: Vec::new(),
         trust: Trust {
             ca_pem: ca_pem.to_owned(),
             ca_file: String::new(),

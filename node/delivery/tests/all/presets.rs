@@ -283,7 +283,9 @@ fn wanted(preset: &str) -> (&'static str, Value, Value) {
         "microsoft_graph_mail" => (
             "/ok/v1.0/users/%3Cmy%20mailbox%3E/sendMail",
             json!({"message": {"subject": "Your code",
-                "body": {"contentType": "Text", "content": "Your code is 492039\n.\nIt is good for 5 minutes."},
+                "body": {"contentType": "HTML", "content": *quorate_delivery::Layout::default()
+                    .html("Your code", "Your code is 492039\n.\nIt is good for 5 minutes.", true)},
+                "attachments": [],
                 "toRecipients": [{"emailAddress": {"address": "alice@example.com"}}]}, "saveToSentItems": false}),
             json!("Bearer token-0"),
         ),

@@ -82,6 +82,23 @@ pub(super) fn member(person: &Person, settings: &Groups) -> String {
     }
 }
 
+/// The attribute by which a filter compares distinguished names.
+pub(super) fn dn_attribute(kind: Kind) -> &'static str {
+    match kind {
+        Kind::Ldap => "entryDN",
+        Kind::ActiveDirectory => "distinguishedName",
+    }
+}
+
+pub(super) fn of_entry(entry: &Entry) -> Group {
+    let cn = entry.text("cn").map(str::to_owned);
+    let cn = cn.or_else(|| dn::first_value(&entry.dn));
+    Group {
+        cn: cn.unwrap_or_else(|| entry.dn.clone()),
+        dn: entry.dn.clone(),
+    }
+}
+
 /// A walk from a person up through groups.
 pub(super) struct Walk<'a> {
     settings: &'a Groups,
@@ -178,10 +195,7 @@ impl<'a> Walk<'a> {
             .iter()
             .map(|member| filter::equals(attribute, member.as_bytes()));
         let mut terms = vec![self.settings.filter.clone(), filter::any(each)];
-        let dn_attribute = match self.kind {
-            Kind::Ldap => "entryDN",
-            Kind::ActiveDirectory => "distinguishedName",
-        };
+        let dn_attribute = dn_attribute(self.kind);
         let (mut new, mut returned) = (Vec::new(), HashSet::new());
         loop {
             let filter = filter::all(&terms);
@@ -205,13 +219,7 @@ impl<'a> Walk<'a> {
 
     /// The name of a group that was not found before.
     fn take(&mut self, entry: Entry) -> Option<String> {
-        let cn = entry.text("cn").map(str::to_owned);
-        let cn = cn.or_else(|| dn::first_value(&entry.dn));
-        let group = Group {
-            cn: cn.unwrap_or_else(|| entry.dn.clone()),
-            dn: entry.dn.clone(),
-        };
-        self.keep(group).then_some(entry.dn)
+        self.keep(of_entry(&entry)).then_some(entry.dn)
     }
 
     /// Whether the group is new, and there is room for it.

@@ -4,6 +4,7 @@
 mod authenticate;
 mod contact;
 mod find;
+mod group_search;
 mod groups;
 mod identify;
 mod listed_groups;
@@ -21,6 +22,7 @@ pub use self::{
     authenticate::{AuthenticateError, Denied},
     contact::{Contact, WriteBackError},
     find::FindError,
+    group_search::FoundGroups,
     passwords::{ChangeError, PasswordRefused, PasswordSet},
     people::People,
 };
@@ -150,6 +152,11 @@ impl Directory {
             group_cache: GroupCache::new(remember.unwrap_or_default()),
             mschap,
         })
+    }
+
+    /// Finds out whether failed controllers work again, without waiting for a login.
+    pub async fn recheck(&self) {
+        self.endpoints.recheck().await;
     }
 
     /// The status of every controller, and the load.

@@ -196,7 +196,23 @@ impl Walk<'_> {
                 matched: base.clone(),
             }),
         });
+        if let Err(failure @ (Failure::NoBase { .. } | Failure::Referred(_))) = &found
+            && let Some(other) = self.naming_context(connection).await
+            && !other.eq_ignore_ascii_case(base)
+        {
+            let says = msg::with_advice(advice(failure), msg::base_found(other));
+            self.note(Step::Base, Outcome::Failed, begun.elapsed(), says);
+            return None;
+        }
         self.noted(Step::Base, begun, found, |()| (Outcome::Passed, msg::base_exists(base)))
+    }
+
+    /// The base that the server itself names (RFC 4512 §5.1).
+    async fn naming_context(&self, connection: &mut Connection) -> Option<String> {
+        let names = ["defaultNamingContext", "namingContexts"];
+        let found = connection.search(Query::entry("", &names), self.deadline).await.ok()?;
+        let root = found.entries.first()?;
+        names.iter().find_map(|name| root.text(name)).map(str::to_owned)
     }
 
     /// Whether the filter finds anybody at all.

@@ -89,6 +89,7 @@ messages! {
     controller_refers_to(servers) = "the controller refers to {servers}";
     controller_size_limit(count) =
         "the controller returned only {count} entries; raise its size limit for the service account";
+    base_found(found) = "the server has entries under {found}";
     base_missing(base) = "{base} does not exist; no part of it exists";
     base_missing_below(base, nearest) = "{base} does not exist; the nearest existing entry is {nearest}";
     change_outcome_unknown(cause: Message) = "the change may or may not have been made: {cause}";

@@ -16,6 +16,7 @@ pub(super) fn shape(rules: &quorate_core::PasswordRules) -> PasswordRules {
         not_common: rules.not_common,
         history: rules.history,
         max_age_days: rules.max_age_days.unwrap_or(0),
+        passphrase_chars: rules.passphrase_chars.unwrap_or(0),
     }
 }
 
@@ -31,4 +32,6 @@ pub(super) fn change(rules: &mut quorate_core::PasswordRules, asked: ChangePassw
     set(&mut rules.history, asked.history);
     let max_age_days = asked.max_age_days.map(|days| (days > 0).then_some(days));
     set(&mut rules.max_age_days, max_age_days);
+    let passphrase_chars = asked.passphrase_chars.map(|chars| (chars > 0).then_some(chars));
+    set(&mut rules.passphrase_chars, passphrase_chars);
 }

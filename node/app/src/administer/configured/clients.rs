@@ -93,6 +93,16 @@ impl ConfiguredObjects {
         self.save(edit).await
     }
 
+    /// Whether this is a client's newest secret. Only for actors who may export secrets, because it confirms a guess.
+    #[must_use]
+    pub fn is_newest_secret(&self, client: &Client, secret: &str) -> bool {
+        let newest = client
+            .secrets
+            .last()
+            .map(|it| self.submitter.open(Field::ClientSecret, client.id.0, it));
+        matches!(newest, Some(Ok(stored)) if quorate_seal::constant_time_eq(&stored, secret.as_bytes()))
+    }
+
     fn seal_secret(&self, client: ClientId, secret: &Zeroizing<String>) -> Sealed {
         self.submitter.seal(Field::ClientSecret, client.0, secret.as_bytes())
     }

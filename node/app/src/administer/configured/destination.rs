@@ -68,7 +68,7 @@ impl ConfiguredObjects {
         edit: &mut Edit<Id>,
         secrets: impl IntoIterator<Item = RedirectedSecret>,
     ) {
-        if !self.may_redirect(edit.actor) {
+        if edit.is_test || !self.may_redirect(edit.actor) {
             let errors = secrets.into_iter().map(RedirectedSecret::error);
             edit.draft.errors.extend(errors.collect());
         }

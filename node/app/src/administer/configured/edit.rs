@@ -19,6 +19,8 @@ pub struct Edit<Id: Configured> {
     pub is_preview: bool,
     /// Whether the request is known to contain no secret, so that all stored ones are kept.
     pub keeps_secrets: bool,
+    /// Whether the settings are only used to test a connection.
+    pub(super) is_test: bool,
     pub(super) actor: Actor,
     pub(crate) id: Id,
     /// The object that is changed, and the revision that it must still have.
@@ -31,11 +33,13 @@ pub struct Edit<Id: Configured> {
 }
 
 impl<Id: Configured> Edit<Id> {
-    pub(super) fn new(actor: Actor, id: Id, draft: Draft<Id::Settings>) -> Self {
+    /// Starts a new object with this ID. [`crate::ConfiguredObjects::begin`] chooses a random one.
+    pub fn new(actor: Actor, id: Id, draft: Draft<Id::Settings>) -> Self {
         Self {
             draft,
             is_preview: false,
             keeps_secrets: false,
+            is_test: false,
             actor,
             id,
             previous: None,
@@ -55,6 +59,15 @@ impl<Id: Configured> Edit<Id> {
         Self {
             previous: Some((object, revision)),
             ..edit
+        }
+    }
+
+    /// Marks an edit whose connection will be tested instead of saved.
+    pub fn for_test(self) -> Self {
+        Self {
+            is_preview: true,
+            is_test: true,
+            ..self
         }
     }
 

@@ -5,11 +5,13 @@
 //! with one more step for the edit, such as [`ConfiguredObjects::set_captcha_secret`].
 
 mod address_sources;
+mod alerts;
 mod captchas;
 mod client_warnings;
 mod clients;
 mod destination;
 mod directories;
+mod drafts;
 mod edit;
 mod gateways;
 mod outline;
@@ -30,6 +32,7 @@ use quorate_core::audit::Object;
 use quorate_core::{Actor, Change, Configured, Revision, Sealed, State};
 use quorate_seal::{Field, constant_time_eq};
 
+pub use self::alerts::AdministratorAlerts;
 pub(crate) use self::clients::secret_aad;
 pub use self::clients::{Credentials, SecretChange};
 pub use self::destination::{Destination, RedirectedSecret};
@@ -140,6 +143,14 @@ impl ConfiguredObjects {
             changes.extend(portals::deleted_with(&self.submitter.state(), portal));
         }
         self.administer::<Id>(actor, Delete, changes).await
+    }
+
+    /// Deletes an object, but not those that were created together with it.
+    ///
+    /// # Errors
+    /// As for [`Self::delete`].
+    pub async fn delete_alone<Id: Configured>(&self, actor: Actor, id: Id) -> Result<(), AdminError> {
+        self.administer::<Id>(actor, Delete, vec![id.delete(None)]).await
     }
 
     async fn administer<Id: Configured>(

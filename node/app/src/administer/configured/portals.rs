@@ -20,7 +20,10 @@ impl ConfiguredObjects {
         let state = self.submitter.state();
         if edit.is_new() {
             edit.draft.settings.client = ClientId(edit.id.0);
-            edit.before = created_with(&state, &edit.draft.settings, application);
+            // A configuration file can declare the client itself.
+            if state.client(edit.draft.settings.client).is_none() {
+                edit.before = created_with(&state, &edit.draft.settings, application);
+            }
         } else if let Some((client, application)) = state.client(edit.draft.settings.client).zip(application)
             && client.application != application
         {

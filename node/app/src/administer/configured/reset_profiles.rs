@@ -35,6 +35,7 @@ impl ConfiguredObjects {
         }
         let own_or = |own: &str, valid: &str| if own.is_empty() { valid } else { own }.to_owned();
         let written = WrittenText {
+            purpose: quorate_core::TextPurpose::ResetCode,
             channel: settings.channel,
             language: "en".to_owned(),
             subject: match settings.channel {

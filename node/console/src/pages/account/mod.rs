@@ -65,6 +65,7 @@ fn password_form(visit: &Visit) -> Form {
         field("old_password", t("Current password"), "current-password"),
         field("new_password", t("New password"), "new-password"),
         field("repeated", t("Repeat the new password"), "new-password"),
+        crate::users::password_rules(&visit.state(), Some(&visit.session.user)),
     ];
     Form::new(visit, "/account/password", t("Change password"), fields)
 }

@@ -10,15 +10,21 @@ pub(super) fn all(visit: &Visit, directory: Option<&Directory>) -> Vec<Field> {
     let kinds = [("ldap", "LDAP".text()), ("active_directory", "Active Directory".text())];
     let domain = Field::line("domain", t("Domain"))
         .example("example.org")
+        .not_copied()
         .hint(t("This cannot be changed later."));
     let mut fields = vec![
         Field::line("name", t("Name")).required(),
-        Field::choice("settings.kind", t("Kind"), kinds),
+        Field::choice("settings.kind", t("Kind"), kinds).without_default(),
     ];
     fields.extend(directory.is_none().then_some(domain));
     fields.extend([
-        Field::list("aliases", t("Domain aliases")).hint(t("One per line.")),
-        Field::switch("is_default", t("Use this directory for names without a domain")),
+        Field::list("aliases", t("Domain aliases"))
+            .not_copied()
+            .hint(t("One per line.")),
+        Field::switch("is_default", t("Use this directory for names without a domain"))
+            .not_copied()
+            .without_default()
+            .initially(visit.state().directories().next().is_none()),
     ]);
     let settings = vec![
         connection(directory.is_some()),
@@ -29,7 +35,10 @@ pub(super) fn all(visit: &Visit, directory: Option<&Directory>) -> Vec<Field> {
     ];
     fields.extend(Field::all_under("settings", settings));
     fields.extend([attributes(directory), limits()]);
-    fields
+    Field::stating_defaults(
+        fields,
+        &serde_json::json!({"settings": visit.console.directory_defaults}),
+    )
 }
 
 fn connection(exists: bool) -> Field {
@@ -62,7 +71,7 @@ fn trust() -> Field {
 
 fn search() -> Field {
     let groups = vec![
-        Field::line("base", t("Group base DN")),
+        Field::line("base", t("Group base DN")).default_text(t("Base DN")),
         Field::line("filter", t("Group filter")),
         Field::line("member_attribute", t("Member attribute")),
         Field::duration("remember_s", t("Cache groups for")),
@@ -74,9 +83,9 @@ fn search() -> Field {
     let fields = vec![
         Field::line("user_filter", t("User search filter")).example("(uid={name})"),
         Field::line("member_filter", t("Filter for users who can log in")),
-        Field::duration("sync_every_s", t("Synchronise every")).hint(t(
-            "The default for a new directory is one hour. Enter 0 to turn it off.",
-        )),
+        Field::duration("sync_every_s", t("Synchronise every"))
+            .by_default(quorate_web::DEFAULT_SYNC_EVERY_S)
+            .hint(t("Enter 0 to turn it off.")),
         Field::switch("referrals", t("Follow referrals"))
             .hint(t("The service account password is sent to the referred servers.")),
         Field::optional("groups", t("Look up groups"), groups),
@@ -109,7 +118,7 @@ fn mschap(visit: &Visit) -> Field {
         Field::line("domain", t("NetBIOS domain name")).example("CORP"),
         Field::rows("accounts", t("Computer accounts"), account)
             .hint(t("Each node needs its own account. Leave a password empty to keep it.")),
-        Field::number("mapper_port", t("RPC endpoint mapper port")).example(135),
+        Field::number("mapper_port", t("RPC endpoint mapper port")).by_default(135),
     ];
     let fields = vec![
         Field::optional("netlogon", t("Use Netlogon (Active Directory)"), netlogon),
@@ -136,7 +145,9 @@ fn attributes(directory: Option<&Directory>) -> Field {
     let lacking = all.iter().filter(|one| one.2.as_deref() == Some(""));
     let lacking = Vec::from_iter(lacking.map(|one| one.0));
     let all = all.map(|(name, label, _)| (name, label));
-    let lacking = Field::choices("lacking", t("Attributes not in the directory"), all.clone()).initially(lacking);
+    let lacking = Field::choices("lacking", t("Attributes not in the directory"), all.clone())
+        .initially(lacking)
+        .without_default();
     let fields = all.map(|(name, label)| Field::line(name, label));
     let mut fields = Field::all_under("settings.attributes", fields.into());
     fields.push(lacking);

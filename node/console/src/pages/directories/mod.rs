@@ -1,11 +1,14 @@
 //! Directories: their settings, their health at each node, a test, and synchronisation.
 
 mod fields;
+mod first_sync;
 mod relink;
+mod remedies;
 
 use quorate_api::{Directory, DirectorySync, SyncDirectory};
 use quorate_core::ConfiguredKind;
 
+pub(crate) use self::first_sync::unsynchronised;
 use crate::objects::{Hooks, Kind, Titles, change::take, connections};
 use crate::prelude::*;
 
@@ -36,6 +39,8 @@ pub(super) static DIRECTORIES: Kind<Directory> = Kind {
             }
         },
         overview: |visit, directory| Box::pin(overview(visit, directory)),
+        created: |visit, directory| Box::pin(first_sync::created(visit, directory)),
+        connection: Some(remedies::TEST),
         ..Hooks::NONE
     },
 };
@@ -67,7 +72,13 @@ async fn overview(visit: &Visit, directory: &Directory) -> Result<Html, Refused>
     let buttons = people
         .and(button(t("Preview synchronisation"), "compare"))
         .and(button(t("Find recreated accounts"), "relink-preview"))
-        .and(button(t("Clear cached passwords"), "forget").only_if(directory.remember_passwords_h != 0));
+        .and(
+            button(t("Clear cached passwords"), "forget")
+                .confirmed(t(
+                    "Clear all cached passwords? If the directory is down, its users can then no longer log in.",
+                ))
+                .only_if(directory.remember_passwords_h != 0),
+        );
     let health = health.part(buttons.within("row"));
     let test = Card::new(t("Test")).lead(t("Enter a user name and password to test a complete login."));
     Ok(Html::all([health, test.part(test_form(visit, directory))]).within("columns"))

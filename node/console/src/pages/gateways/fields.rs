@@ -7,7 +7,7 @@ use super::{Preset, PresetField, channel, channels};
 use crate::objects::change;
 use crate::prelude::*;
 
-const PLACEHOLDERS: &str = "{to} {to_digits} {text} {subject} {code} {reference} {parameter.NAME} {secret.NAME}";
+const PLACEHOLDERS: &str = "{to} {to_digits} {text} {html} {subject} {code} {reference} {parameter.NAME} {secret.NAME}";
 
 type Way = (&'static str, Text, Vec<Field>);
 
@@ -21,16 +21,19 @@ pub(super) fn all(visit: &Visit, gateway: Option<&Gateway>) -> Vec<Field> {
         ("console", t("Print messages on the node (testing only)"), Vec::new()),
     ]);
     let kind = Field::variants("settings.kind", t("Kind"), kinds);
-    vec![
+    let fields = vec![
         Field::line("name", t("Name")).required(),
-        Field::number("priority", t("Priority")).hint(t("Lower numbers come first.")),
+        Field::number("priority", t("Priority"))
+            .by_default(quorate_core::GatewaySettings::default().priority)
+            .hint(t("Lower numbers come first.")),
         match gateway {
             Some(_) => kind.hint(change::kept_secret()),
             None => kind,
         },
         reach(),
         limits(gateway.is_some()),
-    ]
+    ];
+    Field::stating_defaults(fields, &json!({"settings": visit.console.gateway_defaults}))
 }
 
 fn preset(preset: &Preset) -> Way {
@@ -67,7 +70,9 @@ fn limits(exists: bool) -> Field {
     ];
     let retry = t("Retry even if the message may have been delivered");
     let fields = vec![
-        Field::number("at_once", t("Concurrent messages across all nodes")).if_empty(exists.then_some(0)),
+        Field::number("at_once", t("Concurrent messages across all nodes"))
+            .default_text(t("the provider’s limit, if it is known"))
+            .if_empty(exists.then_some(0)),
         Field::number("settings.retries", t("Retries when unreachable")),
         Field::duration("settings.connect_timeout_ms", t("Connection timeout")),
         Field::duration("settings.timeout_ms", t("Response timeout")),
@@ -101,6 +106,7 @@ fn smtp() -> Vec<Field> {
         Field::line("reply_to", t("Reply-to address")),
         Field::line("helo_name", t("EHLO name")),
         in_clear(),
+        Field::list("pins", t("Server certificate fingerprints (SHA-256)")).hint(t("One per line.")),
     ];
     vec![
         servers(587, Field::choice("tls", t("Encryption"), encryption)),
@@ -224,7 +230,7 @@ fn oauth() -> Vec<Field> {
 }
 
 fn servers(port: u16, encryption: Field) -> Field {
-    let port = Field::number("port", t("Port")).example(port).if_empty(port);
+    let port = Field::number("port", t("Port")).by_default(port).if_empty(port);
     let columns = vec![Field::line("host", t("Host")), port, encryption];
     Field::rows("servers", t("Servers"), columns)
 }
@@ -232,7 +238,7 @@ fn servers(port: u16, encryption: Field) -> Field {
 fn proxy() -> Field {
     let place = [
         Field::line("host", t("Host")).required(),
-        Field::number("port", t("Port")),
+        Field::number("port", t("Port")).default_text(t("the port after the host name")),
     ];
     Field::optional("proxy", t("Use a proxy"), place.into_iter().chain(account()).collect())
 }

@@ -1,6 +1,7 @@
 //! Gateways: their settings, their health at each node, and a test message.
 
 mod fields;
+mod remedies;
 
 use quorate_api::Gateway;
 use quorate_core::ConfiguredKind;
@@ -57,6 +58,7 @@ pub(super) static GATEWAYS: Kind<Gateway> = Kind {
             }
         },
         overview: |visit, gateway| Box::pin(overview(visit, gateway)),
+        connection: Some(remedies::TEST),
         ..Hooks::NONE
     },
 };

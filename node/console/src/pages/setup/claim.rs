@@ -86,7 +86,13 @@ async fn administrator(console: &Console, machine: &dyn Machine, browser: &Brows
     };
     let lead = t("This account has full access, and works even when your directory is down.");
     let page = Step::Administrator.page(t("First administrator")).lead(lead);
-    let page = page.under(t("Change the name"), name::PATH);
+    // Browsers refuse passkeys at a host for as long as they remember an accepted warning.
+    let advice = t(
+        "To use a passkey after accepting a certificate warning, restart the browser once the certificate is trusted.",
+    );
+    let page = page
+        .under(t("Name and certificate"), name::PATH)
+        .part(advice.within("muted small"));
     Ok(browser.show(page.part(Html::all(elsewhere(machine, browser, url))).part(form)))
 }
 

@@ -1,11 +1,11 @@
-//! People, mail and the first RADIUS client. The work is done on the console's usual pages, with their test buttons.
+//! Users, email and the first RADIUS client. The work is done on the console's usual pages, with their test buttons.
 
 use quorate_api::{Application, ApplicationSettings, Way};
 use quorate_core::{ApplicationId, Client, ClientKind, State};
 use quorate_ui::protect::redirect;
 
+use super::Step;
 use super::steps::choice;
-use super::{Step, machine};
 use crate::prelude::*;
 
 pub(super) fn people() -> Page {
@@ -31,25 +31,18 @@ pub(super) fn people() -> Page {
 pub(super) fn mail() -> Page {
     let server = Link::new(t("Connect an email server"), "/gateways/new");
     let server = choice("mail", server, t("For invitations, codes and alerts."));
-    offer(Step::Mail, t("Should Quorate send email?"), [server])
+    offer(Step::Mail, t("Should Quorate send email?"), [server]).lead(t(
+        "Without an email server, you give users their invitation links yourself.",
+    ))
 }
 
-pub(super) fn client(visit: &Visit) -> Page {
-    let device = match radius_clients(&visit.state()).next() {
-        None => {
-            let add = Action::new(t("Add a RADIUS client"), "/setup/client");
-            choice("server", add, t("A VPN gateway, firewall or switch."))
-        }
-        Some(client) => {
-            let label = t("Test {name}").with("name", &client.name);
-            let about = t("No login has been accepted yet. Check the requests from the device.");
-            choice("server", Link::new(label, format!("/clients/{}", client.id)), about)
-        }
-    };
-    let token = Link::new(t("Give a user a token"), "/people");
-    let token = choice("phone", token, t("The test needs a user with a password and a code."));
-    let page = offer(Step::Client, t("First RADIUS client"), [device, token]);
-    page.lead(t("This step is complete when a real login is accepted."))
+pub(super) fn client() -> Page {
+    let add = Action::new(t("Add a RADIUS client"), "/setup/client");
+    let device = choice("server", add, t("A VPN gateway, firewall or switch."));
+    let page = offer(Step::Client, t("First RADIUS client"), [device]);
+    page.lead(t(
+        "You will get the settings for the device, with the addresses of all nodes.",
+    ))
 }
 
 /// The page of a step that can be skipped.
@@ -60,8 +53,16 @@ fn offer(step: Step, title: Text, choices: impl IntoIterator<Item = Html>) -> Pa
 
 /// A client needs an application. The first one asks for a password and a code.
 pub(super) async fn begin_client(visit: Visit) -> Outcome {
-    machine(&visit.console)?;
-    if visit.state().applications().all(|it| it.id == ApplicationId::CONSOLE) {
+    let state = visit.state();
+    let of_portals = Vec::from_iter(
+        state
+            .portals()
+            .filter_map(|it| Some(state.client(it.client)?.application)),
+    );
+    if state
+        .applications()
+        .all(|it| it.id == ApplicationId::CONSOLE || of_portals.contains(&it.id))
+    {
         let settings = ApplicationSettings {
             name: Some("vpn".to_owned()),
             factors: Some(vec![vec![Way::Password], vec![Way::Code]]),
@@ -72,20 +73,9 @@ pub(super) async fn begin_client(visit: Visit) -> Outcome {
     Ok(redirect("/clients/new"))
 }
 
-/// An accepted login through a RADIUS client, if the audit has one.
-pub(super) async fn first_login(visit: &Visit) -> Result<Option<Notice>, Refused> {
-    let names = Vec::from_iter(radius_clients(&visit.state()).map(|client| client.name.clone()));
-    for name in names {
-        let accepted = visit.api(LIST_AUDIT).query("client", &name).query("result", "accepted");
-        if let Some(login) = accepted.query("last", 1).call().await?.items.first() {
-            let sentence = t("Logins work: {user} was accepted at {client}.").with("user", &login.user);
-            return Ok(Some(Notice::good(sentence.with("client", name))));
-        }
-    }
-    Ok(None)
-}
-
-fn radius_clients(state: &State) -> impl Iterator<Item = &Client> {
+/// The clients other than Quorate's own pages.
+pub(super) fn clients(state: &State) -> impl Iterator<Item = &Client> {
+    let own = [ClientKind::Console, ClientKind::Portal, ClientKind::Reset];
     let clients = state.clients().map(AsRef::as_ref);
-    clients.filter(|client: &&Client| state.kind_of(client) == ClientKind::Radius)
+    clients.filter(move |client: &&Client| client.enabled && !own.contains(&state.kind_of(client)))
 }

@@ -17,7 +17,8 @@ pub(super) fn has_one(visit: &Visit) -> bool {
 pub(super) fn page(visit: &Visit) -> Page {
     let passkey = Card::new(t("Passkey"))
         .lead(t("Fingerprint, face or security key. It cannot be phished."))
-        .part(passkeys::registration(visit, NEXT));
+        .part(passkeys::registration(visit, NEXT))
+        .action(Link::new(t("Check the certificate"), "/https").class("button small"));
     let lead = t("Used with your password. Also works with an IP address or an untrusted certificate.");
     let button = Action::new(t("Use an authenticator app"), "/setup/app");
     let app = Card::new(t("Authenticator app")).lead(lead).part(button);

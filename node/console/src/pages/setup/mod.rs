@@ -1,30 +1,37 @@
-//! The first start, from an empty machine to three nodes.
+//! The first start, from an empty machine to a user who has enrolled and logged in.
 //!
 //! | Steps | Served by | Who may | In |
 //! |---|---|---|---|
 //! | code, language | both | everyone | `gate` |
 //! | new cluster, join or restore | a machine without a node | who had the code | `vacant` |
 //! | name, first administrator | the node, while it has no administrator | who had the code | `name`, `claim` |
-//! | factor, key, people, mail, client, nodes | the node | a super admin | `factor`, `key`, `connect`, `nodes` |
+//! | all further steps | the node | a super admin | the other files |
 //!
 //! A step is done when the state has what it makes, so whatever was done on the command line is not asked again.
 //!
 //! Caveat: unlike all other pages, these belong to one machine. It alone knows the code and what was skipped.
+//! The checklist on Home depends only on the cluster, so every node shows it.
 
+mod checklist;
 mod claim;
 mod connect;
 mod factor;
 mod gate;
+mod invitation;
 mod key;
 mod name;
 mod nodes;
+mod organisation;
+mod portal;
 mod ports;
 mod steps;
 mod vacant;
 
 use quorate_core::Actor;
 use quorate_ui::protect::redirect;
+use strum::IntoEnumIterator;
 
+pub(crate) use self::checklist::checklist;
 pub use self::ports::{
     Cause, CodeRefused, Founded, Founder, Gate, Installation, Machine, NotFounded, Order, Probe, Step,
 };
@@ -51,7 +58,15 @@ pub(super) fn routes(routes: Routes) -> Routes {
         .dangerous("/setup/key", MAY, key::show)
         .ask("/setup/key/proof", MAY, key::prove)
         .change("/setup/client", MAY, connect::begin_client)
-        .dangerous("/setup/nodes", MAY, nodes::join_lines)
+        .page(organisation::PATH, MAY, organisation::show)
+        .dangerous(organisation::PATH, MAY, organisation::save)
+        .dangerous(portal::PATH, MAY, portal::create)
+        .ask(portal::TEST, MAY, portal::test)
+        .page(nodes::PATH, MAY, nodes::show)
+        .dangerous(nodes::PATH, MAY, nodes::join_lines)
+        .page(invitation::PATH, MAY, invitation::show)
+        .dangerous(invitation::PATH, MAY, invitation::send)
+        .change(checklist::HIDE, MAY, checklist::hide)
         .change("/setup/finish", MAY, finish)
 }
 
@@ -93,20 +108,20 @@ async fn next(visit: Visit) -> Outcome {
         Step::Code | Step::Language | Step::Cluster | Step::Name => name::in_settings(),
         Step::Administrator => factor::page(&visit),
         Step::Key => key::page(&visit)?,
+        Step::Organisation => return organisation::show(visit).await,
         Step::People => connect::people(),
         Step::Mail => connect::mail(),
-        Step::Client => match connect::first_login(&visit).await? {
-            None => connect::client(&visit),
-            Some(login) => nodes::page(&visit, login.html(), None).await?,
-        },
-        Step::Nodes => nodes::page(&visit, Html::default(), None).await?,
+        Step::Portal => portal::page(portal::form(&visit)),
+        Step::Nodes => return nodes::show(visit).await,
+        Step::Client => connect::client(),
+        Step::Invitation => return invitation::show(visit).await,
     };
     visit.show(page)
 }
 
 async fn skip(visit: Visit) -> Outcome {
     let number = visit.form.get("step").parse();
-    let step = Step::OPTIONAL.into_iter().find(|step| number == Ok(step.number()));
+    let step = Step::iter().find(|step| step.is_optional() && number == Ok(step.number()));
     let passed = machine(&visit.console)?.pass(step.ok_or(ProblemKind::Malformed)?);
     passed.map_err(Refused::internal)?;
     Ok(redirect(NEXT))

@@ -2,22 +2,17 @@
 
 use std::sync::Arc;
 
-use quorate_core::ConsoleSettings;
+use quorate_core::{ConsoleSettings, Level};
 use quorate_ui::protect::{download, redirect};
 
 use super::{Machine, Probe, START, Step, machine, root};
+use crate::pages::https;
 use crate::prelude::*;
 
 pub(super) const PATH: &str = "/setup/name";
 
-#[derive(Template)]
-#[template(path = "pages/setup/certificate.html")]
-struct Certificate {
-    ways: [(Text, Shown); 2],
-}
-
-/// Shows, tests or saves the name.
-pub(super) async fn serve(console: &Console, machine: &dyn Machine, browser: &Browser) -> Response {
+/// Shows, tests or saves the name and the certificate.
+pub(super) async fn serve(console: &Console, machine: &dyn Machine, browser: &Browser) -> Outcome {
     let settings = console.services.administrator.state().console().clone();
     let name = match browser.is_post {
         true => browser.form.get("urls"),
@@ -26,24 +21,48 @@ pub(super) async fn serve(console: &Console, machine: &dyn Machine, browser: &Br
     let name = quorate_address::url::server(name, "https");
     let hint = t("For example, mfa.example.org. Passkeys are bound to this name and do not work with an IP address.");
     let field = Field::line("urls", t("Console host name")).required().hint(hint);
-    let fields = vec![field.initially(name.as_str()), Field::part(certificate(machine))];
+    let mut fields = vec![field.initially(name.as_str()), Field::part(certificate(machine))];
+    fields.extend(chooses_certificate(console, machine).then(https::certificate_field));
     let form = Form::new(browser, PATH, t("Continue"), fields).button(t("Test the name"), format!("{PATH}?test=1"));
     let form = match (browser.is_post, browser.query.has("test")) {
-        (false, _) => form,
+        (false, _) => form.showing(&https::current(console, root(machine)).await?),
         (true, true) => form.part(verdict(machine.probe(&name).await)),
-        (true, false) => {
-            let settings = ConsoleSettings {
-                urls: [format!("https://{name}").into()].into(),
-                ..settings
-            };
-            let access = &console.services.administrator.access;
-            match access.set_console(root(machine), None, settings).await {
-                Ok(_) => return redirect(START),
-                Err(error) => form.refused(&error.into()),
-            }
-        }
+        (true, false) => match save(console, machine, browser, &name, &form).await {
+            Ok(()) => return Ok(redirect(START)),
+            Err(refused) => form.refused(&refused),
+        },
     };
-    browser.show(beginning().part(form))
+    Ok(browser.show(beginning().part(form)))
+}
+
+/// The name comes first, because the certificate has to cover it. It is put back if the certificate is rejected.
+async fn save(
+    console: &Console,
+    machine: &dyn Machine,
+    browser: &Browser,
+    name: &str,
+    form: &Form,
+) -> Result<(), Refused> {
+    let administrator = &console.services.administrator;
+    let previous = administrator.state().console().clone();
+    let settings = ConsoleSettings {
+        urls: [format!("https://{name}").into()].into(),
+        ..previous.clone()
+    };
+    administrator.access.set_console(root(machine), None, settings).await?;
+    if chooses_certificate(console, machine)
+        && form.was_sent()
+        && let Err(refused) = https::save(console, root(machine), browser, form).await
+    {
+        administrator.access.set_console(root(machine), None, previous).await?;
+        return Err(refused);
+    }
+    Ok(())
+}
+
+/// A certificate in the node's file takes precedence, and a cluster of an earlier release cannot store one.
+fn chooses_certificate(console: &Console, machine: &dyn Machine) -> bool {
+    machine.installation().uses_cluster_ca && console.services.administrator.state().level() >= Level::THIRD
 }
 
 /// For an administrator who was made on the command line.
@@ -57,7 +76,7 @@ fn beginning() -> Page {
     Step::Name.page(t("Name and certificate")).lead(lead)
 }
 
-fn verdict(probe: Probe) -> Notice {
+pub(super) fn verdict(probe: Probe) -> Notice {
     match probe {
         Probe::ThisCluster => Notice::good(t("The name points to this cluster.")),
         Probe::Trusted(issuer) => {
@@ -83,15 +102,12 @@ fn certificate(machine: &dyn Machine) -> Html {
         return Notice::good(t("The certificate is configured in {file}.").with("file", &installation.config_file))
             .html();
     }
-    let how =
-        t("Add this to {file} and restart the node. Setup will then resume.").with("file", &installation.config_file);
-    let files = "[https]\ncertificate = \"/etc/quorate/chain.pem\"\nkey = \"/etc/quorate/key.pem\"";
-    let acme = "[https]\nnames = [\"mfa.example.org\"]\n\n\
-                [acme]\ndirectory = \"https://acme.example.org/directory\"\nagree_to_terms = true";
-    let ways = [(t("From your own files"), files), (t("From an ACME server"), acme)];
-    Html::of(Certificate {
-        ways: ways.map(|(way, settings)| (way, Shown::new(how.clone(), settings))),
-    })
+    let advice = t(
+        "Passkeys need a certificate that browsers trust. Upload one, use ACME, or add the cluster’s CA to your browsers.",
+    );
+    Notice::new(Tone::Neutral, advice)
+        .part(Link::new(t("Download the CA certificate"), "/setup/ca.pem"))
+        .html()
 }
 
 /// The cluster's CA certificate, which is no secret.

@@ -1,12 +1,14 @@
-//! The last step: the join lines for nodes two and three, and the nodes as they arrive.
+//! Nodes two and three. They join before the first client is added, so that its device gets all addresses.
 
 use quorate_api::{CreateJoinToken, NodeRole, NodeStatus};
 
 use super::{NEXT, Step, machine};
 use crate::prelude::*;
 
+pub(super) const PATH: &str = "/setup/nodes";
+
 /// The fewest nodes that survive the loss of one.
-const NODES: usize = 3;
+pub(super) const NODES: usize = 3;
 
 #[derive(Template)]
 #[template(path = "pages/setup/nodes.html")]
@@ -15,21 +17,23 @@ struct Places {
     is_complete: bool,
 }
 
-pub(super) async fn page(visit: &Visit, above: Html, lines: Option<Html>) -> Result<Page, Refused> {
+pub(super) async fn show(visit: Visit) -> Outcome {
+    visit.show(page(&visit, None).await?)
+}
+
+async fn page(visit: &Visit, lines: Option<Html>) -> Result<Page, Refused> {
     let nodes = visit.api(SHOW_CLUSTER).call().await?.nodes;
     let places = Vec::from_iter((0..NODES).map(|at| place(at, nodes.get(at))));
     let is_complete = places.iter().all(|(_, badge)| badge.0 == Tone::Good);
-    let ask = Action::new(t("Show the join commands"), "/setup/nodes").class("primary");
+    let ask = Action::new(t("Show the join commands"), PATH).class("primary");
     let lead = t("Paste a command into the new machine’s setup page, or run it there. It works once, within an hour.");
     let lines = lines.unwrap_or_else(|| ask.html());
     let lines = Card::new(t("Join commands")).lead(lead).part(lines);
     Ok(Step::Nodes
         .page(t("Add two more nodes"))
-        .lead(t("With three nodes, logins continue if one fails."))
-        .part(above)
-        .part(Html::of(Places { places, is_complete }))
+        .lead(t("With three nodes, logins continue if one fails. Add them now, so that your devices get all three addresses."))
         .part(lines.only_if(nodes.len() < NODES))
-        .part(Action::new(t("Finish setup"), "/setup/finish").class(if is_complete { "primary" } else { "" })))
+        .part(Html::of(Places { places, is_complete })))
 }
 
 fn place(at: usize, node: Option<&NodeStatus>) -> (Text, Badge) {
@@ -51,5 +55,5 @@ pub(super) async fn join_lines(visit: Visit) -> Outcome {
         let created = visit.api(CREATE_JOIN_TOKEN).send(&CreateJoinToken::default()).await?;
         lines = lines.and(Shown::new(numbered(at), created.command.expose()));
     }
-    visit.show(page(&visit, Html::default(), Some(lines)).await?)
+    visit.show(page(&visit, Some(lines)).await?)
 }

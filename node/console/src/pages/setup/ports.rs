@@ -6,7 +6,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use quorate_core::{State, restore::Restored};
+use quorate_core::{State, UserId, restore::Restored};
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
@@ -112,6 +112,15 @@ pub trait Machine: Send + Sync {
     /// Those of the disk.
     fn pass(&self, step: Step) -> io::Result<()>;
 
+    /// The user whose enrolment and login end the setup.
+    fn first_user(&self) -> Option<UserId>;
+
+    /// Records that user durably.
+    ///
+    /// # Errors
+    /// Those of the disk.
+    fn set_first_user(&self, user: UserId) -> io::Result<()>;
+
     /// Ends the setup permanently.
     ///
     /// # Errors
@@ -151,7 +160,7 @@ pub enum Probe {
     Untrusted(String),
 }
 
-/// The steps, in their order.
+/// The steps, in their order. They are stored by name, so a setup that an earlier release started can resume.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, strum::EnumIter)]
 #[serde(rename_all = "snake_case")]
 pub enum Step {
@@ -161,8 +170,11 @@ pub enum Step {
     Name,
     Administrator,
     Key,
+    Organisation,
     People,
     Mail,
-    Client,
+    Portal,
     Nodes,
+    Client,
+    Invitation,
 }

@@ -5,12 +5,37 @@ use std::collections::BTreeSet;
 use quorate_core::{Channel, Role};
 use strum::IntoEnumIterator;
 
-use super::{NEXT, Step, factor};
+use super::{NEXT, Step, connect, factor, invitation, nodes, organisation};
 use crate::prelude::*;
 
 impl Step {
-    /// The steps that can safely be done later.
-    pub(super) const OPTIONAL: [Step; 4] = [Step::Name, Step::People, Step::Mail, Step::Client];
+    /// Whether the step can safely be done later.
+    pub(super) fn is_optional(self) -> bool {
+        self == Step::Name || self > Step::Key
+    }
+
+    /// Whether the cluster has what this step makes.
+    pub(super) fn is_done(self, visit: &Visit) -> bool {
+        let state = visit.state();
+        match self {
+            Step::Code | Step::Language | Step::Cluster => true,
+            Step::Name => !state.console().urls.is_empty(),
+            Step::Administrator => factor::has_one(visit),
+            // Only the machine knows.
+            Step::Key => false,
+            Step::Organisation => organisation::is_complete(visit),
+            Step::People => state.directories().next().is_some() || state.users_by_id().any(|it| it.role == Role::User),
+            Step::Mail => state
+                .gateways()
+                .any(|it| it.enabled && it.channels.contains(&Channel::Email)),
+            Step::Portal => state.portals().any(|portal| portal.enabled),
+            Step::Nodes => state.nodes().count() >= nodes::NODES,
+            Step::Client => connect::clients(&state).next().is_some(),
+            Step::Invitation => state
+                .users_by_id()
+                .any(|it| it.role == Role::User && invitation::has_enrolled(visit, &state, it)),
+        }
+    }
 
     pub(super) fn number(self) -> usize {
         self as usize + 1
@@ -24,10 +49,13 @@ impl Step {
             Step::Name => t("Name and certificate"),
             Step::Administrator => t("First administrator"),
             Step::Key => t("Application key"),
+            Step::Organisation => t("Organisation"),
             Step::People => t("Directory or import"),
             Step::Mail => t("Email"),
-            Step::Client => t("First RADIUS client"),
+            Step::Portal => t("Portal"),
             Step::Nodes => t("More nodes"),
+            Step::Client => t("First RADIUS client"),
+            Step::Invitation => t("First user"),
         }
     }
 
@@ -64,21 +92,14 @@ struct Progress {
     way_on: Option<Link>,
 }
 
-/// The first step that is neither done nor skipped. Whether a client has had its login, only the audit knows.
+/// The first step that is neither done nor skipped. The last one stays open until the setup is finished.
 pub(super) fn first_open(visit: &Visit, passed: &BTreeSet<Step>) -> Step {
-    let state = visit.state();
-    let is_done = |step| match step {
-        Step::Code | Step::Language | Step::Cluster => true,
-        Step::Administrator => factor::has_one(visit),
-        _ if passed.contains(&step) => true,
-        Step::Name => !state.console().urls.is_empty(),
-        Step::People => {
-            state.directories().next().is_some() || state.users_after(None).any(|user| user.role == Role::User)
-        }
-        Step::Mail => state.gateways().any(|it| it.channels.contains(&Channel::Email)),
-        Step::Key | Step::Client | Step::Nodes => false,
-    };
-    Step::iter().find(|step| !is_done(*step)).unwrap_or(Step::Nodes)
+    // The administrator's step is recorded with the account, but needs a factor too.
+    let is_passed = |step| step != Step::Administrator && passed.contains(&step);
+    let mut steps = Step::iter().filter(|step| *step != Step::Invitation);
+    steps
+        .find(|step| !is_passed(*step) && !step.is_done(visit))
+        .unwrap_or(Step::Invitation)
 }
 
 /// One of several options, as a large button.

@@ -1,22 +1,27 @@
 //! The first start, on machines of its own.
 
+mod first_user;
+mod services;
+
 use std::fs::{self, File, Permissions};
 use std::{net::Ipv4Addr, os::unix::fs::PermissionsExt};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::cluster::{SECRET, Sources};
-use cluster_tests::users::{self, PASSWORD};
-use cluster_tests::{Cluster, Expect, limits, node::Node, otp, process, wait, wire};
+use cluster_tests::{Cluster, Expect, cluster::Sources, limits, node::Node, otp, process, released, users, wait};
 
-use crate::harness::{Browser, Scenario, Stage};
+use crate::harness::{Browser, Scenario, Stage, servers};
+use crate::https::certificates::{awaited, pebble};
 
 pub const SCENARIOS: &[Scenario] = &[
-    ("setup: from an empty machine to a login and three nodes", |stage| {
-        on_machines(stage, whole)
-    }),
-    ("setup: after init, without scripts, with an app", |stage| {
+    (
+        "setup: the first hour, from an empty machine to an invited user’s login",
+        |stage| on_machines(stage, whole),
+    ),
+    ("setup: after init, without scripts, a directory or email", |stage| {
         on_machines(stage, after_init)
     }),
+    ("setup: resumed after release 0.2", |stage| on_machines(stage, resumed)),
+    ("setup: a certificate from ACME", |stage| on_machines(stage, acme)),
     ("setup: restore", |stage| on_machines(stage, restore)),
     ("setup: closed by an administrator, and not opened by damage", |stage| {
         on_machines(stage, closed)
@@ -25,6 +30,7 @@ pub const SCENARIOS: &[Scenario] = &[
 
 const ADMINISTRATOR: &str = "ada.keller";
 const OWN_PASSWORD: &str = "7 green Lanterns at noon!";
+const PASSPHRASE: &str = "seven green lanterns at noon";
 
 fn whole(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     let node = switch_on(machines)?;
@@ -65,13 +71,14 @@ fn whole(stage: &Stage, machines: &mut Cluster) -> Result<()> {
         node.has_logged(&process::succeed(sum)?[..64]),
         "the node has another certificate than the setup"
     );
-    stage.click("Continue")?;
+    upload_certificate(stage, node)?;
     let page = stage.post(&format!("https://{name}/setup"), &[("code", &used)])?;
     page.body.must_have(["already used"])?;
     stage.click("Continue at localhost")?;
     stage.click("Continue")?;
     inspect(stage, "setup-administrator")?;
-    create_administrator(stage)?;
+    stage.see("A passphrase of several words and at least 20 characters")?;
+    create_administrator(stage, PASSPHRASE)?;
     stage.inspect("setup-sheet")?;
     stage.authenticator()?;
     stage.click("I have saved the sheet")?;
@@ -79,8 +86,62 @@ fn whole(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     stage.click("Add a passkey")?;
     prove_key(stage, node)?;
     restart(stage, node)?;
-    first_login(stage, node)?;
-    more_nodes(stage, machines)
+    services::organisation(stage, node)?;
+    let _slapd = services::directory(stage, node)?;
+    let mailbox = services::email(stage, node)?;
+    inspect(stage, "setup-portal")?;
+    services::portal(stage, node)?;
+    more_nodes(stage, machines)?;
+    first_user::by_email(stage, machines, &mailbox)?;
+    ensure!(
+        machines
+            .nodes
+            .iter()
+            .all(|node| !node.data_dir().join("setup").exists())
+    );
+    Ok(())
+}
+
+fn upload_certificate(stage: &Stage, node: &Node) -> Result<()> {
+    servers::self_signed_for(&node.home, "own", "localhost")?;
+    stage.click("Upload a certificate")?;
+    stage.fill("Certificate", "not a certificate")?;
+    stage.click("Continue")?;
+    stage.see("Nothing was changed")?;
+    ensure!(node.api().get("/api/v1/console")?["urls"][0].is_null());
+    stage.fill("Certificate", " ")?;
+    for (field, file) in [("Certificate", "own.pem"), ("Private key", "own.pem.key")] {
+        stage.upload(&format!("Load from files: {field}"), &node.home.join(file))?;
+        wait::until_true(file, limits::PAGE, || Ok(stage.value(field)?.contains("-----END")))?;
+    }
+    stage.click("Continue")?;
+    stage.see("Create the administrator")?;
+    awaited(&node.home, node.https, "localhost", "own.pem").map(drop)
+}
+
+fn acme(stage: &Stage, machines: &mut Cluster) -> Result<()> {
+    let node = switch_on(machines)?;
+    let (_authority, settings) = pebble(&node.home, node.https, 3_600)?;
+    let directory = settings
+        .split('\'')
+        .find(|part| part.ends_with("/dir"))
+        .context("no directory")?;
+    stage.open(&at(node, "/"))?;
+    enter(stage, node)?;
+    stage.click("Create a new cluster")?;
+    stage.fill("Console host name", "mfa.test")?;
+    stage.click("ACME, such as")?;
+    stage.fill("ACME directory URL", directory)?;
+    ensure!(stage.value("ACME directory URL")? == directory);
+    stage.click("I accept")?;
+    stage.click("External account and proxy")?;
+    stage.fill("External account key ID", "bank")?;
+    for (field, file) in [("External account key", "eab.key"), ("Trusted CAs", "pebble.pem")] {
+        stage.fill(field, fs::read_to_string(node.home.join(file))?.trim())?;
+    }
+    stage.click("Continue")?;
+    stage.see("Continue at mfa.test")?;
+    awaited(&node.home, node.https, "mfa.test", "root.pem").map(drop)
 }
 
 fn prove_key(stage: &Stage, node: &Node) -> Result<()> {
@@ -95,32 +156,7 @@ fn prove_key(stage: &Stage, node: &Node) -> Result<()> {
     stage.see("This is not the key of this cluster")?;
     stage.fill("Your copy", &key)?;
     stage.click("Check the copy")?;
-    stage.see("Who will log in?")
-}
-
-fn first_login(stage: &Stage, node: &Node) -> Result<()> {
-    inspect(stage, "setup-people")?;
-    stage.click("Connect a directory")?;
-    stage.see("Step 7 of 10")?;
-    let mut alice = users::create(&node.api(), "alice")?;
-    stage.click("Continue setup")?;
-    inspect(stage, "setup-mail")?;
-    stage.click("Connect an email server")?;
-    stage.click("Continue setup")?;
-    stage.click("Skip for now")?;
-    inspect(stage, "setup-client")?;
-    stage.click("Add a RADIUS client")?;
-    stage.fill("Name", "office-vpn")?;
-    stage.fill("Addresses", "127.0.0.1")?;
-    stage.fill("Shared secret", SECRET)?;
-    stage.click("Add")?;
-    let log_in = |field: &str| anyhow::Ok(node.radclient("alice", field, None)?.code);
-    ensure!(log_in(&format!("{PASSWORD}{}", alice.wrong_code(0)))? != wire::ACCESS_ACCEPT);
-    stage.click("Continue setup")?;
-    stage.click("Test office-vpn")?;
-    ensure!(log_in(&format!("{PASSWORD}{}", alice.code()))? == wire::ACCESS_ACCEPT);
-    stage.click("Continue setup")?;
-    stage.see("Logins work: alice was accepted at office-vpn.")
+    stage.see("Your organisation")
 }
 
 fn more_nodes(stage: &Stage, machines: &mut Cluster) -> Result<()> {
@@ -149,12 +185,8 @@ fn more_nodes(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     machines.until_voter(2)?;
     stage.switch_to(&first_tab)?;
     stage.gone("Not joined yet")?;
-    stage.click("Finish setup")?;
-    stage.see("Setup is complete.")?;
-    stage.lacks("Continue setup")?;
-    let is_set_up = |node: &Node| !node.data_dir().join("setup").exists();
-    ensure!(machines.nodes.iter().all(is_set_up));
-    Ok(())
+    stage.gone("Copying data")?;
+    stage.click("Continue")
 }
 
 fn after_init(stage: &Stage, machines: &mut Cluster) -> Result<()> {
@@ -162,10 +194,14 @@ fn after_init(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     node.quorate(&["init"])?;
     node.ready()?;
     node.quorate(&["console", "change", "--url", &at(node, "")])?;
+    node.cli("policy change --password-min-chars 12")?;
     stage.scripts_off()?;
     stage.open(&at(node, "/people"))?;
     enter(stage, node)?;
-    let sheet = create_administrator(stage)?;
+    // A policy that an operator has changed keeps its rules.
+    stage.see("At least 12 characters")?;
+    stage.lacks("passphrase")?;
+    let sheet = create_administrator(stage, OWN_PASSWORD)?;
     // The browser closes before there is a factor: the sheet is the way in.
     stage.forget_cookies()?;
     stage.open("/setup")?;
@@ -193,7 +229,40 @@ fn after_init(stage: &Stage, machines: &mut Cluster) -> Result<()> {
         answer.header("location") == Some("/setup/next"),
         "a session alone must not see the key"
     );
-    Ok(())
+    stage.fill("Your copy", &fs::read_to_string(node.key_file())?)?;
+    stage.click("Check the copy")?;
+    stage.click("Skip for now")?;
+    first_user::by_hand(stage, node)
+}
+
+fn resumed(stage: &Stage, machines: &mut Cluster) -> Result<()> {
+    let mut node = machines.prepare(Ipv4Addr::LOCALHOST.into(), None)?;
+    node.program = released::V0_2.program();
+    node.quorate(&["init"])?;
+    let progress = r#"{"pass":null,"closed":true,"passed":["name","administrator","key","people","mail","client"]}"#;
+    fs::write(node.data_dir().join("setup/progress.json"), progress)?;
+    node.start_and_wait()?;
+    users::create(&node.api(), ADMINISTRATOR)?;
+    node.api().force_role(ADMINISTRATOR, "super_admin")?;
+    node.stop()?;
+    node.program = None;
+    node.start_and_wait()?;
+    stage.open(
+        node.json(&["console", "link", ADMINISTRATOR, "--json"])?["url"]
+            .as_str()
+            .context("no link")?,
+    )?;
+    stage.click("Continue setup")?;
+    for step in ["Your organisation", "Where will users enrol?", "Add two more nodes"] {
+        stage.see(step)?;
+        stage.click("Skip for now")?;
+    }
+    stage.click_and_confirm("Finish without a login")?;
+    stage.see("0 of 9 tasks done")?;
+    stage.inspect("setup-checklist")?;
+    stage.click("Hide in this browser")?;
+    machines.nodes.push(node);
+    stage.lacks("Setup checklist")
 }
 
 fn restore(stage: &Stage, machines: &mut Cluster) -> Result<()> {
@@ -314,10 +383,10 @@ fn restart(browser: &Browser, node: &mut Node) -> Result<()> {
 }
 
 /// Returns the recovery codes.
-fn create_administrator(browser: &Browser) -> Result<String> {
+fn create_administrator(browser: &Browser, password: &str) -> Result<String> {
     browser.fill("User name", ADMINISTRATOR)?;
-    browser.fill("Password", OWN_PASSWORD)?;
-    browser.fill("Repeat the password", OWN_PASSWORD)?;
+    browser.fill("Password", password)?;
+    browser.fill("Repeat the password", password)?;
     ensure!(browser.value("Allow enrolling a first factor with only a password")? == "false");
     browser.click("Create the administrator")?;
     browser.see("Your recovery sheet")?;
