@@ -13,6 +13,14 @@ pub const SCENARIOS: &[Scenario] = &[
     ("helpdesk: five jobs by mouse", by_mouse),
     ("helpdesk: five jobs by keyboard", by_keyboard),
     ("helpdesk: a caller approves on the phone", by_phone),
+    ("helpdesk: Back and reload", |stage| {
+        back_and_reload(stage, "rita.reload")
+    }),
+    ("helpdesk: Back and reload, without scripts", |stage| {
+        stage.scripts_off()?;
+        back_and_reload(stage, "boris.back")
+    }),
+    ("helpdesk: Back to a long form, also at another node", long_form),
     ("helpdesk: no button for a guess", namesakes),
     ("helpdesk: sees nothing else", sees_nothing_else),
     ("helpdesk: markup stays text, without scripts", markup),
@@ -63,7 +71,10 @@ fn five_jobs(stage: &Stage, mut person: Person, picture: impl Fn(&str) -> Result
     let temporary = shown(stage)?;
     ensure!(logs_in(&temporary)?, "the temporary code does not work");
 
-    job(stage, &name, 2, || stage.click("Block and replace"))?;
+    job(stage, &name, 3, || {
+        stage.see("No link can be sent: an administrator must first set up a portal")?;
+        stage.click_and_confirm("Block and replace")
+    })?;
     picture("replacement")?;
     stage.see("Still valid: Temporary code.")?;
     ensure!(!logs_in(&person.code())?, "the lost phone still works");
@@ -72,31 +83,89 @@ fn five_jobs(stage: &Stage, mut person: Person, picture: impl Fn(&str) -> Result
 
     let code = person.code();
     job(stage, &name, 2, || {
-        enter(stage, "Caller’s code", &code, "The caller was identified")
+        stage.fill("Caller’s code", &code)?;
+        stage.see("The caller was identified")
     })?;
     ensure!(!logs_in(&code)?, "the agent could log in with the caller's code");
-    enter(stage, "Caller’s code", &code, "The caller could not be identified")?;
+    stage.fill("Caller’s code", &code)?;
+    stage.see("The caller could not be identified")?;
 
     for attempt in 0..5 {
         ensure!(!logs_in(&person.wrong_code(attempt))?);
     }
     ensure!(!logs_in(&temporary)?, "the person is not locked");
-    job(stage, &name, 2, || stage.click("Unlock"))?;
-    stage.see("This no longer applies")?;
+    job(stage, &name, 2, || {
+        stage.see("The account is locked")?;
+        stage.click("Unlock")
+    })?;
+    stage.see("The problem that stopped the last login has been fixed")?;
     ensure!(logs_in(&temporary)?, "the person is still locked");
     Ok(())
 }
 
-/// Types the name, does the rest, and counts.
-fn job(stage: &Stage, name: &str, steps: u32, rest: impl FnOnce() -> Result<()>) -> Result<()> {
-    stage.open("/search")?;
+/// Starts on Home, types the name, does the rest, and counts.
+pub fn job(stage: &Stage, name: &str, steps: u32, rest: impl FnOnce() -> Result<()>) -> Result<()> {
+    stage.open_at(0, "/")?;
     stage.steps();
-    stage.press("/")?;
     stage.fill("Search", name)?;
     stage.see(&format!("Results for “{name}”"))?;
     rest()?;
-    let taken = stage.steps();
-    ensure!(taken == steps, "the job took {taken} steps instead of {steps}");
+    stage.took(steps)
+}
+
+fn back_and_reload(stage: &Stage, name: &str) -> Result<()> {
+    stage.person(name)?;
+    stage.open_as("helpdesk", &format!("/people/{name}"))?;
+    stage.click("Issue a temporary code")?;
+    let (code, address) = (shown(stage)?, stage.path()?);
+    stage.reload()?;
+    ensure!(shown(stage)? == code);
+    stage.click("Done")?;
+    stage.back()?;
+    ensure!(shown(stage)? == code);
+    stage.open_at(1, &address)?;
+    ensure!(shown(stage)? == code);
+
+    // These pages are larger: one has a QR code, and the other several forms.
+    stage.open(&format!("/people/{name}"))?;
+    stage.click_and_confirm("Block and replace")?;
+    let key = shown(stage)?;
+    stage.reload()?;
+    ensure!(shown(stage)? == key);
+    stage.open("/people")?;
+    stage.back()?;
+    ensure!(shown(stage)? == key);
+    enter(
+        stage,
+        "Current code",
+        &owner_of_shown_key(stage, name)?.code(),
+        "The token was verified",
+    )?;
+    stage.open(&format!("/people/{name}"))?;
+    enter(stage, "Caller’s code", "1234", "The caller could not be identified")?;
+    stage.open("/people")?;
+    stage.back()?;
+    stage.see("The caller could not be identified")?;
+    let tokens = stage.api()?.get(&format!("/api/v1/users/{name}/tokens"))?;
+    ensure!(tokens["items"].as_array().map(Vec::len) == Some(3), "{tokens}");
+    Ok(())
+}
+
+/// The page is too large for a cookie.
+fn long_form(stage: &mut Stage) -> Result<()> {
+    stage.scripts_off()?;
+    stage.open_as("super_admin", "/policy")?;
+    stage.click("Preview impact")?;
+    let (text, address) = (stage.texts("main")?, stage.path()?);
+    let (_, id) = address.split_once("kept=").context("the page was not kept")?;
+    ensure!(stage.cookie(&format!("__Host-page-{id}")).is_err());
+    stage.open("/people")?;
+    stage.back()?;
+    ensure!(stage.texts("main")? == text);
+    stage.open_at(1, &address)?;
+    ensure!(stage.path()? == address);
+    stage.open_as("admin", &address)?;
+    ensure!(stage.path()? != address, "another session sees the page");
     Ok(())
 }
 
@@ -158,6 +227,7 @@ fn sees_nothing_else(stage: &mut Stage) -> Result<()> {
         stage.see("Logins by users with higher roles are not shown")
     })?;
     stage.lacks("Issue a temporary code")?;
+    ensure!(stage.texts(".desk-contacts")?.is_empty());
     job(stage, &colleague, 1, || stage.see("requires a higher role"))?;
     stage.lacks("Block and replace")?;
     stage.lacks("Issue a temporary code")?;

@@ -2,7 +2,6 @@
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{users, wire::Reply};
-use data_encoding::BASE64_MIME;
 use quorate_gateways::{Server, mail_server};
 use serde_json::json;
 
@@ -12,6 +11,9 @@ use crate::lists::{download, hidden};
 pub const SCENARIOS: &[Scenario] = &[
     ("invitations: everybody in two steps", |stage| {
         with_mail(stage, &[], everybody)
+    }),
+    ("invitations: none is sent that cannot work", |stage| {
+        with_mail(stage, &[], nowhere)
     }),
     ("invitations: by keyboard", by_keyboard),
     ("invitations: each step at another node", |stage| {
@@ -92,12 +94,11 @@ fn everybody(stage: &Stage, server: &Server) -> Result<()> {
         .as_str()
         .and_then(|mail| mail.split_once("\r\n\r\n"))
         .context("no mail")?;
-    let body = String::from_utf8(BASE64_MIME.decode(body.as_bytes())?)?;
     ensure!(
-        head.contains("text/plain") && body.contains(&format!("Ihr Konto {odd} braucht")),
+        head.contains("multipart/alternative") && body.contains(&format!("Ihr Konto {odd} braucht")),
         "{head}\n{body}"
     );
-    let (mailed, file) = (code_in(&body)?, download(stage, "Export as CSV")?);
+    let (mailed, file) = (code_in(body)?, download(stage, "Export as CSV")?);
     ensure!(!file.contains(mailed), "a mailed code is for its recipient only");
     let handed = code_in(file.lines().find(|line| line.contains("ivo.novak")).context("no row")?)?;
     for (user, code) in [(odd, mailed), ("ivo.novak", handed)] {
@@ -107,6 +108,26 @@ fn everybody(stage: &Stage, server: &Server) -> Result<()> {
     }
     stage.open("/people/invite")?;
     stage.see("Nothing to do")
+}
+
+fn nowhere(stage: &Stage, server: &Server) -> Result<()> {
+    newcomer(stage, "nils.nowhere", Some("nils@example.org"))?;
+    let (api, application) = (
+        stage.api()?,
+        format!("/api/v1/applications/{}?allow_lockout=1", users::APPLICATION),
+    );
+    api.patch(&application, &json!({"enrolment": "off"}))?;
+    let invited = api.post("/api/v1/invitations", &json!({"users": ["nils.nowhere"]}))?;
+    ensure!(invited["items"][0]["result"] == "nowhere_to_enrol", "{invited}");
+    let refused = api.ask("POST", "/api/v1/users/nils.nowhere/enrolment-link", Some(&json!({})))?;
+    ensure!(refused.invalid_fields() == ["user"]);
+    stage.open_as("admin", "/people/invite?q=nils.nowhere")?;
+    stage.see("Nothing to do")?;
+    stage.see("Add a portal")?;
+    stage.open("/people/nils.nowhere")?;
+    stage.see("No link can be sent")?;
+    ensure!(server.recorded().iter().all(|mail| mail["to"][0] != "nils@example.org"));
+    Ok(())
 }
 
 fn by_keyboard(stage: &mut Stage) -> Result<()> {

@@ -49,11 +49,45 @@ pub struct Invite {
 pub struct Invited {
     pub user: String,
     /// `mailed`. With a code to hand over: `mail_unconfirmed`, `no_address`, `address_waiting`, `no_gateway`,
-    /// `no_password`. Skipped: `had_factor` (call `/users/{user}/allow-enrolment` first),
+    /// `no_password`, `has_pin`. Skipped: `had_factor` (call `/users/{user}/allow-enrolment` first),
     /// `already_invited`, `not_invited`, `not_mailable`, `has_enrolled`, `disabled`, `above_role`, `too_many_tokens`,
-    /// `changed`.
+    /// `changed`, `nowhere_to_enrol` (no portal or application would accept the invitation).
     pub result: String,
     /// The registration code, shown only this once.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub code: Option<Confidential>,
+}
+
+/// What to block before an enrolment link is sent. Leave both fields out for a user who has no token yet, or whose
+/// token is already reported lost.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct SendEnrolmentLink {
+    /// Report all tokens on the user's phone lost.
+    #[serde(default)]
+    pub lost_phone: bool,
+    /// The ID of a token to report lost.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lost: Option<String>,
+}
+
+/// An enrolment link. It works once, together with the user's password, and replaces any earlier link.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct EnrolmentLink {
+    /// `mailed`, or why you must hand it over: `mail_unconfirmed`, `no_address`, `address_waiting`, `no_gateway`,
+    /// `no_password`, `has_pin`.
+    pub result: String,
+    /// A hint at the address; empty if no email was sent.
+    pub mailed_to: String,
+    /// In ms since 1970.
+    pub expires_ms: u64,
+    /// Where the user enrols. Absent if the user enrols during a login.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub portal_url: Option<String>,
+    /// The link to hand over, shown only this once.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub link: Option<Confidential>,
+    /// The registration code to read out in place of the link, shown only this once.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub code: Option<Confidential>,
 }

@@ -46,6 +46,22 @@ pub struct Policy {
     /// Whether setting a local password also stores its NT hash, which MS-CHAPv2 needs.
     #[serde(default)]
     pub keep_nt_hashes: bool,
+    /// How long an SMS or email code that is sent in advance is valid, in milliseconds. Absent if codes are only sent
+    /// on request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub advance_code_ms: Option<u64>,
+    /// Whether users get an email about a password reset, and about a new, replaced or removed factor.
+    #[serde(default)]
+    pub notify_users: bool,
+    /// Whether admins and super admins get important alerts by email.
+    #[serde(default)]
+    pub alert_administrators: bool,
+    /// How many reminders follow an emailed invitation, from 0 to 5.
+    #[serde(default)]
+    pub reminders: u8,
+    /// The days between an invitation and its reminders, from 1 to 6.
+    #[serde(default)]
+    pub reminder_days: u8,
     pub revision: u64,
 }
 
@@ -111,6 +127,22 @@ pub struct ChangePolicy {
     /// sensitive as the password.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keep_nt_hashes: Option<bool>,
+    /// After a login with an SMS or email code, the next code is sent at once and is valid for this many milliseconds:
+    /// one minute to 30 days, or 0 to send codes only on request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub advance_code_ms: Option<u64>,
+    /// Whether users get an email about a password reset, and about a new, replaced or removed factor.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub notify_users: Option<bool>,
+    /// Whether admins and super admins get important alerts by email. Default: true.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub alert_administrators: Option<bool>,
+    /// How many reminders follow an emailed invitation, from 0 to 5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reminders: Option<u8>,
+    /// The days between an invitation and its reminders, from 1 to 6.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reminder_days: Option<u8>,
 }
 
 /// The domain of users who are in no directory.

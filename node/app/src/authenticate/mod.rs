@@ -65,6 +65,7 @@ mod stand_in;
 mod testing;
 #[cfg(test)]
 mod tests;
+mod unfinished;
 mod upstream;
 
 use std::hash::{BuildHasher, RandomState};
@@ -105,6 +106,8 @@ pub use self::reauthentication::{Resumable, TlsSession};
 use self::reply::Asked;
 pub use self::request::{AccessRequest, PresentedBrowser, fingerprint};
 use self::stand_in::StandIn;
+use self::unfinished::UnfinishedLogins;
+pub use self::unfinished::{Awaits, Observations, UnfinishedLogin};
 use crate::buckets::Buckets;
 use crate::courier::Courier;
 use crate::hash_queue::{HashLane, HashSource};
@@ -133,6 +136,7 @@ pub struct Authenticator {
     /// Which passwords of directory users are remembered already.
     remembered: Mutex<Remembered>,
     waiting: phone::Waiting,
+    unfinished: Mutex<UnfinishedLogins>,
 }
 
 impl Authenticator {
@@ -152,6 +156,7 @@ impl Authenticator {
             last_reads: Mutex::default(),
             remembered: Mutex::default(),
             waiting: phone::Waiting::default(),
+            unfinished: Mutex::default(),
         }
     }
 
@@ -162,6 +167,7 @@ impl Authenticator {
     pub async fn authenticate(&self, access: AccessRequest) -> Answer {
         let deadline = access.received + limits::LOGIN_DEADLINE;
         let mut asked = Asked::of(&access);
+        let next_seq = self.deps.state().audit().next_seq();
         let is_clock_wrong = self.require_clock().is_err();
         let packed = is_clock_wrong.then(|| forwarding::pack(&access)).flatten();
         let answer = self.evaluate_until_settled(access, &mut asked.user).await;
@@ -174,6 +180,7 @@ impl Authenticator {
         if let Decision::Silent(seen) = &mut answer.decision {
             *seen = self.cause_of(*seen);
         }
+        self.note_unfinished(&asked, &answer.decision, next_seq);
         self.with_reply(answer, &asked)
     }
 
@@ -207,6 +214,7 @@ impl Authenticator {
         let mut login = self.prepare(access);
         let has_directories = self.deps.state().directories().next().is_some();
         if has_directories && let Err(silence) = Box::pin(self.look_up(&mut login)).await {
+            *evaluated_as = login.request.user;
             return Answer::silent(silence);
         }
         evaluated_as.clone_from(&login.request.user);

@@ -162,7 +162,7 @@ impl UserState {
 impl FactorState {
     #[must_use]
     pub fn of(state: &State, user: &User, now_ms: u64) -> Self {
-        if factors_of(state, user, now_ms).next().is_some() {
+        if factors_of(state, user, now_ms).next().is_some() && open_invitation(state, user, now_ms).is_none() {
             return FactorState::Present;
         }
         let ready = method::ready(state.tokens_of(user.id), now_ms);
@@ -180,7 +180,7 @@ pub fn factors_of<'a>(state: &'a State, user: &'a User, now_ms: u64) -> impl Ite
     tokens.filter(move |token| method::is_factor(token, now_ms))
 }
 
-/// The last registration code, valid or not, of someone who has no factor.
+/// The last registration code, valid or not, of someone who has no factor other than a temporary code.
 #[must_use]
 pub fn open_invitation<'a>(state: &'a State, user: &User, now_ms: u64) -> Option<&'a Arc<Token>> {
     let codes = state
@@ -188,5 +188,5 @@ pub fn open_invitation<'a>(state: &'a State, user: &User, now_ms: u64) -> Option
         .filter(|token| token.kind == TokenKind::Registration);
     codes
         .max_by_key(|token| token.expires_ms)
-        .filter(|_| factors_of(state, user, now_ms).next().is_none())
+        .filter(|_| factors_of(state, user, now_ms).all(|token| matches!(token.kind, TokenKind::Temporary { .. })))
 }

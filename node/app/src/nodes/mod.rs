@@ -7,9 +7,11 @@
 //! out, not in the audit.
 
 mod address_data;
+mod held_pages;
 mod readiness;
 mod report;
 mod restart_turn;
+mod test_alerts;
 #[cfg(test)]
 mod tests;
 mod upgrades;
@@ -19,17 +21,21 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use minicbor::{Decode, Encode};
 use quorate_core::audit::Head;
-use quorate_core::{Actor, NodeId, Permission};
+use quorate_core::{Actor, NodeId, Permission, SessionId, UserId};
 use quorate_message::Message;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use self::address_data::AddressRequest;
 pub use self::address_data::{AddressSurvey, CopyState, SourceState};
+pub use self::held_pages::HeldPages;
 pub use self::report::*;
 pub use self::restart_turn::TurnError;
+pub use self::test_alerts::{AlertSender, AlertTarget};
 pub use self::upgrades::{Installer, NotSent, Piece};
-use crate::{AddressStore, AdminError, AuditReader, ClusterStatus, Drain, Member, MemberKind, Replica, limits};
+use crate::{
+    AddressStore, AdminError, AuditReader, ClusterStatus, Drain, Member, MemberKind, Observations, Replica, limits,
+};
 
 /// Port for the channel between the members.
 #[async_trait]
@@ -42,13 +48,27 @@ pub trait Peers: Send + Sync + 'static {
 pub trait Host: Send + Sync + 'static {
     fn report(&self) -> NodeReport;
 
+    /// See [`crate::Authenticator::observations`].
+    fn observations(&self, _users: &[UserId]) -> Observations {
+        Observations::default()
+    }
+
     /// Only an appliance has one.
     fn installer(&self) -> Option<Box<dyn Installer>> {
         None
     }
 
+    fn alert_sender(&self) -> Option<&dyn AlertSender> {
+        None
+    }
+
     /// A witness has none.
     fn address_store(&self) -> Option<Arc<AddressStore>> {
+        None
+    }
+
+    /// None without scheduled backups.
+    fn backup_store(&self) -> Option<Box<dyn BackupStore>> {
         None
     }
 
@@ -59,6 +79,21 @@ pub trait Host: Send + Sync + 'static {
     fn restart(&self) -> Result<(), Message>;
 }
 
+/// Port for the directory or bucket with this node's scheduled backups. It is displayed as its address. Calls block.
+pub trait BackupStore: std::fmt::Display + Send {
+    /// The addresses of the backups, the oldest first.
+    ///
+    /// # Errors
+    /// Those of the storage.
+    fn list(&self) -> std::io::Result<Vec<String>>;
+
+    /// The content of the backup with this file name.
+    ///
+    /// # Errors
+    /// Those of the storage.
+    fn open(&self, name: &str) -> std::io::Result<Box<dyn std::io::Read>>;
+}
+
 /// The use cases that concern other nodes than this one, too.
 #[derive(Clone)]
 pub struct Nodes {
@@ -67,6 +102,7 @@ pub struct Nodes {
     pub peers: Arc<dyn Peers>,
     pub host: Arc<dyn Host>,
     pub drain: Arc<Drain>,
+    pub pages: Arc<HeldPages>,
 }
 
 /// All members at one moment.
@@ -171,6 +207,10 @@ enum NodeRequest {
     /// After this log index.
     #[n(31)]
     Addresses(#[n(0)] u64, #[n(1)] AddressRequest),
+    #[n(37)]
+    Observations(#[n(0)] Vec<UserId>),
+    #[n(38)]
+    HeldPage(#[n(0)] SessionId, #[n(1)] u32),
 }
 
 #[derive(Encode, Decode)]
@@ -242,6 +282,8 @@ impl Nodes {
         let answer = match minicbor::decode(question) {
             Ok(NodeRequest::Report(index, records)) => minicbor::to_vec(self.report(index, records).await),
             Ok(NodeRequest::Health(index)) => minicbor::to_vec(self.health(index).await),
+            Ok(NodeRequest::Observations(users)) => minicbor::to_vec(self.host.observations(&users)),
+            Ok(NodeRequest::HeldPage(session, id)) => minicbor::to_vec(self.pages.find(session, id)),
             Ok(NodeRequest::UpgradeProgress) => minicbor::to_vec(self.upgrade_progress_here().await),
             Ok(NodeRequest::Upgrade(actor, piece)) => minicbor::to_vec(self.receive_upgrade(actor, piece).await),
             Ok(NodeRequest::Drain(actor, draining)) => minicbor::to_vec(self.drain_here(actor, draining)),
@@ -253,6 +295,28 @@ impl Nodes {
             Err(_) => return Vec::new(),
         };
         answer.unwrap_or_default()
+    }
+
+    /// What only the nodes that received these users' logins know about them.
+    pub(crate) async fn observations(&self, users: &[UserId]) -> Vec<Option<Observations>> {
+        self.ask_all(|| NodeRequest::Observations(users.to_vec())).await
+    }
+
+    /// The answer of each member except witnesses; none from those that are down, late or of an earlier release.
+    async fn ask_all<T: for<'a> Decode<'a, ()> + Send + 'static>(
+        &self,
+        question: impl Fn() -> NodeRequest,
+    ) -> Vec<Option<T>> {
+        let deadline = Instant::now() + limits::REPORT_DEADLINE;
+        let mut asked = JoinSet::new();
+        for member in self.replica.status().members.into_iter().filter(|it| !it.witness) {
+            let (this, question) = (self.clone(), question());
+            asked.spawn(async move {
+                member.release.as_ref()?;
+                this.ask(member.id, question, deadline).await
+            });
+        }
+        asked.join_all().await
     }
 
     async fn order(&self, actor: Actor, node: NodeId, order: NodeRequest) -> Result<(), OrderError> {

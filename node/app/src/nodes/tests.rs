@@ -38,6 +38,7 @@ fn nodes(world: &World, other: Option<&World>) -> Nodes {
         peers: Arc::new(Other(other.map(|other| nodes(other, None)))),
         host: Arc::new(Idle),
         drain: Arc::default(),
+        pages: Arc::default(),
     }
 }
 

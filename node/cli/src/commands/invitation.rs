@@ -1,14 +1,14 @@
 //! `quorate invitation`: invites users without a token to enrol one, reminds them, and lists open invitations.
 
 use clap::{ArgGroup, Args, Subcommand};
-use quorate_api::{Confidential, Invitation, Invite, Invited, endpoints};
+use quorate_api::{Confidential, EnrolmentLink, Invitation, Invite, Invited, SendEnrolmentLink, endpoints};
 
 use crate::{
     Context,
     api::{Api, Connection},
     exit::Done,
     listing::Listing,
-    output::{Table, or_dash, remark, shown_or, utc},
+    output::{Table, facts, or_dash, remark, shown_or, utc},
 };
 
 /// Invite users without a token to enrol, send reminders, and list open invitations
@@ -20,6 +20,7 @@ shown once, so that you can give it to the user.
 Examples:
   quorate invitation send --group sales --dry-run
   quorate invitation send --everybody
+  quorate invitation link alice --lost-phone
   quorate invitation list
   quorate invitation remind --everybody")]
 pub struct InvitationCommand {
@@ -37,6 +38,17 @@ enum Action {
     Remind(Recipients),
     /// List users who were invited and have not enrolled yet
     List(Listing),
+    /// Send one user an enrolment link, for a first token or in place of a lost one
+    Link {
+        /// Name or ID of the user
+        user: String,
+        /// Block all tokens on the user's phone, and end the user's sessions
+        #[arg(long)]
+        lost_phone: bool,
+        /// Block this token, and end the user's sessions
+        #[arg(long, value_name = "TOKEN")]
+        lost: Option<String>,
+    },
 }
 
 #[derive(Debug, Args)]
@@ -61,6 +73,12 @@ impl InvitationCommand {
         let api = self.at.api(context)?;
         let (recipients, remind) = match self.action {
             Action::List(listing) => return listing.show(&api, endpoints::LIST_INVITATIONS, &[], awaited).await,
+            Action::Link { user, lost_phone, lost } => {
+                let request = SendEnrolmentLink { lost_phone, lost };
+                let sent = api.tell(endpoints::SEND_ENROLMENT_LINK, &[&user], &request).await?;
+                context.format.show(&sent, link);
+                return Ok(());
+            }
             Action::Send(recipients) => (recipients, false),
             Action::Remind(recipients) => (recipients, true),
         };
@@ -82,6 +100,12 @@ impl InvitationCommand {
             remark(
                 "note: a directory has removed the factor of users marked \"had factor\"; verify their identity, \
                  run `quorate user allow-enrolment USER`, and invite them again",
+            );
+        }
+        if rows.iter().any(|row| row.result == "nowhere_to_enrol") {
+            remark(
+                "note: users marked \"nowhere to enrol\" got no email, because it would not work; create a portal \
+                 that allows them to enrol, and invite them again",
             );
         }
         if recipients.dry_run {
@@ -110,6 +134,18 @@ fn results(rows: &[Invited]) -> String {
             row.code.as_ref().map_or("-", Confidential::expose)
         })
         .render("No one needs an invitation.")
+}
+
+fn link(sent: &EnrolmentLink) -> String {
+    let secret = |value: &Option<Confidential>| shown_or(value.as_ref().map(Confidential::expose), "-");
+    facts(&[
+        ("result", sent.result.replace('_', " ")),
+        ("emailed to", or_dash(&sent.mailed_to)),
+        ("valid until", utc(sent.expires_ms)),
+        ("portal", shown_or(sent.portal_url.as_ref(), "-")),
+        ("link to hand over", secret(&sent.link)),
+        ("code to hand over", secret(&sent.code)),
+    ])
 }
 
 fn awaited(invitations: &[Invitation]) -> String {

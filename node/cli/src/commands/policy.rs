@@ -76,6 +76,16 @@ struct PolicyChange {
     /// How long a code sent by SMS, email or call is valid, 30 to 900
     #[arg(long, value_name = "SECONDS")]
     sent_code_s: Option<u32>,
+    /// After a login with an SMS or email code, send the next code at once, valid for this long: 60 to 2592000 (30
+    /// days); 0 to send codes only on request
+    #[arg(long, value_name = "SECONDS")]
+    advance_code_s: Option<u32>,
+    /// Whether users get an email about a password reset, and about a new, replaced or removed factor
+    #[arg(long, value_name = "BOOL")]
+    notify_users: Option<bool>,
+    /// Email important alerts to all admins and super admins [default: true]
+    #[arg(long, value_name = "true|false", hide_possible_values = true)]
+    alert_administrators: Option<bool>,
     /// Maximum number of messages to one user per day
     #[arg(long, value_name = "N")]
     sends_per_user: Option<u32>,
@@ -105,6 +115,12 @@ struct PolicyChange {
     /// Whether setting a local password also stores its NT hash, encrypted. MS-CHAPv2 needs it
     #[arg(long, value_name = "BOOL")]
     keep_nt_hashes: Option<bool>,
+    /// How many reminders follow an emailed invitation, from 0 to 5
+    #[arg(long, value_name = "COUNT")]
+    reminders: Option<u8>,
+    /// The days between an invitation and its reminders, from 1 to 6
+    #[arg(long, value_name = "DAYS")]
+    reminder_days: Option<u8>,
     #[command(flatten)]
     lockouts: LockoutOptions,
     #[command(flatten)]
@@ -121,6 +137,9 @@ impl PolicyChange {
             challenge_ms: seconds_to_ms(self.challenge_s),
             hotp_look_ahead: self.hotp_look_ahead,
             sent_code_ms: seconds_to_ms(self.sent_code_s),
+            advance_code_ms: seconds_to_ms(self.advance_code_s),
+            notify_users: self.notify_users,
+            alert_administrators: self.alert_administrators,
             sends_per_user: self.sends_per_user,
             sends_per_prefix: self.sends_per_prefix,
             pins: self.pins.map(PinsArg::of),
@@ -131,6 +150,8 @@ impl PolicyChange {
             address_wait_ms: seconds_to_ms(self.address_wait_s),
             default_country: self.default_country,
             keep_nt_hashes: self.keep_nt_hashes,
+            reminders: self.reminders,
+            reminder_days: self.reminder_days,
         };
         let changed = api.tell_carefully(endpoints::CHANGE_POLICY, &[], &change, &self.lockouts);
         if let Some(policy) = changed.await? {
@@ -218,6 +239,12 @@ fn text(policy: &Policy) -> String {
         ("TOTP window", format!("{window} before and after the current one")),
         ("HOTP look-ahead", format!("{look_ahead} ahead of the next one")),
         ("sent codes are valid for", duration(policy.sent_code_ms)),
+        (
+            "codes sent in advance",
+            shown_or(policy.advance_code_ms.map(duration), "off"),
+        ),
+        ("notify users of changes", yes_no(policy.notify_users)),
+        ("alert administrators", yes_no(policy.alert_administrators)),
         ("messages per user and day", policy.sends_per_user.to_string()),
         ("messages per region and day", policy.sends_per_prefix.to_string()),
         ("PIN in front of codes", pins_text(policy.pins).to_owned()),
@@ -226,6 +253,8 @@ fn text(policy: &Policy) -> String {
         ("names of the local domain", local_domains),
         ("enrolment by password alone", password_enrolment.to_owned()),
         ("wait for changed addresses", shown_or(address_wait, "none")),
+        ("reminders per invitation", policy.reminders.to_string()),
+        ("days between reminders", policy.reminder_days.to_string()),
         ("default country code", shown_or(country, "none")),
         ("NT hashes for MS-CHAPv2", yes_no(policy.keep_nt_hashes)),
     ];

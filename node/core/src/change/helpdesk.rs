@@ -15,7 +15,7 @@ use crate::{
     method::{self, Moment},
     outcome::{Field, Refusal},
     permissions::Permission,
-    records::{CodeKind, PhoneQuestion, PhoneVerdict, Standing, Token, User},
+    records::{CodeKind, Invitation, PhoneQuestion, PhoneVerdict, Standing, Token, User},
     state::State,
 };
 
@@ -25,7 +25,7 @@ pub struct ReplaceToken {
     /// The lost token.
     #[n(0)]
     pub lost: TokenId,
-    /// An unverified authenticator app or phone of the same user.
+    /// An unverified authenticator app or phone of the same user, or a registration code that leads to one.
     #[n(1)]
     pub new: CreateToken,
 }
@@ -50,13 +50,17 @@ impl Decide for ReplaceToken {
         let lost = state.token(self.lost).ok_or(Refusal::NotFound)?;
         require(lost.user == self.new.user && lost.user != UserId(0), Field::Owner)?;
         let is_app = matches!(self.new.kind.code_kind(), CodeKind::Totp | CodeKind::Push);
+        let is_link = self.new.kind.code_kind() == CodeKind::Registration && state.level() >= Level::THIRD;
+        let can_replace = is_link || (is_app && !self.new.verified);
         // Otherwise a temporary code, which the helpdesk can make, would lead to a token that lasts.
-        if lost.standing != Standing::Lost || !lost.is_personal() || !is_app || self.new.verified {
+        if lost.standing != Standing::Lost || !lost.is_personal() || !can_replace {
             return Err(Refusal::NotAllowed);
         }
         // A session on the lost phone need not depend on the lost token, and could enrol another one.
         let ended = Event::Session(SessionEvent::SessionsEnded(lost.user));
-        let effect = self.new.decide(state, revision)?;
+        let effect = self
+            .new
+            .create(state, revision, is_link.then_some(Invitation::Replacement))?;
         Ok(effect.with((state.level() >= Level::THIRD).then_some(ended)))
     }
 

@@ -10,7 +10,7 @@ use crate::{
     level::Level,
     outcome::Refusal,
     permissions::Permission,
-    records::{LocalDomains, PasswordRules, Pins, Policy},
+    records::{LocalDomains, PasswordRules, Pins, Policy, Reminders},
     state::State,
 };
 
@@ -68,6 +68,18 @@ pub struct SetPolicy {
     /// See [`Policy::keeps_nt_hashes`].
     #[cbor(n(16), skip_if = "crate::codec::is_false")]
     pub keeps_nt_hashes: bool,
+    /// See [`Policy::reminders`].
+    #[n(17)]
+    pub reminders: Option<Reminders>,
+    /// See [`Policy::advance_code_ms`].
+    #[n(18)]
+    pub advance_code_ms: Option<u64>,
+    /// See [`Policy::mutes_notices`].
+    #[cbor(n(19), skip_if = "crate::codec::is_false")]
+    pub mutes_notices: bool,
+    /// See [`Policy::mutes_alerts`].
+    #[cbor(n(20), skip_if = "crate::codec::is_false")]
+    pub mutes_alerts: bool,
 }
 
 impl SetPolicy {
@@ -91,6 +103,10 @@ impl SetPolicy {
             address_wait_ms: policy.address_wait_ms,
             default_country: policy.default_country,
             keeps_nt_hashes: policy.keeps_nt_hashes,
+            advance_code_ms: policy.advance_code_ms,
+            mutes_notices: policy.mutes_notices,
+            mutes_alerts: policy.mutes_alerts,
+            reminders: policy.reminders,
         }
     }
 }
@@ -121,6 +137,10 @@ impl Decide for SetPolicy {
             address_wait_ms: self.address_wait_ms,
             default_country: self.default_country,
             keeps_nt_hashes: self.keeps_nt_hashes,
+            advance_code_ms: self.advance_code_ms,
+            mutes_notices: self.mutes_notices,
+            mutes_alerts: self.mutes_alerts,
+            reminders: self.reminders,
         };
         policy.check(state).refuse()?;
         Ok(Effect::admin(Object::Policy, "policy", AdminEvent::PolicySet(policy)))
@@ -130,6 +150,9 @@ impl Decide for SetPolicy {
         match self.issuer.is_none() && self.local_domains.is_empty() {
             _ if self.password_enrolment.is_some() || self.address_wait_ms.is_some() => Level::THIRD,
             _ if self.default_country.is_some() || self.keeps_nt_hashes => Level::THIRD,
+            _ if self.reminders.is_some() => Level::THIRD,
+            _ if self.passwords.passphrase_chars.is_some() => Level::THIRD,
+            _ if self.advance_code_ms.is_some() || self.mutes_notices || self.mutes_alerts => Level::THIRD,
             true => Level::FIRST,
             false => Level::SECOND,
         }

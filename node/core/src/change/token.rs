@@ -13,7 +13,7 @@ use crate::{
     names,
     outcome::{Field, Refusal},
     permissions::Permission,
-    records::{CodeKind, Standing, Token, TokenKind, Used, User},
+    records::{CodeKind, Invitation, Standing, Token, TokenKind, Used, User},
     state::State,
 };
 
@@ -170,6 +170,26 @@ impl Decide for CreateToken {
     }
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
+        let is_mailed = self.kind == TokenKind::Registration && !self.hint.is_empty();
+        let invitation = (is_mailed && state.level() >= Level::THIRD).then_some(Invitation::Mailed { reminders: 0 });
+        self.create(state, revision, invitation)
+    }
+
+    fn required_level(&self) -> Level {
+        match self.drift.is_some() || self.kind == TokenKind::Passkey {
+            false => Level::FIRST,
+            true => Level::SECOND,
+        }
+    }
+}
+
+impl CreateToken {
+    pub(super) fn create(
+        &self,
+        state: &State,
+        revision: Revision,
+        invitation: Option<Invitation>,
+    ) -> Result<Effect, Refusal> {
         require(names::is_label(&self.name), Field::Name)?;
         require(is_sealed(&self.secret), Field::Seed)?;
         check_kind(self.kind)?;
@@ -195,20 +215,12 @@ impl Decide for CreateToken {
             expires_ms: self.expires_ms,
             hint: self.hint.clone(),
             valid_from_ms: self.valid_from_ms,
+            invitation,
             ..Token::first(self.id, UserId(0), self.secret.clone())
         };
         assign(state, token, self.user, revision)
     }
 
-    fn required_level(&self) -> Level {
-        match self.drift.is_some() || self.kind == TokenKind::Passkey {
-            false => Level::FIRST,
-            true => Level::SECOND,
-        }
-    }
-}
-
-impl CreateToken {
     fn used(&self) -> Result<Used, Refusal> {
         let last = self.counter.checked_sub(1);
         match Used::nothing(self.kind.code_kind()) {
@@ -382,6 +394,10 @@ impl Decide for DeleteToken {
     fn terms(&self, state: &State) -> Terms {
         let permission = match state.token(self.token) {
             Some(token) if token.is_left_over(state.level(), state.stamp().ms) => Permission::GiveTemporaryCodes,
+            // A new invitation replaces the previous one.
+            Some(token) if token.kind == TokenKind::Registration && state.level() >= Level::THIRD => {
+                Permission::GiveTemporaryCodes
+            }
             _ => Permission::ManageTokens,
         };
         Terms::new(ChangeKind::DeleteToken, permission).of(owner(state, self.token))
@@ -412,7 +428,12 @@ fn expected_token(state: &State, id: TokenId, expected: Option<Revision>) -> Res
 }
 
 /// A copy of the token to edit, with the new revision.
-fn revised_token(state: &State, id: TokenId, expected: Option<Revision>, revision: Revision) -> Result<Token, Refusal> {
+pub(super) fn revised_token(
+    state: &State,
+    id: TokenId,
+    expected: Option<Revision>,
+    revision: Revision,
+) -> Result<Token, Refusal> {
     Ok(expected_token(state, id, expected)?.revised(revision))
 }
 
@@ -455,7 +476,7 @@ fn withdraw(
 }
 
 /// Saves the token, and its user, if it has one, with the same revision.
-fn saved(state: &State, token: Token) -> Effect {
+pub(super) fn saved(state: &State, token: Token) -> Effect {
     saved_with(state.user(token.user).map(|user| user.revised(token.revision)), token)
 }
 

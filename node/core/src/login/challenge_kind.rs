@@ -88,6 +88,26 @@ pub struct CodeAsked {
     /// Whether the email addresses among the choices get links.
     #[n(21)]
     pub mails_links: bool,
+    /// Whether a registration code can answer.
+    #[cbor(n(22), skip_if = "crate::codec::is_false")]
+    pub takes_invitation: bool,
+    /// Whether the code for `sent_to` was sent in advance, after the previous login.
+    #[cbor(n(23), skip_if = "crate::codec::is_false")]
+    pub is_advance: bool,
+}
+
+impl ChallengeKind {
+    /// Whether the registration code of an invitation can answer.
+    pub fn takes_invitation(&self) -> bool {
+        matches!(
+            self,
+            Self::RegistrationCode
+                | Self::Code(CodeAsked {
+                    takes_invitation: true,
+                    ..
+                })
+        )
+    }
 }
 
 impl Default for ChallengeKind {

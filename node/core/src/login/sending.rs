@@ -20,7 +20,7 @@ use crate::{
         step::Prompt,
     },
     method::Code,
-    records::{Channel, CodeKind, CodeKinds, Token, TokenKind},
+    records::{Channel, CodeKind, CodeKinds, SentCode, Token, TokenKind},
 };
 
 /// The kind of code that this keyword requests, if the factor accepts that kind.
@@ -92,12 +92,38 @@ pub(super) fn awaited(machine: &Machine) -> Option<(Arc<Token>, CodeId)> {
     asked.max_by_key(|(asked_ms, _)| *asked_ms).map(|(_, last)| last)
 }
 
+/// What a typed code is compared with: each code that was sent to the token, or (none) the token's own secret.
+pub(super) fn sources<'a>(
+    attempt: &'a Attempt,
+    token: &'a Token,
+) -> impl Iterator<Item = (&'a Token, Option<&'a SentCode>)> {
+    let sent = attempt
+        .account
+        .iter()
+        .flat_map(|it| [it.sent_code(token.id), it.advance_code(token.id)]);
+    let own = token.kind.channel().is_none().then_some(None);
+    let all = sent.flatten().map(|sent| Some(&**sent)).chain(own);
+    all.filter(|_| !attempt.plan.questions(token))
+        .map(move |sent| (token, sent))
+}
+
+/// Whether the user already has a valid code for this token, so that none is sent unless the user asks for it.
+pub(super) fn has_advance_code(attempt: &Attempt, token: &Token) -> bool {
+    let code = attempt
+        .account
+        .as_ref()
+        .and_then(|account| account.advance_code(token.id));
+    code.is_some_and(|code| attempt.now_ms < code.expires_ms) && !attempt.plan.questions(token)
+}
+
 /// What was just sent.
 #[derive(Clone, Copy)]
 pub(super) enum Sent<'a> {
     Nothing,
     /// A code to this token's address.
     Code(&'a Token),
+    /// Nothing, but this token's address received a code after the previous login.
+    Advance(&'a Token),
     /// A question to a phone, where the user has to enter this number.
     Question(&'a str),
     /// A link to this token's address, with its question and the number for its page.
@@ -106,6 +132,13 @@ pub(super) enum Sent<'a> {
 
 /// What a challenge asks for.
 pub(super) fn prompt(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> Prompt {
+    let advance = addresses(attempt, asked, proofs)
+        .into_iter()
+        .find(|token| has_advance_code(attempt, token));
+    let sent = match (sent, &advance) {
+        (Sent::Nothing, Some(token)) => Sent::Advance(token),
+        _ => sent,
+    };
     let text = text(attempt, asked, proofs, sent);
     let asks = asks(attempt, asked, proofs, sent);
     let prompt = match !matches!(sent, Sent::Question(_) | Sent::Link(..)) && is_secret(attempt, asked) {
@@ -118,7 +151,7 @@ pub(super) fn prompt(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: 
 fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> ChallengeKind {
     let (sent_to, number) = match sent {
         Sent::Nothing => (None, None),
-        Sent::Code(token) => (Some(token.hint.clone()), None),
+        Sent::Code(token) | Sent::Advance(token) => (Some(token.hint.clone()), None),
         Sent::Question(number) => (None, Some(number.into())),
         Sent::Link(token, _, number) => (Some(token.hint.clone()), Some(number.into())),
     };
@@ -128,6 +161,7 @@ fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
         Factor::Code(CodeKinds::REGISTRATION) => ChallengeKind::RegistrationCode,
         Factor::Code(_) => ChallengeKind::Code(CodeAsked {
             has_pin: attempt.has_pin(),
+            takes_invitation: asked.takes(CodeKind::Registration),
             takes_passkey: attempt.takes_passkey(asked),
             lacks_code: !others(attempt, asked, proofs),
             takes_two_codes: attempt.may_fix_clock()
@@ -135,6 +169,7 @@ fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
                     .iter()
                     .any(|token| token.kind.code_kind() == CodeKind::Totp),
             sent_to,
+            is_advance: matches!(sent, Sent::Advance(_)),
             link: match sent {
                 Sent::Link(_, question, _) => Some(question),
                 _ => None,
@@ -179,6 +214,7 @@ fn text(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
     }
     let mut text = match sent {
         Sent::Code(token) => format!("Enter {what} that was sent to {}", address(token)),
+        Sent::Advance(token) => format!("Enter {what} that was sent in advance to {}", address(token)),
         Sent::Link(token, _, number) => format!(
             "Open the link that was sent to {} and enter {number} there, then send anything here",
             address(token)
@@ -191,7 +227,7 @@ fn text(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
         Sent::Nothing => String::new(),
     };
     let first = if text.is_empty() { "Type " } else { ", or type " };
-    let is_list = alternatives || matches!(sent, Sent::Nothing);
+    let is_list = alternatives || matches!(sent, Sent::Nothing | Sent::Advance(_));
     let choices = addresses.iter().zip(1..).filter(|_| is_list);
     for (place, (token, number)) in choices.enumerate() {
         let mut choice = String::from(if place == 0 { first } else { ", " });

@@ -156,11 +156,13 @@ pub fn of_token(token: &Token) -> &'static dyn Method {
 }
 
 /// The user's tokens that are currently usable: all active ones. While a temporary code replaces a device that was left
-/// at home, only that code and the recovery codes.
+/// at home, only that code, the recovery codes and an invitation.
 pub fn usable<'a>(tokens: impl Iterator<Item = &'a Arc<Token>>, now_ms: u64) -> Vec<&'a Arc<Token>> {
     let mut active: Vec<_> = tokens.filter(|token| token.active_at(now_ms)).collect();
     if active.iter().any(|token| suspends(token)) {
-        active.retain(|token| suspends(token) || token.kind.code_kind() == CodeKind::Recovery);
+        active.retain(|token| {
+            suspends(token) || matches!(token.kind, TokenKind::Recovery { .. } | TokenKind::Registration)
+        });
     }
     active
 }

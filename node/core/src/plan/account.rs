@@ -52,6 +52,7 @@ impl Plan {
             (false, false) if !is_staff_guarded(state) => at_console,
             (false, false) => both(staff_codes(state, user, at_console), &own_codes(state, user, asked)),
         };
+        let codes = self.or_invitation(state, user, codes, context.now_ms);
         self.ask_for(needs_password || self.asks_for_password(), codes);
     }
 

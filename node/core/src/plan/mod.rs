@@ -24,6 +24,7 @@ mod choice;
 mod context;
 mod glob;
 mod guards;
+mod invited;
 mod link;
 mod matching;
 mod network;
@@ -40,7 +41,12 @@ use minicbor::{Decode, Encode};
 pub(crate) use self::glob::is_like;
 pub(crate) use self::matching::is_named_like;
 pub(crate) use self::proof::has_one_for_each;
-pub use self::{context::LoginContext, matching::Mismatch, sso::Inherited};
+pub use self::{
+    context::LoginContext,
+    invited::{is_invited_again, needs_first_token},
+    matching::Mismatch,
+    sso::Inherited,
+};
 use crate::{
     command::Failure,
     configured::{

@@ -4,7 +4,7 @@
 use crate::{
     configured::{Enrolment, Factor},
     level::Level,
-    plan::{LoginContext, Plan, Refused, Waiver, has_never_enrolled, has_passkey, is_newcomer},
+    plan::{LoginContext, Plan, Refused, Waiver, has_never_enrolled, has_passkey, is_newcomer, needs_first_token},
     records::{ClientKind, CodeKind, CodeKinds, FactorKind, Proof, Role, TokenKind, Trusted, is_multi_factor},
     state::State,
 };
@@ -143,7 +143,7 @@ impl Plan {
     fn enrol(&mut self, state: &State, context: &LoginContext<'_>) {
         let way = self.application.enrolment;
         let is_possible = way != Enrolment::Off && self.asks_for_code() && way.fits(&self.factors);
-        let lacks_token = |user: &_| is_possible && self.has_prompts && has_never_enrolled(state, user);
+        let lacks_token = |user: &_| is_possible && self.has_prompts && needs_first_token(state, user);
         let Some(user) = context.user.filter(|user| lacks_token(user)) else {
             return;
         };
@@ -153,10 +153,17 @@ impl Plan {
         if self.may_ask_passkey() && has_passkey(state, user) && !is_invited {
             return;
         }
+        // A temporary code is asked for while it lasts. After it, only an invitation leads to a token.
+        let had_temporary = !has_never_enrolled(state, user);
+        let has_temporary = ready.iter().any(|token| token.kind.code_kind() == CodeKind::Temporary);
+        if had_temporary && (has_temporary || !is_invited) {
+            return;
+        }
         // A token that staff enrol at another client would open the console.
         let is_staff_elsewhere = user.role != Role::User && self.kind != ClientKind::Console;
-        let needs_invitation =
-            !state.policy().lets_password_enrol() || (is_staff_elsewhere && state.level() >= Level::THIRD);
+        let needs_invitation = had_temporary
+            || !state.policy().lets_password_enrol()
+            || (is_staff_elsewhere && state.level() >= Level::THIRD);
         if way == Enrolment::ByPassword && !needs_invitation {
             // The password alone would lead to a token, and that token around the passkey.
             if has_passkey(state, user) || (is_staff_elsewhere && self.kind.has_sessions()) {

@@ -15,6 +15,7 @@ mod console;
 mod device;
 mod entrance;
 mod group;
+mod invitation;
 mod keys;
 mod local;
 mod local_domains;
@@ -55,6 +56,7 @@ pub use self::{
     device::{Browser, Device, DeviceClaim, DeviceDigest},
     entrance::{Entrance, FactorKind, Trusted},
     group::{Group, GroupKeys},
+    invitation::{Invitation, Reminders},
     keys::{KeyAct, KeysInUse},
     local::Local,
     local_domains::LocalDomains,
@@ -74,7 +76,7 @@ pub use self::{
     session::{ActiveSession, SessionOffer, SessionRecord, SpentForm},
     sso::{SharedProof, SsoClaim, SsoSession, SsoUse},
     station::Station,
-    text::{DefaultLanguage, MessageText},
+    text::{DefaultLanguage, MessageText, TextPurpose},
     token::{Awaited, OtpAlgorithm, Standing, Token, TokenKind, Used, UsedAhead},
     user::{Guesses, Pin, SavedView, User, UserName},
 };

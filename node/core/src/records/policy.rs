@@ -5,7 +5,7 @@ use crate::{
     ids::Revision,
     limits,
     outcome::Field,
-    records::{LocalDomains, PasswordRules, RoleRule},
+    records::{LocalDomains, PasswordRules, Reminders, RoleRule},
     state::State,
     violation::Violations,
 };
@@ -69,6 +69,18 @@ pub struct Policy {
     /// Whether a local password that is set also stores its sealed NT hash, which MS-CHAPv2 needs.
     #[cbor(n(17), skip_if = "crate::codec::is_false")]
     pub keeps_nt_hashes: bool,
+    /// When users are reminded of an invitation; none for the default.
+    #[n(18)]
+    pub reminders: Option<Reminders>,
+    /// How long a code that is sent in advance is valid, in ms; none to send codes only on request.
+    #[n(19)]
+    pub advance_code_ms: Option<u64>,
+    /// Whether users get no email about a password reset or a changed factor.
+    #[cbor(n(20), skip_if = "crate::codec::is_false")]
+    pub mutes_notices: bool,
+    /// Whether administrators get no email about important alerts.
+    #[cbor(n(21), skip_if = "crate::codec::is_false")]
+    pub mutes_alerts: bool,
 }
 
 impl Policy {
@@ -106,9 +118,23 @@ impl Policy {
             let place = Field::Settings.named("address_wait_ms");
             found.within(place, wait_ms, limits::ADDRESS_WAIT_MS, msg::use_range);
         }
+        if let Some(lifetime_ms) = self.advance_code_ms {
+            let place = Field::Settings.named("advance_code_ms");
+            found.within(place, lifetime_ms, limits::ADVANCE_CODE_MS, msg::use_range);
+        }
         if let Some(code) = self.default_country {
             let place = Field::Settings.named("default_country");
             found.within(place, code, limits::COUNTRY_CODES, msg::use_range);
+        }
+        if let Some(Reminders { count, interval_days }) = self.reminders {
+            found.within(
+                Field::Settings.named("reminders"),
+                count,
+                limits::REMINDERS,
+                msg::use_range,
+            );
+            let place = Field::Settings.named("reminder_days");
+            found.within(place, interval_days, limits::REMINDER_DAYS, msg::use_range);
         }
         self.check_judging(&mut found);
         self.local_domains.check(state, &mut found);
@@ -174,6 +200,10 @@ impl Default for Policy {
             address_wait_ms: None,
             default_country: None,
             keeps_nt_hashes: false,
+            advance_code_ms: None,
+            mutes_notices: false,
+            mutes_alerts: false,
+            reminders: None,
         }
     }
 }

@@ -3,7 +3,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     ids::{Revision, Sealed, SessionId, TokenId, UserId},
     level::Level,
-    records::{Channel, CodeKind},
+    records::{Channel, CodeKind, Invitation},
 };
 
 /// The hash in an HMAC-based one-time code (RFC 6238, section 1.2).
@@ -335,6 +335,9 @@ pub struct Token {
     /// Set while its user is registering it at a portal.
     #[n(13)]
     pub awaited: Option<Box<Awaited>>,
+    /// What a registration code was issued for.
+    #[n(14)]
+    pub invitation: Option<Invitation>,
 }
 
 /// A registration that a user has begun.
@@ -366,6 +369,7 @@ impl Token {
             valid_from_ms: None,
             used_ahead: None,
             awaited: None,
+            invitation: None,
         }
     }
 

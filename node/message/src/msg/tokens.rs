@@ -40,6 +40,13 @@ messages! {
     required_with_private_id() = "set it together with the private identity";
     enrolment_blocked() = "cannot be used, because a directory has removed this user's factor";
     allow_enrolment_first() = "first allow enrolment on the user's page, or with `quorate user allow-enrolment`";
+    cannot_get_link() = "cannot be sent an enrolment link";
+    link_needs_portal() =
+        "an administrator must first set up a portal where this user can enrol with a password and an invitation";
+    link_needs_password() = "an administrator must first set a password for this user";
+    link_needs_account() = "an administrator must first enable the account";
+    link_needs_loss() = "this user already has a token, so report that token lost first";
+    link_needs_upgrade() = "an administrator must first finish the upgrade of the cluster";
     passkey_only_by_owner() = "cannot be created for another user";
     owner_adds_passkey() = "users add their own passkeys in the console";
     was_confirmed_too_late() = "was confirmed too late";

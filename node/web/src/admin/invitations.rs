@@ -1,6 +1,6 @@
 //! Invitations and reminders.
 
-use quorate_api::{Invitation, Invite, Invited, Nothing, Page, PageQuery};
+use quorate_api::{EnrolmentLink, Invitation, Invite, Invited, Nothing, Page, PageQuery, SendEnrolmentLink};
 use quorate_app::lists::{FactorState, UserFilter, UserOrder, Window, open_invitation};
 use quorate_app::{InvitationRound, RowOutcome};
 use quorate_core::{State, User, UserId, plan};
@@ -9,6 +9,7 @@ use quorate_message::msg;
 use super::paging;
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
+use crate::secret;
 
 pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<Invitation>> {
     let query: PageQuery = call.query()?;
@@ -60,6 +61,29 @@ pub(crate) async fn invite(call: Call<Invite>) -> Answer<Page<Invited>> {
     }))
 }
 
+pub(crate) async fn send_link(call: Call<SendEnrolmentLink>) -> Answer<EnrolmentLink> {
+    let (administrator, user) = (&call.site.administrator, call.user()?.id);
+    let mut lost = match call.body.lost_phone {
+        true => administrator.helpdesk.tokens_on_phone(user),
+        false => Vec::new(),
+    };
+    if let Some(id) = &call.body.lost {
+        lost.push(administrator.tokens.find_token(id)?);
+    }
+    let sent = administrator
+        .bulk
+        .send_enrolment_link(call.actor, user, call.expected, &lost)
+        .await?;
+    Ok(Reply::plain(EnrolmentLink {
+        result: label(sent.outcome).to_owned(),
+        mailed_to: sent.mailed_to,
+        expires_ms: sent.expires_ms,
+        portal_url: sent.portal_url,
+        link: sent.link.as_ref().map(secret::shown),
+        code: sent.code.as_ref().map(secret::shown),
+    }))
+}
+
 fn cursor(after: Option<&str>) -> Result<Option<UserId>, Failure> {
     let read = after.map(str::parse).transpose();
     read.map_err(|_| paging::bad_cursor(msg::is_invalid()))
@@ -85,6 +109,8 @@ fn label(fate: RowOutcome) -> &'static str {
         RowOutcome::AddressWaiting => "address_waiting",
         RowOutcome::NoGateway => "no_gateway",
         RowOutcome::NoPassword => "no_password",
+        RowOutcome::HasPin => "has_pin",
+        RowOutcome::NowhereToEnrol => "nowhere_to_enrol",
         RowOutcome::AlreadyInvited => "already_invited",
         RowOutcome::NotInvited => "not_invited",
         RowOutcome::NotMailable => "not_mailable",

@@ -39,6 +39,19 @@ fn read(asked: ChangePolicy, Draft { settings, errors }: &mut Draft<quorate_core
     settings.password_enrolment = asked.password_enrolment.or(settings.password_enrolment);
     let wait_ms = asked.address_wait_ms.or(settings.address_wait_ms);
     settings.address_wait_ms = wait_ms.filter(|wait_ms| *wait_ms > 0);
+    let mut reminders = settings.reminders.unwrap_or_default();
+    set(&mut reminders.count, asked.reminders);
+    set(&mut reminders.interval_days, asked.reminder_days);
+    settings.reminders = Some(reminders).filter(|it| *it != quorate_core::Reminders::default());
+    settings.advance_code_ms = asked.advance_code_ms.or(settings.advance_code_ms).filter(|ms| *ms > 0);
+    set(
+        &mut settings.mutes_notices,
+        asked.notify_users.map(|notifies| !notifies),
+    );
+    set(
+        &mut settings.mutes_alerts,
+        asked.alert_administrators.map(|alerts| !alerts),
+    );
     if let Some(asked) = asked.passwords {
         password_rules::change(&mut settings.passwords, asked);
     }
@@ -59,7 +72,13 @@ fn read_country(errors: &mut FieldErrors, typed: &str) -> Option<u16> {
 }
 
 fn reply(policy: &quorate_core::Policy) -> Reply<Policy> {
-    let shape = Policy {
+    Reply::revised(shape(policy), policy.revision.0)
+}
+
+/// A policy as the API shows it.
+#[must_use]
+pub fn shape(policy: &quorate_core::Policy) -> Policy {
+    Policy {
         max_code_failures: policy.max_code_failures,
         lock_ms: policy.lock_ms,
         totp_window: policy.totp_window,
@@ -78,7 +97,11 @@ fn reply(policy: &quorate_core::Policy) -> Reply<Policy> {
         address_wait_ms: policy.address_wait_ms,
         default_country: policy.default_country.map(|code| code.to_string()),
         keep_nt_hashes: policy.keeps_nt_hashes,
+        advance_code_ms: policy.advance_code_ms,
+        notify_users: !policy.mutes_notices,
+        alert_administrators: !policy.mutes_alerts,
+        reminders: policy.reminders.unwrap_or_default().count,
+        reminder_days: policy.reminders.unwrap_or_default().interval_days,
         revision: policy.revision.0,
-    };
-    Reply::revised(shape, policy.revision.0)
+    }
 }

@@ -6,14 +6,14 @@ use quorate_core::plan::{LoginContext, Plan, Waiver};
 use quorate_core::{Factor, FactorKind, Reason, State, Token, TokenKind, method};
 
 /// What a user could prove at this time.
-pub(super) struct AvailableFactors<'a> {
+pub(crate) struct AvailableFactors<'a> {
     has_password: bool,
     may_scan: bool,
     tokens: Vec<&'a Arc<Token>>,
 }
 
 impl<'a> AvailableFactors<'a> {
-    pub(super) fn of(state: &'a State, plan: &Plan, question: &LoginContext<'_>) -> Self {
+    pub(crate) fn of(state: &'a State, plan: &Plan, question: &LoginContext<'_>) -> Self {
         let Some(user) = question.user else {
             return AvailableFactors {
                 has_password: false,
@@ -60,10 +60,19 @@ fn have_own_tokens(factors: &[Factor], tokens: &[&Arc<Token>], may_scan: bool) -
     })
 }
 
-/// The application's factors in their order: why each is waived, and whether the user could prove it.
+/// The factors of the login in their order: why each is waived, and whether the user could prove it.
 pub(super) fn factors(plan: &Plan, available: &AvailableFactors<'_>) -> Vec<(Factor, Option<Waiver>, bool)> {
     let mut waived = plan.waived.clone();
-    let asked = &plan.application.factors;
+    // Portals and the console ask for what the user has, whatever their application lists.
+    let asked = match plan.kind.controls_accounts() && !plan.enrols {
+        true => Vec::from_iter(
+            plan.factors
+                .iter()
+                .copied()
+                .chain(waived.iter().map(|(factor, _)| *factor)),
+        ),
+        false => plan.application.factors.to_vec(),
+    };
     let is_provable = |place: usize| match asked[place] {
         // What leads to the first token is proven instead of its code.
         Factor::Code(_) if plan.enrols => available.prove_all(&plan.factors),
@@ -83,7 +92,7 @@ pub(super) fn factors(plan: &Plan, available: &AvailableFactors<'_>) -> Vec<(Fac
 }
 
 /// Why the login would be rejected whatever is proven: all reasons, not only the one that a real login would report.
-pub(super) fn refusals(
+pub(crate) fn refusals(
     state: &State,
     plan: &Plan,
     question: &LoginContext<'_>,
@@ -97,7 +106,13 @@ pub(super) fn refusals(
         user.is_some() && !available.prove_all(&asked)
     };
     [
-        when(!question.client.enabled, Reason::ClientDisabled),
+        when(
+            !question.client.enabled
+                || state
+                    .portal_of(question.client.id)
+                    .is_some_and(|portal| !portal.enabled),
+            Reason::ClientDisabled,
+        ),
         when(!plan.application.enabled, Reason::ApplicationDisabled),
         when(user.is_none(), Reason::UnknownUser),
         when(user.is_some_and(|user| !user.enabled), Reason::UserDisabled),

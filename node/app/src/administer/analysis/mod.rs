@@ -8,6 +8,7 @@ mod weakest;
 
 use std::sync::Arc;
 
+pub(super) use self::available_factors::{AvailableFactors, refusals};
 pub use self::outage::Outage;
 pub use self::planning::{ExplainSpec, Explained, Rerouted, WhatIf, WhatIfError, WhatIfSpec};
 pub use self::risk_replay::{ReplayedLogin, ReplayedUser, RiskOutcomes, RiskReplay, RiskReplaySpec};

@@ -12,8 +12,8 @@ use quorate_core::plan::{LoginContext, Mismatch, Plan, Waiver, groups_of, plan, 
 use quorate_core::reply::{Login, Reply, ReplyKind, reply, text_for_strangers};
 use quorate_core::risk::{Location, PlaceTest};
 use quorate_core::{
-    Attribute, Client, ClientId, Factor, Reason, Revision, Rule, RuleId, RuleSettings, State, Station, User, UserName,
-    limits as core_limits,
+    Attribute, Client, ClientId, Configured, Factor, Reason, Revision, Rule, RuleId, RuleSettings, State, Station,
+    User, UserName, limits as core_limits,
 };
 use quorate_message::msg;
 use tokio::time::Instant;
@@ -110,7 +110,10 @@ impl Analysis {
             .iter()
             .filter_map(|(id, why)| Some((found(*id)?, Some(*why))));
         let groups = user.iter().flat_map(|user| groups_of(user)).map(str::to_owned);
-        let refusals = refusals(&state, &plan, &question, &available);
+        let mut refusals = refusals(&state, &plan, &question, &available);
+        if self.is_outside_portal_area(&state, &question) && !refusals.contains(&Reason::NetworkBlocked) {
+            refusals.push(Reason::NetworkBlocked);
+        }
         Ok(Explained {
             reply: reply_to(&state, &plan, &question, refusals.is_empty()),
             rules: passed.chain(plan.rule.clone().map(|rule| (rule, None))).collect(),
@@ -125,6 +128,18 @@ impl Analysis {
             name: name.clone(),
             plan,
         })
+    }
+
+    /// A portal's geographic profile turns visitors away before any login is planned.
+    fn is_outside_portal_area(&self, state: &State, question: &LoginContext<'_>) -> bool {
+        let profile = state
+            .portal_of(question.client.id)
+            .and_then(|portal| portal.geo_profile?.find(state));
+        profile
+            .zip(question.address(state.level()))
+            .is_some_and(|(profile, address)| {
+                !profile.enabled || !profile.judge(address, self.geography.locate(address).as_ref()).0
+            })
     }
 
     /// Where the user's address is, according to this node's current data.

@@ -116,6 +116,12 @@ pub enum RowOutcome {
     /// Invited without an email: the address has changed in the directory, and its waiting period has not ended.
     #[n(21)]
     AddressWaiting,
+    /// Not invited, because no portal or application would accept the invitation.
+    #[n(22)]
+    NowhereToEnrol,
+    /// Invited without an email: the user must type a PIN in front of the code, which a link cannot do.
+    #[n(23)]
+    HasPin,
 }
 
 impl RowOutcome {
@@ -135,6 +141,7 @@ impl RowOutcome {
                 | RowOutcome::AddressWaiting
                 | RowOutcome::NoGateway
                 | RowOutcome::NoPassword
+                | RowOutcome::HasPin
         )
     }
 

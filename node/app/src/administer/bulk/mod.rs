@@ -8,7 +8,11 @@
 
 mod invite;
 mod judge;
+mod link;
+mod registration;
+mod reminders;
 mod rounds;
+mod route;
 #[cfg(test)]
 mod tests;
 
@@ -21,10 +25,12 @@ use quorate_seal::Field;
 use tokio::time::Instant;
 use zeroize::{Zeroize, Zeroizing};
 
-pub use self::invite::{needs_enrolment_allowed, takes_registration_codes};
+pub use self::invite::needs_enrolment_allowed;
 pub use self::judge::{BulkAction, RowOutcome, TokenAction, UserAction};
+pub use self::link::SentLink;
 pub use self::rounds::InvitationRound;
-use super::{AdminError, Listings, Submitter};
+pub use self::route::takes_registration_codes;
+use super::{AdminError, Listings, Submitter, Tokens};
 use crate::limits;
 
 /// A bulk action, from its preview to its result. Registration codes follow from it, so it has no `Debug`.
@@ -92,13 +98,15 @@ impl BulkAction {
 pub struct BulkActions {
     submitter: Arc<Submitter>,
     listings: Listings,
+    tokens: Tokens,
 }
 
 impl BulkActions {
-    pub(super) fn new(submitter: &Arc<Submitter>, listings: &Listings) -> Self {
+    pub(super) fn new(submitter: &Arc<Submitter>, listings: &Listings, tokens: &Tokens) -> Self {
         Self {
             submitter: Arc::clone(submitter),
             listings: listings.clone(),
+            tokens: tokens.clone(),
         }
     }
 

@@ -1,9 +1,12 @@
-use quorate_core::{Channel, GatewaySettings, NodeId, PortalSettings, TokenKind};
+use quorate_core::{
+    ApplicationId, ApplicationSettings, Channel, Configured, Enrolment, Factor, GatewaySettings, NodeId,
+    PortalSettings, TokenKind, method,
+};
 
 use super::*;
 use crate::administer::fixtures::named;
 use crate::testing::{ROOT, World, secret};
-use crate::{Draft, Material, NewUser, TokenSpec, WelcomeRefused};
+use crate::{Clock, Draft, Material, NewUser, TokenSpec, WelcomeRefused};
 
 const INVITE: BulkAction = BulkAction::People(UserAction::Invite);
 const ME: UserId = UserId(1);
@@ -32,6 +35,18 @@ fn address(verified: bool) -> Option<TokenSpec> {
 async fn with_gateway() -> World {
     let world = World::founded();
     world.raise_level();
+    prepared(world).await
+}
+
+/// Adds a gateway for email, and an application that takes registration codes.
+async fn prepared(world: World) -> World {
+    let application = ApplicationId(77).create(ApplicationSettings {
+        name: "enrolling".into(),
+        factors: [Factor::Password, Factor::ANY_CODE].into(),
+        enrolment: Enrolment::ByRegistrationCode,
+        ..ApplicationSettings::default()
+    });
+    world.admin.submitter.administer(ROOT, vec![application]).await.unwrap();
     let gateway = GatewaySettings {
         name: "mail".into(),
         ..GatewaySettings::default()
@@ -221,4 +236,41 @@ async fn a_link_lasts_a_week_and_until_its_reminder() {
     assert_eq!(sessions.welcome(&second).await.err(), Some(WelcomeRefused::Expired));
     bulk.invite(ROOT, everybody(true, None)).await.unwrap();
     assert!(sessions.welcome(&mailed().await).await.is_ok());
+}
+
+/// The codes that are emailed so many days later, when two leaders both send reminders.
+async fn reminded_after(world: &World, days: u64) -> Vec<Zeroizing<String>> {
+    world.clock.advance_ms(days * 86_400_000);
+    tokio::try_join!(world.admin.bulk.remind_due(), world.admin.bulk.remind_due()).unwrap();
+    world.letters.take().await.iter().map(|it| it.code.clone()).collect()
+}
+
+#[tokio::test]
+async fn scheduled_reminders_are_limited_and_leave_earlier_codes_valid() {
+    let world = prepared(World::current()).await;
+    let alice = UserId(person(&world, "alice", true, address(false)).await);
+    world.admin.bulk.invite(ROOT, everybody(false, None)).await.unwrap();
+    let mut codes = Vec::new();
+    for (days, total) in [(0, 1), (2, 1), (1, 2), (0, 2), (3, 3), (3, 3)] {
+        codes.extend(reminded_after(&world, days).await);
+        assert_eq!(codes.len(), total);
+    }
+    let state = world.admin.state();
+    let token = state.tokens_of(alice).last().unwrap();
+    let secret = world.admin.tokens.open_secret(token).unwrap();
+    let at = method::Moment::new(world.clock.now_ms(), state.policy());
+    assert!(token.active_at(at.now_ms));
+    for code in codes {
+        let code = method::Code::read(code.as_bytes());
+        assert!(method::of_token(token).find(token, &secret, &code, at).is_some());
+    }
+}
+
+#[tokio::test]
+async fn an_expired_invitation_gets_no_scheduled_reminder() {
+    let world = prepared(World::current()).await;
+    person(&world, "alice", true, address(false)).await;
+    world.admin.bulk.invite(ROOT, everybody(false, None)).await.unwrap();
+    assert_eq!(reminded_after(&world, 0).await.len(), 1);
+    assert!(reminded_after(&world, 8).await.is_empty());
 }

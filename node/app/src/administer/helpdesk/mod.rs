@@ -1,11 +1,13 @@
 //! The jobs of the helpdesk: find a person, tell why a login failed, check who is calling, replace a lost phone.
 //!
-//! All of them read only this node's state and audit. None asks a directory, so they work while one is down.
+//! None of them depends on a directory or on a particular node, so they work during an outage.
 
 mod callers;
+mod diagnosis;
 mod replace;
 mod risk;
 mod search;
+mod situation;
 mod story;
 #[cfg(test)]
 mod tests;
@@ -13,11 +15,14 @@ mod tests;
 use std::sync::Arc;
 
 pub use self::callers::{AskedCaller, Identification};
+pub use self::diagnosis::Diagnosis;
 pub use self::risk::{NewTrip, RiskProfile};
 pub use self::search::{Findings, FoundBy};
+pub use self::situation::{Contacts, Situation};
 pub use self::story::{EarlierUse, FactorOutcome, LoginStory, RecentLogins, StoryError};
 pub(super) use self::story::{newest, of_user, tell};
 use super::{Submitter, Tokens, Users};
+use crate::ports::{Deps, Directories};
 
 /// The tasks of the helpdesk.
 #[derive(Clone)]
@@ -25,14 +30,16 @@ pub struct Helpdesk {
     submitter: Arc<Submitter>,
     tokens: Tokens,
     users: Users,
+    directories: Arc<dyn Directories>,
 }
 
 impl Helpdesk {
-    pub(super) fn new(submitter: &Arc<Submitter>, tokens: &Tokens, users: &Users) -> Self {
+    pub(super) fn new(deps: &Deps, submitter: &Arc<Submitter>, tokens: &Tokens, users: &Users) -> Self {
         Self {
             submitter: Arc::clone(submitter),
             tokens: tokens.clone(),
             users: users.clone(),
+            directories: Arc::clone(&deps.directories),
         }
     }
 }

@@ -89,13 +89,16 @@ pub(super) fn page(visit: &Visit, job: &BulkJob, failure: Option<Notice>) -> Pag
 
 fn warnings(state: &State, job: &BulkJob) -> Vec<Notice> {
     let mut warnings = Vec::new();
-    if job.action == INVITE
-        && state.first_portal().is_none()
-        && !state.applications().any(|one| takes_registration_codes(one))
-    {
-        let sentence =
-            t("No application accepts registration codes yet. Allow them in an application, or they will not work.");
-        warnings.push(Notice::warning(sentence).part(Link::new(t("Applications"), "/applications")));
+    let has_no_place =
+        state.first_portal().is_none() && !state.applications().any(|it| takes_registration_codes(state, it));
+    if (job.action == INVITE && has_no_place) || job.rows.iter().any(|row| row.fate == RowOutcome::NowhereToEnrol) {
+        let why = t("Users who have nowhere to enrol get no email, because it would not work.");
+        let remedy = t("Add a portal, or check that yours is enabled, asks for a password and lets these users enrol.");
+        warnings.push(
+            Notice::warning(why)
+                .part(remedy)
+                .part(Link::new(t("Portals"), "/portals")),
+        );
     }
     if job.left_out > 0 {
         let sentence = t("There are too many rows for one bulk action. Rows left for a second run: {rows}.");

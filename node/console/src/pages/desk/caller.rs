@@ -2,7 +2,7 @@
 
 use axum::{http::StatusCode, response::IntoResponse};
 use quorate_api::{CallerOutcome, Identification, IdentifyCaller};
-use quorate_core::{Channel, Token, User, UserId, method};
+use quorate_core::{Channel, CodeKind, Token, User, UserId, method};
 use quorate_ui::words;
 
 use super::{HelpdeskCard, Job};
@@ -21,6 +21,8 @@ pub(super) fn routes(routes: Routes) -> Routes {
 struct CodeField {
     user: UserId,
     has_focus: bool,
+    /// The length of the user's longest numeric code, at which a script submits the form.
+    digits: Option<usize>,
 }
 
 #[derive(Template)]
@@ -49,12 +51,27 @@ pub(super) fn job(visit: &Visit, user: &User) -> Job {
             (false, false) => t("The caller approves a request on their phone."),
             (false, true) => t("This user has no token that can identify a caller."),
         },
-        controls: code_field(user.id, false).only_if(has_codes).and(Html::all(buttons)),
+        controls: code_field(visit, user.id, false)
+            .only_if(has_codes)
+            .and(Html::all(buttons)),
     }
 }
 
-fn code_field(user: UserId, has_focus: bool) -> Html {
-    Html::of(CodeField { user, has_focus })
+fn code_field(visit: &Visit, user: UserId, has_focus: bool) -> Html {
+    let state = visit.state();
+    let numeric = state.tokens_of(user).filter(|token| {
+        token.identifies_at(visit.reader.now_ms)
+            && !matches!(token.kind.code_kind(), CodeKind::Recovery | CodeKind::Yubikey)
+    });
+    let digits = numeric
+        .flat_map(|token| method::of_token(token).lengths(token.kind))
+        .copied()
+        .max();
+    Html::of(CodeField {
+        user,
+        has_focus,
+        digits,
+    })
 }
 
 fn asking(token: &Token) -> Action {
@@ -78,7 +95,7 @@ async fn ask(visit: Visit) -> Outcome {
         }),
         None => Card::new(t("A code is on its way to {address}.").with("address", &token.hint))
             .lead(t("Ask the caller to read it out."))
-            .part(code_field(user.id, true))
+            .part(code_field(&visit, user.id, true))
             .html(),
     };
     show(&visit, &user, next)

@@ -1,12 +1,15 @@
-//! The helpdesk's five jobs, one click each, wherever a person is shown.
+//! The helpdesk's jobs, wherever a user is shown.
 
 mod caller;
+mod link;
 
 use quorate_api::{ReplaceTokens, TokenKind};
-use quorate_core::{Role, User};
+use quorate_app::Contacts;
+use quorate_core::{CodeKind, Role, User};
 use quorate_ui::{sign_in, words};
 
-use crate::pages::{login, token};
+pub(crate) use self::link::link_result;
+use crate::pages::{login::Now, token};
 use crate::prelude::*;
 use crate::users;
 
@@ -14,16 +17,19 @@ pub(crate) fn routes(routes: Routes) -> Routes {
     caller::routes(routes)
         .change("/people/{id}/temporary-code", Permission::GiveTemporaryCodes, give_code)
         .change("/people/{id}/replace", Permission::ReplaceTokens, replace)
+        .change("/people/{id}/enrolment-link", Permission::ReplaceTokens, link::send)
         .change("/people/{id}/unlock", Permission::UnlockUsers, unlock)
 }
 
-/// The last login of a person, and the jobs that the visitor may do for them.
+/// The situation of a user, and the jobs that the visitor may do for them.
 #[derive(Template)]
 #[template(path = "pages/desk/desk.html")]
 pub(crate) struct HelpdeskCard {
     /// Name, states and details, unless the page's title has them.
     header: Option<(Link, Html, Text)>,
-    last_login: Html,
+    /// None if the visitor may not see them.
+    contacts: Option<Contacts>,
+    situation: Html,
     jobs: Vec<Job>,
     is_out_of_reach: bool,
 }
@@ -40,13 +46,14 @@ impl HelpdeskCard {
         let jobs = [
             (Permission::IdentifyCallers, caller::job(visit, user)),
             (Permission::GiveTemporaryCodes, forgotten(user)),
-            (Permission::ReplaceTokens, lost(visit, user)),
+            (Permission::ReplaceTokens, link::job(visit, user)),
             (Permission::UnlockUsers, locked(visit, user)),
         ];
         let may = |permission| users::may(visit, permission, user.id);
         Self {
             header: None,
-            last_login: Html::default(),
+            contacts: visit.services.administrator.helpdesk.contacts(visit.actor(), user).ok(),
+            situation: Html::default(),
             is_out_of_reach: jobs.iter().any(|job| visit.may(job.0) && !may(job.0)),
             jobs: jobs.into_iter().filter(|job| may(job.0)).map(|job| job.1).collect(),
         }
@@ -61,10 +68,9 @@ impl HelpdeskCard {
         }
     }
 
-    pub(crate) async fn with_last_login(self, visit: &Visit, user: &User) -> Result<Html, Refused> {
-        let last = login::last(visit, user.id).await?;
-        let last_login = last.map_or_else(|why| Notice::new(Tone::Neutral, why).html(), Html::of);
-        Ok(Html::of(Self { last_login, ..self }))
+    pub(crate) async fn with_situation(self, visit: &Visit, user: &User) -> Result<Html, Refused> {
+        let situation = Html::all(Now::of(visit, &[user]).await?.into_iter().map(Html::of));
+        Ok(Html::of(Self { situation, ..self }))
     }
 }
 
@@ -76,25 +82,6 @@ fn forgotten(user: &User) -> Job {
         title: t("Forgotten phone"),
         note: t("A code to read out to the user, valid for {duration}.").with("duration", lifetime),
         controls: Action::new(t("Issue a temporary code"), address).html(),
-    }
-}
-
-fn lost(visit: &Visit, user: &User) -> Job {
-    let tokens = visit.services.administrator.helpdesk.tokens_on_phone(user.id);
-    let names = Text::list(tokens.iter().map(|token| words::token(token)));
-    let (note, controls) = match tokens.is_empty() {
-        true => (t("This user has no tokens on a phone."), Html::default()),
-        false => (
-            t("Ends all sessions and blocks these tokens: {tokens}. An administrator can enable them again.")
-                .with("tokens", names),
-            token::replacement(user, None).html(),
-        ),
-    };
-    Job {
-        symbol: "phone",
-        title: t("Lost phone"),
-        note,
-        controls,
     }
 }
 
@@ -139,17 +126,22 @@ async fn replace(visit: Visit) -> Outcome {
     let lost = visit.form.has("lost").then(|| visit.form.get("lost").to_owned());
     let call = visit.api_here(REPLACE_TOKENS).on_form_terms();
     let created = call.send(&ReplaceTokens { lost }).await?;
-    let blocked =
-        t("The lost tokens are blocked on all nodes. Sessions have ended, and trusted browsers were revoked.");
-    let blocked = Notice::good(blocked).part(Html::all(still_valid(&visit, &user)));
-    let page = users::page_under(&user, t("Replacement")).part(blocked);
+    let page = users::page_under(&user, t("Replacement")).part(blocked(&visit, &user));
     visit.show(page.part(token::handover(&visit, &created)))
+}
+
+fn blocked(visit: &Visit, user: &User) -> Notice {
+    let sentence =
+        t("The lost tokens are blocked on all nodes. Sessions have ended, and trusted browsers were revoked.");
+    Notice::good(sentence).part(Html::all(still_valid(visit, user)))
 }
 
 /// A mailbox or recovery codes may be on the lost phone too, which only the caller knows.
 fn still_valid(visit: &Visit, user: &User) -> Option<Text> {
     let (state, now_ms) = (visit.state(), visit.reader.now_ms);
-    let active = state.tokens_of(user.id).filter(|token| token.active_at(now_ms));
+    let active = state
+        .tokens_of(user.id)
+        .filter(|token| token.active_at(now_ms) && token.kind.code_kind() != CodeKind::Registration);
     let names: Vec<_> = active.map(|token| words::token(token)).collect();
     let sentence = t("Still valid: {tokens}. Ask whether any of these were also lost.");
     (!names.is_empty()).then(|| sentence.with("tokens", Text::list(names)))

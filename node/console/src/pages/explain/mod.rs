@@ -2,7 +2,7 @@
 
 use quorate_api::{AskedRule, Explanation, PlannedFactor};
 use quorate_app::{RecentLogins, received_text};
-use quorate_core::{User, plan::Waiver};
+use quorate_core::{ClientId, User, plan::Waiver};
 use quorate_ui::words;
 use serde_json::json;
 
@@ -32,16 +32,27 @@ async fn show(visit: Visit) -> Outcome {
 
 fn form(visit: &Visit, user: &User, recent: &RecentLogins) -> Form {
     let state = visit.state();
-    let is_known =
-        |id| visit.may(Permission::ReadConfiguration) || recent.stories.iter().any(|it| it.login.client == id);
-    let clients = state.clients().filter(|it| is_known(it.id)).map(|it| &it.name);
+    let is_used = |id| state.portal_of(id).is_some() || recent.stories.iter().any(|it| it.login.client == id);
+    let known = state
+        .clients()
+        .filter(|it| visit.may(Permission::ReadConfiguration) || is_used(it.id));
+    let clients = Vec::from_iter(
+        known
+            .filter(|it| it.id != ClientId::RESET)
+            .map(|it| (it.name.to_string(), it.name.text())),
+    );
+    // The helpdesk cannot list all clients, but can enter the name of any.
+    let client = match visit.may(Permission::ReadConfiguration) {
+        true => Field::choice("client", t("Client"), clients),
+        false => Field::line("client", t("Client")).suggesting(clients.iter().map(|(name, _)| name)),
+    };
     let more = vec![
         Field::line("nas_identifier", "NAS-Identifier".text()),
         Field::pairs("attributes", t("RADIUS attributes")).example("NAS-Port-Type = 5"),
     ];
     let fields = vec![
         Field::hidden("user", user.id),
-        Field::line("client", t("Client")).required().suggesting(clients),
+        client.required(),
         Field::line("calling_station_id", t("User’s IP address")),
         Field::folded(t("More request details"), more),
     ];

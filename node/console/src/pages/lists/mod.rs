@@ -19,6 +19,7 @@ use strum::IntoEnumIterator;
 use self::query::Query;
 use self::sheet::{Cell, Column, Row};
 pub(super) use self::sheet::{Extent, Sheet};
+use crate::groups;
 use crate::prelude::*;
 use crate::{csv, limits};
 
@@ -104,6 +105,7 @@ struct Shape {
     /// The bulk actions that the visitor may take.
     actions: Vec<(&'static str, Text)>,
     may_export: bool,
+    known_groups: Vec<String>,
     /// The rows that were selected in a form that was not carried out.
     selected: Vec<u64>,
 }
@@ -154,6 +156,17 @@ async fn show(visit: Visit, list: List) -> Outcome {
 
 /// The list, with what was wrong with a form on it.
 pub(super) async fn show_with(visit: &Visit, list: List, notice: Option<Notice>) -> Outcome {
+    let (known_groups, unknown_group) = match list {
+        List::People => {
+            let group = visit.query.filled("group").map(str::to_owned);
+            (
+                groups::known(visit).await,
+                groups::warnings(visit, group.as_slice()).await.pop(),
+            )
+        }
+        List::Tokens => (Vec::new(), None),
+    };
+    let notice = notice.or(unknown_group.map(|(_, text)| Notice::warning(text)));
     let sheet = list.sheet(visit, &visit.query, Extent::Page(limits::LIST_ROWS)).await?;
     let add = match list {
         List::People => t("Add a user"),
@@ -179,6 +192,7 @@ pub(super) async fn show_with(visit: &Visit, list: List, notice: Option<Notice>)
         page: sheet.page,
         actions: actions.map(offers::name).collect(),
         may_export: visit.may(Permission::ExportUsers),
+        known_groups,
         selected: selected(visit),
     })))
 }

@@ -75,6 +75,8 @@ pub(crate) fn fate(action: BulkAction, fate: RowOutcome, is_result: bool) -> Bad
         RowOutcome::AddressWaiting => by_hand(t("the new address is in its waiting period")),
         RowOutcome::NoGateway => by_hand(t("no message gateway for email")),
         RowOutcome::NoPassword => by_hand(t("no password would be checked")),
+        RowOutcome::HasPin => by_hand(t("the user must enter a PIN before it")),
+        RowOutcome::NowhereToEnrol => skipped(t("no portal lets this user enrol")),
         RowOutcome::AlreadySo => skipped(t("nothing to change")),
         RowOutcome::AlreadyInvited => skipped(t("already invited")),
         RowOutcome::NotInvited => skipped(t("not invited")),

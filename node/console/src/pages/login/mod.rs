@@ -1,6 +1,7 @@
 //! The story of one login, and the logins of one person.
 
 mod disowned;
+mod now;
 mod steps;
 mod told;
 
@@ -9,7 +10,8 @@ use quorate_core::UserId;
 use quorate_ui::words;
 
 pub(crate) use self::disowned::disowned;
-pub(crate) use self::told::Told;
+pub(crate) use self::now::Now;
+use self::told::Told;
 use crate::limits;
 use crate::pages::ratings;
 use crate::prelude::*;
@@ -119,16 +121,6 @@ pub(crate) async fn recent(
     let (helpdesk, audit) = (&visit.services.administrator.helpdesk, &visit.services.audit);
     let logins = helpdesk.recent_logins(visit.actor(), audit, user, before, limit);
     Ok(logins.await?)
-}
-
-/// The last login of a person, or why there is none to tell.
-pub(crate) async fn last(visit: &Visit, user: UserId) -> Result<Result<Told, Text>, Refused> {
-    if visit.actor().may_read_logins(&visit.state(), user).is_err() {
-        return Ok(Err(t("Logins by users with higher roles are not shown.")));
-    }
-    let logins = recent(visit, user, None, 1).await?;
-    let none = t("No recent logins");
-    Ok(logins.stories.first().map(|story| Told::of(visit, story)).ok_or(none))
 }
 
 #[derive(Template)]

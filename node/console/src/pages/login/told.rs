@@ -136,7 +136,7 @@ fn moment(visit: &Visit, at_ms: u64) -> Text {
     }
 }
 
-fn client_name(state: &State, client: ClientId) -> Text {
+pub(super) fn client_name(state: &State, client: ClientId) -> Text {
     let name = state.client(client).map(|client| client.name.text());
     name.unwrap_or(t("a deleted client"))
 }

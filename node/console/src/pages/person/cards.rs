@@ -38,7 +38,11 @@ pub(super) async fn devices(visit: &Visit, user: &User) -> Result<Card, Refused>
         return Ok(card.lead(t("No trusted browsers")));
     }
     let revoke = |label, device: &str| {
-        let button = Action::new(label, format!("/people/{}/revoke", user.id)).with("device", device);
+        let button = Action::new(label, format!("/people/{}/revoke", user.id))
+            .with("device", device)
+            .confirmed(t(
+                "Revoke this trust? The user will be asked for a second factor again.",
+            ));
         Html::all(may(visit, Permission::RevokeDevices, user.id).then(|| button.class("small")))
     };
     let rows = devices.iter().map(|device| {
@@ -66,7 +70,9 @@ pub(super) fn sessions(visit: &Visit, user: &User) -> Option<Card> {
         .sessions(visit.actor(), user.id)
         .ok()?;
     let end = |label, session: String| {
-        let button = Action::new(label, format!("/people/{}/end-sessions", user.id)).with("session", session);
+        let button = Action::new(label, format!("/people/{}/end-sessions", user.id))
+            .with("session", session)
+            .confirmed(t("Sign this user out? The user may lose unsaved work."));
         button
             .class("small")
             .only_if(may(visit, Permission::RevokeDevices, user.id))

@@ -9,6 +9,7 @@ use strum::IntoEnumIterator;
 use super::{must_change_field, role_field};
 use crate::prelude::*;
 use crate::users::{address, may, of_path, page_under};
+use crate::{groups, languages};
 
 #[derive(Clone, Copy, PartialEq, strum::EnumIter)]
 enum Section {
@@ -37,8 +38,10 @@ async fn show(visit: Visit, refused: Option<Refused>) -> Outcome {
     if !may(&visit, Permission::ManageUsers, user.id) {
         return Err(ProblemKind::Forbidden.into());
     }
+    let known_groups = groups::known(&visit).await;
     let cards = Section::iter().filter_map(|section| {
-        let form = section.form(&visit, &user);
+        let mut form = section.form(&visit, &user);
+        form.offer(groups::PATH, &known_groups, &[]);
         let form = match &refused {
             None => form.showing(&current),
             Some(refused) if form.was_sent() => form.refused_beside(refused, &current),
@@ -136,11 +139,12 @@ impl Section {
 
     fn form(self, visit: &Visit, user: &User) -> Form {
         let (button, fields) = match self {
-            Self::Details => (t("Save"), details(user)),
+            Self::Details => (t("Save"), details(visit, user)),
             Self::Access => (t("Save"), access(visit)),
             Self::Password => {
                 let password = Field::secret("password", t("New password")).required();
-                (t("Set the password"), vec![password, must_change_field()])
+                let rules = crate::users::password_rules(&visit.state(), Some(user));
+                (t("Set the password"), vec![password, rules, must_change_field()])
             }
             Self::Pin => {
                 let hint = t("4 to 12 digits, entered before every code if the policy requires it.");
@@ -175,7 +179,7 @@ impl Section {
     }
 }
 
-fn details(user: &User) -> Vec<Field> {
+fn details(visit: &Visit, user: &User) -> Vec<Field> {
     let hint = t("Changes are written to the directory.");
     let written = |name, label| Field::line(name, label).if_empty("").hint(hint.clone());
     let mut fields = match user.origin {
@@ -190,10 +194,12 @@ fn details(user: &User) -> Vec<Field> {
     };
     let deadline = t("Until then, the user can log in without a token to applications that allow it.");
     fields.extend([
-        Field::list("groups", t("Groups")).hint(t("One per line, in addition to groups from a directory.")),
-        Field::line("language", t("Message language"))
-            .if_empty("")
-            .example("de"),
+        groups::several("groups", t("Groups")).hint(t(
+            "In addition to groups from a directory. A new name creates a local group.",
+        )),
+        Field::choice("language", t("Message language"), languages::with_templates(visit))
+            .or_none(t("Default language"))
+            .if_empty(""),
         Field::line("manager", t("Manager")).if_empty("").hint(t(
             "Enter a user name, or leave empty to use the manager from the directory.",
         )),

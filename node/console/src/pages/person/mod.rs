@@ -26,7 +26,7 @@ pub(crate) fn routes(routes: Routes) -> Routes {
 
 async fn show(visit: Visit) -> Outcome {
     let user = of_path(&visit)?;
-    let desk = HelpdeskCard::of(&visit, &user).with_last_login(&visit, &user).await?;
+    let desk = HelpdeskCard::of(&visit, &user).with_situation(&visit, &user).await?;
     let logins = cards::logins(&visit, &user).await?;
     let disowned = super::login::disowned(&visit, Some(user.id)).await;
     let devices = cards::devices(&visit, &user).await?;

@@ -33,6 +33,7 @@ fn form(visit: &Visit) -> Form {
         Field::line("name", t("User name")).required().focused(),
         Field::line("display_name", t("Display name")),
         Field::secret("password", t("Password")).hint(t("Leave empty if the client checks the password.")),
+        crate::users::password_rules(&visit.state(), None),
         super::role_field(visit),
         super::must_change_field(),
     ];

@@ -4,7 +4,7 @@ use quorate_app::{Findings, FoundBy};
 use quorate_core::User;
 use quorate_ui::words;
 
-use crate::pages::{desk::HelpdeskCard, login, token};
+use crate::pages::{desk::HelpdeskCard, login::Now, token};
 use crate::prelude::*;
 use crate::users;
 
@@ -26,7 +26,7 @@ async fn show(visit: Visit) -> Outcome {
     }
     let meant = meant(&found);
     if let Some(user) = meant {
-        page = page.part(HelpdeskCard::named(&visit, user).with_last_login(&visit, user).await?);
+        page = page.part(HelpdeskCard::named(&visit, user).with_situation(&visit, user).await?);
     }
     let people = people(&visit, &found, meant.is_some()).await?;
     let cards = Html::all(people).and(tokens(&visit, &found)).and(clients(&found));
@@ -43,24 +43,18 @@ fn meant(found: &Findings) -> Option<&User> {
 }
 
 async fn people(visit: &Visit, found: &Findings, is_first_shown: bool) -> Result<Option<Card>, Refused> {
-    let mut rows = Vec::new();
-    for (user, _) in found.people.iter().skip(is_first_shown.into()) {
-        let state = Html::all(words::person_state(user, visit.reader.now_ms));
-        let name = users::link(user).html().and(state).within("row");
-        let last = match login::last(visit, user.id).await? {
-            Ok(told) => Link::new(told.sentence, told.address)
-                .html()
-                .and(told.place.within("muted"))
-                .and(Html::all(told.rating.map(Html::of))),
-            Err(why) => why.within("muted"),
-        };
-        rows.push([name.and(users::details(visit, user).within("muted")), last]);
-    }
-    if rows.is_empty() {
+    let listed = Vec::from_iter(found.people.iter().skip(is_first_shown.into()).map(|(user, _)| &**user));
+    if listed.is_empty() {
         return Ok(None);
     }
+    let mut rows = Vec::new();
+    for (user, now) in listed.iter().zip(Now::of(visit, &listed).await?) {
+        let state = Html::all(words::person_state(user, visit.reader.now_ms));
+        let name = users::link(user).html().and(state).within("row");
+        rows.push([name.and(users::details(visit, user).within("muted")), now.in_brief()]);
+    }
     let title = if is_first_shown { t("Other users") } else { t("Users") };
-    let card = Card::new(title).part(Table::new([t("User"), t("Last login")], rows));
+    let card = Card::new(title).part(Table::new([t("User"), t("Status")], rows));
     let more = t("{count} users match. Type more to narrow the search.").with("count", found.people_count);
     let has_more = found.people_count > found.people.len();
     Ok(Some(if has_more { card.lead(more) } else { card }))

@@ -95,7 +95,7 @@ fn actions(visit: &Visit, token: &Token) -> Html {
     let delete = button(t("Delete"), "delete").confirmed(t("The token will be deleted. This cannot be undone."));
     let state = visit.state();
     let owner = state.user(token.user).filter(|_| token.is_personal() && !awaits_phone);
-    let replace = owner.map(|user| blocking(replacement(user, Some(token))));
+    let replace = owner.map(|user| replacement(visit, user, &[token.clone().into()]).with("lost", token.id));
     let can_send = !is_blocked && token.kind.channel().is_some();
     let is_waiting = token.valid_from_ms.is_some_and(|from_ms| visit.reader.now_ms < from_ms);
     let may = |permission| users::may(visit, permission, token.user);
@@ -110,12 +110,17 @@ fn actions(visit: &Visit, token: &Token) -> Html {
     ])
 }
 
-/// The button that replaces one token, or all that are on the phone.
-pub(crate) fn replacement(user: &User, lost: Option<&Token>) -> Action {
-    Action::new(t("Block and replace"), format!("/people/{}/replace", user.id))
+/// The button that blocks lost tokens. It sends an enrolment link if one can work, and otherwise shows a new key.
+pub(crate) fn replacement(visit: &Visit, user: &User, lost: &[std::sync::Arc<Token>]) -> Action {
+    let (label, action) = match visit.services.administrator.bulk.preview_enrolment_link(user, lost) {
+        Ok(_) => (t("Block and send a link"), "enrolment-link"),
+        Err(_) => (t("Block and replace"), "replace"),
+    };
+    let question = t("Ends all sessions and blocks these tokens: {tokens}. An administrator can enable them again.");
+    Action::new(label, format!("/people/{}/{action}", user.id))
         .class("danger")
         .with("revision", user.revision.0)
-        .with("lost", lost.map(|token| token.id.to_string()).unwrap_or_default())
+        .confirmed(question.with("tokens", Text::list(lost.iter().map(|token| words::token(token)))))
 }
 
 /// The request for a token with the default settings.

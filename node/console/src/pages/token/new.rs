@@ -157,12 +157,12 @@ fn usual_fields(kind: CodeKind) -> Vec<Field> {
         ],
         CodeKind::Email => vec![Field::line("address", t("Email address")).required()],
         CodeKind::Recovery => {
-            vec![Field::number("count", t("Number of codes")).example(quorate_app::limits::RECOVERY_CODES)]
+            vec![Field::number("count", t("Number of codes")).by_default(quorate_app::limits::RECOVERY_CODES)]
         }
         CodeKind::Static => vec![generated("code", t("Code"))],
         CodeKind::Temporary => vec![
             generated("code", t("Code")),
-            Field::number("uses", t("Number of uses")).example(quorate_app::limits::TEMPORARY_USES),
+            Field::number("uses", t("Number of uses")).by_default(quorate_app::limits::TEMPORARY_USES),
             Field::switch("suspends_others", t("Suspends the other tokens")),
         ],
         _ => Vec::new(),
@@ -181,14 +181,18 @@ fn rare_fields(kind: CodeKind) -> Vec<Field> {
         fields.push(Field::line("issuer", t("Service name in the app")));
         fields.push(Field::line("label", t("Account name in the app")));
         fields.push(Field::choice("algorithm", t("Algorithm"), hashes));
-        fields.push(Field::number("digits", t("Digits")).example(6));
+        fields.push(Field::number("digits", t("Digits")).by_default(6));
     }
     if kind == Totp {
-        fields.push(Field::duration("period_s", t("Code interval")).initially(30));
-        fields.push(Field::number("drift", t("Timesteps that the token’s clock is ahead")).example(0));
+        fields.push(
+            Field::duration("period_s", t("Code interval"))
+                .initially(30)
+                .by_default(30),
+        );
+        fields.push(Field::number("drift", t("Timesteps that the token’s clock is ahead")).by_default(0));
     }
     if matches!(kind, Totp | Hotp | Yubikey) {
-        fields.push(Field::number("counter", t("Counter")).example(0));
+        fields.push(Field::number("counter", t("Counter")).by_default(0));
     }
     if matches!(kind, Totp | Hotp | Yubikey | Sms | Email | Voice) {
         let at_once = [("", t("Default for this kind")), ("true", t("Yes")), ("false", t("No"))];

@@ -7,7 +7,7 @@ use crate::{
     event::Event,
     ids::{NodeId, TokenId},
     outcome::Refusal,
-    plan::is_newcomer,
+    plan::{is_invited_again, is_newcomer},
     records::{ClientKind, CodeKind, Role, SessionRecord, Standing, Token, TokenKind, User},
     state::State,
 };
@@ -108,6 +108,11 @@ impl<'a> Owner<'a> {
         self.state.tokens_of(self.user.id).map(|token| &**token)
     }
 
+    /// Whether the session has begun with a registration code, and has not enrolled a token yet.
+    pub fn has_proven_invitation(&self) -> bool {
+        self.proven().any(|token| token.kind == TokenKind::Registration)
+    }
+
     pub(super) fn permit(&self, kind: TokenKind) -> Result<(), Refusal> {
         Refusal::NotAllowed.unless(self.may_change_factors() && self.is_offered(kind.code_kind()))
     }
@@ -153,5 +158,7 @@ pub(crate) fn is_enough_to_enrol<'a>(
     #[cfg(feature = "mutants")]
     let is_password_enough =
         is_password_enough || quorate_mutants::is_planted(quorate_mutants::Mutant::PortalIgnoresPolicy);
-    !factors.is_empty() || (is_newcomer(state, user) && (is_password_enough || !invitations.is_empty()))
+    !factors.is_empty()
+        || (is_newcomer(state, user) && (is_password_enough || !invitations.is_empty()))
+        || (!invitations.is_empty() && is_invited_again(state, user))
 }

@@ -177,6 +177,13 @@ pub fn changes() -> Vec<Change> {
                 drift: None,
             },
         }),
+        Change::SendReminder(SendReminder {
+            token,
+            expected: Revision(300),
+            used: Used::Times { uses: 0 },
+            secret: Sealed::from(vec![4; 8]),
+            expires_ms: 9,
+        }),
         Change::AllowEnrolment(AllowEnrolment { user, expected }),
         Change::IdentifyCaller(IdentifyCaller {
             user,
@@ -303,6 +310,7 @@ pub fn changes() -> Vec<Change> {
             query: Some("state=locked".into()),
         }),
         Change::SetText(SetText {
+            purpose: Default::default(),
             channel: Channel::Email,
             language: "de".into(),
             expected,
@@ -310,12 +318,14 @@ pub fn changes() -> Vec<Change> {
             text: "Der Code ist {code}.".into(),
         }),
         Change::RemoveText(RemoveText {
+            purpose: Default::default(),
             channel: Channel::Sms,
             language: "pt-br".into(),
             expected,
         }),
         Change::SetAppearance(SetAppearance {
             appearance: Appearance {
+                helpdesk: None,
                 name: Some("Bank".into()),
                 logo: Some([0xff, 0xd8, 0xff].into()),
                 accent: Some([1, 2, 3]),
@@ -324,6 +334,7 @@ pub fn changes() -> Vec<Change> {
                 revision: Revision(4),
             },
         }),
+        Change::SetClusterSetting(SetClusterSetting::Backup(Default::default())),
         Change::SetDefaultLanguage(SetDefaultLanguage {
             expected,
             language: "tr".into(),
@@ -340,6 +351,7 @@ pub fn changes() -> Vec<Change> {
     .chain(super::risk::changes())
     .chain(crate::script::address_sources::samples())
     .chain(crate::script::upstreams::samples())
+    .chain(crate::script::alerts::samples())
     .collect()
 }
 

@@ -1,5 +1,6 @@
 //! Administrative commands in scripts.
 
+use quorate_core::cluster_settings::BackupSchedule;
 use quorate_core::{
     Actor, ApiTokenId, Appearance, Change, Channel, ClientId, Command, DeviceId, DirectoryId, Fingerprint, JoinTokenId,
     NextAuthority, NodeId, OauthClientId, Origin, Pin, Pins, Position, Revision, Role, Sealed, TokenId, UserId,
@@ -280,6 +281,15 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             expected: None,
             user: tokens::owner(words),
         }),
+        "send-reminder" => Change::SendReminder(SendReminder {
+            token,
+            expected: expected.unwrap_or_default(),
+            used: quorate_core::Used::Times {
+                uses: words.number("used", 0) as u32,
+            },
+            secret: Sealed::from(vec![1]),
+            expires_ms: world.now_ms + duration_ms(&words.or("lasts", "3600s")),
+        }),
         "lose-token" => Change::LoseToken(LoseToken { token, expected }),
         "change-token" => Change::ChangeToken(ChangeToken {
             token,
@@ -350,6 +360,13 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             address_wait_ms: words.key("address-wait").map(duration_ms),
             default_country: words.parsed("country"),
             keeps_nt_hashes: words.has("nt-hashes"),
+            advance_code_ms: words.key("advance").map(duration_ms),
+            mutes_notices: words.has("mute"),
+            mutes_alerts: words.has("mute-alerts"),
+            reminders: words.parsed("reminders").map(|count| quorate_core::Reminders {
+                count,
+                interval_days: 1,
+            }),
         }),
         "create-api-token" => Change::CreateApiToken(CreateApiToken {
             id: ApiTokenId(id(name)),
@@ -367,6 +384,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
         "set-role-rule" => roles::rule(words, expected),
         "set-local" => rules::local(world, words, user, expected),
         "set-text" => Change::SetText(SetText {
+            purpose: words.or("purpose", "login").parse().unwrap(),
             channel: name.parse::<Channel>().unwrap(),
             language: words.plain[2].as_str().into(),
             expected,
@@ -374,12 +392,14 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             text: words.or("text", "Code {code}").into(),
         }),
         "remove-text" => Change::RemoveText(RemoveText {
+            purpose: words.or("purpose", "login").parse().unwrap(),
             channel: name.parse::<Channel>().unwrap(),
             language: words.plain[2].as_str().into(),
             expected,
         }),
         "set-appearance" => Change::SetAppearance(SetAppearance {
             appearance: Appearance {
+                helpdesk: words.key("helpdesk").map(Into::into),
                 name: Some(name.into()),
                 logo: words.key("logo").map(|logo| logo.as_bytes().into()),
                 accent: None,
@@ -394,6 +414,11 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             expected,
             language: name.into(),
         }),
+        "keep-backups" => Change::SetClusterSetting(SetClusterSetting::Backup(BackupSchedule {
+            revision: expected.unwrap_or_default(),
+            keep: name.parse().unwrap(),
+            ..BackupSchedule::default()
+        })),
         "set-console" => super::sessions::set_console(words, expected),
         "set-retention" => Change::SetRetention(SetRetention {
             expected,

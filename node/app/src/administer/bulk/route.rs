@@ -1,0 +1,141 @@
+//! Where an invited user would enrol, and whether an email can take the invitation there.
+
+use std::sync::Arc;
+
+use quorate_core::plan::{self, LoginContext, Mismatch, Plan, Refused};
+use quorate_core::{Application, Channel, CodeKind, Enrolment, Portal, Standing, State, Token, TokenKind, User};
+
+use super::RowOutcome;
+
+/// The way of one user's invitation.
+pub(super) struct Route<'a> {
+    pub(super) state: &'a State,
+    pub(super) user: &'a User,
+    pub(super) now_ms: u64,
+    /// The first portal, by name, at which the invitation would work.
+    pub(super) portal: Option<&'a Arc<Portal>>,
+    /// Whether the user must type a PIN in front of the code.
+    pub(super) needs_pin: bool,
+    /// The tokens that it replaces; none for a first token.
+    lost: &'a [Arc<Token>],
+}
+
+/// Where an email address is stored.
+pub(super) enum Mailbox<'a> {
+    Listed(&'a str),
+    Token(&'a Token),
+}
+
+/// Whether users can enrol with a registration code during a login to this application.
+#[must_use]
+pub fn takes_registration_codes(state: &State, application: &Application) -> bool {
+    application.enabled
+        && match application.enrolment {
+            Enrolment::ByRegistrationCode => true,
+            Enrolment::ByPassword => !state.policy().lets_password_enrol(),
+            Enrolment::Off => false,
+        }
+}
+
+impl<'a> Route<'a> {
+    pub(super) fn of(state: &'a State, user: &'a User, lost: &'a [Arc<Token>], now_ms: u64) -> Self {
+        let has_passkey = state
+            .tokens_of(user.id)
+            .any(|it| it.kind == TokenKind::Passkey && it.active_at(now_ms));
+        let found = state.portals().filter(|portal| portal.enabled).find_map(|portal| {
+            let client = state.client(portal.client).filter(|client| client.enabled)?;
+            let plan = plan::plan(state, &LoginContext::of_user(client, user, now_ms))?;
+            let fits = match lost {
+                [] if has_passkey => plan.takes_passkey,
+                [] => plan.application.admits_newcomer(user),
+                // The link replaces one code, next to the password.
+                _ => plan.factors.len() <= 2,
+            };
+            let has_methods = portal
+                .methods
+                .iter()
+                .chain(portal.own_addresses.iter())
+                .any(|it| it != CodeKind::Recovery);
+            (fits && has_methods && is_open(&plan)).then(|| (portal, plan.asks_for_code()))
+        });
+        Self {
+            state,
+            user,
+            now_ms,
+            portal: found.map(|(portal, _)| portal),
+            needs_pin: found.is_some_and(|(_, asks_for_code)| asks_for_code) && user.pin_by(state.policy()).is_some(),
+            lost,
+        }
+    }
+
+    /// How the invitation would reach the user. A code can be handed over before there is a place to use it.
+    pub(super) fn outcome(&self) -> RowOutcome {
+        let mut gateways = self.state.gateways().filter(|gateway| gateway.enabled);
+        let asks_for_password = || self.portal.is_some() || self.applications().any(|it| it.asks_for_password());
+        if self.mailbox().is_none() {
+            match self.user.address_wait_at(self.now_ms) {
+                Some(_) => RowOutcome::AddressWaiting,
+                None => RowOutcome::NoAddress,
+            }
+        } else if !gateways.any(|gateway| gateway.channels.contains(&Channel::Email)) {
+            RowOutcome::NoGateway
+        } else if !self.has_password() {
+            RowOutcome::NoPassword
+        } else if !self.has_destination() {
+            RowOutcome::NowhereToEnrol
+        } else if !asks_for_password() {
+            RowOutcome::NoPassword
+        } else if self.needs_pin {
+            RowOutcome::HasPin
+        } else {
+            RowOutcome::Mailed
+        }
+    }
+
+    pub(super) fn has_password(&self) -> bool {
+        self.user.password.is_some() || self.user.origin.is_some()
+    }
+
+    pub(super) fn has_destination(&self) -> bool {
+        self.portal.is_some() || (self.lost.is_empty() && self.applications().next().is_some())
+    }
+
+    /// A blocked address is probably still in the directory. One that a session has only typed may be anyone's.
+    pub(super) fn mailbox(&self) -> Option<Mailbox<'a>> {
+        let tokens = self
+            .state
+            .tokens_of(self.user.id)
+            .filter(|it| it.kind.channel() == Some(Channel::Email));
+        let (blocked, others): (Vec<_>, Vec<_>) =
+            tokens.partition(|it| matches!(it.standing, Standing::Lost | Standing::Disabled) || self.lost.contains(it));
+        let listed = self
+            .user
+            .listed_address(Channel::Email, self.now_ms)
+            .filter(|_| blocked.is_empty());
+        let is_usable = |it: &&Arc<Token>| !it.is_awaited() && !it.waits_at(self.now_ms) && !it.expired_at(self.now_ms);
+        listed
+            .map(Mailbox::Listed)
+            .or_else(|| Some(Mailbox::Token(others.into_iter().find(is_usable)?)))
+    }
+
+    /// The applications that enrol during a login. One that a portal has created for itself is used only there.
+    fn applications(&self) -> impl Iterator<Item = &'a Arc<Application>> {
+        let state = self.state;
+        let taking = state
+            .applications()
+            .filter(move |it| takes_registration_codes(state, it));
+        taking.filter(move |it| state.portals().all(|portal| portal.client.0 != it.id.0))
+    }
+}
+
+/// The user's network is unknown, so a rule's refusal counts only if no earlier rule could admit the user.
+fn is_open(plan: &Plan) -> bool {
+    let depends_on_network = plan
+        .passed
+        .iter()
+        .any(|(_, why)| matches!(why, Mismatch::NoAddress | Mismatch::Place));
+    let is_admitted = plan
+        .refused
+        .is_none_or(|why| why == Refused::ByRule && depends_on_network);
+    plan.application.enabled && plan.asks_for_password() && is_admitted
+}

@@ -1,0 +1,190 @@
+//! Chooses the one thing to tell the helpdesk. What blocks a login now comes before what happened earlier.
+
+use std::convert::identity;
+use std::sync::Arc;
+
+use quorate_core::plan::{self, LoginContext};
+use quorate_core::{Channel, ClientId, CodeKind, GatewayId, Reason, Report, State, Token, User, Verdict, method};
+
+use super::LoginStory;
+use crate::administer::analysis::{AvailableFactors, refusals};
+use crate::nodes::Health;
+use crate::{Awaits, UnfinishedLogin, limits};
+
+/// The main fact about a user's logins.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Diagnosis {
+    /// A login would be rejected for this reason, whatever the user enters.
+    Blocked(Reason),
+    /// The user has no usable token at all.
+    NoFactor,
+    DirectoryDown {
+        /// Whether the user can log in with a remembered password.
+        is_remembered: bool,
+    },
+    /// The directory did not answer the last login, but answers now.
+    DirectoryBack,
+    /// The user needs a code that no gateway sends.
+    Undeliverable,
+    Unfinished(Awaits),
+    /// The last login was rejected for a reason that no longer applies.
+    Resolved,
+    /// The last login is recent, and nothing has changed its meaning.
+    LastLogin,
+    /// No login has arrived recently.
+    Quiet,
+}
+
+pub(super) struct Evidence<'a> {
+    pub(super) state: &'a State,
+    pub(super) user: &'a User,
+    pub(super) now_ms: u64,
+    pub(super) last: Option<&'a LoginStory>,
+    /// Only if it is later than `last`.
+    pub(super) unfinished: Option<UnfinishedLogin>,
+    pub(super) directory: Option<Health>,
+    /// Those of [`crate::Observations`], from all nodes.
+    pub(super) gateways: &'a [(GatewayId, u64, bool)],
+}
+
+impl Evidence<'_> {
+    pub(super) fn diagnosis(&self) -> Diagnosis {
+        let last = self.last.filter(|last| self.is_recent(last.at_ms));
+        let awaits = self
+            .unfinished
+            .filter(|login| self.is_recent(login.at_ms))
+            .map(|login| login.awaits);
+        let is_remembered = self.is_password_remembered() && awaits != Some(Awaits::Directory);
+        let is_down = self.directory == Some(Health::Down);
+        match (self.account_block(), awaits, last) {
+            (Some(reason), ..) => Diagnosis::Blocked(reason),
+            _ if is_down && (!is_remembered || (awaits.is_none() && last.is_none())) => {
+                Diagnosis::DirectoryDown { is_remembered }
+            }
+            _ if self.is_undeliverable(awaits) => Diagnosis::Undeliverable,
+            (_, Some(Awaits::Directory), _) if self.directory == Some(Health::Up) => Diagnosis::DirectoryBack,
+            (_, Some(Awaits::Enrolment | Awaits::Code), _) if self.factors().is_empty() => Diagnosis::NoFactor,
+            (_, Some(Awaits::Enrolment), _) if !plan::has_never_enrolled(self.state, self.user) => Diagnosis::Resolved,
+            (_, Some(awaits), _) => Diagnosis::Unfinished(awaits),
+            (_, None, Some(last)) => self.after(last),
+            (_, None, None) if self.factors().is_empty() => Diagnosis::NoFactor,
+            (_, None, None) => Diagnosis::Quiet,
+        }
+    }
+
+    fn account_block(&self) -> Option<Reason> {
+        let blocks = [
+            (!self.user.enabled, Reason::UserDisabled),
+            (!self.user.is_active(), Reason::DisabledInDirectory),
+            (self.user.locked_at(self.now_ms), Reason::Locked),
+        ];
+        blocks.into_iter().find_map(|(holds, reason)| holds.then_some(reason))
+    }
+
+    /// Compares a recent login with what the same request would meet now.
+    fn after(&self, last: &LoginStory) -> Diagnosis {
+        use Reason::*;
+        let Some(refusals) = self.refusals(last) else {
+            return Diagnosis::LastLogin;
+        };
+        let is_at_portal = self.state.portal_of(last.login.client).is_some();
+        match (last.login.verdict, refusals.first()) {
+            (_, Some(NoToken | CodeUsed)) if self.factors().is_empty() => Diagnosis::NoFactor,
+            (Verdict::Accept, None) if is_at_portal && self.factors().is_empty() => Diagnosis::NoFactor,
+            (Verdict::Reject(reason), _) if refusals.contains(&reason) => Diagnosis::LastLogin,
+            (_, Some(reason)) => Diagnosis::Blocked(*reason),
+            (Verdict::Reject(NoToken | NotValidYet), None) if self.factors().is_empty() => Diagnosis::NoFactor,
+            (
+                Verdict::Reject(
+                    Locked | UserDisabled | ClientDisabled | ApplicationDisabled | NotValidYet | NoPin | NetworkBlocked
+                    | RefusedByRule | NotInGroups | MfaRequired | NoConsoleRole | NoToken,
+                ),
+                None,
+            ) => Diagnosis::Resolved,
+            (Verdict::Reject(WrongPassword | PasswordExpired), None) if self.has_password_since(last) => {
+                Diagnosis::Resolved
+            }
+            _ => Diagnosis::LastLogin,
+        }
+    }
+
+    /// None if the request cannot be repeated: its client is gone, or it was part of a password reset.
+    fn refusals(&self, last: &LoginStory) -> Option<Vec<Reason>> {
+        let client = self
+            .state
+            .client(last.login.client)
+            .filter(|client| client.id != ClientId::RESET)?;
+        let context = LoginContext {
+            rating: None,
+            ..LoginContext::of_facts(
+                client,
+                Some(self.user),
+                Some(&self.user.name),
+                &last.login.facts,
+                self.now_ms,
+            )
+        };
+        let mut plan = plan::plan(self.state, &context)?;
+        if last.login.facts.method == quorate_core::Method::Passkey {
+            plan = plan.by_passkey();
+        }
+        let available = AvailableFactors::of(self.state, &plan, &context);
+        let mut refusals = refusals(self.state, &plan, &context, &available);
+        // A certificate, an upstream or single sign-on can stand in for a password, so only a real login shows these.
+        refusals.retain(|reason| !matches!(reason, Reason::WrongPassword | Reason::NothingToProve));
+        Some(refusals)
+    }
+
+    fn is_undeliverable(&self, awaits: Option<Awaits>) -> bool {
+        let report = |token: &Token| Some(self.state.dispatch(self.state.sent_code(token.id)?.request)?.report);
+        let mut factors = self.factors();
+        if awaits == Some(Awaits::SentCode) {
+            return factors.iter().any(|token| match report(token) {
+                Some(Some(Report::Sent { .. })) | None => false,
+                Some(Some(Report::Failed)) => true,
+                Some(Some(Report::Unknown) | None) => self.outages(token).any(identity),
+            });
+        }
+        factors.retain(|token| token.kind.code_kind() != CodeKind::Recovery);
+        !factors.is_empty()
+            && factors
+                .iter()
+                .all(|token| token.kind.channel().is_some() && self.outages(token).all(identity))
+    }
+
+    /// For each gateway of the token's channel, whether its latest message has failed recently, at whichever node.
+    fn outages(&self, token: &Token) -> impl Iterator<Item = bool> {
+        let serves = |channels: &[Channel]| token.kind.channel().is_some_and(|own| channels.contains(&own));
+        let gateways = self
+            .state
+            .gateways()
+            .filter(move |it| it.enabled && serves(&it.channels));
+        gateways.map(|gateway| {
+            let latest = self.gateways.iter().filter(|(id, ..)| *id == gateway.id).min();
+            latest.is_some_and(|(_, age_ms, has_worked)| !has_worked && *age_ms < limits::DIAGNOSIS_RECENT_MS)
+        })
+    }
+
+    fn factors(&self) -> Vec<&Arc<Token>> {
+        let mut ready = method::ready(self.state.tokens_of(self.user.id), self.now_ms);
+        ready.retain(|token| token.kind.code_kind() != CodeKind::Registration);
+        ready
+    }
+
+    fn is_password_remembered(&self) -> bool {
+        let directory = self
+            .user
+            .origin
+            .as_ref()
+            .and_then(|it| self.state.directory(it.directory));
+        directory.is_some_and(|directory| directory.recalled(self.user, self.now_ms).is_some())
+    }
+
+    fn has_password_since(&self, last: &LoginStory) -> bool {
+        self.user.password.is_some() && !self.user.must_change_password && self.user.password_changed_ms > last.at_ms
+    }
+
+    fn is_recent(&self, at_ms: u64) -> bool {
+        self.now_ms.saturating_sub(at_ms) < limits::DIAGNOSIS_RECENT_MS
+    }
+}

@@ -1,0 +1,150 @@
+//! Gathers what is known about callers now: their last logins, what each node has seen, and the state of directories.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use quorate_core::{Actor, Channel, Directory, DirectoryId, Permission, Standing, State, User};
+use tokio::task::JoinSet;
+use tokio::time::{Instant, timeout};
+
+use super::diagnosis::{Diagnosis, Evidence};
+use super::{Helpdesk, LoginStory, StoryError};
+use crate::nodes::{Health, Nodes};
+use crate::ports::{Directories, DirectoryRefused};
+use crate::{AdminError, UnfinishedLogin, limits};
+
+/// Why a user can or cannot log in now.
+#[derive(Debug, Clone)]
+pub struct Situation {
+    pub diagnosis: Diagnosis,
+    /// The last login with a verdict.
+    pub last: Option<LoginStory>,
+    /// A later login without one.
+    pub unfinished: Option<UnfinishedLogin>,
+    /// Whether every node has reported its unfinished logins.
+    pub is_complete: bool,
+}
+
+/// How to reach a user.
+#[derive(Debug, Clone, Default)]
+pub struct Contacts {
+    pub phones: Vec<String>,
+    pub emails: Vec<String>,
+}
+
+impl Helpdesk {
+    /// The situation of each user; none for users whose logins the actor may not see.
+    ///
+    /// # Errors
+    /// [`StoryError`].
+    pub async fn situations(
+        &self,
+        actor: Actor,
+        nodes: &Nodes,
+        users: &[&User],
+    ) -> Result<Vec<Option<Situation>>, StoryError> {
+        self.submitter.permit(actor, Permission::ReadUsers)?;
+        let (state, ids) = (self.submitter.state(), Vec::from_iter(users.iter().map(|user| user.id)));
+        let (answers, directories) = tokio::join!(nodes.observations(&ids), self.probe_directories(&state, users));
+        let gateways = Vec::from_iter(answers.iter().flatten().flat_map(|it| it.gateways.iter().copied()));
+        let logins = Vec::from_iter(answers.iter().flatten().flat_map(|it| it.logins.iter().copied()));
+        let mut situations = Vec::new();
+        for user in users {
+            if actor.may_read_logins(&state, user.id).is_err() {
+                situations.push(None);
+                continue;
+            }
+            let last = self
+                .recent_logins(actor, &nodes.audit, user.id, None, 1)
+                .await?
+                .stories
+                .pop();
+            let own = logins.iter().filter(|(id, _)| *id == user.id).map(|(_, login)| *login);
+            let later = own.filter(|login| last.as_ref().is_none_or(|last| last.seq < login.next_seq));
+            let unfinished = later.max_by_key(|login| login.at_ms);
+            let evidence = Evidence {
+                state: &state,
+                user,
+                now_ms: self.submitter.clock.now_ms(),
+                last: last.as_ref(),
+                unfinished,
+                directory: user
+                    .origin
+                    .as_ref()
+                    .and_then(|it| directories.get(&it.directory).copied()),
+                gateways: &gateways,
+            };
+            situations.push(Some(Situation {
+                diagnosis: evidence.diagnosis(),
+                last,
+                unfinished,
+                is_complete: answers.iter().all(Option::is_some),
+            }));
+        }
+        Ok(situations)
+    }
+
+    /// The addresses from the user's directory and tokens, without those that a session has only typed.
+    ///
+    /// # Errors
+    /// [`AdminError`], if the actor may not identify this user as a caller.
+    pub fn contacts(&self, actor: Actor, user: &User) -> Result<Contacts, AdminError> {
+        let (state, mut contacts) = (self.submitter.state(), Contacts::default());
+        actor.may_help(&state, Permission::IdentifyCallers, user.id)?;
+        if let Some(origin) = &user.origin {
+            contacts.add(Channel::Sms, &origin.mobile);
+            contacts.add(Channel::Email, &origin.mail);
+        }
+        for token in state
+            .tokens_of(user.id)
+            .filter(|it| !it.is_awaited() && it.standing != Standing::Lost)
+        {
+            if let Some(channel) = token.kind.channel().filter(|_| !token.of_directory) {
+                contacts.add(channel, &String::from_utf8_lossy(&self.tokens.open_secret(token)?));
+            }
+        }
+        Ok(contacts)
+    }
+
+    /// Looks up one of the users in each directory, because this node's last request may be long ago.
+    async fn probe_directories(&self, state: &State, users: &[&User]) -> BTreeMap<DirectoryId, Health> {
+        let mut probes = JoinSet::new();
+        for directory in state.directories().filter(|directory| directory.enabled) {
+            let is_member = |user: &User| user.origin.as_ref().is_some_and(|it| it.directory == directory.id);
+            if let Some(user) = users.iter().find(|user| is_member(user)) {
+                probes.spawn(probe(
+                    self.directories.clone(),
+                    directory.clone(),
+                    user.directory_name().to_owned(),
+                ));
+            }
+        }
+        probes.join_all().await.into_iter().collect()
+    }
+}
+
+/// A slow lookup continues in the background, so the next page knows its result.
+async fn probe(directories: Arc<dyn Directories>, directory: Arc<Directory>, name: String) -> (DirectoryId, Health) {
+    let (id, controllers) = (directory.id, directories.standing(&directory).controllers);
+    let deadline = Instant::now() + limits::LOGIN_DEADLINE;
+    let lookup = tokio::spawn(async move { directories.find(&directory, &name, deadline).await });
+    let health = match timeout(limits::DIAGNOSIS_DEADLINE, lookup).await {
+        Ok(Ok(Ok(_) | Err(DirectoryRefused::Wrong | DirectoryRefused::Account(_)))) => Health::Up,
+        Ok(Ok(Err(DirectoryRefused::Down(_)))) => Health::Down,
+        _ if controllers.iter().all(|(_, is_well, _)| !is_well) => Health::Down,
+        _ => Health::Untried,
+    };
+    (id, health)
+}
+
+impl Contacts {
+    fn add(&mut self, channel: Channel, address: &str) {
+        let list = match channel {
+            Channel::Email => &mut self.emails,
+            Channel::Sms | Channel::Voice => &mut self.phones,
+        };
+        if !address.is_empty() && !list.iter().any(|known| known.eq_ignore_ascii_case(address)) {
+            list.push(address.to_owned());
+        }
+    }
+}

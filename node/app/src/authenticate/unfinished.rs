@@ -1,0 +1,145 @@
+//! Logins that have no verdict, and so no audit record: those that got a challenge, or no answer.
+//!
+//! Each node remembers the last one of each known user, in memory, for the helpdesk. Nothing is removed when a login
+//! ends, perhaps at another node: its audit record is then newer.
+
+use std::collections::HashMap;
+
+use minicbor::{Decode, Encode};
+use quorate_core::login::ChallengeKind;
+use quorate_core::{ClientId, GatewayId, UserId};
+
+use super::reply::Asked;
+use super::{Authenticator, Decision, Silence};
+use crate::limits;
+
+/// What one node knows about the logins of some users. It contains no secrets.
+#[derive(Debug, Clone, Default, Encode, Decode)]
+pub struct Observations {
+    #[n(0)]
+    pub logins: Vec<(UserId, UnfinishedLogin)>,
+    /// For each gateway that the node has used: how many ms ago, and whether it worked.
+    #[n(1)]
+    pub gateways: Vec<(GatewayId, u64, bool)>,
+}
+
+/// A login without a verdict.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub struct UnfinishedLogin {
+    /// The number of the next audit record when the request arrived. Unlike a time, it compares exactly between nodes.
+    #[n(0)]
+    pub next_seq: u64,
+    #[n(1)]
+    pub at_ms: u64,
+    #[n(2)]
+    pub client: ClientId,
+    #[n(3)]
+    pub awaits: Awaits,
+}
+
+/// What a login has stopped at.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+#[cbor(index_only)]
+pub enum Awaits {
+    #[n(0)]
+    Password,
+    #[n(1)]
+    Code,
+    #[n(2)]
+    SentCode,
+    #[n(3)]
+    Phone,
+    #[n(4)]
+    Enrolment,
+    #[n(5)]
+    NewPassword,
+    #[n(6)]
+    Approver,
+    #[n(7)]
+    Directory,
+    #[n(8)]
+    Upstream,
+    #[n(9)]
+    Cluster,
+}
+
+/// Two generations, so that making room takes no search.
+#[derive(Default)]
+pub(super) struct UnfinishedLogins {
+    newer: HashMap<UserId, UnfinishedLogin>,
+    older: HashMap<UserId, UnfinishedLogin>,
+}
+
+impl UnfinishedLogins {
+    fn insert(&mut self, user: UserId, login: UnfinishedLogin) {
+        if self.newer.len() >= limits::UNFINISHED_LOGINS {
+            std::mem::swap(&mut self.newer, &mut self.older);
+            self.newer.clear();
+        }
+        self.newer.insert(user, login);
+    }
+
+    fn of(&self, user: UserId) -> Option<UnfinishedLogin> {
+        self.newer.get(&user).or_else(|| self.older.get(&user)).copied()
+    }
+}
+
+impl Authenticator {
+    /// What this node knows about these users' logins.
+    #[must_use]
+    pub fn observations(&self, users: &[UserId]) -> Observations {
+        let state = self.deps.state();
+        let gateways = state.gateways().filter(|it| it.enabled).filter_map(|gateway| {
+            let standing = self.deps.notifier.standing(gateway);
+            let age_ms = match standing.well {
+                true => u64::try_from(standing.idle?.as_millis()).ok()?,
+                false => standing.last_error.map_or(0, |(_, age_ms)| age_ms),
+            };
+            Some((gateway.id, age_ms, standing.well))
+        });
+        let login = |user: &UserId| Some((*user, self.unfinished.lock().of(*user)?));
+        Observations {
+            logins: users.iter().filter_map(login).collect(),
+            gateways: gateways.collect(),
+        }
+    }
+
+    pub(super) fn note_unfinished(&self, asked: &Asked, decision: &Decision, next_seq: u64) {
+        let (Some(awaits), Some(name)) = (Awaits::of(decision), &asked.user) else {
+            return;
+        };
+        let state = self.deps.state();
+        if let Some(user) = state.user_by_name(&state.meant(name)) {
+            let login = UnfinishedLogin {
+                next_seq,
+                at_ms: self.deps.now_ms(),
+                client: asked.client.id,
+                awaits,
+            };
+            self.unfinished.lock().insert(user.id, login);
+        }
+    }
+}
+
+impl Awaits {
+    fn of(decision: &Decision) -> Option<Self> {
+        Some(match decision {
+            Decision::Accept | Decision::Reject(_) => return None,
+            Decision::Silent(Silence::Directory) => Self::Directory,
+            Decision::Silent(Silence::Upstream) => Self::Upstream,
+            Decision::Silent(Silence::Phone) => Self::Phone,
+            Decision::Silent(_) => Self::Cluster,
+            Decision::Challenge { asks, .. } => match asks {
+                ChallengeKind::Password => Self::Password,
+                ChallengeKind::Code(code) if code.sent_to.is_some() => Self::SentCode,
+                ChallengeKind::Code(code) if code.number.is_some() => Self::Phone,
+                ChallengeKind::Code(_) => Self::Code,
+                ChallengeKind::RegistrationCode | ChallengeKind::Portal(_) | ChallengeKind::FirstCode { .. } => {
+                    Self::Enrolment
+                }
+                ChallengeKind::NewPassword(..) | ChallengeKind::NewPasswordAgain => Self::NewPassword,
+                ChallengeKind::Approval(_) => Self::Approver,
+            },
+        })
+    }
+}
