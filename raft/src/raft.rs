@@ -22,7 +22,7 @@ use crate::membership;
 use crate::node::Identity;
 use crate::ports::{Log, Space};
 use crate::previous_cluster::PreviousCluster;
-use crate::rank::ReluctanceGuard;
+use crate::rank::{Rank, ReluctanceGuard};
 use crate::service::on_this_runtime;
 use crate::shared::Shared;
 use crate::start::{self, Environment};
@@ -333,6 +333,11 @@ impl Raft {
         self.on_own_threads(move |shared| async move { hand_over(&shared, deadline).await })
             .await
             .unwrap_or(Err(ChangeError::NoLeader))
+    }
+
+    /// Replaces [`Config::rank`]. The other nodes learn of it with the next probe.
+    pub fn set_rank(&self, rank: Rank) {
+        *self.owner.shared.rank.lock() = rank;
     }
 
     /// Leaves leadership to any other full node that is fit for it, until the result is dropped.

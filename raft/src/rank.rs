@@ -52,9 +52,10 @@ impl Drop for ReluctanceGuard {
 }
 
 fn own(shared: &Shared) -> Rank {
+    let rank = *shared.rank.lock();
     match shared.standing_back.load(Ordering::Relaxed) {
-        0 => shared.config.rank,
-        _ => shared.config.rank.max(Rank::Reluctant),
+        0 => rank,
+        _ => rank.max(Rank::Reluctant),
     }
 }
 

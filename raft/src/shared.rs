@@ -40,6 +40,8 @@ pub struct Shared {
     pub digests: Arc<Digests>,
     pub tally: Arc<Tally>,
     pub proposer: Arc<Proposer>,
+    /// The configured rank, or the one set since.
+    pub rank: parking_lot::Mutex<crate::Rank>,
     /// How many [`crate::ReluctanceGuard`] exist.
     pub standing_back: Arc<AtomicUsize>,
     /// Held during a hand-over: the end of one would release the proposals and heartbeats that another holds.

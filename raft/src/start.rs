@@ -128,6 +128,7 @@ pub async fn start_on(
         id,
         identity,
         info,
+        rank: config.rank.into(),
         config,
         engine,
         network,

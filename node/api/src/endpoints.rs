@@ -4,6 +4,9 @@
 //! To add an endpoint: write its constant here with the types of request and response, add a handler and a permission
 //! in `quorate-web` (a test there fails until both exist), and refresh `docs/openapi.json` (the failing test says how).
 
+use crate::configuration::{
+    AppliedConfiguration, ApplyConfiguration, Configuration, ConfigurationPlan, PlanConfiguration,
+};
 use crate::endpoint::{Endpoint, Method, Nothing, Shape};
 use crate::*;
 
@@ -225,6 +228,9 @@ endpoints! {
 
     LIST_INVITATIONS: Nothing => Page<Invitation> = Get "/invitations"
         "listInvitations" "Users" "List who was invited and has no factor yet".query::<PageQuery>();
+    SEND_ENROLMENT_LINK: SendEnrolmentLink => EnrolmentLink = Post "/users/{user}/enrolment-link"
+        "sendEnrolmentLink" "Users" "Send a link with which a user enrols a first token, or replaces a lost one"
+        .conditional();
     INVITE: Invite => Page<Invited> = Post "/invitations"
         "invite" "Users" "Invite users without a factor, or remind them";
 
@@ -235,16 +241,31 @@ endpoints! {
         "forgetPasswords" "Directories" "Delete the cached passwords of a directory's users".conditional();
     EXAMINE_DIRECTORY: ExamineDirectory => Examination = Post "/directories/{directory}/test"
         "testDirectory" "Directories" "Test every step of a login through a directory";
+    TEST_NEW_DIRECTORY: DirectorySettings => Examination = Post "/directory-tests"
+        "testNewDirectory" "Directories" "Test the settings of a new directory without saving them";
+    TEST_DIRECTORY_CHANGE: DirectorySettings => Examination = Post "/directories/{directory}/test-change"
+        "testDirectoryChange" "Directories" "Test a change to a directory without saving it";
     SYNC_DIRECTORY: SyncDirectory => DirectorySync = Post "/directories/{directory}/sync"
         "syncDirectory" "Directories" "Synchronise the users of a directory";
     RELINK_USERS: RelinkUsers => RelinkedUsers = Post "/directories/{directory}/relink"
         "relinkUsers" "Directories" "Preview or confirm linking users to their recreated directory entries";
 
+    TEST_NEW_GATEWAY: GatewaySettings => Examination = Post "/gateway-tests"
+        "testNewGateway" "Gateways" "Test the settings of a new SMTP gateway without saving them or sending a message";
+    TEST_GATEWAY_CHANGE: GatewaySettings => Examination = Post "/gateways/{gateway}/test-change"
+        "testGatewayChange" "Gateways" "Test a change to an SMTP gateway without saving it or sending a message";
     TEST_GATEWAY: TestGateway => Examination = Post "/gateways/{gateway}/test"
         "testGateway" "Gateways" "Send a test message, without a code, through every server of a gateway";
 
+    TEST_ALERT_RECEIVER: Nothing => Examination = Post "/alert-receivers/{receiver}/test"
+        "testAlertReceiver" "Alerts" "Send a test alert from this node to a receiver";
+    TEST_SYSLOG_SERVER: Nothing => Examination = Post "/syslog-servers/{server}/test"
+        "testSyslogServer" "Syslog servers" "Send a test message from this node to a syslog server";
+
     LIST_TEXTS: Nothing => Page<MessageText> = Get "/texts"
-        "listTexts" "Texts" "List message texts by channel and language".query::<PageQuery>();
+        "listTexts" "Texts" "List the texts of login codes by channel and language".query::<PageQuery>();
+    LIST_ALL_TEXTS: Nothing => Page<MessageText> = Get "/texts/all"
+        "listAllTexts" "Texts" "List the texts of all messages, including invitations and notifications".query::<PageQuery>();
     SHOW_TEXT: Nothing => MessageText = Get "/texts/{channel}/{language}"
         "showText" "Texts" "Show the message text for a channel and language";
     SET_TEXT: SetText => MessageText = Put "/texts/{channel}/{language}"
@@ -258,6 +279,13 @@ endpoints! {
     SET_DEFAULT_LANGUAGE: SetDefaultLanguage => DefaultLanguage = Put "/texts/default-language"
         "setDefaultLanguage" "Texts" "Set the language of messages to users whose own language has no text"
         .conditional();
+
+    EXPORT_CONFIGURATION: Nothing => Configuration = Get "/configuration"
+        "exportConfiguration" "Configuration" "Export the whole configuration, without its secrets";
+    PLAN_CONFIGURATION: PlanConfiguration => ConfigurationPlan = Post "/configuration/plan"
+        "planConfiguration" "Configuration" "Check a configuration, and show what applying it would change";
+    APPLY_CONFIGURATION: ApplyConfiguration => AppliedConfiguration = Post "/configuration/apply"
+        "applyConfiguration" "Configuration" "Apply a configuration, all or nothing".query::<ConfirmQuery>();
 
     SHOW_POLICY: Nothing => Policy = Get "/policy"
         "showPolicy" "Policy" "Show the policy";
@@ -345,6 +373,28 @@ endpoints! {
         "rotateKey" "Cluster" "Switch to a new application key; everything is sealed anew in the background";
     UNSEAL: Unseal => KeyStatus = Post "/key/unseal"
         "unseal" "Cluster" "Give a sealed node its passphrase";
+    SHOW_BACKUP_SCHEDULE: Nothing => BackupSchedule = Get "/backup-schedule"
+        "showBackupSchedule" "Cluster" "Show the backup schedule";
+    CHANGE_BACKUP_SCHEDULE: ChangeBackupSchedule => BackupSchedule = Patch "/backup-schedule"
+        "changeBackupSchedule" "Cluster" "Change the backup schedule".conditional();
+    SHOW_HTTPS: Nothing => HttpsSettings = Get "/https"
+        "showHttps" "Cluster" "Show the HTTPS names and certificate";
+    CHANGE_HTTPS: ChangeHttps => HttpsSettings = Patch "/https"
+        "changeHttps" "Cluster" "Change the HTTPS names and certificate".conditional();
+    SHOW_WEB_PUSH: Nothing => WebPushSettings = Get "/web-push"
+        "showWebPush" "Cluster" "Show the Web Push settings";
+    CHANGE_WEB_PUSH: ChangeWebPush => WebPushSettings = Patch "/web-push"
+        "changeWebPush" "Cluster" "Change the Web Push settings".conditional();
+    SHOW_SITES: Nothing => SiteSettings = Get "/sites"
+        "showSites" "Cluster" "Show the preferred sites";
+    CHANGE_SITES: ChangeSites => SiteSettings = Patch "/sites"
+        "changeSites" "Cluster" "Change the preferred sites".conditional();
+    COMPARE_NODE_SETTINGS: Nothing => NodeSettings = Get "/node-settings"
+        "compareNodeSettings" "Cluster" "Show where nodes differ from each other and from the cluster's settings";
+    LIST_BACKUPS: Nothing => StoredBackups = Get "/backups"
+        "listBackups" "Cluster" "List the scheduled backups in this node's directory or bucket";
+    DOWNLOAD_BACKUP: Nothing => Binary = Post "/backups/{backup}/download"
+        "downloadBackup" "Cluster" "Download a scheduled backup by its file name".binary();
     TAKE_BACKUP: Nothing => Binary = Post "/backups"
         "takeBackup" "Cluster" "Back up the whole cluster in one file, which only the application key can decrypt"
         .binary();

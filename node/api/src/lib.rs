@@ -21,6 +21,7 @@
 #![forbid(unsafe_code)]
 
 pub mod address_sources;
+pub mod alerts;
 pub mod api_tokens;
 pub mod applications;
 pub mod audit;
@@ -30,6 +31,8 @@ pub mod captchas;
 pub mod client_options;
 pub mod clients;
 pub mod cluster;
+pub mod cluster_settings;
+pub mod configuration;
 mod configured;
 pub mod console;
 pub mod devices;
@@ -83,6 +86,9 @@ pub mod vitals;
 pub mod weakest;
 
 pub use address_sources::{AddressData, AddressFacts, AddressSource, AddressSourceSettings, LookUpAddress};
+pub use alerts::{
+    AlertReceiver, AlertReceiverSettings, AlertRule, AlertRuleSettings, SyslogServer, SyslogServerSettings,
+};
 pub use api_tokens::{ApiToken, CreateApiToken, CreatedApiToken};
 pub use applications::{Application, ApplicationSettings, Approval, Enrolment, Factor, OwnRules, ReplyTexts, Way};
 pub use audit::{
@@ -97,6 +103,11 @@ pub use client_options::{
 };
 pub use clients::{Client, ClientSettings, DeviceProblem, Modes, RotateSecret, ShownClient, TrustedNetwork, Waives};
 pub use cluster::{AuditExtent, ClusterStatus, NodeRole, NodeStatus, TimeAhead, UNCONFIRMED_HEADER};
+pub use cluster_settings::{
+    AcmeSettings, BackupDirectory, BackupSchedule, BackupStorage, CertificateSummary, ChangeBackupSchedule,
+    ChangeHttps, ChangeSites, ChangeWebPush, ComparedSetting, HttpsCertificate, HttpsSettings, NodeSettings, NodeValue,
+    S3Storage, SiteSettings, StoredBackups, UploadedCertificate, WebPushSettings,
+};
 pub use configured::{Body, ConfiguredObject, ListQuery, Safeguard};
 pub use console::{ChangeConsole, ConsoleSettings, SignInLink};
 pub use devices::Device;
@@ -116,7 +127,7 @@ pub use imports::{
     Argon2idHash, CommitImport, ForeignHash, ForeignScheme, GatherRows, GatheredRows, Import, ImportRow, ImportedToken,
     ImportedUser, LeftOut, WrongRow,
 };
-pub use invitations::{Invitation, Invite, Invited};
+pub use invitations::{EnrolmentLink, Invitation, Invite, Invited, SendEnrolmentLink};
 pub use join_tokens::{CreateJoinToken, CreatedJoinToken, JoinToken};
 pub use keys::{KeyPhase, KeyStatus, NodeKey, NodeKeyState, RotateKey, Unseal};
 pub use lockouts::{Lockout, LockoutQuery, Lockouts, PreviewQuery, Previewed};
@@ -189,4 +200,7 @@ fn visit_kinds(visitor: &mut impl endpoints::Visitor) {
     configured::visit::<SyslogProfile>(visitor);
     configured::visit::<TlsProfile>(visitor);
     configured::visit::<Upstream>(visitor);
+    configured::visit::<AlertRule>(visitor);
+    configured::visit::<AlertReceiver>(visitor);
+    configured::visit::<SyslogServer>(visitor);
 }

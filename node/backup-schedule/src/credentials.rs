@@ -1,10 +1,8 @@
 //! The access key for S3. It is read for each request, so it can be replaced while the node runs.
 
-use std::fs;
-use std::path::Path;
-
 use quorate_api::Confidential;
 use quorate_message::{Message, msg};
+use quorate_outbound::Content;
 use serde::Deserialize;
 use zeroize::Zeroizing;
 
@@ -25,20 +23,20 @@ pub struct Credentials {
 impl Credentials {
     pub fn read(key: &BucketKey) -> Result<Credentials, Message> {
         match key {
-            BucketKey::Fixed { id, secret_file } => Ok(Credentials {
+            BucketKey::Fixed { id, secret } => Ok(Credentials {
                 key_id: id.clone(),
-                secret: text_of(secret_file)?.trim().into(),
+                secret: String::from_utf8_lossy(&read(secret)?).trim().into(),
                 session_token: None,
             }),
             // The parser's own message is left out, because it may quote the secret.
-            BucketKey::File(file) => {
-                serde_json::from_str(&text_of(file)?).map_err(|_| msg::s3_credentials_invalid(file.display()))
-            }
+            BucketKey::File(file) => serde_json::from_slice(&read(&Content::File(file.clone()))?)
+                .map_err(|_| msg::s3_credentials_invalid(file.display())),
         }
     }
 }
 
-fn text_of(file: &Path) -> Result<Zeroizing<String>, Message> {
-    let text = fs::read_to_string(file).map_err(|error| msg::local_file_unreadable(file.display(), error))?;
-    Ok(Zeroizing::new(text))
+pub fn read(content: &Content) -> Result<Zeroizing<Vec<u8>>, Message> {
+    content
+        .read()
+        .map_err(|error| msg::local_file_unreadable(content, error))
 }

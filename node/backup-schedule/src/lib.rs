@@ -20,7 +20,6 @@ mod signature;
 
 use std::io::{self, Write};
 use std::sync::Arc;
-use std::time::Duration;
 
 use parking_lot::Mutex;
 use quorate_alerts::Fact;
@@ -33,10 +32,8 @@ use quorate_replica::Published;
 use quorate_seal::KeyRing;
 use tokio::time::{Instant, sleep};
 
-pub use self::files::list;
-use self::limits::{FIRST_DELAY, QUORUM_POLL, RETRY_DELAY, SLEEP_MAX};
+use self::limits::{CHECK, FIRST_DELAY, QUORUM_POLL, RETRY_DELAY};
 use self::place::Reserve;
-pub use self::place::open;
 pub use self::settings::{BackupPlace, Bucket, BucketKey, Endpoint, Settings};
 
 /// What backups are made from.
@@ -71,6 +68,8 @@ struct TakenBackup {
 /// The newest backup, and how the last attempt ended.
 #[derive(Debug, Clone, Default)]
 struct Standing {
+    /// The place that `last` and `failed` are about.
+    place: Option<BackupPlace>,
     last: Option<TakenBackup>,
     failed: Option<Message>,
     failures: u64,
@@ -79,10 +78,21 @@ struct Standing {
     ended_ms: Option<u64>,
 }
 
+impl Standing {
+    /// What happened at one place says nothing about another.
+    fn move_to(&mut self, place: &BackupPlace) {
+        if self.place.as_ref() != Some(place) {
+            (self.place, self.last, self.failed, self.ended_ms) = (Some(place.clone()), None, None, None);
+        }
+    }
+}
+
+/// Returns the current settings; `None` while backups are turned off.
+pub type CurrentSettings = Arc<dyn Fn() -> Option<Settings> + Send + Sync>;
+
 /// The scheduled backups of a node.
 pub struct Schedule {
-    settings: Settings,
-    reserve: Reserve,
+    settings: CurrentSettings,
     source: Arc<Source>,
     administrator: Arc<Administrator>,
     replica: Arc<dyn Replica>,
@@ -91,13 +101,12 @@ pub struct Schedule {
 
 impl Schedule {
     pub fn new(
-        settings: Settings,
+        settings: CurrentSettings,
         source: Arc<Source>,
         administrator: Arc<Administrator>,
         replica: Arc<dyn Replica>,
     ) -> Arc<Schedule> {
         Arc::new(Schedule {
-            reserve: Reserve::of(&settings),
             settings,
             source,
             administrator,
@@ -111,28 +120,41 @@ impl Schedule {
         while self.replica.barrier(Instant::now() + QUORUM_POLL).await.is_err() {
             sleep(QUORUM_POLL).await;
         }
-        if !self.find_newest().await {
-            tracing::warn!(place = %self.settings.place, "no backup of this node has been verified yet");
-            if self.settings.is_default {
-                sleep(FIRST_DELAY).await;
-            }
-        }
         loop {
-            while let Some(left) = self.until_due() {
-                sleep(left.min(SLEEP_MAX)).await;
-            }
-            if let Err(why) = self.attempt().await {
-                self.note_failure(why);
-                sleep(RETRY_DELAY).await;
+            match (self.settings)() {
+                Some(settings) => self.follow(&settings).await,
+                None => sleep(CHECK).await,
             }
         }
     }
 
-    /// Whether a good backup from before the start is there.
-    async fn find_newest(self: &Arc<Self>) -> bool {
+    /// Takes backups until the settings change. A backup that is being written is finished first.
+    async fn follow(self: &Arc<Self>, settings: &Settings) {
+        self.standing.lock().move_to(&settings.place);
+        let mut not_before = Instant::now();
+        if !self.find_newest(settings.clone()).await {
+            tracing::warn!(place = %settings.place, "no backup of this node has been verified yet");
+            if settings.is_default {
+                not_before += FIRST_DELAY;
+            }
+        }
+        while (self.settings)().as_ref() == Some(settings) {
+            if Instant::now() >= not_before
+                && self.is_due(settings)
+                && let Err(why) = self.attempt(settings.clone()).await
+            {
+                self.note_failure(&settings.place, why);
+                not_before = Instant::now() + RETRY_DELAY;
+            }
+            sleep(CHECK).await;
+        }
+    }
+
+    /// Whether a good backup is already there.
+    async fn find_newest(self: &Arc<Self>, settings: Settings) -> bool {
         let this = self.clone();
         let found = tokio::task::spawn_blocking(move || {
-            files::newest(&this.settings.place, &this.settings.node, &this.source)
+            files::newest(&settings.place, &settings.node, &this.source)
                 .inspect_err(|error| tracing::warn!(%error, "cannot verify the newest backup"))
         });
         let Ok(Ok(Some(last))) = found.await else { return false };
@@ -141,26 +163,25 @@ impl Schedule {
         true
     }
 
-    fn note_failure(&self, why: Message) {
-        tracing::error!(why = &*why, place = %self.settings.place, "backup failed; retrying in 10 minutes");
+    fn note_failure(&self, place: &BackupPlace, why: Message) {
+        tracing::error!(why = &*why, %place, "backup failed; retrying in 10 minutes");
         let mut standing = self.standing.lock();
         standing.failed = Some(why);
         standing.failures += 1;
         standing.ended_ms = Some(SystemClock.now_ms());
     }
 
-    /// Time until the next backup; `None` if it is due.
-    fn until_due(&self) -> Option<Duration> {
-        let last = self.standing.lock().last?;
-        let every_ms = u64::from(self.settings.every_hours) * 3_600_000;
-        left_ms(last.at_ms, every_ms, SystemClock.now_ms()).map(Duration::from_millis)
+    fn is_due(&self, settings: &Settings) -> bool {
+        let (standing, every_ms) = (self.standing.lock(), u64::from(settings.every_hours) * 3_600_000);
+        let is_old = |last: TakenBackup| left_ms(last.at_ms, every_ms, SystemClock.now_ms()).is_none();
+        standing.failed.is_some() || standing.last.is_none_or(is_old)
     }
 
-    async fn attempt(self: &Arc<Self>) -> Result<(), Message> {
+    async fn attempt(self: &Arc<Self>, settings: Settings) -> Result<(), Message> {
         let permitted = self.administrator.cluster.permit_backup(None).await;
         permitted.map_err(|error| error.job_failure())?;
         let this = self.clone();
-        let written = tokio::task::spawn_blocking(move || this.write_and_check()).await;
+        let written = tokio::task::spawn_blocking(move || this.write_and_check(&settings)).await;
         let taken = written.map_err(Message::verbatim)??;
         let mut standing = self.standing.lock();
         standing.last = Some(taken);
@@ -169,41 +190,56 @@ impl Schedule {
         Ok(())
     }
 
-    fn write_and_check(&self) -> Result<TakenBackup, Message> {
+    fn write_and_check(&self, settings: &Settings) -> Result<TakenBackup, Message> {
         let at_ms = SystemClock.now_ms();
-        let place = &self.settings.place;
-        let bytes = files::write(place, &self.settings.node, at_ms, &self.source, &self.reserve)?;
+        let place = &settings.place;
+        let bytes = files::write(place, &settings.node, at_ms, &self.source, &Reserve::of(settings))?;
         // The new backup is complete and valid, whether or not old ones can be deleted.
-        if let Err(error) = files::remove_old(place, &self.settings.node, at_ms, self.settings.keep as usize) {
+        if let Err(error) = files::remove_old(place, &settings.node, at_ms, settings.keep as usize) {
             tracing::warn!(%error, %place, "cannot delete old backups");
         }
         tracing::info!(bytes, %place, "backup written and verified");
         Ok(TakenBackup { at_ms, bytes })
     }
 
+    /// Where backups are stored; `None` while they are turned off, as for the report and the status.
+    pub fn place(&self) -> Option<BackupPlace> {
+        Some((self.settings)()?.place)
+    }
+
+    pub fn is_enabled(&self) -> bool {
+        (self.settings)().is_some()
+    }
+
+    fn current(&self) -> Option<(Settings, Standing)> {
+        let (settings, mut standing) = ((self.settings)()?, self.standing.lock().clone());
+        standing.move_to(&settings.place);
+        Some((settings, standing))
+    }
+
     /// For the console.
-    pub fn report(&self) -> Backups {
-        let standing = self.standing.lock().clone();
-        Backups {
-            directory: self.settings.place.to_string(),
-            every_hours: self.settings.every_hours,
-            keep: self.settings.keep,
+    pub fn report(&self) -> Option<Backups> {
+        let (settings, standing) = self.current()?;
+        Some(Backups {
+            directory: settings.place.to_string(),
+            every_hours: settings.every_hours,
+            keep: settings.keep,
             last: standing.last.map(|last| (last.at_ms, last.bytes)),
             failed: standing.failed.as_deref().map(str::to_owned),
             failed_message: standing.failed,
-        }
+        })
     }
 
     /// For `quorate status`.
-    pub fn status(&self) -> BackupStatus {
-        let standing = self.standing.lock().clone();
-        BackupStatus {
-            directory: self.settings.place.to_string(),
+    pub fn status(&self) -> Option<BackupStatus> {
+        let (settings, standing) = self.current()?;
+        Some(BackupStatus {
+            directory: settings.place.to_string(),
             last_ms: standing.last.map(|last| last.at_ms),
             last_bytes: standing.last.map(|last| last.bytes),
             failed: standing.failed.as_deref().map(str::to_owned),
             failed_message: standing.failed.as_ref().and_then(CodedMessage::of),
-        }
+        })
     }
 
     /// How many scheduled backups have failed since this node started.
@@ -214,7 +250,8 @@ impl Schedule {
     /// The result of the last attempt, and when it ended, in ms since 1970.
     pub fn fact(&self) -> Option<(u64, Fact)> {
         let standing = self.standing.lock();
-        let failed = standing.failed.clone();
+        // Turning backups off ends an alert about a failed one.
+        let failed = standing.failed.clone().filter(|_| self.is_enabled());
         // A later time than now comes from a clock that was ahead.
         Some((standing.ended_ms?.min(SystemClock.now_ms()), Fact::Backup { failed }))
     }

@@ -12,8 +12,8 @@ pub const RETRY_DELAY: Duration = Duration::from_secs(600);
 /// Pause between checks whether the node has reached a quorum after its start.
 pub const QUORUM_POLL: Duration = Duration::from_secs(1);
 
-/// The longest sleep before the schedule is checked again: clocks are set, and machines are suspended.
-pub const SLEEP_MAX: Duration = Duration::from_secs(60);
+/// How often the settings and the clock are checked: an administrator who has changed them is waiting for the result.
+pub const CHECK: Duration = Duration::from_secs(1);
 
 /// A backup leaves this many of the node's disk reserves free: with less than one, the node would step aside.
 pub const RESERVES: u64 = 2;

@@ -5,11 +5,22 @@ use std::io::{self, Cursor, Read, Write};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::path::{Path, PathBuf};
 
+use quorate_app::nodes::BackupStore;
 use quorate_message::msg;
 use quorate_storage::NewFile;
 
 use crate::settings::{BackupPlace, Settings};
-use crate::{Source, limits, s3};
+use crate::{Source, files, limits, s3};
+
+impl BackupStore for BackupPlace {
+    fn list(&self) -> io::Result<Vec<String>> {
+        files::list(self)
+    }
+
+    fn open(&self, name: &str) -> io::Result<Box<dyn Read>> {
+        Ok(open(self, name)?.0)
+    }
+}
 
 /// Stores a backup, whole or not at all.
 pub fn store(place: &BackupPlace, name: &str, source: &Source, reserve: &Reserve) -> io::Result<()> {

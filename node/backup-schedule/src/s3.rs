@@ -14,9 +14,9 @@ use quorate_address::url::percent_encode;
 use quorate_app::Clock;
 use quorate_member::SystemClock;
 use quorate_message::{Message, msg};
-use quorate_outbound::{Authorities, BoxError, BoxStream, Tls, Trust, http, reach, read_pem};
+use quorate_outbound::{Authorities, BoxError, BoxStream, Tls, Trust, http, reach};
 
-use crate::credentials::Credentials;
+use crate::credentials::{Credentials, read};
 use crate::limits;
 use crate::settings::{Bucket, BucketKey};
 use crate::signature::{Headers, Signer};
@@ -120,10 +120,7 @@ async fn connect(bucket: &Bucket) -> Result<BoxStream, BoxError> {
         return Ok(Box::new(stream));
     }
     let authorities = match &bucket.ca {
-        Some(file) => {
-            let pem = read_pem(file).map_err(|error| msg::local_file_unreadable(file.display(), error))?;
-            Authorities::from_pem(&pem).map_err(|error| msg::local_file_unusable(file.display(), error.message()))?
-        }
+        Some(ca) => Authorities::from_pem(&read(ca)?).map_err(|error| msg::local_file_unusable(ca, error.message()))?,
         None => Authorities::system().map_err(|_| msg::no_system_authorities())?,
     };
     let tls = Tls::new(Trust::Authorities(authorities)).for_http();
@@ -136,11 +133,13 @@ fn refusal(key: &BucketKey, status: StatusCode, body: &[u8]) -> Message {
     let printable =
         |text: &str| String::from_iter(text.chars().filter(|c| !c.is_control()).take(limits::EXPLANATION_CHARS));
     let said = texts(&body, "Message").next().map(printable);
+    let is_in_cluster = matches!(key, BucketKey::Fixed { secret, .. } if secret.file().is_none());
     let why =
         match texts(&body, "Code").next() {
             Some(
                 "SignatureDoesNotMatch" | "InvalidAccessKeyId" | "ExpiredToken" | "InvalidToken" | "InvalidTokenId",
             ) if matches!(key, BucketKey::File(_)) => msg::s3_credentials_rejected(),
+            Some("SignatureDoesNotMatch" | "InvalidAccessKeyId") if is_in_cluster => msg::s3_access_key_rejected(),
             Some("SignatureDoesNotMatch") => msg::s3_secret_wrong(),
             Some("InvalidAccessKeyId") => msg::s3_key_unknown(),
             Some("NoSuchBucket") => msg::s3_bucket_missing(),

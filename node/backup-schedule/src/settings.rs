@@ -3,10 +3,11 @@
 use std::fmt;
 use std::path::PathBuf;
 
-use quorate_outbound::authority;
+use quorate_app::setting_syntax::s3_endpoint;
+use quorate_outbound::{Content, authority};
 
 /// The scheduled backups of one node.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Settings {
     pub place: BackupPlace,
     pub every_hours: u32,
@@ -37,9 +38,14 @@ pub struct Bucket {
     pub region: String,
     pub key: BucketKey,
     /// Verifies the server, instead of the system's authorities.
-    pub ca: Option<PathBuf>,
+    pub ca: Option<Content>,
     /// Host and port of an HTTP proxy.
     pub proxy: Option<(String, u16)>,
+}
+
+impl Bucket {
+    /// Servers without regions expect this one.
+    pub const DEFAULT_REGION: &str = "us-east-1";
 }
 
 /// Where the access key for a bucket comes from.
@@ -47,7 +53,7 @@ pub struct Bucket {
 pub enum BucketKey {
     Fixed {
         id: String,
-        secret_file: PathBuf,
+        secret: Content,
     },
     /// JSON with the ID, the secret and perhaps a session token, which all change together.
     File(PathBuf),
@@ -61,6 +67,11 @@ pub struct Endpoint {
 }
 
 impl Endpoint {
+    /// Reads a URL without a path.
+    pub fn parse(typed: &str) -> Option<Endpoint> {
+        s3_endpoint(typed).map(|(is_tls, host, port)| Endpoint { is_tls, host, port })
+    }
+
     /// The value of the header `Host`.
     pub fn authority(&self) -> String {
         let usual = if self.is_tls { ":443" } else { ":80" };

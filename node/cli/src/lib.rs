@@ -10,11 +10,13 @@
 
 pub mod api;
 mod commands;
+pub mod configuration;
 pub mod confirm;
 pub mod exit;
 pub mod limits;
 mod listing;
 mod lockouts;
+pub mod mistake;
 mod objects;
 mod options;
 pub mod otpauth;
@@ -76,7 +78,7 @@ pub trait Local: Debug + Sync {
 }
 
 /// Runs a command on a single-threaded runtime; a node has its own runtime.
-pub fn block_on(command: impl Future<Output = Done>) -> Done {
+pub fn block_on<T>(command: impl Future<Output = Done<T>>) -> Done<T> {
     tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()

@@ -7,13 +7,14 @@ use axum::http::{Request, header};
 use quorate_address::url::percent_encode;
 use quorate_api::endpoint::ROOT;
 use quorate_api::{Endpoint, Method, Page, ProblemKind, WEAKENED_HEADER, limits::PAGE_MAX};
-use quorate_core::Role;
+use quorate_core::{Actor, Role};
 use quorate_ui::Refused;
 use quorate_ui::browser::Values;
 use quorate_ui::form::Form;
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::Value;
 
+use crate::Console;
 use crate::visit::Visit;
 use crate::ways_in;
 
@@ -25,7 +26,10 @@ pub(crate) struct Call<'a, Req, Res> {
 }
 
 struct Untyped<'a> {
-    visit: &'a Visit,
+    console: &'a Console,
+    actor: Actor,
+    /// None in the setup, before anyone has signed in.
+    visit: Option<&'a Visit>,
     method: Method,
     path: String,
     query: Values,
@@ -34,8 +38,17 @@ struct Untyped<'a> {
 
 impl<'a, Req, Res> Call<'a, Req, Res> {
     pub(crate) fn new(visit: &'a Visit, endpoint: Endpoint<Req, Res>) -> Self {
+        let mut call = Self::by(&visit.console, visit.actor(), endpoint);
+        call.untyped.visit = Some(visit);
+        call
+    }
+
+    /// A call that does not come from a session.
+    pub(crate) fn by(console: &'a Console, actor: Actor, endpoint: Endpoint<Req, Res>) -> Self {
         let untyped = Untyped {
-            visit,
+            console,
+            actor,
+            visit: None,
             method: endpoint.method,
             path: format!("{ROOT}{}", endpoint.path),
             query: Values::default(),
@@ -60,8 +73,14 @@ impl<'a, Req, Res> Call<'a, Req, Res> {
     }
 
     /// Takes from the visitor's form which revision it showed, and whether users may be locked out.
-    pub(crate) fn on_form_terms(mut self) -> Self {
-        let form = &self.untyped.visit.form;
+    pub(crate) fn on_form_terms(self) -> Self {
+        match self.untyped.visit {
+            Some(visit) => self.on_terms_of(&visit.form),
+            None => self,
+        }
+    }
+
+    pub(crate) fn on_terms_of(mut self, form: &Values) -> Self {
         self.untyped.revision = form.get("revision").parse().ok();
         self.query("allow_lockout", form.get("allow_lockout"))
     }
@@ -133,11 +152,13 @@ impl Untyped<'_> {
             .header(header::IF_MATCH, revision)
             .body(Body::from(body.to_string()))
             .map_err(|_| ProblemKind::Malformed)?;
-        let response = self.visit.console.api.call(self.visit.actor(), request).await;
+        let response = self.console.api.call(self.actor, request).await;
         let response = response.map_err(Refused)?;
         let weakened = response.headers().get(WEAKENED_HEADER);
-        if let Some(weakened) = weakened.and_then(|json| serde_json::from_slice(json.as_bytes()).ok()) {
-            self.visit.warn(&ways_in::weakened(&weakened));
+        if let Some(weakened) = weakened.and_then(|json| serde_json::from_slice(json.as_bytes()).ok())
+            && let Some(visit) = self.visit
+        {
+            visit.warn(&ways_in::weakened(&weakened));
         }
         Ok(response.into_body())
     }

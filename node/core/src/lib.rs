@@ -37,8 +37,10 @@
 pub mod accounting;
 pub mod audit;
 pub mod change;
+pub mod cluster_settings;
 mod codec;
 pub mod command;
+pub mod configuration;
 mod configured;
 mod decide;
 mod digest;
@@ -81,20 +83,20 @@ pub use self::{
         PendingId, ProofDigest, ResetId, Revision, Sealed, SessionId, Stamp, TokenId, UserId,
     },
     level::{Level, NewerLevel, Release},
-    lockout::{Evidence, Lockouts, lockouts, stranded},
+    lockout::{Evidence, Lockouts, lockouts, lockouts_between, stranded},
     outcome::{Field, Outcome, Reason, Refusal, Verdict},
     permissions::Permission,
     records::{
         ActiveSession, ApiToken, Appearance, Approval, ApprovalStage, Approver, Attribute, AttributeKind, Authorities,
         AuthorityStage, Awaited, Browser, Channel, Cidr, ClientKind, Cluster, CodeKind, CodeKinds, ConsoleSettings,
         DefaultLanguage, Device, DeviceClaim, DeviceDigest, Dispatch, Entrance, FactorKind, Group, GroupKeys, Guesses,
-        JoinToken, KeyAct, KeysInUse, Local, LocalDomains, MalformedCidr, MessageText, Mfa, NetworkLogin,
+        Invitation, JoinToken, KeyAct, KeysInUse, Local, LocalDomains, MalformedCidr, MessageText, Mfa, NetworkLogin,
         NetworkSession, NextAuthority, Node, OtpAlgorithm, Outline, PasswordRules, Pending, PhoneAnswer, PhoneQuestion,
         PhoneVerdict, Pin, Pins, Policy, Position, PreviousAuthority, PreviousObject, Proof, ProvenCode, RadiusMethod,
-        Replacement, Report, Reset, ResetAddress, ResetClaim, ResetStage, Retention, Role, RoleRule, SavedView,
-        SealedTlsSession, SentCode, SessionOffer, SessionRecord, SharedProof, SpentForm, SsoClaim, SsoSession, SsoUse,
-        Standing, StartedLogin, Station, Token, TokenKind, Trust, Trusted, Used, UsedAhead, User, UserName,
-        WaitingLogin, is_multi_factor, site_of,
+        Reminders, Replacement, Report, Reset, ResetAddress, ResetClaim, ResetStage, Retention, Role, RoleRule,
+        SavedView, SealedTlsSession, SentCode, SessionOffer, SessionRecord, SharedProof, SpentForm, SsoClaim,
+        SsoSession, SsoUse, Standing, StartedLogin, Station, TextPurpose, Token, TokenKind, Trust, Trusted, Used,
+        UsedAhead, User, UserName, WaitingLogin, is_multi_factor, site_of,
     },
     state::{DamagedImage, SealedPlace, State, StateBuilder},
     violation::{Violation, Violations},

@@ -293,6 +293,12 @@ pub const SENT_CODE_MS: std::ops::RangeInclusive<u64> = 30_000..=900_000;
 /// guesser.
 pub const SENT_CODE_MEMORY_MS: u64 = 300_000;
 
+/// How long a code that is sent in advance may be valid, in ms. A month covers a holiday.
+pub const ADVANCE_CODE_MS: std::ops::RangeInclusive<u64> = 60_000..=30 * DAY_MS;
+
+/// As [`SENT_CODE_MEMORY_MS`], for a code that was sent in advance: its user may return weeks too late.
+pub const ADVANCE_CODE_MEMORY_MS: u64 = 30 * DAY_MS;
+
 /// Digits of a sent code. It is typed from a screen, and few guesses are allowed at a million codes.
 pub const SENT_CODE_DIGITS: usize = 6;
 
@@ -474,6 +480,9 @@ pub const AREAS: usize = 512;
 /// The CAs of a syslog profile: a few certificates as PEM.
 pub const SYSLOG_CA_BYTES: usize = 16 * 1024;
 
+/// The sealed URL of a webhook. Web servers commonly reject longer ones.
+pub const WEBHOOK_URL_BYTES: usize = 4_096;
+
 /// Public addresses of the console: one for each node, and those of balancers.
 pub const CONSOLE_URLS: usize = 16;
 
@@ -489,6 +498,9 @@ pub const RETURN_URL_BYTES: usize = 512;
 /// The minimum password length that a policy may set, in characters: less than four is no password, and no one types
 /// more than 64.
 pub const PASSWORD_CHARS_MIN: std::ops::RangeInclusive<u8> = 4..=64;
+
+/// The length from which a policy may treat a password as a passphrase. A shorter text is often a single word.
+pub const PASSPHRASE_CHARS_MIN: std::ops::RangeInclusive<u8> = 15..=64;
 
 /// Previous passwords per user that a policy may have remembered. Each costs an Argon2id, 30 to 40 ms, whenever a
 /// password is set, and 100 bytes for as long as the user exists.
@@ -554,6 +566,9 @@ pub const REPLY_BYTES: usize = 4_058;
 /// Pending changes at once: each is checked against every other change, and no one keeps more than a handful in mind.
 pub const PENDING: usize = 16;
 
+/// Bytes of the previous values that a pending configuration keeps. They are one row in every snapshot.
+pub const UNDO_BYTES: usize = 16 * COMMAND_BYTES;
+
 /// How long a change may wait for its confirmation, in ms: from a second, which is for programs, to a day. To observe
 /// logins for longer, confirm the change and undo it later.
 pub const CONFIRM_WITHIN_MS: std::ops::RangeInclusive<u64> = 1_000..=DAY_MS;
@@ -583,6 +598,12 @@ pub const LANGUAGE_BYTES: usize = 35;
 /// Rows in a leaf of a large table before it is split in sixteen: a search reads half of them, and a change copies all.
 /// With fewer, most leaves would hold a single row.
 pub(crate) const TABLE_LEAF_ROWS: usize = 24;
+
+/// Scheduled reminders of one invitation. A user who ignores five needs a call, not a sixth.
+pub const REMINDERS: std::ops::RangeInclusive<u8> = 0..=5;
+
+/// Days between reminders. An invitation lasts a week, and an expired one is never renewed automatically.
+pub const REMINDER_DAYS: std::ops::RangeInclusive<u8> = 1..=6;
 
 /// How long a changed address in a directory may be kept waiting, in ms. Its owner needs time to read the notice, and
 /// more than a month would only lock users out.
@@ -769,3 +790,12 @@ pub const OFFLINE_DAYS: std::ops::RangeInclusive<u32> = 1..=365;
 
 /// Offline logons between two online ones. Unlocks count too, so a long trip needs many.
 pub const OFFLINE_LOGONS: std::ops::RangeInclusive<u32> = 1..=10_000;
+
+/// Hours between scheduled backups. Backups that are more than a year apart are hardly useful.
+pub const BACKUP_HOURS: u32 = 8_760;
+
+/// Scheduled backups that a node keeps. More would make their directory hard to survey.
+pub const BACKUPS_KEPT: u32 = 1_000;
+
+/// HTTPS names, push services or preferred sites. Let's Encrypt puts this many names into a certificate.
+pub const NAMES_PER_SETTING: usize = 100;

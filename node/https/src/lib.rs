@@ -1,4 +1,4 @@
-//! The certificates of the HTTPS listeners: from the operator's files, from the cluster's CA, or from ACME.
+//! The certificates of the HTTPS listeners: from the operator's files, an upload, the cluster's CA, or ACME.
 //!
 //! Each source has a task that puts its certificates into the [`CertificateStore`], from which every handshake takes
 //! one. If a source fails, its last certificate stays in use.
@@ -8,6 +8,7 @@
 
 mod acme;
 mod files;
+mod keeper;
 mod limits;
 mod named;
 mod pair;
@@ -20,18 +21,21 @@ use std::sync::Arc;
 use quorate_app::{Administrator, Clock};
 use quorate_member::SystemClock;
 use quorate_member::certificates::Certificates;
-use quorate_member::witness::is_witness;
 use quorate_raft::{Identity, Raft};
 use quorate_replica::PeerAnswers;
 use tokio::task::JoinSet;
 
 pub use self::acme::portal_files;
+use self::keeper::{Keeper, uploaded_file};
 pub use self::named::issued_file;
 use self::pair::Pair;
 pub use self::pair::PairError;
-pub use self::settings::{AccountBinding, Acme, OwnCertificate, Settings, certificate_name, host_names};
+pub use self::settings::{AccountBinding, Acme, OwnCertificate, Settings, Uploaded, certificate_name, host_names};
 pub use self::store::CertificateStore;
 use self::store::Source;
+
+/// Returns the settings that are in force now.
+pub type CurrentSettings = Arc<dyn Fn() -> Settings + Send + Sync>;
 
 /// The parts of a running node that are needed to get certificates.
 pub struct Deps<'a> {
@@ -57,30 +61,33 @@ pub fn load(settings: &Settings, node: &Identity) -> Result<Arc<CertificateStore
 /// # Errors
 /// As for [`load`].
 pub fn start(
-    settings: &Settings,
+    current: CurrentSettings,
     deps: &Deps<'_>,
     background: &mut JoinSet<()>,
 ) -> Result<Arc<CertificateStore>, PairError> {
-    let store = load(settings, &deps.certificates.identity())?;
-    match &settings.certificate {
-        Some(own) => background.spawn(files::follow(own.clone(), store.clone())),
-        None => background.spawn(named::keep(settings, deps, store.clone())),
-    };
-    // A witness must not hold a key for the name under which users log in.
-    if !is_witness(&settings.data_dir) {
-        acme::start(settings, deps, &store, background);
-    }
+    let settings = current();
+    let store = load(&settings, &deps.certificates.identity())?;
+    background.spawn(Keeper::start(settings, deps, store.clone()).follow(current));
     Ok(store)
+}
+
+/// Checks the operator's files before a reload puts them in force.
+///
+/// # Errors
+/// As for [`load`].
+pub fn check(own: &OwnCertificate) -> Result<(), PairError> {
+    Pair::read(&own.chain_file, &own.key_file).map(drop)
 }
 
 /// The certificate file whose expiry is monitored. A certificate from the cluster's CA always renews itself.
 pub fn certificate_file(settings: &Settings) -> Option<PathBuf> {
     let own = settings.certificate.as_ref().map(|own| own.chain_file.clone());
-    own.or_else(|| acme_file(settings))
+    let uploaded = settings.uploaded.as_ref().map(|_| uploaded_file(settings));
+    own.or(uploaded).or_else(|| acme_file(settings))
 }
 
 /// The file with the certificate that ACME keeps for the configured names.
-pub fn acme_file(settings: &Settings) -> Option<PathBuf> {
+fn acme_file(settings: &Settings) -> Option<PathBuf> {
     Some(acme::file(settings, settings.acme.as_ref()?, acme::CERTIFICATE))
 }
 

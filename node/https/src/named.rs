@@ -21,7 +21,7 @@ use zeroize::Zeroizing;
 use crate::pair::{Pair, PairError};
 use crate::settings::{Settings, certificate_name};
 use crate::store::CertificateStore;
-use crate::{Deps, limits, now_s};
+use crate::{limits, now_s};
 
 struct Named {
     configured: Vec<String>,
@@ -47,17 +47,21 @@ pub fn issued_file(data_dir: &Path) -> PathBuf {
     identity::folder(data_dir).join("https.pem")
 }
 
-/// Takes a store with the node's own certificate. What was issued earlier is in it when this returns; the future
-/// follows the names and renews.
-pub fn keep(settings: &Settings, deps: &Deps<'_>, store: Arc<CertificateStore>) -> impl Future<Output = ()> + use<> {
+/// What was issued earlier is in the store when this returns; the future follows the names and renews.
+pub fn keep(
+    settings: &Settings,
+    certificates: Arc<Certificates>,
+    administrator: Arc<Administrator>,
+    store: Arc<CertificateStore>,
+) -> impl Future<Output = ()> + use<> {
     let file = issued_file(&settings.data_dir);
     let mut named = Named {
         configured: settings.names.clone(),
         of_node: store.usual.read().clone(),
         issued: Pair::read(&file, &file).ok(),
         file,
-        certificates: deps.certificates.clone(),
-        administrator: deps.administrator.clone(),
+        certificates,
+        administrator,
     };
     named.issued.iter().cloned().for_each(|issued| store.put(issued));
     async move {

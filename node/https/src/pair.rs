@@ -10,6 +10,8 @@ use rustls::sign::CertifiedKey;
 use rustls_pki_types::pem::PemObject;
 use rustls_pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
 
+use crate::settings::Uploaded;
+
 /// A certificate chain with the key that belongs to it.
 #[derive(Clone, Debug)]
 pub struct Pair {
@@ -35,11 +37,15 @@ impl Pair {
     }
 
     pub fn from_pem(chain: &[u8], key: &[u8]) -> Result<Pair, PairError> {
-        let chain: Result<_, _> = CertificateDer::pem_slice_iter(chain).collect();
-        let chain = chain.map_err(|_| PairError("the certificate is damaged".to_owned()))?;
-        let key = PrivateKeyDer::from_pem_slice(key);
+        let chain = read_chain(chain)?;
+        let key = PrivateKeyDer::from_pem_slice(without_bom(key));
         let key = key.map_err(|_| PairError("there is no unencrypted private key".to_owned()))?;
         Pair::new(chain, key)
+    }
+
+    pub fn of_upload(uploaded: &Uploaded) -> Result<Pair, PairError> {
+        let key = PrivateKeyDer::try_from(uploaded.key_der.to_vec()).map_err(|why| PairError(why.to_owned()))?;
+        Pair::new(read_chain(uploaded.chain_pem.as_bytes())?, key)
     }
 
     /// The node's certificate in the cluster.
@@ -54,7 +60,9 @@ impl Pair {
         let (_, parsed) = x509_parser::parse_x509_certificate(first).map_err(|_| missing())?;
         let (leaf, valid_from_s) = (Leaf::of(first), parsed.validity().not_before.timestamp());
         let signer = CertifiedKey::from_der(chain, key, &default_provider()).map_err(|error| match error {
-            rustls::Error::InconsistentKeys(_) => PairError("the key belongs to another certificate".to_owned()),
+            rustls::Error::InconsistentKeys(_) => PairError(
+                "the key belongs to another certificate; in a chain, the server's own must come first".to_owned(),
+            ),
             other => PairError(other.to_string()),
         })?;
         Ok(Pair {
@@ -66,6 +74,12 @@ impl Pair {
 
     pub fn has_name(&self, name: &str) -> bool {
         self.leaf.names.iter().any(|own| own.eq_ignore_ascii_case(name))
+    }
+
+    /// Whether it has this name, or a wildcard for it.
+    pub fn covers(&self, name: &str) -> bool {
+        let has_wildcard = |(_, domain)| self.has_name(&format!("*.{domain}"));
+        self.has_name(name) || name.split_once('.').is_some_and(has_wildcard)
     }
 
     pub fn is_issued_by(&self, ca_der: &[u8]) -> bool {
@@ -81,4 +95,14 @@ impl Pair {
     pub fn is_due(&self, now_s: i64) -> bool {
         now_s >= self.leaf.expires_s - (self.leaf.expires_s - self.valid_from_s) * 2 / 5
     }
+}
+
+fn read_chain(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, PairError> {
+    let chain: Result<_, _> = CertificateDer::pem_slice_iter(without_bom(pem)).collect();
+    chain.map_err(|_| PairError("the certificate is damaged".to_owned()))
+}
+
+/// The parser would skip a first block that follows the byte order mark of an editor on Windows.
+fn without_bom(pem: &[u8]) -> &[u8] {
+    pem.strip_prefix("\u{feff}".as_bytes()).unwrap_or(pem)
 }

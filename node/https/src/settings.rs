@@ -3,19 +3,28 @@
 use std::net::IpAddr;
 use std::path::PathBuf;
 
-use quorate_outbound::is_server_name;
+use quorate_outbound::{Content, is_server_name};
 use quorate_raft::pki::impersonates;
+use zeroize::Zeroizing;
 
 /// The certificate settings of one node.
-#[derive(Debug, Clone)]
+#[derive(Clone, PartialEq, Eq)]
 pub struct Settings {
     /// Issued certificates are stored here.
     pub data_dir: PathBuf,
-    /// Host names and addresses that an issued certificate must contain, in lower case.
+    /// Host names and addresses that a certificate from the cluster's CA must contain, in lower case.
     pub names: Vec<String>,
     /// The operator's own certificate. Without one, ACME or the cluster's CA issues it.
     pub certificate: Option<OwnCertificate>,
+    pub uploaded: Option<Uploaded>,
     pub acme: Option<Acme>,
+}
+
+/// A certificate from the cluster's settings.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Uploaded {
+    pub chain_pem: String,
+    pub key_der: Zeroizing<Vec<u8>>,
 }
 
 /// A certificate supplied by the operator: PEM chain and private key.
@@ -30,10 +39,12 @@ pub struct OwnCertificate {
 pub struct Acme {
     /// The URL of its directory. There is no default: a node contacts only what the operator has named.
     pub directory: String,
+    /// The host names to order a certificate for.
+    pub names: Vec<String>,
     /// An email address for the account.
     pub contact: Option<String>,
     /// Verifies the directory's own certificate, instead of the system's authorities.
-    pub ca: Option<PathBuf>,
+    pub ca: Option<Content>,
     /// `HOST:PORT` of an HTTP proxy through which it is reached.
     pub proxy: Option<String>,
     pub binding: Option<AccountBinding>,
@@ -43,7 +54,7 @@ pub struct Acme {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AccountBinding {
     pub key_id: String,
-    pub key_file: PathBuf,
+    pub key: Content,
 }
 
 /// Normalises a host name or address for a certificate. Returns `None` if no HTTPS certificate may contain it.

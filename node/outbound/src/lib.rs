@@ -21,6 +21,7 @@
 mod certificate;
 mod client;
 mod connect;
+mod content;
 mod host;
 pub mod http;
 pub mod limits;
@@ -33,6 +34,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 pub use certificate::{CertificateRefused, Leaf};
 pub use client::{BoxError, HttpsClient, reach};
 pub use connect::{ConnectError, ConnectTimeout, connect, plain, resolve};
+pub use content::Content;
 pub use host::{ServerUrl, authority, host_and_port};
 pub use tls::{Identity, Tls, TlsError, is_server_name};
 pub use trust::{Authorities, NoSystemAuthorities, Trust, Unusable, read_pem};

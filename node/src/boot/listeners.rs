@@ -45,7 +45,7 @@ impl Http {
 #[derive(Clone)]
 pub(super) struct Tls {
     config: Arc<ServerConfig>,
-    store: Arc<CertificateStore>,
+    pub(super) store: Arc<CertificateStore>,
 }
 
 impl Tls {

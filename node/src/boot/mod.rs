@@ -2,12 +2,14 @@
 //! (`run`) a node by giving each library its settings and its ports. Features belong in the libraries.
 
 mod chores;
+mod compared;
 mod error;
 mod imports;
 mod init;
 mod join;
 mod life;
 mod listeners;
+mod merged;
 pub mod panics;
 mod ports;
 mod presets;

@@ -11,6 +11,7 @@ use quorate_member::SystemEntropy;
 use quorate_seal::KeyRing;
 
 use super::BootError;
+use super::merged::Sources;
 use super::stack::Stack;
 use crate::config::Config;
 
@@ -23,7 +24,7 @@ pub(super) fn connect(
 ) -> Result<(Deps, Arc<Gateways>), BootError> {
     let node = NodeId(stack.data_dir.identity().node_id);
     let turns = Turns::new(stack.replica.clone(), Arc::new(SystemEntropy), node);
-    let push = PushServices::new(&config.web_push, clock.clone());
+    let push = PushServices::new(stack.settings.live(Sources::web_push), clock.clone());
     let gateways = Arc::new(Gateways::new(keys.clone(), turns, push));
     let directories = LdapDirectories::new(keys.clone(), config.node.name.clone());
     let deps = Deps {

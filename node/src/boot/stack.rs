@@ -10,7 +10,7 @@ use quorate_app::INDEX_VERSION;
 use quorate_core::Level;
 use quorate_member::admission::Admissions;
 use quorate_member::certificates::Certificates;
-use quorate_member::witness::{Guarded, is_witness};
+use quorate_member::witness::Guarded;
 use quorate_member::{former, identity, release};
 use quorate_monitoring::metrics::Observers;
 use quorate_raft::previous_cluster::PreviousCluster;
@@ -20,6 +20,7 @@ use quorate_seal::KeyRing;
 use quorate_storage::{DataDir, DurableLog, LogOptions, PostingStore, Reserve, SegmentStore, SnapshotStore};
 
 use super::BootError;
+use super::merged::Merged;
 use crate::config::Config;
 
 /// A replica that takes part in consensus.
@@ -29,6 +30,7 @@ pub struct Stack {
     pub raft: Raft,
     pub replica: Arc<ClusterReplica>,
     pub published: Arc<Published>,
+    pub settings: Arc<Merged>,
     pub archive: Arc<Archive>,
     pub certificates: Arc<Certificates>,
     /// Tells joining nodes to retry until an administrator is set.
@@ -87,7 +89,9 @@ impl Stack {
                 published: published.clone(),
             })),
         };
-        let raft = Raft::start(consensus(config), listen, who.clone(), info, deps).map_err(|error| match error {
+        let settings = Merged::new(config, published.clone(), keys.clone());
+        let consensus = consensus(config, settings.now().rank());
+        let raft = Raft::start(consensus, listen, who.clone(), info, deps).map_err(|error| match error {
             StartError::Gap { .. } => quarantine(error.to_string()),
             other => other.into(),
         })?;
@@ -99,6 +103,7 @@ impl Stack {
             data_dir: Arc::new(data_dir),
             raft,
             replica,
+            settings,
             published,
             archive,
             certificates,
@@ -143,26 +148,16 @@ pub fn require_room(config: &Config, data_dir: &Path) -> Result<(), BootError> {
     )))
 }
 
-fn consensus(config: &Config) -> quorate_raft::Config {
+fn consensus(config: &Config, rank: Rank) -> quorate_raft::Config {
     quorate_raft::Config {
         heartbeat_ms: config.cluster.heartbeat_ms,
         election_min_ms: config.cluster.election_timeout_min_ms,
         election_max_ms: config.cluster.election_timeout_max_ms,
         clock_tolerance_ms: config.cluster.clock_tolerance_ms,
         snapshot_log_bytes: u64::from(config.limits.snapshot_after_log_mib) << 20,
-        rank: rank(config),
+        rank,
         ..quorate_raft::Config::default()
     }
-}
-
-/// How suitable this node is as the leader.
-fn rank(config: &Config) -> Rank {
-    if is_witness(&config.node.data_dir) {
-        return Rank::Witness;
-    }
-    let mut sites = config.cluster.preferred_sites.iter();
-    let place = sites.position(|site| *site == config.node.site);
-    place.map_or(Rank::Ordinary, Rank::Preferred)
 }
 
 /// Called when this node's state can no longer be trusted to match the cluster's. Nothing may be served from it, not

@@ -2,20 +2,20 @@
 
 use std::{
     fs::File,
-    io::Read,
+    io::{Cursor, Read},
     path::{Path, PathBuf},
 };
 
 use clap::{Args, Subcommand};
-use quorate_api::endpoints;
-use quorate_app::counted;
+use quorate_api::{StoredBackups, endpoints};
+use quorate_app::{counted, nodes::BackupStore};
 use quorate_backup::{BackupError, BackupMetadata};
 use quorate_backup_schedule::BackupPlace;
 use quorate_cli::{
     Context,
     api::{Api, Connection},
     exit::{Done, Exit, Failure},
-    output::{facts, utc},
+    output::{facts, remark, utc},
 };
 use quorate_core::State;
 use quorate_member::keys;
@@ -36,8 +36,8 @@ Examples:
   quorate backup verify /mnt/backups/quorate.backup
   quorate restore /mnt/backups/quorate.backup  # creates a new cluster
 
-Every node also takes a daily backup, unless you change [backup] in its
-configuration file. To list these backups:
+Every node also takes a daily backup, unless you change the schedule with
+`quorate settings backup`. To list these backups:
   quorate backup list")]
 pub struct BackupCommand {
     #[command(flatten)]
@@ -126,20 +126,54 @@ async fn create(api: &Api, path: &Path) -> Done {
     }
     let cannot = |error| Failure::system(format_args!("cannot write {}", path.display()), error);
     let mut file = NewFile::create(path).map_err(cannot)?;
-    api.fetch(endpoints::TAKE_BACKUP, &mut file).await?;
+    api.fetch(endpoints::TAKE_BACKUP, &[], &mut file).await?;
     file.finish().map_err(cannot)
 }
 
 fn list(context: &Context) -> Done {
-    let off = || Failure::refused("backups are turned off on this node; see backup.enabled");
-    let place = load_config(context)?.backup.ok_or_else(off)?.place;
-    let cannot = |error| Failure::system(format_args!("cannot list {place}"), error);
-    let found = quorate_backup_schedule::list(&place).map_err(cannot)?;
+    let StoredBackups { place, backups: found } = stored(&load_config(context)?)?;
     context.format.show(&found, |found| match found.is_empty() {
         true => format!("There is no backup in {place}."),
         false => found.join("\n"),
     });
     Ok(())
+}
+
+/// Only a running node knows the cluster's schedule and its secret.
+fn stored(config: &Config) -> Done<StoredBackups> {
+    if !config.overrides.backup {
+        match super::block_on(node(config).ask(endpoints::LIST_BACKUPS, &[])) {
+            Err(failure) if [Exit::Unavailable, Exit::NotAllowed].contains(&failure.exit) => {
+                remark("The node cannot be asked for the cluster's schedule, so this is the default directory.");
+            }
+            answer => return answer,
+        }
+    }
+    let off = || Failure::refused("backups are turned off on this node; see backup.enabled");
+    let place = &config.backup.as_ref().ok_or_else(off)?.place;
+    let cannot = |error| Failure::system(format_args!("cannot list {place}"), error);
+    Ok(StoredBackups {
+        place: place.to_string(),
+        backups: place.list().map_err(cannot)?,
+    })
+}
+
+fn node(config: &Config) -> Api {
+    Api::at_socket(config.api.socket.clone()).with_timeout(limits::BACKUP_TIMEOUT)
+}
+
+/// Downloads a backup through the running node. Returns `None` if there is none, or if it uses another bucket.
+async fn download(api: &Api, address: &str) -> Done<Option<Vec<u8>>> {
+    let place = match api.ask(endpoints::LIST_BACKUPS, &[]).await {
+        Err(failure) if failure.exit == Exit::Unavailable => return Ok(None),
+        stored => stored?.place,
+    };
+    let Some(name) = address.strip_prefix(&place) else {
+        return Ok(None);
+    };
+    let mut bytes = Vec::new();
+    api.fetch(endpoints::DOWNLOAD_BACKUP, &[name], &mut bytes).await?;
+    Ok(Some(bytes))
 }
 
 /// Reads a whole backup.
@@ -164,7 +198,12 @@ fn open(config: &Config, path: &Path) -> Done<Box<dyn Read>> {
     if let Some(place @ BackupPlace::Bucket(_)) = config.backup.as_ref().map(|backup| &backup.place)
         && let Some(name) = address.strip_prefix(&place.to_string())
     {
-        return Ok(quorate_backup_schedule::open(place, name).map_err(cannot)?.0);
+        return place.open(name).map_err(cannot);
+    }
+    if !config.overrides.backup
+        && let Some(bytes) = super::block_on(download(&node(config), address))?
+    {
+        return Ok(Box::new(Cursor::new(bytes)));
     }
     let said = format!("{address} is not in a configured bucket; set backup.s3_bucket");
     Err(Failure::refused(said))

@@ -1,9 +1,12 @@
-//! `quorate config`: checks or shows the configuration file of the local node.
+//! `quorate config`: checks or shows the configuration file of the local node, and exports or applies the cluster's
+//! configuration.
 
 use clap::{Args, Subcommand};
 use quorate_cli::{
-    Context,
-    exit::{Done, Exit, Failure, OrFail},
+    Context, block_on,
+    configuration::{Apply, Export},
+    exit::{Done, OrFail},
+    mistake,
     output::{Format, json, say},
 };
 use serde_json::json;
@@ -13,14 +16,16 @@ use crate::{
     config::{Config, ConfigError, DEFAULT_FILE},
 };
 
-/// Check or show the configuration file
+/// Check a node's file, or export and apply the cluster's configuration
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples:
   quorate config check                       # before every restart
   quorate config check --config ./new.toml &&
       mv new.toml /etc/quorate/quorate.toml
-  quorate config show                        # all effective settings")]
+  quorate config show                        # all effective settings
+  quorate config export > cluster.toml       # clients, rules, policy, …
+  quorate config apply cluster.toml")]
 pub struct ConfigCommand {
     #[command(subcommand)]
     action: Action,
@@ -32,6 +37,8 @@ enum Action {
     Check,
     /// Print all effective settings, including defaults, as a valid configuration file
     Show,
+    Export(Export),
+    Apply(Apply),
 }
 
 impl ConfigCommand {
@@ -39,6 +46,8 @@ impl ConfigCommand {
         match self.action {
             Action::Check => check(context),
             Action::Show => show(context),
+            Action::Export(it) => block_on(it.perform(context)),
+            Action::Apply(it) => block_on(it.perform(context)),
         }
     }
 }
@@ -56,21 +65,20 @@ fn check(context: &Context) -> Done {
             say(json(&json!({ "ok": true, "file": config.file, "mistakes": [] })));
             Ok(())
         }
-        (Err(ConfigError::Mistakes { file, mistakes }), Format::Json) => {
-            let list: Vec<_> = mistakes
-                .iter()
-                .map(|m| json!({ "line": m.line, "setting": m.setting, "problem": m.problem, "right": m.right }))
-                .collect();
-            say(json(&json!({ "ok": false, "file": file, "mistakes": list })));
-            let message = format!("{} is invalid", file.display());
-            Err(Failure::new(Exit::Configuration, message))
-        }
+        (Err(ConfigError::Mistakes { file, mistakes }), format) => Err(mistake::failure(&file, &mistakes, format)),
         (Err(_), _) => load_config(context).map(drop),
     }
 }
 
 fn show(context: &Context) -> Done {
-    let text = load_config(context)?.to_toml();
+    let mut config = load_config(context)?;
+    // Scripts read the default directory from this section.
+    let follows_cluster = !std::mem::replace(&mut config.overrides.backup, true);
+    let mut text = config.to_toml();
+    if follows_cluster {
+        let note = "# Defaults. This node uses the cluster's schedule: see `quorate settings backup`.";
+        text = text.replace("\n[backup]\n", &format!("\n{note}\n[backup]\n"));
+    }
     match context.format {
         Format::Text => say(text.trim_end()),
         Format::Json => {

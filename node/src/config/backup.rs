@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
-use quorate_address::url::UrlParts;
+use quorate_app::setting_syntax::{is_s3_word, s3_folder};
 use quorate_backup_schedule::{BackupPlace, Bucket, BucketKey, Endpoint};
-use quorate_outbound::host_and_port;
+use quorate_core::{cluster_settings::BackupSchedule, limits};
+use quorate_outbound::{Content, host_and_port};
 
 use super::{DEFAULT_DATA_DIR, section::Section};
 
@@ -28,10 +29,11 @@ impl Backup {
             }
             _ => DEFAULT_DIRECTORY.into(),
         };
+        let BackupSchedule { every_hours, keep, .. } = BackupSchedule::default();
         Backup {
             place: BackupPlace::Directory(directory),
-            every_hours: 24,
-            keep: 7,
+            every_hours,
+            keep,
             is_default: true,
         }
     }
@@ -42,9 +44,13 @@ pub(super) fn read_backup(section: &mut Section<'_, '_>, data_dir: &Path) -> Opt
     let default = Backup::by_default(data_dir);
     let enabled = section.flag("enabled", true);
     let directory = section.path("directory", DEFAULT_DIRECTORY).map(BackupPlace::Directory);
-    // Backups more than a year apart are hardly useful; more than a thousand make the directory hard to survey.
-    let every_hours = section.number("every_hours", 1..=8_760, default.every_hours, "hours");
-    let keep = section.number("keep", 1..=1_000, default.keep, "backups");
+    let every_hours = section.number(
+        "every_hours",
+        1..=limits::BACKUP_HOURS.into(),
+        default.every_hours,
+        "hours",
+    );
+    let keep = section.number("keep", 1..=limits::BACKUPS_KEPT.into(), default.keep, "backups");
     let bucket = read_bucket(section).map(Box::new).map(BackupPlace::Bucket);
     check_bucket(section);
     let mut backup = Backup {
@@ -58,17 +64,19 @@ pub(super) fn read_backup(section: &mut Section<'_, '_>, data_dir: &Path) -> Opt
 }
 
 fn read_bucket(section: &mut Section<'_, '_>) -> Option<Bucket> {
-    let word = |text: &str| is_word(text).then(|| text.to_owned());
-    let folder = parsed(section, "s3_bucket", "s3://backups/quorate", bucket_and_prefix);
-    let endpoint = parsed(section, "s3_endpoint", "https://s3.example.org", endpoint);
+    let word = |text: &str| is_s3_word(text).then(|| text.to_owned());
+    let folder = parsed(section, "s3_bucket", "s3://backups/quorate", s3_folder);
+    let endpoint = parsed(section, "s3_endpoint", "https://s3.example.org", Endpoint::parse);
     let region = parsed(section, "s3_region", "us-east-1", word);
     let key_id = section.text("s3_key_id", "quorate");
-    let secret_file = section.path("s3_secret_file", "/etc/quorate/s3.secret");
+    let secret_file = section
+        .path("s3_secret_file", "/etc/quorate/s3.secret")
+        .map(Content::File);
     let fixed = key_id
         .zip(secret_file)
-        .map(|(id, secret_file)| BucketKey::Fixed { id, secret_file });
+        .map(|(id, secret)| BucketKey::Fixed { id, secret });
     let credentials_file = section.path("s3_credentials_file", "/run/quorate-s3/credentials.json");
-    let ca = section.path("s3_ca", "/etc/quorate/s3-ca.pem");
+    let ca = section.path("s3_ca", "/etc/quorate/s3-ca.pem").map(Content::File);
     let proxy = parsed(section, "s3_proxy", "proxy.example.org:3128", |text| {
         let text = quorate_address::url::server(text, "http");
         host_and_port(&text).and_then(|(host, port)| Some((host.to_owned(), port?)))
@@ -78,7 +86,7 @@ fn read_bucket(section: &mut Section<'_, '_>) -> Option<Bucket> {
         name,
         prefix,
         endpoint: endpoint?,
-        region: region.unwrap_or_else(|| "us-east-1".to_owned()),
+        region: region.unwrap_or_else(|| Bucket::DEFAULT_REGION.to_owned()),
         key: fixed.or(credentials_file.map(BucketKey::File))?,
         ca,
         proxy,
@@ -120,33 +128,4 @@ fn parsed<T>(
         section.complain(key, "has an invalid format", right);
     }
     value
-}
-
-fn bucket_and_prefix(url: &str) -> Option<(String, String)> {
-    let url = UrlParts::parse(url).ok().filter(|url| url.scheme == "s3")?;
-    let prefix = match url.rest.trim_end_matches('/') {
-        "" => String::new(),
-        path => format!("{}/", path.strip_prefix('/')?),
-    };
-    (is_word(url.authority) && prefix.split_terminator('/').all(is_word)).then(|| (url.authority.to_owned(), prefix))
-}
-
-/// Whether it reads the same in a URL and in XML.
-fn is_word(text: &str) -> bool {
-    !text.trim_matches('.').is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || "-_.".contains(c))
-}
-
-fn endpoint(typed: &str) -> Option<Endpoint> {
-    let typed = quorate_address::url::web(typed);
-    let url = UrlParts::parse(&typed).ok().filter(UrlParts::is_bare_server)?;
-    let (is_tls, usual_port) = match url.scheme {
-        "https" => (true, 443),
-        "http" => (false, 80),
-        _ => return None,
-    };
-    Some(Endpoint {
-        is_tls,
-        host: url.host.to_ascii_lowercase(),
-        port: url.port.unwrap_or(usual_port),
-    })
 }

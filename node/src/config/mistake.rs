@@ -1,34 +1,8 @@
 //! Mistakes in a configuration file, explained so that the reader can fix them without the manual.
 
-use std::{fmt, ops::Range, path::PathBuf};
+use std::{ops::Range, path::PathBuf};
 
-use quorate_app::counted;
-
-/// One mistake: where it is, what is wrong, and how to fix it.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Mistake {
-    /// Line in the file, from 1; 0 if something is missing.
-    pub line: usize,
-    /// The setting as `section.key`; empty for a syntax error.
-    pub setting: String,
-    /// What is wrong, as the rest of a sentence that begins with the setting.
-    pub problem: String,
-    /// How to fix it.
-    pub right: String,
-}
-
-impl fmt::Display for Mistake {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.line {
-            0 => write!(f, "  (missing)  ")?,
-            line => write!(f, "  {:<11}", format!("line {line}"))?,
-        }
-        if !self.setting.is_empty() {
-            write!(f, "{}: ", self.setting)?;
-        }
-        write!(f, "{}\n             {}", self.problem, self.right)
-    }
-}
+use quorate_cli::mistake::{Mistake, report};
 
 /// Why a configuration could not be loaded.
 #[derive(Debug, thiserror::Error)]
@@ -41,12 +15,6 @@ pub enum ConfigError {
     },
     #[error("{}", report(file, mistakes))]
     Mistakes { file: PathBuf, mistakes: Vec<Mistake> },
-}
-
-fn report(file: &std::path::Path, mistakes: &[Mistake]) -> String {
-    let count = counted(mistakes.len(), "error");
-    let list: Vec<String> = mistakes.iter().map(Mistake::to_string).collect();
-    format!("{count} in {}\n{}", file.display(), list.join("\n"))
 }
 
 /// The mistakes found so far, and the text that they are in.

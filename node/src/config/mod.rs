@@ -1,8 +1,8 @@
 //! The configuration file: what a node needs to know before it can reach the others.
 //!
 //! Everything that belongs to the cluster (users, clients, policies) is in the replicated state and is changed with the
-//! admin commands; this file holds only what differs between machines. Every setting has a default, so an empty file is
-//! valid.
+//! admin commands; this file holds what differs between machines, and can override the settings that nodes share.
+//! Every setting has a default, so an empty file is valid.
 //!
 //! [`Config::load`] reports all mistakes of a file at once, each with its line and how to fix it ([`ConfigError`]); a
 //! node never starts with an invalid file. After that the values are plain data and are not checked again. No library
@@ -14,6 +14,7 @@
 mod advertise;
 mod backup;
 mod check;
+pub mod describe;
 mod mistake;
 mod read;
 mod section;
@@ -33,7 +34,7 @@ use quorate_member::keys::KeySource;
 
 pub use backup::Backup;
 pub use mistake::ConfigError;
-use mistake::Mistake;
+use quorate_cli::mistake::Mistake;
 pub use web::{Console, Https, Metrics, Portals};
 
 /// The configuration file, unless `--config` or `QUORATE_CONFIG` names another.
@@ -65,6 +66,7 @@ pub struct Config {
     pub limits: Limits,
     /// `[backup]`: the scheduled backups of this node, unless they are turned off.
     pub backup: Option<Backup>,
+    pub overrides: Overrides,
     /// `[[syslog]]`: servers that receive this node's audit records.
     pub syslog: Vec<quorate_alerts::syslog::ServerSettings>,
     /// `[[alert]]`: the rules for alerts.
@@ -73,6 +75,13 @@ pub struct Config {
     pub webhooks: Vec<quorate_alerts::WebhookSettings>,
     /// `[[mail]]`: mailboxes that receive alerts, through the cluster's gateways.
     pub mails: Vec<quorate_delivery::MailAddress>,
+}
+
+/// The sections that the file has, among those whose defaults do not show it. Each replaces the cluster's setting.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Overrides {
+    pub backup: bool,
+    pub web_push: bool,
 }
 
 /// `[node]`: the identity of this node.

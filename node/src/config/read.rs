@@ -11,7 +11,8 @@ use quorate_member::keys::KeySource;
 use toml::de::DeTable;
 
 use super::{
-    Api, Cluster, Config, ConfigError, Console, DEFAULT_SOCKET, Https, Ldap, Limits, Log, LogLevel, Node, Radius,
+    Api, Cluster, Config, ConfigError, Console, DEFAULT_SOCKET, Https, Ldap, Limits, Log, LogLevel, Node, Overrides,
+    Radius,
     backup::read_backup,
     check,
     mistake::Mistakes,
@@ -84,6 +85,11 @@ fn read_sections<'t>(table: &DeTable<'t>, config: &mut Config, mistakes: &mut Mi
     file.each("alert", |it| read_alert(it, &mut config.alerts));
     file.each("webhook", |it| read_webhook(it, &mut config.webhooks));
     file.each("mail", |it| read_mail(it, &mut config.mails));
+    let sets = |section: &str| file.lines.keys().any(|key| key.starts_with(section));
+    config.overrides = Overrides {
+        backup: sets("backup."),
+        web_push: sets("web_push."),
+    };
     check::across(config, &file.lines, file.mistakes);
 }
 
@@ -377,6 +383,7 @@ impl Config {
                 disk_reserve_mib: 128,
             },
             backup: None,
+            overrides: Overrides::default(),
             syslog: Vec::new(),
             alerts: Vec::new(),
             webhooks: Vec::new(),

@@ -9,6 +9,7 @@ use std::{
     path::PathBuf,
 };
 
+use quorate_cli::mistake::did_you_mean;
 use strum::IntoEnumIterator;
 use toml::{
     Spanned,
@@ -363,30 +364,4 @@ fn kind_of(value: &DeValue<'_>) -> &'static str {
         DeValue::Array(_) => "a list",
         DeValue::Table(_) => "a table",
     }
-}
-
-/// `did you mean "x"? ` if one of the names is close enough to be a typing error, else empty.
-fn did_you_mean(written: &str, names: &[&str]) -> String {
-    let nearest = names.iter().min_by_key(|name| edit_distance(written, name));
-    match nearest {
-        Some(name) if edit_distance(written, name) <= 1 + name.len() / 4 => {
-            format!("did you mean \"{name}\"? ")
-        }
-        _ => String::new(),
-    }
-}
-
-/// Levenshtein distance in characters.
-fn edit_distance(a: &str, b: &str) -> usize {
-    let b: Vec<char> = b.chars().collect();
-    let mut row: Vec<usize> = (0..=b.len()).collect();
-    for (i, ca) in a.chars().enumerate() {
-        let mut diagonal = std::mem::replace(&mut row[0], i + 1);
-        for (j, cb) in b.iter().enumerate() {
-            let substitution = diagonal + usize::from(ca != *cb);
-            diagonal = row[j + 1];
-            row[j + 1] = substitution.min(row[j] + 1).min(diagonal + 1);
-        }
-    }
-    row[b.len()]
 }

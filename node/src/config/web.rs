@@ -3,12 +3,12 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use quorate_adapters::web_push::{PushSettings, parse_service};
+use quorate_adapters::web_push::PushSettings;
 use quorate_address::url;
-use quorate_app::{NetworkError, list_entries, parse_networks};
+use quorate_app::{NetworkError, list_entries, parse_networks, setting_syntax::push_service};
 use quorate_core::Cidr;
 use quorate_https::{AccountBinding, Acme, OwnCertificate, certificate_name, host_names};
-use quorate_outbound::{ServerUrl, host_and_port};
+use quorate_outbound::{Content, ServerUrl, host_and_port};
 use quorate_web::Proxies;
 
 use super::section::Section;
@@ -141,8 +141,9 @@ pub(super) fn read_acme(section: &mut Section<'_, '_>, https: &Https) -> Option<
     }
     Some(Acme {
         directory,
+        names: host_names(&https.names),
         contact: section.text("contact", "pki@example.org"),
-        ca: section.path("ca", "/etc/quorate/acme-ca.pem"),
+        ca: section.path("ca", "/etc/quorate/acme-ca.pem").map(Content::File),
         proxy: read_proxy(section),
         binding: read_binding(section),
     })
@@ -152,10 +153,10 @@ pub(super) fn read_web_push(section: &mut Section<'_, '_>, push: &mut PushSettin
     if section.is_empty_list("services") {
         push.services.clear();
     } else if section.has("services") {
-        push.services = section.list("services", "a host name", "*.push.example.org", parse_service);
+        push.services = section.list("services", "a host name", "*.push.example.org", push_service);
     }
     push.contact = section.text("contact", "mfa@example.org");
-    push.ca = section.path("ca", "/etc/quorate/proxy-ca.pem");
+    push.ca = section.path("ca", "/etc/quorate/proxy-ca.pem").map(Content::File);
     push.proxy = read_proxy(section);
 }
 
@@ -176,6 +177,6 @@ fn read_binding(section: &mut Section<'_, '_>) -> Option<AccountBinding> {
     }
     Some(AccountBinding {
         key_id: key_id?,
-        key_file: key_file?,
+        key: Content::File(key_file?),
     })
 }

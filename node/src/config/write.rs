@@ -14,7 +14,7 @@ use quorate_member::keys::KeySource;
 use super::{Backup, Config, Console, Metrics, Portals};
 
 impl Config {
-    /// Every setting with its value; reading the text returns the same settings.
+    /// Every setting with its value, except those left to the cluster; reading the text returns the same settings.
     pub fn to_toml(&self) -> String {
         let mut out = Writer(String::new());
         out.header("[node]");
@@ -66,7 +66,9 @@ impl Config {
         out.plain("hash_threads", self.limits.hash_threads);
         out.plain("snapshot_after_log_mib", self.limits.snapshot_after_log_mib);
         out.plain("disk_reserve_mib", self.limits.disk_reserve_mib);
-        backup(&mut out, self.backup.as_ref());
+        if self.overrides.backup {
+            backup(&mut out, self.backup.as_ref());
+        }
         for server in &self.syslog {
             syslog(&mut out, server);
         }
@@ -118,12 +120,12 @@ fn web(out: &mut Writer, config: &Config) {
     if let Some(settings) = &config.acme {
         acme(out, settings);
     }
-    if config.web_push != PushSettings::default() {
+    if config.overrides.web_push {
         web_push(out, &config.web_push);
     }
 }
 
-fn web_push(out: &mut Writer, push: &PushSettings) {
+pub(super) fn web_push(out: &mut Writer, push: &PushSettings) {
     out.header("[web_push]");
     match push.services.as_slice() {
         [] => out.plain("services", "[]"),
@@ -131,23 +133,23 @@ fn web_push(out: &mut Writer, push: &PushSettings) {
     }
     out.optional_text("contact", &push.contact);
     out.optional_text("proxy", &push.proxy);
-    out.optional_path("ca", &push.ca);
+    out.optional_text("ca", &push.ca);
 }
 
-fn acme(out: &mut Writer, acme: &Acme) {
+pub(super) fn acme(out: &mut Writer, acme: &Acme) {
     out.header("[acme]");
     out.text("directory", &acme.directory);
     out.plain("agree_to_terms", true);
     out.optional_text("contact", &acme.contact);
     out.optional_text("proxy", &acme.proxy);
-    out.optional_path("ca", &acme.ca);
+    out.optional_text("ca", &acme.ca);
     if let Some(binding) = &acme.binding {
         out.text("eab_key_id", &binding.key_id);
-        out.path("eab_key_file", &binding.key_file);
+        out.text("eab_key_file", &binding.key.to_string());
     }
 }
 
-fn backup(out: &mut Writer, backup: Option<&Backup>) {
+pub(super) fn backup(out: &mut Writer, backup: Option<&Backup>) {
     out.header("[backup]");
     let Some(backup) = backup else {
         return out.plain("enabled", false);
@@ -159,13 +161,13 @@ fn backup(out: &mut Writer, backup: Option<&Backup>) {
             out.text("s3_endpoint", &bucket.endpoint.to_string());
             out.text("s3_region", &bucket.region);
             match &bucket.key {
-                BucketKey::Fixed { id, secret_file } => {
+                BucketKey::Fixed { id, secret } => {
                     out.text("s3_key_id", id);
-                    out.path("s3_secret_file", secret_file);
+                    out.text("s3_secret_file", &secret.to_string());
                 }
                 BucketKey::File(file) => out.path("s3_credentials_file", file),
             }
-            out.optional_path("s3_ca", &bucket.ca);
+            out.optional_text("s3_ca", &bucket.ca);
             if let Some((host, port)) = &bucket.proxy {
                 out.text("s3_proxy", &quorate_outbound::authority(host, *port));
             }
@@ -175,7 +177,7 @@ fn backup(out: &mut Writer, backup: Option<&Backup>) {
     out.plain("keep", backup.keep);
 }
 
-fn syslog(out: &mut Writer, server: &ServerSettings) {
+pub(super) fn syslog(out: &mut Writer, server: &ServerSettings) {
     out.header("[[syslog]]");
     out.text("address", &server.address);
     out.text("transport", server.transport.into_str());
@@ -199,7 +201,7 @@ fn alert(out: &mut Writer, rule: &Rule) {
 }
 
 /// The text of the file so far.
-struct Writer(String);
+pub(super) struct Writer(pub(super) String);
 
 impl Writer {
     fn header(&mut self, header: &str) {
@@ -219,8 +221,8 @@ impl Writer {
         self.text(key, &value.to_string_lossy());
     }
 
-    fn optional_text(&mut self, key: &str, value: &Option<String>) {
-        value.iter().for_each(|value| self.text(key, value));
+    fn optional_text(&mut self, key: &str, value: &Option<impl Display>) {
+        value.iter().for_each(|value| self.text(key, &value.to_string()));
     }
 
     fn optional_path(&mut self, key: &str, value: &Option<PathBuf>) {

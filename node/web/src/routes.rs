@@ -36,10 +36,10 @@ use crate::admin::configured::{
     self, Served, clients, device_setup, federation, gateways, geo_profiles, oauth_clients, replies,
 };
 use crate::admin::{
-    address_data, api_tokens, audit, authority, backups, cluster, console, devices, directories, drain, exports,
-    helpdesk, imports, invitations, join_tokens, keys, logins, machine_tokens, machines, own_tokens, pending, plans,
-    policy, radius_sessions, ratings, restart_turn, risk_what_if, roles, sessions, statistics, texts, tokens, upgrade,
-    users, vitals, weakest,
+    address_data, api_tokens, audit, authority, backups, cluster, cluster_settings, configuration, console, devices,
+    directories, drain, exports, helpdesk, imports, invitations, join_tokens, keys, logins, machine_tokens, machines,
+    own_tokens, pending, plans, policy, radius_sessions, ratings, restart_turn, risk_what_if, roles, sessions,
+    statistics, texts, tokens, upgrade, users, vitals, weakest,
 };
 use crate::call::{self, Answer, Call, Handler, OpenCall};
 use crate::failure::Failure;
@@ -193,6 +193,9 @@ fn administrators() -> Table {
         .at(OWN, VERIFY_OWN_TOKEN, own_tokens::verify)
         .at(OWN, RESYNC_OWN_TOKEN, own_tokens::resync)
         .at(OWN, DELETE_OWN_TOKEN, own_tokens::delete)
+        .at(ReadConfiguration, EXPORT_CONFIGURATION, configuration::export)
+        .at(ManageApplications, PLAN_CONFIGURATION, configuration::plan)
+        .at(ManageApplications, APPLY_CONFIGURATION, configuration::apply)
         .at(ReadConfiguration, SHOW_POLICY, policy::show)
         .at(ManagePolicy, CHANGE_POLICY, policy::change)
         .at(ReadConfiguration, LIST_WEAKEST_WAYS, weakest::list)
@@ -208,6 +211,7 @@ fn administrators() -> Table {
         .at(ReadConfiguration, TEST_GEO_PROFILE, geo_profiles::test)
         .at(ReadUsers, LIST_INVITATIONS, invitations::list)
         .at(ManageUsers, INVITE, invitations::invite)
+        .at(ReplaceTokens, SEND_ENROLMENT_LINK, invitations::send_link)
         .at(ReadConfiguration, LIST_REPLY_ATTRIBUTES, replies::attributes)
         .at(ReadAudit, WHAT_IF, plans::what_if)
         .at(ReadAudit, RISK_WHAT_IF, risk_what_if::replay)
@@ -215,8 +219,15 @@ fn administrators() -> Table {
         .at(ManageDirectories, EXAMINE_DIRECTORY, directories::examine)
         .at(ManageDirectories, SYNC_DIRECTORY, directories::sync)
         .at(ManageDirectories, RELINK_USERS, crate::admin::relink::relink)
+        .at(ManageDirectories, TEST_NEW_DIRECTORY, configured::drafts::test_directory)
+        .at(ManageDirectories, TEST_DIRECTORY_CHANGE, configured::drafts::test_directory)
+        .at(ManageGateways, TEST_NEW_GATEWAY, configured::drafts::test_gateway)
+        .at(ManageGateways, TEST_GATEWAY_CHANGE, configured::drafts::test_gateway)
         .at(ManageGateways, TEST_GATEWAY, gateways::test)
+        .at(ManageCluster, TEST_ALERT_RECEIVER, configured::alert_receivers::test)
+        .at(ManageAudit, TEST_SYSLOG_SERVER, configured::syslog_servers::test)
         .at(ReadConfiguration, LIST_TEXTS, texts::list)
+        .at(ReadConfiguration, LIST_ALL_TEXTS, texts::list_all)
         .at(ReadConfiguration, SHOW_TEXT, texts::show)
         .at(ManageGateways, SET_TEXT, texts::set)
         .at(ManageGateways, REMOVE_TEXT, texts::remove)
@@ -251,6 +262,17 @@ fn administrators() -> Table {
         .at(ReadCluster, LIST_JOIN_TOKENS, join_tokens::list)
         .at(ManageCluster, CREATE_JOIN_TOKEN, join_tokens::create)
         .at(ManageCluster, DELETE_JOIN_TOKEN, join_tokens::delete)
+        .at(ReadConfiguration, SHOW_BACKUP_SCHEDULE, cluster_settings::show_backup)
+        .at(ManageCluster, CHANGE_BACKUP_SCHEDULE, cluster_settings::change_backup)
+        .at(ReadConfiguration, SHOW_HTTPS, cluster_settings::show_https)
+        .at(ManageCluster, CHANGE_HTTPS, cluster_settings::change_https)
+        .at(ReadConfiguration, SHOW_WEB_PUSH, cluster_settings::show_web_push)
+        .at(ManageCluster, CHANGE_WEB_PUSH, cluster_settings::change_web_push)
+        .at(ReadConfiguration, SHOW_SITES, cluster_settings::show_sites)
+        .at(ManageCluster, CHANGE_SITES, cluster_settings::change_sites)
+        .at(ReadCluster, COMPARE_NODE_SETTINGS, cluster_settings::compare)
+        .at(ReadCluster, LIST_BACKUPS, backups::list)
+        .at(TakeBackups, DOWNLOAD_BACKUP, backups::download)
         .at(TakeBackups, TAKE_BACKUP, backups::take)
         .at(ReadCluster, SHOW_KEY, keys::show)
         .at(ManageCluster, ROTATE_KEY, keys::rotate)

@@ -117,7 +117,7 @@ fn upload(stage: &Stage) -> Result<()> {
     stage.open_at(0, "/sign-in")?;
     stage.open_as("super_admin", "/https")?;
     stage.see("sets “https.names” on these nodes, and takes precedence over this page: n2.")?;
-    stage.choose("Certificate source", "Upload a certificate")?;
+    stage.click("Upload a certificate")?;
     load("Certificate", "notepad.pem")?;
     load("Private key", "short.key.der")?;
     stage.click("Save")?;
@@ -130,7 +130,7 @@ fn upload(stage: &Stage) -> Result<()> {
     stage.click("Save")?;
     stage.see("The settings were saved.")?;
     stage.see("CN=Users")?;
-    stage.choose("Certificate source", "ACME, such as Let’s Encrypt")?;
+    stage.click("ACME, such as Let’s Encrypt")?;
     stage.inspect("https-acme")
 }
 
@@ -196,7 +196,7 @@ fn join(cluster: &mut Cluster, options: &[&str]) -> Result<()> {
     with_passphrase(&node, &[&["join", &host, "--token", &token][..], options].concat())?;
     node.start()?;
     cluster.nodes.push(node);
-    cluster.until_voter(cluster.nodes.len() - 1)
+    cluster.nodes[cluster.nodes.len() - 1].wait_for_log("this node is a voter")
 }
 
 fn with_passphrase(node: &Node, arguments: &[&str]) -> Result<()> {

@@ -17,9 +17,9 @@ use quorate_app::{
     CustomTemplates, Delivery, ExaminedStep, FieldError, GatewayRequest, GatewayStanding, Message, Notifier, Preview,
     Reach, ReadGateway, SendReason, ShownGateway, Turns, WrittenText,
 };
-use quorate_core::{Channel, Gateway, GatewayId, Level, Report, Revision};
+use quorate_core::{Channel, Gateway, GatewayId, Level, Report, Revision, TextPurpose};
 use quorate_delivery::{
-    ConsoleWriter, Kind, MailAddress, Outcome, Phone, Problem, Recipient, Rendered, Routes, Secret, Sent, Texts, Values,
+    ConsoleWriter, Kind, MailAddress, Outcome, Phone, Problem, Recipient, Rendered, Routes, Secret, Sent,
 };
 use quorate_message::msg;
 use quorate_seal::{Aad, Field, KeyRing};
@@ -35,11 +35,8 @@ use crate::web_push::PushServices;
 /// The cluster's gateways, as used by this node.
 pub struct Gateways {
     keys: Arc<KeyRing>,
-    texts: Texts,
-    /// For codes that an administrator requested.
-    requested_texts: Texts,
     routes: Mutex<ActiveRoutes>,
-    push: Option<PushServices>,
+    push: PushServices,
 }
 
 /// Routes, and the gateway revisions that they were built from.
@@ -59,16 +56,14 @@ pub struct OperatorMail<'a> {
 
 impl Gateways {
     /// # Panics
-    /// Never: the texts are part of the program, and a test compiles them.
-    pub fn new(keys: Arc<KeyRing>, turns: Turns, push: Option<PushServices>) -> Self {
+    /// Never: without gateways, no setting can be wrong.
+    pub fn new(keys: Arc<KeyRing>, turns: Turns, push: PushServices) -> Self {
         let console: ConsoleWriter = Arc::new(Mutex::new(io::stdout()));
         let none = Routes::new(&[], console, Some(Arc::new(LogTurnstile(turns))))
             .unwrap_or_else(|_| unreachable!("invariant: without gateways, no setting is wrong"));
         Self {
             keys,
             push,
-            texts: texts::shipped(),
-            requested_texts: texts::requested(),
             routes: Mutex::new(ActiveRoutes {
                 of: Vec::new(),
                 routes: Arc::new(none),
@@ -97,6 +92,11 @@ impl Gateways {
                 .last()
                 .map_or_else(msg::no_email_gateway, |last| last.outcome.message())),
         }
+    }
+
+    /// Finds out whether unreachable mail servers respond again.
+    pub async fn recheck(&self, gateways: &[Arc<Gateway>]) {
+        self.routes(gateways).recheck().await;
     }
 
     /// Routes over these gateways, in their order.
@@ -145,47 +145,12 @@ impl Gateways {
             }
         }
     }
-
-    fn message(&self, wording: &CustomTemplates, message: &Message) -> Result<quorate_delivery::Message, String> {
-        let channel = delivery_channel(message.channel);
-        let minutes = message.lifetime_ms.div_ceil(60_000).to_string();
-        let values = Values {
-            code: &message.code,
-            user: &message.user,
-            application: &message.application,
-            client: &message.client,
-            minutes: &minutes,
-        };
-        let render = |texts: Texts| {
-            let rendered = texts.render(channel, &message.language, &values);
-            rendered.map_err(|error| error.to_string())
-        };
-        let default_language = &wording.default_language;
-        let text = match message.occasion {
-            SendReason::Reset(ref profile) => render(texts::resets::of(profile, default_language)?)?,
-            SendReason::Login => render(texts::under(&self.texts, wording, channel))?,
-            SendReason::Link => render(texts::of_mails(texts::links::OWN, default_language))?,
-            SendReason::Approval => render(texts::of_mails(texts::links::APPROVAL, default_language))?,
-            SendReason::Requested => render(texts::under(&self.requested_texts, wording, channel))?,
-            SendReason::Invitation { is_link, is_reminder } => {
-                render(texts::invitations(default_language, is_link, is_reminder))?
-            }
-            SendReason::NewPlace(ref place) => texts::new_places::render(message, place, default_language),
-            SendReason::AddressChanged => {
-                texts::address_notices::render(message.channel, &message.user, [&message.language, default_language])
-            }
-        };
-        let made = composed(message.channel, &message.address, &message.id.to_string(), text)?;
-        made.with_code(Secret::new(message.code.as_str()))
-            .and_then(|made| made.with_context(&message.user, &message.application, &message.language))
-            .map_err(|error| error.to_string())
-    }
 }
 
 #[async_trait]
 impl Notifier for Gateways {
     fn web_push(&self) -> Option<&dyn quorate_app::WebPush> {
-        Some(self.push.as_ref()?)
+        self.push.is_enabled().then_some(&self.push)
     }
 
     fn read(&self, asked: &GatewayRequest<'_>, former: Option<&[u8]>) -> Result<ReadGateway, Vec<FieldError>> {
@@ -197,7 +162,11 @@ impl Notifier for Gateways {
             .check()
             .map_err(|problems| problems.iter().map(field_error).collect::<Vec<_>>())?;
         let channels = gateway.channels.iter().map(|one| core_channel(*one)).collect();
-        let level = (!gateway.is_of_first_release()).then_some(Level::SECOND);
+        let level = match &gateway.kind {
+            Kind::Smtp(smtp) if !smtp.pins.is_empty() => Some(Level::THIRD),
+            Kind::Http(http) if http.sends_html() => Some(Level::THIRD),
+            _ => (!gateway.is_of_first_release()).then_some(Level::SECOND),
+        };
         let at_once = gateway.known_limit();
         // The record has the name and priority that count. Changing these copies would be audited as a new connection.
         if let Some(former) = &former {
@@ -216,7 +185,7 @@ impl Notifier for Gateways {
     }
 
     fn shown(&self, kept: &[u8]) -> ShownGateway {
-        let Ok(gateway) = StoredSettings::read(kept) else {
+        let Ok(mut gateway) = StoredSettings::read(kept) else {
             return ShownGateway::default();
         };
         let warnings = gateway.warnings().iter().map(field_error).collect();
@@ -224,7 +193,10 @@ impl Notifier for Gateways {
         if let Value::Object(fields) = &mut settings {
             RECORD_FIELDS.iter().for_each(|name| drop(fields.remove(*name)));
         }
+        let mut secrets = Vec::new();
+        gateway.secrets(&mut |path, secret| secrets.extend((!secret.is_empty()).then(|| path.to_owned())));
         ShownGateway {
+            secrets,
             settings: settings.to_string().into_bytes(),
             kind: kind(&gateway.kind).to_owned(),
             warnings,
@@ -239,9 +211,14 @@ impl Notifier for Gateways {
         texts::built_in()
     }
 
-    fn preview(&self, wording: &CustomTemplates, channel: Channel, language: &str) -> Result<Preview, String> {
-        let texts = texts::under(&self.texts, wording, delivery_channel(channel));
-        texts::preview(&texts, delivery_channel(channel), language)
+    fn preview(
+        &self,
+        wording: &CustomTemplates,
+        purpose: TextPurpose,
+        channel: Channel,
+        language: &str,
+    ) -> Result<Preview, String> {
+        texts::preview(wording, purpose, channel, language)
     }
 
     async fn send(
@@ -252,7 +229,7 @@ impl Notifier for Gateways {
         deadline: Instant,
     ) -> Delivery {
         let code = message.id;
-        let ready = match self.message(wording, message) {
+        let ready = match outgoing(wording, message) {
             Ok(ready) => ready,
             Err(why) => {
                 tracing::warn!(%code, why, "cannot compose a message; it is not sent");
@@ -302,7 +279,7 @@ impl Notifier for Gateways {
         (channel, address): (Channel, &str),
         deadline: Instant,
     ) -> Vec<ExaminedStep> {
-        let text = texts::of_a_test(delivery_channel(channel));
+        let text = texts::of_a_test(channel);
         let message = match composed(channel, address, "test", text) {
             Ok(message) => message,
             Err(why) => return vec![step("message", "failed", 0, quorate_message::Message::verbatim(why))],
@@ -314,16 +291,23 @@ impl Notifier for Gateways {
         };
         let mut steps = Vec::new();
         for server in tested {
-            steps.extend(server.steps.iter().map(|one| {
-                let outcome = if one.ok { "ok" } else { "failed" };
-                let name = format!("{}: {}", server.server, one.name);
-                step(&name, outcome, one.took_ms, one.detail.clone())
-            }));
+            steps.extend(server.steps.iter().map(|one| step_at(&server.server, one)));
             if server.steps.is_empty() || matches!(server.outcome, Outcome::RateLimited { .. }) {
                 steps.push(step(&server.server, "failed", 0, server.outcome.message()));
             }
         }
         steps
+    }
+
+    async fn probe(&self, gateway: &Gateway, deadline: Instant) -> Vec<ExaminedStep> {
+        let Some(settings) = self.opened(gateway) else {
+            return vec![step("settings", "failed", 0, msg::is_unreadable_here())];
+        };
+        let servers = settings.probe(deadline).await;
+        let steps = servers
+            .iter()
+            .flat_map(|(server, steps)| steps.iter().map(|one| step_at(server, one)));
+        steps.collect()
     }
 
     fn reach(&self, gateways: &[Arc<Gateway>]) -> Reach {
@@ -357,8 +341,22 @@ impl Notifier for Gateways {
                 rate_limited: one.counters.rate_limited,
                 backing_off_ms: one.backing_off_for.map(whole_ms),
                 last_error: one.last_error.map(|(said, ago)| (said, whole_ms(ago))),
+                idle: one.last_success,
             })
     }
+}
+
+fn outgoing(wording: &CustomTemplates, message: &Message) -> Result<quorate_delivery::Message, String> {
+    let (text, layout) = texts::render(wording, message)?;
+    // The reference is part of the Message-ID, by which a mail server's log can tell notifications from codes.
+    let reference = match message.occasion {
+        SendReason::AccountChanged(_) => format!("notice.{}", message.id),
+        _ => message.id.to_string(),
+    };
+    let made = composed(message.channel, &message.address, &reference, text)?.with_layout(layout);
+    made.with_code(Secret::new(message.code.as_str()))
+        .and_then(|made| made.with_context(&message.user, &message.application, &message.language))
+        .map_err(|error| error.to_string())
 }
 
 fn composed(
@@ -423,6 +421,16 @@ fn name_of<'a>(gateways: &'a [Arc<Gateway>], id: &'a str) -> &'a str {
 pub(crate) fn listed(problems: &[Problem]) -> String {
     let sentences: Vec<String> = problems.iter().map(ToString::to_string).collect();
     sentences.join("; ")
+}
+
+fn step_at(server: &str, taken: &quorate_delivery::Step) -> ExaminedStep {
+    let outcome = if taken.ok { "ok" } else { "failed" };
+    step(
+        &format!("{server}: {}", taken.name),
+        outcome,
+        taken.took_ms,
+        taken.detail.clone(),
+    )
 }
 
 fn step(step: &str, outcome: &'static str, took_ms: u64, said: quorate_message::Message) -> ExaminedStep {

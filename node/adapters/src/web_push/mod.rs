@@ -6,18 +6,19 @@ mod message;
 mod settings;
 mod vapid;
 
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
 use hyper::{Request, StatusCode, header};
+use parking_lot::Mutex;
 use quorate_app::{Clock, PushOutcome, Subscription, WebPush};
 use quorate_core::limits::QUESTION_MS;
-use quorate_outbound::{Authorities, BoxError, HttpsClient, read_pem};
+use quorate_outbound::{Authorities, BoxError, HttpsClient};
 use tokio::sync::Semaphore;
 use tokio::time::timeout;
 
-pub use self::settings::{PushSettings, parse_service};
+pub use self::settings::PushSettings;
 use self::vapid::Tokens;
 
 /// Connections to push services at a time: one that hangs must not use up the node's descriptors.
@@ -34,31 +35,37 @@ const REASON_BYTES: usize = 300;
 
 /// The push services that this node may contact.
 pub struct PushServices {
-    settings: PushSettings,
+    settings: Arc<dyn Fn() -> PushSettings + Send + Sync>,
     clock: Arc<dyn Clock>,
     /// Made when it is first needed: a node whose users have no phones needs no authorities.
-    client: OnceLock<HttpsClient>,
+    client: Mutex<Option<(PushSettings, HttpsClient)>>,
     places: Semaphore,
     tokens: Tokens,
 }
 
 impl PushServices {
-    /// `None` if the operator allows none.
-    pub fn new(settings: &PushSettings, clock: Arc<dyn Clock>) -> Option<Self> {
-        (!settings.services.is_empty()).then(|| Self {
-            settings: settings.clone(),
+    /// Takes a function that returns the current settings.
+    pub fn new(settings: Arc<dyn Fn() -> PushSettings + Send + Sync>, clock: Arc<dyn Clock>) -> Self {
+        Self {
+            settings,
             clock,
-            client: OnceLock::new(),
+            client: Mutex::default(),
             places: Semaphore::new(AT_ONCE),
             tokens: Tokens::default(),
-        })
+        }
+    }
+
+    /// Whether the operator allows any service.
+    pub fn is_enabled(&self) -> bool {
+        !(self.settings)().services.is_empty()
     }
 
     async fn send(&self, subscription: &Subscription, portals: &[String]) -> Result<PushOutcome, BoxError> {
         let (url, keys) = message::split_endpoint(&subscription.endpoint);
-        let origin = self.settings.origin_of(url);
+        let settings = (self.settings)();
+        let origin = settings.origin_of(url);
         let origin = origin.ok_or("the phone's push service is not listed in web_push.services")?;
-        let contact = vapid::contact(self.settings.contact.as_deref(), portals);
+        let contact = vapid::contact(settings.contact.as_deref(), portals);
         let token = self.tokens.header(subscription, origin, &contact, self.clock.now_ms());
         let mut request = Request::post(url)
             .header(
@@ -78,7 +85,7 @@ impl PushServices {
         }
         let request = request.header(header::CONTENT_LENGTH, body.len()).body(body.into())?;
         let _place = self.places.acquire().await?;
-        let client = self.client()?;
+        let client = self.client(settings)?;
         let response = client.send(request).await?;
         Ok(match response.status() {
             status if status.is_success() => PushOutcome::Sent,
@@ -87,24 +94,25 @@ impl PushServices {
         })
     }
 
-    fn client(&self) -> Result<&HttpsClient, BoxError> {
-        if let Some(client) = self.client.get() {
-            return Ok(client);
+    fn client(&self, settings: PushSettings) -> Result<HttpsClient, BoxError> {
+        let mut cached = self.client.lock();
+        if let Some((_, client)) = cached.as_ref().filter(|(made_for, _)| *made_for == settings) {
+            return Ok(client.clone());
         }
-        let authorities = match &self.settings.ca {
-            Some(file) => Authorities::from_pem(&read_pem(file).map_err(|why| format!("web_push.ca: {why}"))?)?,
+        let authorities = match &settings.ca {
+            Some(ca) => Authorities::from_pem(&ca.read().map_err(|why| format!("web_push.ca: {why}"))?)?,
             None => Authorities::system()?,
         };
-        Ok(self
-            .client
-            .get_or_init(|| HttpsClient::new(authorities, self.settings.proxy.clone(), CONNECT)))
+        let client = HttpsClient::new(authorities, settings.proxy.clone(), CONNECT);
+        *cached = Some((settings, client.clone()));
+        Ok(client)
     }
 }
 
 #[async_trait]
 impl WebPush for PushServices {
     fn serves(&self, subscription: &Subscription) -> bool {
-        self.settings.origin_of(&subscription.endpoint).is_some() && vapid::key_pair(subscription).is_some()
+        (self.settings)().origin_of(&subscription.endpoint).is_some() && vapid::key_pair(subscription).is_some()
     }
 
     async fn wake(&self, subscription: &Subscription, portals: &[String]) -> PushOutcome {

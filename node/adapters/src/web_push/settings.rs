@@ -1,18 +1,8 @@
 //! The list of allowed push services.
 
-use std::path::PathBuf;
-
 use quorate_address::url::UrlParts;
-use quorate_outbound::{host_and_port, is_server_name};
-
-/// Those of Chrome and Android, Chrome's other channels and Chromium, Safari and iOS, Firefox, and Edge.
-const SERVICES: [&str; 5] = [
-    "fcm.googleapis.com",
-    "jmt17.google.com",
-    "*.push.apple.com",
-    "*.push.services.mozilla.com",
-    "*.notify.windows.com",
-];
+use quorate_core::cluster_settings::WebPush;
+use quorate_outbound::Content;
 
 /// The push services that a node may contact, and how it reaches them.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -22,18 +12,24 @@ pub struct PushSettings {
     /// An email address for the services; without one they get a portal's URL.
     pub contact: Option<String>,
     /// Verifies their certificates, instead of the system's authorities.
-    pub ca: Option<PathBuf>,
+    pub ca: Option<Content>,
     /// `HOST:PORT` of an HTTP proxy through which they are reached.
     pub proxy: Option<String>,
 }
 
 impl Default for PushSettings {
     fn default() -> Self {
+        Self::from(&WebPush::default())
+    }
+}
+
+impl From<&WebPush> for PushSettings {
+    fn from(stored: &WebPush) -> Self {
         PushSettings {
-            services: SERVICES.map(String::from).into(),
-            contact: None,
-            ca: None,
-            proxy: None,
+            services: stored.services.clone(),
+            contact: stored.contact.clone(),
+            ca: stored.route.ca_pem.as_deref().map(Content::text),
+            proxy: stored.route.proxy.clone(),
         }
     }
 }
@@ -59,14 +55,10 @@ impl PushSettings {
     }
 }
 
-/// Normalises an entry of [`PushSettings::services`]. Returns `None` if it is invalid.
-pub fn parse_service(text: &str) -> Option<String> {
-    let (host, _) = host_and_port(text.strip_prefix("*.").unwrap_or(text))?;
-    is_server_name(host).then(|| text.strip_suffix(":443").unwrap_or(text).to_ascii_lowercase())
-}
-
 #[cfg(test)]
 mod tests {
+    use quorate_app::setting_syntax::push_service;
+
     use super::*;
 
     #[test]
@@ -82,7 +74,7 @@ mod tests {
 
     #[test]
     fn only_endpoints_of_listed_services_have_an_origin() {
-        let listed = ["Push.test:443", "*.wake.test"].into_iter().filter_map(parse_service);
+        let listed = ["Push.test:443", "*.wake.test"].into_iter().filter_map(push_service);
         let push = PushSettings {
             services: listed.collect(),
             ..PushSettings::default()
@@ -101,6 +93,6 @@ mod tests {
         ] {
             assert_eq!(push.origin_of(other), None, "{other}");
         }
-        assert_eq!(parse_service("*"), None);
+        assert_eq!(push_service("*"), None);
     }
 }

@@ -32,6 +32,7 @@ mod machines;
 mod own_account;
 mod pending;
 mod settings;
+mod staging;
 mod submitter;
 #[cfg(test)]
 mod tests;
@@ -49,7 +50,7 @@ pub use self::analysis::{
     RiskReplaySpec, WhatIf, WhatIfError, WhatIfSpec,
 };
 pub use self::bulk::{
-    BulkAction, BulkActions, BulkJob, BulkRow, InvitationRound, RowOutcome, TokenAction, UserAction,
+    BulkAction, BulkActions, BulkJob, BulkRow, InvitationRound, RowOutcome, SentLink, TokenAction, UserAction,
     needs_enrolment_allowed, takes_registration_codes,
 };
 pub(crate) use self::cluster::ca_key_aad;
@@ -59,21 +60,24 @@ pub use self::cluster::{
 };
 pub(crate) use self::configured::secret_aad;
 pub use self::configured::{
-    ConfiguredObjects, Credentials, Destination, Edit, RedirectedSecret, SecretChange, Stored, TlsFiles,
-    upstream_secret,
+    AdministratorAlerts, ConfiguredObjects, Credentials, Destination, Edit, RedirectedSecret, SecretChange, Stored,
+    TlsFiles, upstream_secret,
 };
-pub use self::directories::{Relink, RelinkPlan, RelinkSelection, SyncOrder, SyncReport, UserDirectories};
+pub use self::directories::{
+    GroupProblem, GroupSearch, Relink, RelinkPlan, RelinkSelection, SyncOrder, SyncReport, UserDirectories,
+};
 pub use self::error::AdminError;
 pub use self::helpdesk::{
-    AskedCaller, EarlierUse, FactorOutcome, Findings, FoundBy, Helpdesk, Identification, LoginStory, NewTrip,
-    RecentLogins, RiskProfile, StoryError,
+    AskedCaller, Contacts, Diagnosis, EarlierUse, FactorOutcome, Findings, FoundBy, Helpdesk, Identification,
+    LoginStory, NewTrip, RecentLogins, RiskProfile, Situation, StoryError,
 };
 pub use self::imports::{ImportRow, ImportStatus, ImportedPassword, ImportedToken, ImportedUser, Imports, RowVerdict};
 pub use self::listings::{Listings, TokenExportPage, TokenExportRow, UserExportRow};
 pub use self::machines::{IssuedMachineToken, Machines};
 pub use self::own_account::{DisputedLogin, FirstCode, OwnAccount};
 pub use self::pending::{PendingChanges, PendingKeeper};
-pub use self::settings::{GlobalSettings, TextInUse};
+pub use self::settings::{GlobalSettings, TextInUse, setting_syntax};
+pub use self::staging::{Checkpoint, Stage};
 pub(crate) use self::submitter::Submitter;
 pub use self::submitter::{ChangeOptions, LockoutPolicy, Referrers, is_weakening_watched, watch_weakening};
 pub use self::tokens::{Enrolment, Material, TokenSpec, Tokens};
@@ -100,6 +104,7 @@ pub struct Administrator {
     pub pending: PendingChanges,
     pub settings: GlobalSettings,
     submitter: Arc<Submitter>,
+    deps: Deps,
 }
 
 impl Administrator {
@@ -114,10 +119,10 @@ impl Administrator {
             access: Access::new(&submitter),
             geo: GeoAdmission::new(&deps, &submitter),
             analysis: Analysis::new(&deps, &submitter, &users),
-            bulk: BulkActions::new(&submitter, &listings),
+            bulk: BulkActions::new(&submitter, &listings, &tokens),
             cluster: ClusterOperations::new(&submitter),
             directories: UserDirectories::new(&deps, &submitter),
-            helpdesk: Helpdesk::new(&submitter, &tokens, &users),
+            helpdesk: Helpdesk::new(&deps, &submitter, &tokens, &users),
             imports: Imports::new(&deps, &submitter, &tokens, &users),
             machines: Machines::new(&submitter),
             own_account: OwnAccount::new(&submitter, &tokens),
@@ -127,6 +132,7 @@ impl Administrator {
             users,
             listings,
             submitter,
+            deps,
         }
     }
 

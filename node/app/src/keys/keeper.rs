@@ -109,7 +109,7 @@ impl Keys {
     }
 }
 
-fn aad_of(state: &State, place: SealedPlace) -> Option<Aad> {
+pub(crate) fn aad_of(state: &State, place: SealedPlace) -> Option<Aad> {
     let (field, record) = match place {
         SealedPlace::Authority => return Some(ca_key_aad(&state.cluster()?.id)),
         SealedPlace::Password(id) => (Field::UserPassword, id.0),
@@ -127,6 +127,11 @@ fn aad_of(state: &State, place: SealedPlace) -> Option<Aad> {
         SealedPlace::Captcha(id) => (Field::CaptchaSecret, id.0),
         SealedPlace::TlsProfile(id) => (Field::TlsProfileKey, id.0),
         SealedPlace::Upstream(id) => (Field::UpstreamSecret, id.0),
+        SealedPlace::AlertReceiver(id) => (Field::Webhook, id.0),
+        SealedPlace::SyslogServer(id) => (Field::SyslogKey, id.0),
+        SealedPlace::S3Secret => (Field::S3Secret, 0),
+        SealedPlace::HttpsKey => (Field::HttpsKey, 0),
+        SealedPlace::AcmeKey => (Field::AcmeKey, 0),
         SealedPlace::ApiToken(id) => (Field::ApiTokenVerifier, id.0),
         SealedPlace::JoinToken(id) => (Field::JoinTokenSecret, id.0),
     };

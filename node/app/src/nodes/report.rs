@@ -2,9 +2,10 @@
 //! and new fields are optional. It contains no secrets.
 
 use std::net::IpAddr;
+use std::time::Duration;
 
 use minicbor::{Decode, Encode};
-use quorate_core::{DirectoryId, GatewayId};
+use quorate_core::{DirectoryId, GatewayId, UpstreamId};
 use quorate_message::Message;
 
 /// What only the node itself knows. Times are in ms since 1970, by its own clock.
@@ -55,6 +56,28 @@ pub struct NodeReport {
     /// Newest first.
     #[n(13)]
     pub drops: Vec<Dropped>,
+    /// The settings that should be the same on all nodes. Earlier releases send none.
+    #[n(28)]
+    pub settings: Option<Vec<NodeSetting>>,
+    /// The HTTPS certificate in use, by its issuer. It counts as untried while ACME has yet to deliver one.
+    #[n(29)]
+    pub https: Option<Connection>,
+    /// The servers of each upstream that the node has used.
+    #[n(20)]
+    pub upstreams: Option<Vec<(UpstreamId, Vec<Connection>)>>,
+}
+
+/// A section or key of the configuration file, with descriptions of its values.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct NodeSetting {
+    #[n(0)]
+    pub name: String,
+    /// None if the node uses the cluster's value.
+    #[n(1)]
+    pub own: Option<String>,
+    /// None if the cluster has no such setting.
+    #[n(2)]
+    pub cluster: Option<String>,
 }
 
 /// What a certificate is for.
@@ -153,13 +176,19 @@ impl JobState {
 /// A node's alert rules, where it sends alerts, and those that are not over.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Alerts {
-    /// Each rule's label with the settings that are written in the configuration.
+    /// Each rule's label with its thresholds.
     #[n(0)]
     pub rules: Vec<(String, Vec<(String, u64)>)>,
     #[n(1)]
     pub targets: Vec<Connection>,
     #[n(2)]
     pub firing: Vec<Firing>,
+    /// Since when the node has not done its share of the logins.
+    #[n(3)]
+    pub hindered_since_ms: Option<u64>,
+    /// Since when a background job has been failing.
+    #[n(4)]
+    pub jobs_failing_since_ms: Option<u64>,
 }
 
 /// An alert that has begun and is not over.
@@ -191,6 +220,12 @@ pub struct Connection {
     /// The same with its code. Earlier releases send only the text.
     #[n(3)]
     pub problem_message: Option<Message>,
+    /// The time since the last successful request, where the node tracks it.
+    #[n(9)]
+    pub idle: Option<Duration>,
+    /// When the node first saw that it is down.
+    #[n(10)]
+    pub down_since_ms: Option<u64>,
 }
 
 impl Connection {
@@ -206,6 +241,8 @@ impl Connection {
             health,
             problem: problem.as_deref().unwrap_or_default().to_owned(),
             problem_message: problem,
+            idle: None,
+            down_since_ms: None,
         }
     }
 

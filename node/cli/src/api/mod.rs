@@ -236,8 +236,13 @@ impl Api {
     }
 
     /// Writes the file that an endpoint returns to `to`, piece by piece.
-    pub async fn fetch(&self, endpoint: Endpoint<Nothing, Binary>, to: &mut (dyn Write + Send)) -> Done {
-        let request = self.request(endpoint.method, &endpoint.path_with(&[]), None)?;
+    pub async fn fetch(
+        &self,
+        endpoint: Endpoint<Nothing, Binary>,
+        names: &[&str],
+        to: &mut (dyn Write + Send),
+    ) -> Done {
+        let request = self.request(endpoint.method, &endpoint.path_with(names), None)?;
         let answer = self.send(request, async |response| write_answer(response, to).await);
         successful(answer.await?).map(drop)
     }

@@ -27,6 +27,7 @@ mod rating;
 mod restart_turn;
 pub(crate) mod role;
 mod session;
+mod settings;
 mod statistics;
 pub mod status;
 mod text;
@@ -59,6 +60,7 @@ pub enum Command {
     Text(text::TextCommand),
     Policy(policy::PolicyCommand),
     Role(role::RoleCommand),
+    Settings(Box<settings::SettingsCommand>),
     Console(console::ConsoleCommand),
     Confirm(pending::Confirm),
     Pending(pending::PendingCommand),
@@ -100,6 +102,7 @@ impl Command {
             Self::Text(it) => it.perform(context).await,
             Self::Policy(it) => it.perform(context).await,
             Self::Role(it) => it.perform(context).await,
+            Self::Settings(it) => it.perform(context).await,
             Self::Console(it) => it.perform(context).await,
             Self::Confirm(it) => it.perform(context).await,
             Self::Pending(it) => it.perform(context).await,

@@ -6,9 +6,9 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     configured::{
-        AddressSourceId, ApplicationId, CaptchaId, ClientId, DirectoryId, GatewayId, GeoProfileId, OauthClientId,
-        PortalId, ReplyRuleId, ResetProfileId, RiskPolicyId, RuleId, SigningKeyId, SyslogProfileId, TlsProfileId,
-        UpstreamId,
+        AddressSourceId, AlertReceiverId, AlertRuleId, ApplicationId, CaptchaId, ClientId, DirectoryId, GatewayId,
+        GeoProfileId, OauthClientId, PortalId, ReplyRuleId, ResetProfileId, RiskPolicyId, RuleId, SigningKeyId,
+        SyslogProfileId, SyslogServerId, TlsProfileId, UpstreamId,
     },
     ids::{ApiTokenId, DeviceId, TokenId, UserId},
     machine::{MachineId, MachineTokenId},
@@ -84,6 +84,9 @@ pub enum ChangeKind {
     CallerIdentified,
     #[n(221)]
     AllowEnrolment,
+    /// An invitation was renewed for a scheduled reminder.
+    #[n(370)]
+    SendReminder,
     /// A directory has changed or removed a phone number or email address.
     #[n(222)]
     AddressChanged,
@@ -208,6 +211,9 @@ pub enum ChangeKind {
     /// The change in the record before this one is taken back unless it is confirmed.
     #[n(67)]
     AwaitConfirmation,
+    /// The changes in the records before this one came from a configuration file.
+    #[n(350)]
+    ApplyConfiguration,
     /// A pending change was confirmed.
     #[n(68)]
     ConfirmChange,
@@ -392,6 +398,36 @@ pub enum ChangeKind {
     EnableUpstream,
     #[n(269)]
     DeleteUpstream,
+    #[n(300)]
+    CreateAlertRule,
+    #[n(301)]
+    ChangeAlertRule,
+    #[n(302)]
+    DisableAlertRule,
+    #[n(303)]
+    EnableAlertRule,
+    #[n(304)]
+    DeleteAlertRule,
+    #[n(305)]
+    CreateAlertReceiver,
+    #[n(306)]
+    ChangeAlertReceiver,
+    #[n(307)]
+    DisableAlertReceiver,
+    #[n(308)]
+    EnableAlertReceiver,
+    #[n(309)]
+    DeleteAlertReceiver,
+    #[n(310)]
+    CreateSyslogServer,
+    #[n(311)]
+    ChangeSyslogServer,
+    #[n(312)]
+    DisableSyslogServer,
+    #[n(313)]
+    EnableSyslogServer,
+    #[n(314)]
+    DeleteSyslogServer,
     #[n(290)]
     CreateMachineToken,
     #[n(291)]
@@ -400,6 +436,8 @@ pub enum ChangeKind {
     RevokeMachine,
     #[n(293)]
     DeleteMachine,
+    #[n(330)]
+    SetClusterSetting,
 }
 
 /// The object of a change. Do not reorder the variants: a restore writes audit records in their order.
@@ -465,6 +503,18 @@ pub enum Object {
     Machine(#[n(0)] MachineId),
     #[n(63)]
     MachineToken(#[n(0)] MachineTokenId),
+    #[n(160)]
+    AlertRule(#[n(0)] AlertRuleId),
+    #[n(161)]
+    AlertReceiver(#[n(0)] AlertReceiverId),
+    #[n(162)]
+    SyslogServer(#[n(0)] SyslogServerId),
+    /// The settings that all nodes share.
+    #[n(165)]
+    ClusterSettings,
+    /// The configuration as a whole.
+    #[n(350)]
+    Configuration,
 }
 
 impl fmt::Display for Object {
@@ -482,7 +532,9 @@ impl fmt::Display for Object {
             Object::Captcha(id) => id.fmt(f),
             Object::Rule(id) => id.fmt(f),
             Object::ResetProfile(id) => id.fmt(f),
+            Object::ClusterSettings => f.write_str("cluster_settings"),
             Object::Texts => f.write_str("texts"),
+            Object::Configuration => f.write_str("configuration"),
             Object::Appearance => f.write_str("appearance"),
             Object::Device(id, _) => id.fmt(f),
             Object::Portal(id) => id.fmt(f),
@@ -495,6 +547,9 @@ impl fmt::Display for Object {
             Object::AddressSource(id) => id.fmt(f),
             Object::TlsProfile(id) => id.fmt(f),
             Object::Upstream(id) => id.fmt(f),
+            Object::AlertRule(id) => id.fmt(f),
+            Object::AlertReceiver(id) => id.fmt(f),
+            Object::SyslogServer(id) => id.fmt(f),
             Object::Machine(id) => id.fmt(f),
             Object::MachineToken(id) => id.fmt(f),
         }

@@ -15,6 +15,7 @@
 mod approval;
 mod chain;
 mod change;
+mod cluster_settings;
 mod difference;
 mod federation;
 mod machine;

@@ -69,7 +69,9 @@ impl Values {
                 self.policy(state.policy());
                 self.console(state, state.console());
             }
+            Object::Configuration => {}
             Object::Appearance => self.appearance(state.appearance()),
+            Object::ClusterSettings => self.cluster_settings(state.cluster_settings()),
             Object::Texts => self.texts(state),
             Object::ApiToken(id) => {
                 let token = state.api_token(id)?;
@@ -182,6 +184,10 @@ impl Values {
             address_wait_ms,
             default_country,
             keeps_nt_hashes,
+            advance_code_ms,
+            mutes_notices,
+            mutes_alerts,
+            reminders,
         } = policy;
         self.put("max_code_failures", number(*max_code_failures));
         self.put("lock_ms", duration(*lock_ms));
@@ -197,6 +203,11 @@ impl Values {
         self.put("password_enrolment", password_enrolment.and_then(flag));
         self.put("address_wait_ms", address_wait_ms.and_then(duration));
         self.put("default_country", default_country.and_then(number));
+        self.put("reminders", reminders.and_then(|it| number(it.count)));
+        self.put("reminder_days", reminders.and_then(|it| number(it.interval_days)));
+        self.put("advance_code_ms", advance_code_ms.and_then(duration));
+        self.put("notify_users", flag(!mutes_notices));
+        self.put("alert_administrators", flag(!mutes_alerts));
         self.put("keep_nt_hashes", flag(true).filter(|_| *keeps_nt_hashes));
         for (role, rule) in Role::iter().map(|role| role.into_str()).zip(roles) {
             self.put(format!("{role}.mfa_required"), flag(rule.mfa_required));
@@ -212,6 +223,7 @@ impl Values {
         self.put("password.not_common", flag(passwords.not_common));
         self.put("password.history", number(passwords.history));
         self.put("password.max_age_days", passwords.max_age_days.and_then(number));
+        self.put("password.passphrase_chars", passwords.passphrase_chars.and_then(number));
     }
 
     fn console(&mut self, state: &State, console: &ConsoleSettings) {
@@ -238,7 +250,9 @@ impl Values {
             languages,
             default_language,
             revision: _,
+            helpdesk,
         } = appearance;
+        self.put("helpdesk_contact", list(helpdesk));
         self.put("name", list(name));
         self.put("logo", logo.clone().map(|bytes| Held::Hidden(Sealed(bytes))));
         let accent = accent.map(|[red, green, blue]| format!("#{red:02x}{green:02x}{blue:02x}"));
@@ -250,7 +264,7 @@ impl Values {
     fn texts(&mut self, state: &State) {
         self.put("default_language", text(&state.default_language().language));
         for own in state.texts() {
-            let (channel, language) = (own.channel.into_str(), &own.language);
+            let (channel, language) = (own.purpose.name_on(own.channel), &own.language);
             self.put(format!("{channel}.{language}.subject"), text(&own.subject));
             self.put(format!("{channel}.{language}.text"), text(&own.text));
         }

@@ -9,6 +9,7 @@ mod access;
 mod api_token;
 mod appearance;
 mod ask_directory;
+mod cluster_settings;
 mod configured;
 mod console;
 mod device;
@@ -21,6 +22,7 @@ mod machine;
 mod person;
 mod policy;
 mod relink;
+mod reminder;
 mod retention;
 mod risk;
 mod session;
@@ -37,6 +39,7 @@ pub use self::{
     api_token::{CreateApiToken, DeleteApiToken},
     appearance::SetAppearance,
     ask_directory::{AskDirectory, AskStage, DirectoryWrite},
+    cluster_settings::SetClusterSetting,
     configured::{Configure, Create, Delete, Disable, Enable},
     console::SetConsole,
     device::{RevokeDevice, RevokeDevices},
@@ -49,6 +52,7 @@ pub use self::{
     person::{LeaveDirectory, SyncPerson, SyncedAddress},
     policy::SetPolicy,
     relink::RelinkUser,
+    reminder::SendReminder,
     retention::SetRetention,
     risk::{ClearRisk, SetTrip},
     session::EndSessions,
@@ -66,12 +70,13 @@ pub use self::{
 use crate::{
     audit::{ChangeKind, Object},
     configured::{
-        AddressSourceId, AddressSourceSettings, ApplicationId, ApplicationSettings, CaptchaId, CaptchaSettings,
-        ClientId, ClientSettings, DirectoryId, DirectorySettings, GatewayId, GatewaySettings, GeoProfileId,
-        GeoProfileSettings, OauthClientId, OauthClientSettings, PortalId, PortalSettings, ReplyRuleId,
-        ReplyRuleSettings, ResetProfileId, ResetProfileSettings, RiskPolicyId, RiskPolicySettings, RuleId,
-        RuleSettings, SigningKeyId, SigningKeySettings, SyslogProfileId, SyslogProfileSettings, TlsProfileId,
-        TlsProfileSettings, UpstreamId, UpstreamSettings,
+        AddressSourceId, AddressSourceSettings, AlertReceiverId, AlertReceiverSettings, AlertRuleId, AlertRuleSettings,
+        ApplicationId, ApplicationSettings, CaptchaId, CaptchaSettings, ClientId, ClientSettings, DirectoryId,
+        DirectorySettings, GatewayId, GatewaySettings, GeoProfileId, GeoProfileSettings, OauthClientId,
+        OauthClientSettings, PortalId, PortalSettings, ReplyRuleId, ReplyRuleSettings, ResetProfileId,
+        ResetProfileSettings, RiskPolicyId, RiskPolicySettings, RuleId, RuleSettings, SigningKeyId, SigningKeySettings,
+        SyslogProfileId, SyslogProfileSettings, SyslogServerId, SyslogServerSettings, TlsProfileId, TlsProfileSettings,
+        UpstreamId, UpstreamSettings,
     },
     event::{AdminEvent, Event},
     ids::{Revision, Sealed, UserId},
@@ -196,6 +201,9 @@ with_dispatch! {
         /// Lets a user from whom a directory has taken every token enrol as a newcomer.
         #[n(221)]
         AllowEnrolment(#[n(0)] AllowEnrolment),
+        /// Renews an invitation for a scheduled reminder.
+        #[n(370)]
+        SendReminder(#[n(0)] SendReminder),
         /// Assigns a token to another user, or returns it to stock.
         #[n(29)]
         AssignToken(#[n(0)] AssignToken),
@@ -317,6 +325,8 @@ with_dispatch! {
         /// Changes how the pages look.
         #[n(73)]
         SetAppearance(#[n(0)] SetAppearance),
+        #[n(330)]
+        SetClusterSetting(#[n(0)] SetClusterSetting),
         /// Revokes a trusted device.
         #[n(60)]
         RevokeDevice(#[n(0)] RevokeDevice),
@@ -435,6 +445,36 @@ with_dispatch! {
         EnableUpstream(#[n(0)] Enable<UpstreamId>),
         #[n(269)]
         DeleteUpstream(#[n(0)] Delete<UpstreamId>),
+        #[n(300)]
+        CreateAlertRule(#[n(0)] Create<AlertRuleId, AlertRuleSettings>),
+        #[n(301)]
+        ChangeAlertRule(#[n(0)] Configure<AlertRuleId, AlertRuleSettings>),
+        #[n(302)]
+        DisableAlertRule(#[n(0)] Disable<AlertRuleId>),
+        #[n(303)]
+        EnableAlertRule(#[n(0)] Enable<AlertRuleId>),
+        #[n(304)]
+        DeleteAlertRule(#[n(0)] Delete<AlertRuleId>),
+        #[n(305)]
+        CreateAlertReceiver(#[n(0)] Create<AlertReceiverId, AlertReceiverSettings>),
+        #[n(306)]
+        ChangeAlertReceiver(#[n(0)] Configure<AlertReceiverId, AlertReceiverSettings>),
+        #[n(307)]
+        DisableAlertReceiver(#[n(0)] Disable<AlertReceiverId>),
+        #[n(308)]
+        EnableAlertReceiver(#[n(0)] Enable<AlertReceiverId>),
+        #[n(309)]
+        DeleteAlertReceiver(#[n(0)] Delete<AlertReceiverId>),
+        #[n(310)]
+        CreateSyslogServer(#[n(0)] Create<SyslogServerId, SyslogServerSettings>),
+        #[n(311)]
+        ChangeSyslogServer(#[n(0)] Configure<SyslogServerId, SyslogServerSettings>),
+        #[n(312)]
+        DisableSyslogServer(#[n(0)] Disable<SyslogServerId>),
+        #[n(313)]
+        EnableSyslogServer(#[n(0)] Enable<SyslogServerId>),
+        #[n(314)]
+        DeleteSyslogServer(#[n(0)] Delete<SyslogServerId>),
         #[n(290)]
         CreateMachineToken(#[n(0)] CreateMachineToken),
         #[n(291)]

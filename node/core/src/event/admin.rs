@@ -4,11 +4,10 @@ use std::sync::Arc;
 
 use crate::{
     audit::{ChangeEntry, Entry},
+    cluster_settings::ClusterSettings,
     ids::{ApiTokenId, Fingerprint, PendingId, Revision},
     limits,
-    records::{
-        ApiToken, Appearance, Channel, ConsoleSettings, DefaultLanguage, MessageText, Pending, Policy, Retention,
-    },
+    records::{ApiToken, Appearance, ConsoleSettings, DefaultLanguage, MessageText, Pending, Policy, Retention},
     state::State,
 };
 
@@ -20,12 +19,14 @@ pub enum AdminEvent {
     RetentionSet(Retention),
     /// The settings of the console were changed.
     ConsoleSet(ConsoleSettings),
+    /// The settings that all nodes share were changed.
+    ClusterSettingsSet(Arc<ClusterSettings>),
     /// The appearance was changed.
     AppearanceSet(Arc<Appearance>),
     /// A text of messages was set.
     TextSaved(Arc<MessageText>),
     /// A text was removed: the built-in one, if any, applies again.
-    TextRemoved { channel: Channel, language: Box<str> },
+    TextRemoved(Arc<MessageText>),
     /// The language for users whose own language has no text was set.
     DefaultLanguageSet(DefaultLanguage),
     /// A bearer token was created or changed.
@@ -57,12 +58,16 @@ pub enum AdminEvent {
 impl AdminEvent {
     pub(super) fn apply(&self, state: &mut State) {
         match self {
-            Self::PolicySet(policy) => state.put_policy(policy.clone()),
+            Self::PolicySet(policy) => {
+                state.limit_advance_codes(policy.advance_code_ms);
+                state.put_policy(policy.clone());
+            }
             Self::RetentionSet(retention) => state.put_retention(*retention),
             Self::ConsoleSet(settings) => state.put_console(settings.clone()),
+            Self::ClusterSettingsSet(settings) => state.put_cluster_settings(settings.clone()),
             Self::AppearanceSet(appearance) => state.put_appearance(appearance.clone()),
             Self::TextSaved(text) => state.put_text(text.clone()),
-            Self::TextRemoved { channel, language } => state.drop_text(*channel, language),
+            Self::TextRemoved(text) => state.drop_text(text),
             Self::DefaultLanguageSet(default) => state.put_default_language(default.clone()),
             Self::ApiTokenSaved(token) => state.put_api_token(token.clone()),
             Self::ApiTokenDeleted(token) => state.drop_api_token(*token),

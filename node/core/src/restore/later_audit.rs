@@ -164,7 +164,13 @@ fn withdrawal(state: &State, change: &ChangeEntry) -> Option<Change> {
         Object::Machine(machine) => Change::RevokeMachine(RevokeMachine { machine }),
         Object::MachineToken(_) => return None,
         configured_object!() => state.record(change.object)?.disabling(),
-        Object::Policy | Object::Retention | Object::Appearance | Object::Texts | Object::Device(..) => return None,
+        Object::Policy
+        | Object::Retention
+        | Object::Configuration
+        | Object::Appearance
+        | Object::ClusterSettings
+        | Object::Texts
+        | Object::Device(..) => return None,
     })
 }
 
@@ -181,6 +187,11 @@ fn is_there(state: &State, object: Object) -> bool {
         Object::Machine(id) => state.machine(id).is_some(),
         Object::MachineToken(id) => state.machine_token(id).is_some(),
         Object::Device(id, _) => state.device(id).is_some(),
-        Object::Policy | Object::Retention | Object::Appearance | Object::Texts => true,
+        Object::Policy
+        | Object::Retention
+        | Object::Configuration
+        | Object::Appearance
+        | Object::ClusterSettings
+        | Object::Texts => true,
     }
 }

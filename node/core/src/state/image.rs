@@ -72,6 +72,7 @@ mod table {
     pub const TICKETS: u8 = 53;
     pub const PENDING: u8 = 23;
     pub const TEXTS: u8 = 24;
+    pub const ADVANCE_CODES: u8 = 180;
     pub const DEVICES: u8 = 25;
     pub const TRUST_OFFERS: u8 = 26;
     pub const LOGINS: u8 = 28;
@@ -96,6 +97,7 @@ mod table {
     pub const RADIUS_SESSIONS: u8 = 133;
     pub const MACHINES: u8 = 134;
     pub const MACHINE_TOKENS: u8 = 135;
+    pub const CLUSTER_SETTINGS: u8 = 165;
 }
 
 /// The one row that changes with every command.
@@ -188,6 +190,8 @@ impl State {
             .chain(shared_rows(table::RADIUS_SESSIONS, self.memory.accounting.rows()))
             .chain(shared_rows(table::MACHINES, &self.fleet.machines))
             .chain(shared_rows(table::MACHINE_TOKENS, &self.fleet.tokens))
+            .chain(self.cluster_settings_row())
+            .chain(shared_expiring_rows(table::ADVANCE_CODES, &self.memory.advance_codes))
     }
 
     /// Builds the state from these rows, in any order.
@@ -220,6 +224,11 @@ impl State {
             let records = self.records(kind);
             records.map(move |record| (row_key(table, &record.number()), record.to_bytes()))
         })
+    }
+
+    fn cluster_settings_row(&self) -> Option<Row> {
+        let is_set = self.cluster_settings != Arc::default();
+        is_set.then(|| (vec![table::CLUSTER_SETTINGS], codec::to_bytes(&*self.cluster_settings)))
     }
 
     fn appearance_row(&self) -> Option<Row> {
@@ -331,6 +340,11 @@ impl StateBuilder {
                 let codes = &mut state.memory.sent_codes;
                 codes.insert(read_key(key)?, Arc::new(row.value), row.expires_ms);
             }
+            table::ADVANCE_CODES => {
+                let row: ExpiringValue<SentCode> = codec::from_bytes(value)?;
+                let codes = &mut state.memory.advance_codes;
+                codes.insert(read_key(key)?, Arc::new(row.value), row.expires_ms);
+            }
             table::WAITING_LOGINS => {
                 let row: ExpiringValue<WaitingLogin> = codec::from_bytes(value)?;
                 state.memory.put_waiting(row.value);
@@ -341,6 +355,7 @@ impl StateBuilder {
             table::RESETS => take_expiring_row(&mut state.memory.resets, key, value)?,
             table::PENDING => state.put_pending(Arc::new(codec::from_bytes(value)?)),
             table::TEXTS => state.put_text(Arc::new(codec::from_bytes(value)?)),
+            table::CLUSTER_SETTINGS => state.put_cluster_settings(Arc::new(codec::from_bytes(value)?)),
             table::APPEARANCE => state.put_appearance(Arc::new(codec::from_bytes(value)?)),
             table::DEVICES => state.devices_mut().put(Arc::new(codec::from_bytes(value)?)),
             table::TRUST_OFFERS => take_expiring_row(&mut state.memory.offers, key, value)?,

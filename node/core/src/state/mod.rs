@@ -7,6 +7,7 @@
 //! are derived, not stored in the image, and maintained by the few functions that put and drop objects.
 
 mod accounting;
+mod advance_codes;
 mod approvals;
 mod devices;
 mod expiring;
@@ -45,6 +46,7 @@ use self::{devices::Devices, machines::Fleet, networks::Networks};
 pub(crate) use self::{expiring::Expiring, table::Table};
 use crate::{
     audit::Chain,
+    cluster_settings::ClusterSettings,
     command::{Evaluation, RestartTurn},
     configured::{ApplicationId, Client, ClientId, Configured, Directory, DirectoryId, Gateway, ReplyTexts, Stores},
     ids::{
@@ -54,7 +56,7 @@ use crate::{
     level::Level,
     records::{
         ApiToken, Appearance, Channel, Cluster, ConsoleSettings, DefaultLanguage, Dispatch, JoinToken, MessageText,
-        Node, Pending, PhoneAnswer, PhoneVerdict, Policy, Retention, SentCode, Token, User, UserName,
+        Node, Pending, PhoneAnswer, PhoneVerdict, Policy, Retention, SentCode, TextPurpose, Token, User, UserName,
     },
 };
 
@@ -96,6 +98,7 @@ pub struct State {
     texts: OrdMap<(Channel, Box<str>), Arc<MessageText>>,
     default_language: DefaultLanguage,
     appearance: Arc<Appearance>,
+    cluster_settings: Arc<ClusterSettings>,
     devices: Devices,
     fleet: Arc<Fleet>,
 }
@@ -146,6 +149,11 @@ impl State {
     /// How the pages look.
     pub fn appearance(&self) -> &Arc<Appearance> {
         &self.appearance
+    }
+
+    /// What every node uses unless its own file says otherwise.
+    pub fn cluster_settings(&self) -> &ClusterSettings {
+        &self.cluster_settings
     }
 
     /// The cluster's identity; none before the cluster is founded.
@@ -458,8 +466,8 @@ impl State {
     }
 
     /// The text that an operator has set, if any.
-    pub fn text(&self, channel: Channel, language: &str) -> Option<&Arc<MessageText>> {
-        self.texts.get(&(channel, language.into()))
+    pub fn text(&self, purpose: TextPurpose, channel: Channel, language: &str) -> Option<&Arc<MessageText>> {
+        self.texts.get(&(channel, purpose.key(language)))
     }
 
     /// All texts that operators have set, by channel and language.

@@ -11,8 +11,8 @@ use strum::IntoEnumIterator;
 use crate::{
     command::Resealed,
     configured::{
-        AddressSourceId, CaptchaId, ClientId, ConfiguredKind, DirectoryId, GatewayId, ReplyRuleId, SigningKeyId,
-        TlsProfileId, UpstreamId,
+        AddressSourceId, AlertReceiverId, CaptchaId, ClientId, ConfiguredKind, DirectoryId, GatewayId, ReplyRuleId,
+        SigningKeyId, SyslogServerId, TlsProfileId, UpstreamId,
     },
     event::{AdminEvent, ClusterEvent, Event, MessageEvent, UserEvent},
     ids::{ApiTokenId, CodeId, JoinTokenId, Sealed, TokenId, UserId},
@@ -68,6 +68,12 @@ pub enum SealedPlace {
     /// An upstream's shared secret.
     #[n(61)]
     Upstream(#[n(0)] UpstreamId),
+    /// The URL and the signing secret of a webhook.
+    #[n(161)]
+    AlertReceiver(#[n(0)] AlertReceiverId),
+    /// The key of the client certificate for a syslog server.
+    #[n(162)]
+    SyslogServer(#[n(0)] SyslogServerId),
     /// The Tunnel-Passwords of a reply rule.
     #[n(40)]
     ReplyRule(#[n(0)] ReplyRuleId),
@@ -77,6 +83,15 @@ pub enum SealedPlace {
     /// A join token's secret.
     #[n(10)]
     JoinToken(#[n(0)] JoinTokenId),
+    /// The secret key for backups to S3.
+    #[n(165)]
+    S3Secret,
+    /// The private key of the uploaded HTTPS certificate.
+    #[n(166)]
+    HttpsKey,
+    /// The key of the external account for ACME.
+    #[n(167)]
+    AcmeKey,
 }
 
 impl State {
@@ -93,10 +108,18 @@ impl State {
             let of_kind = previous.filter(move |record| record.object().configured() == Some(kind));
             self.records(kind).chain(of_kind)
         });
-        let codes = self.memory.sent_codes.rows().iter();
+        let undone = self.pending().flat_map(|pending| pending.former.items());
+        let codes = self
+            .memory
+            .sent_codes
+            .rows()
+            .iter()
+            .chain(self.memory.advance_codes.rows().iter());
         let recent = self.memory.recent_passwords.rows().iter();
         (self.cluster.iter().map(|it| (Authority, &it.ca_key)))
             .chain(configured.flat_map(|record| record.sealed_values()))
+            .chain(undone.flat_map(|item| item.sealed_values()))
+            .chain(self.cluster_settings.sealed_values())
             .chain(self.api_tokens.values().map(|it| (ApiToken(it.id), &it.verifier)))
             .chain(self.join_tokens.values().map(|it| (JoinToken(it.id), &it.secret)))
             .chain(self.users.values().flat_map(|it| of_user(it)))
@@ -113,6 +136,10 @@ impl State {
                 held.clone_from(&new.sealed);
             }
         };
+        // Passwords and tokens are nearly all sealed values, and pending changes have none.
+        if !matches!(new.place, SealedPlace::Password(_) | SealedPlace::Token(_)) {
+            self.reseal_pending(swap);
+        }
         match new.place {
             SealedPlace::Authority => edit(self.cluster.as_mut(), |it| swap(&mut it.ca_key)),
             SealedPlace::Password(id) => self.with_user(id, |it| {
@@ -128,15 +155,12 @@ impl State {
                 }
             }
             SealedPlace::Token(id) => self.with_token(id, |it| swap(&mut it.secret)),
-            SealedPlace::SentCode(id, _) => edit(self.memory.sent_codes.find_mut(&id), |it| swap(&mut it.verifier)),
-            SealedPlace::Client(id) => {
-                self.with_secrets(id, swap);
-                self.reseal_pending(swap);
+            SealedPlace::SentCode(id, _) => {
+                edit(self.memory.sent_codes.find_mut(&id), |it| swap(&mut it.verifier));
+                edit(self.memory.advance_codes.find_mut(&id), |it| swap(&mut it.verifier));
             }
-            SealedPlace::Directory(id) => {
-                self.with_secrets(id, swap);
-                self.reseal_pending(swap);
-            }
+            SealedPlace::Client(id) => self.with_secrets(id, swap),
+            SealedPlace::Directory(id) => self.with_secrets(id, swap),
             SealedPlace::ReplyRule(id) => self.with_secrets(id, swap),
             SealedPlace::Gateway(id) => self.with_secrets(id, swap),
             SealedPlace::Captcha(id) => self.with_secrets(id, swap),
@@ -144,6 +168,11 @@ impl State {
             SealedPlace::SigningKey(id) => self.with_secrets(id, swap),
             SealedPlace::TlsProfile(id) => self.with_secrets(id, swap),
             SealedPlace::Upstream(id) => self.with_secrets(id, swap),
+            SealedPlace::AlertReceiver(id) => self.with_secrets(id, swap),
+            SealedPlace::SyslogServer(id) => self.with_secrets(id, swap),
+            SealedPlace::S3Secret | SealedPlace::HttpsKey | SealedPlace::AcmeKey => {
+                Arc::make_mut(&mut self.cluster_settings).with_secrets(swap);
+            }
             SealedPlace::ApiToken(id) => edit(self.api_tokens.get_mut(&id), |it| swap(&mut it.verifier)),
             SealedPlace::JoinToken(id) => edit(self.join_tokens.get_mut(&id), |it| swap(&mut it.secret)),
         }
@@ -155,6 +184,9 @@ impl State {
             edit(self.pending.get_mut(&id), |pending| match &mut pending.former {
                 PreviousObject::Client(client) => client.settings.secrets.iter_mut().for_each(&swap),
                 PreviousObject::Directory(directory) => swap(&mut directory.settings.adapter),
+                PreviousObject::Configuration(items) => {
+                    items.iter_mut().for_each(|item| item.with_secrets(&swap));
+                }
                 PreviousObject::Rule { .. }
                 | PreviousObject::Policy(_)
                 | PreviousObject::Application(_)
@@ -193,6 +225,7 @@ impl State {
             Event::User(UserEvent::WakeUpSet(_, secret)) => is_retired(secret),
             Event::Message(MessageEvent::CodeQueued { code, .. }) => is_retired(&code.verifier),
             Event::Saved(record) => record.as_any().sealed_values().iter().any(|(_, it)| is_retired(it)),
+            Event::Admin(AdminEvent::ClusterSettingsSet(all)) => all.sealed_values().any(|(_, it)| is_retired(it)),
             Event::Admin(AdminEvent::ApiTokenSaved(token)) => is_retired(&token.verifier),
             Event::Cluster(ClusterEvent::JoinTokenIssued { token, .. }) => is_retired(&token.secret),
             Event::Cluster(ClusterEvent::AuthorityAdministered { cluster, .. }) => is_retired(&cluster.ca_key),

@@ -7,6 +7,7 @@ use imbl::OrdMap;
 
 use crate::{
     audit::{Chain, Entry, Segment},
+    cluster_settings::ClusterSettings,
     command::{Evaluation, RestartTurn},
     configured::{ClientId, DirectoryId, Origin, Stores},
     ids::{ApiTokenId, DeviceId, Fingerprint, JoinTokenId, NodeId, PendingId, Revision, Stamp, TokenId, UserId},
@@ -14,7 +15,7 @@ use crate::{
     limits,
     outcome::Verdict,
     records::{
-        ApiToken, Appearance, Channel, Cluster, DefaultLanguage, JoinToken, MessageText, Node, Pending, Policy, Proof,
+        ApiToken, Appearance, Cluster, DefaultLanguage, JoinToken, MessageText, Node, Pending, Policy, Proof,
         Retention, Token, User, UserName,
     },
     state::{Memory, RememberedVerdict, State, TrustOffer, devices::Devices, expiring::Expiring, networks::Networks},
@@ -95,6 +96,10 @@ impl State {
         self.retention = retention;
     }
 
+    pub(crate) fn put_cluster_settings(&mut self, settings: Arc<ClusterSettings>) {
+        self.cluster_settings = settings;
+    }
+
     pub(crate) fn put_appearance(&mut self, appearance: Arc<Appearance>) {
         self.appearance = appearance;
     }
@@ -148,6 +153,7 @@ impl State {
             for token in &user.tokens {
                 self.tokens.remove(token);
                 self.memory.sent_codes.remove(token);
+                self.memory.advance_codes.remove(token);
             }
         }
     }
@@ -197,11 +203,12 @@ impl State {
     }
 
     pub(crate) fn put_text(&mut self, text: Arc<MessageText>) {
-        self.texts.insert((text.channel, text.language.clone()), text);
+        self.texts
+            .insert((text.channel, text.purpose.key(&text.language)), text);
     }
 
-    pub(crate) fn drop_text(&mut self, channel: Channel, language: &str) {
-        self.texts.remove(&(channel, language.into()));
+    pub(crate) fn drop_text(&mut self, text: &MessageText) {
+        self.texts.remove(&(text.channel, text.purpose.key(&text.language)));
     }
 
     pub(crate) fn put_default_language(&mut self, default: DefaultLanguage) {

@@ -32,9 +32,9 @@ use zeroize::Zeroizing;
 
 use self::account::SharedAccount;
 use self::order::{Order, OrderError};
-use self::peers::Peers;
+pub use self::peers::Peers;
 use crate::pair::Pair;
-use crate::settings::{Acme, Settings, host_names};
+use crate::settings::{Acme, Settings};
 use crate::store::CertificateStore;
 use crate::{Deps, limits, now_s};
 
@@ -52,11 +52,9 @@ pub fn file(settings: &Settings, acme: &Acme, ending: &str) -> PathBuf {
 
 /// The files with the certificates that are ordered for portals.
 pub fn portal_files(settings: &Settings, administrator: &Administrator) -> Vec<PathBuf> {
-    let hosts = portal_hosts(administrator, &host_names(&settings.names));
-    hosts
-        .iter()
-        .filter_map(|host| Some(file(settings, settings.acme.as_ref()?, &portal_ending(host))))
-        .collect()
+    let Some(acme) = &settings.acme else { return Vec::new() };
+    let hosts = portal_hosts(administrator, &acme.names);
+    Vec::from_iter(hosts.iter().map(|host| file(settings, acme, &portal_ending(host))))
 }
 
 fn portal_ending(host: &str) -> String {
@@ -70,22 +68,34 @@ fn portal_hosts(administrator: &Administrator, configured: &[String]) -> Vec<Str
     hosts.filter(|host| !configured.contains(host)).collect()
 }
 
-/// Shows the proofs of other nodes' orders, and keeps a certificate in the store if ACME is configured.
-pub fn start(settings: &Settings, deps: &Deps<'_>, store: &Arc<CertificateStore>, background: &mut JoinSet<()>) {
+/// Shows the proofs of other nodes' orders, even if this node does not use ACME.
+pub fn answer_peers(deps: &Deps<'_>, store: &Arc<CertificateStore>) -> Arc<Peers> {
     let peers = Arc::new(Peers::new(deps.raft.clone(), store.clone()));
     deps.answers.serve(Topic::Certificate, peers.clone());
+    peers
+}
+
+/// Keeps certificates in the store if ACME is configured.
+pub fn start(
+    settings: &Settings,
+    administrator: &Arc<Administrator>,
+    peers: Arc<Peers>,
+    store: &Arc<CertificateStore>,
+    background: &mut JoinSet<()>,
+) {
+    peers.forget_all_failures();
     let Some(acme) = &settings.acme else { return };
     let account_file = file(settings, acme, ACCOUNT);
     let account = Arc::new(SharedAccount::new(account_file, &acme.directory, peers.clone()));
     background.spawn(account.clone().share());
-    let configured = host_names(&settings.names);
+    let configured = acme.names.clone();
     let (settings, acme, store) = (settings.clone(), acme.clone(), store.clone());
     let renewal = move |portal: Option<String>| {
         let ending = portal.as_deref().map_or(CERTIFICATE.to_owned(), portal_ending);
         let renewal = Renewal {
             order: Order {
                 acme: acme.clone(),
-                names: portal.clone().map_or(host_names(&settings.names), |host| vec![host]),
+                names: portal.clone().map_or(acme.names.clone(), |host| vec![host]),
                 account: account.clone(),
             },
             file: file(&settings, &acme, &ending),
@@ -102,7 +112,7 @@ pub fn start(settings: &Settings, deps: &Deps<'_>, store: &Arc<CertificateStore>
         renewal
     };
     background.spawn(renewal(None).run());
-    background.spawn(follow_portals(deps.administrator.clone(), configured, renewal));
+    background.spawn(follow_portals(administrator.clone(), configured, renewal));
 }
 
 /// Each portal has a certificate of its own, so that a name that cannot be validated holds up no other.
@@ -190,6 +200,10 @@ impl Renewal {
         }
         let (directory, portal) = (&self.order.acme.directory, self.portal.as_deref());
         tracing::warn!(directory, portal, %error, retry_s, "cannot get a certificate by ACME");
+        self.store
+            .failures
+            .write()
+            .insert(self.portal.clone(), error.to_string());
     }
 
     fn offered_as(&self) -> String {
@@ -238,6 +252,7 @@ impl Renewal {
     fn serve(&self, pair: Pair, bundle: Bundle) {
         tracing::info!(certificate = %pair.leaf.message(), "HTTPS uses a certificate from ACME");
         self.store.ordered.write().insert(self.portal.clone(), pair);
+        self.store.failures.write().remove(&self.portal);
         self.peers.offer(&self.offered_as(), bundle);
     }
 }

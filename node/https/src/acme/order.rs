@@ -1,7 +1,6 @@
 //! One order, from the account to the certificate (RFC 8555 section 7.4).
 
 use std::fmt::Display;
-use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use data_encoding::BASE64URL_NOPAD;
@@ -9,7 +8,7 @@ use instant_acme::{
     Account, AuthorizationStatus, ChallengeType, ExternalAccountKey, Identifier, NewAccount, NewOrder, OrderStatus,
     RetryPolicy,
 };
-use quorate_outbound::{Authorities, NoSystemAuthorities, read_pem};
+use quorate_outbound::{Authorities, NoSystemAuthorities};
 use rcgen::{CertificateParams, DistinguishedName, KeyPair};
 use zeroize::Zeroizing;
 
@@ -32,7 +31,7 @@ pub struct Order {
 #[derive(Debug, thiserror::Error)]
 pub enum OrderError {
     #[error("{file} cannot be used: {why}")]
-    File { file: PathBuf, why: String },
+    File { file: String, why: String },
     #[error(transparent)]
     NoAuthorities(#[from] NoSystemAuthorities),
     #[error(transparent)]
@@ -59,7 +58,7 @@ impl OrderError {
 impl Order {
     pub fn client(&self) -> Result<Client, OrderError> {
         let authorities = match &self.acme.ca {
-            Some(ca) => Authorities::from_pem(&read_pem(ca).map_err(unusable(ca))?).map_err(unusable(ca))?,
+            Some(ca) => Authorities::from_pem(&ca.read().map_err(unusable(ca))?).map_err(unusable(ca))?,
             None => Authorities::system()?,
         };
         Ok(Client::new(authorities, self.acme.proxy.clone()))
@@ -102,7 +101,7 @@ impl Order {
             .create(&new, self.acme.directory.clone(), binding.as_ref())
             .await?;
         let kept = self.account.keep(&credentials).await;
-        kept.map_err(unusable(&self.account.file))?;
+        kept.map_err(unusable(self.account.file.display()))?;
         Ok(account)
     }
 }
@@ -148,16 +147,16 @@ async fn complaints(order: &mut instant_acme::Order) -> Result<String, OrderErro
 
 /// Authorities hand the key out in base64url, some with padding.
 fn binding_key(binding: &AccountBinding) -> Result<ExternalAccountKey, OrderError> {
-    let file = &binding.key_file;
-    let mut text = read_pem(file).map_err(unusable(file))?;
+    let file = &binding.key;
+    let mut text = file.read().map_err(unusable(file))?;
     text.retain(|byte| *byte != b'=' && !byte.is_ascii_whitespace());
     let key = Zeroizing::new(BASE64URL_NOPAD.decode(&text).map_err(unusable(file))?);
     Ok(ExternalAccountKey::new(binding.key_id.clone(), &key))
 }
 
-fn unusable<E: Display>(file: &Path) -> impl FnOnce(E) -> OrderError {
+fn unusable<E: Display>(file: impl Display) -> impl FnOnce(E) -> OrderError {
     move |why| OrderError::File {
-        file: file.to_owned(),
+        file: file.to_string(),
         why: why.to_string(),
     }
 }

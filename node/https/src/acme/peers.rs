@@ -102,6 +102,11 @@ impl Peers {
         self.backoffs.lock().remove(certificate);
     }
 
+    /// After a change of the settings, which may have fixed their cause.
+    pub fn forget_all_failures(&self) {
+        self.backoffs.lock().clear();
+    }
+
     /// Offers a certificate or an account to the others.
     pub fn offer(&self, name: &str, bundle: Bundle) {
         self.offered.lock().insert(name.to_owned(), bundle);

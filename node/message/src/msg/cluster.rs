@@ -13,6 +13,12 @@ messages! {
     needs_level(level) = "requires cluster level {level}";
     finalize_upgrade_first() = "finalize the upgrade first";
     no_successor() = "No other voter took over as leader in time.";
+    use_format_of(example) = "use this format: {example}";
+    is_not_valid_for(names) = "is not valid for {names}";
+    must_be_accepted() = "must be accepted before a certificate can be ordered";
+    acme_needs_host_name() = "ACME needs a host name, such as mfa.example.org";
+    backups_turned_off() = "Backups are turned off on this node.";
+    s3_access_key_rejected() = "the access key ID or its secret is wrong; check the backup schedule";
     backups_in_progress() = "Other backups are in progress.";
     restart_program_missing() = "its executable no longer exists";
     restart_configuration_invalid() = "its configuration file is invalid; run `quorate config check` on that node";

@@ -66,6 +66,16 @@ pub fn spraying(state: &State, now_ms: u64) -> Fact {
     }
 }
 
+/// Ends the outage that `previous` reported, if its gateway or directory was disabled, renamed or deleted since.
+pub fn if_gone(previous: Fact, current: &[Fact]) -> Option<Fact> {
+    let working = |fact| match fact {
+        Fact::Gateway { name, .. } => Fact::Gateway { name, down: None },
+        Fact::Directory { name, .. } => Fact::Directory { name, down: None },
+        other => other,
+    };
+    Some(working(previous)).filter(|ended| current.iter().all(|fact| working(fact.clone()) != *ended))
+}
+
 /// The facts in an audit record.
 pub fn of_record(state: &State, record: &AuditRecord) -> Vec<Fact> {
     let login = match &record.entry {
@@ -109,24 +119,32 @@ pub struct Certificates {
     files: Vec<(&'static str, PathBuf)>,
     /// Lists the files of portals, which come and go.
     of_portals: Option<Box<dyn Fn() -> Vec<PathBuf> + Send + Sync>>,
-    /// The one among `files` that ACME renews.
-    by_acme: Option<PathBuf>,
+    https: Option<Box<dyn Fn() -> HttpsFile + Send + Sync>>,
+    /// The expiry that was last reported for HTTPS.
+    https_ms: Option<u64>,
     read_ms: Option<u64>,
 }
+
+/// The file of the HTTPS certificate, and whether ACME renews it.
+type HttpsFile = Option<(PathBuf, bool)>;
 
 impl Certificates {
     pub fn new(files: Vec<(&'static str, PathBuf)>) -> Self {
         Certificates {
             files,
             of_portals: None,
-            by_acme: None,
+            https: None,
+            https_ms: None,
             read_ms: None,
         }
     }
 
-    /// Watches this one of its files only while its renewal is overdue.
-    pub fn with_acme(self, by_acme: Option<PathBuf>) -> Self {
-        Certificates { by_acme, ..self }
+    /// Also watches the HTTPS certificate; one from ACME only while its renewal is overdue.
+    pub fn with_https(self, file: impl Fn() -> HttpsFile + Send + Sync + 'static) -> Self {
+        Certificates {
+            https: Some(Box::new(file)),
+            ..self
+        }
     }
 
     /// Also watches whichever of these files from ACME is overdue and expires first.
@@ -137,17 +155,27 @@ impl Certificates {
         }
     }
 
-    /// When each of them expires; empty if they were read less than an hour ago.
+    /// Makes the next call of [`Self::facts`] report all certificates.
+    pub(super) fn forget(&mut self) {
+        self.read_ms = None;
+    }
+
+    /// When each of them expires; empty if they were read less than an hour ago and HTTPS is unchanged.
     pub fn facts(&mut self, now_ms: u64) -> Vec<Fact> {
         let is_recent = |read_ms: u64| now_ms.abs_diff(read_ms) < REREAD_INTERVAL_MS;
-        if self.read_ms.is_some_and(is_recent) {
+        let https_ms = self.https.as_ref().map(|file| https_expiry_ms(file(), now_ms));
+        if self.read_ms.is_some_and(is_recent) && https_ms == self.https_ms {
             return Vec::new();
         }
-        self.read_ms = Some(now_ms);
+        (self.read_ms, self.https_ms) = (Some(now_ms), https_ms);
+        let https = https_ms.map(|expires_ms| Fact::Certificate {
+            name: "HTTPS".to_owned(),
+            expires_ms,
+        });
         let fact = |(name, file): &(&str, PathBuf)| match expiry_ms(file) {
             Some(expires_ms) => Some(Fact::Certificate {
                 name: (*name).to_owned(),
-                expires_ms: match self.is_renewed_in_time(name, file, expires_ms, now_ms) {
+                expires_ms: match is_renewed_in_time(name, expires_ms, now_ms) {
                     true => u64::MAX,
                     false => expires_ms,
                 },
@@ -169,16 +197,23 @@ impl Certificates {
                 .min()
                 .unwrap_or(u64::MAX),
         });
-        self.files.iter().filter_map(fact).chain(of_portals).collect()
+        self.files
+            .iter()
+            .filter_map(fact)
+            .chain(https)
+            .chain(of_portals)
+            .collect()
     }
+}
 
-    /// A certificate that renews itself may always be close to its end. That is no news as long as it is renewed.
-    fn is_renewed_in_time(&self, name: &str, file: &Path, expires_ms: u64, now_ms: u64) -> bool {
-        match self.by_acme.as_deref() == Some(file) {
-            true => !is_overdue(file, now_ms),
-            false => name == OWN_PURPOSE && expires_ms >= now_ms + NODE_CERTIFICATE_OVERDUE_MS,
-        }
-    }
+/// A certificate that renews itself may always be close to its end. That is no news as long as it is renewed.
+fn is_renewed_in_time(name: &str, expires_ms: u64, now_ms: u64) -> bool {
+    name == OWN_PURPOSE && expires_ms >= now_ms + NODE_CERTIFICATE_OVERDUE_MS
+}
+
+fn https_expiry_ms(file: HttpsFile, now_ms: u64) -> u64 {
+    let watched = file.filter(|(file, is_from_acme)| !is_from_acme || is_overdue(file, now_ms));
+    watched.and_then(|(file, _)| expiry_ms(&file)).unwrap_or(u64::MAX)
 }
 
 /// The certificates of the keys that sign for SAML clients.
@@ -190,6 +225,10 @@ pub(super) struct SamlCertificates {
 }
 
 impl SamlCertificates {
+    pub(super) fn forget(&mut self) {
+        self.seen = Default::default();
+    }
+
     /// Empty if nothing has changed within the hour. A key that is no longer in use never expires, which ends its
     /// alert.
     pub(super) fn facts(&mut self, state: &State, now_ms: u64) -> Vec<Fact> {
@@ -282,8 +321,9 @@ vFXkKwIhAOlACRxpq6gwQ7fYf6GOKNgTXrvESF2O9wDWHWrPxDz2
         let folder = tempfile::tempdir().expect("a folder");
         let file = folder.path().join("acme.pem");
         std::fs::write(&file, certificate.expect("a certificate").der()).expect("writable");
-        let mut certificates = Certificates::new(vec![("HTTPS", file.clone())])
-            .with_acme(Some(file.clone()))
+        let https = Some((file.clone(), true));
+        let mut certificates = Certificates::new(Vec::new())
+            .with_https(move || https.clone())
             .with_portals(move || vec![file.clone()]);
         for (day, expires_ms) in [(27, u64::MAX), (29, u64::MAX), (30, 45 * DAY_MS)] {
             let expected = ["HTTPS", "a portal"].map(|name| Fact::Certificate {

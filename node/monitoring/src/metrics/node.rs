@@ -62,7 +62,7 @@ pub fn hashing(scrape: &mut Scrape, figures: &HashFigures) {
 pub fn certificates(scrape: &mut Scrape, process: &Process) {
     let help = "When this certificate of this node expires.";
     let expiry = scrape.gauges("quorate_certificate_expiry_timestamp_seconds", help, &["certificate"]);
-    for (purpose, file) in &process.certificates {
+    for (purpose, file) in &process.certificate_files() {
         if let Some(at_s) = expiry_ms(file).map(|ms| ms / 1_000) {
             expiry.with_label_values(&[purpose.into_str()]).set(at_s as f64);
         }
@@ -70,7 +70,7 @@ pub fn certificates(scrape: &mut Scrape, process: &Process) {
 }
 
 pub fn backups(scrape: &mut Scrape, schedule: &Schedule) {
-    let status = schedule.status();
+    let Some(status) = schedule.status() else { return };
     let (last_s, bytes) = (status.last_ms.unwrap_or(0) / 1_000, status.last_bytes.unwrap_or(0));
     let help = "Unix time of this node's newest verified backup; 0 if there is none.";
     scrape.gauge("quorate_backup_last_success_timestamp_seconds", help, last_s as f64);

@@ -23,7 +23,7 @@ enum Order {
 }
 
 impl Remote {
-    /// Applies the settings for syslog and alerts: all of them, or none.
+    /// Applies the settings that need no restart: all of them, or none.
     ///
     /// # Errors
     /// A file that they name is unusable, or no node is running.

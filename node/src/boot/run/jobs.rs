@@ -11,15 +11,19 @@ use quorate_app::nodes::Job;
 use quorate_app::{AuditKeeper, LevelKeeper, PendingKeeper, TimeKeeper, limits};
 use quorate_member::membership::{complete_removals, complete_replacements, keep_peers, take_part};
 use quorate_member::{SystemClock, key_store};
-use quorate_raft::Role;
+use quorate_raft::{Raft, Role};
 use quorate_replica::ArchiveMaintenance;
 use quorate_statistics::Follower;
 use tokio::runtime::Handle;
 use tokio::task::{AbortHandle, JoinSet};
 
 use super::UseCases;
+use crate::boot::merged::Merged;
 use crate::boot::stack::Stack;
 use crate::config::Config;
+
+/// How often the preferred sites are read. A hand-over to such a site waits ten times as long.
+const RANK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Starts them, and returns those whose health the console shows.
 pub(super) fn start(
@@ -38,6 +42,7 @@ pub(super) fn start(
         stack.data_dir.clone(),
         config.cluster.spare.then(|| stack.published.clone()),
     ));
+    background.spawn(follow_preferred_sites(stack.raft.clone(), stack.settings.clone()));
     background.spawn(keep_peers(stack.raft.clone(), stack.data_dir.clone()));
     let administrator = parts.administrator.clone();
     background.spawn(complete_replacements(stack.raft.clone(), administrator.clone()));
@@ -55,6 +60,7 @@ pub(super) fn start(
     let pending = PendingKeeper::new(replica.clone(), clock.clone(), node);
     jobs.push((Job::Undo, background.spawn(async move { pending.run().await })));
     background.spawn(parts.identity_provider.clone().run());
+    background.spawn(parts.administrator.bulk.clone().remind_on_schedule());
     background.spawn(parts.accounting.clone().run());
     background.spawn(parts.radius_accounting.clone().send_disconnects());
     let time = TimeKeeper::new(replica.clone(), parts.audit.clone(), clock, node, limits::TIME_PATIENCE);
@@ -94,6 +100,13 @@ pub(super) fn start(
         background.spawn(geo_file::follow(file.clone(), parts.administrator.clone()));
     }
     jobs
+}
+
+async fn follow_preferred_sites(raft: Raft, settings: Arc<Merged>) {
+    loop {
+        raft.set_rank(settings.now().rank());
+        tokio::time::sleep(RANK_INTERVAL).await;
+    }
 }
 
 /// Checks the statistics store in another process. It runs this same program, even if its file has been replaced.

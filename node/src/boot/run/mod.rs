@@ -69,6 +69,7 @@ pub async fn run(
     };
     ready(node.ready());
     let parts = Reloadable {
+        settings: &node.stack.settings,
         reporting: &mut node.reporting,
         alerting: &node.alerting,
     };
@@ -167,7 +168,7 @@ impl Node {
 
         let mut background = JoinSet::new();
         stack.certificates.keep(&stack.answers, &mut background).await;
-        let tls = tls(config, &parts, &stack, &mut background)?;
+        let tls = tls(&parts, &stack, &mut background)?;
         key_store::register(&metrics.registry, &parts.keys)?;
         let jobs = jobs::start(config, &parts, &stack, chores.handle(), &mut background);
         let statistics = jobs.iter().find(|(job, _)| *job == Job::Statistics);
@@ -175,7 +176,7 @@ impl Node {
         panics::register(&metrics.registry)?;
         former::register(&metrics.registry, stack.former.clone())?;
         let reporting = report(config, &parts, &stack)?;
-        let process = process(config, &parts, &stack, &reporting, jobs, restart.clone());
+        let process = process(&tls, &parts, &stack, &reporting, jobs, restart.clone());
         metrics.collect_from(process.clone(), stack.raft.clone(), parts.hashes.clone())?;
         let nodes = nodes(&parts, &stack, process.clone());
         stack.answers.report_with(nodes.clone());

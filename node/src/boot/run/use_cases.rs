@@ -23,6 +23,7 @@ use quorate_seal::KeyRing;
 use quorate_statistics::Statistics;
 use quorate_upstream::UpstreamClient;
 
+use crate::boot::merged::Sources;
 use crate::boot::stack::Stack;
 use crate::boot::{BootError, ports};
 use crate::config::Config;
@@ -48,7 +49,7 @@ pub(super) struct UseCases {
     pub(super) join_address: String,
     pub(super) statistics: Arc<Statistics>,
     pub(super) backups: Arc<Source>,
-    /// The scheduled backups of this node, if configured.
+    /// The scheduled backups of this node. A witness has none.
     pub(super) schedule: Option<Arc<Schedule>>,
     pub(super) drain: Arc<Drain>,
     pub(super) sync_failures: SyncFailures,
@@ -76,8 +77,8 @@ impl UseCases {
         let upstreams = Arc::new(UpstreamClient::new(replica.clone(), keys.clone(), counts));
         let authenticator = Arc::new(Authenticator::new(deps.clone()).with_upstreams(upstreams.clone()));
         let backups = Source::new(stack.published.clone(), keys.clone());
-        let settings = config.backup_settings().filter(|_| !is_witness(stack.data_dir.root()));
-        let schedule = settings.map(|settings| {
+        let schedule = (!is_witness(stack.data_dir.root())).then(|| {
+            let settings = stack.settings.live(Sources::backup);
             let (backups, administrator) = (backups.clone(), administrator.clone());
             Schedule::new(settings, backups, administrator, replica.clone())
         });

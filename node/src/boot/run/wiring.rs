@@ -11,7 +11,7 @@ use quorate_member::{SystemClock, identity};
 use quorate_monitoring::alerting;
 use quorate_monitoring::external::GatewayAttempts;
 use quorate_monitoring::metrics::Metrics;
-use quorate_monitoring::report::{Process, Restart};
+use quorate_monitoring::report::{HttpsCertificate, Process, Restart};
 use quorate_monitoring::syslog::{self, Reporting};
 use quorate_net::{AppLogins, RadiusServer};
 use quorate_raft::join::Token;
@@ -22,23 +22,23 @@ use zeroize::Zeroizing;
 use super::UseCases;
 use crate::boot::BootError;
 use crate::boot::listeners::Tls;
+use crate::boot::merged::Sources;
 use crate::boot::stack::Stack;
 use crate::config::Config;
 
 /// TLS with the configured certificates, which tasks in `background` keep up to date.
-pub(super) fn tls(
-    config: &Config,
-    parts: &UseCases,
-    stack: &Stack,
-    background: &mut JoinSet<()>,
-) -> Result<Tls, BootError> {
+pub(super) fn tls(parts: &UseCases, stack: &Stack, background: &mut JoinSet<()>) -> Result<Tls, BootError> {
     let deps = quorate_https::Deps {
         raft: &stack.raft,
         answers: &stack.answers,
         certificates: &stack.certificates,
         administrator: &parts.administrator,
     };
-    Tls::new(quorate_https::start(&config.https_settings(), &deps, background)?)
+    Tls::new(quorate_https::start(
+        stack.settings.live(Sources::https),
+        &deps,
+        background,
+    )?)
 }
 
 /// Sends the audit to the configured syslog servers.
@@ -48,6 +48,7 @@ pub(super) fn report(config: &Config, parts: &UseCases, stack: &Stack) -> Result
         replica: parts.replica.clone(),
         node: parts.node,
         name: config.node.name.clone(),
+        targets: stack.settings.live(Sources::syslog),
     };
     Ok(Reporting::start(&config.syslog, deps, stack.data_dir.root())?)
 }
@@ -60,19 +61,22 @@ pub(super) fn alert(
     process: Arc<Process>,
     background: &mut JoinSet<()>,
 ) -> Result<alerting::Alerting, BootError> {
-    let https = config.https_settings();
-    let mut certificates = identity::certificate_files(stack.data_dir.root()).to_vec();
-    certificates.extend(quorate_https::certificate_file(&https).map(|file| ("HTTPS", file)));
-    let (settings, administrator) = (https.clone(), parts.administrator.clone());
-    let of_portals = move || quorate_https::portal_files(&settings, &administrator);
+    let certificates = identity::certificate_files(stack.data_dir.root()).to_vec();
+    let reporter = process.clone();
+    let https = move || {
+        let https = (reporter.https)();
+        Some((https.file?, https.is_from_acme))
+    };
+    let (settings, administrator) = (stack.settings.clone(), parts.administrator.clone());
+    let of_portals = move || quorate_https::portal_files(&settings.now().https(), &administrator);
     let deps = alerting::Deps {
         name: config.node.name.clone(),
         process,
         raft: stack.raft.clone(),
         certificates: alerting::Certificates::new(certificates)
-            .with_acme(quorate_https::acme_file(&https))
+            .with_https(https)
             .with_portals(of_portals),
-        gateways: parts.gateways.clone(),
+        settings: stack.settings.live(Sources::alerts),
         former: stack.former.clone(),
     };
     Ok(alerting::start(config.alert_settings(), deps, background)?)
@@ -80,26 +84,37 @@ pub(super) fn alert(
 
 /// The parts from which this node's report, alerts and metrics are made.
 pub(super) fn process(
-    config: &Config,
+    tls: &Tls,
     parts: &UseCases,
     stack: &Stack,
     reporting: &Reporting,
     jobs: Vec<(Job, AbortHandle)>,
     restart: Restart,
 ) -> Arc<Process> {
+    let Sources { file, keys, .. } = stack.settings.now();
     Arc::new(Process {
         started_ms: SystemClock.now_ms(),
         restart,
         replica: parts.replica.clone(),
         logins: logins(parts),
+        authenticator: parts.authenticator.clone(),
+        upstreams: parts.realm_proxy.upstreams.clone(),
         audit: parts.audit.clone(),
         statistics: parts.statistics.clone(),
-        certificates: certificates(config, stack),
-        acme_file: quorate_https::acme_file(&config.https_settings()),
+        certificates: certificates(stack),
+        https: https_certificate(stack, tls),
+        settings: stack.settings.live(Sources::compared),
         backups: parts.schedule.clone(),
         jobs,
         sync_failures: parts.sync_failures.clone(),
         alerts: Arc::default(),
+        sinks: alerting::Sinks {
+            node: file.node.name.clone(),
+            gateways: parts.gateways.clone(),
+            replica: parts.replica.clone(),
+            keys,
+        },
+        onsets: Default::default(),
         syslog: reporting.servers(),
         outside: parts.outside.clone(),
         drain: parts.drain.clone(),
@@ -116,16 +131,26 @@ pub(super) fn nodes(parts: &UseCases, stack: &Stack, process: Arc<Process>) -> A
         peers: stack.replica.clone(),
         host: process,
         drain: parts.drain.clone(),
+        pages: Arc::default(),
     })
 }
 
 /// The files of the certificates whose expiry a node reports.
-fn certificates(config: &Config, stack: &Stack) -> Vec<(CertificateUse, PathBuf)> {
+fn certificates(stack: &Stack) -> Vec<(CertificateUse, PathBuf)> {
     let [(_, node), (_, authority)] = identity::certificate_files(stack.data_dir.root());
-    let mut certificates = vec![(CertificateUse::Node, node), (CertificateUse::Authority, authority)];
-    certificates
-        .extend(quorate_https::certificate_file(&config.https_settings()).map(|file| (CertificateUse::Https, file)));
-    certificates
+    vec![(CertificateUse::Node, node), (CertificateUse::Authority, authority)]
+}
+
+fn https_certificate(stack: &Stack, tls: &Tls) -> Box<dyn Fn() -> HttpsCertificate + Send + Sync> {
+    let (merged, store) = (stack.settings.clone(), tls.store.clone());
+    Box::new(move || {
+        let settings = merged.now().https();
+        HttpsCertificate {
+            file: quorate_https::certificate_file(&settings),
+            is_from_acme: settings.acme.is_some(),
+            report: store.report(&settings),
+        }
+    })
 }
 
 pub(super) fn logins(parts: &UseCases) -> AppLogins {
@@ -163,7 +188,7 @@ pub(super) fn web(
         write_join_token: Box::new(join_token_text),
         certifier: stack.certificates.clone(),
         write_backup: Box::new(move |to| source.write(to)),
-        backup_status: Box::new(move || schedule.as_ref().map(|schedule| schedule.status())),
+        backup_status: Box::new(move || schedule.as_ref()?.status()),
     };
     Ok(Web::new(deps)?)
 }
@@ -189,6 +214,8 @@ pub(super) fn console(
         api: web.inside(),
         nodes,
         presets: crate::boot::presets::all(),
+        directory_defaults: quorate_adapters::directories::defaults(),
+        gateway_defaults: quorate_delivery::Gateway::defaults(),
         setup,
         imports: crate::boot::imports::connect(stack),
         node: parts.node,

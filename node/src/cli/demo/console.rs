@@ -3,7 +3,9 @@
 use std::{net::SocketAddr, time::Duration};
 
 use data_encoding::BASE32_NOPAD;
-use quorate_api::{ChangeConsole, ConfiguredObject, Portal, PortalSettings, Role, endpoints};
+use quorate_api::{
+    ChangeBackupSchedule, ChangeConsole, ChangeHttps, ConfiguredObject, Portal, PortalSettings, Role, endpoints,
+};
 use quorate_cli::{
     api::Api,
     exit::{Done, Failure},
@@ -38,6 +40,7 @@ pub async fn link(api: &Api, plan: &Plan) -> Done<String> {
         content::person(api, plan, ADMINISTRATOR, "Demo Administrator", Some(Role::SuperAdmin)).await?;
         content::person(api, plan, GUEST, "Demo Guest", None).await?;
         use_a_code_twice(plan).await?;
+        set_cluster_settings(api).await?;
         urls.extend(plan.nodes.iter().map(|node| url("localhost", node.https)));
     }
     // Links lead to the first address.
@@ -52,6 +55,20 @@ pub async fn link(api: &Api, plan: &Plan) -> Done<String> {
     }
     let link = api.ask(endpoints::CREATE_SIGN_IN_LINK, &[ADMINISTRATOR]).await?;
     Ok(link.url.expose().to_owned())
+}
+
+/// With the default schedule, the first backup would wait ten minutes, and the dashboard would warn until then.
+async fn set_cluster_settings(api: &Api) -> Done {
+    let schedule = ChangeBackupSchedule {
+        keep: Some(2),
+        ..ChangeBackupSchedule::default()
+    };
+    api.tell(endpoints::CHANGE_BACKUP_SCHEDULE, &[], &schedule).await?;
+    let https = ChangeHttps {
+        names: Some(vec![PORTAL_HOST.to_owned()]),
+        certificate: None,
+    };
+    api.tell(endpoints::CHANGE_HTTPS, &[], &https).await.map(drop)
 }
 
 /// The address of the portal, which is created unless there is one.

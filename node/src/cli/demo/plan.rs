@@ -184,11 +184,6 @@ impl Home {
         config.node.name.clone_from(&node.name);
         config.node.site = "demo".to_owned();
         config.node.data_dir = self.data_dir(index);
-        // With the default settings, the first backup would wait ten minutes, and the dashboard would warn until then.
-        config.backup = Some(crate::config::Backup {
-            keep: 2,
-            ..crate::config::Backup::by_default(&config.node.data_dir)
-        });
         config.node.drain_wait_s = 0;
         config.radius.listen = vec![node.radius];
         config.https.listen = vec![node.https];

@@ -6,6 +6,7 @@ mod machine;
 mod members;
 mod network;
 mod plain_keys;
+mod settings;
 mod tls_profiles;
 mod weakest;
 
@@ -28,8 +29,8 @@ pub use self::finding::text;
 /// Check this machine and its node, and suggest fixes
 ///
 /// Checks file permissions, disk flush speed, the clock, ports, UDP buffers, DNS, the MTU between nodes, load
-/// balancers, the node and its cluster, address data, and whether a single factor is enough to log in anywhere. Does
-/// not change anything.
+/// balancers, the node and its cluster, differences between the nodes' settings, address data, and whether a single
+/// factor is enough to log in anywhere. Does not change anything.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples:
@@ -68,6 +69,7 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
                 Err(e) => findings.push(bad("cluster", e.message, "quorate status")),
             }
             buffer_bytes = receive_buffer_bytes(&api).await;
+            findings.extend(settings::check(&api).await);
             findings.push(weakest::check(&api).await);
             findings.extend(addresses::check(&api).await);
             findings.extend(tls_profiles::check(&api).await);

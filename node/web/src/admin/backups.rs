@@ -1,4 +1,4 @@
-//! Sends a backup to the caller while it is being written.
+//! Sends a new or a scheduled backup to the caller, and lists the scheduled ones.
 
 use std::io::{self, Write};
 use std::pin::Pin;
@@ -6,23 +6,57 @@ use std::task::{Context, Poll};
 
 use axum::body::{Body, Bytes};
 use futures_core::Stream;
-use quorate_api::{Binary, Nothing, ProblemKind};
-use quorate_message::msg;
+use quorate_api::{Binary, Nothing, ProblemKind, StoredBackups};
+use quorate_app::nodes::BackupStore;
+use quorate_message::{Message, msg};
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
 use crate::limits;
+use crate::site::Site;
 
 pub(crate) async fn take(call: Call<Nothing>) -> Answer<Binary> {
     let site = call.site.clone();
+    send(call, move |to| (site.write_backup)(to)).await
+}
+
+pub(crate) async fn list(call: Call<Nothing>) -> Answer<StoredBackups> {
+    Ok(Reply::plain(stored(&call.site).await?.1))
+}
+
+pub(crate) async fn download(call: Call<Nothing>) -> Answer<Binary> {
+    let (name, (store, stored)) = (call.name().to_owned(), stored(&call.site).await?);
+    // Only a listed name is opened, so that no other file can be read.
+    if !stored.backups.iter().any(|it| it.rsplit('/').next() == Some(&name)) {
+        return Err(Failure::not_found("backup", &name));
+    }
+    send(call, move |to| io::copy(&mut store.open(&name)?, to).map(drop)).await
+}
+
+async fn stored(site: &Site) -> Result<(Box<dyn BackupStore>, StoredBackups), Failure> {
+    let store = site.nodes.host.backup_store();
+    let store = store.ok_or_else(|| Failure::conflict(msg::backups_turned_off()))?;
+    let listed = tokio::task::spawn_blocking(move || (store.list(), store)).await;
+    let (backups, store) = listed.map_err(Failure::internal)?;
+    let place = store.to_string();
+    let backups = backups.map_err(|error| Failure::conflict(Message::verbatim(format!("{place}: {error}"))))?;
+    Ok((store, StoredBackups { place, backups }))
+}
+
+/// Sends a backup while it is being written.
+async fn send(
+    call: Call<Nothing>,
+    write: impl FnOnce(&mut dyn Write) -> io::Result<()> + Send + 'static,
+) -> Answer<Binary> {
+    let site = &call.site;
     let turn = site.backup_turns.clone().try_acquire_owned();
     let turn = turn.map_err(|_| Failure::new(ProblemKind::Overloaded).detail(msg::backups_in_progress()))?;
     site.administrator.cluster.permit_backup(Some(call.actor)).await?;
     let (to, from) = channel(limits::BACKUP_CHUNKS);
     tokio::task::spawn_blocking(move || {
         let mut pieces = ChunkWriter(to);
-        if let Err(error) = (site.write_backup)(&mut pieces) {
+        if let Err(error) = write(&mut pieces) {
             tracing::warn!(%error, "a backup was aborted");
             // The response has already started; aborting it is the only way to report the error.
             let _ = pieces.0.blocking_send(Err(error));

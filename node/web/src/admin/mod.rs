@@ -7,6 +7,8 @@ pub(crate) mod audit;
 pub(crate) mod authority;
 pub(crate) mod backups;
 pub(crate) mod cluster;
+pub(crate) mod cluster_settings;
+pub(crate) mod configuration;
 pub(crate) mod configured;
 pub(crate) mod console;
 mod device_problems;

@@ -1,6 +1,7 @@
 //! Settings that exist once per cluster: the policy, message templates, appearance and audit retention.
 
 mod appearance;
+mod cluster;
 mod policy;
 mod retention;
 mod texts;
@@ -9,6 +10,7 @@ mod texts_tests;
 
 use std::sync::Arc;
 
+pub use self::cluster::syntax as setting_syntax;
 pub use self::texts::TextInUse;
 use super::{ChangeOptions, Submitter};
 use crate::ports::{Deps, Notifier};

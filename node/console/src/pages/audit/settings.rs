@@ -15,6 +15,7 @@ pub(super) fn name(visit: &Visit, object: Object, setting: &str) -> Text {
     known(setting)
         .or_else(in_form)
         .or_else(of_protocol)
+        .or_else(|| crate::pages::node_settings::label(setting))
         .unwrap_or_else(by_words)
 }
 
@@ -57,7 +58,7 @@ fn known(label: &str) -> Option<Text> {
         "client_secret" => t("Client secret"),
         "protocol" => t("Protocol"),
         "tunnel_password" => "Tunnel-Password".text(),
-        "url_host" => t("Download server"),
+        "url_host" => t("Server"),
         "trip.countries" => t("Countries of the trip"),
         "trip.from_ms" => t("Start of the trip"),
         "trip.until_ms" => t("End of the trip"),
@@ -68,6 +69,8 @@ fn known(label: &str) -> Option<Text> {
         "address_wait_ms" => t("Waiting period for changed addresses"),
         "default_country" => t("Default country code"),
         "address_wait_until_ms" => t("New address usable from"),
+        "reminders" => t("Reminders per invitation"),
+        "reminder_days" => t("Days between reminders"),
         "had_factor" => t("Has had a factor"),
         "password_enrolment" => t("Allow enrolling a first factor with only a password"),
         "allowed" => t("Allowed"),
@@ -118,6 +121,7 @@ fn known(label: &str) -> Option<Text> {
         "max_code_failures" => t("Wrong codes before lockout"),
         "may_trust" | "trust" => t("Can trust a browser"),
         "mfa" | "mfa_required" => t("Requires two factors"),
+        "passphrase_chars" => t("Passphrase length"),
         "min_chars" => t("Minimum length"),
         "mobile" => t("Mobile number"),
         "must_change_password" => t("Must change password"),
@@ -155,6 +159,10 @@ fn known(label: &str) -> Option<Text> {
         "secret" => t("Shared secret"),
         "sends_per_prefix" => t("Daily messages per number prefix"),
         "sends_per_user" => t("Daily messages per user"),
+        "advance_code_ms" => t("Lifetime of codes sent in advance"),
+        "alert_administrators" => t("Emails to administrators"),
+        "notify_users" => t("Email users about password resets and changed factors"),
+        "helpdesk_contact" => t("Helpdesk contact"),
         "sent_code_ms" => t("Lifetime of sent codes"),
         "special" => t("Require a special character"),
         "state" => t("Status"),

@@ -1,5 +1,7 @@
 //! Backups: those that the nodes take by their schedules, and one to download.
 
+pub(super) mod schedule;
+
 use quorate_app::nodes::{Backups, Survey};
 use quorate_app::{AuditFilter, Member};
 use quorate_ui::protect;
@@ -7,13 +9,16 @@ use quorate_ui::protect;
 use crate::limits;
 use crate::pages::audit::{self, Events};
 use crate::pages::cluster::words;
+use crate::pages::node_settings::overridden_in;
 use crate::prelude::*;
 
-const EXAMPLE: &str = "[backup]\nenabled = true";
+const PATH: &str = "/backups";
 
 pub(super) fn routes(routes: Routes) -> Routes {
-    let routes = routes.page("/backups", Permission::ReadCluster, show);
-    routes.reveal("/backups/download", Permission::TakeBackups, download)
+    routes
+        .page(PATH, Permission::ReadCluster, schedule::show)
+        .dangerous(PATH, Permission::ManageCluster, schedule::save)
+        .reveal("/backups/download", Permission::TakeBackups, download)
 }
 
 /// The number of rows of `?due=1`.
@@ -21,36 +26,35 @@ pub(super) fn due(survey: &Survey, now_ms: u64) -> usize {
     rows(survey, now_ms, true).len()
 }
 
-async fn show(visit: Visit) -> Outcome {
+async fn page(visit: &Visit, form: Form) -> Outcome {
     let survey = visit.survey().await?;
     let taken = AuditFilter {
         kind: Some("backup_taken".to_owned()),
         ..AuditFilter::default()
     };
-    let taken = audit::recent(&visit, taken, limits::LAST_EVENTS).await?;
+    let taken = audit::recent(visit, taken, limits::LAST_EVENTS).await?;
     let only_due = visit.query.has("due");
     let columns = [t("Node"), t("Status"), t("Last backup"), t("Schedule")];
     let table = Table::new(columns, rows(&survey, visit.reader.now_ms, only_due));
-    let how = t("To schedule backups, add this to the configuration of one or two nodes and restart them");
     let title = match only_due {
         true => t("Backups that need attention"),
         false => t("Scheduled backups"),
     };
-    let all = Link::new(t("Show all"), "/backups").class("button small");
+    let all = Link::new(t("Show all"), PATH).class("button small");
     let scheduled = Card::new(title)
         .action(all.only_if(only_due))
-        .part(table.or(t("All scheduled backups are up to date.")))
-        .part(Shown::new(how, EXAMPLE).only_if(schedules(&survey).is_empty()));
+        .part(table.or(t("All scheduled backups are up to date.")));
     let history = Card::new(t("Recent events"))
         .lead(t("A backup is recorded when it starts, even if it fails later."))
-        .part(Html::of(Events::new(&visit, &taken)));
+        .part(Html::of(Events::new(visit, &taken)));
     let download = Action::new(t("Download a backup"), "/backups/download").class("primary");
     let lead = t("Backups can be decrypted only with the application key. Store the key separately.");
     let page = Page::new(t("Backups"))
         .lead(lead)
         .action(download.only_if(visit.may(Permission::TakeBackups)))
         .part(words::unreported(&survey))
-        .part(scheduled);
+        .part(scheduled)
+        .part(form.part(overridden_in(&survey, &["backup"])).only_if(!only_due));
     visit.show(page.part(history.only_if(!only_due && !taken.is_empty())))
 }
 

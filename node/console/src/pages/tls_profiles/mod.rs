@@ -69,7 +69,9 @@ fn fields(_: &Visit, profile: Option<&TlsProfile>) -> Vec<Field> {
 fn upload_fields() -> Vec<Field> {
     vec![
         file_chooser("certificate_pem", t("Certificate"), "CERTIFICATE"),
-        Field::area("certificate_pem", t("Certificate")).example("-----BEGIN CERTIFICATE-----"),
+        Field::area("certificate_pem", t("Certificate"))
+            .not_copied()
+            .example("-----BEGIN CERTIFICATE-----"),
         file_chooser("key_pem", t("Private key"), "PRIVATE KEY"),
         Field::area("key_pem", t("Private key")),
     ]
@@ -106,7 +108,7 @@ struct FileChooser {
     pem_label: &'static str,
 }
 
-fn file_chooser(field: &'static str, label: Text, pem_label: &'static str) -> Field {
+pub(super) fn file_chooser(field: &'static str, label: Text, pem_label: &'static str) -> Field {
     Field::part(Html::of(FileChooser {
         field,
         label,

@@ -1,0 +1,150 @@
+//! The settings that all nodes share: they apply without a restart, files override them, and differences are reported.
+
+use std::{fs, net::Ipv4Addr};
+
+use anyhow::{Context, Result, ensure};
+use cluster_tests::Expect;
+use cluster_tests::cluster::audit_of;
+use cluster_tests::limits::{READY, VOTER};
+use cluster_tests::minio::{KEY_ID, Minio, REGION, SECRET};
+use cluster_tests::released::V0_2;
+use cluster_tests::{Environment, Node, process, wait, with_cluster, with_cluster_on};
+use rustix::process::Signal;
+use serde_json::json;
+
+use crate::backup_schedule::listed;
+
+#[test]
+fn nodes_follow_the_cluster_unless_their_files_differ() {
+    with_cluster(2, |cluster| {
+        cluster.nodes[0]
+            .cli("settings compare")?
+            .must_have(["All nodes use the same settings."])?;
+        let [shared, own, secret] = ["shared", "own", "hook.secret"].map(|name| cluster.folder().join(name));
+        fs::write(&secret, "a secret that signs the alerts of n3")?;
+        let (token, host) = (cluster.join_token(0)?, cluster.nodes[0].cluster.to_string());
+        let mut third = cluster.prepare(Ipv4Addr::LOCALHOST.into(), None)?;
+        let receiver = std::net::TcpListener::bind("127.0.0.1:0")?;
+        let receiver = receiver.local_addr()?;
+        let file = format!(
+            "[backup]\ndirectory = {own:?}\n[web_push]\nservices = []\n[[alert]]\nrule = 'backup_failed'\n\
+             [[webhook]]\nurl = 'https://{receiver}/hidden-path'\nsecret_file = {secret:?}\n[[mail]]\nto = 'a@b.test'\n\
+             [[syslog]]\naddress = '{receiver}'\ntransport = 'tcp'\n[cluster]\nclock_tolerance_ms = 4000"
+        );
+        third.site = Some("izmir".to_owned());
+        third.write_config_with("[cluster]", &file)?;
+        third.quorate(&["join", &host, "--token", &token])?;
+        third.start_and_wait()?;
+        cluster.nodes.push(third);
+        let (first, third) = (&cluster.nodes[0], &cluster.nodes[2]);
+        first.cli("settings sites --prefer izmir")?;
+
+        let change = ["settings", "backup", "--directory", shared.to_str().context("path")?];
+        first.exits_with(0, &change, "overrides backup on n3")?;
+        until_stored(first, 2)?;
+        ensure!(until_stored(third, 1)?[0].contains("/own/"));
+        let found = doctor(first)?;
+        found.must_have(["cluster.clock_tolerance_ms is 5000 on n1, n2; 4000 on n3"])?;
+        for name in ["backup", "web_push", "alert", "webhook", "mail", "syslog"] {
+            found.must_have([&*format!("{name} differs from the cluster's on n3")])?;
+        }
+        let compared = first.cli("settings compare --json")?;
+        ensure!(
+            !compared.contains("hidden-path") && !compared.contains("signs"),
+            "{compared}"
+        );
+
+        third.write_config()?;
+        process::signal(third.pid()?, Signal::HUP)?;
+        until_stored(first, 3)?;
+        ensure!(!doctor(first)?.contains("differs"));
+        first.cli("settings backup --disable")?;
+        ensure!(first.status()?["backup"].is_null());
+
+        wait::until_true("the preferred site to lead", VOTER, || Ok(cluster.leader()? == 2))?;
+        cluster.nodes[1].kill()?;
+        doctor(&cluster.nodes[0])?.must_have(["unknown on n2"])
+    });
+}
+
+#[test]
+fn the_secret_for_s3_is_sealed_survives_a_rotation_and_stays_with_its_server() {
+    let Some(program) = cluster_tests::optional::minio() else {
+        return;
+    };
+    with_cluster(1, |cluster| {
+        let (minio, node) = (Minio::with_bucket(&program, "backups")?, &cluster.nodes[0]);
+        let (file, port) = (cluster.folder().join("s3.secret"), minio.address.port());
+        let change = format!(
+            "settings backup --s3-bucket backups/mfa --s3-endpoint http://{} --s3-region {REGION} \
+             --s3-key-id {KEY_ID} --s3-secret-file {}",
+            minio.address,
+            file.display()
+        );
+        fs::write(&file, "a wrong secret")?;
+        node.cli(&change)?;
+        node.wait_for_log("its secret is wrong")?;
+        fs::write(&file, format!("{SECRET}\r\n"))?;
+        node.cli(&change)?;
+        node.quorate(&["backup", "verify", &until_stored(node, 1)?[0]])?;
+        ensure!(node.api().status("POST", "/api/v1/backups/other.backup/download")? == 404);
+
+        node.cli("key rotate --grace 0")?;
+        wait::until_true("the rotation to end", VOTER, || {
+            Ok(node.metric("quorate_key_id")? == 2.0 && node.metric("quorate_key_rotating")? == 0.0)
+        })?;
+        let shown = node.cli("settings backup --s3-bucket s3://backups/moved --json")?;
+        ensure!(until_stored(node, 1)?[0].starts_with("s3://backups/moved/"));
+        let audit = serde_json::to_string(&audit_of(&node.api(), "")?)?;
+        audit.must_have(["backup.storage.s3.secret"])?;
+        ensure!(
+            ![shown, audit, node.cli("settings compare --json")?]
+                .concat()
+                .contains(SECRET)
+        );
+
+        let moved = node.try_quorate(&[
+            "settings",
+            "backup",
+            "--s3-endpoint",
+            &format!("http://localhost:{port}"),
+        ])?;
+        process::words(&moved).must_have(["secret", "is required"])?;
+        let wrong = json!({"keep": 0, "storage": {"directory": {"path": "backups"}}});
+        let answer = node.api().ask("PATCH", "/api/v1/backup-schedule", Some(&wrong))?;
+        ensure!(
+            answer.invalid_fields() == ["storage.directory.path", "keep"],
+            "{answer}"
+        );
+        Ok(())
+    });
+}
+
+#[test]
+fn a_node_of_an_earlier_release_is_unknown_and_receives_no_settings() {
+    let Some(program) = V0_2.program() else { return };
+    let ground = Environment {
+        program: Some(program),
+        ..Environment::default()
+    };
+    with_cluster_on(ground, 2, |cluster| {
+        let node = &mut cluster.nodes[1];
+        node.stop()?;
+        node.program = None;
+        node.start_and_wait()?;
+        doctor(node)?.must_have(["unknown on n1"])?;
+        process::words(&node.try_quorate(&["settings", "backup", "--keep", "3"])?).must_have(["quorate upgrade"])
+    });
+}
+
+fn until_stored(node: &Node, count: usize) -> Result<Vec<String>> {
+    wait::for_command("the backups", READY, || {
+        let found = listed(node)?;
+        ensure!(found.len() == count, "{found:?}");
+        Ok(found)
+    })
+}
+
+fn doctor(node: &Node) -> Result<String> {
+    Ok(process::text(&node.try_quorate(&["doctor", "--json"])?))
+}
