@@ -2,6 +2,7 @@
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{Expect, users::APPLICATION};
+use quorate_gateways::ClosedPort;
 use serde_json::{Value, json};
 
 use crate::harness::{Scenario, Stage};
@@ -13,7 +14,12 @@ pub const SCENARIOS: &[Scenario] = &[
     ("forms: the node dies in the middle", node_dies),
     ("forms: kept while there is no quorum", no_quorum),
     ("forms: other sites can neither send nor frame them", other_sites),
-    ("forms: saving keeps every setting", saving_keeps_everything),
+    (
+        "forms: saving and duplicating keep every setting",
+        saving_keeps_everything,
+    ),
+    ("forms: a duplicated client has its own secret", duplicated_client),
+    ("forms: every form states its defaults", defaults),
     ("forms: a preview changes nothing", preview),
     ("forms: a preset fills in what was left untouched", preset),
 ];
@@ -250,7 +256,92 @@ fn saving_keeps_everything(stage: &mut Stage) -> Result<()> {
         );
         ensure!(before == after, "{page}\nwas {before}\n is {after}");
     }
+    pages
+        .iter()
+        .try_for_each(|page| duplicate(stage, page).with_context(|| page.clone()))
+}
+
+/// Without its secrets or with the same address, a copy is not always valid. Its form must still have every setting.
+fn duplicate(stage: &Stage, page: &str) -> Result<()> {
+    const DIFFERENT: &str = "active_from_ms aliases certificate_pem confirm_within_ms name position";
+    let body = "const form = [...document.querySelectorAll('.form')].at(-1);
+        const isShown = (name) => !form.querySelector(`[type=hidden][name='${name}']`) && !name.endsWith('-unit');
+        return [...new FormData(form)].filter(([name, value]) => value.length && isShown(name))";
+    let settings = || -> Result<Vec<(String, String)>> { Ok(serde_json::from_value(stage.script(body, json!([]))?)?) };
+    stage.open(page)?;
+    let mut lost = settings()?;
+    stage.click("Duplicate")?;
+    stage.see("This is a copy of")?;
+    let copied = settings()?;
+    lost.retain(|it| !copied.contains(it) && !DIFFERENT.split(' ').any(|name| name == it.0));
+    ensure!(lost.is_empty(), "the copy lacks {lost:?}");
+    ensure!(
+        stage.texts("[type=password]:not([value=''])")?.is_empty(),
+        "a secret was copied"
+    );
     Ok(())
+}
+
+fn duplicated_client(stage: &mut Stage) -> Result<()> {
+    let settings = json!({
+        "name": "quay", "networks": ["192.0.2.53"], "application": APPLICATION, "secret": "the-secret-of-the-quay-firewall",
+        "required_groups": ["dockers"], "radius": {"preset": "fortigate", "group_attribute": "", "methods": ["eap_gtc", "pap"]},
+    });
+    stage.api()?.post("/api/v1/clients", &settings)?;
+    let mut original = stored(stage, "/clients/quay")?;
+    stage.open_as("admin", "/clients/quay")?;
+    stage.click("Duplicate")?;
+    stage.inspect("client-duplicate")?;
+    stage.fill("Addresses", "not an address")?;
+    stage.click("Add")?;
+    stage.fill("Addresses", "192.0.2.54")?;
+    stage.click("Add")?;
+    stage.see("Shared secret (shown only once)")?;
+    ensure!(!stage.html()?.contains("the-secret-of"));
+    let mut copy = stored(stage, "/clients/quay-2")?;
+    for own in ["id", "name", "networks", "revision", "device_setup"] {
+        (original[own], copy[own]) = (Value::Null, Value::Null);
+    }
+    ensure!(original == copy, "{original}\n{copy}");
+    Ok(())
+}
+
+fn defaults(stage: &mut Stage) -> Result<()> {
+    stage.sign_in("super_admin")?;
+    let script = [
+        include_str!("tour.js"),
+        include_str!("defaults.js"),
+        "return unstatedDefaults()",
+    ]
+    .concat();
+    let (forms, unstated): (usize, Vec<String>) = serde_json::from_value(stage.script(&script, json!([]))?)?;
+    ensure!(
+        forms > 30 && unstated.is_empty(),
+        "{forms} forms; no default: {unstated:#?}"
+    );
+
+    // The stated defaults are those that the API applies.
+    let unused = ClosedPort::new();
+    let minimal = include_str!("defaults.json").replace("SERVER", &format!("127.0.0.1:{}", unused.number()));
+    let minimal: Vec<(String, Value)> = serde_json::from_str(&minimal)?;
+    for (kind, mut settings) in minimal.clone() {
+        settings["name"] = "plain".into();
+        stage.api()?.post(&format!("/api/v1/{kind}"), &settings)?;
+        stage.open(&format!("/{kind}/plain"))?;
+        let changed = "return [...document.querySelectorAll('.default.changed')].map((it) => it.parentElement.id)";
+        let changed = stage.script(changed, json!([]))?;
+        ensure!(changed == json!([]), "{kind}: {changed}");
+    }
+    stage.open("/captchas/plain")?;
+    stage.fill("Difficulty", "1234")?;
+    stage.click("Save")?;
+    ensure!(stage.texts(".field:has(.default.changed) > label")? == ["Difficulty"]);
+    for (kind, _) in minimal.iter().rev() {
+        stage.api()?.ask("DELETE", &format!("/api/v1/{kind}/plain"), None)?;
+    }
+    stage.open("/policy")?;
+    stage.see("Default: 15 minutes")?;
+    stage.inspect("policy")
 }
 
 fn preview(stage: &mut Stage) -> Result<()> {

@@ -21,7 +21,9 @@ mod key;
 mod lists;
 mod machines;
 mod operations;
+mod overviews;
 mod passkeys;
+mod pickers;
 mod portal;
 mod radius_sessions;
 mod risk_thresholds;
@@ -44,6 +46,7 @@ fn scenarios() {
         audit::SCENARIOS,
         helpdesk::SCENARIOS,
         user::SCENARIOS,
+        pickers::SCENARIOS,
         forms::SCENARIOS,
         settings::SCENARIOS,
         passkeys::SCENARIOS,
@@ -58,6 +61,7 @@ fn scenarios() {
         lists::SCENARIOS,
         address_sources::SCENARIOS,
         tls_profiles::SCENARIOS,
+        overviews::SCENARIOS,
         weakest::SCENARIOS,
         enrolment::SCENARIOS,
         machines::SCENARIOS,

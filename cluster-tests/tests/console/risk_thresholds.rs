@@ -76,12 +76,12 @@ fn create(stage: &Stage) -> Result<()> {
     api.post("/api/v1/rules", &rule)?;
     stage.cluster.converged()?;
     stage.open("/applications/handbook")?;
+    stage.click("Risk analysis")?;
     stage.choose("Risk policy", "everyday")?;
     stage.click("Save")?;
     stage.see("No login is stepped up.")?;
-    stage.click("Risk analysis: First factor")?;
-    stage.click("Factors for step-ups only")?;
-    stage.click_in("Step-up factor 1", "Any code")?;
+    stage.click("Risk analysis: Step 1")?;
+    stage.pick("Step-up factor 1", "any", "Any code")?;
     stage.click("Save")?;
     stage.gone("No login is stepped up.")?;
     stage.cluster.converged()?;

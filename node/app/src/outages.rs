@@ -17,8 +17,8 @@ use zeroize::Zeroizing;
 use crate::fields::FieldError;
 use crate::limits;
 use crate::ports::{
-    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, NotChanged,
-    People, Person,
+    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, FoundGroups,
+    GroupQuery, NotChanged, People, Person,
 };
 
 /// A report about a directory.
@@ -207,6 +207,10 @@ impl Directories for WatchedDirectories {
     ) -> Result<Claim, DirectoryRefused> {
         let answer = self.directories.identify(directory, name, address, deadline).await;
         self.noted(directory, answer)
+    }
+
+    async fn search_groups(&self, directory: &Directory, query: &GroupQuery, deadline: Instant) -> Option<FoundGroups> {
+        self.directories.search_groups(directory, query, deadline).await
     }
 
     fn groups_max_age(&self, directory: &Directory) -> Option<Duration> {

@@ -17,6 +17,8 @@ mod api;
 mod csv;
 mod federation;
 mod frame;
+mod groups;
+mod languages;
 mod limits;
 mod machines;
 mod objects;
@@ -48,6 +50,10 @@ pub struct Console {
     pub imports: Arc<Imports>,
     pub nodes: Arc<Nodes>,
     pub presets: Vec<Preset>,
+    /// What the adapter uses where the `settings` of a directory leave something out.
+    pub directory_defaults: serde_json::Value,
+    /// The same for a message gateway.
+    pub gateway_defaults: serde_json::Value,
     /// This node.
     pub node: NodeId,
 }

@@ -99,6 +99,16 @@ pub trait Directories: Send + Sync + 'static {
         deadline: Instant,
     ) -> Result<Claim, DirectoryRefused>;
 
+    /// Searches for groups, whether or not they have members. `None` if the directory cannot be asked.
+    async fn search_groups(
+        &self,
+        _directory: &Directory,
+        _query: &GroupQuery,
+        _deadline: Instant,
+    ) -> Option<FoundGroups> {
+        None
+    }
+
     /// How long after it was read a user's list of groups may be used; `None` if groups are not read.
     fn groups_max_age(&self, directory: &Directory) -> Option<Duration>;
 
@@ -118,6 +128,26 @@ pub trait Directories: Send + Sync + 'static {
 
     /// The status of a directory's controllers, as seen by this node.
     fn standing(&self, directory: &Directory) -> DirectoryStatus;
+
+    /// Finds out whether failed controllers work again.
+    async fn recheck(&self, _directory: &Directory) {}
+}
+
+/// Which groups to search for.
+#[derive(Debug, Clone)]
+pub enum GroupQuery {
+    /// Those whose name contains this text.
+    Containing(String),
+    /// Those with one of these names or distinguished names.
+    Named(Vec<String>),
+}
+
+/// The answer to a [`GroupQuery`].
+#[derive(Debug)]
+pub struct FoundGroups {
+    pub groups: Vec<ListedGroup>,
+    /// Whether further groups match.
+    pub is_cut: bool,
 }
 
 /// Who has chosen a new password.

@@ -24,14 +24,14 @@ pub use audit::{ArchiveStatus, AuditArchive, HeadSigner, Order};
 pub use deps::Deps;
 pub(crate) use deps::aad;
 pub use directory::{
-    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, ListedGroup,
-    NoDirectories, NotChanged, People, Person,
+    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, FoundGroups,
+    GroupQuery, ListedGroup, NoDirectories, NotChanged, People, Person,
 };
 pub use notifier::{
-    CustomTemplates, Delivery, GatewayRequest, GatewayStanding, Message, NewPlace, NoGateways, Notifier, Preview,
-    Reach, ReadGateway, SendReason, ShownGateway, WrittenText,
+    AccountChange, CustomTemplates, Delivery, GatewayRequest, GatewayStanding, Message, NewPlace, NoGateways, Notifier,
+    Preview, Reach, ReadGateway, SendReason, ShownGateway, WrittenText,
 };
-pub use statistics::{LoginCount, LoginStatistics, StatisticsStatus};
+pub use statistics::{ActiveUsers, LoginCount, LoginStatistics, StatisticsStatus};
 pub use status::{ClockStatus, ClusterStatus, DiskStatus, Member, MemberKind, ProposalCounts, Role};
 pub use upstream::{UpstreamPassword, UpstreamReply, UpstreamRequest, Upstreams};
 pub use web_push::{PushOutcome, Subscription, WebPush};

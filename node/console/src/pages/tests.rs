@@ -16,6 +16,9 @@ use crate::prelude::Text;
 const FORMS: &[(&str, &str, &str)] = &[
     ("access", "ChangeRole CreateApiToken", "RoleRule ApiToken"),
     ("address_sources", "AddressSourceSettings", "AddressSource"),
+    ("alerts/receivers", "AlertReceiverSettings", "AlertReceiver"),
+    ("alerts/rules", "AlertRuleSettings", "AlertRule"),
+    ("alerts/syslog", "SyslogServerSettings", "SyslogServer"),
     ("applications", "ApplicationSettings", "Application"),
     ("audit", "SetRetention", "Retention"),
     ("captchas", "CaptchaSettings ChangeConsole", "Captcha ConsoleSettings"),
@@ -59,7 +62,7 @@ const FORMS: &[(&str, &str, &str)] = &[
 const SHORTHANDS: &str = "code generated kinds limit message profile written";
 
 /// Fields that a handler takes out of its form and does not send under this name.
-const NOT_SENT: &str = "expected_head file lacking owner protocol risk_switch step_up value";
+const NOT_SENT: &str = "expected_head file lacking owner preset protocol risk_switch step_up value";
 
 /// Fields that the API accepts but does not show.
 const NOT_SHOWN: &str = "account_password code codes keep_current key_pem mail mobile password pin \
@@ -144,7 +147,8 @@ fn field_paths(source: &str) -> impl Iterator<Item = &str> {
         let argument = source[at + 1..].trim_start().trim_start_matches("&format!(");
         let (path, after) = argument.strip_prefix('"')?.split_once('"')?;
         let before = source[..at].trim_end_matches(is_in_name);
-        let is_field = before.ends_with("Field::") || is_in(SHORTHANDS, &source[before.len()..at]);
+        let is_field =
+            before.ends_with("Field::") || before.ends_with("groups::") || is_in(SHORTHANDS, &source[before.len()..at]);
         let is_heading = after.starts_with(".text()");
         path.split('[').next().filter(|_| is_field && !is_heading)
     })

@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 
+use super::defaults::DefaultValue;
 use crate::limits;
 use crate::prelude::*;
 
@@ -22,6 +23,13 @@ pub struct Field {
     pub(super) is_of_digits: bool,
     pub(super) autocomplete: &'static str,
     pub(super) suggestions: Vec<String>,
+    /// The page that searches and checks its values; see [`Field::picked_from`].
+    pub(super) source: Option<&'static str>,
+    /// Remarks on single values, which do not prevent saving.
+    pub(super) warnings: Vec<(String, Text)>,
+    pub(super) default: DefaultValue,
+    pub(super) is_left_out_of_copies: bool,
+    pub(super) class: &'static str,
 }
 
 /// Values with their labels.
@@ -48,6 +56,8 @@ pub(super) enum Kind {
     Duration(u64),
     Choice(Options),
     Choices(Options),
+    Picks(Options),
+    Presets(Vec<(&'static str, Text, Html)>),
     Rows(Vec<Field>),
     Variants(Vec<(&'static str, Text, Vec<Field>)>),
     Group(Vec<Field>),
@@ -125,6 +135,19 @@ impl Field {
     /// Any of these.
     pub fn choices(name: &str, label: Text, of: impl IntoIterator<Item = (impl ToString, Text)>) -> Self {
         Self::new(name, label, Kind::Choices(options(of)))
+    }
+
+    /// Any of a long list, in the order in which they are picked. Only the picked ones are shown.
+    pub fn picks(name: &str, label: Text, of: impl IntoIterator<Item = (impl ToString, Text)>) -> Self {
+        Self::new(name, label, Kind::Picks(options(of))).if_empty(Vec::<Value>::new())
+    }
+
+    /// One of these cards, each with its value, title and description. The empty value stands for no preset.
+    ///
+    /// With scripts, the elements of a description that have `data-field` and `data-value` are copied into the
+    /// [picks](Self::picks) of the group with the class `preset-fields`. Without scripts, a preset hides that group.
+    pub fn presets(name: &str, label: Text, of: Vec<(&'static str, Text, Html)>) -> Self {
+        Self::new(name, label, Kind::Presets(of))
     }
 
     /// A list of objects with these fields. A row counts if its first field is filled in.
@@ -210,10 +233,29 @@ impl Field {
         self
     }
 
+    /// For a line or picks with more options than a page can hold. `source` is a page that lists them. Scripts ask
+    /// `source/options?q=` for matches and `source/warning?q=` about one value.
+    pub fn picked_from(mut self, source: &'static str) -> Self {
+        self.source = Some(source);
+        self
+    }
+
+    /// For a value that two objects cannot share.
+    pub fn not_copied(mut self) -> Self {
+        self.is_left_out_of_copies = true;
+        self
+    }
+
+    /// Classes of the style sheet, for a group.
+    pub fn class(self, class: &'static str) -> Self {
+        Self { class, ..self }
+    }
+
     /// The label of the field that has this path, among these fields and those that they contain.
     pub fn label_at(fields: &[Field], path: &str) -> Option<Text> {
         fields.iter().find_map(|field| match &field.kind {
             Kind::Group(inner) | Kind::Folded(inner) => Self::label_at(inner, path),
+            Kind::Variants(ways) if field.name != path => ways.iter().find_map(|way| Self::label_at(&way.2, path)),
             _ => (field.name == path).then(|| field.label.clone()),
         })
     }
@@ -269,6 +311,18 @@ fn options(of: impl IntoIterator<Item = (impl ToString, Text)>) -> Options {
     of.into_iter()
         .map(|(value, label)| (value.to_string(), label))
         .collect()
+}
+
+/// Visits every field, whatever is chosen. The columns of rows have no full path, and are left out.
+pub(super) fn each_mut(fields: &mut [Field], visit: &mut dyn FnMut(&mut Field)) {
+    for field in fields {
+        visit(field);
+        match &mut field.kind {
+            Kind::Group(inner) | Kind::Folded(inner) | Kind::Optional(inner) => each_mut(inner, visit),
+            Kind::Variants(ways) => ways.iter_mut().for_each(|way| each_mut(&mut way.2, visit)),
+            _ => {}
+        }
+    }
 }
 
 /// All fields that count, outer ones first, without headings.

@@ -41,8 +41,7 @@ pub(super) fn show(fields: &[Field], object: &Value, reader: &Reader) -> Values 
 fn show_into(values: &mut Values, fields: &[Field], object: &Value, reader: &Reader) {
     for field in fields {
         let name = &field.name;
-        let found = object.pointer(&format!("/{}", Vec::from_iter(steps(name)).join("/")));
-        let value = found.filter(|value| !value.is_null()).unwrap_or(&field.initial);
+        let value = find(object, name).unwrap_or(&field.initial);
         let items = value.as_array().into_iter().flatten().map(plain);
         let mut members = value.as_object().into_iter().flatten();
         match (&field.kind, value.as_u64()) {
@@ -63,7 +62,7 @@ fn show_into(values: &mut Values, fields: &[Field], object: &Value, reader: &Rea
             }
             (Kind::Part(_), _) => {}
             (Kind::Switch, _) => values.add(name, if *value == true { "1" } else { "" }),
-            (Kind::Choices(_), _) => items.for_each(|item| values.add(name, item)),
+            (Kind::Choices(_) | Kind::Picks(_), _) => items.for_each(|item| values.add(name, item)),
             (Kind::List, _) => values.add(name, Vec::from_iter(items).join("\n")),
             (Kind::Pairs, _) => {
                 let lines = members.map(|(name, value)| format!("{name} = {}", plain(value)));
@@ -83,6 +82,12 @@ fn show_into(values: &mut Values, fields: &[Field], object: &Value, reader: &Rea
             _ => values.add(name, plain(value)),
         }
     }
+}
+
+/// The value at a field's path, unless it is absent or null.
+pub(super) fn find<'a>(object: &'a Value, path: &str) -> Option<&'a Value> {
+    let found = object.pointer(&format!("/{}", Vec::from_iter(steps(path)).join("/")));
+    found.filter(|value| !value.is_null())
 }
 
 /// A text without its quotes; nothing for null.
@@ -111,18 +116,19 @@ pub(super) fn read(fields: &[Field], values: &Values, reader: &Reader) -> Result
     if errors.is_empty() { Ok(request) } else { Err(errors) }
 }
 
-fn read_one(field: &Field, values: &Values, reader: &Reader) -> Result<Value, Text> {
+pub(super) fn read_one(field: &Field, values: &Values, reader: &Reader) -> Result<Value, Text> {
     let typed = values.get(&field.name);
     let (text, no_number) = (typed.trim(), |_| t("must be a whole number"));
     Ok(match &field.kind {
         Kind::File | Kind::Part(_) | Kind::Group(_) | Kind::Folded(_) => Value::Null,
         Kind::Switch => json!(!text.is_empty()),
         Kind::Rows(_) => field.if_empty.clone(),
+        Kind::Picks(_) => read_picks(field, field.picked(values, reader))?,
         _ if text.is_empty() && field.is_required => return Err(t("is required")),
         Kind::List => filled_lines(typed).map(|(_, line)| line).collect(),
         Kind::Verbatim => json!(typed),
         _ if text.is_empty() => field.if_empty.clone(),
-        Kind::Line | Kind::Day | Kind::Hidden => json!(text),
+        Kind::Line | Kind::Day | Kind::Hidden | Kind::Presets(_) => json!(text),
         Kind::Choice(_) => text.parse().map_or(json!(text), Value::Bool),
         Kind::Secret | Kind::Password => json!(typed),
         Kind::Area => json!(typed.replace("\r\n", "\n")),
@@ -149,6 +155,16 @@ fn read_one(field: &Field, values: &Values, reader: &Reader) -> Result<Value, Te
             filled_lines(typed).map(pair).collect::<Result<Map<_, _>, _>>()?.into()
         }
     })
+}
+
+fn read_picks(field: &Field, picked: Vec<String>) -> Result<Value, Text> {
+    let is_offered = |value: &String| field.source.is_some() || field.options().iter().any(|it| it.0 == *value);
+    match picked.iter().find(|value| !is_offered(value)) {
+        Some(value) => Err(t("contains “{value}”, which is not in the list").with("value", value)),
+        None if !picked.is_empty() => Ok(picked.into()),
+        None if field.is_required => Err(t("is required")),
+        None => Ok(field.if_empty.clone()),
+    }
 }
 
 /// The lines that are not blank, each with its number.

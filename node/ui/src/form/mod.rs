@@ -1,8 +1,11 @@
 //! Forms. A field is named by its path in the API's request, so one list of fields shows an object, reads what was
 //! typed, and puts each of the API's errors at its place.
 
+mod copy;
+mod defaults;
 mod field;
 mod json;
+mod picks;
 mod view;
 
 use quorate_api::{Lockouts, Problem};
@@ -88,6 +91,15 @@ impl Form {
     pub fn read(&self) -> Result<Value, Refused> {
         let read = json::read(&self.fields, &self.values, &self.reader);
         read.map_err(|errors| Refused(Box::new(Problem::new(ProblemKind::Invalid).errors(errors))))
+    }
+
+    /// Whether what was typed for this JSON pointer is still what the form showed for the object.
+    pub fn unchanged(&self, object: &impl Serialize, pointer: &str) -> bool {
+        let part = |values: &Values| {
+            let request = json::read(&self.fields, values, &self.reader).ok()?;
+            request.pointer(pointer).cloned()
+        };
+        part(&self.values) == part(&self.values_of(&serde_json::to_value(object).unwrap_or_default()))
     }
 
     /// Puts something above the fields.

@@ -49,10 +49,35 @@ impl<'a> FieldView<'a> {
         first_error.map_or(self.field.has_focus, |error| error.0 == self.field.name)
     }
 
-    fn has_errors_within(&self) -> bool {
+    fn needs_attention(&self) -> bool {
         let inner = field::in_use(std::slice::from_ref(&self.field), &self.form.values);
         let is_within = |name: &String| inner.iter().any(|field| field.name == *name);
-        self.form.errors.iter().any(|error| is_within(&error.0))
+        let has_warning = |field: &Field| !Self::new(self.form, field.clone()).warnings().is_empty();
+        self.form.errors.iter().any(|error| is_within(&error.0)) || inner.iter().any(has_warning)
+    }
+
+    fn picked(&self) -> Vec<String> {
+        self.field.picked(&self.form.values, &self.form.reader)
+    }
+
+    fn warnings(&self) -> Vec<&(String, Text)> {
+        self.field
+            .warnings
+            .iter()
+            .filter(|it| self.picked().contains(&it.0))
+            .collect()
+    }
+
+    fn is_flagged(&self, value: &str) -> bool {
+        self.field.warnings.iter().any(|warning| warning.0 == value)
+    }
+
+    fn options(&self) -> field::Options {
+        self.field.options_for(&self.form.values)
+    }
+
+    fn is_changed(&self) -> bool {
+        self.field.differs_from_default(&self.form.values, &self.form.reader)
     }
 
     fn is_wide(&self) -> bool {
@@ -115,6 +140,13 @@ fn in_words(field: &Field, values: &Values) -> Text {
         Kind::Secret | Kind::Password | Kind::Hidden => "".text(),
         _ if text.is_empty() => "–".text(),
         Kind::Choice(of) | Kind::Choices(of) => Text::list(of.iter().filter(|one| is_chosen(&one.0)).map(|one| &one.1)),
+        Kind::Picks(_) => Text::list(
+            values
+                .all(&field.name)
+                .filter(|it| !it.is_empty())
+                .map(|it| field.label_of(it)),
+        ),
+        Kind::Presets(of) => Text::list(of.iter().filter(|one| is_chosen(one.0)).map(|one| &one.1)),
         Kind::Variants(of) => Text::list(of.iter().filter(|one| is_chosen(one.0)).map(|one| &one.1)),
         Kind::Duration(_) => {
             let chosen = values.get(&json::unit_name(field)).parse();

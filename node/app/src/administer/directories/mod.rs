@@ -3,6 +3,7 @@
 
 mod batches;
 mod examine;
+mod groups;
 mod relink;
 mod sync;
 
@@ -11,7 +12,9 @@ use std::time::Duration;
 
 use quorate_core::change::ForgetPasswords;
 use quorate_core::{Actor, Change, Directory, DirectoryId, Revision};
+use tokio::sync::Semaphore;
 
+pub use self::groups::{GroupProblem, GroupSearch};
 pub use self::relink::{Relink, RelinkPlan, RelinkSelection};
 pub use self::sync::{SyncOrder, SyncReport};
 use super::configured::read;
@@ -23,6 +26,7 @@ use crate::ports::{Deps, Directories, DirectoryStatus};
 pub struct UserDirectories {
     submitter: Arc<Submitter>,
     directories: Arc<dyn Directories>,
+    group_searches: Arc<Semaphore>,
 }
 
 impl UserDirectories {
@@ -30,6 +34,7 @@ impl UserDirectories {
         Self {
             submitter: Arc::clone(submitter),
             directories: Arc::clone(&deps.directories),
+            group_searches: Arc::new(Semaphore::new(crate::limits::GROUP_SEARCHES)),
         }
     }
 
@@ -52,6 +57,11 @@ impl UserDirectories {
     #[must_use]
     pub fn sync_interval(&self, directory: &Directory) -> Option<Duration> {
         self.directories.sync_interval(directory)
+    }
+
+    /// Finds out whether the failed controllers of a directory work again.
+    pub async fn recheck(&self, directory: &Directory) {
+        self.directories.recheck(directory).await;
     }
 
     /// The status of a directory, as seen by this node.

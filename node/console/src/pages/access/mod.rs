@@ -76,7 +76,7 @@ fn api_tokens(visit: &Visit, tokens: &[ApiToken]) -> Card {
     columns.extend(may.then_some(t("Actions")));
     let create = Link::new(t("Create an API token"), NEW_TOKEN).class("button small");
     let card = Card::new(t("API tokens")).action(create.only_if(may));
-    card.part(Table::new(columns, rows))
+    card.part(Table::new(columns, rows).or(t("No API tokens yet. Create one for each script that calls the API.")))
 }
 
 fn of_client(name: impl ToText) -> Text {
@@ -90,10 +90,12 @@ async fn role(visit: Visit) -> Outcome {
     let role = core_role(rule.role);
     let badge = |permission| Badge(Tone::Neutral, permissions::name(permission));
     let rights = Card::new(t("Permissions")).part(Html::all(role.permissions().map(badge)).within("row"));
+    let defaults = quorate_core::Policy::default();
+    let usual = defaults.role(role);
     let fields = vec![
-        Field::switch("mfa_required", t("Always requires two factors")),
-        Field::switch("may_trust", t("Can trust browsers")),
-        Field::duration("trust_ms", t("Trust browsers for")),
+        Field::switch("mfa_required", t("Always requires two factors")).by_default(usual.mfa_required),
+        Field::switch("may_trust", t("Can trust browsers")).by_default(usual.may_trust),
+        Field::duration("trust_ms", t("Trust browsers for")).by_default(usual.trust_ms),
     ];
     let page = Page::new(words::role(role)).under(t("Access"), "/access");
     let page = page.part(rights.only_if(role != Role::User));

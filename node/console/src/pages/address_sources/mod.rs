@@ -85,7 +85,7 @@ fn fields(_: &Visit, source: Option<&AddressSource>) -> Vec<Field> {
     let kinds = kinds().filter(|kind| source.is_none_or(|source| source.kind == kind.0));
     vec![
         Field::line("name", t("Name")).required(),
-        Field::choice("kind", t("Kind"), kinds),
+        Field::choice("kind", t("Kind"), kinds).without_default(),
         Field::group(t("Data"), data),
         Field::folded(t("Proxy and CAs"), outbound_fields()),
     ]

@@ -1,6 +1,7 @@
 //! Applications: the factors that a login needs.
 
 mod risk;
+mod steps;
 
 use quorate_api::{Application, Enrolment, Way};
 use quorate_core::{CodeKind, ConfiguredKind};
@@ -8,10 +9,10 @@ use quorate_ui::words;
 use serde_json::json;
 use strum::IntoEnumIterator;
 
-use crate::limits;
 use crate::objects::{Hooks, Kind, Titles};
 use crate::pages::policy;
 use crate::prelude::*;
+use crate::{groups, limits};
 
 pub(super) static APPLICATIONS: Kind<Application> = Kind {
     stored: ConfiguredKind::Application,
@@ -25,16 +26,14 @@ pub(super) static APPLICATIONS: Kind<Application> = Kind {
         enabled: t("Application enabled"),
         deleted: t("Application deleted"),
     },
-    columns: &[(t("Factors"), |_, application| factors(application))],
+    columns: &[(t("Login steps"), |_, application| steps::in_one_line(application))],
     fields,
     hooks: Hooks {
         request: |visit, request| {
-            risk::join(visit, request);
+            let places = steps::resolve(visit, request);
+            risk::join(request, &places);
             // The form has all of these settings, so one that is empty is removed and not kept.
             request["as_policy"] = true.into();
-            if request["factors"].is_null() {
-                request["factors"] = json!([]);
-            }
         },
         overview: |visit, application| Box::pin(overview(visit, application)),
         ..Hooks::NONE
@@ -77,32 +76,8 @@ pub(crate) fn way(way: Way) -> Text {
     })
 }
 
-fn alternatives(ways: &[Way]) -> Text {
-    Text::Joined(ways.iter().copied().map(way).collect(), " / ")
-}
-
-fn factors(application: &Application) -> Text {
-    let factors = application.factors.iter().map(|ways| alternatives(ways));
-    let approval = application.approval.as_ref().map(|_| t("Approval by other users"));
-    Text::Joined(factors.chain(approval).collect(), " + ")
-}
-
 fn fields(visit: &Visit, application: Option<&Application>) -> Vec<Field> {
-    let factor = |place: usize, label, usual: Option<&str>| {
-        let usual = Vec::from_iter(usual.filter(|_| application.is_none()));
-        Field::choices(&format!("factors[{place}]"), label, ways()).initially(usual)
-    };
-    let labels = [t("First factor"), t("Second factor"), t("Third factor")];
-    let risk = risk::fields(visit, application, &labels);
-    let mut factors = Vec::new();
-    for (place, label) in labels.into_iter().enumerate() {
-        factors.push(factor(place, label, ["password", "code"].get(place).copied()));
-        factors.extend(risk.switches.get(place).cloned());
-    }
-    factors.push(
-        Field::switch("refuses_trust", t("Ignore trusted browsers"))
-            .hint(t("Codes are required at every login, even in a trusted browser.")),
-    );
+    let ([presets, steps], usual) = (steps::fields(application), quorate_core::Approval::default());
     let enrolment = [
         ("off", t("Not allowed")),
         ("registration_code", t("With a registration code")),
@@ -110,9 +85,9 @@ fn fields(visit: &Visit, application: Option<&Application>) -> Vec<Field> {
     ];
     let approval = vec![
         Field::switch("manager", t("Ask the user’s manager")),
-        Field::line("group", t("Approver group")).if_empty(""),
-        Field::number("needed", t("Required approvals")).example(1),
-        Field::duration("within_ms", t("Time limit for approval")),
+        groups::one("group", t("Approver group")).if_empty(""),
+        Field::number("needed", t("Required approvals")).by_default(usual.needed),
+        Field::duration("within_ms", t("Time limit for approval")).by_default(usual.within_ms),
     ];
     let newcomers = vec![
         Field::choice("enrolment", t("Enrolment during login"), enrolment),
@@ -120,21 +95,30 @@ fn fields(visit: &Visit, application: Option<&Application>) -> Vec<Field> {
     ];
     vec![
         Field::line("name", t("Name")).example("vpn").required(),
-        Field::group(t("Factors"), factors).hint(t("Users can prove a factor with any one of the selected methods.")),
-        risk.section,
+        presets,
+        steps,
+        Field::switch("refuses_trust", t("Ignore trusted browsers"))
+            .hint(t("Codes are required at every login, even in a trusted browser.")),
+        risk::section(visit, application),
         Field::folded(t("Approval by other users"), Field::all_under("approval", approval)).hint(t(
             "Approval is requested after all factors are verified. Users cannot approve their own logins.",
         )),
         Field::folded(t("Users without a token"), newcomers),
-        Field::folded(t("Policy exceptions"), Field::all_under("own", policy::code_fields()))
+        Field::folded(t("Policy exceptions"), Field::all_under("own", exceptions(visit)))
             .hint(t("Leave a field empty to use the policy.")),
         message_fields("replies"),
     ]
 }
 
+/// The settings that replace those of the policy, which are therefore their defaults.
+fn exceptions(visit: &Visit) -> Vec<Field> {
+    let current = quorate_web::shown_policy(visit.state().policy());
+    Field::stating_defaults(policy::code_fields(), &json!(current))
+}
+
 /// The texts of replies, which an application and a reply rule can both set.
 pub(crate) fn message_fields(path: &str) -> Field {
-    let message = |name, label| Field::line(name, label).if_empty("");
+    let message = |name, label| Field::verbatim(name, label);
     let fields = vec![
         message("accept", t("When a login is accepted")),
         message("reject", t("When a login is rejected")),
@@ -158,10 +142,9 @@ async fn overview(visit: &Visit, application: &Application) -> Result<Html, Refu
         .as_ref()
         .and_then(|name| state.risk_policy_by_name(name));
     let risk_policy = risk_policy.map(|it| Link::new(&it.name, format!("/risk-policies/{}", it.id)));
-    let step_up = Vec::from_iter(application.risk_factors.iter().map(|ways| alternatives(ways)));
-    let step_up = (!step_up.is_empty()).then_some(Text::Joined(step_up, " + "));
+    let step_up = (!application.risk_factors.is_empty()).then(|| steps::chain(&application.risk_factors, false));
+    let chain = steps::chain(&application.factors, application.approval.is_some());
     let facts = Facts::default()
-        .with(t("Factors"), factors(application))
         .optional(t("Risk policy"), risk_policy)
         .optional(t("Risk analysis"), step_up)
         .with(t("Clients"), clients)
@@ -169,7 +152,7 @@ async fn overview(visit: &Visit, application: &Application) -> Result<Html, Refu
     let warning = policy::password_enrolment_warning(visit).filter(|_| application.enrolment == Enrolment::Password);
     Ok(Html::all(warning)
         .and(risk::warning(application))
-        .and(Card::new(t("Factors and usage")).part(facts)))
+        .and(Card::new(t("Login steps")).part(chain).part(facts)))
 }
 
 /// Links to objects, given their list and the name and ID of each.

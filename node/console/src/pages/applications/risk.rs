@@ -3,19 +3,14 @@
 //! The API has one list of risk factors. The form splits it into a switch for each factor and the step-up-only factors.
 
 use quorate_api::{Application, Factor};
+use quorate_core::limits::FACTORS_PER_APPLICATION;
 use serde_json::{Value, json};
 
-use super::ways;
+use super::{steps, ways};
 use crate::objects::change::take;
 use crate::prelude::*;
 
-pub(super) struct RiskFields {
-    /// Each follows its factor. There are none until a policy exists.
-    pub(super) switches: Vec<Field>,
-    pub(super) section: Field,
-}
-
-pub(super) fn fields(visit: &Visit, application: Option<&Application>, labels: &[Text]) -> RiskFields {
+pub(super) fn section(visit: &Visit, application: Option<&Application>) -> Field {
     let state = visit.state();
     let policies = Vec::from_iter(state.risk_policies().map(|it| (&*it.name, it.name.text())));
     let has_policies = !policies.is_empty();
@@ -24,28 +19,30 @@ pub(super) fn fields(visit: &Visit, application: Option<&Application>, labels: &
         .if_empty("");
     if !has_policies {
         let link = Field::part(Link::new(t("Risk policies"), "/risk-policies"));
-        return RiskFields {
-            switches: Vec::new(),
-            section: Field::folded(t("Risk analysis"), vec![policy, link]),
-        };
+        return Field::folded(t("Risk analysis"), vec![policy, link]);
     }
     let (switched, others) = application.map(split).unwrap_or_default();
-    let switches = labels.iter().enumerate().map(|(place, label)| {
-        let label = Text::Joined(vec![t("Risk analysis"), label.clone()], ": ");
-        Field::switch(&format!("risk_switch[{place}]"), label).initially(switched.contains(&place))
+    let switches = (0..FACTORS_PER_APPLICATION).map(|place| {
+        let label = Text::Joined(vec![t("Risk analysis"), steps::label(place)], ": ");
+        Field::switch(&format!("risk_switch[{place}]"), label)
+            .initially(switched.contains(&place))
+            .without_default()
     });
     // At least one factor of a login is in the application itself.
-    let step_ups = (0..labels.len() - 1).map(|place| {
+    let step_ups = (0..FACTORS_PER_APPLICATION - 1).map(|place| {
         let label = Text::Joined(vec![t("Step-up factor"), (place + 1).text()], " ");
-        Field::choices(&format!("step_up[{place}]"), label, ways()).initially(json!(others.get(place)))
+        Field::picks(&format!("step_up[{place}]"), label, ways())
+            .initially(json!(others.get(place)))
+            .if_empty(Value::Null)
     });
-    let container = if others.is_empty() { Field::folded } else { Field::group };
-    let step_ups = container(t("Factors for step-ups only"), step_ups.collect());
+    let is_used = application.is_some_and(|it| it.risk_policy.is_some());
+    let section = if is_used { Field::group } else { Field::folded };
     let hint = t("Low and Moderate logins must prove each factor with risk analysis, and each step-up factor.");
-    RiskFields {
-        switches: switches.collect(),
-        section: Field::group(t("Risk analysis"), vec![policy, step_ups]).hint(hint),
-    }
+    section(
+        t("Risk analysis"),
+        [policy].into_iter().chain(switches).chain(step_ups).collect(),
+    )
+    .hint(hint)
 }
 
 /// The positions of the switched factors, and the factors that only a step-up asks for.
@@ -60,17 +57,17 @@ fn split(application: &Application) -> (Vec<usize>, Vec<Factor>) {
     (switched, others)
 }
 
-/// Replaces the switches and the step-up factors in a request with the API's list.
-pub(super) fn join(visit: &Visit, request: &mut Value) {
+/// Replaces the switches and the step-up factors in a request with the API's list. `places` are those of its
+/// factors in the form.
+pub(super) fn join(request: &mut Value, places: &[usize]) {
     let (switches, step_ups) = (take(request, "risk_switch"), take(request, "step_up"));
     if request["risk_policy"] == "" {
         return;
     }
-    // The request has no empty factors, so its positions can differ from those of the form.
-    let typed = |place| Vec::from_iter(visit.form.all(&format!("factors[{place}]")));
-    let switches = switches.as_array().into_iter().flatten().enumerate();
-    let switched = switches.filter(|(_, is_on)| **is_on == true).map(|it| typed(it.0));
-    let switched = switched.filter(|ways| !ways.is_empty()).map(Value::from);
+    let factors = request["factors"].as_array().into_iter().flatten().zip(places);
+    let switched = factors
+        .filter(|(_, place)| switches[**place] == true)
+        .map(|(factor, _)| factor.clone());
     request["risk_factors"] = switched
         .chain(step_ups.as_array().into_iter().flatten().cloned())
         .collect();

@@ -120,7 +120,7 @@ fn retention(visit: &Visit) -> Form {
         Field::number("max_age_ms", t("Maximum age in days")),
         Field::number("max_bytes", t("Maximum size in MiB")),
     ];
-    let fields = fields.map(|field| field.hint(t("Leave empty for no limit.")));
+    let fields = fields.map(|field| field.hint(t("Leave empty for no limit.")).default_text(t("none")));
     Form::new(visit, "/audit/integrity/retention", t("Save"), fields.into())
         .editable(visit.may(Permission::ManageAudit))
 }

@@ -14,7 +14,9 @@ pub(super) fn fields(visit: &Visit) -> Vec<Field> {
             .if_empty(0)
             .hint(t("Many applications bind several times with the same code.")),
         Field::verbatim("separator", t("Separator between password and code")),
-        Field::number("code_length", t("Code length")).if_empty(0),
+        Field::number("code_length", t("Code length"))
+            .if_empty(0)
+            .default_text(t("automatic")),
         Field::switch("modes.passcode_only", t("Code only (the device checks the password)")),
         Field::switch("ldap.allow_plaintext", t("Allow binds without TLS")),
     ];

@@ -12,7 +12,7 @@ pub(super) fn portal(visit: &Visit) -> Field {
             t("The login page requires a portal. Add a portal first."),
             "/portals",
         )),
-        false => Field::choice("portal", t("Portal"), portals),
+        false => Field::choice("portal", t("Portal"), portals).without_default(),
     }
 }
 
@@ -25,7 +25,9 @@ pub(super) fn fields(visit: &Visit) -> Field {
     let hint = t("For web applications: where users return after signing in. One URL per line.");
     let urls = Field::list("return_urls", t("Return URLs")).hint(hint);
     let urls = urls.example("https://wiki.example.org/.quorate/return");
-    let sso = sso_switch().initially(visit.state().level() >= Level::THIRD);
+    let sso = sso_switch()
+        .initially(visit.state().level() >= Level::THIRD)
+        .default_text(t("on for new web applications"));
     Field::folded(t("Login page"), vec![urls, portal(visit).or_none("–".text()), sso])
 }
 

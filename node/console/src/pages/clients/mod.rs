@@ -13,7 +13,8 @@ use quorate_api::{Client, CodedMessage, ShownClient};
 use quorate_core::{ApplicationId, ClientId, ClientSettings, ConfiguredKind};
 use serde_json::Value;
 
-use crate::objects::{Hooks, Kind, Titles, change, names};
+use crate::groups;
+use crate::objects::{Hooks, Kind, Titles, change, duplicate, names};
 use crate::pages::reply_rules;
 use crate::prelude::*;
 
@@ -48,6 +49,7 @@ pub(super) static CLIENTS: Kind<Client> = Kind {
         created: |visit, shown| Box::pin(connect(visit, shown)),
         trial: None,
         impact: None,
+        connection: None,
     },
 };
 
@@ -62,7 +64,7 @@ fn request(visit: &Visit, request: &mut Value) {
     if change::take(request, "protocol") == "ldap" {
         ldap::complete_modes(request);
     }
-    if !visit.form.has("revision") {
+    if !visit.form.has("revision") && duplicate::original(visit).is_none() {
         radius::defer_to_preset(request);
     }
 }
@@ -77,15 +79,14 @@ fn fields(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
         Field::part(Notice::warning(why).part(Link::new(t("Add an application"), "/applications/new")))
     });
     let protocol = protocols::of(visit, client).map(|(name, _)| name);
-    let tabs = client
-        .is_none()
-        .then(|| Field::part(Html::of(protocols::Tabs(protocol.unwrap_or_default()))));
+    let is_blank = client.is_none() && duplicate::original(visit).is_none();
+    let tabs = is_blank.then(|| Field::part(Html::of(protocols::Tabs(protocol.unwrap_or_default()))));
     let mut fields = Vec::from_iter(tabs.into_iter().chain(lacks_application));
     let (name, note) = (
         Field::line("name", t("Name")).required(),
         Field::line("note", t("Note")).if_empty(""),
     );
-    let application = Field::choice("application", t("Application"), applications);
+    let application = Field::choice("application", t("Application"), applications).without_default();
     let networks = Field::list("networks", t("Addresses")).example("192.0.2.1").hint(t(
         "The source of the client’s requests. One address or network per line.",
     ));
@@ -107,7 +108,7 @@ fn fields(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
     let may_use_radius = client.is_none_or(|client| !client.api);
     fields.extend([name.example("office-firewall"), networks, application]);
     let device = match may_use_radius {
-        true => radius::preset(client),
+        true => radius::preset(is_blank),
         false => device_type(),
     };
     fields.extend([device, note]);
@@ -115,11 +116,12 @@ fn fields(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
         fields.push(secret_field());
         fields.push(Field::switch("api", t("Uses the API instead of RADIUS")));
     }
-    fields.extend([login_page::fields(visit), modes(&usual), entrance()]);
+    fields.extend([entrance(), modes(&usual)]);
     match may_use_radius {
         true => fields.extend(radius::sections(visit, client)),
         false => fields.push(Field::folded(t("Timeouts"), retries())),
     }
+    fields.push(login_page::fields(visit));
     fields
 }
 
@@ -145,9 +147,12 @@ fn modes(usual: &ClientSettings) -> Field {
         Field::switch("modes.two_step", t("Password first, then the code")).initially(usual.modes.two_step),
         Field::switch("modes.passcode_only", t("Code only (the device checks the password)")),
         Field::verbatim("separator", t("Separator between password and code")),
-        Field::number("code_length", t("Code length")).if_empty(0).hint(t(
-            "If both are empty, the user’s tokens determine where the code starts.",
-        )),
+        Field::number("code_length", t("Code length"))
+            .if_empty(0)
+            .default_text(t("automatic"))
+            .hint(t(
+                "If both are empty, the user’s tokens determine where the code starts.",
+            )),
     ];
     Field::folded(t("How users enter their factors"), fields)
 }
@@ -167,7 +172,7 @@ fn entrance() -> Field {
         Field::choice("waives", t("Not required"), factors),
     ];
     let fields = vec![
-        Field::list("required_groups", t("Required groups")).hint(t("One per line. Any one match is enough.")),
+        groups::several("required_groups", t("Required groups")).hint(t("Any one match is enough.")),
         Field::list("blocked_networks", t("Blocked networks")).hint(t("Compared with the user’s own IP address.")),
         Field::rows("trusted_networks", t("Trusted networks"), trusted),
     ];

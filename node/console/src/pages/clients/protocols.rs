@@ -6,7 +6,8 @@ use quorate_core::KeyPurpose;
 use quorate_core::federation::{EntraSettings, OidcSettings};
 use strum::IntoEnumIterator;
 
-use crate::objects::connections::outbound_fields;
+use crate::groups;
+use crate::objects::{connections::outbound_fields, duplicate};
 use crate::prelude::*;
 
 /// The links between the forms for a new client.
@@ -37,9 +38,27 @@ pub(super) fn of(visit: &Visit, client: Option<&Client>) -> Option<(&'static str
         Some(Client { oidc: Some(_), .. }) => "oidc",
         Some(Client { saml: Some(_), .. }) => "saml",
         Some(client) => client.entra.as_ref().map(|_| "entra")?,
-        None => visit.form.filled("protocol").or(visit.query.filled("protocol"))?,
+        None => visit
+            .form
+            .filled("protocol")
+            .or(visit.query.filled("protocol"))
+            .or_else(|| of_original(visit))?,
     };
     protocols().into_iter().find(|(name, _)| *name == wanted)
+}
+
+/// The protocol of the client that is being duplicated.
+fn of_original(visit: &Visit) -> Option<&'static str> {
+    let state = visit.state();
+    let client = state.client(duplicate::original(visit)?.parse().ok()?)?;
+    let used = [
+        client.ldap.as_ref().map(|_| "ldap"),
+        client.machines.as_ref().map(|_| "machines"),
+        client.oidc().map(|_| "oidc"),
+        client.saml().map(|_| "saml"),
+        client.entra().map(|_| "entra"),
+    ];
+    used.into_iter().flatten().next()
 }
 
 /// The label of one of these settings, for the audit log.
@@ -64,8 +83,8 @@ pub(crate) fn label(visit: &Visit, setting: &str) -> Option<Text> {
 pub(super) fn fields(visit: &Visit, protocol: &str, client: Option<&Client>) -> Vec<Field> {
     let own = match (protocol, client) {
         ("oidc", _) => [oidc(client), shared()].concat(),
-        ("saml", Some(_)) => [saml(visit), shared()].concat(),
-        ("saml", None) => new_saml(),
+        ("saml", None) if duplicate::original(visit).is_none() => new_saml(),
+        ("saml", _) => [saml(visit), shared()].concat(),
         _ => entra(),
     };
     [
@@ -88,7 +107,7 @@ fn shared() -> Vec<Field> {
         Field::line("name", t("Name")),
         Field::choice("source", t("Source"), sources),
         Field::line("value", t("Value")).suggesting(FIELDS).if_empty(""),
-        Field::line("if_group", t("Only for members of")),
+        groups::one("if_group", t("Only for members of")),
     ];
     let sso = vec![
         super::login_page::sso_switch().initially(true),
@@ -227,7 +246,7 @@ fn signatures(visit: &Visit) -> Vec<Field> {
     let ciphers = [("none", "–"), ("aes_gcm", "AES-256-GCM"), ("aes_cbc", "AES-256-CBC")]
         .map(|(name, label)| (name, label.text()));
     vec![
-        Field::choice("saml.signing_key", t("Signing key"), keys()),
+        Field::choice("saml.signing_key", t("Signing key"), keys()).without_default(),
         Field::choice("saml.next_signing_key", t("Next signing key"), keys())
             .or_none("–".text())
             .if_empty(""),

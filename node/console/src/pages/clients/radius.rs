@@ -11,13 +11,13 @@ use strum::IntoEnumIterator;
 
 use crate::prelude::*;
 
-pub(super) fn preset(client: Option<&Client>) -> Field {
+pub(super) fn preset(is_blank: bool) -> Field {
     let mut presets = Vec::from_iter(PRESETS);
     presets.sort_by_key(|preset| preset.title.to_lowercase());
     let presets = presets.iter().map(|preset| (preset.id, preset.title.text()));
-    let hint = match client {
-        None => t("Sets the methods, timeouts and group attribute, unless you change them below."),
-        Some(_) => t("Selects the instructions for the device."),
+    let hint = match is_blank {
+        true => t("Sets the methods, timeouts and group attribute, unless you change them below."),
+        false => t("Selects the instructions for the device."),
     };
     Field::choice("radius.preset", t("Device preset"), presets)
         .or_none("–".text())
@@ -90,7 +90,9 @@ fn methods(current: Option<&[String]>) -> Vec<Field> {
     );
     vec![
         match current {
-            Some(_) => methods.if_empty(json!([])),
+            Some(_) => methods
+                .if_empty(json!([]))
+                .by_default(json!([RadiusMethod::Pap.into_str()])),
             None => methods.hint(t("Leave empty to use the preset’s methods, or PAP.")),
         },
         Field::duration("radius.reauthentication_ms", t("Reconnect without a new code for"))
@@ -127,6 +129,7 @@ fn transport() -> Vec<Field> {
             .example("Filter-Id={group}")
             .if_empty(""),
         Field::number("radius.disconnect_port", t("Port for Disconnect-Requests"))
+            .default_text(t("none"))
             .if_empty(0)
             .hint(t("Usually 3799. Lets Quorate end the sessions of a disabled user.")),
         super::device_type(),

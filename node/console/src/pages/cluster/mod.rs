@@ -52,7 +52,7 @@ async fn show(visit: Visit) -> Outcome {
     let may = visit.may(Permission::ManageCluster) && survey.nodes.len() > 1;
     let hand_over = survey.status.leader.filter(|_| may).map(|leader| {
         let address = format!("/cluster/nodes/{}/hand-over", leader.0);
-        Action::new(t("Transfer leadership"), address).class("primary")
+        Action::new(t("Transfer leadership"), address)
     });
     let pause = match visit.query.has("paused") {
         true => Link::new(t("Resume updates"), "/cluster"),
@@ -60,10 +60,12 @@ async fn show(visit: Visit) -> Outcome {
     };
     let upgrade = upgrade_card(&visit, &survey, &upgrade);
     let cards = Html::all([certificates::card(&visit, &survey), upgrade]).within("columns");
+    let add = Link::new(t("Add a node"), JOIN).class("button primary");
     let page = Page::new(t("Cluster"))
         .action(pause.class("button quiet scripted"))
         .action(Link::new(t("Simulate an outage"), "/outages").class("button"))
-        .action(Html::all(hand_over));
+        .action(Html::all(hand_over))
+        .action(add.only_if(survey.nodes.len() < 3 && visit.may(Permission::ManageCluster)));
     visit.show(page.part(live).part(cards).part(join_tokens(&visit, &tokens)))
 }
 
@@ -106,7 +108,10 @@ fn join_tokens(visit: &Visit, tokens: &[JoinToken]) -> Card {
         let node = token.spent_by.and_then(|id| Some(&state.node(NodeId(id))?.name));
         let may_delete = token.spent_by.is_none() && visit.may(Permission::ManageCluster);
         let delete = Action::new(t("Delete"), format!("/cluster/join-tokens/{}/delete", token.id));
-        let delete = delete.class("small").only_if(may_delete);
+        let delete = delete
+            .confirmed(t("Delete this join token? Its join command will stop working."))
+            .class("small")
+            .only_if(may_delete);
         cells![standing, node, Text::Time(token.expires_ms), delete]
     });
     let add = Link::new(t("Add a node"), JOIN).class("button small");
@@ -124,7 +129,7 @@ async fn join(visit: Visit) -> Outcome {
     let page = Page::new(t("Add a node")).under(t("Cluster"), "/cluster");
     let page = page.lead(ABOUT_JOIN);
     let fields = vec![
-        Field::duration("lifetime_s", t("Valid for")).hint(t("The default is one hour.")),
+        Field::duration("lifetime_s", t("Valid for")).by_default(quorate_api::limits::JOIN_TOKEN_LIFETIME_S),
         Field::line("address", t("Address to connect to"))
             .example("node1.example.org:7443")
             .hint(t("The default is this node’s cluster address.")),

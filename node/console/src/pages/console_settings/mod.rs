@@ -28,12 +28,19 @@ async fn save(visit: Visit) -> Outcome {
 }
 
 fn form(visit: &Visit) -> Form {
+    let usual = quorate_core::ConsoleSettings::default();
     let limit = |name, label| Field::duration(name, label).required();
     let step_up = t("After this time, administrators must verify their identity again for dangerous changes.");
     let limits = vec![
-        limit("idle_ms", t("Idle timeout")).hint(t("Sessions end after this much inactivity.")),
-        limit("absolute_ms", t("Maximum session length")).hint(t("Sessions end this long after sign-in.")),
-        limit("step_up_ms", t("Require step-up after")).hint(step_up),
+        limit("idle_ms", t("Idle timeout"))
+            .by_default(usual.idle_ms)
+            .hint(t("Sessions end after this much inactivity.")),
+        limit("absolute_ms", t("Maximum session length"))
+            .by_default(usual.absolute_ms)
+            .hint(t("Sessions end this long after sign-in.")),
+        limit("step_up_ms", t("Require step-up after"))
+            .by_default(usual.step_up_ms)
+            .hint(step_up),
     ];
     let hint = t("One per line. Links use the first address. Passkeys stop working if their host name is removed.");
     let urls = Field::list("urls", t("Public addresses")).hint(hint);

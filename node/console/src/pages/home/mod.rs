@@ -3,6 +3,7 @@
 //! Each count is a link to the list that it counts. The search box is that of the frame, drawn larger here.
 
 mod findings;
+mod headline;
 mod logins;
 mod risk;
 mod services;
@@ -11,24 +12,16 @@ use quorate_app::AuditFilter;
 use quorate_app::lists::UserFilter;
 use quorate_app::nodes::Survey;
 
-use self::findings::Finding;
+use self::headline::Headline;
 use crate::limits;
 use crate::pages::audit::{self, Events};
 use crate::pages::{backups, cluster};
 use crate::prelude::*;
 
 pub(super) fn routes(routes: Routes) -> Routes {
-    routes.page("/", Permission::ReadUsers, show)
-}
-
-/// The sentence on top, and what else there is to do.
-#[derive(Template)]
-#[template(path = "pages/home/headline.html")]
-struct Headline {
-    symbol: &'static str,
-    first: Finding,
-    others: Vec<Finding>,
-    invite: Option<Link>,
+    routes
+        .page("/", Permission::ReadUsers, show)
+        .page("/home/live", Permission::ReadAudit, headline::update)
 }
 
 /// A count of things that need attention.
@@ -51,21 +44,11 @@ fn tile(symbol: &'static str, label: Text, count: usize, address: &'static str) 
 }
 
 async fn show(visit: Visit) -> Outcome {
-    let page = Page::new(t("Home"));
+    let page = Page::new(t("Home")).action(shortcuts(&visit));
     let disowned = super::login::disowned(&visit, None).await;
     if !visit.may(Permission::ReadCluster) || !visit.may(Permission::ReadAudit) {
-        let hint = t(
-            "Enter a name, email address, phone number or serial number above to see the user’s last login explained.",
-        );
-        let first = Finding::new(Tone::Neutral, t("Find a user"), hint, "");
-        let headline = Headline {
-            symbol: "search",
-            first,
-            others: Vec::new(),
-            invite: None,
-        };
         let (people, _) = people(&visit).await?;
-        let page = page.part(Html::of(headline)).part(disowned);
+        let page = page.part(Html::of(Headline::of_search())).part(disowned);
         return visit.show(page.part(people.within("home-tiles")));
     }
     let (survey, people, logins, failure_spike, events, ways_in) = tokio::join!(
@@ -78,19 +61,14 @@ async fn show(visit: Visit) -> Outcome {
     );
     let (survey, (people, invite)) = (survey?, people?);
     let (rising, failure_spike) = failure_spike.unwrap_or_else(|refused| (None, unreadable(refused)));
-    let (first, mut others) = findings::of(&visit, &survey, rising);
-    others.extend(ways_in);
-    let symbol = first.tone.name();
     let page = page
-        .part(Html::of(Headline {
-            symbol,
-            first,
-            others,
-            invite,
-        }))
+        .part(Html::of(Headline::of(&visit, &survey, rising, ways_in)))
         .part(disowned)
         .part(failure_spike)
+        .part(super::setup::checklist(&visit, &survey))
+        .part(Html::all(super::directories::unsynchronised(&visit)))
         .part(people.and(chores(&visit, &survey)).within("home-tiles"))
+        .part(Html::all(invite.map(|link| link.within("row"))))
         .part(logins.unwrap_or_else(unreadable))
         .part(events.unwrap_or_else(unreadable));
     visit.show(page.part(services::cards(&visit, &survey)))
@@ -106,9 +84,13 @@ async fn people(visit: &Visit) -> Result<(Html, Option<Link>), Refused> {
     let listings = &visit.services.administrator.listings;
     let count = |filter| listings.count_people(visit.actor(), filter);
     let (locked, without) = tokio::try_join!(count(UserFilter::locked()), count(UserFilter::without_factor()))?;
+    let label = match super::directories::unsynchronised(visit).is_empty() {
+        true => t("Without a factor"),
+        false => t("Without a factor (incomplete)"),
+    };
     let tiles = Html::all([
         tile("lock", t("Locked users"), locked, "/people?state=locked"),
-        tile("key", t("Without a factor"), without, "/people?factor=none"),
+        tile("key", label, without, "/people?factor=none"),
     ]);
     let invite = Link::new(t("Invite all users without a factor"), "/people/invite").class("button");
     let can_invite = without > 0 && visit.may(Permission::ManageUsers);
@@ -129,4 +111,12 @@ fn chores(visit: &Visit, survey: &Survey) -> Html {
 async fn last_events(visit: &Visit) -> Result<Html, Refused> {
     let records = audit::recent(visit, AuditFilter::default(), limits::LAST_EVENTS).await?;
     Ok(Events::new(visit, &records).card("/audit").html())
+}
+
+/// The objects that administrators add most often.
+fn shortcuts(visit: &Visit) -> Html {
+    let kinds = [quorate_core::ConfiguredKind::Client, quorate_core::ConfiguredKind::Rule].into_iter();
+    let kinds = kinds.filter(|kind| visit.may(kind.permission()));
+    let kinds = kinds.filter_map(|kind| crate::objects::kind(visit.menu, kind));
+    Html::all(kinds.map(|kind| Link::new(&kind.titles().add, format!("{}/new", kind.path())).class("button")))
 }

@@ -101,6 +101,7 @@ fn acme_fields() -> Vec<Field> {
         Field::line("directory", t("ACME directory URL"))
             .required()
             .initially(LETS_ENCRYPT)
+            .by_default(LETS_ENCRYPT)
             .hint(t("The CA must be able to reach a node on port 443 of each host name.")),
         Field::line("contact", t("Contact email address")),
         Field::switch("agree_to_terms", t("I accept the CA’s terms of service")),

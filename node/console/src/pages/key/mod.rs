@@ -72,7 +72,9 @@ fn sealed(status: &KeyStatus) -> impl Iterator<Item = &NodeKey> {
 
 fn rotate_form(visit: &Visit) -> Form {
     let hint = t("Leave empty so that logins in progress can finish. Enter 0 if the key was stolen.");
-    let grace = Field::duration("grace_ms", t("Accept the previous key for")).hint(hint);
+    let grace = Field::duration("grace_ms", t("Accept the previous key for"))
+        .default_text(t("Challenge timeout"))
+        .hint(hint);
     Form::new(visit, "/key/rotate", t("Rotate the key"), vec![grace])
 }
 

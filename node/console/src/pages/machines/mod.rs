@@ -38,7 +38,8 @@ async fn list(visit: Visit) -> Outcome {
     let list = List {
         query: query.clone(),
         clients: client_names(&visit),
-        table: Table::new(columns, found.items.iter().map(row)).or(t("No machines found")),
+        table: Table::new(columns, found.items.iter().map(row))
+            .or(t("No machines found. Change the filter, or enrol a machine.")),
         next: found.next.map(link),
     };
     let page = Page::new(t("Machines"))

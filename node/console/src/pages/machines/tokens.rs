@@ -65,8 +65,12 @@ fn form(visit: &Visit, clients: &[String]) -> Form {
     let selected = visit.query.filled("client").or(clients.first().map(String::as_str));
     let fields = vec![
         Field::choice("client", t("Client"), clients.iter().map(|name| (name, name.text()))).initially(selected),
-        Field::number("uses", t("Number of machines")).initially(1),
-        Field::duration("lifetime_s", t("Valid for")).initially(limits::MACHINE_TOKEN_LIFETIME_S),
+        Field::number("uses", t("Number of machines"))
+            .initially(1)
+            .by_default(1),
+        Field::duration("lifetime_s", t("Valid for"))
+            .initially(limits::MACHINE_TOKEN_LIFETIME_S)
+            .by_default(limits::MACHINE_TOKEN_LIFETIME_S),
         Field::list("servers", t("Servers"))
             .example("https://mfa.example.org")
             .hint(t("One URL per line. Leave empty to use the addresses of all nodes.")),

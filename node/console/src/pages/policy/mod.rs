@@ -69,7 +69,9 @@ pub(crate) fn password_enrolment_field(may_stay_open: bool) -> Field {
     ];
     let label = t("Allow enrolling a first factor with only a password");
     let hint = t("Without an invitation, anyone who steals a new user’s password can enrol their own phone.");
-    Field::choice("password_enrolment", label, open.into_iter().chain(choices)).hint(hint)
+    Field::choice("password_enrolment", label, open.into_iter().chain(choices))
+        .hint(hint)
+        .without_default()
 }
 
 /// The warning for a portal or an application that enrols by password, while the policy has not decided that.
@@ -95,9 +97,16 @@ fn fields(policy: &Policy) -> Vec<Field> {
         Field::number("sends_per_user", t("Daily messages per user")),
         Field::number("sends_per_prefix", t("Daily messages per number prefix")),
         Field::duration("sent_code_ms", t("Lifetime of sent codes")),
+        Field::duration("advance_code_ms", t("Lifetime of codes sent in advance")).if_empty(0).hint(t(
+            "For users with poor reception: after each login with an SMS or email code, the next code is sent at once. Leave empty to turn this off.",
+        )),
+        Field::switch("notify_users", t("Email users about password resets and changed factors")),
     ];
     let passwords = vec![
         Field::number("min_chars", t("Minimum length")),
+        Field::number("passphrase_chars", t("Passphrase length")).hint(t(
+            "From this length, no particular kinds of character are required. 0 turns this off.",
+        )),
         Field::number("history", t("Recent passwords that cannot be reused")),
         Field::number("max_age_days", t("Password expiry in days")).hint(t("0 means never.")),
         Field::switch("upper", t("Require an upper-case letter")),
@@ -121,6 +130,8 @@ fn fields(policy: &Policy) -> Vec<Field> {
     ];
     let factors = vec![
         password_enrolment_field(policy.password_enrolment.is_none()),
+        Field::number("reminders", t("Reminders per invitation")).hint(t("0 means never.")),
+        Field::number("reminder_days", t("Days between reminders")),
         Field::duration("address_wait_ms", t("Waiting period for changed addresses"))
             .if_empty(0)
             .hint(t(
@@ -130,11 +141,13 @@ fn fields(policy: &Policy) -> Vec<Field> {
             .example("49")
             .if_empty(""),
     ];
-    vec![
+    let sections = vec![
         Field::group(t("New factors"), factors),
         Field::group(t("Codes"), codes),
-        Field::group(t("Sent codes"), sent),
-        Field::group(t("Local passwords"), passwords),
-        Field::group(t("Names"), names),
-    ]
+        Field::folded(t("Sent codes"), sent),
+        Field::folded(t("Local passwords"), passwords),
+        Field::folded(t("Names"), names),
+    ];
+    let defaults = quorate_web::shown_policy(&quorate_core::Policy::default());
+    Field::stating_defaults(sections, &serde_json::json!(defaults))
 }

@@ -44,7 +44,7 @@ fn fields(_: &Visit, _: Option<&GeoProfile>) -> Vec<Field> {
         Field::list("deny", t("Deny list")).hint(t(
             "A network takes precedence over a region, and a region over a country.",
         )),
-        Field::switch("allow_others", t("Allow all others")),
+        Field::switch("allow_others", t("Allow all others")).without_default(),
     ];
     vec![
         Field::line("name", t("Name")).example("europe").required(),

@@ -49,7 +49,9 @@ fn fields(visit: &Visit, portal: Option<&Portal>) -> Vec<Field> {
         application = application.or_none(t("New application, at least as strict as existing portals"));
     }
     let entry = vec![
-        application.hint(t("Users who already have a factor must also prove that factor.")),
+        application
+            .without_default()
+            .hint(t("Users who already have a factor must also prove that factor.")),
         profile("geo_profile", t("Geographic profile"), geo.collect()),
         profile("syslog_profile", t("Syslog profile"), syslog.collect()),
         super::captchas::field(visit),
@@ -63,7 +65,7 @@ fn fields(visit: &Visit, portal: Option<&Portal>) -> Vec<Field> {
     let timeout = |name, label| {
         Field::duration(name, label)
             .if_empty(0)
-            .hint(t("Leave empty to use the console’s setting."))
+            .default_text(t("the console’s setting"))
     };
     let sso = vec![
         timeout("sso_idle_ms", t("Idle timeout")),
@@ -73,6 +75,7 @@ fn fields(visit: &Visit, portal: Option<&Portal>) -> Vec<Field> {
         Field::line("name", t("Name")).example("staff").required(),
         Field::line("url", t("Address"))
             .example("https://register.example.org")
+            .not_copied()
             .required()
             .hint(t(
                 "The portal needs its own host name. Passkeys stop working if the host name changes.",

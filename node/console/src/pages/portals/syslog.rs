@@ -21,14 +21,14 @@ pub(crate) static SYSLOG_PROFILES: Kind<SyslogProfile> = Kind {
         deleted: t("Syslog profile deleted"),
     },
     columns: &[(t("Address"), |_, profile| profile.address.text())],
-    fields,
+    fields: |_, _| fields(),
     hooks: Hooks {
         overview: |visit, object| Box::pin(overview(visit, object)),
         ..Hooks::NONE
     },
 };
 
-fn fields(_: &Visit, _: Option<&SyslogProfile>) -> Vec<Field> {
+pub(crate) fn fields() -> Vec<Field> {
     let transports = SyslogTransport::iter().map(|one| (one.into_str(), one.into_str().to_uppercase().text()));
     vec![
         Field::line("name", t("Name")).example("soc").required(),

@@ -30,9 +30,8 @@ pub(super) static REPLY_RULES: Kind<ReplyRule> = Kind {
     ],
     fields,
     hooks: Hooks {
-        // The API shows IDs and takes names. These fields have other paths, so that they show names.
+        // The API shows IDs and takes names. This field has another path, so that it shows the name.
         request: |_, request| {
-            request["when"]["clients"] = take(request, "clients");
             request["when"]["user"] = take(request, "user");
         },
         ..Hooks::NONE
@@ -62,12 +61,18 @@ fn fields(visit: &Visit, rule: Option<&ReplyRule>) -> Vec<Field> {
     let when = rule.map_or(&proposed, |rule| &rule.when);
     let name = |id: &str| names::of(visit, id).unwrap_or(id.to_owned());
     let conditions = vec![
-        Field::list("clients", t("Clients"))
-            .initially(Vec::from_iter(when.clients.iter().map(String::as_str).map(name)))
-            .hint(t("One per line. Any one match is enough.")),
+        Field::picks(
+            "when.clients",
+            t("Clients"),
+            visit.state().clients().map(|it| (it.id, it.name.text())),
+        )
+        .initially(when.clients.clone())
+        .hint(t("Any one match is enough.")),
         rules::groups_field(),
-        Field::line("user", t("User")).initially(when.user.as_deref().map(name)),
-        Field::choices("when.applications", t("Applications"), names::applications(visit)),
+        Field::line("user", t("User"))
+            .initially(when.user.as_deref().map(name))
+            .without_default(),
+        Field::picks("when.applications", t("Applications"), names::applications(visit)),
     ];
     let known = dictionary::all()
         .filter(|one| one.refused.is_none())

@@ -65,8 +65,13 @@ fn fields(visit: &Visit, _: Option<&ResetProfile>) -> Vec<Field> {
     let gateway = Field::choice("gateway", t("Message gateway"), gateways).or_none(t("All"));
     let people = vec![
         Field::switch("local_users", t("Local users")).initially(usual.local_users),
-        Field::list("directories", t("Directories")).hint(t(
-            "One name per line, in search order. Each directory must use TLS and allow resets.",
+        Field::picks(
+            "directories",
+            t("Directories"),
+            state.directories().map(|it| named(&it.name)),
+        )
+        .hint(t(
+            "Searched in this order. Each directory must use TLS and allow resets.",
         )),
         Field::switch("require_factor", t("Only users who have a factor")).hint(t(
             "Otherwise, users without a factor need only their mailbox or mobile number.",

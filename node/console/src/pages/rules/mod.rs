@@ -8,10 +8,10 @@ use quorate_ui::words;
 use serde_json::Value;
 use tokio::time::Instant;
 
-use crate::limits;
 use crate::objects::{Hooks, Kind, Titles, Trial, change, names};
 use crate::pages::applications;
 use crate::prelude::*;
+use crate::{groups, limits};
 
 const WEEK_MS: u64 = 7 * 86_400_000;
 
@@ -75,11 +75,14 @@ pub(crate) fn in_one_line<'a>(visit: &Visit, conditions: impl IntoIterator<Item 
 }
 
 pub(crate) fn position_field() -> Field {
-    Field::number("position", t("Position")).hint(t("Lower numbers come first."))
+    Field::number("position", t("Position"))
+        .hint(t("Lower numbers come first."))
+        .default_text(t("after the last rule"))
+        .not_copied()
 }
 
 pub(crate) fn groups_field() -> Field {
-    Field::list("when.groups", t("Groups")).hint(t("One per line. Any one match is enough."))
+    groups::several("when.groups", t("Groups")).hint(t("Any one match is enough."))
 }
 
 fn fields(visit: &Visit, rule: Option<&Rule>) -> Vec<Field> {
@@ -102,7 +105,9 @@ fn fields(visit: &Visit, rule: Option<&Rule>) -> Vec<Field> {
     // A new rule must not start as one that rejects everyone.
     let usual = outcomes.first().filter(|_| rule.is_none()).map(|it| it.0.clone());
     outcomes.push((String::new(), t("Reject the login")));
-    let outcome = Field::choice("application", t("Application"), outcomes).initially(usual);
+    let outcome = Field::choice("application", t("Application"), outcomes)
+        .initially(usual)
+        .without_default();
     vec![
         Field::line("name", t("Name")).initially(free_name).required(),
         position_field(),

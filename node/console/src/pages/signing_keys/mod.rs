@@ -42,7 +42,9 @@ fn fields(_: &Visit, key: Option<&SigningKey>) -> Vec<Field> {
     let hint = t("From then on, the key signs ID tokens or is given to new SAML clients. Default: in two days.");
     let mut fields = vec![
         Field::line("name", t("Name")).required(),
-        Field::moment("active_from_ms", t("Active from")).hint(hint),
+        Field::moment("active_from_ms", t("Active from"))
+            .not_copied()
+            .hint(hint),
     ];
     match key {
         Some(_) => fields.push(

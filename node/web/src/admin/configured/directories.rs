@@ -15,7 +15,7 @@ use crate::failure::Failure;
 use crate::site::Site;
 
 /// How often a new directory is synchronised, unless its creator chooses otherwise.
-const DEFAULT_SYNC_EVERY_S: u32 = 3_600;
+pub const DEFAULT_SYNC_EVERY_S: u32 = 3_600;
 
 impl Served for Directory {
     type Id = DirectoryId;

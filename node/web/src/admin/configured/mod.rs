@@ -4,13 +4,16 @@
 //! named in [`routes`]. Paging, partial changes, previews, lockout checks and pending changes follow from that.
 
 mod address_sources;
+pub(crate) mod alert_receivers;
+mod alert_rules;
 mod application_risk;
 pub(crate) mod applications;
 mod captchas;
 mod client_options;
 pub(crate) mod clients;
 pub(crate) mod device_setup;
-mod directories;
+pub(crate) mod directories;
+pub(crate) mod drafts;
 pub(crate) mod federation;
 pub(crate) mod gateways;
 pub(crate) mod geo_profiles;
@@ -26,6 +29,7 @@ pub(crate) mod rules;
 mod saml;
 mod signing_keys;
 mod syslog_profiles;
+pub(crate) mod syslog_servers;
 mod tls_profiles;
 mod upstreams;
 
@@ -60,12 +64,15 @@ pub(crate) fn routes() -> Table {
         .configured::<quorate_api::Rule>()
         .configured::<quorate_api::SigningKey>()
         .configured::<quorate_api::SyslogProfile>()
+        .configured::<quorate_api::AlertRule>()
+        .configured::<quorate_api::AlertReceiver>()
+        .configured::<quorate_api::SyslogServer>()
         .configured::<quorate_api::TlsProfile>()
         .configured::<quorate_api::Upstream>()
 }
 
 /// The stored settings of a kind. `K::Settings` is its request.
-type StoredSettings<K> = <<K as Served>::Id as Configured>::Settings;
+pub(super) type StoredSettings<K> = <<K as Served>::Id as Configured>::Settings;
 
 /// How the API reads and shows one kind of configured object.
 pub(crate) trait Served: ConfiguredObject<Created: Created<Self>> {

@@ -1,0 +1,99 @@
+//! What a form says about the default of each field.
+
+use serde_json::Value;
+
+use super::field::{self, Kind};
+use super::json;
+use crate::prelude::*;
+use crate::text::Reader;
+
+#[derive(Clone, Default)]
+pub(super) enum DefaultValue {
+    /// Nothing is said, unless [`Field::stating_defaults`] finds one.
+    #[default]
+    Unknown,
+    /// The field is a decision that has no default.
+    None,
+    /// As the API writes it.
+    Value(Value),
+    Described(Text),
+}
+
+impl Field {
+    /// Makes these fields state their defaults: what `defaults` has at their path, or else what a new form shows.
+    pub fn stating_defaults(mut fields: Vec<Field>, defaults: &Value) -> Vec<Field> {
+        field::each_mut(&mut fields, &mut |field| {
+            let value = json::find(defaults, &field.name)
+                .cloned()
+                .or_else(|| field.blank_value());
+            if let (DefaultValue::Unknown, Some(value)) = (&field.default, value) {
+                field.default = DefaultValue::Value(value);
+            }
+        });
+        fields
+    }
+
+    /// States a default without filling it in.
+    pub fn by_default(mut self, value: impl Into<Value>) -> Self {
+        self.default = DefaultValue::Value(value.into());
+        self
+    }
+
+    /// States a default that is not a fixed value.
+    pub fn default_text(mut self, text: Text) -> Self {
+        self.default = DefaultValue::Described(text);
+        self
+    }
+
+    /// For a field whose initial value is only a proposal.
+    pub fn without_default(mut self) -> Self {
+        self.default = DefaultValue::None;
+        self
+    }
+
+    /// What a new form sends if the field is not touched.
+    fn blank_value(&self) -> Option<Value> {
+        let value = match &self.kind {
+            Kind::Line | Kind::Choice(_) if self.is_required => return None,
+            _ if !self.initial.is_null() => self.initial.clone(),
+            Kind::Switch | Kind::Optional(_) => false.into(),
+            Kind::Choice(options) => options.first()?.0.as_str().into(),
+            _ => self.if_empty.clone(),
+        };
+        (!value.is_null()).then_some(value)
+    }
+
+    /// Nothing is said about a text or a list that is simply empty.
+    pub(super) fn default_in_words(&self) -> Option<Text> {
+        let value = match &self.default {
+            DefaultValue::Unknown | DefaultValue::None => return None,
+            DefaultValue::Described(text) => return Some(text.clone()),
+            DefaultValue::Value(value) => value,
+        };
+        let (text, items) = (json::plain(value), value.as_array().filter(|items| !items.is_empty()));
+        Some(match &self.kind {
+            Kind::Switch | Kind::Optional(_) if *value == false => t("off"),
+            Kind::Switch | Kind::Optional(_) => t("on"),
+            Kind::Duration(_) | Kind::Moment if *value == 0 => t("none"),
+            Kind::Duration(own_ms) => Text::duration(value.as_u64()?.saturating_mul(*own_ms)),
+            Kind::Choice(_) if self.label_of(&text) == "–".text() => t("none"),
+            Kind::Choice(_) => self.label_of(&text),
+            Kind::Choices(options) if items?.len() == options.len() => t("All"),
+            Kind::Choices(_) | Kind::List => Text::list(items?.iter().map(|item| self.label_of(&json::plain(item)))),
+            Kind::Line | Kind::Number if !text.is_empty() => text.text(),
+            _ => return None,
+        })
+    }
+
+    /// Whether the field holds something other than its default. An empty field stands for the default.
+    pub(super) fn differs_from_default(&self, values: &Values, reader: &Reader) -> bool {
+        let DefaultValue::Value(default) = &self.default else {
+            return false;
+        };
+        let texts = |value: &Value| match value {
+            Value::Array(items) => items.iter().map(json::plain).collect(),
+            one => std::collections::BTreeSet::from([json::plain(one)]),
+        };
+        json::read_one(self, values, reader).is_ok_and(|value| !value.is_null() && texts(&value) != texts(default))
+    }
+}
