@@ -7,6 +7,8 @@ Options select how it behaves:
 
   --tls none|starttls|implicit    with --certificate and --key
   --user, --password              who may log in; nobody needs to if not given
+  --notices                       also record notifications of changed passwords and factors, which
+                                  arrive in the background whenever a test creates a token
   --mode ok                       accepts mail
          refuse-recipient         550 to RCPT
          refuse-mail              554 after the mail was sent
@@ -18,6 +20,8 @@ Options select how it behaves:
 
 import argparse
 import asyncio
+import email
+import email.policy
 import json
 import logging
 import ssl
@@ -35,6 +39,7 @@ parser.add_argument("--key")
 parser.add_argument("--user")
 parser.add_argument("--password")
 parser.add_argument("--mode", default="ok")
+parser.add_argument("--notices", action="store_true")
 arguments = parser.parse_args()
 
 # Suppresses warnings about a missing STARTTLS.
@@ -44,6 +49,21 @@ logging.disable(logging.CRITICAL)
 def record(entry: dict[str, object]) -> None:
     with open(arguments.record, "a", encoding="utf-8") as file:
         file.write(json.dumps(entry) + "\n")
+
+
+def decode(raw: bytes) -> dict[str, object]:
+    """`content` has the headers as they were sent, followed by the decoded text part."""
+    mail: Any = email.message_from_bytes(raw, policy=email.policy.default)
+    headers = raw.partition(b"\r\n\r\n")[0].decode("utf-8", "replace")
+    text = mail.get_body(("plain",)).get_content().replace("\r\n", "\n").replace("\n", "\r\n")
+    html = mail.get_body(("html",))
+    return {
+        "content": f"{headers}\r\n\r\n{text}",
+        "subject": mail["Subject"],
+        "html": html and html.get_content(),
+        "parts": [part.get_content_type() for part in mail.walk()],
+        "images": {part["Content-ID"]: part.get_content().hex() for part in mail.walk() if part["Content-ID"]},
+    }
 
 
 class Handler:
@@ -68,11 +88,13 @@ class Handler:
         if arguments.mode == "busy":
             return "451 4.3.0 try again later"
         assert isinstance(envelope.content, bytes)
+        if b"\r\nMessage-ID: <notice." in envelope.content and not arguments.notices:
+            return "250 OK"
         record(
             {
                 "from": envelope.mail_from,
                 "to": envelope.rcpt_tos,
-                "content": envelope.content.decode("utf-8", "replace"),
+                **decode(envelope.content),
                 "tls": session.ssl is not None or arguments.tls == "implicit",
                 "user": session.auth_data if session.authenticated else None,
                 "helo": session.host_name,

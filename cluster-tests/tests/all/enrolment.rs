@@ -90,13 +90,13 @@ fn a_registration_code_creates_one_token_no_matter_which_nodes_receive_it() {
     });
 }
 
-fn allow(cluster: &Cluster, enrolment: &str) -> Result<()> {
+pub fn allow(cluster: &Cluster, enrolment: &str) -> Result<()> {
     let path = format!("/api/v1/applications/{APPLICATION}");
     cluster.api()?.patch(&path, &json!({"enrolment": enrolment})).map(drop)
 }
 
 /// Extracts the key from the text of a challenge: eight groups of four base32 characters.
-fn key(reply: &Reply) -> Result<Vec<u8>> {
+pub fn key(reply: &Reply) -> Result<Vec<u8>> {
     let is_base32 = |byte: u8| byte.is_ascii_uppercase() || byte.is_ascii_digit();
     let is_four = |word: &&str| word.len() == 4 && word.bytes().all(is_base32);
     let message = &reply.message;

@@ -167,13 +167,13 @@ impl Prometheus {
     }
 }
 
-fn bearer(node: &Node, options: &str) -> Result<String> {
+pub fn bearer(node: &Node, options: &str) -> Result<String> {
     let made = node.cli_json(&format!("api-token create {options}"))?;
     Ok(made["bearer"].as_str().context("no bearer token")?.to_owned())
 }
 
 /// The answer's body, and behind it its status.
-fn https(node: &Node, path: &str, options: &[&str]) -> Result<String> {
+pub fn https(node: &Node, path: &str, options: &[&str]) -> Result<String> {
     let url = format!("https://{}{path}", node.https);
     let ca = node.ca_file().display().to_string();
     curl(&[&[&url[..], "--cacert", &ca, "--write-out", "%{http_code}"], options].concat())

@@ -292,7 +292,7 @@ pub fn settings(provider: &Server, path: &str) -> Value {
 }
 
 /// The code in the last message to a user.
-fn code_to(sent: &[Value], number: usize) -> Option<String> {
+pub fn code_to(sent: &[Value], number: usize) -> Option<String> {
     let to = sent
         .iter()
         .rfind(|message| message["body"]["to"] == number_of(number))?;

@@ -10,6 +10,10 @@ use crate::FieldProblem;
 pub struct MessageText {
     /// `sms`, `email` or `voice`.
     pub channel: String,
+    /// What the message is for; absent for login codes. In a path or a preview, it follows the channel after a dot,
+    /// as in `email.invitation`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub purpose: Option<String>,
     /// The language tag, in lower case.
     #[schema(example = "pt-br")]
     pub language: String,
@@ -26,10 +30,22 @@ pub struct MessageText {
     pub revision: u64,
 }
 
+impl MessageText {
+    /// Its channel and purpose as they are written in a path.
+    #[must_use]
+    pub fn name(&self) -> String {
+        match &self.purpose {
+            Some(purpose) => format!("{}.{purpose}", self.channel),
+            None => self.channel.clone(),
+        }
+    }
+}
+
 /// A message text to set.
 ///
 /// Placeholders: `{code}` or `<%TOKEN%>`, `{code_spoken}` (digit by digit, for calls), `{user}`, `{application}`,
 /// `{client}`, `{minutes}`. The text must contain one of the three for the code. Write `{{` for a literal brace.
+/// Texts for other purposes than login codes have their own placeholders, which a preview lists.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetText {
@@ -45,7 +61,7 @@ pub struct SetText {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PreviewText {
-    /// `sms`, `email` or `voice`.
+    /// `sms`, `email` or `voice`, or a channel with a purpose, such as `email.invitation`.
     pub channel: String,
     pub language: String,
     #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -63,6 +79,12 @@ pub struct TextPreview {
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub subject: String,
     pub text: String,
+    /// Only for email: the HTML part. It refers to the logo as `cid:logo@quorate`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub html: Option<String>,
+    /// The names of the placeholders that the text may contain.
+    #[serde(default)]
+    pub placeholders: Vec<String>,
     /// Only for SMS.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub segments: Option<TextSegments>,

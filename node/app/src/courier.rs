@@ -5,6 +5,8 @@
 //! given to the gateways again only if all have certainly refused them, and one only for now. If a node fails on the
 //! way, a user who gets no message asks again.
 
+mod account_changes;
+mod advance;
 pub(crate) mod links;
 mod new_places;
 mod notices;
@@ -33,6 +35,9 @@ use crate::ports::{CustomTemplates, Delivery, Deps, Message, SendReason, aad};
 pub(crate) struct Courier {
     deps: Deps,
     notices: Arc<notices::Queue>,
+    /// Apart from the others, so that a directory migration does not delay them.
+    account_notices: Arc<notices::Queue>,
+    is_muted: bool,
     new_places: Arc<Mutex<new_places::DailyCount>>,
 }
 
@@ -47,7 +52,17 @@ impl Courier {
         Self {
             deps: deps.clone(),
             notices: Arc::default(),
+            account_notices: Arc::default(),
+            is_muted: false,
             new_places: Arc::default(),
+        }
+    }
+
+    /// A courier that does not notify users of changed passwords and factors.
+    pub(crate) fn muted(&self) -> Self {
+        Self {
+            is_muted: true,
+            ..self.clone()
         }
     }
 
@@ -123,6 +138,17 @@ impl Courier {
 
     /// Adds who asked for the code: an administrator, or a login to an application through a client.
     fn with_asker(&self, message: Message, asker: &CodeRequester) -> Message {
+        if let CodeRequester::Advance(_) = asker {
+            let lifetime_ms = self.deps.state().policy().advance_code_ms.unwrap_or_default();
+            let occasion = SendReason::Advance {
+                until_ms: self.deps.now_ms() + lifetime_ms,
+            };
+            return Message {
+                occasion,
+                lifetime_ms,
+                ..message
+            };
+        }
         let CodeRequester::Login { judged, .. } = asker else {
             return Message {
                 occasion: SendReason::Requested,
@@ -214,7 +240,8 @@ impl Courier {
     fn still_counts(&self, code: CodeId, request: Fingerprint, token: TokenId) -> bool {
         let state = self.deps.state();
         let is_behind = state.dispatch(request).is_none();
-        is_behind || state.sent_code(token).is_some_and(|sent| sent.id == code)
+        let mut valid = state.sent_code(token).into_iter().chain(state.advance_code(token));
+        is_behind || valid.any(|sent| sent.id == code)
     }
 
     /// Messages to a region are counted by a digest of the number's first digits, so that the state does not reveal

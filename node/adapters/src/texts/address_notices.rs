@@ -1,11 +1,8 @@
 //! The notice that is sent to a user's previous address after a directory has changed or removed it. It contains no
 //! code, no link and no new address, because the previous address may belong to someone else by now.
 
-use quorate_core::Channel;
-use quorate_delivery::Rendered;
-
-/// Language; text for SMS; subject and text for email. English comes first, as the last resort.
-const BUILT_IN: [(&str, &str, &str, &str); 6] = [
+/// Language; text for SMS; subject and text for email.
+pub const BUILT_IN: [(&str, &str, &str, &str); 6] = [
     (
         "en",
         "This phone number was removed from the account {user}. If you did not expect this, contact your \
@@ -50,39 +47,3 @@ const BUILT_IN: [(&str, &str, &str, &str); 6] = [
          Bunu beklemiyorsanız hemen yardım masasına bildirin.\n",
     ),
 ];
-
-/// The notice in the first of these languages that has one. Regions, as in `de-AT`, are ignored.
-pub fn render(channel: Channel, user: &str, languages: [&str; 2]) -> Rendered {
-    let find = |tag: &str| {
-        let language = tag.split(['-', '_']).next()?;
-        BUILT_IN.into_iter().find(|text| text.0.eq_ignore_ascii_case(language))
-    };
-    let (language, sms, subject, email) = languages.into_iter().find_map(find).unwrap_or(BUILT_IN[0]);
-    let (subject, text) = match channel {
-        Channel::Email => (subject, email),
-        Channel::Sms | Channel::Voice => ("", sms),
-    };
-    Rendered {
-        language: language.to_owned(),
-        subject: subject.to_owned(),
-        text: text.replace("{user}", user).into(),
-        segments: None,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_notice_is_in_the_language_of_the_user_or_the_default_one() {
-        for (languages, expected) in [(["de-AT", "fr"], "de"), (["pt", "fr"], "fr"), (["", ""], "en")] {
-            for channel in [Channel::Email, Channel::Sms] {
-                let notice = render(channel, "alice", languages);
-                assert_eq!(notice.language, expected);
-                assert!(notice.text.contains("alice"));
-                assert_eq!(notice.subject.is_empty(), channel == Channel::Sms);
-            }
-        }
-    }
-}

@@ -1,25 +1,12 @@
-//! The email that invites a user to enrol a first token.
+//! The email that invites a user to enrol a token.
 
 /// Language, subject and text.
-pub fn mails(is_link: bool, is_reminder: bool) -> impl Iterator<Item = (&'static str, String, String)> {
-    let all = INVITATIONS.into_iter().zip(WITH_LINK).zip(REMINDERS);
-    all.map(
-        move |(((language, subject, with_code), with_link), (reminder, replaces))| {
-            let text = if is_link { with_link } else { with_code };
-            match is_reminder {
-                true => (
-                    language,
-                    format!("{reminder} {subject}"),
-                    format!("{text}\n{replaces}\n"),
-                ),
-                false => (language, subject.to_owned(), text.to_owned()),
-            }
-        },
-    )
+pub fn with_link() -> [(&'static str, &'static str, &'static str); 6] {
+    std::array::from_fn(|at| (WITH_CODE[at].0, WITH_CODE[at].1, WITH_LINK[at]))
 }
 
-/// Language, subject and text where there is no portal. The other tables have the same order.
-const INVITATIONS: [(&str, &str, &str); 6] = [
+/// Language, subject and text where there is no portal. The other table has the same order.
+pub const WITH_CODE: [(&str, &str, &str); 6] = [
     (
         "en",
         "Set up your second factor",
@@ -106,14 +93,4 @@ const WITH_LINK: [&str; 6] = [
      {code}\n\n\
      Il link vale una settimana, una volta sola e solo con la sua password. Non lo comunichi a nessuno.\n\
      Se viene richiesto un codice di registrazione, inserisca le ultime otto cifre del link.\n",
-];
-
-/// What a reminder puts before the subject, and after the text.
-const REMINDERS: [(&str, &str); 6] = [
-    ("Reminder:", "This invitation replaces the earlier one."),
-    ("Erinnerung:", "Diese Einladung ersetzt die frühere."),
-    ("Hatırlatma:", "Bu davet öncekinin yerine geçer."),
-    ("Rappel :", "Cette invitation remplace la précédente."),
-    ("Recordatorio:", "Esta invitación sustituye a la anterior."),
-    ("Promemoria:", "Questo invito sostituisce il precedente."),
 ];

@@ -2,8 +2,9 @@
 
 use quorate_app::{Message, NewPlace, utc};
 use quorate_core::Channel;
-use quorate_delivery::Rendered;
 use quorate_message::countries;
+
+use super::is_language;
 
 struct Wording {
     language: &'static str,
@@ -82,14 +83,19 @@ static BUILT_IN: [Wording; 6] = [
     },
 ];
 
-/// The notice in the user's language, or otherwise in the default one. Regions, as in `de-AT`, are ignored.
-pub fn render(message: &Message, place: &NewPlace, default_language: &str) -> Rendered {
-    let find = |tag: &str| {
-        let language = tag.split(['-', '_']).next()?;
-        BUILT_IN.iter().find(|it| it.language.eq_ignore_ascii_case(language))
-    };
-    let wording = find(&message.language)
-        .or_else(|| find(default_language))
+/// Language, subject and text.
+pub fn templates(channel: Channel) -> impl Iterator<Item = (&'static str, &'static str, String)> {
+    BUILT_IN.iter().map(move |it| match channel {
+        Channel::Email => (it.language, it.subject, format!("{}\n\n{{details}}\n", it.opening)),
+        Channel::Sms | Channel::Voice => (it.language, "", format!("{}: {{details}}", it.subject)),
+    })
+}
+
+/// The facts of the login, and how to report it.
+pub fn details(message: &Message, place: &NewPlace, language: &str) -> String {
+    let wording = BUILT_IN
+        .iter()
+        .find(|it| is_language(language, it.language))
         .unwrap_or(&BUILT_IN[0]);
     let facts = wording.labels.iter().zip(facts(message, place, wording.language));
     let facts = facts.filter(|(_, value)| !value.is_empty());
@@ -98,27 +104,15 @@ pub fn render(message: &Message, place: &NewPlace, default_language: &str) -> Re
         (Some(link), Channel::Email) => format!("{}\n\n    {link}", wording.before_link),
         (Some(link), _) => format!("{} {link}", wording.before_link_in_sms),
     };
-    let Wording {
-        subject,
-        opening,
-        if_expected,
-        ..
-    } = *wording;
-    let (subject, text) = match message.channel {
+    match message.channel {
         Channel::Email => {
             let lines = String::from_iter(facts.map(|(label, value)| format!("    {label}: {value}\n")));
-            (subject, format!("{opening}\n\n{lines}\n{if_expected}\n\n{advice}\n"))
+            format!("{lines}\n{}\n\n{advice}", wording.if_expected)
         }
         Channel::Sms | Channel::Voice => {
             let values = Vec::from_iter(facts.map(|(_, value)| value)).join(", ");
-            ("", format!("{subject}: {values}. {advice}"))
+            format!("{values}. {advice}")
         }
-    };
-    Rendered {
-        language: wording.language.to_owned(),
-        subject: subject.to_owned(),
-        text: text.into(),
-        segments: None,
     }
 }
 
@@ -161,12 +155,16 @@ mod tests {
             code: Default::default(),
             lifetime_ms: 0,
             user: "alice".into(),
-            occasion: SendReason::NewPlace(place.clone()),
+            occasion: SendReason::NewPlace(place),
             application: String::new(),
             client: "vpn".into(),
             language: language.into(),
         };
-        render(&message, &place, default_language).text.to_string()
+        let wording = quorate_app::CustomTemplates {
+            default_language: default_language.into(),
+            ..Default::default()
+        };
+        crate::texts::render(&wording, &message).unwrap().0.text.to_string()
     }
 
     #[test]

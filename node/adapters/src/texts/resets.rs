@@ -1,13 +1,8 @@
 //! The messages of a password reset. They contain no link, because the code works only in the browser that requested
 //! it.
 
-use quorate_core::{Channel, ResetProfile};
-use quorate_delivery::{MessageTemplate, Texts};
-
-use crate::gateways::{delivery_channel, listed};
-
 /// Language; text for SMS; subject and text for mail.
-const BUILT_IN: [(&str, &str, &str, &str); 6] = [
+pub const BUILT_IN: [(&str, &str, &str, &str); 6] = [
     (
         "en",
         "{code} is your code to reset your password. Do not share it with anyone.",
@@ -54,24 +49,3 @@ const BUILT_IN: [(&str, &str, &str, &str); 6] = [
          Vale {minutes} minuti. Non lo comunichi a nessuno. Se non lo ha richiesto, avvisi l'assistenza.\n",
     ),
 ];
-
-/// The profile's own subject and message, and the built-in ones where it has none.
-pub fn of(profile: &ResetProfile, default_language: &str) -> Result<Texts, String> {
-    let own_or = |own: &str, built_in: &str| if own.is_empty() { built_in } else { own }.to_owned();
-    let mut texts = Texts::new("en");
-    for (language, sms, subject, mail) in BUILT_IN {
-        let (subject, text) = match profile.channel {
-            Channel::Email => (own_or(&profile.subject, subject), mail),
-            Channel::Sms | Channel::Voice => (String::new(), sms),
-        };
-        let template = MessageTemplate {
-            language: language.to_owned(),
-            channel: delivery_channel(profile.channel),
-            subject,
-            text: own_or(&profile.message, text),
-        };
-        texts.put(&template).map_err(|problems| listed(&problems))?;
-    }
-    texts.prefer(default_language);
-    Ok(texts)
-}

@@ -292,9 +292,17 @@ impl Authenticator {
             tokio::spawn(async move { deps.propose(&command, deadline).await });
             return settle(propose, &decided.outcome);
         }
+        let next_codes = match propose.command() {
+            Command::ConsumeCode(consume) => consume.next_codes(&state),
+            _ => Vec::new(),
+        };
         // While anyone has this state, applying an entry has to copy what it changes.
         drop(state);
-        let Proposed { index, outcome } = self.deps.propose(propose.command(), login.deadline).await?;
+        let Proposed { index, outcome } = self
+            .courier
+            .propose_and_notify(propose.command(), login.deadline)
+            .await?;
+        self.courier.send_in_advance(next_codes, propose.command(), &outcome);
         self.local_rejects.commit_time.note(begun.elapsed());
         match outcome {
             Outcome::Verdict { verdict, replayed } => {
@@ -413,6 +421,7 @@ fn evaluation_of(command: &Command) -> Option<&Evaluation> {
         | Command::ReportMessage(_)
         | Command::ChangeOwnPassword(_)
         | Command::ResetPassword(_)
+        | Command::ApplyConfiguration(_)
         | Command::TryChange(_)
         | Command::ConfirmChange(_)
         | Command::TakeBack(_)
@@ -451,6 +460,7 @@ fn evaluation_of(command: &Command) -> Option<&Evaluation> {
             CodeRequester::Administrator(_)
             | CodeRequester::Helpdesk(_)
             | CodeRequester::Owner(_)
+            | CodeRequester::Advance(_)
             | CodeRequester::Scan(_) => None,
         },
     }

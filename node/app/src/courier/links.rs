@@ -120,7 +120,7 @@ impl Courier {
         }
     }
 
-    fn mailbox(&self, token: &Token) -> Option<Zeroizing<String>> {
+    pub(super) fn mailbox(&self, token: &Token) -> Option<Zeroizing<String>> {
         token.kind.channel().filter(|channel| *channel == Channel::Email)?;
         self.address(token).ok()
     }

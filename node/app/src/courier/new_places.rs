@@ -69,7 +69,7 @@ impl Courier {
     }
 
     /// The addresses of active tokens, and then the directory's, unless a token with that address is blocked.
-    fn addresses_of(&self, state: &State, user: &User, channel: Channel) -> Vec<Zeroizing<String>> {
+    pub(super) fn addresses_of(&self, state: &State, user: &User, channel: Channel) -> Vec<Zeroizing<String>> {
         let now_ms = self.deps.now_ms();
         let (mut active, mut inactive) = (Vec::new(), Vec::new());
         for token in state.tokens_of(user.id).filter(|it| it.kind.channel() == Some(channel)) {

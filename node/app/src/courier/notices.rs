@@ -1,6 +1,7 @@
-//! Notices to the previous address when a directory changes or removes a user's email address or mobile number.
+//! Sending notices, and the notice to the previous address when a directory changes a user's email address or mobile
+//! number.
 //!
-//! Every command that synchronises users is proposed here: the previous address is known only before the change.
+//! Every command that changes users or tokens is proposed here: the previous address is known only before the change.
 //! Notices are sent one at a time in the background, so that a mass change leaves the gateways free for login codes.
 //!
 //! Caveat: notices wait in memory and are lost if the node stops. Two nodes that make the same change at the same
@@ -9,7 +10,7 @@
 use std::sync::Arc;
 
 use quorate_core::change::SyncPerson;
-use quorate_core::{Change, Channel, CodeId, Command, Outcome, Report, State, User};
+use quorate_core::{Change, Channel, CodeId, Command, Outcome, Report, State, User, Verdict};
 use tokio::sync::{Mutex, Semaphore};
 use tokio::time::{Instant, sleep};
 use zeroize::Zeroizing;
@@ -34,7 +35,7 @@ impl Default for Queue {
 }
 
 impl Courier {
-    /// Proposes a command until its outcome is known. If it is accepted, notifies the addresses that it has replaced.
+    /// Proposes a command until its outcome is known. If it is accepted, sends the notices that it causes.
     ///
     /// # Errors
     /// As [`crate::Deps::propose`].
@@ -43,10 +44,20 @@ impl Courier {
         command: &Command,
         deadline: Instant,
     ) -> Result<Proposed, ProposeError> {
-        let notices = self.notices_for(command);
+        let mut notices = self.notices_for(command);
+        if self.watches(command) {
+            notices.extend(Box::pin(self.account_notices(command, deadline)).await);
+        }
         let proposed = self.deps.propose(command, deadline).await;
         match proposed.as_ref().map(|proposed| &proposed.outcome) {
-            Ok(Outcome::Done { .. }) => notices.into_iter().for_each(|notice| self.enqueue(notice)),
+            Ok(
+                Outcome::Done { .. }
+                | Outcome::Queued { .. }
+                | Outcome::Verdict {
+                    verdict: Verdict::Accept,
+                    replayed: false,
+                },
+            ) => notices.into_iter().for_each(|notice| self.enqueue(notice)),
             Err(ProposeError::Unknown) => {
                 for notice in &notices {
                     log_unsent(notice, "the cluster did not confirm the change in time");
@@ -131,17 +142,23 @@ impl Courier {
     }
 
     pub(super) fn enqueue(&self, notice: Message) {
-        let Ok(place) = self.notices.places.clone().try_acquire_owned() else {
+        let (queue, burst) = match notice.occasion {
+            SendReason::AccountChanged(_) => (self.account_notices.clone(), limits::NOTICES_WITHOUT_PAUSE),
+            _ => (self.notices.clone(), 0),
+        };
+        let Ok(place) = queue.places.clone().try_acquire_owned() else {
             return log_unsent(&notice, "too many notices are waiting");
         };
         let courier = self.clone();
         tokio::spawn(async move {
-            let _turn = courier.notices.turn.lock().await;
-            if !matches!(courier.clone().invite(notice.clone()).await, Report::Sent { .. }) {
+            let _turn = queue.turn.lock().await;
+            if !matches!(courier.invite(notice.clone()).await, Report::Sent { .. }) {
                 log_unsent(&notice, "no gateway confirmed it");
             }
             drop(place);
-            sleep(limits::NOTICE_PAUSE).await;
+            if limits::NOTICES_WAITING - queue.places.available_permits() >= burst {
+                sleep(limits::NOTICE_PAUSE).await;
+            }
         });
     }
 }
@@ -149,6 +166,7 @@ impl Courier {
 pub(super) fn log_unsent(notice: &Message, why: &str) {
     let subject = match notice.occasion {
         SendReason::NewPlace(_) => "a login from a new place",
+        SendReason::AccountChanged(_) => "a changed password or factor",
         _ => "a changed address",
     };
     tracing::warn!(

@@ -296,7 +296,7 @@ impl Phones {
             Err(_) => return Err(PhoneRefused::Over),
         }
         let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
-        let proposed = self.deps.propose(command, deadline).await?;
+        let proposed = self.courier.propose_and_notify(command, deadline).await?;
         match proposed.outcome {
             Outcome::Done { .. } | Outcome::Queued { .. } => {
                 // Later requests to this node should see the change. It is committed even if this wait times out.

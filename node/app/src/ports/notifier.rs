@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use quorate_core::risk::{Country, Site, UserAgent};
-use quorate_core::{Channel, CodeId, Gateway, GatewayId, Level, MessageText, Report, State};
+use quorate_core::{
+    Appearance, Channel, CodeId, CodeKind, Gateway, GatewayId, Level, MessageText, Report, State, TextPurpose,
+};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -38,7 +40,13 @@ pub trait Notifier: Send + Sync + 'static {
     ///
     /// # Errors
     /// Why there would be no message, as a sentence.
-    fn preview(&self, wording: &CustomTemplates, channel: Channel, language: &str) -> Result<Preview, String>;
+    fn preview(
+        &self,
+        wording: &CustomTemplates,
+        purpose: TextPurpose,
+        channel: Channel,
+        language: &str,
+    ) -> Result<Preview, String>;
 
     /// Sends one message once, through the first of `gateways` that accepts it. If a gateway may have accepted it, no
     /// other gateway is tried. Returns by the deadline.
@@ -59,6 +67,12 @@ pub trait Notifier: Send + Sync + 'static {
         recipient: (Channel, &str),
         deadline: Instant,
     ) -> Vec<ExaminedStep>;
+
+    /// Connects to every server of a gateway, which need not be saved, and sends no message. There are no steps for a
+    /// gateway that only a message can test.
+    async fn probe(&self, _gateway: &Gateway, _deadline: Instant) -> Vec<ExaminedStep> {
+        Vec::new()
+    }
 
     /// The status of a gateway, as seen by this node.
     fn standing(&self, gateway: &Gateway) -> GatewayStanding;
@@ -105,6 +119,8 @@ pub struct ReadGateway {
 /// Settings without their secrets.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct ShownGateway {
+    /// The paths of the secrets that are set, such as `kind.smpp.password`.
+    pub secrets: Vec<String>,
     /// In the same format as in a request.
     pub settings: Vec<u8>,
     /// `smtp`, `http` or `console`; empty if they cannot be read.
@@ -116,6 +132,7 @@ pub struct ShownGateway {
 /// The text of messages for one channel in one language.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WrittenText {
+    pub purpose: TextPurpose,
     pub channel: Channel,
     pub language: String,
     /// Only for email; otherwise empty.
@@ -124,12 +141,26 @@ pub struct WrittenText {
     pub text: String,
 }
 
+impl From<&MessageText> for WrittenText {
+    fn from(text: &MessageText) -> Self {
+        Self {
+            purpose: text.purpose,
+            channel: text.channel,
+            language: text.language.to_string(),
+            subject: text.subject.to_string(),
+            text: text.text.to_string(),
+        }
+    }
+}
+
 /// The custom texts of operators, which replace the built-in ones.
 #[derive(Debug, Clone, Default)]
 pub struct CustomTemplates {
     /// For users whose own language has no text.
     pub default_language: String,
     pub texts: Vec<Arc<MessageText>>,
+    /// The name, logo, colour and helpdesk contact that emails show.
+    pub appearance: Arc<Appearance>,
 }
 
 impl CustomTemplates {
@@ -138,6 +169,7 @@ impl CustomTemplates {
         CustomTemplates {
             default_language: state.default_language().language.to_string(),
             texts: state.texts().cloned().collect(),
+            appearance: state.appearance().clone(),
         }
     }
 }
@@ -153,6 +185,10 @@ pub struct Preview {
     /// For text messages: the number of segments, each of which costs money, and the first character, if any, that is
     /// not in the GSM alphabet and increases it.
     pub segments: Option<(u32, Option<char>)>,
+    /// For email: the HTML part.
+    pub html: Option<String>,
+    /// The placeholders that its template may contain.
+    pub placeholders: &'static [&'static str],
 }
 
 /// A code to be sent. Contains the code and the address, so it has no `Debug`.
@@ -182,6 +218,12 @@ pub enum SendReason {
     /// A password is being reset. The profile may have its own text and gateway.
     Reset(Arc<quorate_core::ResetProfile>),
     Login,
+    /// The code is for the next login, and valid until this time.
+    Advance {
+        until_ms: u64,
+    },
+    /// There is no code: the message tells the user about a changed password or factor.
+    AccountChanged(AccountChange),
     /// The code is a link that confirms the user's own login.
     Link,
     /// The code is a link by which the recipient approves the user's login.
@@ -199,6 +241,16 @@ pub enum SendReason {
         /// It replaces one that was not used.
         is_reminder: bool,
     },
+}
+
+/// A change to how a user logs in. It names no token, because an intruder may have chosen the name.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct AccountChange {
+    /// Which notice it causes.
+    pub purpose: TextPurpose,
+    /// The kinds of the new factors, or otherwise of the removed ones.
+    pub kinds: Vec<CodeKind>,
+    pub at_ms: u64,
 }
 
 /// A login from a place that is new for its user. It contains no text that the visitor has chosen.
@@ -241,6 +293,8 @@ pub struct GatewayStanding {
     pub backing_off_ms: Option<u64>,
     /// The last error, even if a message was accepted since, and how long ago it was, in ms.
     pub last_error: Option<(quorate_message::Message, u64)>,
+    /// The time since it last accepted a message.
+    pub idle: Option<Duration>,
 }
 
 /// For a node without gateways: every message fails.
@@ -265,7 +319,7 @@ impl Notifier for NoGateways {
         Vec::new()
     }
 
-    fn preview(&self, _: &CustomTemplates, _: Channel, _: &str) -> Result<Preview, String> {
+    fn preview(&self, _: &CustomTemplates, _: TextPurpose, _: Channel, _: &str) -> Result<Preview, String> {
         Err("this node sends no messages".to_owned())
     }
 

@@ -241,6 +241,7 @@ impl Notifier for TestNotifier {
 
     fn built_in_texts(&self) -> Vec<WrittenText> {
         vec![WrittenText {
+            purpose: Default::default(),
             channel: Channel::Sms,
             language: "en".to_owned(),
             subject: String::new(),
@@ -248,7 +249,13 @@ impl Notifier for TestNotifier {
         }]
     }
 
-    fn preview(&self, wording: &CustomTemplates, channel: Channel, language: &str) -> Result<Preview, String> {
+    fn preview(
+        &self,
+        wording: &CustomTemplates,
+        _: quorate_core::TextPurpose,
+        channel: Channel,
+        language: &str,
+    ) -> Result<Preview, String> {
         let mut texts = wording.texts.iter().rev();
         let found = texts.find(|text| text.channel == channel && *text.language == *language);
         let text = found.ok_or("nothing")?;
@@ -257,6 +264,8 @@ impl Notifier for TestNotifier {
             subject: text.subject.to_string(),
             text: text.text.to_string(),
             segments: None,
+            html: None,
+            placeholders: &[],
         })
     }
 
@@ -305,7 +314,11 @@ impl LoginStatistics for TestStatistics {
         Ok(self.uses.clone().into_iter().collect())
     }
 
-    fn client_used_ms(&self, _client: ClientId) -> io::Result<Option<u64>> {
+    fn active_users(&self) -> io::Result<Vec<crate::ActiveUsers>> {
+        Ok(Vec::new())
+    }
+
+    fn object_used_ms(&self, _: quorate_core::audit::Object) -> io::Result<Option<u64>> {
         Ok(None)
     }
 

@@ -1,4 +1,4 @@
-//! `quorate text`: the texts of messages with codes.
+//! `quorate text`: the texts of messages to users.
 
 use std::path::PathBuf;
 
@@ -17,15 +17,16 @@ use crate::{
 
 const CUT_CHARS: usize = 60;
 
-/// Manage message templates: the wording of messages with codes, by channel and language
+/// Manage message templates: the wording of messages to users, by channel and language
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Placeholders: {code} or <%TOKEN%>, {code_spoken} (digit by digit, for calls),
-{user}, {application}, {client}, {minutes}. Every template must contain a
-placeholder for the code.
+{user}, {application}, {client}, {minutes}. Every template for a code must contain
+a placeholder for it. `text preview` lists the placeholders of other templates.
 
 Examples:
-  quorate text list
+  quorate text list --all-purposes
+  quorate text preview email.invitation en
   quorate text set sms de --text 'Ihr Code ist <%TOKEN%>.'
   quorate text set email de --subject 'Ihr Code' --file email.txt
   quorate text preview sms de --text 'Ihr Code: {code} 🔑'  # preview a draft
@@ -41,8 +42,14 @@ pub struct TextCommand {
 
 #[derive(Debug, Subcommand)]
 enum Action {
-    /// List the built-in and custom templates
-    List(Listing),
+    /// List the built-in and custom templates for login codes
+    List {
+        /// Also list the templates for invitations, links and notifications
+        #[arg(long)]
+        all_purposes: bool,
+        #[command(flatten)]
+        listing: Listing,
+    },
     /// Show a template with its placeholders
     Show {
         #[command(flatten)]
@@ -79,7 +86,7 @@ enum Action {
 
 #[derive(Debug, Args)]
 struct TextKey {
-    /// sms, email or voice
+    /// sms, email or voice for login codes, or a channel with a purpose, such as email.invitation
     channel: String,
     /// Language tag, such as de or pt-BR
     language: String,
@@ -102,7 +109,14 @@ impl TextCommand {
     pub async fn perform(self, context: &Context) -> Done {
         let api = self.at.api(context)?;
         match self.action {
-            Action::List(listing) => listing.show(&api, endpoints::LIST_TEXTS, &[], table).await?,
+            Action::List { all_purposes, listing } => {
+                let endpoint = if all_purposes {
+                    endpoints::LIST_ALL_TEXTS
+                } else {
+                    endpoints::LIST_TEXTS
+                };
+                listing.show(&api, endpoint, &[], table).await?;
+            }
             Action::Show { which } => {
                 let shown = api.ask(endpoints::SHOW_TEXT, &which.names()).await?;
                 context.format.show(&shown, text);
@@ -176,7 +190,7 @@ fn warn(warnings: &[FieldProblem]) {
 
 fn table(texts: &[MessageText]) -> String {
     Table::of(texts)
-        .column("CHANNEL", |text| &text.channel)
+        .column("CHANNEL", MessageText::name)
         .column("LANGUAGE", |text| &text.language)
         .column("SOURCE", from)
         .column("TEXT", |text| cut(&text.text))
@@ -198,7 +212,7 @@ fn cut(text: &str) -> String {
 
 fn text(text: &MessageText) -> String {
     let mut lines = vec![
-        ("channel", text.channel.clone()),
+        ("channel", text.name()),
         ("language", text.language.clone()),
         ("source", from(text).to_owned()),
     ];
@@ -218,6 +232,9 @@ fn preview_text(preview: &TextPreview) -> String {
             .odd_one
             .map(|odd_one| format!(", because {odd_one:?} is not in the GSM alphabet"));
         lines.push(("messages", format!("{}{}", segments.count, why.unwrap_or_default())));
+    }
+    if preview.channel.contains('.') {
+        lines.push(("placeholders", format!("{{{}}}", preview.placeholders.join("} {"))));
     }
     format!("{}\n\n{}", facts(&lines), preview.text)
 }

@@ -488,6 +488,9 @@ pub struct SendEntry {
     /// Whether a link is sent in place of a code.
     #[cbor(n(8), skip_if = "crate::codec::is_false")]
     pub is_link: bool,
+    /// Whether the code is for the next login, after one that has just proven the token.
+    #[cbor(n(9), skip_if = "crate::codec::is_false")]
+    pub is_advance: bool,
 }
 
 /// The result of a message.

@@ -37,6 +37,9 @@ impl Decide for SetAppearance {
     }
 
     fn required_level(&self) -> Level {
-        Level::SECOND
+        match self.appearance.helpdesk {
+            Some(_) => Level::THIRD,
+            None => Level::SECOND,
+        }
     }
 }

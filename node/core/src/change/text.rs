@@ -8,10 +8,11 @@ use crate::{
     change::{Decide, Effect, Terms, expect, require},
     event::AdminEvent,
     ids::Revision,
+    level::Level,
     limits, names,
     outcome::{Field, Refusal},
     permissions::Permission,
-    records::{Channel, DefaultLanguage, MessageText},
+    records::{Channel, DefaultLanguage, MessageText, TextPurpose},
     state::State,
 };
 
@@ -32,6 +33,9 @@ pub struct SetText {
     pub subject: Box<str>,
     #[n(4)]
     pub text: Box<str>,
+    /// Which messages use it.
+    #[cbor(n(5), skip_if = "TextPurpose::is_login")]
+    pub purpose: TextPurpose,
 }
 
 /// Restores the built-in text, if there is one.
@@ -45,6 +49,9 @@ pub struct RemoveText {
     /// The expected revision; none accepts any.
     #[n(2)]
     pub expected: Option<Revision>,
+    /// Which messages use it.
+    #[cbor(n(3), skip_if = "TextPurpose::is_login")]
+    pub purpose: TextPurpose,
 }
 
 /// Sets the language for users whose own language has no text.
@@ -65,6 +72,7 @@ impl Decide for SetText {
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         require(names::is_language(&self.language), Field::Language)?;
+        require(self.purpose.uses(self.channel), Field::Text)?;
         let fits = |text: &str, bytes_max: usize| (1..=bytes_max).contains(&text.len());
         let has_its_subject = match self.channel {
             Channel::Email => fits(&self.subject, limits::SUBJECT_BYTES),
@@ -72,7 +80,7 @@ impl Decide for SetText {
         };
         require(has_its_subject, Field::Subject)?;
         require(fits(&self.text, limits::TEXT_BYTES), Field::Text)?;
-        let former = state.text(self.channel, &self.language);
+        let former = state.text(self.purpose, self.channel, &self.language);
         expect(former.map_or(Revision(0), |former| former.revision), self.expected)?;
         Refusal::LimitReached.unless(former.is_some() || state.texts().count() < limits::TEXTS)?;
         let text = MessageText {
@@ -81,9 +89,14 @@ impl Decide for SetText {
             subject: self.subject.clone(),
             text: self.text.clone(),
             revision,
+            purpose: self.purpose,
         };
         let name = name(&text);
         Ok(Effect::admin(Object::Texts, &name, AdminEvent::TextSaved(text.into())))
+    }
+
+    fn required_level(&self) -> Level {
+        self.purpose.required_level()
     }
 }
 
@@ -93,11 +106,16 @@ impl Decide for RemoveText {
     }
 
     fn decide(&self, state: &State, _: Revision) -> Result<Effect, Refusal> {
-        let text = state.text(self.channel, &self.language).ok_or(Refusal::NotFound)?;
+        let text = state
+            .text(self.purpose, self.channel, &self.language)
+            .ok_or(Refusal::NotFound)?;
         expect(text.revision, self.expected)?;
-        let (channel, language) = (self.channel, self.language.clone());
-        let removed = AdminEvent::TextRemoved { channel, language };
+        let removed = AdminEvent::TextRemoved(text.clone());
         Ok(Effect::admin(Object::Texts, &name(text), removed))
+    }
+
+    fn required_level(&self) -> Level {
+        self.purpose.required_level()
     }
 }
 
@@ -116,5 +134,5 @@ impl Decide for SetDefaultLanguage {
 }
 
 fn name(text: &MessageText) -> String {
-    format!("{} {}", text.channel.into_str(), text.language)
+    format!("{} {}", text.purpose.name_on(text.channel), text.language)
 }

@@ -12,7 +12,7 @@ use crate::{
         verdict::{Subject, conclude, decide_verdict},
     },
     decide::Decided,
-    event::{Event, LoginEvent, UserEvent},
+    event::{Event, LoginEvent, MessageEvent, UserEvent},
     ids::{Revision, TokenId},
     level::Level,
     limits,
@@ -77,12 +77,14 @@ impl ConsumeCode {
         let consumed = tokens.iter().zip(&self.codes).map(|(token, code)| {
             Event::Login(LoginEvent::CodeConsumed {
                 token: token.id,
-                used: method::of_token(token).after(token, code.used, moment(subject, token)),
+                used: method::of_token(token).after(token, code.used, moment(subject, token, code.used)),
             })
         });
         // With room for the verdict.
         let mut events = Vec::with_capacity(tokens.len() + 1);
         events.extend(consumed);
+        let spent = tokens.iter().filter(|token| advance_code(subject, token).is_some());
+        events.extend(spent.map(|token| Event::Message(MessageEvent::AdvanceCodeSpent(token.id))));
         let proofs = tokens.iter().zip(&self.codes);
         let moved = proofs.filter(|(_, code)| matches!(code.used, Use::InStep(_)));
         events.extend(moved.map(|(token, _)| self.resynchronised(subject.state, user, token)));
@@ -148,7 +150,9 @@ impl ConsumeCode {
                 return Some(Reason::NotValidYet);
             }
             match usable.iter().any(|other| other.id == token.id) {
-                true => method::of(subject.plan.kind_of(token)).refuse(token, code.used, moment(subject, token)),
+                true => {
+                    method::of(subject.plan.kind_of(token)).refuse(token, code.used, moment(subject, token, code.used))
+                }
                 false => Some(Reason::NoToken),
             }
         })
@@ -181,9 +185,16 @@ impl ConsumeCode {
     }
 }
 
-fn moment(subject: &Subject<'_>, token: &Token) -> Moment {
+/// The code that was sent to the token in advance, if it counts in this login.
+fn advance_code<'a>(subject: &Subject<'a>, token: &Token) -> Option<&'a Arc<SentCode>> {
+    let code = subject.state.advance_code(token.id)?;
+    (subject.state.takes_advance_codes(subject.client.id) && !subject.plan.questions(token)).then_some(code)
+}
+
+fn moment(subject: &Subject<'_>, token: &Token, used: Use) -> Moment {
     let (state, judged) = (subject.state, subject.judged);
-    let sent = state.sent_code(token.id).map(|sent| &**sent);
+    let advance = advance_code(subject, token).filter(|code| used == Use::Pending(code.id));
+    let sent = advance.or(state.sent_code(token.id)).map(|sent| &**sent);
     let says = |sent: &SentCode| state.phone_says(token.id, sent.id, subject.now_ms);
     // The approval is for this login, and not for another one with the same password.
     let is_its_own = |sent: &&SentCode| sent.conversation == Some(Conversation::id_in(judged));

@@ -15,6 +15,7 @@ use crate::{
         Actor, Evaluation, Owner,
         verdict::{Subject, decide_verdict, reject},
     },
+    configured::ClientId,
     decide::Decided,
     event::{Event, MessageEvent, UserEvent},
     ids::{CodeId, ConversationId, Fingerprint, NodeId, Revision, Sealed, TokenId, UserId},
@@ -91,6 +92,9 @@ pub enum CodeRequester {
     /// The session of a user who is registering the address.
     #[n(23)]
     Owner(#[n(0)] Actor),
+    /// A login at this client has used up the token's previous code, and this one is for the next login.
+    #[n(46)]
+    Advance(#[n(0)] ClientId),
 }
 
 impl CodeRequester {
@@ -100,6 +104,7 @@ impl CodeRequester {
             CodeRequester::Login { judged, .. } => judged.required_level(),
             CodeRequester::Administrator(_) => Level::FIRST,
             CodeRequester::Helpdesk(_) | CodeRequester::Owner(_) | CodeRequester::Scan(_) => Level::SECOND,
+            CodeRequester::Advance(_) => Level::THIRD,
         }
     }
 }
@@ -116,6 +121,7 @@ impl QueueCode {
             }
             CodeRequester::Helpdesk(actor) => self.for_helpdesk(state, actor, now_ms),
             CodeRequester::Scan(offer) => self.for_scan(state, offer, now_ms),
+            CodeRequester::Advance(client) => self.in_advance(state, *client, now_ms),
             CodeRequester::Owner(actor) => self.for_owner(state, *actor, now_ms),
             CodeRequester::Administrator(actor) => {
                 actor.permit(state, Permission::SendCodes)?;
@@ -156,6 +162,14 @@ impl QueueCode {
             }));
         }
         Ok(queued(self.code, events))
+    }
+
+    /// Never replaces a code that its user may already have: only a login makes room for the next one.
+    fn in_advance(&self, state: &State, client: ClientId, now_ms: u64) -> Result<Decided, Refusal> {
+        let token = self.token(state)?;
+        let is_due = state.takes_advance_codes(client) && state.advance_code(token.id).is_none();
+        Refusal::NotAllowed.unless(is_due && token.keeps_messages() && token.active_at(now_ms))?;
+        Ok(queued(self.code, vec![self.queue(state, token, None, now_ms)?]))
     }
 
     /// An unverified token is allowed too: its first code has to be sent before anyone can enter it.
@@ -240,7 +254,10 @@ impl QueueCode {
         Refusal::SendLimit.unless(memory.sends(of_user) < policy.sends_per_user && !prefix_full)?;
         let lasts_ms = match token.kind.channel() {
             None => limits::QUESTION_MS,
-            Some(_) => policy.sent_code_ms,
+            Some(_) => policy
+                .advance_code_ms
+                .filter(|_| entry.is_advance)
+                .unwrap_or(policy.sent_code_ms),
         };
         Ok(Event::Message(MessageEvent::CodeQueued {
             code: SentCode {
@@ -274,7 +291,10 @@ impl QueueCode {
         match &self.asker {
             CodeRequester::Login { conversation, .. } => Some(*conversation),
             CodeRequester::Scan(offer) => Some(offer.conversation),
-            CodeRequester::Administrator(_) | CodeRequester::Helpdesk(_) | CodeRequester::Owner(_) => None,
+            CodeRequester::Administrator(_)
+            | CodeRequester::Helpdesk(_)
+            | CodeRequester::Owner(_)
+            | CodeRequester::Advance(_) => None,
         }
     }
 
@@ -292,6 +312,7 @@ impl QueueCode {
         let (actor, client, facts) = match &self.asker {
             CodeRequester::Login { judged, .. } => (None, Some(judged.client), Some(judged.facts.clone())),
             CodeRequester::Scan(offer) => (None, Some(offer.client), None),
+            CodeRequester::Advance(client) => (None, Some(*client), None),
             CodeRequester::Administrator(actor) | CodeRequester::Helpdesk(actor) | CodeRequester::Owner(actor) => {
                 (Some(*actor), None, None)
             }
@@ -301,6 +322,7 @@ impl QueueCode {
             token: token.id,
             user: token.user,
             channel: token.kind.channel(),
+            is_advance: matches!(self.asker, CodeRequester::Advance(_)),
             is_link: is_question && token.kind.channel().is_some(),
             node: self.node,
             actor,

@@ -3,7 +3,7 @@
 use crate::{
     audit::{Entry, PhoneEntry, ReportEntry, SendEntry},
     configured::GatewayId,
-    ids::{Fingerprint, NodeId},
+    ids::{Fingerprint, NodeId, TokenId},
     records::{Dispatch, PhoneAnswer, SentCode},
     risk::Incident,
     state::{SendCount, State},
@@ -24,6 +24,8 @@ pub enum MessageEvent {
         counts: Box<[SendCount]>,
         entry: SendEntry,
     },
+    /// A login with this token has used its advance code, or made it unnecessary.
+    AdvanceCodeSpent(TokenId),
     /// The gateways reported the result of a message.
     MessageReported {
         /// The request that asked for the code.
@@ -56,16 +58,21 @@ impl MessageEvent {
                 counts,
                 entry,
             } => {
-                state.memory_mut().queue(code.clone(), *dispatch, counts, now_ms);
+                match entry.is_advance {
+                    true => state.queue_advance_code(code.clone(), *dispatch, counts),
+                    false => state.memory_mut().queue(code.clone(), *dispatch, counts, now_ms),
+                }
                 state.note_strain(dispatch.user, dispatch.token);
                 state.append_audit(Entry::CodeQueued(entry.clone()));
             }
+            Self::AdvanceCodeSpent(token) => state.drop_advance_code(*token),
             Self::MessageReported {
                 request,
                 dispatch,
                 entry,
             } => {
                 state.memory_mut().put_dispatch(*request, *dispatch, now_ms);
+                state.drop_unsent_advance_code(dispatch);
                 state.append_audit(Entry::MessageReported(entry.clone()));
             }
             Self::PhoneAnswered(entry) => {

@@ -80,11 +80,16 @@ impl UserEvent {
                 state.learn_from_token(token);
                 state.put_token(token.clone());
                 state.drop_sent_code(token.id);
+                match token.standing {
+                    Standing::Lost => state.drop_advance_codes_of(token.user),
+                    _ => state.drop_advance_code(token.id),
+                }
             }
             Self::TokenDeleted(token) => {
                 state.withdraw_from_sessions(*token, None);
                 state.drop_token(*token);
                 state.drop_sent_code(*token);
+                state.drop_advance_code(*token);
             }
             Self::WakeUpSet(phone, secret) => state.with_token(*phone, |phone| phone.secret = secret.clone()),
             Self::PreferenceNoted { user, preferred } => state.with_user(*user, |user| user.preferred = *preferred),

@@ -77,6 +77,8 @@ pub(super) struct Account {
     pub is_quiet: bool,
     /// The unused codes that were sent to these tokens last.
     sent: Vec<(TokenId, Arc<SentCode>)>,
+    /// The codes that were sent to them in advance, if this client accepts those.
+    advance: Vec<(TokenId, Arc<SentCode>)>,
 }
 
 impl Account {
@@ -87,6 +89,8 @@ impl Account {
         let typed = usable.into_iter().filter(|token| token.kind != TokenKind::Passkey);
         let tokens: Vec<Arc<Token>> = typed.cloned().collect();
         let sent = |token: &Arc<Token>| Some((token.id, state.sent_code(token.id)?.clone()));
+        let advance = |token: &Arc<Token>| Some((token.id, state.advance_code(token.id)?.clone()));
+        let takes_advance = state.takes_advance_codes(client.id);
         Account {
             user: user.clone(),
             has_passkey,
@@ -94,6 +98,7 @@ impl Account {
             is_quiet: tokens.iter().any(|it| it.kind == TokenKind::Push)
                 && state.are_phones_quiet(user.id, client.id, now_ms),
             sent: tokens.iter().filter_map(sent).collect(),
+            advance: tokens.iter().filter(|_| takes_advance).filter_map(advance).collect(),
             tokens,
         }
     }
@@ -109,6 +114,11 @@ impl Account {
     /// The unused code that was sent to a token last.
     pub fn sent_code(&self, token: TokenId) -> Option<&Arc<SentCode>> {
         self.sent.iter().find(|(id, _)| *id == token).map(|(_, sent)| sent)
+    }
+
+    /// The unused code that was sent to a token in advance; it may have expired.
+    pub fn advance_code(&self, token: TokenId) -> Option<&Arc<SentCode>> {
+        self.advance.iter().find(|(id, _)| *id == token).map(|(_, sent)| sent)
     }
 }
 

@@ -195,7 +195,7 @@ pub(super) fn continue_login(attempt: Attempt, proofs: &[Proven], next: Option<F
 }
 
 /// Asks for the next factor in another packet, unless that is not allowed or could only end in a reject.
-fn challenge(attempt: Attempt, proven: &[Proven], next: Factor) -> Step {
+pub(super) fn challenge(attempt: Attempt, proven: &[Proven], next: Factor) -> Step {
     let Some(account) = &attempt.account else {
         return attempt.fail(Failure::UnknownUser);
     };
@@ -222,7 +222,7 @@ fn challenge(attempt: Attempt, proven: &[Proven], next: Factor) -> Step {
         };
         return attempt.fail(failure);
     }
-    if let Some(token) = obvious {
+    if let Some(token) = obvious.filter(|token| !sending::has_advance_code(&attempt, token)) {
         return Step::SendCode(SendCode::new(attempt, proven.to_vec(), next, token, false));
     }
     let conversation = attempt.conversation_after(&account.user, proven);

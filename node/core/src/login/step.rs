@@ -212,16 +212,10 @@ impl MatchCode {
             return None;
         }
         let (mut fresh, mut spent) = (None, None);
-        for token in &candidates {
-            let sent = attempt.account.as_ref().and_then(|account| account.sent_code(token.id));
-            let opening = match (token.kind.channel(), sent) {
-                _ if attempt.plan.questions(token) => continue,
-                (None, _) => Opening::Token(token),
-                (Some(_), Some(sent)) => Opening::Sent(sent),
-                (Some(_), None) => continue,
-            };
+        for (token, sent) in candidates.iter().flat_map(|token| sending::sources(attempt, token)) {
+            let opening = sent.map_or(Opening::Token(token), Opening::Sent);
             let Some(secret) = open(opening) else { continue };
-            let (method, at) = (method::of_token(token), attempt.moment(token.id));
+            let (method, at) = (method::of_token(token), attempt.moment(token.id).after(sent));
             let used = match next {
                 None => method.find(token, &secret, &typed, at),
                 Some(next) => attempt.in_step(token, &secret, [&typed, next]),

@@ -11,7 +11,7 @@ use std::{ops::ControlFlow, sync::Arc};
 use crate::{
     command::Failure,
     configured::Factor,
-    login::{Credential, SendCode, Step, attempt::Attempt, factor, sending},
+    login::{Credential, SendCode, Step, attempt::Attempt, factor, machine, sending},
     records::Token,
 };
 
@@ -19,6 +19,9 @@ use crate::{
 /// field empty.
 pub(super) fn begin(attempt: Attempt, first: Factor) -> ControlFlow<Step, Attempt> {
     match address(&attempt, first) {
+        Some(token) if attempt.plan.has_prompts && sending::has_advance_code(&attempt, &token) => {
+            ControlFlow::Break(machine::challenge(attempt, &[], first))
+        }
         Some(token) => {
             let send = SendCode::new(attempt, Vec::new(), first, token, false);
             ControlFlow::Break(Step::SendCode(send))

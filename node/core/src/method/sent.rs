@@ -1,8 +1,8 @@
 //! Codes that are sent, each on request. The secret is the address. The input is compared with the verifier of the one
 //! unused code that was sent last ([`SentCode`](crate::SentCode)).
 //!
-//! So a token never has more than one valid code: queueing the next one replaces it, accepting it removes it, and it
-//! expires. All of that happens in the log.
+//! So a token never has more than one requested code: queueing the next one replaces it, accepting it removes it, and it
+//! expires. All of that happens in the log. A login also tries the code that was sent in advance, by the same rules.
 
 use super::{Code, Method, Moment, Use, verifier};
 use crate::{

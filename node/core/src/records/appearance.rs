@@ -3,7 +3,7 @@ use quorate_message::msg;
 
 use crate::{ids::Revision, limits, outcome::Field, violation::Violations};
 
-/// How the pages look. What is not set is as the product has it.
+/// How the pages and emails look. What is not set is as the product has it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Appearance {
     /// Shown in place of the product's name.
@@ -24,6 +24,9 @@ pub struct Appearance {
     /// Set by every change.
     #[n(5)]
     pub revision: Revision,
+    /// How users reach the helpdesk, such as a phone number or an email address. Every email to users ends with it.
+    #[n(6)]
+    pub helpdesk: Option<Box<str>>,
 }
 
 impl Appearance {
@@ -58,6 +61,9 @@ impl Appearance {
                 found.add(Field::Name, msg::is_too_long(), msg::use_at_most_utf8_bytes(most));
             }
             found.text(Field::Name, name);
+        }
+        if let Some(helpdesk) = &self.helpdesk {
+            found.text(Field::Settings.named("helpdesk"), helpdesk);
         }
         if let Some(logo) = &self.logo {
             let (place, most) = (Field::Settings.named("logo"), limits::LOGO_BYTES);

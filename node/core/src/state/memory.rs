@@ -223,6 +223,8 @@ pub(crate) struct Memory {
     pub answers: Expiring<Fingerprint, Revision>,
     /// The valid code that was sent to each token.
     pub sent_codes: Expiring<TokenId, Arc<SentCode>>,
+    /// The code that was sent to each token for its next login.
+    pub advance_codes: Expiring<TokenId, Arc<SentCode>>,
     pub waiting: Expiring<(UserId, ClientId), WaitingLogin>,
     /// The keys of `waiting`, behind each of their approvers. Derived, and may name more than there are.
     pub approvers: Expiring<(UserId, UserId, ClientId), ()>,
@@ -261,6 +263,7 @@ impl Memory {
         self.name_delays.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.answers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.sent_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        self.advance_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.waiting.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.approvers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         self.dispatches.prune(now_ms, limits::PRUNED_PER_COMMAND);

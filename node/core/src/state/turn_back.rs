@@ -13,7 +13,9 @@
 use std::sync::Arc;
 
 use crate::{
+    ConfiguredRecord,
     command::ClockJump,
+    configuration::Item,
     configured::{Directory, DirectorySettings},
     ids::{Stamp, TokenId, UserId},
     limits,
@@ -167,6 +169,13 @@ impl State {
             if let PreviousObject::Directory(directory) = &mut pending.former {
                 turn.directory(&mut directory.settings);
             }
+            if let PreviousObject::Configuration(items) = &mut pending.former {
+                for item in items {
+                    if let Item::Record(ConfiguredRecord::Directory(directory)) = item {
+                        turn.directory(&mut Arc::make_mut(directory).settings);
+                    }
+                }
+            }
             self.put_pending(Arc::new(pending));
         }
         for node in self.nodes().cloned().collect::<Vec<_>>() {
@@ -221,6 +230,7 @@ impl Memory {
         self.session_offers = Expiring::default();
         self.waiting = Expiring::default();
         self.approvers = Expiring::default();
+        self.advance_codes = Expiring::default();
         self.resets = Expiring::default();
         // Logins in the future would look like impossible travel, and never expire.
         self.risk = crate::risk::RiskModel::default();

@@ -92,7 +92,12 @@ fn there_are_so_many_texts_of_so_many_bytes_and_no_more() {
         world.run_line(&format!("admin set-text sms de-{number}"));
     }
     assert_eq!(world.state.texts().count(), limits::TEXTS);
-    let revision = |world: &World| world.state.text(Channel::Sms, "de-0").map(|text| text.revision);
+    let revision = |world: &World| {
+        world
+            .state
+            .text(Default::default(), Channel::Sms, "de-0")
+            .map(|text| text.revision)
+    };
     let first = revision(&world);
     let longest = "x".repeat(limits::TEXT_BYTES);
     world.run_line(&format!("admin set-text sms de-0 text={longest}x"));

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use quorate_delivery::{
-    Channel, Gateway, Kind, Message, Phone, Recipient, Secret, Sent,
+    Channel, Gateway, Kind, Layout, Logo, Message, Phone, Recipient, Secret, Sent,
     presets::{PRESETS, Preset},
 };
 use quorate_gateways::{Server, http_server};
@@ -86,6 +86,29 @@ async fn requests_have_the_documented_form() {
         };
         assert_eq!(read, &body, "{}", preset.id);
     }
+}
+
+#[tokio::test]
+async fn microsoft_365_gets_the_logo_as_an_inline_attachment() {
+    let server = http_server(&[], None);
+    let gateway = pointed_at(&server, Preset::find("microsoft_graph_mail").unwrap());
+    let logo = Some(Logo {
+        media_type: "image/png",
+        content: b"PNG".to_vec(),
+    });
+    send(
+        &[gateway],
+        &mail().with_layout(Some(Layout {
+            logo,
+            ..Layout::default()
+        })),
+    )
+    .await;
+    let message = &server.wait_for(2)[1]["body"]["message"];
+    let attachment = json!({"@odata.type": "#microsoft.graph.fileAttachment", "name": "logo.png",
+        "contentType": "image/png", "contentBytes": "UE5H", "contentId": "logo@quorate", "isInline": true});
+    assert_eq!(message["attachments"], json!([attachment]));
+    assert!(message["body"]["content"].to_string().contains("cid:logo@quorate"));
 }
 
 /// Each provider's documented responses: to an accepted message, with its reference, and to a refused one.
@@ -283,7 +306,7 @@ fn wanted(preset: &str) -> (&'static str, Value, Value) {
         "microsoft_graph_mail" => (
             "/ok/v1.0/users/%3Cmy%20mailbox%3E/sendMail",
             json!({"message": {"subject": "Your code",
-                "body": {"contentType": "HTML", "content": *quorate_delivery::Layout::default()
+                "body": {"contentType": "HTML", "content": *Layout::default()
                     .html("Your code", "Your code is 492039\n.\nIt is good for 5 minutes.", true)},
                 "attachments": [],
                 "toRecipients": [{"emailAddress": {"address": "alice@example.com"}}]}, "saveToSentItems": false}),

@@ -168,7 +168,7 @@ pub struct Imports {
 impl Imports {
     pub(super) fn new(deps: &Deps, submitter: &Arc<Submitter>, tokens: &Tokens, users: &Users) -> Self {
         Self {
-            submitter: Arc::clone(submitter),
+            submitter: Arc::new(submitter.without_notices()),
             tokens: tokens.clone(),
             users: users.clone(),
             hashes: Arc::clone(&deps.hashes),

@@ -5,7 +5,9 @@
 use std::sync::Arc;
 
 use quorate_core::change::{RemoveText, SetDefaultLanguage, SetText};
-use quorate_core::{Actor, Change, Channel, DefaultLanguage, MessageText, Revision, limits as core_limits};
+use quorate_core::{
+    Actor, Change, Channel, DefaultLanguage, MessageText, Revision, TextPurpose, limits as core_limits,
+};
 use quorate_message::msg;
 
 use super::GlobalSettings;
@@ -24,15 +26,15 @@ pub struct TextInUse {
 }
 
 impl GlobalSettings {
-    /// All texts, by channel and language: the custom ones, and the built-in ones that they do not replace.
+    /// All texts, by purpose, channel and language: the custom ones, and the built-in ones that they do not replace.
     #[must_use]
     pub fn texts(&self) -> Vec<TextInUse> {
         let state = self.submitter.state();
         let set = state
             .texts()
-            .map(|text| self.in_use(written(text), Some(text.revision)));
+            .map(|text| self.in_use(WrittenText::from(&**text), Some(text.revision)));
         let built_in = self.notifier.built_in_texts().into_iter();
-        let uncovered = built_in.filter(|text| state.text(text.channel, &text.language).is_none());
+        let uncovered = built_in.filter(|text| state.text(text.purpose, text.channel, &text.language).is_none());
         let mut texts: Vec<_> = set.chain(uncovered.map(|text| self.in_use(text, None))).collect();
         texts.sort_by(|one, other| key(one).cmp(&key(other)));
         texts
@@ -42,12 +44,12 @@ impl GlobalSettings {
     ///
     /// # Errors
     /// [`AdminError::NotFound`] if there is neither a custom nor a built-in text.
-    pub fn text(&self, channel: Channel, language: &str) -> Result<TextInUse, AdminError> {
+    pub fn text(&self, purpose: TextPurpose, channel: Channel, language: &str) -> Result<TextInUse, AdminError> {
         let mut errors = FieldErrors::default();
         let language = errors.check_language("language", language);
         let language = errors.finish_with(language)?;
         let mut texts = self.texts().into_iter();
-        let is_meant = |text: &TextInUse| text.written.channel == channel && *text.written.language == *language;
+        let is_meant = |text: &TextInUse| key(text) == (purpose, channel, &*language);
         texts.find(is_meant).ok_or(AdminError::NotFound { what: "text" })
     }
 
@@ -63,6 +65,7 @@ impl GlobalSettings {
     ) -> Result<TextInUse, AdminError> {
         let (asked, _) = self.checked(asked)?;
         let change = Change::SetText(SetText {
+            purpose: asked.purpose,
             channel: asked.channel,
             language: asked.language.as_str().into(),
             expected,
@@ -70,7 +73,7 @@ impl GlobalSettings {
             text: asked.text.into(),
         });
         self.submitter.administer(actor, vec![change]).await?;
-        self.text(asked.channel, &asked.language)
+        self.text(asked.purpose, asked.channel, &asked.language)
     }
 
     /// Removes a custom text. The built-in text, if there is one, is used again.
@@ -81,15 +84,17 @@ impl GlobalSettings {
         &self,
         actor: Actor,
         expected: Option<Revision>,
+        purpose: TextPurpose,
         channel: Channel,
         language: &str,
     ) -> Result<(), AdminError> {
-        let text = self.text(channel, language)?;
+        let text = self.text(purpose, channel, language)?;
         if text.revision.is_none() {
             let what = "custom text; the built-in one cannot be removed";
             return Err(AdminError::NotFound { what });
         }
         let change = Change::RemoveText(RemoveText {
+            purpose,
             channel,
             language: text.written.language.into(),
             expected,
@@ -128,6 +133,7 @@ impl GlobalSettings {
     /// [`AdminError::Invalid`] with all invalid fields, or if there would be no message.
     pub fn preview_text(
         &self,
+        purpose: TextPurpose,
         channel: Channel,
         language: &str,
         draft: Option<WrittenText>,
@@ -138,6 +144,7 @@ impl GlobalSettings {
             let (draft, unwise) = self.checked(draft)?;
             warnings = unwise;
             wording.texts.push(Arc::new(MessageText {
+                purpose: draft.purpose,
                 channel: draft.channel,
                 language: draft.language.into(),
                 subject: draft.subject.into(),
@@ -145,7 +152,7 @@ impl GlobalSettings {
                 revision: Revision(0),
             }));
         }
-        let preview = self.notifier.preview(&wording, channel, language);
+        let preview = self.notifier.preview(&wording, purpose, channel, language);
         let preview = preview.map_err(|why| {
             AdminError::field(
                 "language",
@@ -180,15 +187,6 @@ impl GlobalSettings {
     }
 }
 
-fn key(text: &TextInUse) -> (Channel, &str) {
-    (text.written.channel, &text.written.language)
-}
-
-fn written(text: &MessageText) -> WrittenText {
-    WrittenText {
-        channel: text.channel,
-        language: text.language.to_string(),
-        subject: text.subject.to_string(),
-        text: text.text.to_string(),
-    }
+fn key(text: &TextInUse) -> (TextPurpose, Channel, &str) {
+    (text.written.purpose, text.written.channel, &text.written.language)
 }

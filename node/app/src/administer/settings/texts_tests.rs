@@ -1,5 +1,6 @@
 //! Message texts in the replicated state.
 
+use quorate_core::TextPurpose::Login;
 use quorate_core::{Channel, Revision};
 
 use crate::administer::fixtures::{invalid_fields, named};
@@ -9,6 +10,7 @@ use crate::testing::{ROOT, World};
 
 fn sms(language: &str, text: &str) -> WrittenText {
     WrittenText {
+        purpose: Login,
         channel: Channel::Sms,
         language: language.to_owned(),
         subject: String::new(),
@@ -21,7 +23,7 @@ async fn custom_texts_replace_built_in_ones_until_they_are_removed() {
     let world = World::founded();
     let settings = &world.admin.settings;
     let set = |expected, language, text| settings.set_text(ROOT, expected, sms(language, text));
-    let remove = |expected, language| settings.remove_text(ROOT, expected, Channel::Sms, language);
+    let remove = |expected, language| settings.remove_text(ROOT, expected, Login, Channel::Sms, language);
     let listed = || {
         let texts = settings.texts().into_iter();
         texts
@@ -66,7 +68,7 @@ async fn errors_in_a_text_are_reported_and_nothing_is_set() {
     ] {
         let set = admin.settings.set_text(ROOT, None, text.clone()).await;
         assert_eq!(invalid_fields(set), wrong);
-        let previewed = admin.settings.preview_text(Channel::Sms, "de", Some(text));
+        let previewed = admin.settings.preview_text(Login, Channel::Sms, "de", Some(text));
         assert_eq!(invalid_fields(previewed), wrong);
     }
     let none = admin.settings.set_default_language(ROOT, None, "fr").await;
@@ -83,7 +85,14 @@ async fn a_draft_is_shown_as_if_it_were_set() {
         .set_text(ROOT, None, sms("de", "Code {code}"))
         .await
         .unwrap();
-    let shown = |draft| admin.settings.preview_text(Channel::Sms, "de", draft).unwrap().0.text;
+    let shown = |draft| {
+        admin
+            .settings
+            .preview_text(Login, Channel::Sms, "de", draft)
+            .unwrap()
+            .0
+            .text
+    };
     assert_eq!(shown(None), "Code {code}");
     assert_eq!(shown(Some(sms("de", "Neu: {code}"))), "Neu: {code}");
     assert_eq!(shown(None), "Code {code}");

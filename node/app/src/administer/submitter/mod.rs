@@ -65,6 +65,14 @@ impl Submitter {
         }
     }
 
+    /// For imports: the factors that they bring are not new to their users.
+    pub(super) fn without_notices(&self) -> Self {
+        Self {
+            courier: self.courier.muted(),
+            ..self.clone()
+        }
+    }
+
     pub(super) fn with_lockout_policy(&self, lockout_policy: LockoutPolicy) -> Self {
         self.with_options(ChangeOptions {
             lockout_policy,

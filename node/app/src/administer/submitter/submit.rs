@@ -13,7 +13,6 @@ use crate::administer::AdminError;
 use crate::administer::error::{not_undoable, unexpected};
 use crate::limits;
 use crate::ports::Proposed;
-use crate::propose::propose_until_known;
 
 impl Submitter {
     /// Makes these changes as one atomic command and waits until they can be read here.
@@ -58,20 +57,26 @@ impl Submitter {
         }
     }
 
-    /// A command for a change that has to be confirmed.
-    fn pending_command(&self, actor: Actor, changes: Vec<Change>, within_ms: u64) -> Result<Command, AdminError> {
+    /// The ID for a change that has to be confirmed within this time.
+    pub(crate) fn pending_id(&self, within_ms: u64) -> Result<PendingId, AdminError> {
         let lasts = core_limits::CONFIRM_WITHIN_MS;
         if !lasts.contains(&within_ms) {
             let hint = msg::use_range_one_day(lasts.start(), lasts.end());
             return Err(AdminError::field("confirm_within_ms", msg::is_out_of_range(), hint));
         }
+        Ok(PendingId(self.random_id()))
+    }
+
+    /// A command for a change that has to be confirmed.
+    fn pending_command(&self, actor: Actor, changes: Vec<Change>, within_ms: u64) -> Result<Command, AdminError> {
+        let pending = self.pending_id(within_ms)?;
         let [change] = <[Change; 1]>::try_from(changes).map_err(|_| not_undoable())?;
         Ok(Command::TryChange(TryChange {
             request: self.request(),
             actor,
             node: self.node,
             change,
-            pending: PendingId(self.random_id()),
+            pending,
             within_ms,
         }))
     }
@@ -121,7 +126,7 @@ impl Submitter {
     /// Proposes a command until its outcome is known, then waits until the local state includes it.
     pub(crate) async fn submit(&self, command: &Command, patience: Duration) -> Result<Outcome, AdminError> {
         let deadline = Instant::now() + patience;
-        let Proposed { index, outcome } = propose_until_known(&*self.replica, command, deadline).await?;
+        let Proposed { index, outcome } = self.courier.propose_and_notify(command, deadline).await?;
         match outcome {
             Outcome::Refused(refusal) | Outcome::ChangeRefused { refusal, .. } => {
                 if refusal == Refusal::InUse {

@@ -39,12 +39,21 @@ impl Submitter {
         patience: Duration,
     ) -> Option<Ways> {
         actor.permit(&state, Permission::ReadConfiguration).ok()?;
-        let unexamined = Ways {
-            ways: Vec::new(),
-            unexamined_users: state.user_count() as u64,
-        };
         let (command, now_ms) = (self.atomic_command(actor, changes), self.clock.now_ms());
         let search = move || weakened(&state, &command, now_ms).ok();
+        self.search_weakened(patience, search).await
+    }
+
+    /// Runs such a search in its turn.
+    pub(crate) async fn search_weakened(
+        &self,
+        patience: Duration,
+        search: impl FnOnce() -> Option<Ways> + Send + 'static,
+    ) -> Option<Ways> {
+        let unexamined = Ways {
+            ways: Vec::new(),
+            unexamined_users: self.state().user_count() as u64,
+        };
         let found = self.searches.run(patience, search).await.flatten();
         Some(found.unwrap_or(unexamined)).filter(|found| *found != Ways::default())
     }
@@ -106,6 +115,9 @@ pub(crate) fn can_weaken(kind: ConfiguredKind, action: ConfiguredAction) -> bool
         | Kind::Gateway
         | Kind::ReplyRule
         | Kind::SyslogProfile
+        | Kind::AlertRule
+        | Kind::AlertReceiver
+        | Kind::SyslogServer
         | Kind::SigningKey => false,
         // The search assumes that an intruder is rated Safe.
         Kind::RiskPolicy => false,

@@ -42,6 +42,7 @@ fn form(visit: &Visit) -> Form {
     let languages = || Language::iter().map(|language| (language.tag(), language.name().text()));
     let mut fields = vec![
         Field::line("name", t("Name")).example(PRODUCT),
+        helpdesk_field(),
         Field::line("accent", t("Accent colour"))
             .example("#3b4bd8")
             .hint(t("Used for buttons and links. Dark mode uses a lighter shade.")),
@@ -58,9 +59,18 @@ fn form(visit: &Visit) -> Form {
     Form::new(visit, PAGE, t("Save"), fields).showing(&shown(&visit.appearance))
 }
 
+pub(crate) fn helpdesk_field() -> Field {
+    Field::line("helpdesk", t("Helpdesk contact"))
+        .example("help@example.com, +44 20 7946 0000")
+        .hint(t(
+            "Every email to users ends with this contact, so that they can check that it is genuine.",
+        ))
+}
+
 fn shown(appearance: &Appearance) -> Value {
     json!({
         "name": appearance.name,
+        "helpdesk": appearance.helpdesk,
         "accent": appearance.accent.map(colour),
         "languages": Vec::from_iter(Language::offered(appearance).into_iter().map(Language::tag)),
         "default_language": appearance.fallback_language(),
@@ -87,6 +97,7 @@ fn read(visit: &Visit) -> Result<Appearance, FieldError> {
     let languages: Box<[Box<str>]> = form.all("languages").map(Into::into).collect();
     Ok(Appearance {
         name: form.filled("name").map(Into::into),
+        helpdesk: form.filled("helpdesk").map(Into::into),
         logo: match visit.upload("logo") {
             Some(upload) => Some(upload.content.as_ref().ok_or_else(too_large)?.as_slice().into()),
             None => visit.appearance.logo.clone().filter(|_| !form.has("without_logo")),

@@ -1,13 +1,14 @@
-//! The texts of messages, each with a preview of what a person would get.
+//! The texts of messages, each with a preview of what a user would get.
+
+mod names;
 
 use quorate_api::{MessageText, PreviewText, TextPreview};
 use quorate_ui::text::Language;
 use quorate_ui::trouble;
 
+use self::names::TemplateName;
 use crate::pages::gateways;
 use crate::prelude::*;
-
-const PLACEHOLDERS: &str = "{code} {code_spoken} {user} {application} {client} {minutes}";
 
 pub(super) fn routes(routes: Routes) -> Routes {
     let (read, manage) = (Permission::ReadConfiguration, Permission::ManageGateways);
@@ -29,6 +30,8 @@ struct Another;
 struct Preview {
     address: String,
     message: Option<TextPreview>,
+    /// The HTML part, as `email-preview.js` expects it.
+    email: Option<String>,
     notices: Html,
 }
 
@@ -43,7 +46,7 @@ fn address(verb: &str, channel: &str, language: &str) -> String {
 
 /// All texts, and the choice of the default language.
 async fn list(visit: Visit) -> Outcome {
-    let texts = visit.api(LIST_TEXTS).all().await?;
+    let texts = visit.api(LIST_ALL_TEXTS).all().await?;
     let default = visit.api(SHOW_DEFAULT_LANGUAGE).call().await?;
     let tags = std::collections::BTreeSet::from_iter(texts.iter().map(|text| &text.language));
     let languages = tags.into_iter().map(|tag| (tag, language(tag)));
@@ -63,23 +66,37 @@ async fn list(visit: Visit) -> Outcome {
         .part(form);
     let another = may.then(|| Card::new(t("Another language")).part(Html::of(Another)));
     let channels = gateways::channels().map(|(channel, title)| {
-        let rows = texts.iter().filter(|text| text.channel == channel).map(row);
-        Card::new(title).part(Table::new([t("Language"), t("Text"), t("Source")], rows))
+        let names = TemplateName::all().filter(|it| it.channel == channel);
+        let rows = names.map(|name| row(&name, &texts));
+        Card::new(title).part(Table::new([t("Message"), t("Language")], rows))
     });
-    let page =
-        Page::new(t("Message templates")).lead(t("The messages that users read or hear when they are sent a code."));
+    let page = Page::new(t("Message templates")).lead(t(
+        "The codes, invitations and notifications that users receive. Choose a language to edit or preview one.",
+    ));
     let settings = default.html().and(Html::all(another)).within("columns");
-    visit.show(page.part(settings).part(Html::all(channels)))
+    visit.show(page.action(branding(&visit)).part(Html::all(channels)).part(settings))
 }
 
-fn row(text: &MessageText) -> [Html; 3] {
-    let link = Link::new(language(&text.language), address("edit", &text.channel, &text.language)).class("whole");
-    let origin = match text.built_in {
-        true => Badge(Tone::Neutral, t("Built-in")),
-        false => Badge(Tone::Good, t("Custom")),
-    };
-    let has_subject = !text.subject.is_empty();
-    cells![link, if has_subject { &text.subject } else { &text.text }, origin]
+fn row(name: &TemplateName, texts: &[MessageText]) -> [Html; 2] {
+    let links = texts.iter().filter(|text| text.name() == name.key).map(|text| {
+        let link = Link::new(language(&text.language), address("edit", &name.key, &text.language));
+        let custom = (!text.built_in).then(|| Badge(Tone::Good, t("Custom")));
+        link.html().and(Html::all(custom)).within("template-language")
+    });
+    cells![name.purpose(), Html::all(links).within("template-languages")]
+}
+
+fn branding(visit: &Visit) -> Html {
+    let link = Link::new(t("Change name, logo and contact"), "/appearance").class("button");
+    Html::all(visit.may(Permission::ManagePolicy).then_some(link))
+}
+
+/// The page's Content-Security-Policy forbids style attributes, so a script applies them. Quotation marks in the text
+/// are escaped, so only the layout's own attributes match.
+fn for_script(visit: &Visit, html: &str) -> String {
+    let logo = format!("\"{}\"", visit.logo_address());
+    html.replace(" style=\"", " data-style=\"")
+        .replace("\"cid:logo@quorate\"", &logo)
 }
 
 /// The text that the address names.
@@ -89,6 +106,7 @@ struct Chosen<'a> {
     tag: &'a str,
     /// `None` for a language that has no text yet.
     current: Option<MessageText>,
+    placeholders: Vec<String>,
 }
 
 impl<'a> Chosen<'a> {
@@ -98,7 +116,12 @@ impl<'a> Chosen<'a> {
             Err(refused) if refused.kind == ProblemKind::NotFound && !tag.is_empty() => None,
             found => Some(found?),
         };
+        let sample = PreviewText {
+            channel: channel.to_owned(),
+            ..PreviewText::default()
+        };
         Ok(Self {
+            placeholders: visit.api(PREVIEW_TEXT).send(&sample).await?.placeholders,
             visit,
             channel,
             tag,
@@ -111,10 +134,13 @@ impl<'a> Chosen<'a> {
     }
 
     fn form(&self) -> Form {
-        let subject = (self.channel == "email").then(|| Field::line("subject", t("Subject")).required());
+        let subject = self
+            .channel
+            .starts_with("email")
+            .then(|| Field::line("subject", t("Subject")).required());
         let text = Field::area("text", t("Text"))
             .required()
-            .hint(t("Placeholders: {list}").with("list", PLACEHOLDERS));
+            .hint(t("Placeholders: {list}").with("list", format!("{{{}}}", self.placeholders.join("} {"))));
         let fields = subject.into_iter().chain([text]).collect();
         Form::new(self.visit, self.address("edit"), t("Save"), fields)
             .showing(&self.current)
@@ -136,7 +162,9 @@ impl<'a> Chosen<'a> {
             Ok(message) => Html::all(message.warnings.iter().map(warning)),
             Err(refused) => self.form().complaints(refused),
         };
+        let html = message.as_ref().ok().and_then(|message| message.html.as_ref());
         Html::of(Preview {
+            email: html.map(|html| for_script(self.visit, html)),
             address: self.address("preview"),
             message: message.ok(),
             notices,
@@ -151,8 +179,13 @@ impl<'a> Chosen<'a> {
             action.class("danger").confirmed(question)
         });
         let preview = Card::new(t("Preview")).part(self.preview().await);
-        let title = Text::Joined(vec![gateways::channel(self.channel), language(self.tag)], " · ");
-        let page = Page::new(title).under(t("Message templates"), "/texts");
+        let name = TemplateName::all()
+            .find(|it| it.key == self.channel)
+            .map(|it| it.title());
+        let title = Text::Joined(name.into_iter().chain([language(self.tag)]).collect(), " · ");
+        let page = Page::new(title)
+            .under(t("Message templates"), "/texts")
+            .script("email-preview.js");
         let columns = form.within("card").and(preview).within("columns");
         self.visit.show(page.action(Html::all(remove)).part(columns))
     }

@@ -158,6 +158,7 @@ impl Dice<'_> {
                     },
                 }),
                 8 => Change::SetText(SetText {
+                    purpose: Default::default(),
                     channel: self.variant::<Channel>(),
                     language: self.pick(&["de", "en", "EN", ""]).into(),
                     expected,
@@ -165,6 +166,7 @@ impl Dice<'_> {
                     text: self.text(),
                 }),
                 9 => Change::RemoveText(RemoveText {
+                    purpose: Default::default(),
                     channel: self.variant::<Channel>(),
                     language: self.pick(&["de", "en"]).into(),
                     expected,

@@ -122,12 +122,14 @@ impl World {
                 }
                 Step::EnrolToken(enrol) => self.enrol_token(enrol),
                 Step::Propose(propose) => {
+                    let before = self.state.clone();
                     let outcome = self.apply(propose.command());
                     let proposed = match propose.command() {
                         Command::RecordFailure(record) => format!("RecordFailure {:?}", record.failure),
                         other => <&str>::from(other).to_owned(),
                     };
                     self.say(format_args!("propose {proposed}: {}", show::outcome(&outcome)));
+                    self.send_in_advance(&before, propose.command(), &outcome);
                     match propose.answer(&outcome) {
                         Step::JudgeAgain if matches!(outcome, Outcome::Queued { .. }) => begin(&self.state),
                         step => step,

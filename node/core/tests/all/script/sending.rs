@@ -2,7 +2,7 @@
 
 use quorate_core::{
     Actor, Channel, CodeId, CodeRequester, Command, ConversationId, GatewayId, GatewaySettings, Level, NodeId, Outcome,
-    Report, Sealed, TokenId,
+    Report, Sealed, State, TokenId, Verdict,
     command::{HoldTurn, QueueCode, ReportMessage},
     login::{NewCode, SendCode, Step},
     method,
@@ -29,6 +29,26 @@ impl World {
         let said = self.deliver(id, token, &outcome);
         self.say(format_args!("send a code to {name}: {said}"));
         send.answer(&outcome)
+    }
+
+    /// What a node does after an accept.
+    pub fn send_in_advance(&mut self, before: &State, command: &Command, outcome: &Outcome) {
+        let (
+            Command::ConsumeCode(login),
+            Outcome::Verdict {
+                verdict: Verdict::Accept,
+                ..
+            },
+        ) = (command, outcome)
+        else {
+            return;
+        };
+        for next in login.next_codes(before) {
+            let queue = next.command(login, self.make_code(next.token.kind.channel()));
+            let outcome = self.apply(&Command::QueueCode(queue.clone()));
+            let said = self.deliver(queue.code, queue.token, &outcome);
+            self.say(format_args!("send the next code to {}: {said}", next.token.name));
+        }
     }
 
     /// `send-code mobile`: an administrator requests a code. `queue vpn alice mobile [code=3]`: a node that judged a
@@ -68,7 +88,7 @@ impl World {
     }
 
     fn report(&mut self, token: TokenId, report: &str, node: NodeId) {
-        let sent = self.state.sent_code(token).unwrap();
+        let sent = self.state.sent_code(token).or(self.state.advance_code(token)).unwrap();
         let command = Command::ReportMessage(ReportMessage {
             request: sent.request,
             code: sent.id,

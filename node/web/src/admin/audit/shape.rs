@@ -241,6 +241,9 @@ impl Builder<'_> {
         if let Some(facts) = &send.facts {
             self.source(facts.source);
         }
+        if send.is_advance {
+            self.with("in_advance", true);
+        }
         self.with("code", send.code).with("token", send.token);
         self.with("channel", send.channel.map_or("phone", |channel| channel.into_str()))
     }

@@ -30,8 +30,14 @@ impl Notifier for IdleGateways {
         Vec::new()
     }
 
-    fn preview(&self, wording: &CustomTemplates, channel: Channel, language: &str) -> Result<Preview, String> {
-        NoGateways.preview(wording, channel, language)
+    fn preview(
+        &self,
+        wording: &CustomTemplates,
+        purpose: quorate_core::TextPurpose,
+        channel: Channel,
+        language: &str,
+    ) -> Result<Preview, String> {
+        NoGateways.preview(wording, purpose, channel, language)
     }
 
     async fn send(
