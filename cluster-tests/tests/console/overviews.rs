@@ -27,10 +27,10 @@ fn menu(stage: &mut Stage) -> Result<()> {
             .as_f64()
             .is_some_and(|px| 0.0 < px && px <= 800.0)
     );
-    stage.menu("Directories", "Upstreams")?;
+    stage.menu("Directories", "RADIUS upstreams")?;
     assert_eq!(
         stage.texts(":is(#section, #menu) [aria-current]")?,
-        ["Upstreams", "Directories"]
+        ["RADIUS upstreams", "Directories"]
     );
     stage.see("To get started, select")
 }
@@ -59,7 +59,7 @@ fn logins(stage: &mut Stage) -> Result<()> {
     stage.open("/reports")?;
     stage.see("Active users")?;
     let sheet = stage.get("/reports/active-users.csv")?.body;
-    assert!(sheet.contains(r#""Month","Users","Authenticator app""#), "{sheet}");
+    assert!(sheet.contains(r#""Month","Users","Authenticator (TOTP)""#), "{sheet}");
 
     stage.open("/audit?user=monthly")?;
     stage.click("7 days")?;

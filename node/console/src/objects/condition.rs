@@ -28,6 +28,9 @@ pub(super) async fn of<K: ConfiguredObject>(
     kind: ConfiguredKind,
     objects: &[K],
 ) -> Result<Vec<Condition>, Refused> {
+    if kind == ConfiguredKind::Directory {
+        visit.services.administrator.directories.probe_all().await;
+    }
     let (state, survey) = (visit.state(), visit.survey().await?);
     let counted = Vec::from_iter(objects.iter().map(|object| counted_as(&state, kind, object.id())));
     let last_logins = visit.statistics(move |statistics| {

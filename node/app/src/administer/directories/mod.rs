@@ -4,6 +4,7 @@
 mod batches;
 mod examine;
 mod groups;
+pub(super) mod probe;
 mod relink;
 mod sync;
 

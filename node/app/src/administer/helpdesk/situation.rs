@@ -1,17 +1,15 @@
 //! Gathers what is known about callers now: their last logins, what each node has seen, and the state of directories.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
-use quorate_core::{Actor, Channel, Directory, DirectoryId, Permission, Standing, State, User};
+use quorate_core::{Actor, Channel, DirectoryId, Permission, Standing, State, User};
 use tokio::task::JoinSet;
-use tokio::time::{Instant, timeout};
 
 use super::diagnosis::{Diagnosis, Evidence};
 use super::{Helpdesk, LoginStory, StoryError};
+use crate::administer::directories::probe::probe;
 use crate::nodes::{Health, Nodes};
-use crate::ports::{Directories, DirectoryRefused};
-use crate::{AdminError, UnfinishedLogin, limits};
+use crate::{AdminError, UnfinishedLogin};
 
 /// Why a user can or cannot log in now.
 #[derive(Debug, Clone)]
@@ -121,20 +119,6 @@ impl Helpdesk {
         }
         probes.join_all().await.into_iter().collect()
     }
-}
-
-/// A slow lookup continues in the background, so the next page knows its result.
-async fn probe(directories: Arc<dyn Directories>, directory: Arc<Directory>, name: String) -> (DirectoryId, Health) {
-    let (id, controllers) = (directory.id, directories.standing(&directory).controllers);
-    let deadline = Instant::now() + limits::LOGIN_DEADLINE;
-    let lookup = tokio::spawn(async move { directories.find(&directory, &name, deadline).await });
-    let health = match timeout(limits::DIAGNOSIS_DEADLINE, lookup).await {
-        Ok(Ok(Ok(_) | Err(DirectoryRefused::Wrong | DirectoryRefused::Account(_)))) => Health::Up,
-        Ok(Ok(Err(DirectoryRefused::Down(_)))) => Health::Down,
-        _ if controllers.iter().all(|(_, is_well, _)| !is_well) => Health::Down,
-        _ => Health::Untried,
-    };
-    (id, health)
 }
 
 impl Contacts {
