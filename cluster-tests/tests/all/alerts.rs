@@ -60,7 +60,7 @@ impl Receiver {
     }
 
     /// The alerts it received. Each must have a valid signature, and the ID given in the header.
-    fn alerts(&self) -> Result<Vec<Value>> {
+    pub fn alerts(&self) -> Result<Vec<Value>> {
         let text = fs::read_to_string(self.file()).unwrap_or_default();
         let whole = text.rfind('\n').map_or("", |end| &text[..end]);
         let mut alerts = Vec::new();

@@ -21,6 +21,13 @@ pub struct Stage {
 }
 
 impl Stage {
+    pub fn replacing(here: Vec<(&'static str, String)>) -> Self {
+        Self {
+            here,
+            ..Self::default()
+        }
+    }
+
     fn after(commands: &[&'static str]) -> Self {
         Self {
             before: commands.to_vec(),
@@ -78,6 +85,12 @@ fn the_chapter_on_radius_methods_works_as_it_is_written() {
         "client create vpn --network 192.0.2.1 --application remote",
     ]);
     with_cluster(1, |cluster| perform(cluster, "radius-methods", &stage));
+}
+
+#[test]
+fn the_chapter_on_configuration_as_code_works_as_it_is_written() {
+    let stage = Stage::default().file("vpn.secret", "the-shared-secret-of-the-vpn\n");
+    with_cluster(1, |cluster| perform(cluster, "configuration-as-code", &stage));
 }
 
 #[test]

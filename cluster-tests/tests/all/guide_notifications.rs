@@ -21,19 +21,17 @@ fn the_chapter_on_syslog_works_as_it_is_written() {
             ("logs.key", &certified.key_pem),
         ];
         let written = block("syslog", "rsyslog")?;
-        let over_tls = Rsyslog::configured(&files, |folder, port| {
-            let folder = folder.display().to_string();
-            written
-                .replace("/etc/rsyslog.d", &folder)
-                .replace("/var/log", &folder)
-                .replace("port=\"6514\"", &format!("address=\"127.0.0.1\" port=\"{port}\""))
-        })?;
+        let over_tls = Rsyslog::configured(&files, |folder, port| placed(&written, folder, port))?;
         let over_udp = Rsyslog::started()?;
         let section = block("syslog", "toml")?
             .replace("logs.example.org:6514", &over_tls.address.to_string())
             .replace("192.0.2.7:514", &over_udp.address.to_string())
             .replace("/etc/quorate/syslog-ca.pem", &path(&over_tls.folder().join("ca.pem")));
-        configured(cluster, "syslog", &section)?;
+        let here = vec![
+            ("logs.example.org:6514", over_tls.address.to_string()),
+            ("ca.pem", path(&over_tls.folder().join("ca.pem"))),
+        ];
+        configured(cluster, "syslog", &section, here)?;
         cluster.nodes[0].quorate(&["user", "create", "alice", "--no-password"])?;
         wait::until_ok("the record to arrive over TLS and UDP", limits::VOTER, || {
             let log = fs::read_to_string(over_tls.folder().join("quorate.log"))?;
@@ -54,19 +52,23 @@ fn the_chapter_on_alerts_works_as_it_is_written() {
             .join("\n")
             .replace("https://alerts.example.org", &format!("http://{}", receiver.address))
             .replace("/etc/quorate/webhook.secret", &path(&receiver.secret_file()));
-        configured(cluster, "alerts", &sections)?;
+        let here = vec![
+            ("https://alerts.example.org", format!("http://{}", receiver.address)),
+            ("webhook.secret", path(&receiver.secret_file())),
+        ];
+        configured(cluster, "alerts", &sections, here)?;
         alerts::lockouts(cluster, &receiver, 10)?;
         the_example_of_a_receiver_verifies_signatures(&receiver)
     });
 }
 
-/// Adds a chapter's sections to the node's configuration, runs its commands, and restarts the node.
-fn configured(cluster: &mut Cluster, chapter: &str, sections: &str) -> Result<()> {
+/// Adds a chapter's sections to the node's configuration, restarts the node, and runs its commands.
+fn configured(cluster: &mut Cluster, chapter: &str, sections: &str, here: Vec<(&'static str, String)>) -> Result<()> {
     cluster.nodes[0].sections = format!("\n{sections}\n");
     cluster.nodes[0].write_config()?;
-    perform(cluster, chapter, &Stage::default())?;
     cluster.nodes[0].stop()?;
-    cluster.restart(0)
+    cluster.restart(0)?;
+    perform(cluster, chapter, &Stage::replacing(here))
 }
 
 /// Runs the chapter's verification function on a received alert, unchanged and tampered with.
@@ -89,4 +91,13 @@ fn the_example_of_a_receiver_verifies_signatures(receiver: &Receiver) -> Result<
 
 fn path(file: &Path) -> String {
     file.display().to_string()
+}
+
+/// The guide's configuration of rsyslog, for this folder and port.
+pub fn placed(written: &str, folder: &Path, port: u16) -> String {
+    let folder = folder.display().to_string();
+    written
+        .replace("/etc/rsyslog.d", &folder)
+        .replace("/var/log", &folder)
+        .replace("port=\"6514\"", &format!("address=\"127.0.0.1\" port=\"{port}\""))
 }

@@ -4,12 +4,14 @@ use std::fs::{self, File};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{Node, process, with_cluster};
+use quorate_gateways::ClosedPort;
 use serde_json::{Value, json};
 
 const DIRECTORY: &str = "--controller ldaps://127.0.0.1:1 --base dc=example --account cn=quorate";
 
 /// The command of each kind, the options that create one, and options that change it.
-fn kinds() -> [(&'static str, String, String); 17] {
+fn kinds(closed: &ClosedPort) -> [(&'static str, String, String); 20] {
+    let syslog = format!("--address 127.0.0.1:{} --transport tcp", closed.number());
     let directory = format!("--domain example.org --sync-every-s 0 --account-password-stdin {DIRECTORY}");
     let directory_change = format!("--sync-every-s 0 --groups {DIRECTORY}");
     [
@@ -27,6 +29,9 @@ fn kinds() -> [(&'static str, String, String); 17] {
             "--address 127.0.0.1:1 --transport udp",
             "--transport tcp",
         ),
+        ("alert-rule", "--rule lockouts", "--count 3"),
+        ("alert-receiver", "--email a@example.org", "--email b@example.org"),
+        ("syslog-server", &syslog, "--facility local0"),
         ("reset-profile", "--per-user 3", "--per-user 4"),
         ("address-source", "--kind hostile --entry AS64500", "--entry 192.0.2.1"),
         ("captcha", "--effort 1000", "--effort 2000"),
@@ -42,7 +47,7 @@ fn kinds() -> [(&'static str, String, String); 17] {
 fn every_change_of_every_kind_can_be_previewed_and_then_made() {
     with_cluster(1, |cluster| {
         let node = &cluster.nodes[0];
-        for (kind, create, change) in kinds() {
+        for (kind, create, change) in kinds(&ClosedPort::new()) {
             let steps = [
                 ("create", &*create),
                 ("change", &change),

@@ -40,5 +40,8 @@ pub use delivery::{
 pub use problem::Problem;
 pub use rules::{Alert, AlertId, Fact, Machine, Phase, Rule, RuleKind, Urgency};
 pub use timestamp::rfc3339;
-pub use tls::TlsError;
+pub use tls::{Pem, TlsError};
 pub use vital::vital;
+
+/// The text of a test message.
+pub const TEST_TEXT: &str = "This is a test alert from Quorate. No action is needed.";

@@ -20,6 +20,8 @@ pub enum TlsError {
     Unreadable { file: PathBuf, source: std::io::Error },
     /// A file does not have the expected content.
     Unusable { file: PathBuf, source: Unusable },
+    /// PEM text does not have the expected content.
+    Pem(#[from] Unusable),
     /// No CA is configured, and the system has none.
     NoAuthorities(#[from] NoSystemAuthorities),
     /// The server's certificate is not trusted.
@@ -41,10 +43,36 @@ impl TlsError {
         match self {
             Self::Unreadable { file, source } => msg::local_file_unreadable(file.display(), source),
             Self::Unusable { file, source } => msg::local_file_unusable(file.display(), source.message()),
+            Self::Pem(source) => msg::settings_unusable(source.message()),
             Self::NoAuthorities(_) => msg::no_system_authorities(),
             Self::Certificate { server, source } => msg::server_not_trusted(server, source.message()),
             Self::Handshake { server, source } => msg::handshake_failed(server, source.message()),
         }
+    }
+}
+
+/// The certificates for a connection as PEM text, in place of files.
+#[derive(Clone, PartialEq, Eq)]
+pub struct Pem {
+    /// The trusted CAs.
+    pub ca: Box<str>,
+    /// This node's certificate chain and key.
+    pub identity: Option<(Box<str>, Zeroizing<Vec<u8>>)>,
+}
+
+impl Pem {
+    pub(crate) fn client(&self) -> Result<Tls, TlsError> {
+        let tls = Tls::new(Trust::Authorities(Authorities::from_pem(self.ca.as_bytes())?));
+        Ok(match &self.identity {
+            Some((chain, key)) => tls.with_identity(Identity::from_pem(chain.as_bytes(), key)?),
+            None => tls,
+        })
+    }
+}
+
+impl std::fmt::Debug for Pem {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Pem").finish_non_exhaustive()
     }
 }
 

@@ -1,8 +1,10 @@
 //! Gateways and directories as seen from this node, for Prometheus, the alert rules and the console.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use prometheus::{IntCounterVec, Opts, Registry};
+use quorate_adapters::gateways::Gateways;
 use quorate_alerts::Fact;
 use quorate_app::nodes::Connection;
 use quorate_app::{Administrator, DirectoryStatus, GatewayStanding};
@@ -11,10 +13,13 @@ use quorate_message::{Message, msg};
 
 use crate::metrics::Scrape;
 
+/// Short enough for someone who has repaired a server and is watching the console.
+const RECHECK_INTERVAL: Duration = Duration::from_secs(15);
+
 /// Observes the services outside the cluster that it depends on.
 #[derive(Clone)]
 pub struct ExternalServices {
-    administrator: Arc<Administrator>,
+    pub(crate) administrator: Arc<Administrator>,
 }
 
 impl ExternalServices {
@@ -35,10 +40,24 @@ impl ExternalServices {
         gateways.chain(directories).collect()
     }
 
+    /// Tries failed servers again, so that their alarms end even on a node that gets no logins.
+    pub(crate) async fn keep_rechecking(self, gateways: Arc<Gateways>) {
+        loop {
+            tokio::time::sleep(RECHECK_INTERVAL).await;
+            for (directory, _) in self.directories() {
+                self.administrator.directories.recheck(&directory).await;
+            }
+            let all = Vec::from_iter(self.administrator.state().gateways().cloned());
+            gateways.recheck(&all).await;
+        }
+    }
+
     pub fn gateway_connections(&self) -> Vec<(GatewayId, Connection)> {
         let connection = |(gateway, standing): (Arc<Gateway>, GatewayStanding)| {
             let (name, problem) = (gateway.name.to_string(), standing.said);
-            (gateway.id, Connection::new(name, standing.sent > 0, problem))
+            let mut connection = Connection::new(name, standing.sent > 0, problem);
+            connection.idle = standing.idle;
+            (gateway.id, connection)
         };
         self.gateways().into_iter().map(connection).collect()
     }

@@ -6,6 +6,7 @@
 //! | [`syslog`] | exports the audit log to syslog servers |
 //! | [`metrics`] | Prometheus metrics of consensus, state and process |
 //! | [`external`] | the health of directories and message gateways |
+//! | [`onsets`] | when each problem started |
 //! | [`report`] | the summary that the console and other nodes receive |
 //!
 //! `quorate-alerts` has the rules and the protocols, and knows nothing of a node.
@@ -16,6 +17,7 @@
 pub mod alerting;
 pub mod external;
 pub mod metrics;
+pub mod onsets;
 pub mod report;
 pub mod syslog;
 

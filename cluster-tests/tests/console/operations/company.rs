@@ -14,7 +14,7 @@ use crate::harness::Browser;
 
 const DAY_S: u64 = 86_400;
 const SITES: [&str; 3] = ["Frankfurt", "Zurich", "Milan"];
-const ADMINISTRATOR: &str = "sofia.marin";
+pub const ADMINISTRATOR: &str = "sofia.marin";
 
 pub struct Company {
     pub cluster: Cluster,

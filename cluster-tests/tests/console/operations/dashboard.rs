@@ -157,5 +157,11 @@ pub fn what_fails_at_another_node_is_named(browser: &Browser, company: &mut Comp
     )?;
     let top = browser.texts(".home-headline h2")?;
     ensure!(top == ["The directory staff is not responding"], "{top:?}");
-    browser.inspect("dashboard-broken")
+    ensure!(browser.texts(".home-first")?.concat().contains("Since "));
+    browser.inspect("dashboard-broken")?;
+    // Neither a login nor a reload is needed.
+    company.controller.start_again()?;
+    cluster_tests::wait::until_true("the alarm to clear", cluster_tests::limits::VOTER, || {
+        Ok(!browser.text()?.contains("The directory staff"))
+    })
 }

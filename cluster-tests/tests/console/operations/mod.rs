@@ -3,6 +3,7 @@
 //! They have a cluster of their own, because they need its history, its sites, and to know all its logins. Each part
 //! leaves it a little worse off, so their order matters.
 
+mod alerts;
 mod authority;
 mod company;
 mod dashboard;
@@ -16,6 +17,11 @@ use crate::harness::{Browser, Scenario, Stage};
 
 pub const SCENARIOS: &[Scenario] = &[
     ("operations: the helpdesk's home", dashboard::of_the_helpdesk),
+    ("operations: alerts are configured", alerts::are_configured),
+    (
+        "operations: alerts on Home follow an outage",
+        alerts::home_follows_an_outage,
+    ),
     ("operations: the CA is rotated", authority::is_rotated),
     ("operations: a company at three sites", company),
 ];
@@ -23,7 +29,7 @@ pub const SCENARIOS: &[Scenario] = &[
 type Part = (&'static str, fn(&Browser, &mut Company) -> Result<()>);
 
 fn company(stage: &mut Stage) -> Result<()> {
-    let parts: [Part; 12] = [
+    let parts: [Part; 13] = [
         ("numbers", dashboard::each_number_is_its_list),
         ("outages", dashboard::outages_name_the_stranded),
         ("rise", dashboard::a_rise_names_the_change_before_it),
@@ -38,6 +44,7 @@ fn company(stage: &mut Stage) -> Result<()> {
         ),
         ("dead node", nodes::a_dead_node_is_named_and_takes_the_green_mark),
         ("replacement", nodes::a_node_is_removed_and_another_joins),
+        ("emails", alerts::administrators_are_listed_and_tested),
         ("connections", dashboard::what_fails_at_another_node_is_named),
     ];
     let mut company = Company::found()?;

@@ -132,11 +132,11 @@ pub fn a_failed_backup_and_an_expired_certificate_need_a_person(
     )?;
     restart(browser, "mfa-3")?;
     browser.see("mfa-3 is restarting.")?;
-    comes_to_show(browser, "/", "1 alert is active")?;
+    comes_to_show(browser, "/", "A backup failed")?;
     browser.see("A background job is failing on mfa-3")?;
     let tiles = browser.texts(".home-tile strong")?;
     ensure!(tiles[3..] == ["1", "1"], "certificates and backups: {tiles:?}");
-    browser.click("1 alert is active")?;
+    browser.click("A backup failed")?;
     browser.see("cannot create")?;
     comes_to_show(browser, "/alerts", "no message gateway is set up for email")?;
     browser.inspect("alerts")?;
@@ -165,7 +165,7 @@ pub fn a_node_is_removed_and_another_joins(browser: &Browser, company: &mut Comp
     browser.see("mfa-3 was removed.")?;
     company.cluster.join_token(0)?;
     browser.open("/cluster")?;
-    browser.click("Delete")?;
+    browser.click_and_confirm("Delete")?;
     browser.see("The join token was deleted.")?;
     browser.lacks("Waiting for a node")?;
     browser.click("Add a node")?;

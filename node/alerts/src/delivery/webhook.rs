@@ -20,7 +20,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use async_trait::async_trait;
 use bytes::Bytes;
 use hyper::header::{CONTENT_TYPE, HOST, USER_AGENT};
-use hyper::{Method, Request, StatusCode, Uri};
+use hyper::{Method, Request, Uri};
 use quorate_message::{Message, msg};
 use quorate_outbound::{BoxStream, ConnectTimeout, host_and_port, http, resolve};
 use tokio::time::Instant;
@@ -30,7 +30,7 @@ use super::signature::{WebhookSecret, sign};
 use super::{AlertSink, DeliveryError};
 use crate::limits;
 use crate::problem::{Problem, none_of};
-use crate::rules::Alert;
+use crate::rules::{Alert, Phase, Urgency};
 use crate::tls;
 
 const SIGNATURE: &str = "quorate-signature";
@@ -125,7 +125,10 @@ fn is_this_machine(host: &str) -> bool {
 pub struct Webhook {
     target: Target,
     ca: Option<PathBuf>,
-    secret: WebhookSecret,
+    pem: Option<tls::Pem>,
+    /// Whether the path of the URL must stay out of the status and the log.
+    hides_path: bool,
+    secret: Option<WebhookSecret>,
 }
 
 impl Webhook {
@@ -138,17 +141,50 @@ impl Webhook {
         Ok(Webhook {
             target,
             ca: settings.ca.clone(),
-            secret: read_secret(&settings.secret_file)?,
+            pem: None,
+            hides_path: false,
+            secret: Some(read_secret(&settings.secret_file)?),
         })
     }
 
-    async fn post(&self, alert: &Alert) -> Result<StatusCode, DeliveryError> {
+    /// Creates a webhook that needs no files. Without a secret, its requests are not signed.
+    ///
+    /// # Errors
+    /// The URL is invalid. The problem quotes it.
+    pub fn to(url: &str, secret: Option<WebhookSecret>, ca_pem: Option<Box<str>>) -> Result<Webhook, Problem> {
+        Ok(Webhook {
+            target: Target::parse(url)?,
+            ca: None,
+            pem: ca_pem.map(|ca| tls::Pem { ca, identity: None }),
+            hides_path: true,
+            secret,
+        })
+    }
+
+    /// Posts an alert whose rule is `test`.
+    ///
+    /// # Errors
+    /// [`DeliveryError`].
+    pub async fn test(&self, id: &str, node: &str) -> Result<(), DeliveryError> {
+        let now_ms = now_s() * 1_000;
+        let alert = serde_json::json!({
+            "id": id, "node": node, "rule": "test", "subject": "", "phase": Phase::Begun, "urgency": Urgency::Warning,
+            "count": 1, "since_ms": now_ms, "at_ms": now_ms, "text": crate::TEST_TEXT,
+        });
+        self.post(self.request(id, &alert)?).await
+    }
+
+    async fn post(&self, request: Request<Bytes>) -> Result<(), DeliveryError> {
         let later = |why| DeliveryError::Later(msg::with_detail(Message::verbatim(&self.target.authority), why));
         let stream = self.connect().await.map_err(later)?;
-        let response = http::exchange(stream, self.request(alert)?).await;
-        response
-            .map(|response| response.status())
-            .map_err(|error| later(Message::verbatim(error)))
+        let response = http::exchange(stream, request).await;
+        let status = response.map_err(|error| later(Message::verbatim(error)))?.status();
+        let reason = msg::server_returned(&self.target.authority, status);
+        match status.as_u16() {
+            200..=299 => Ok(()),
+            408 | 425 | 429 | 500..=599 => Err(DeliveryError::Later(reason)),
+            _ => Err(DeliveryError::Refused(reason)),
+        }
     }
 
     async fn connect(&self) -> Result<BoxStream, Message> {
@@ -167,23 +203,27 @@ impl Webhook {
             ca: self.ca.as_deref(),
             identity: None,
         };
-        let client = files.client().map_err(|error| error.message())?.for_http();
+        let client = self.pem.as_ref().map_or_else(|| files.client(), tls::Pem::client);
+        let client = client.map_err(|error| error.message())?.for_http();
         tls::connect(stream, &client, host)
             .await
             .map_err(|error| error.message())
     }
 
-    fn request(&self, alert: &Alert) -> Result<Request<Bytes>, DeliveryError> {
+    fn request(&self, id: &str, alert: &impl serde::Serialize) -> Result<Request<Bytes>, DeliveryError> {
         let unfit = |error: &dyn std::fmt::Display| DeliveryError::Refused(Message::verbatim(error));
         let body = serde_json::to_vec(alert).map_err(|error| unfit(&error))?;
-        Request::builder()
+        let mut request = Request::builder();
+        if let Some(secret) = &self.secret {
+            request = request.header(SIGNATURE, sign(secret, now_s(), &body));
+        }
+        request
             .method(Method::POST)
             .uri(&self.target.path)
             .header(HOST, &self.target.authority)
             .header(CONTENT_TYPE, "application/json")
             .header(USER_AGENT, concat!("quorate/", env!("CARGO_PKG_VERSION")))
-            .header(IDEMPOTENCY_KEY, alert.id.as_str())
-            .header(SIGNATURE, sign(&self.secret, now_s(), &body))
+            .header(IDEMPOTENCY_KEY, id)
             .body(Bytes::from(body))
             .map_err(|error| unfit(&error))
     }
@@ -193,19 +233,19 @@ impl Webhook {
 impl AlertSink for Webhook {
     fn name(&self) -> String {
         // The query may contain a token.
-        let path = self.target.path.split('?').next().unwrap_or_default();
+        let path = self
+            .target
+            .path
+            .split('?')
+            .next()
+            .filter(|_| !self.hides_path)
+            .unwrap_or_default();
         let scheme = if self.target.secure { "https" } else { "http" };
         format!("{scheme}://{}{path}", self.target.authority)
     }
 
     async fn deliver(&self, alert: &Alert) -> Result<(), DeliveryError> {
-        let status = self.post(alert).await?;
-        let reason = msg::server_returned(&self.target.authority, status);
-        match status.as_u16() {
-            200..=299 => Ok(()),
-            408 | 425 | 429 | 500..=599 => Err(DeliveryError::Later(reason)),
-            _ => Err(DeliveryError::Refused(reason)),
-        }
+        self.post(self.request(alert.id.as_str(), alert)?).await
     }
 }
 

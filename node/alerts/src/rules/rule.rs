@@ -30,7 +30,9 @@ pub struct Rule {
 }
 
 /// What a rule monitors.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, strum::IntoStaticStr, strum::EnumIter)]
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, strum::IntoStaticStr, strum::EnumIter, strum::EnumString,
+)]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum RuleKind {
@@ -84,6 +86,12 @@ impl RuleKind {
                 | RuleKind::HighRiskLogin
                 | RuleKind::PasswordSpraying
         )
+    }
+
+    /// Whether administrators get such alerts by default.
+    #[must_use]
+    pub fn is_important(self) -> bool {
+        self.urgency() == Urgency::Critical || Rule::built_in().any(|rule| rule.rule == self)
     }
 
     /// How soon someone should react.
@@ -149,6 +157,57 @@ impl Rule {
             after_s: None,
             interval_s: limits::INTERVAL_S,
         }
+    }
+
+    /// The rules that apply unless another rule has their condition. They are slow enough to ignore a restart.
+    pub fn built_in() -> impl Iterator<Item = Rule> {
+        let rules = [
+            (RuleKind::QuorumLost, Some(10)),
+            (RuleKind::MemberDown, Some(180)),
+            (RuleKind::ClockFenced, Some(60)),
+            (RuleKind::DiskFull, None),
+            (RuleKind::DiskFilling, None),
+            (RuleKind::AuditDamaged, None),
+            (RuleKind::CertificateExpires, None),
+            (RuleKind::DirectoryDown, Some(120)),
+            (RuleKind::GatewayDown, Some(120)),
+            (RuleKind::BackupFailed, None),
+            (RuleKind::AddressSourceStale, None),
+        ];
+        rules.into_iter().map(|(kind, after_s)| Rule {
+            after_s,
+            ..Rule::of(kind)
+        })
+    }
+
+    /// A rule with the thresholds that `value` has for their names.
+    pub fn with_thresholds(rule: RuleKind, value: impl Fn(&str) -> Option<u32>) -> Self {
+        Rule {
+            rule,
+            count: value("count"),
+            percent: value("percent"),
+            within_s: value("within_s").map(u64::from),
+            days: value("days"),
+            hours: value("hours"),
+            after_s: value("after_s").map(u64::from),
+            interval_s: value("interval_s").map_or(limits::INTERVAL_S, u64::from),
+        }
+    }
+
+    /// The settings that apply to this rule's condition, with defaults filled in.
+    #[must_use]
+    pub fn thresholds(&self) -> Vec<(&'static str, u64)> {
+        let mut all = vec![
+            ("count", self.count().into()),
+            ("percent", self.percent().into()),
+            ("within_s", self.within_ms() / 1_000),
+            ("days", self.ahead_ms() / 86_400_000),
+            ("hours", self.backup_within_ms() / 3_600_000),
+            ("after_s", self.after_ms() / 1_000),
+        ];
+        all.retain(|(name, _)| self.rule.settings().contains(name));
+        all.push(("interval_s", self.interval_s));
+        all
     }
 
     /// The valid range of a field; unlimited for an unknown name.

@@ -79,7 +79,8 @@ async fn open(settings: &ServerSettings) -> Result<Connection, ConnectionError> 
                 ca: settings.ca.as_deref(),
                 identity: settings.certificate.as_deref().zip(settings.key.as_deref()),
             };
-            tls::connect(stream, &files.client()?, settings.certified_name()).await?
+            let client = settings.pem.as_ref().map_or_else(|| files.client(), tls::Pem::client)?;
+            tls::connect(stream, &client, settings.certified_name()).await?
         }
         Transport::Tcp | Transport::Udp => Box::new(stream),
     };

@@ -1,7 +1,7 @@
 //! Facility and severity (RFC 5424 §6.2.1).
 
 /// The facility of a message. The numbers are those of RFC 5424, table 1.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr, strum::EnumIter)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr, strum::EnumIter, strum::EnumString)]
 #[strum(serialize_all = "lowercase", const_into_str)]
 pub enum Facility {
     User = 1,

@@ -95,6 +95,20 @@ impl Server {
         })
     }
 
+    /// Sends one record over a connection of its own.
+    ///
+    /// # Errors
+    /// Why the connection failed, or that the server ended it at once, as it does if it rejects a client certificate.
+    pub async fn send_once(settings: &ServerSettings, origin: &Origin, record: &Record) -> Result<(), Message> {
+        let (mut reader, mut writer) = connect(settings).await.map_err(|error| error.message())?;
+        let frames = [frame(&encode(record, origin, settings.facility), settings)];
+        writer.write(&frames).await.map_err(|error| error.message())?;
+        match timeout(limits::TEST_REFUSAL, reader.ended()).await {
+            Ok(error) => Err(error.message()),
+            Err(_) => writer.close().await.map_err(Message::verbatim),
+        }
+    }
+
     /// Adds a record to the queue. Never waits; returns false, and counts the record as lost, if the queue is full.
     pub fn offer(&self, record: &Record) -> bool {
         let entry = self.shared.entry(record, Source::Offered);

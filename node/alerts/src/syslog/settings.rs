@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use super::Facility;
-use crate::limits;
 use crate::problem::{Problem, none_of};
+use crate::{Pem, limits};
 
 /// One syslog server.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,6 +23,8 @@ pub struct ServerSettings {
     pub certificate: Option<PathBuf>,
     /// TLS: the key of that certificate, PEM.
     pub key: Option<PathBuf>,
+    /// TLS: replaces the three files.
+    pub pem: Option<Pem>,
     /// Capacity of the queue, in messages.
     pub queue: usize,
 }
@@ -57,6 +59,7 @@ impl ServerSettings {
             server_name: None,
             certificate: None,
             key: None,
+            pem: None,
             queue: limits::QUEUE,
         }
     }
@@ -94,7 +97,7 @@ impl ServerSettings {
                 let problem = format!("has no effect with transport = \"{}\"", self.transport.into_str());
                 complain(field, &problem, "write transport = \"tls\", or remove the line");
             }
-        } else if self.ca.is_none() {
+        } else if self.ca.is_none() && self.pem.is_none() {
             let problem = "is missing; without it, any server could receive the messages";
             let right = "write ca = \"/etc/quorate/syslog-ca.pem\": the CA that signed the server's certificate";
             complain("ca", problem, right);

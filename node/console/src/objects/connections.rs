@@ -11,6 +11,7 @@ pub(crate) async fn card(visit: &Visit, pick: impl Fn(&NodeReport) -> Vec<&Conne
     let survey = visit.survey().await?;
     let rows = survey.nodes.iter().map(|node| {
         let connections = match &node.report {
+            Some(report) if pick(report).is_empty() => health(Health::Untried).html(),
             Some(report) => Html::all(pick(report).into_iter().map(line)),
             None => Badge(Tone::Warning, t("No response")).html(),
         };

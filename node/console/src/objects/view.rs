@@ -1,5 +1,7 @@
 //! The page of one object, or of a new one: its form and its buttons.
 
+use quorate_core::ConfiguredKind;
+
 use super::change::{can_be_undone, undo_field};
 use super::{Kind, NEW, address, condition};
 use crate::prelude::*;
@@ -56,9 +58,15 @@ impl<K: ConfiguredObject> Kind<K> {
                 .with("revision", object.revision())
                 .on_trial(offers_undo.then_some(limits::UNDO_MS))
         };
+        let question = match self.stored {
+            ConfiguredKind::AlertRule | ConfiguredKind::AlertReceiver | ConfiguredKind::SyslogServer => {
+                t("Disable {name}? You may miss alerts.")
+            }
+            _ => t("Disable {name}? Logins that depend on it may fail."),
+        };
         let switch = match object.is_enabled() {
             true => button(t("Disable"), "disable", can_be_undone(K::DISABLE))
-                .confirmed(t("Disable {name}? Logins that depend on it may fail.").with("name", object.name())),
+                .confirmed(question.with("name", object.name())),
             false => button(t("Enable"), "enable", can_be_undone(K::ENABLE)),
         };
         let delete = button(t("Delete"), "delete", can_be_undone(K::DELETE))

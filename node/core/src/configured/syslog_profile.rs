@@ -70,21 +70,27 @@ impl Settings for SyslogProfileSettings {
     fn check(&self, _: &State) -> Violations {
         let mut found = Violations::default();
         found.name::<SyslogProfileId>(&self.name);
-        let has_port = self.address.contains(':') && !self.address.ends_with(']');
-        if !has_port || host_of(&format!("https://{}", self.address)).is_none() {
+        found.syslog_connection(&self.address, self.transport, &self.ca);
+        found
+    }
+}
+
+impl Violations {
+    pub(super) fn syslog_connection(&mut self, address: &str, transport: SyslogTransport, ca_pem: &str) {
+        let has_port = address.contains(':') && !address.ends_with(']');
+        if !has_port || host_of(&format!("https://{address}")).is_none() {
             let field = Field::Settings.named("address");
-            found.add(field, msg::is_invalid(), msg::use_syslog_address());
+            self.add(field, msg::is_invalid(), msg::use_syslog_address());
         }
         let ca = Field::Certificate.named("ca");
-        match (self.transport == SyslogTransport::Tls, self.ca.is_empty()) {
-            (true, true) => found.add(ca.clone(), msg::is_empty(), msg::provide_server_ca()),
-            (false, false) => found.add(ca.clone(), msg::is_only_for_tls(), msg::omit_field()),
+        match (transport == SyslogTransport::Tls, ca_pem.is_empty()) {
+            (true, true) => self.add(ca.clone(), msg::is_empty(), msg::provide_server_ca()),
+            (false, false) => self.add(ca.clone(), msg::is_only_for_tls(), msg::omit_field()),
             (true, false) | (false, true) => {}
         }
-        if self.ca.len() > limits::SYSLOG_CA_BYTES {
-            found.add(ca, msg::is_too_long(), msg::provide_server_ca());
+        if ca_pem.len() > limits::SYSLOG_CA_BYTES {
+            self.add(ca, msg::is_too_long(), msg::provide_server_ca());
         }
-        found
     }
 }
 

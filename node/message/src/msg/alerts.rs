@@ -30,4 +30,9 @@ messages! {
     alert_repeated_once(alert: Message) = "repeated once since the last message: {alert}";
     alert_repeated(count, alert: Message) = "repeated {count} times since the last message: {alert}";
     alert_resolved(seconds, alert: Message) = "resolved after {seconds} s: {alert}";
+    is_not_for_webhooks() = "cannot be combined with the settings of a webhook";
+    enter_email_or_url() = "enter either an email address or a webhook URL";
+    is_not_for_condition() = "does not apply to this condition";
+    test_alert_accepted() = "the test alert was accepted";
+    test_syslog_sent() = "a test message was sent; syslog has no confirmation, so check that it has arrived";
 }

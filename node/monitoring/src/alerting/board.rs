@@ -11,9 +11,11 @@ use quorate_app::nodes::{Alerts, Connection, Firing};
 pub type Board = Arc<Mutex<Alerts>>;
 
 pub(super) fn rule(rule: &Rule) -> (String, Vec<(String, u64)>) {
-    let settings = rule.fields().into_iter();
-    let written = settings.filter_map(|(name, value)| Some((name.to_owned(), value?)));
-    (rule.rule.into_str().to_owned(), written.collect())
+    let settings = rule
+        .thresholds()
+        .into_iter()
+        .map(|(name, value)| (name.to_owned(), value));
+    (rule.rule.into_str().to_owned(), settings.collect())
 }
 
 pub(super) fn target(outbox: &Outbox) -> Connection {

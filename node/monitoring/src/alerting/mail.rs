@@ -14,6 +14,7 @@ pub struct Mail {
     pub gateways: Arc<Gateways>,
     pub replica: Arc<dyn Replica>,
     pub to: MailAddress,
+    pub footer: &'static str,
 }
 
 #[async_trait]
@@ -23,13 +24,20 @@ impl AlertSink for Mail {
     }
 
     async fn deliver(&self, alert: &Alert) -> Result<(), DeliveryError> {
+        self.send(alert.id.as_str(), subject(alert), text(alert) + self.footer)
+            .await
+    }
+}
+
+impl Mail {
+    /// A retry carries the same reference, so that mail programs show the message once.
+    pub async fn send(&self, reference: &str, subject: String, text: String) -> Result<(), DeliveryError> {
         let gateways: Vec<_> = self.replica.state().gateways().cloned().collect();
         let letter = OperatorMail {
-            // A retry carries the same reference, so that mail programs show the message once.
-            reference: alert.id.as_str(),
+            reference,
             to: &self.to,
-            subject: subject(alert),
-            text: text(alert),
+            subject,
+            text,
         };
         let deadline = Instant::now() + quorate_alerts::limits::ATTEMPT;
         let sent = self.gateways.send_mail(&gateways, letter, deadline).await;

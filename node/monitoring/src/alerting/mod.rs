@@ -13,27 +13,30 @@
 mod board;
 mod mail;
 mod notice;
+mod receivers;
 mod settings;
+mod sinks;
 mod tls_profiles;
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use quorate_adapters::gateways::Gateways;
-use quorate_alerts::{Alert, Fact, Machine, Outbox, Phase, Rule, RuleKind};
+use quorate_alerts::{Alert, Fact, Machine, Phase, Rule, RuleKind};
 use quorate_app::{AuditFilter, Clock as _};
 use quorate_core::audit::AuditRecord;
 use quorate_member::SystemClock;
 use quorate_raft::previous_cluster::PreviousCluster;
 use quorate_raft::{Raft, Role};
-use tokio::task::JoinSet;
+use tokio::task::{JoinSet, block_in_place};
 use tokio::time::{Instant, sleep, timeout};
 
 pub use self::board::Board;
 pub use self::notice::{Certificates, expiry_ms, overdue_ms};
-use self::notice::{SamlCertificates, audit, clock, disk, members, of_record, quorum, spraying};
-pub use self::settings::{Alerting, Prepared, Settings};
+use self::notice::{SamlCertificates, audit, clock, disk, if_gone, members, of_record, quorum, spraying};
+use self::receivers::Receivers;
+pub use self::settings::{Alerting, FileSettings, Prepared, Settings};
+pub use self::sinks::Sinks;
 use self::tls_profiles::TlsExpiries;
 use crate::MonitoringError;
 use crate::report::Process;
@@ -60,8 +63,7 @@ pub struct Deps {
     pub process: Arc<Process>,
     pub raft: Raft,
     pub certificates: Certificates,
-    /// For alerts by mail.
-    pub gateways: Arc<Gateways>,
+    pub settings: Arc<dyn Fn() -> Settings + Send + Sync>,
     pub former: Option<Arc<PreviousCluster>>,
 }
 
@@ -69,9 +71,23 @@ pub struct Deps {
 ///
 /// # Errors
 /// See [`Alerting::prepare`].
-pub fn start(settings: Settings<'_>, deps: Deps, background: &mut JoinSet<()>) -> Result<Alerting, MonitoringError> {
-    let alerting = Alerting::new(&deps);
+pub fn start(
+    settings: FileSettings<'_>,
+    deps: Deps,
+    background: &mut JoinSet<()>,
+) -> Result<Alerting, MonitoringError> {
+    let alerting = Alerting {
+        process: deps.process.clone(),
+        next: Arc::default(),
+    };
     alerting.apply(alerting.prepare(settings)?);
+    background.spawn(deps.process.clone().keep_onsets());
+    background.spawn(
+        deps.process
+            .outside
+            .clone()
+            .keep_rechecking(deps.process.sinks.gateways.clone()),
+    );
     let now_ms = SystemClock.now_ms();
     let mut watch = Watch {
         firing: Vec::new(),
@@ -80,7 +96,9 @@ pub fn start(settings: Settings<'_>, deps: Deps, background: &mut JoinSet<()>) -
         rules: Vec::new(),
         new_settings: alerting.next.clone(),
         looked_ms: now_ms,
-        outboxes: Vec::new(),
+        settings: Settings::default(),
+        receivers: Receivers::default(),
+        outside: Vec::new(),
         next: 0,
         first_own: 0,
         backup_seen_ms: None,
@@ -102,7 +120,10 @@ struct Watch {
     new_settings: Arc<Mutex<Option<Prepared>>>,
     /// This node's clock at the last evaluation.
     looked_ms: u64,
-    outboxes: Vec<Outbox>,
+    settings: Settings,
+    receivers: Receivers,
+    /// What the last evaluation saw of gateways and directories.
+    outside: Vec<Fact>,
     /// The last message of each alert that is not over.
     firing: Vec<Alert>,
     /// The first audit record that has not been evaluated.
@@ -142,24 +163,46 @@ impl Watch {
         self.rules.iter().any(|rule| rule.rule.is_of_the_cluster())
     }
 
-    /// A rule that stays does not fire anew, and a receiver that stays still gets the alerts that wait for it.
     fn adopt_settings(&mut self) {
-        let Some(settings) = self.new_settings.lock().take() else {
-            return;
-        };
-        let rules = settings.rules;
-        let mut former = std::mem::replace(&mut self.outboxes, settings.outboxes);
-        for outbox in &self.outboxes {
-            if let Some(place) = former.iter().position(|it| it.status().name == outbox.status().name) {
-                outbox.succeed(former.remove(place));
+        let audit_end = self.deps.process.replica.state().audit().next_seq();
+        self.settings = (self.deps.settings)();
+        let file = self.new_settings.lock().take();
+        if let Some(file) = file {
+            self.receivers.replace_of_file(file.outboxes);
+            if !self.follows_audit() {
+                self.next = file.from_record;
             }
         }
+        let Settings {
+            rules,
+            built_in,
+            receivers,
+            alerts_administrators,
+        } = &self.settings;
+        self.receivers
+            .follow_cluster(receivers, *alerts_administrators, &self.deps.process.sinks);
+        let mut rules = [&rules[..], built_in].concat();
+        // No one configures a rule for the time after a disaster in advance.
+        if self.deps.former.is_some() && rules.iter().all(|rule| rule.rule != RuleKind::FormerNode) {
+            rules.push(Rule::of(RuleKind::FormerNode));
+        }
+        // The cluster's rules also reach witnesses, which take no backups.
+        rules.retain(|rule| rule.rule != RuleKind::BackupOld || self.deps.process.has_backups());
+        if rules != self.rules {
+            self.set_rules(rules);
+        }
+        if !self.follows_audit() {
+            self.next = audit_end;
+        }
+    }
+
+    /// A rule that stays does not fire again.
+    fn set_rules(&mut self, rules: Vec<Rule>) {
+        self.deps.certificates.forget();
+        self.saml.forget();
         let mut added = rules.iter().filter(|rule| !self.rules.contains(rule));
         if added.any(|rule| rule.rule == RuleKind::BackupOld) {
             self.backup_seen_ms = None;
-        }
-        if !self.follows_audit() {
-            self.next = settings.from_record;
         }
         self.rules.retain(|rule| rules.contains(rule));
         self.firing
@@ -239,7 +282,7 @@ impl Watch {
         let mut certificates = self.deps.certificates.facts(now_ms);
         certificates.extend(self.saml.facts(&self.deps.process.replica.state(), now_ms));
         certificates.extend(self.tls.facts(&self.deps.process.replica.state(), now_ms));
-        let outside = self.deps.process.outside.facts();
+        let outside = self.outside_facts();
         let own = [quorum(&status), clock(&status), members(&status)];
         if let Some(former) = &self.deps.former {
             let names = former.recent_callers();
@@ -261,6 +304,17 @@ impl Watch {
             self.machine.observe(now_ms, &Fact::AddressSources { stale });
         }
         self.observe_backup();
+    }
+
+    /// A node without the application key uses no gateway and no directory.
+    fn outside_facts(&mut self) -> Vec<Fact> {
+        if self.deps.process.sinks.keys.is_empty() {
+            return Vec::new();
+        }
+        let mut facts = self.deps.process.outside.facts();
+        let previous = std::mem::replace(&mut self.outside, facts.clone());
+        facts.extend(previous.into_iter().filter_map(|fact| if_gone(fact, &self.outside)));
+        facts
     }
 
     /// Shows each backup to the rules once, with the time at which it ended: its age counts from then.
@@ -290,22 +344,26 @@ impl Watch {
         let own = self.firing.iter().filter(|it| !it.rule.is_of_the_cluster() || leads);
         let mut shown = self.deps.process.alerts.lock();
         shown.firing = own.map(board::firing).collect();
-        shown.targets = self.outboxes.iter().map(board::target).collect();
+        shown.targets = self.receivers.connections();
     }
 
-    fn send(&self, alert: Alert) {
+    fn send(&mut self, alert: Alert) {
         tracing::warn!(
             alert = %alert.id, rule = alert.rule.into_str(), phase = alert.phase.into_str(),
             subject = alert.subject, text = &*alert.text,
             "alert"
         );
-        let record = alert.to_record();
-        for server in self.deps.process.syslog.for_alerts() {
+        let (process, record, alert) = (&self.deps.process, alert.to_record(), Arc::new(alert));
+        let includes_file = self.settings.built_in.iter().all(|rule| rule.rule != alert.rule);
+        for server in process.syslog.for_alerts(includes_file) {
             server.offer(&record);
         }
-        let alert = Arc::new(alert);
-        for outbox in &self.outboxes {
-            outbox.offer(alert.clone());
+        self.receivers.offer(&alert, includes_file);
+        if self.settings.alerts_administrators && alert.rule.is_important() {
+            let found = block_in_place(|| process.outside.administrator.configured.alerted_administrators());
+            let addresses = Vec::from_iter(found.into_iter().filter_map(|(_, address)| address));
+            self.receivers
+                .offer_to_administrators(&alert, &addresses, &process.sinks);
         }
     }
 }

@@ -11,7 +11,7 @@
 //! or replaced are sent again by the node that removed it: the last 1,000 records, each marked with
 //! `for_node`.
 //!
-//! Caveats: a server receives nothing from a node that has no `[[syslog]]` section for it. A newly configured server
+//! Caveats: a node with `[[syslog]]` sections ignores the cluster's servers. A newly configured server
 //! receives only records from then on. Records that the retention rule deletes before they are sent are lost, which is
 //! reported. Over UDP nothing is guaranteed.
 
@@ -19,6 +19,7 @@ mod follower;
 mod metrics;
 mod position;
 mod profiles;
+mod replicated;
 mod shape;
 
 use std::path::{Path, PathBuf};
@@ -30,14 +31,16 @@ use parking_lot::Mutex;
 use quorate_alerts::syslog::{Origin, Server, ServerSettings};
 use quorate_alerts::{Dice, vital};
 use quorate_app::{AuditReader, Replica};
-use quorate_core::{NodeId, SyslogProfileId};
+use quorate_core::{NodeId, SyslogProfileId, SyslogServerId};
 use quorate_member::random;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 
 use self::follower::Follower;
 use self::position::Position;
-use self::profiles::Profiles;
+use self::replicated::Replicated;
+pub use self::replicated::Target;
+pub(crate) use self::replicated::test;
 use crate::MonitoringError;
 
 /// How many records of a removed node are sent again. How many it had sent is unknown; this covers a minute of a busy
@@ -53,14 +56,14 @@ pub struct Deps {
     pub node: NodeId,
     /// Its name, sent as HOSTNAME in each message.
     pub name: String,
+    /// The cluster's servers that apply to this node now.
+    pub targets: Arc<dyn Fn() -> Vec<Target> + Send + Sync>,
 }
 
-impl Deps {
-    fn origin(&self) -> Origin {
-        Origin {
-            host: self.name.clone(),
-            process: std::process::id(),
-        }
+fn origin(node: &str) -> Origin {
+    Origin {
+        host: node.to_owned(),
+        process: std::process::id(),
     }
 }
 
@@ -73,7 +76,15 @@ struct Followed {
     name: String,
     server: Arc<Server>,
     reached: Arc<AtomicU64>,
-    profile: Option<SyslogProfileId>,
+    source: Source,
+}
+
+/// Where a server is configured.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Source {
+    File,
+    Server(SyslogServerId),
+    Profile(SyslogProfileId),
 }
 
 impl Servers {
@@ -83,10 +94,14 @@ impl Servers {
         all.iter().map(|one| (one.name.clone(), one.server.clone())).collect()
     }
 
-    /// Those of the configuration file, without those of profiles.
-    pub fn for_alerts(&self) -> Vec<Arc<Server>> {
+    /// Those that receive alerts.
+    pub fn for_alerts(&self, includes_file: bool) -> Vec<Arc<Server>> {
         let all = self.0.lock();
-        let configured = all.iter().filter(|one| one.profile.is_none());
+        let configured = all.iter().filter(|one| match one.source {
+            Source::File => includes_file,
+            Source::Server(_) => true,
+            Source::Profile(_) => false,
+        });
         configured.map(|one| one.server.clone()).collect()
     }
 }
@@ -131,7 +146,7 @@ impl Reporting {
 
     fn connect(&self, settings: &[ServerSettings]) -> Result<Vec<Server>, MonitoringError> {
         let start = |settings: &ServerSettings| {
-            Server::start(settings.clone(), self.deps.origin(), dice())
+            Server::start(settings.clone(), origin(&self.deps.name), dice())
                 .map_err(|error| MonitoringError::Settings(error.to_string()))
         };
         settings.iter().map(start).collect()
@@ -147,18 +162,18 @@ impl Reporting {
                 name: format!("{}://{}", settings.transport.into_str(), settings.address),
                 server: server.clone(),
                 reached: position.reached.clone(),
-                profile: None,
+                source: Source::File,
             });
             let follower = Follower::new(&self.deps, server, position, since, None);
             self.followers.spawn(vital(follower.run(self.stop.subscribe())));
         }
         *self.servers.0.lock() = servers;
-        let profiles = Profiles {
+        let replicated = Replicated {
             deps: self.deps.clone(),
             folder: self.folder.clone(),
             servers: self.servers(),
         };
-        self.followers.spawn(vital(profiles.run(self.stop.subscribe())));
+        self.followers.spawn(vital(replicated.run(self.stop.subscribe())));
     }
 
     /// The servers, so that alerts can be sent to them, too.

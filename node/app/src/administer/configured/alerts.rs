@@ -41,7 +41,8 @@ impl ConfiguredObjects {
     #[must_use]
     pub fn alerted_administrators(&self) -> Vec<(Arc<User>, Option<MailAddress>)> {
         let (state, now_ms) = (self.submitter.state(), self.submitter.clock.now_ms());
-        let is_alerted = |user: &&Arc<User>| matches!(user.role, Role::Admin | Role::SuperAdmin) && user.is_active();
+        let is_alerted =
+            |user: &&Arc<User>| matches!(user.role, Role::Admin | Role::SuperAdmin) && user.enabled && user.is_active();
         let users = state.users_by_id().filter(is_alerted);
         let mut found = Vec::from_iter(users.map(|user| (user.clone(), self.mailbox(&state, user, now_ms))));
         found.sort_by(|a, b| a.0.name.cmp(&b.0.name));

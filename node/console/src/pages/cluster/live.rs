@@ -22,6 +22,7 @@ struct Live {
     address: Option<String>,
     title: Text,
     margin: Text,
+    alarms: Html,
     spots: Vec<Spot>,
     pulse: Card,
     nodes: Card,
@@ -57,10 +58,26 @@ pub(super) async fn part(visit: &Visit, survey: &Survey) -> Result<Html, Refused
             None => t("The nodes are electing a leader"),
         },
         margin: words::margin(survey),
+        alarms: words::margin_warning(survey).and(Html::all(survey.nodes.iter().filter_map(alarm))),
         spots: spots(survey, leader),
         pulse,
         nodes: nodes(survey),
     }))
+}
+
+fn alarm(node: &Surveyed) -> Option<Notice> {
+    let (what, remedy) = words::trouble(node)?;
+    let since = words::since(words::trouble_since_ms(node));
+    let check = Link::new(
+        t("Check {node}").with("node", &node.member.name),
+        words::address(&node.member),
+    );
+    Some(
+        Notice::warning(what)
+            .part(since.within("muted"))
+            .part(remedy.within("muted"))
+            .part(check.class("button primary").within("row")),
+    )
 }
 
 /// On a ring, where each node keeps its place when the leader changes.

@@ -80,15 +80,39 @@ pub(crate) fn trouble(node: &Surveyed) -> Option<(Text, Text)> {
     Some((what.with("node", &node.member.name), remedy))
 }
 
+/// When the node's [`trouble`] started. For a node that is down, the sentence already says so.
+pub(crate) fn trouble_since_ms(node: &Surveyed) -> Option<u64> {
+    node.report.as_ref()?.alerts.hindered_since_ms
+}
+
+pub(crate) fn since(at_ms: Option<u64>) -> Text {
+    at_ms.map_or("".text(), |at_ms| t("Since {time}").with("time", Text::Time(at_ms)))
+}
+
 /// How many more nodes may fail.
-pub(crate) fn margin(survey: &Survey) -> Text {
+pub(crate) fn spare_nodes(survey: &Survey) -> usize {
     let members = survey.status.members.iter();
     let voters = Vec::from_iter(members.filter(|member| member.kind == MemberKind::Voter));
     let answering = voters.iter().filter(|member| member.release.is_some()).count();
-    match answering.saturating_sub(voters.len() / 2 + 1) {
-        0 => t("One more node failure will stop logins."),
+    answering.saturating_sub(voters.len() / 2 + 1)
+}
+
+/// The same as a sentence; empty if [`margin_warning`] applies.
+pub(crate) fn margin(survey: &Survey) -> Text {
+    match spare_nodes(survey) {
+        0 => "".text(),
         spare => t("Logins continue if {n} node fails.|Logins continue if {n} nodes fail.").with("n", spare),
     }
+}
+
+/// A prominent warning if no node may fail.
+pub(crate) fn margin_warning(survey: &Survey) -> Html {
+    let (tone, remedy) = match survey.nodes.len() {
+        ..3 => (Tone::Warning, t("Run three nodes, so that one can fail.")),
+        _ => (Tone::Bad, t("Do not restart another node until all nodes are back.")),
+    };
+    let notice = Notice::new(tone, t("One more node failure will stop logins.")).part(remedy.within("cluster-remedy"));
+    notice.within("cluster-margin").only_if(spare_nodes(survey) == 0)
 }
 
 /// The result of comparing the audits, and what it means.
@@ -138,7 +162,7 @@ pub(crate) fn because(badge: Badge, why: impl ToText) -> Html {
 }
 
 pub(crate) fn connection(to: &Connection) -> Html {
-    because(connections::health(to.health), to.failure())
+    because(connections::health(to.health), to.failure()).and(since(to.down_since_ms).within("muted"))
 }
 
 pub(crate) fn size(bytes: u64) -> Text {

@@ -5,9 +5,20 @@ use std::cmp::Reverse;
 use quorate_app::nodes::{Connection, Heads, Health, JobState, Survey};
 
 use super::services;
+use crate::pages::alerts::rules::condition;
 use crate::pages::cluster::words;
 use crate::prelude::*;
 use crate::ways_in;
+
+/// Conditions that have a finding of their own. Their alerts would repeat it, and outlast it by a minute.
+const SEEN_DIRECTLY: [&str; 6] = [
+    "quorum_lost",
+    "member_down",
+    "clock_fenced",
+    "disk_full",
+    "directory_down",
+    "gateway_down",
+];
 
 pub(super) struct Finding {
     /// Bad if logins fail or evidence is at stake.
@@ -16,6 +27,9 @@ pub(super) struct Finding {
     pub(super) remedy: Text,
     /// The page that has more; may be empty.
     pub(super) address: String,
+    /// The label of the button that leads there.
+    pub(super) action: Text,
+    pub(super) since_ms: Option<u64>,
 }
 
 impl Finding {
@@ -26,7 +40,21 @@ impl Finding {
             what,
             remedy,
             address,
+            action: t("Details"),
+            since_ms: None,
         }
+    }
+
+    pub(super) fn since(self, since_ms: Option<u64>) -> Self {
+        Self { since_ms, ..self }
+    }
+
+    pub(super) fn time(&self) -> Text {
+        words::since(self.since_ms)
+    }
+
+    pub(super) fn action(self, action: Text) -> Self {
+        Self { action, ..self }
     }
 }
 
@@ -68,16 +96,19 @@ fn of_nodes(survey: &Survey) -> Vec<Finding> {
         let is_only_late = node.report.is_none() && node.member.release.is_some();
         let is_minor = is_only_late || at_site.any(|(_, report)| report.serves);
         let tone = if is_minor { Tone::Warning } else { Tone::Bad };
-        found.push(Finding::new(tone, what, remedy, words::address(&node.member)));
+        let finding =
+            Finding::new(tone, what, remedy, words::address(&node.member)).since(words::trouble_since_ms(node));
+        found.push(finding.action(t("Check {node}").with("node", &node.member.name)));
     }
     found
 }
 
 fn of_connections(visit: &Visit, survey: &Survey) -> Vec<Finding> {
     let (state, mut found) = (visit.state(), Vec::new());
-    let mut note = |tone, what: Text, name: &str, address: String| {
+    let mut note = |tone, what: Text, name: &str, address: String, since_ms| {
         let remedy = t("Run its test to see which step fails.");
-        found.push(Finding::new(tone, what.with("name", name), remedy, address));
+        let finding = Finding::new(tone, what.with("name", name), remedy, address).since(since_ms);
+        found.push(finding.action(t("Check the connection")));
     };
     let is_down = |one: &Connection| one.health == Health::Down;
     for directory in state.directories() {
@@ -89,12 +120,27 @@ fn of_connections(visit: &Visit, survey: &Survey) -> Vec<Finding> {
         } else {
             continue;
         };
-        note(tone, what, &directory.name, format!("/directories/{}", directory.id));
+        let since_ms = down_since_ms(views.iter().flat_map(|view| view.iter()));
+        note(
+            tone,
+            what,
+            &directory.name,
+            format!("/directories/{}", directory.id),
+            since_ms,
+        );
     }
     for gateway in state.gateways() {
         if services::gateway(survey, gateway.id) == Health::Down {
             let what = t("The message gateway {name} is not delivering");
-            note(Tone::Warning, what, &gateway.name, format!("/gateways/{}", gateway.id));
+            let views = survey.reports().flat_map(|(_, report)| &report.gateways);
+            let since_ms = down_since_ms(views.filter(|it| it.0 == gateway.id).map(|it| &it.1));
+            note(
+                Tone::Warning,
+                what,
+                &gateway.name,
+                format!("/gateways/{}", gateway.id),
+                since_ms,
+            );
         }
     }
     found
@@ -103,24 +149,39 @@ fn of_connections(visit: &Visit, survey: &Survey) -> Vec<Finding> {
 /// What needs attention although logins work.
 fn of_upkeep(survey: &Survey) -> Vec<Finding> {
     let mut found = Vec::new();
-    let mut note = |what, remedy, address: &str| found.push(Finding::new(Tone::Warning, what, remedy, address));
+    let mut note = |what, remedy, address: &str, since_ms| {
+        found.push(Finding::new(Tone::Warning, what, remedy, address).since(since_ms))
+    };
     for (member, report) in survey.reports() {
         if report.jobs.iter().any(|(_, state)| *state > JobState::CatchingUp) {
             let what = t("A background job is failing on {node}").with("node", &member.name);
-            note(what, t("See the node’s page for details."), &words::address(member));
+            note(
+                what,
+                t("See the node’s page for details."),
+                &words::address(member),
+                report.alerts.jobs_failing_since_ms,
+            );
         }
     }
-    let mut receivers = survey
-        .reports()
-        .flat_map(|(_, it)| it.syslog.iter().chain(&it.alerts.targets));
-    if receivers.any(|receiver| receiver.health == Health::Down) {
+    let receivers = || {
+        survey
+            .reports()
+            .flat_map(|(_, it)| it.syslog.iter().chain(&it.alerts.targets))
+    };
+    if receivers().any(|receiver| receiver.health == Health::Down) {
         let what = t("Alerts or syslog messages are not being delivered");
-        note(what, t("Check the receivers."), "/alerts");
+        note(what, t("Check the receivers."), "/alerts", down_since_ms(receivers()));
     }
-    let firing: usize = survey.reports().map(|(_, report)| report.alerts.firing.len()).sum();
-    if firing > 0 {
-        let what = t("{n} alert is active|{n} alerts are active").with("n", firing);
-        note(what, "".text(), "/alerts");
+    let mut firing = Vec::from_iter(survey.reports().flat_map(|(_, report)| &report.alerts.firing));
+    firing.retain(|alert| !SEEN_DIRECTLY.contains(&alert.rule.as_str()));
+    firing.sort_by_key(|alert| (&alert.rule, alert.since_ms));
+    firing.dedup_by_key(|alert| &alert.rule);
+    for alert in firing {
+        note(condition(&alert.rule), "".text(), "/alerts", Some(alert.since_ms));
     }
     found
+}
+
+fn down_since_ms<'a>(connections: impl Iterator<Item = &'a Connection>) -> Option<u64> {
+    connections.filter_map(|to| to.down_since_ms).min()
 }

@@ -209,6 +209,8 @@ pub(super) async fn failure_spike(visit: &Visit) -> Result<(Option<Finding>, Htm
     let finding = (now_ms < failure_spike.during_ms.end + HOUR_MS).then(|| {
         let remedy = t("Check the reason and the changes below.");
         Finding::new(Tone::Warning, t("More logins are failing than usual"), remedy, address)
+            .since(Some(failure_spike.during_ms.start))
+            .action(t("Show the failures"))
     });
     Ok((finding, card.part(changes).within("home-rise")))
 }

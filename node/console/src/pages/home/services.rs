@@ -18,8 +18,13 @@ pub(super) fn cards(visit: &Visit, survey: &Survey) -> Html {
         card(t("Directories"), directories(&state, survey)),
         card(t("Message gateways"), gateways(&state, survey)),
     ];
-    Html::all(cards).within("columns")
+    Html::of(Cards(Html::all(cards)))
 }
+
+/// An update of the headline replaces them too.
+#[derive(Template)]
+#[template(path = "pages/home/services.html")]
+struct Cards(Html);
 
 fn card(title: Text, lines: Vec<Html>) -> Card {
     Card::new(title).part(match lines.is_empty() {

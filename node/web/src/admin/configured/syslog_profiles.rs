@@ -1,7 +1,7 @@
 //! Syslog profiles, which receive the events of portals.
 
 use quorate_api::{SyslogProfile, SyslogProfileSettings};
-use quorate_app::{Draft, Edit};
+use quorate_app::{Draft, Edit, FieldErrors};
 use quorate_core::{State, SyslogProfileId, SyslogTransport};
 use quorate_message::msg;
 use rustls::RootCertStore;
@@ -35,9 +35,7 @@ impl Served for SyslogProfile {
             settings.ca = Box::default();
         }
         set(&mut settings.ca, asked.ca);
-        if !settings.ca.is_empty() && !are_certificates(&settings.ca) {
-            errors.add("ca", msg::is_invalid(), msg::provide_pem_certificates());
-        }
+        check_certificates(errors, "ca", &settings.ca);
         Ok(())
     }
 
@@ -55,8 +53,10 @@ impl Served for SyslogProfile {
 }
 
 /// The text is stored unsealed and shown, so a key that came along by mistake is refused.
-fn are_certificates(pem: &str) -> bool {
+pub(super) fn check_certificates(errors: &mut FieldErrors, field: &str, pem: &str) {
     let found = CertificateDer::pem_slice_iter(pem.as_bytes()).map_while(Result::ok);
     let (usable, _) = RootCertStore::empty().add_parsable_certificates(found);
-    usable > 0 && usable == pem.matches("-----BEGIN").count()
+    if !pem.is_empty() && (usable == 0 || usable != pem.matches("-----BEGIN").count()) {
+        errors.add(field, msg::is_invalid(), msg::provide_pem_certificates());
+    }
 }
