@@ -159,7 +159,7 @@ fn directory(stage: &mut Stage) -> Result<()> {
     stage.fill("Base DN", SUFFIX)?;
     stage.fill("Service account", SERVICE)?;
     stage.fill("Service account password", SERVICE_PASSWORD)?;
-    if stage.value("Use this directory for names without a domain")? == "true" {
+    if !stage.texts("[name=is_default]:checked")?.is_empty() {
         stage.click("Use this directory for names without a domain")?;
     }
     stage.click("Add")?;

@@ -21,7 +21,7 @@ pub struct PendingChange {
     pub id: String,
     /// The kind of change, as in the audit: `change_rule`.
     pub change: String,
-    /// The ID of the object, or `policy`.
+    /// The ID of the object, `policy`, or `configuration`.
     pub object: String,
     /// The name of the object; if it was deleted, its previous name.
     pub name: String,

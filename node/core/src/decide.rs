@@ -96,6 +96,7 @@ fn dispatch(state: &State, stamp: Stamp, now_ms: u64, command: &Command) -> Resu
         Command::EnrolToken(enrol) => enrol.decide(state, now_ms),
         Command::ChangeOwnPassword(change) => change.decide(state, now_ms),
         Command::ResetPassword(reset) => reset.decide(state, now_ms),
+        Command::ApplyConfiguration(apply) => apply.decide(state, now_ms),
         Command::TryChange(attempt) => attempt.decide(state, now_ms),
         Command::ConfirmChange(confirm) => confirm.decide(state),
         Command::TakeBack(take_back) => take_back.decide(state),

@@ -70,8 +70,17 @@ impl ClientProfile {
 /// # Errors
 /// The refusal that the command would get.
 pub fn lockouts(state: &State, command: &Administer, bound: usize) -> Result<Lockouts, Refusal> {
-    let after = state_after(state, command)?;
-    let distinct_clients = distinct_clients(state, &after);
+    Ok(lockouts_between(
+        state,
+        &state_after(state, command)?,
+        &command.changes,
+        bound,
+    ))
+}
+
+/// The same for changes whose result is already known.
+pub fn lockouts_between(state: &State, after: &State, changes: &[Change], bound: usize) -> Lockouts {
+    let distinct_clients = distinct_clients(state, after);
     let mut found = Lockouts::default();
     let mut ratings = vec![None];
     ratings.extend(
@@ -88,7 +97,7 @@ pub fn lockouts(state: &State, command: &Administer, bound: usize) -> Result<Loc
         let lost = logins.find_map(|(client_id, rating)| {
             let application = reachable_application(state, *client_id, user, rating, &|_| true)?;
             let stays =
-                then.is_some_and(|user| reachable_application(&after, *client_id, user, rating, &|_| true).is_some());
+                then.is_some_and(|user| reachable_application(after, *client_id, user, rating, &|_| true).is_some());
             // Losing the console with one's role is no surprise.
             let is_meant = *client_id == ClientId::CONSOLE && then.is_some_and(|user| user.role == Role::User);
             (!stays && !is_meant).then_some(application)
@@ -100,11 +109,11 @@ pub fn lockouts(state: &State, command: &Administer, bound: usize) -> Result<Loc
             }
         }
     };
-    match affected_users(state, &command.changes) {
+    match affected_users(state, changes) {
         Some(users) => users.iter().filter_map(|id| state.user(*id)).for_each(|it| look(it)),
         None => state.users_after(None).for_each(|user| look(user)),
     }
-    Ok(found)
+    found
 }
 
 /// The state if this command were applied next.

@@ -12,6 +12,7 @@ use std::sync::Arc;
 use crate::{
     audit::{ChangeEntry, ChangeKind, Object, evolve_and_compare},
     command::Actor,
+    configuration::undo,
     configured::{AnyRecord, Behavior, Configured, ConfiguredRecord, Directory, Record, RecordOf},
     event::{AdminEvent, Event, UserEvent},
     ids::{NodeId, Revision},
@@ -47,6 +48,9 @@ impl PreviousObject {
 
     /// Whether the event changes this object, or makes it impossible to restore.
     fn conflicts_with(&self, event: &Event) -> bool {
+        if let PreviousObject::Configuration(items) = self {
+            return undo::conflicts(items, event);
+        }
         match event {
             Event::Saved(saved) if self.is_replaced_by(saved.as_any()) => true,
             // A portal can be deleted although the previous version of a client names it. Refusing that would change
@@ -93,9 +97,10 @@ impl PreviousObject {
     }
 
     /// The event that restores the object. The object gets a new revision, because logins that were evaluated while
-    /// the change was pending have to be evaluated again.
-    pub(crate) fn restored(&self, state: &State, revision: Revision) -> Event {
-        match self {
+    /// the change was pending have to be evaluated again. A whole configuration is restored item by item instead.
+    pub(crate) fn restored(&self, state: &State, revision: Revision) -> Option<Event> {
+        Some(match self {
+            PreviousObject::Configuration(_) => return None,
             PreviousObject::Policy(policy) => Event::Admin(AdminEvent::PolicySet(Policy {
                 revision,
                 ..Policy::clone(policy)
@@ -106,7 +111,7 @@ impl PreviousObject {
             PreviousObject::Application(application) => saved_again(&**application, state, revision),
             PreviousObject::RiskPolicy(policy) => saved_again(&**policy, state, revision),
             PreviousObject::Directory(directory) => saved_again(&**directory, state, revision),
-        }
+        })
     }
 }
 
@@ -125,9 +130,10 @@ impl Pending {
     /// The events that restore the object and record this in the audit.
     pub(crate) fn take_back(&self, state: &State, revision: Revision, mut entry: ChangeEntry) -> Vec<Event> {
         let settled = Event::Admin(AdminEvent::PendingSettled(self.id));
-        let mut events = vec![self.former.restored(state, revision), settled];
+        let mut events = Vec::from_iter(self.former.restored(state, revision));
         entry.differences = evolve_and_compare(&mut state.clone(), entry.object, &events);
-        events.push(Event::recorded(entry));
+        events.extend(undo::events(self.former.items(), state, revision, &entry));
+        events.extend([settled, Event::recorded(entry)]);
         events
     }
 

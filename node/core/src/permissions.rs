@@ -193,6 +193,13 @@ impl PreviousObject {
             PreviousObject::Policy(_) => Permission::ManagePolicy,
             PreviousObject::Client(_) => Permission::ManageClients,
             PreviousObject::Directory(_) => Permission::ManageDirectories,
+            // Only admins and super admins change the configuration, so the strictest permission covers the others.
+            PreviousObject::Configuration(items) => {
+                let mut needed = items.iter().map(|item| item.permission());
+                needed
+                    .find(|it| !Role::Admin.has(*it))
+                    .unwrap_or(Permission::SettleChanges)
+            }
         }
     }
 }

@@ -16,6 +16,7 @@ use axum::body::{Body, Bytes, HttpBody};
 use axum::extract::{FromRequestParts, RawPathParams, Request};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header, request::Parts};
 use axum::response::{IntoResponse, Response};
+use quorate_api::endpoints::{APPLY_CONFIGURATION, PLAN_CONFIGURATION};
 use quorate_api::{Binary, Endpoint, ProblemKind, WEAKENED_HEADER, limits as contract};
 use quorate_app::federation::ApiAccess;
 use quorate_app::{AdminError, Stored, watch_weakening};
@@ -50,6 +51,20 @@ pub(crate) struct Call<Req> {
 }
 
 impl<Req> Call<Req> {
+    /// A call from another handler, which is responsible for checking the permission.
+    pub(crate) fn internal(site: &Site, actor: Actor, body: Req, segments: &[&str], query: &str) -> Self {
+        Self {
+            site: site.clone(),
+            actor,
+            session: None,
+            body,
+            expected: None,
+            deadline: Instant::now() + limits::REQUEST,
+            segments: segments.iter().map(ToString::to_string).collect(),
+            query: query.to_owned(),
+        }
+    }
+
     /// The value of the first `{name}` in the path.
     pub(crate) fn name(&self) -> &str {
         self.segments.first().map(String::as_str).unwrap_or_default()
@@ -149,6 +164,10 @@ impl<Res> Reply<Res> {
             revision: Some(revision),
             ..Self::plain(body)
         }
+    }
+
+    pub(crate) fn into_body(self) -> Res {
+        self.body
     }
 
     /// Converts the body.
@@ -336,12 +355,19 @@ async fn read_call(
         session: access.and_then(|access| access.session),
         segments: segments(&mut parts).await?,
         expected: expected_revision(&parts.headers)?,
-        body: read(&parts.headers, body, contract::BODY_MAX_BYTES).await?,
+        body: read(&parts.headers, body, body_max_bytes(needs.operation_id)).await?,
         query: parts.uri.query().unwrap_or_default().to_owned(),
         site,
         actor,
         deadline,
     })
+}
+
+fn body_max_bytes(operation_id: &str) -> usize {
+    match [PLAN_CONFIGURATION.id, APPLY_CONFIGURATION.id].contains(&operation_id) {
+        true => contract::CONFIGURATION_MAX_BYTES,
+        false => contract::BODY_MAX_BYTES,
+    }
 }
 
 async fn segments(parts: &mut Parts) -> Result<Vec<String>, Failure> {
@@ -426,10 +452,17 @@ fn not_json(error: &serde_json::Error) -> Failure {
     malformed(msg::body_not_json(error.line(), error.column()))
 }
 
+pub(crate) fn shape_problem(path: &serde_path_to_error::Path, error: &serde_json::Error) -> Failure {
+    let (problem, hint) = serde_problem(&error.to_string());
+    match path.iter().len() {
+        0 => Failure::field("body", problem, hint),
+        _ => Failure::field(path.to_string(), problem, hint),
+    }
+}
+
 /// serde's message without the position that it appends, and without the value, which may be a secret in the wrong
 /// place.
-fn shape_problem(path: &serde_path_to_error::Path, error: &serde_json::Error) -> Failure {
-    let sentence = error.to_string();
+pub(crate) fn serde_problem(sentence: &str) -> (Message, Option<Message>) {
     let sentence = sentence.split(" at line ").next().unwrap_or_default();
     let (problem, hint) = match sentence.split_once(", expected ") {
         Some((problem, expected)) => (problem, Some(msg::expected_in_body(expected))),
@@ -443,10 +476,7 @@ fn shape_problem(path: &serde_path_to_error::Path, error: &serde_json::Error) ->
         Some(("unknown variant", name)) => msg::unknown_body_variant(name),
         _ => msg::is_invalid_because(Message::verbatim(problem)),
     };
-    match path.iter().len() {
-        0 => Failure::field("body", problem, hint),
-        _ => Failure::field(path.to_string(), problem, hint),
-    }
+    (problem, hint)
 }
 
 /// Parses a query.

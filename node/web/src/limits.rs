@@ -121,3 +121,6 @@ pub const AGENT_RESPONSE: Duration = Duration::from_secs(2);
 
 /// Size of a machine's request, in bytes: a full check-in with long names.
 pub const AGENT_BODY_BYTES: usize = 128 * 1024;
+
+/// How long the entries of a configuration may take to stage. Some generate RSA keys or fetch metadata.
+pub const PLANNING: Duration = Duration::from_secs(60);

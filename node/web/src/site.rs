@@ -69,7 +69,12 @@ pub type WriteJoinToken = Box<dyn Fn(&IssuedJoinToken, bool) -> Zeroizing<String
 
 /// A cheap handle to the shared state.
 #[derive(Clone)]
-pub(crate) struct Site(Arc<Parts>);
+pub(crate) struct Site {
+    parts: Arc<Parts>,
+    // These two hide those of the `Deps`, so that handlers can also run on a staged state.
+    pub(crate) administrator: Arc<Administrator>,
+    pub(crate) replica: Arc<dyn Replica>,
+}
 
 /// The shared state itself. It dereferences to the [`Deps`].
 pub(crate) struct Parts {
@@ -88,7 +93,8 @@ pub(crate) struct Parts {
 impl Site {
     pub(crate) fn new(deps: Deps) -> prometheus::Result<Self> {
         deps.identity_provider.observe(crate::oauth::observer(&deps.registry)?);
-        Ok(Self(Arc::new(Parts {
+        let (administrator, replica) = (deps.administrator.clone(), deps.replica.clone());
+        let parts = Arc::new(Parts {
             agents: Agents::new(deps.authenticator.clone()),
             audit: AuditReader::new(
                 deps.replica.clone(),
@@ -104,7 +110,26 @@ impl Site {
             started_ms: deps.clock.now_ms(),
             requests: AtomicU64::new(0),
             deps,
-        })))
+        });
+        Ok(Self {
+            parts,
+            administrator,
+            replica,
+        })
+    }
+
+    /// A site whose handlers read and change the state of this stage.
+    pub(crate) fn staging(&self, stage: &quorate_app::Stage) -> Self {
+        Self {
+            parts: self.parts.clone(),
+            administrator: stage.administrator.clone(),
+            replica: stage.replica(),
+        }
+    }
+
+    /// A site whose handlers always see this state.
+    pub(crate) fn at(&self, state: Arc<quorate_core::State>) -> Self {
+        self.staging(&self.administrator.stage(state))
     }
 
     /// An ID that is unique across nodes and restarts, and not secret: node, start time and counter.
@@ -118,7 +143,7 @@ impl std::ops::Deref for Site {
     type Target = Parts;
 
     fn deref(&self) -> &Parts {
-        &self.0
+        &self.parts
     }
 }
 

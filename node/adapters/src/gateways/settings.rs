@@ -42,7 +42,8 @@ pub(super) fn adapter_settings(asked: &GatewayRequest<'_>) -> Result<quorate_del
     settings.insert("name".to_owned(), asked.name.into());
     settings.insert("priority".to_owned(), asked.priority.into());
     settings.insert("channels".to_owned(), channels.into());
-    let gateway: quorate_delivery::Gateway = serde_json::from_value(Value::Object(settings)).map_err(unread)?;
+    let gateway: quorate_delivery::Gateway = serde_path_to_error::deserialize(Value::Object(settings))
+        .map_err(|error| vec![problem("settings", msg::cannot_be_read(&error))])?;
     Ok(quorate_delivery::Gateway {
         kind: made.map_or(gateway.kind.clone(), |made| made.kind),
         ..gateway

@@ -132,21 +132,28 @@ impl Administer {
         }
         let revision = accept_request(state, &self.actor)?;
         Refusal::LimitReached.unless(self.changes.len() <= limits::CHANGES_PER_COMMAND)?;
-        let mut draft = state.clone();
+        match self.make(&mut state.clone(), revision) {
+            Ok(mut events) => {
+                events.push(Event::answered(self.request, revision));
+                Ok(Decided::done(revision, events))
+            }
+            Err((index, refusal)) => Ok(refused_change(index, refusal)),
+        }
+    }
+
+    /// Makes the changes in a draft of the state. Returns their events, or the position of the one that is refused.
+    pub(crate) fn make(&self, draft: &mut State, revision: Revision) -> Result<Vec<Event>, (usize, Refusal)> {
         let mut events = Vec::with_capacity(self.changes.len() * 2 + 1);
         for (index, change) in self.changes.iter().enumerate() {
-            match self.effect(&draft, change, revision) {
-                Ok(effect) => {
-                    let mut entry = self.entry(&draft, &change.terms(&draft), &effect);
-                    entry.differences = evolve_and_compare(&mut draft, effect.object, &effect.events);
-                    events.extend(effect.events);
-                    events.push(Event::recorded(entry));
-                }
-                Err(refusal) => return Ok(refused_change(index, refusal)),
-            }
+            let effect = self
+                .effect(draft, change, revision)
+                .map_err(|refusal| (index, refusal))?;
+            let mut entry = self.entry(draft, &change.terms(draft), &effect);
+            entry.differences = evolve_and_compare(draft, effect.object, &effect.events);
+            events.extend(effect.events);
+            events.push(Event::recorded(entry));
         }
-        events.push(Event::answered(self.request, revision));
-        Ok(Decided::done(revision, events))
+        Ok(events)
     }
 
     /// What one change does, if the actor may make it. Changes from a directory apply even to the last super admin.

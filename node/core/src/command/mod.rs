@@ -16,7 +16,9 @@ mod accept_single_factor;
 mod administer;
 mod administer_authority;
 mod admit_successor;
+mod advance_code;
 mod answer_question;
+mod apply_configuration;
 mod approval;
 mod authority;
 mod back_up;
@@ -77,7 +79,9 @@ pub use self::{
     administer::{Actor, Administer},
     administer_authority::{AdministerAuthority, AuthorityAct, AuthorityStep},
     admit_successor::AdmitSuccessor,
+    advance_code::NextCode,
     answer_question::AnswerQuestion,
+    apply_configuration::ApplyConfiguration,
     approval::{AdvanceApproval, ApprovalStep, ConcludeApproval},
     back_up::BackUp,
     change_own_password::{ChangeOwnPassword, OwnPassword},
@@ -203,6 +207,9 @@ pub enum Command {
     /// Makes a change that is taken back unless it is confirmed in time.
     #[n(19)]
     TryChange(#[n(0)] TryChange),
+    /// Applies the changes of a configuration file.
+    #[n(350)]
+    ApplyConfiguration(#[n(0)] ApplyConfiguration),
     /// Confirms a pending change.
     #[n(20)]
     ConfirmChange(#[n(0)] ConfirmChange),
@@ -315,6 +322,10 @@ impl Command {
 Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::ReplaceDeadNode(_) => Level::SECOND,
             Command::AdministerAuthority(_) => Level::SECOND,
             Command::AdvanceApproval(_) | Command::ConcludeApproval(_) => Level::SECOND,
+            Command::ApplyConfiguration(apply) => {
+                let changes = apply.staged.changes.iter().map(Change::required_level);
+                changes.fold(Level::THIRD, Level::max)
+            }
             Command::TryChange(attempt) => attempt.change.required_level(),
             Command::SummarizeRejects(summary) if summary.refused_place.is_some() => Level::SECOND,
             Command::DeleteJoinToken(_) => Level::SECOND,

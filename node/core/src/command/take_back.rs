@@ -73,6 +73,13 @@ pub(super) fn pending_of<'a>(state: &'a State, actor: &Actor, id: PendingId) -> 
     actor.permit(state, Permission::SettleChanges)?;
     let pending = state.pending_change(id).ok_or(Refusal::NotFound)?;
     actor.permit(state, pending.former.permission())?;
-    actor.may_affect_staff(state, &pending.former.restored(state, state.revision()))?;
+    let items = pending
+        .former
+        .items()
+        .iter()
+        .map(|item| item.clone().event(state.revision()));
+    for event in items.chain(pending.former.restored(state, state.revision())) {
+        actor.may_affect_staff(state, &event)?;
+    }
     Ok(pending)
 }

@@ -48,6 +48,65 @@ macro_rules! kinds {
             pub(crate) fn as_any(&self) -> &dyn AnyRecord {
                 match self { $(Self::$kind(record) => &**record,)* }
             }
+
+            pub(crate) fn all(state: &State) -> Vec<Self> {
+                let mut all = Vec::new();
+                $(all.extend(state.$all().cloned().map(Self::$kind));)*
+                all
+            }
+
+            pub(crate) fn find(object: Object, state: &State) -> Option<Self> {
+                match object {
+                    $(Object::$kind(id) => state.$find(id).cloned().map(Self::$kind),)*
+                    _ => None,
+                }
+            }
+
+            pub(crate) fn revision(&self) -> Revision {
+                match self { $(Self::$kind(record) => record.revision,)* }
+            }
+
+            pub(crate) fn revised(mut self, revision: Revision) -> Self {
+                match &mut self { $(Self::$kind(record) => Arc::make_mut(record).revision = revision,)* }
+                self
+            }
+
+            /// See `Behavior::undo`.
+            pub(crate) fn undone(mut self, state: &State) -> Self {
+                match &mut self { $(Self::$kind(record) => $id::undo(Arc::make_mut(record), state),)* }
+                self
+            }
+
+            pub(crate) fn sealed_values_mut(&mut self) -> Vec<&mut crate::Sealed> {
+                match self {
+                    $(Self::$kind(record) => match $id::SECRETS {
+                        Some(secrets) => (secrets.write)(&mut Arc::make_mut(record).settings),
+                        None => Vec::new(),
+                    },)*
+                }
+            }
+        }
+
+        /// Stored as the number of its table, and its row there.
+        impl<C> minicbor::Encode<C> for ConfiguredRecord {
+            fn encode<W: minicbor::encode::Write>(
+                &self,
+                encoder: &mut minicbor::Encoder<W>,
+                _: &mut C,
+            ) -> Result<(), minicbor::encode::Error<W::Error>> {
+                let table = match self { $(Self::$kind(_) => $table,)* };
+                encoder.array(2)?.u8(table)?.bytes(&self.as_any().to_bytes())?.ok()
+            }
+        }
+
+        impl<'b, C> minicbor::Decode<'b, C> for ConfiguredRecord {
+            fn decode(decoder: &mut minicbor::Decoder<'b>, _: &mut C) -> Result<Self, minicbor::decode::Error> {
+                let (table, row): (u8, &minicbor::bytes::ByteSlice) = decoder.decode()?;
+                match table {
+                    $($table => Ok(Self::$kind(Arc::new(minicbor::decode(row)?))),)*
+                    _ => Err(minicbor::decode::Error::unknown_variant(table.into())),
+                }
+            }
         }
 
         /// All configured objects of a state.

@@ -3,6 +3,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     audit::{ChangeKind, Object},
     command::Actor,
+    configuration::Item,
     configured::{AnyRecord, Application, Client, Directory, RiskPolicy, Rule, RuleId},
     ids::{NodeId, PendingId, Revision},
     records::Policy,
@@ -68,6 +69,9 @@ pub enum PreviousObject {
     /// A risk policy.
     #[n(5)]
     RiskPolicy(#[n(0)] Box<RiskPolicy>),
+    /// Everything that a configuration file has changed.
+    #[n(6)]
+    Configuration(#[n(0)] Vec<Item>),
 }
 
 impl PreviousObject {
@@ -80,6 +84,15 @@ impl PreviousObject {
             PreviousObject::Application(application) => Object::Application(application.id),
             PreviousObject::Directory(directory) => Object::Directory(directory.id),
             PreviousObject::RiskPolicy(policy) => Object::RiskPolicy(policy.id),
+            PreviousObject::Configuration(_) => Object::Configuration,
+        }
+    }
+
+    /// The previous items, if this is a whole configuration.
+    pub(crate) fn items(&self) -> &[Item] {
+        match self {
+            PreviousObject::Configuration(items) => items,
+            _ => &[],
         }
     }
 
@@ -87,7 +100,7 @@ impl PreviousObject {
     pub(crate) fn record(&self) -> Option<&dyn AnyRecord> {
         match self {
             PreviousObject::Rule { former, .. } => Some(former.as_deref()?),
-            PreviousObject::Policy(_) => None,
+            PreviousObject::Policy(_) | PreviousObject::Configuration(_) => None,
             PreviousObject::Client(client) => Some(&**client),
             PreviousObject::Application(application) => Some(&**application),
             PreviousObject::Directory(directory) => Some(&**directory),

@@ -145,11 +145,20 @@ pub fn weakest(state: &State, user: Option<UserId>, now_ms: u64) -> Ways {
 /// # Errors
 /// The refusal that the command would get.
 pub fn weakened(state: &State, command: &Administer, now_ms: u64) -> Result<Ways, Refusal> {
-    let after = state_after(state, command)?;
-    let affected = affected_users(state, &command.changes);
-    let [before, after] = [state, &after].map(|state| prepared(state, now_ms));
+    Ok(weakened_between(
+        state,
+        &state_after(state, command)?,
+        &command.changes,
+        now_ms,
+    ))
+}
+
+/// The same for changes whose result is already known.
+pub fn weakened_between(state: &State, after: &State, changes: &[crate::Change], now_ms: u64) -> Ways {
+    let affected = affected_users(state, changes);
+    let [before, after] = [state, after].map(|state| prepared(state, now_ms));
     let cohorts = cohort::cohorts(&[&after.0, &before.0], affected.as_ref(), now_ms);
-    Ok(collect(cohorts, |user, budget| {
+    collect(cohorts, |user, budget| {
         let mut ways_in =
             |(state, doors): &(State, Vec<ClientClass>)| intruder::ways(state, doors, user, now_ms, budget);
         let mut known: BTreeMap<ClientId, Vec<Capabilities>> = BTreeMap::new();
@@ -159,7 +168,7 @@ pub fn weakened(state: &State, command: &Administer, now_ms: u64) -> Result<Ways
         let mut ways = ways_in(&after)?;
         ways.retain(|way| is_weaker(way, known.get(&way.client).map_or(&[], Vec::as_slice)));
         Some(ways)
-    }))
+    })
 }
 
 /// The state to search in, with its doors. It has the console, which anyone's first attempt to sign in would create.

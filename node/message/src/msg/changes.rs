@@ -18,6 +18,9 @@ messages! {
     change_pending(id) = "Another change to this object is pending. Confirm or undo {id} first.";
     request_refused(reason: Message) = "The request was refused: {reason}.";
     request_not_possible_now(reason) = "This is not possible right now: {reason}.";
+    plan_outdated() = "The plan has changed since it was shown. Nothing was applied; review the new plan.";
+    plan_too_large(max) = "The changes take more than {max} KiB. Apply the file in several parts.";
+    has_no_stored_secret() = "needs a value, because the cluster does not have this secret";
     limit_reached() = "a limit is reached";
     send_limit_reached() = "too many messages were sent to this user or region today";
     change_limit_reached() = "the user has made too many changes today";

@@ -78,18 +78,21 @@ fn preview(site: &Site, actor: Actor, error: AdminError) -> Answer<Lockouts> {
             };
             Ok(Reply::previewed(lockouts, header))
         }
-        AdminError::WouldLockOut(found) => {
-            let lockouts = shape(&site.replica.state(), &found);
-            let mut failure = Failure::from(AdminError::WouldLockOut(found));
-            failure.problem.lockouts = Some(lockouts);
-            Err(failure)
-        }
+        AdminError::WouldLockOut(found) => Err(refusal(site, found)),
         error => Err(error.into()),
     }
 }
 
+/// Refuses a change because it would lock out these users.
+pub(super) fn refusal(site: &Site, found: quorate_core::Lockouts) -> Failure {
+    let lockouts = shape(&site.replica.state(), &found);
+    let mut failure = Failure::from(AdminError::WouldLockOut(found));
+    failure.problem.lockouts = Some(lockouts);
+    failure
+}
+
 /// The users whom a change would lock out, by name.
-fn shape(state: &State, found: &quorate_core::Lockouts) -> Lockouts {
+pub(super) fn shape(state: &State, found: &quorate_core::Lockouts) -> Lockouts {
     let first = found.first.iter().map(|(user, application)| Lockout {
         user: user_name(state, *user),
         application: name_of(state, *application),

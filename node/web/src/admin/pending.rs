@@ -44,7 +44,7 @@ pub(super) fn waiting(state: &State) -> Vec<PendingChange> {
     waiting
 }
 
-fn shape(pending: &quorate_core::Pending) -> PendingChange {
+pub(super) fn shape(pending: &quorate_core::Pending) -> PendingChange {
     PendingChange {
         id: pending.id.to_string(),
         change: pending.kind.into_str().to_owned(),

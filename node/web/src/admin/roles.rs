@@ -53,7 +53,7 @@ pub(crate) async fn change_access(call: Call<ChangeAccess>) -> Answer<Previewed<
     lockouts::reply(&call.site, call.actor, changed, |user| users::reply(&call.site, &user))
 }
 
-fn shape(policy: &Policy, role: quorate_core::Role) -> RoleRule {
+pub(super) fn shape(policy: &Policy, role: quorate_core::Role) -> RoleRule {
     let rule = policy.role(role);
     RoleRule {
         role: Role::from_internal(role),

@@ -1,0 +1,118 @@
+//! A faulty file gets every mistake with its line, and changes nothing.
+
+use cluster_tests::with_cluster;
+
+use super::*;
+
+/// Each line with a mistake has a comment with words from its message.
+const FAULTY: &str = r#"
+[[captcha]]
+name = "valid"
+
+[polcy]                                 # did you mean "policy"?
+
+[policy]
+totp_windw = 1                          # did you mean "totp_window"?
+pins = true                             # wrong type
+lock_ms = "long"                        # wrong type
+max_code_failures = 0                   # max_code_failures
+issuer = “Example”                      # curly quotes
+
+[portal]                                # [[portal]]
+
+[[application]]
+name = "broken"
+factors = [["password"], ["code"]]
+risk_policy = "none"                    # does not exist
+
+[[client]]
+name = "only refers to a broken one"
+application = "broken"
+api = true
+
+[[client]]
+name = "vpn"
+application = "none"                    # does not exist
+secret = { env = "QUORATE_UNSET" }      # QUORATE_UNSET
+networks = [
+    1,                                  # wrong type
+    "192.0.2.1",
+    true,                               # wrong type
+    "192.0.2.300",                      # networks[3]
+]
+
+[[client]]
+name = "gateway"
+networks = ["192.0.2.9"]
+secret = { file = "missing" }           # does not exist
+
+[[gateway]]
+name = "screen"
+settings.kind = "console"
+settings.colour = "red"                 # not a known key
+settings.size = 3                       # not a known key
+
+[backup.storage.s3]                     # key_id
+bucket = "s3://backups"
+endpoint = "https://s3.example.org"
+
+[[rule]]                                # position
+name = "guests"
+refuse = true
+
+[[captcha]]
+name = "valid"                          # listed twice
+"#;
+
+#[test]
+fn every_mistake_is_reported_with_its_line() {
+    with_cluster(1, |cluster| {
+        let node = &cluster.nodes[0];
+        let before = export(node)?;
+        let printed = apply(node, FAULTY, "--yes", 5)?;
+        let expected = Vec::from_iter(
+            (1..)
+                .zip(FAULTY.lines())
+                .filter_map(|(at, it)| Some((at, it.split_once("# ")?.1))),
+        );
+        let found = mistakes(node, FAULTY)?;
+        ensure!(found.len() == expected.len(), "{printed}");
+        for ((line, text), (at, words)) in found.iter().zip(expected) {
+            ensure!(*line == at && text.contains(words), "line {at}: {printed}");
+        }
+        apply(node, "", "--prune --yes", 5)?.must_have(["no settings"])?;
+        exports(node, &before)
+    });
+}
+
+#[test]
+fn another_encoding_is_reported_together_with_the_other_mistakes() {
+    with_cluster(1, |cluster| {
+        let node = &cluster.nodes[0];
+        let text = "[appearance]\nname = 'Zürich'\ncolour = 1\nhelpdesk = 'Büro'\n";
+        let utf16 = |unit: fn(u16) -> [u8; 2]| Vec::from_iter(format!("\u{feff}{text}").encode_utf16().flat_map(unit));
+        for (bytes, lines) in [
+            (format!("\u{feff}{}", text.replace('\n', "\r\n")).into_bytes(), &[3][..]),
+            (text.chars().map(|latin1| latin1 as u8).collect(), &[2, 3, 4]),
+            (utf16(u16::to_le_bytes), &[1, 3]),
+            (utf16(u16::to_be_bytes), &[1, 3]),
+        ] {
+            let found = mistakes(node, bytes)?;
+            ensure!(found.iter().map(|(line, _)| line).eq(lines), "{found:?}");
+        }
+        Ok(())
+    });
+}
+
+fn mistakes(node: &Node, file: impl AsRef<[u8]>) -> Result<Vec<(u64, String)>> {
+    let report = preview(node, file)?;
+    let text = |it: &Value| {
+        ["setting", "problem", "right"]
+            .map(|key| it[key].as_str().unwrap_or_default())
+            .join(" ")
+    };
+    let all = report["mistakes"].as_array().into_iter().flatten();
+    Ok(all
+        .map(|it| (it["line"].as_u64().unwrap_or_default(), text(it)))
+        .collect())
+}

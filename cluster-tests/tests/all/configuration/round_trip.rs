@@ -1,0 +1,112 @@
+//! An export describes the cluster completely, and a file means the same each time.
+
+use cluster_tests::{Cluster, cluster::audit_of, with_cluster};
+
+use super::*;
+
+#[test]
+fn an_export_has_every_kind_and_recreates_the_configuration_in_another_cluster() {
+    with_cluster(1, |cluster| {
+        let node = &cluster.nodes[0];
+        let file = Everything::for_node(node)?;
+        file.apply(node, "--yes")?
+            .must_have(["shown only once", "client \"wiki\": qcs1"])?;
+        is_unchanged(file.apply(node, "")?)?;
+        let exported = export(node)?;
+        for section in node
+            .cli_json("config export")?
+            .as_object()
+            .into_iter()
+            .flat_map(|all| all.keys())
+        {
+            let header = format!("[{section}]");
+            ensure!(
+                file.text.contains(&header) && exported.contains(&header),
+                "{section} is not covered"
+            );
+        }
+        exported.must_have([
+            "built_in = \"console\"",
+            "built_in = \"password_reset\"",
+            "notify_users = false",
+        ])?;
+        ensure!(
+            !exported.contains(SECRET) && !exported.contains("revision"),
+            "{exported}"
+        );
+        is_unchanged(apply(node, &exported, "--prune", 0)?)?;
+        ensure!(audit_of(&node.api(), "kind=apply_configuration")?.len() == 1);
+        ensure!(audit_of(&node.api(), "kind=create_rule")?.len() == 2);
+
+        let other = Cluster::on_loopback(1)?;
+        let other = &other.nodes[0];
+        apply(other, "[policy]", "--prune --yes", 0)?;
+        let names = exported
+            .split("env = \"")
+            .skip(2)
+            .filter_map(|rest| rest.split('"').next());
+        let variables =
+            Vec::from_iter(names.map(|name| (name, if name.ends_with("_URL") { &file.url } else { SECRET })));
+        let missing = apply(other, &exported, "--yes", 5)?;
+        ensure!(variables.iter().all(|(name, _)| missing.contains(name)), "{missing}");
+        ends(apply_with(other, &exported, "--yes", &variables)?, 0)?;
+        exports(other, &exported)?;
+        is_unchanged(ends(apply_with(other, &exported, "--prune", &variables)?, 0)?)?;
+
+        let rotated = [
+            ("SECRET", "another-secret-that-is-long-enough"),
+            ("URL", &format!("{}2", file.url)),
+        ];
+        let plan = ends(apply_with(node, &file.text, "--yes", &rotated)?, 0)?;
+        ensure!(
+            plan.matches("set from the file").count() == file.text.matches("env =").count(),
+            "{plan}"
+        );
+        is_unchanged(ends(apply_with(node, &file.text, "", &rotated)?, 0)?)
+    });
+}
+
+#[test]
+fn an_earlier_export_reverts_later_changes() {
+    with_cluster(1, |cluster| {
+        let node = &cluster.nodes[0];
+        node.cli("rule create guests --user guest-* --refuse")?;
+        let before = export(node)?;
+        let later = r#"
+            policy = { issuer = "Example", default_country = "41" }
+            retention.max_bytes = 1_000_000_000
+            appearance.name = "Example"
+            portal = [{ name = "login", url = "https://login.example.org" }]
+            template = [{ name = "sms", language = "en", text = "Use {code}" }]
+            rule = [{ name = "guests", position = 5, when.places = ["DE"], application = "gateway", enabled = false }]
+            client = [{ name = "gateway", networks = ["192.0.2.1"], note = "new", radius.disconnect_port = 3799 }]
+
+            [[application]]
+            name = "gateway"
+            factors = [["password"], ["code"]]
+            own.lock_ms = 120_000
+            approval.group = "managers"
+        "#;
+        apply(node, later, "--yes", 0)?.must_have(["note: (not set) -> \"new\""])?;
+        apply(node, &before, "--yes", 0)?.must_have(["unless you add --prune: portal \"login\"", "0 to delete"])?;
+        apply(node, &before, "--yes --prune", 0)?.must_have(["0 to change, 4 to delete"])?;
+        exports(node, &before)
+    });
+}
+
+#[test]
+fn a_new_secret_in_the_fields_of_a_preset_is_a_change() {
+    with_cluster(1, |cluster| {
+        let file = r#"
+            [[gateway]]
+            name = "sms"
+            enabled = false
+            settings.preset = "kannel_sms"
+            settings.fields = { url = "https://sms.example.org", username = "u", password = { env = "P" }, sender = "IT" }
+        "#;
+        let with = |password| ends(apply_with(&cluster.nodes[0], file, "--yes", &[("P", password)])?, 0);
+        with(SECRET)?;
+        is_unchanged(with(SECRET)?)?;
+        with("another")?.must_have(["set from the file", "Applied 1 change"])
+    });
+}
