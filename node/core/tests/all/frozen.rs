@@ -343,3 +343,16 @@ fn radius_sessions_keep_their_bytes() {
         2
     );
 }
+
+#[test]
+fn a_pending_configuration_keeps_its_bytes() {
+    let mut world = World::founded(Level::THIRD);
+    world.run_lines(&[
+        "admin create-application app ; create-client vpn",
+        "apply file 60s delete-client vpn ; create-application new ; keep-backups 30",
+    ]);
+    assert_eq!(
+        thaw_rows("image_configuration.txt", &world.state, |table| table == 23).len(),
+        1
+    );
+}

@@ -227,6 +227,16 @@ pub fn commands() -> Vec<Command> {
             password_revision: Revision(11),
             verifier: Sealed::from(vec![21; 6]),
         }),
+        Command::ApplyConfiguration(ApplyConfiguration {
+            staged: Administer {
+                request,
+                actor: actor(),
+                node,
+                changes: vec![RuleId(7).disable(None)],
+            },
+            version: request,
+            confirmation: Some((PendingId(20), 600_000)),
+        }),
         Command::TryChange(TryChange {
             request,
             actor: actor(),

@@ -7,6 +7,7 @@
 pub mod accounting;
 pub mod address_sources;
 mod admin;
+pub mod alerts;
 mod approvals;
 mod audit;
 mod captchas;
@@ -212,7 +213,7 @@ impl World {
             "plan" => self.plan(words),
             "reply" => self.reply(words),
             "ticket" => self.ticket(words),
-            "try" | "confirm" | "take-back" | "overdue" => self.pending(verb, rest),
+            "try" | "apply" | "confirm" | "take-back" | "overdue" => self.pending(verb, rest),
             "raise" => self.raise(words),
             "turn-back" => self.turn_back(words),
             "show" => self.show(rest),

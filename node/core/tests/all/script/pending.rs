@@ -9,12 +9,13 @@ use super::{
 
 impl World {
     /// `try first 60s disable-rule guests by=script`, `confirm first`, `take-back first by=script`, `overdue first`.
+    /// `apply` is like `try`, for several changes; with `version=old` they were staged on another configuration.
     pub fn pending(&mut self, verb: &str, rest: &str) {
         let (name, rest) = rest.split_once(' ').unwrap_or((rest, ""));
         let pending = PendingId(id(name));
         let node = NodeId(1);
         let (within, line) = match verb {
-            "try" => rest.split_once(' ').unwrap(),
+            "try" | "apply" => rest.split_once(' ').unwrap(),
             _ => ("0s", rest),
         };
         let words = Words::parse(line);
@@ -28,6 +29,22 @@ impl World {
                 change: admin::change(self, &words),
                 pending,
                 within_ms: duration_ms(within),
+            }),
+            "apply" => Command::ApplyConfiguration(ApplyConfiguration {
+                staged: Administer {
+                    request,
+                    actor,
+                    node,
+                    changes: line
+                        .split(" ; ")
+                        .map(|it| admin::change(self, &Words::parse(it)))
+                        .collect(),
+                },
+                version: match line.contains("version=old") {
+                    true => request,
+                    false => quorate_core::configuration::version(&self.state),
+                },
+                confirmation: Some((pending, duration_ms(within))),
             }),
             "confirm" => Command::ConfirmChange(ConfirmChange {
                 request,
