@@ -50,7 +50,8 @@ fn edit_invitation(console: &Browser) -> Result<()> {
         "Welcome, {user}!\n\n{code}\n\nSee <b>our guide</b> at https://bank.example/mfa.",
     )?;
     let look = "const email = document.querySelector('email-preview').shadowRoot, find = it => email.querySelector(it);
-        return [email.textContent.includes('example/mfa.'), find('img').naturalWidth, getComputedStyle(find('h1')).fontSize]";
+        return [email.textContent.includes('example/mfa.'), find('img').naturalWidth,
+            getComputedStyle(find('h1')).fontSize]";
     wait::until_ok("the preview", limits::PAGE, || {
         let seen = console.script(look, json!([]))?;
         ensure!(seen == json!([true, 64, "22px"]), "{seen}");
