@@ -415,7 +415,7 @@ pub const REMINDER_BACKOFF: Duration = Duration::from_secs(3_600);
 /// Users whose unfinished login a node remembers at least. It keeps at most twice as many, in about 15 MB.
 pub const UNFINISHED_LOGINS: usize = 50_000;
 
-/// How long the helpdesk's page waits for a directory. The page must also load quickly during an outage.
+/// How long a page waits for a directory's health. The page must also load quickly during an outage.
 pub const DIAGNOSIS_DEADLINE: Duration = Duration::from_millis(200);
 
 /// For how long a login or a failed message can be what a caller is calling about, in ms.
