@@ -62,8 +62,8 @@ fn nodes_follow_the_cluster_unless_their_files_differ() {
         ensure!(first.status()?["backup"].is_null());
 
         wait::until_true("the preferred site to lead", VOTER, || Ok(cluster.leader()? == 2))?;
-        cluster.nodes[1].kill()?;
-        doctor(&cluster.nodes[0])?.must_have(["unknown on n2"])
+        cluster.nodes[1..].iter_mut().try_for_each(Node::kill)?;
+        doctor(&cluster.nodes[0])?.must_have(["unknown on n2, n3"])
     });
 }
 
@@ -116,6 +116,24 @@ fn the_secret_for_s3_is_sealed_survives_a_rotation_and_stays_with_its_server() {
             answer.invalid_fields() == ["storage.directory.path", "keep"],
             "{answer}"
         );
+        Ok(())
+    });
+}
+
+#[test]
+fn a_restored_cluster_does_not_delete_the_backups_of_the_original() {
+    with_cluster(1, |cluster| {
+        let (node, shared) = (&cluster.nodes[0], cluster.folder().join("shared"));
+        node.cli(&format!("settings backup --keep 1 --directory {}", shared.display()))?;
+        let original = until_stored(node, 1)?.remove(0);
+        let drill = cluster_tests::Cluster::empty(cluster.sources)?;
+        let mut copy = crate::backup::new_machine(&drill, node, None)?;
+        ensure!(copy.name == node.name);
+        copy.quorate(&["restore", &original])?;
+        copy.start_and_wait()?;
+        copy.wait_for_log("backup written and verified")?;
+        let found = listed(node)?;
+        ensure!(found.len() == 2 && found.contains(&original), "{found:?}");
         Ok(())
     });
 }

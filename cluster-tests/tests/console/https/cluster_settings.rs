@@ -58,7 +58,9 @@ fn an_upload_is_checked_and_then_served_by_every_node_that_has_the_key() {
         https(first, folder, wildcard)?.must_have(["uploaded"])?;
         awaited(folder, first.https, "mfa.wild.test", "wildcard.crt")?;
 
-        // Administrators need the console most when there is no quorum.
+        // Administrators need the console most when there is no quorum. A killed node knows only from a later entry
+        // that the upload was committed.
+        first.cli("settings backup --keep 8")?;
         cluster.nodes.iter_mut().try_for_each(Node::kill)?;
         cluster.nodes[0].start()?;
         awaited(folder, cluster.nodes[0].https, "mfa.wild.test", "wildcard.crt").map(drop)
@@ -114,7 +116,10 @@ fn upload(stage: &Stage) -> Result<()> {
         stage.upload(&format!("Load from files: {field}"), &folder.join(file))?;
         wait::until_true(file, READY, || Ok(stage.value(field)? != before))
     };
-    stage.open_at(0, "/sign-in")?;
+    // The IP address is the way in when browsers reject the certificate for the console's name.
+    let node = &stage.cluster.nodes[0];
+    node.cli(&format!("console change --url https://{NAME}"))?;
+    stage.open(&format!("https://{}/sign-in", node.https))?;
     stage.open_as("super_admin", "/https")?;
     stage.see("sets “https.names” on these nodes, and takes precedence over this page: n2.")?;
     stage.click("Upload a certificate")?;
@@ -130,8 +135,11 @@ fn upload(stage: &Stage) -> Result<()> {
     stage.click("Save")?;
     stage.see("The settings were saved.")?;
     stage.see("CN=Users")?;
-    stage.click("ACME, such as Let’s Encrypt")?;
-    stage.inspect("https-acme")
+    stage.click("The cluster’s own CA")?;
+    stage.click("Save")?;
+    stage.see("Save again to confirm.")?;
+    stage.click("Save")?;
+    stage.see("The settings were saved.")
 }
 
 fn other_forms(stage: &Stage) -> Result<()> {
@@ -144,7 +152,6 @@ fn other_forms(stage: &Stage) -> Result<()> {
         stage.fill(field, value)?;
         stage.click("Save")?;
         stage.see("The settings were saved.")?;
-        stage.inspect(&format!("overridden-{}", &page[1..]))?;
     }
     stage.click("Compare node settings")?;
     for shown in [

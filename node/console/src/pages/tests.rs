@@ -21,6 +21,7 @@ const FORMS: &[(&str, &str, &str)] = &[
     ("alerts/syslog", "SyslogServerSettings", "SyslogServer"),
     ("applications", "ApplicationSettings", "Application"),
     ("audit", "SetRetention", "Retention"),
+    ("backups", "ChangeBackupSchedule", "BackupSchedule"),
     ("captchas", "CaptchaSettings ChangeConsole", "Captcha ConsoleSettings"),
     ("clients", "ClientSettings RotateSecret", "Client"),
     ("cluster", "CreateJoinToken CertifyNode", ""),
@@ -29,8 +30,14 @@ const FORMS: &[(&str, &str, &str)] = &[
     ("directories", "ExamineDirectory", ""),
     ("explain", "Explain", ""),
     ("gateways/mod", "TestGateway", ""),
+    ("https", "ChangeHttps", "HttpsSettings"),
     ("key", "RotateKey Unseal", ""),
     ("machines", "CreateMachineToken", ""),
+    (
+        "node_settings",
+        "ChangeSites ChangeWebPush",
+        "SiteSettings WebPushSettings",
+    ),
     ("oauth_clients", "OauthClientSettings RotateOauthSecret", "OauthClient"),
     ("person/edit", "ChangeUser ChangeAccess SetPassword SetPin", "User"),
     ("person", "CreateUser", "User"),
@@ -48,6 +55,7 @@ const FORMS: &[(&str, &str, &str)] = &[
     ("token/forms", "ChangeToken VerifyToken ResyncToken", "Token"),
     ("token", "CreateToken", ""),
     ("upstreams", "UpstreamSettings", "Upstream"),
+    ("web_push", "ChangeWebPush", "WebPushSettings"),
     // The API has no schema for the settings of a gateway.
     ("gateways", "", ""),
     // These pages read their forms themselves.
@@ -62,7 +70,7 @@ const FORMS: &[(&str, &str, &str)] = &[
 const SHORTHANDS: &str = "code generated kinds limit message profile written";
 
 /// Fields that a handler takes out of its form and does not send under this name.
-const NOT_SENT: &str = "expected_head file lacking owner preset protocol risk_switch step_up value";
+const NOT_SENT: &str = "confirmed expected_head file lacking owner preset protocol risk_switch step_up value";
 
 /// Fields that the API accepts but does not show.
 const NOT_SHOWN: &str = "account_password code codes keep_current key_pem mail mobile password pin \

@@ -1,14 +1,15 @@
 //! The names and the certificate of the HTTPS listeners. The setup uses the same field.
 
-use quorate_api::HttpsSettings;
+use quorate_api::{HttpsCertificate, HttpsSettings};
 use quorate_app::Member;
 use quorate_app::nodes::{CertificateUse, Health, NodeReport, Survey};
 use quorate_core::Actor;
 
 use super::cluster::words;
-use super::node_settings::{overridden_in, route_fields};
+use super::node_settings::overridden_in;
 use super::tls_profiles::file_chooser;
 use crate::api::Call;
+use crate::objects::connections::outbound_fields;
 use crate::prelude::*;
 
 const PATH: &str = "/https";
@@ -33,16 +34,31 @@ pub(super) async fn save(console: &Console, actor: Actor, browser: &Browser, for
 
 async fn show(visit: Visit) -> Outcome {
     let settings = current(&visit.console, visit.actor()).await?;
-    page(&visit, form(&visit).showing(&settings)).await
+    page(&visit, form(&visit, None).showing(&settings)).await
 }
 
 async fn change(visit: Visit) -> Outcome {
-    let form = form(&visit);
+    let settings = current(&visit.console, visit.actor()).await?;
+    if gives_up_certificate(&settings, visit.form.get("certificate")) && !visit.form.has("confirmed") {
+        let warning = t(
+            "This discards the current certificate and its key. Browsers will refuse this host name unless they trust the next certificate. Save again to confirm.",
+        );
+        let confirming = form(&visit, Some(Field::hidden("confirmed", 1)));
+        return page(&visit, confirming.part(Notice::warning(warning))).await;
+    }
+    let form = form(&visit, None);
     let Err(refused) = save(&visit.console, visit.actor(), &visit, &form).await else {
         return visit.done(PATH, t("The settings were saved."));
     };
-    let settings = current(&visit.console, visit.actor()).await?;
     page(&visit, form.refused_beside(&refused, &settings)).await
+}
+
+fn gives_up_certificate(current: &HttpsSettings, chosen: &str) -> bool {
+    match current.certificate {
+        HttpsCertificate::ClusterCa => false,
+        HttpsCertificate::Uploaded(_) => chosen != "uploaded",
+        HttpsCertificate::Acme(_) => chosen == "cluster_ca",
+    }
 }
 
 async fn page(visit: &Visit, form: Form) -> Outcome {
@@ -56,8 +72,9 @@ async fn page(visit: &Visit, form: Form) -> Outcome {
     visit.show(page.part(in_use(&survey, visit.reader.now_ms)).part(form))
 }
 
-fn form(visit: &Visit) -> Form {
-    Form::new(visit, PATH, t("Save"), fields()).editable(visit.may(Permission::ManageCluster))
+fn form(visit: &Visit, confirmation: Option<Field>) -> Form {
+    let fields = fields().into_iter().chain(confirmation).collect();
+    Form::new(visit, PATH, t("Save"), fields).editable(visit.may(Permission::ManageCluster))
 }
 
 pub(super) fn fields() -> Vec<Field> {
@@ -66,7 +83,9 @@ pub(super) fn fields() -> Vec<Field> {
     let names = Field::list("names", t("Host names"))
         .example("mfa.example.org")
         .hint(hint);
-    vec![certificate_field(), names]
+    let agents =
+        t("Before you change the CA, make sure that Windows agents, PAM modules and load balancers trust the new one.");
+    vec![certificate_field().hint(agents), names]
 }
 
 /// The choice between the cluster's CA, an upload and ACME.
@@ -96,11 +115,12 @@ fn acme_fields() -> Vec<Field> {
         Field::line("eab_key_id", t("External account key ID")),
         Field::secret("eab_key", t("External account key")).hint(t("Leave this empty to keep the stored key.")),
     ];
-    rare.extend(route_fields());
+    rare.extend(outbound_fields());
     vec![
         Field::line("directory", t("ACME directory URL"))
             .required()
             .initially(LETS_ENCRYPT)
+            .without_default()
             .by_default(LETS_ENCRYPT)
             .hint(t("The CA must be able to reach a node on port 443 of each host name.")),
         Field::line("contact", t("Contact email address")),
@@ -126,6 +146,10 @@ fn row(member: &Member, report: &NodeReport, now_ms: u64) -> [Html; 4] {
         .iter()
         .find(|it| it.0 == CertificateUse::Https)
         .map(|it| it.1);
+    let issuer = match https.name.starts_with("CN=Quorate cluster ") {
+        true => t("The cluster’s own CA"),
+        false => https.name.text(),
+    };
     let status = match https.health {
         Health::Down => Badge(Tone::Bad, t("Failed")),
         Health::Untried => Badge(Tone::Warning, t("Waiting for ACME")),
@@ -135,7 +159,7 @@ fn row(member: &Member, report: &NodeReport, now_ms: u64) -> [Html; 4] {
     [
         words::link(member),
         words::because(status, https.failure()),
-        (&https.name).html(),
+        issuer.html(),
         expires_ms.map_or(t("Renewed automatically"), Text::Date).html(),
     ]
 }
