@@ -178,7 +178,7 @@ fn directory(stage: &mut Stage) -> Result<()> {
     stage.fill("CA certificates", &authority.pem)?;
     stage.click("Save")?;
     stage.see("is required because settings.ca_pem has changed")?;
-    let wrong = stage.texts(".field:has(> [aria-invalid]) > label")?;
+    let wrong = stage.texts(".field:has([aria-invalid]) > label")?;
     ensure!(wrong == ["Service account password"], "{wrong:?}");
     stage.fill("Service account password", SERVICE_PASSWORD)?;
     stage.click("Save")?;

@@ -92,5 +92,5 @@ pub(crate) const FIRST_SYNC_WAIT: Duration = Duration::from_secs(10);
 /// The passphrase length that the setup gives a new cluster: about four words.
 pub(crate) const PASSPHRASE_CHARS: u8 = 20;
 
-/// The names that the setup suggests for its first user. Any other name can be typed.
-pub(crate) const SUGGESTED_USERS: usize = 50;
+/// Up to this many users, the setup offers a list to pick its first user from. At larger sites, the name is typed.
+pub(crate) const SUGGESTED_USERS: usize = 500;

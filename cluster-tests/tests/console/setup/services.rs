@@ -62,7 +62,7 @@ pub fn directory(stage: &Stage, node: &Node) -> Result<Slapd> {
     // The login at the end shows that this draft has not replaced the saved settings.
     ensure!(test(json!({"base": "dc=nowhere"}))?.to_string().contains("base_found"));
 
-    stage.open("/")?;
+    stage.click("Home")?;
     stage.see("4 of 9 tasks done")?;
     ensure!(stage.texts("a[href='/people?factor=none'] strong")? == ["11"]);
     stage.click("11 Without a factor")?;

@@ -73,7 +73,11 @@ fn form(visit: &Visit) -> Form {
     let newcomers = state
         .users_after(None)
         .filter(|user| user.role == Role::User && !has_enrolled(visit, &state, user));
-    let names = newcomers.take(limits::SUGGESTED_USERS).map(|user| &user.name);
+    let mut names = Vec::from_iter(newcomers.take(limits::SUGGESTED_USERS + 1).map(|user| &user.name));
+    // A partial list would suggest that the other users do not exist.
+    if names.len() > limits::SUGGESTED_USERS {
+        names.clear();
+    }
     let hint = t("If the invitation cannot be emailed, you get a link to pass on.");
     let field = Field::line("user", t("User name")).suggesting(names).hint(hint);
     Form::new(visit, PATH, t("Invite the user"), vec![field.required()])

@@ -31,7 +31,7 @@ fn keep() -> Card {
 }
 
 fn proof(visit: &Visit) -> Form {
-    let copy = Field::area("copy", t("Your copy of the key"))
+    let copy = Field::area("key", t("Your copy of the key"))
         .required()
         .example("qk1-…");
     let copy = copy.hint(t("Enter it from the place where you stored it."));
@@ -58,9 +58,9 @@ pub(super) async fn show(visit: Visit) -> Outcome {
 
 pub(super) async fn prove(visit: Visit) -> Outcome {
     let machine = machine(&visit.console)?;
-    if !machine.is_key(visit.form.get("copy")) {
+    if !machine.is_key(visit.form.get("key")) {
         let wrong = t("This is not the key of this cluster. Copy the whole line that starts with qk1.");
-        return visit.show(with_proof(&visit, machine, proof(&visit).error("copy", wrong)));
+        return visit.show(with_proof(&visit, machine, proof(&visit).error("key", wrong)));
     }
     machine.pass(Step::Key).map_err(Refused::internal)?;
     visit.done(NEXT, t("Your copy of the key is correct."))
