@@ -85,7 +85,7 @@ fn rules_and_receivers_apply_without_a_restart_and_a_file_takes_precedence() {
 
         let node = &mut cluster.nodes[1];
         node.sections += &format!(
-            "\n[[webhook]]\nurl = 'http://{}/'\nsecret_file = {:?}\n",
+            "\n[[alert]]\nrule = 'disk_full'\n[[webhook]]\nurl = 'http://{}/'\nsecret_file = {:?}\n",
             own.address,
             own.secret_file()
         );

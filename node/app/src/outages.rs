@@ -233,6 +233,10 @@ impl Directories for WatchedDirectories {
         self.directories.examine(directory, person).await
     }
 
+    async fn recheck(&self, directory: &Directory) {
+        self.directories.recheck(directory).await;
+    }
+
     fn standing(&self, directory: &Directory) -> DirectoryStatus {
         self.directories.standing(directory)
     }

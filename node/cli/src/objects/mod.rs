@@ -5,6 +5,8 @@
 //! before it is deleted. `manage.rs` implements these once for all kinds.
 
 mod address_source;
+mod alert_receiver;
+mod alert_rule;
 pub mod application;
 mod captcha;
 mod client;
@@ -21,6 +23,7 @@ mod risk_policy;
 mod rule;
 mod signing_key;
 mod syslog_profile;
+mod syslog_server;
 mod tls_profile;
 mod upstream;
 
@@ -68,6 +71,9 @@ kinds! {
     Captcha: Captcha,
     SigningKey: SigningKey,
     OauthClient: OauthClient,
+    AlertRule: AlertRule,
+    AlertReceiver: AlertReceiver,
+    SyslogServer: SyslogServer,
 }
 
 /// How a kind of object appears on the command line. Its endpoints and its name come from [`ConfiguredObject`].

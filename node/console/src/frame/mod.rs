@@ -19,6 +19,8 @@ pub(crate) struct Full {
     pub(crate) banner: fn(&Visit) -> Option<Html>,
     /// Shown below the title.
     pub(crate) reminder: fn(&Visit) -> Option<Notice>,
+    /// Shown in place of every page while there is no quorum.
+    pub(crate) outage: fn(&Console, &Browser) -> Option<Response>,
 }
 
 /// The frame on a machine that has no node yet, where no one can sign in.
@@ -44,6 +46,10 @@ struct Extras {
 }
 
 impl Frame for Full {
+    fn without_quorum(&self, browser: &Browser) -> Option<Response> {
+        (self.outage)(&self.console, browser)
+    }
+
     fn around<'a>(&self, content: Content<'a>) -> Box<dyn FastWritable + 'a> {
         let extras = content.visit.map(|base| {
             let visit = Visit {

@@ -17,6 +17,8 @@ mod record;
 mod store;
 
 mod address_source;
+mod alert_receiver;
+mod alert_rule;
 mod application;
 mod captcha;
 mod client;
@@ -33,6 +35,7 @@ mod risk_policy;
 mod rule;
 mod signing_key;
 mod syslog_profile;
+mod syslog_server;
 mod tls_profile;
 mod upstream;
 
@@ -40,6 +43,8 @@ use std::sync::Arc;
 
 pub use self::{
     address_source::*,
+    alert_receiver::*,
+    alert_rule::*,
     application::*,
     behavior::Configured,
     captcha::*,
@@ -58,6 +63,7 @@ pub use self::{
     rule::*,
     signing_key::*,
     syslog_profile::*,
+    syslog_server::*,
     tls_profile::*,
     upstream::*,
 };
@@ -180,5 +186,26 @@ expand::kinds! {
         table: 131,
         state: [upstream, upstream_by_name, upstreams],
         changes: [CreateUpstream, ChangeUpstream, DisableUpstream, EnableUpstream, DeleteUpstream],
+    }
+    AlertRule(AlertRuleId, AlertRuleSettings) {
+        table: 160,
+        state: [alert_rule, alert_rule_by_name, alert_rules],
+        changes: [
+            CreateAlertRule, ChangeAlertRule, DisableAlertRule, EnableAlertRule, DeleteAlertRule
+        ],
+    }
+    AlertReceiver(AlertReceiverId, AlertReceiverSettings) {
+        table: 161,
+        state: [alert_receiver, alert_receiver_by_name, alert_receivers],
+        changes: [
+            CreateAlertReceiver, ChangeAlertReceiver, DisableAlertReceiver, EnableAlertReceiver, DeleteAlertReceiver
+        ],
+    }
+    SyslogServer(SyslogServerId, SyslogServerSettings) {
+        table: 162,
+        state: [syslog_server, syslog_server_by_name, syslog_servers],
+        changes: [
+            CreateSyslogServer, ChangeSyslogServer, DisableSyslogServer, EnableSyslogServer, DeleteSyslogServer
+        ],
     }
 }

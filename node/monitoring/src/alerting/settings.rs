@@ -49,12 +49,8 @@ impl Alerting {
     pub fn prepare(&self, settings: FileSettings<'_>) -> Result<Prepared, MonitoringError> {
         let mut outboxes = Vec::new();
         for webhook in settings.webhooks {
-            match Webhook::new(webhook) {
-                Ok(webhook) => outboxes.push(Outbox::start(Box::new(webhook), dice())),
-                // Earlier releases start with such a file.
-                Err(error) if settings.rules.is_empty() => tracing::warn!(%error, "cannot use a webhook"),
-                Err(error) => return Err(MonitoringError::Settings(error.to_string())),
-            }
+            let webhook = Webhook::new(webhook).map_err(|error| MonitoringError::Settings(error.to_string()))?;
+            outboxes.push(Outbox::start(Box::new(webhook), dice()));
         }
         for to in settings.mailboxes {
             outboxes.push(Outbox::start(Box::new(self.process.sinks.mail(to.clone())), dice()));

@@ -19,6 +19,8 @@ fn kinds() -> Vec<Kind> {
     #[rustfmt::skip]
     let table = [
         ("address-sources", json!({"kind": "tor", "entries": ["AS64500"]}), json!({"refresh_hours": 2})),
+        ("alert-receivers", json!({"email": "a@a.test"}), json!({"email": "b@a.test"})),
+        ("alert-rules", json!({"rule": "lockouts"}), json!({"count": 3})),
         ("applications", json!({"factors": [["password"]]}), json!({"refuses_trust": true})),
         ("captchas", json!({"min_score_percent": 70}), json!({"effort": 2000})),
         ("clients", json!({"application": "vpn", "networks": ["192.0.2.0/24"]}), json!({"retry_tries": 5})),
@@ -33,6 +35,7 @@ fn kinds() -> Vec<Kind> {
         ("rules", json!({"application": "vpn", "when": {"user": "adm-*"}}), json!({"position": 5})),
         ("signing-keys", json!({"algorithm": "ES256"}), json!({"active_from_ms": 5})),
         ("syslog-profiles", json!({"address": "a.test:514", "transport": "udp"}), json!({"address": "b.test:514"})),
+        ("syslog-servers", json!({"address": "a.test:514", "transport": "udp"}), json!({"facility": "local0"})),
         ("tls-profiles", json!({"server_name": "a.test", "key_type": "ecdsa"}), json!({"tls13": true})),
         ("upstreams", json!({"servers": ["a.test"], "secret": "between us"}), json!({"timeout_ms": 500})),
     ];

@@ -2,15 +2,15 @@
 //! `delete-…`.
 
 use quorate_core::{
-    AddressSourceId, ApplicationId, ApplicationSettings, CaptchaId, Change, ClientId, ClientSettings, CodeKind,
-    CodeKinds, Configured, DirectoryId, DirectorySettings, Enrolment, Factor, GatewayId, GeoProfileId, LdapOptions,
-    Modes, Naming, OauthClientId, OwnRules, PasscodeSplit, PasswordMemory, PortalId, RadiusOptions, ReplyAttribute,
-    ReplyRuleId, ReplyTexts, ResetProfileId, RiskPolicyId, RuleId, SigningKeyId, SyslogProfileId, TlsProfileId,
-    UpstreamId,
+    AddressSourceId, AlertReceiverId, AlertRuleId, ApplicationId, ApplicationSettings, CaptchaId, Change, ClientId,
+    ClientSettings, CodeKind, CodeKinds, Configured, DirectoryId, DirectorySettings, Enrolment, Factor, GatewayId,
+    GeoProfileId, LdapOptions, Modes, Naming, OauthClientId, OwnRules, PasscodeSplit, PasswordMemory, PortalId,
+    RadiusOptions, ReplyAttribute, ReplyRuleId, ReplyTexts, ResetProfileId, RiskPolicyId, RuleId, SigningKeyId,
+    SyslogProfileId, SyslogServerId, TlsProfileId, UpstreamId,
 };
 
 use super::{
-    World, address_sources, captchas, federation, portals, replies, resets, risk, rules, sending, upstreams,
+    World, address_sources, alerts, captchas, federation, portals, replies, resets, risk, rules, sending, upstreams,
     words::{Words, duration_ms, id, sealed},
 };
 
@@ -19,6 +19,8 @@ pub fn change(world: &World, words: &Words) -> Change {
     let renamed = words.or("name", name).into();
     match words.word(0).split_once('-').unwrap().1 {
         "address-source" => change_of::<AddressSourceId>(words, address_sources::settings(words, name)),
+        "alert-receiver" => change_of::<AlertReceiverId>(words, alerts::receiver(words, name)),
+        "alert-rule" => change_of::<AlertRuleId>(words, alerts::rule(words, name)),
         "application" => change_of::<ApplicationId>(words, application(world, words, renamed)),
         "captcha" => change_of::<CaptchaId>(words, captchas::settings(words, name)),
         "client" => change_of::<ClientId>(words, client(words, renamed)),
@@ -33,6 +35,7 @@ pub fn change(world: &World, words: &Words) -> Change {
         "rule" => change_of::<RuleId>(words, rules::settings(words, renamed)),
         "signing-key" => change_of::<SigningKeyId>(words, federation::signing_key(world, words)),
         "syslog-profile" => change_of::<SyslogProfileId>(words, portals::syslog_profile(words, name)),
+        "syslog-server" => change_of::<SyslogServerId>(words, alerts::syslog_server(words, name)),
         "tls-profile" => change_of::<TlsProfileId>(words, upstreams::tls_profile(words, name)),
         "upstream" => change_of::<UpstreamId>(words, upstreams::upstream(words, name)),
         _ => panic!("no such change in golden scripts: {}", words.word(0)),

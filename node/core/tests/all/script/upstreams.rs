@@ -57,7 +57,7 @@ pub fn samples() -> impl Iterator<Item = Change> {
     ))
 }
 
-fn changes<Id: Configured>(id: Id, [created, changed]: [Id::Settings; 2]) -> [Change; 5] {
+pub fn changes<Id: Configured>(id: Id, [created, changed]: [Id::Settings; 2]) -> [Change; 5] {
     let expected = Some(Revision(300));
     [
         id.create(created),
