@@ -122,10 +122,17 @@ fn saving_keeps_everything(portal: &Portal, admin: &Browser) -> Result<()> {
 fn duplicate(portal: &Portal, admin: &Browser, name: &str) -> Result<()> {
     let mut original = portal.api()?.get(&format!("/api/v1/clients/{name}"))?;
     admin.click("Duplicate")?;
-    if let Some(entity_id) = original.pointer_mut("/saml/entity_id") {
-        *entity_id = "urn:example:copy".into();
-        admin.click("Service provider")?;
-        admin.fill("Entity ID", "urn:example:copy")?;
+    let unique = [
+        ("/saml/entity_id", "Service provider", "Entity ID"),
+        ("/saml/audience", "Assertion", "Audience"),
+    ];
+    for (path, section, label) in unique {
+        if let Some(value) = original.pointer_mut(path) {
+            let own = format!("urn:example:copy{path}");
+            admin.click(section)?;
+            admin.fill(label, &own)?;
+            *value = own.into();
+        }
     }
     admin.click("Add")?;
     admin.lacks("Nothing was changed.")?;
