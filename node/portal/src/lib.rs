@@ -35,7 +35,7 @@ pub fn router(services: &Arc<Services>) -> Router {
         .layer(from_fn_with_state(host.clone(), admission::admit));
     let for_users = admitted.merge(frame_routes().finish(&host));
     // Web applications and their proxies ask these. A geographic profile is about users, so it does not apply.
-    let for_servers = login::server_routes(Routes::default()).finish(&host);
+    let for_servers = login::server_routes(Routes::default()).finish_for_servers(&host);
     protect::around_servers(for_servers.merge(federation::entry_routes(&host)))
         .merge(protect::around(services.bundle, for_users))
 }

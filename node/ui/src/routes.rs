@@ -147,10 +147,13 @@ impl Routes {
     }
 
     pub fn finish(self, host: &Host) -> Router {
-        let routes = self.0.method_not_allowed_fallback(trouble::up);
-        routes
+        self.finish_for_servers(host)
             .layer(from_fn_with_state(host.clone(), kept::layer))
-            .with_state(host.clone())
+    }
+
+    /// Keeps no pages: a reverse proxy passes on a browser's headers, but the cookies and the query are another site's.
+    pub fn finish_for_servers(self, host: &Host) -> Router {
+        self.0.method_not_allowed_fallback(trouble::up).with_state(host.clone())
     }
 }
 

@@ -89,6 +89,7 @@ fn clock_off(portal: &mut Portal) -> Result<()> {
     portal.newcomer("kemal")?;
     portal.authenticator()?;
     portal.enter_as_newcomer("kemal")?;
+    portal.click("Authenticator app")?;
     portal.click("Add a passkey")?;
     portal.see("Setup complete")?;
     portal.click("Add another device")?;

@@ -1,4 +1,4 @@
-//! Wrong codes, Back and reload. Each request goes to another node, and no script helps.
+//! Wrong codes, Back and reload. Each request goes to another node.
 
 use std::fs;
 
@@ -13,7 +13,9 @@ pub const SCENARIOS: &[Scenario] = &[
     ("history: one SMS and one failure, in two tabs", sent_code),
     ("history: further tries end at the lock", lock),
     ("history: an enrolment, and one set of recovery codes", enrolment),
+    ("history: a page that is too large to keep is not sent again", too_large),
     ("history: a reset loses no attempts", password_reset),
+    ("history: nothing is left for the next user", shared_computer),
 ];
 
 const WRONG: &str = "The code was not accepted";
@@ -155,4 +157,43 @@ fn password_reset(portal: &mut Portal) -> Result<()> {
     revisit(portal, "We sent it to")?;
     mistypes_once("Code", number)?;
     revisit(portal, reset::DONE)
+}
+
+fn too_large(portal: &mut Portal) -> Result<()> {
+    let name = portal.person("hanne.dam")?.name;
+    portal.open(&format!(
+        "/sign-in?next=/{}",
+        String::from_iter((0..2_000).map(|n| n.to_string()))
+    ))?;
+    crate::sign_in::enter(portal, &name, "mistyped")?;
+    portal.see("The sign-in failed")?;
+    ensure!(portal.path()? == "/sign-in");
+    portal.reload()?;
+    portal.see("User name")?;
+    portal.lacks("The sign-in failed")
+}
+
+fn shared_computer(portal: &mut Portal) -> Result<()> {
+    let name = "helga.moe";
+    portal.newcomer(name)?;
+    portal.enter_as_newcomer("no.such.helga")?;
+    portal.see("The sign-in failed")?;
+    let failed = portal.path()?;
+    portal.open("/sign-out/apps")?;
+    portal.see("You are signed out")?;
+    portal.open(&failed)?;
+    portal.lacks("The sign-in failed")?;
+
+    // The sign-in pages carry a form that was submitted after its session had ended.
+    portal.enter_as_newcomer(name)?;
+    portal.see("Authenticator app")?;
+    portal.forget_cookies()?;
+    portal.set_cookie("__Host-probe", "1")?;
+    portal.click("Authenticator app")?;
+    portal.see("Your session has ended")?;
+    ensure!(!portal.path()?.contains("kept="));
+    crate::sign_in::enter(portal, name, "mistyped")?;
+    portal.see("The sign-in failed")?;
+    ensure!(!portal.path()?.contains("kept="));
+    Ok(())
 }

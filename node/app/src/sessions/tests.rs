@@ -138,3 +138,31 @@ async fn links_work_once_and_too_many_sessions_end_the_oldest() {
     }
     assert!(desk.after(0, &first).await.is_none());
 }
+
+#[tokio::test]
+async fn further_tries_at_a_code_are_limited_in_number_and_time() {
+    let Desk { world, sessions } = Desk::new().await;
+    let enter = async |typed: &str, challenge: Option<&Challenge>| {
+        let entry = SignIn {
+            user_name: "alice",
+            typed,
+            challenge,
+            ..SignIn::at(ClientId::CONSOLE, HOME)
+        };
+        sessions.sign_in(entry).await
+    };
+    let challenge_ms = world.admin.state().policy().challenge_ms;
+    for (pause_ms, tries) in [(1_000, limits::CODE_RETRIES), (challenge_ms * 2 / 5, 2)] {
+        let SignInStep::Asks(mut challenge) = enter(PASSWORD, None).await else {
+            panic!("no challenge");
+        };
+        assert!(sessions.retry(&challenge).await.is_none(), "it was not rejected yet");
+        for done in 0..=tries {
+            world.clock.advance_ms(pause_ms);
+            enter("not a code", Some(&challenge)).await;
+            let next = sessions.retry(&challenge).await;
+            assert_eq!(next.is_some(), done < tries);
+            challenge = next.unwrap_or(challenge);
+        }
+    }
+}

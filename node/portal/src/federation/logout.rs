@@ -3,7 +3,7 @@
 use quorate_app::federation::{LogoutProgress, LogoutRequest, LogoutStep, Onward, Rejection, SamlLogout};
 use quorate_core::{ClientId, SessionId, UserId};
 use quorate_ui::prelude::*;
-use quorate_ui::protect;
+use quorate_ui::{kept, protect};
 
 use super::{Call, Handled, encoded, send_on};
 
@@ -144,6 +144,7 @@ async fn advance(
         }
     };
     protect::set_cookie(&mut response, PROGRESS, &cookie, cookie.is_empty().then_some(0));
+    kept::forget(&mut response);
     Ok(response)
 }
 
@@ -153,6 +154,7 @@ pub(crate) fn visit_saml_clients(services: &Services, browser: &Browser) -> Opti
         .identity_provider
         .logout_after(sso_session(services, browser).filter(|_| browser.is_post)?)?;
     let mut response = leaving_for(browser, NEXT);
+    kept::forget(&mut response);
     protect::set_cookie(
         &mut response,
         PROGRESS,

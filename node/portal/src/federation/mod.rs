@@ -69,7 +69,7 @@ pub(crate) fn entry_routes(host: &Host) -> Router {
     });
     add(Routes::default(), &for_browsers, rejected)
         .finish(host)
-        .merge(protect::for_any_origin(programs.finish(host)))
+        .merge(protect::for_any_origin(programs.finish_for_servers(host)))
 }
 
 fn add(routes: Routes, table: &[(&str, Handler)], reject: fn(&Browser, Rejection) -> Response) -> Routes {

@@ -31,8 +31,13 @@ const PARAMETER: &str = "kept=";
 struct Forget;
 
 /// Removes all pages that the browser has kept before this response. Those of a finished sign-in can show a key.
-pub(crate) fn forget(response: &mut Response) {
+pub fn forget(response: &mut Response) {
     response.extensions_mut().insert(Forget);
+}
+
+/// Sends the page of this response directly, so that the browser does not keep it.
+pub(crate) fn skip(response: &mut Response) {
+    response.extensions_mut().remove::<KeptPage>();
 }
 
 /// The plain address, and the ID of the kept page that this address names.

@@ -2,10 +2,13 @@
 
 use std::sync::Arc;
 
+use askama::filters;
 use axum::http::{StatusCode, header};
+use data_encoding::BASE64URL_NOPAD;
 use miniz_oxide::{deflate, inflate};
 use quorate_app::SessionRefused;
 use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
 use zeroize::{ZeroizeOnDrop, Zeroizing};
 
 use crate::layout::Context;
@@ -16,9 +19,13 @@ use crate::{limits, protect, trouble};
 /// The headers that a page can set for itself.
 const HEADERS: [&str; 2] = ["content-security-policy", "cross-origin-opener-policy"];
 
+/// Stands for [`own_action`], which can be long. No user's text looks like this, because its quotes would be escaped.
+const OWN_ACTION: &str = "=\"<>\"";
+
 #[derive(Clone, Serialize, Deserialize, ZeroizeOnDrop)]
 pub(crate) struct KeptPage {
-    path: String,
+    /// See [`address_digest`].
+    address: String,
     /// The only session that may see it, if its response belonged to one.
     session: Option<u64>,
     has_menu: bool,
@@ -46,7 +53,7 @@ impl KeptPage {
         let write = |part: &Html| context.write(part).ok();
         let write_all = |parts: &[Html]| write(&Html::all(parts.iter().cloned()));
         Some(Self {
-            path: browser.path().to_owned(),
+            address: address_digest(browser),
             session: None,
             has_menu: visit.is_some(),
             status: page.status.as_u16(),
@@ -74,6 +81,7 @@ impl KeptPage {
             .and_then(|cookie| services.sessions.named_by(cookie))
             .map(|(_, id)| id.0);
         self.headers = HEADERS.map(|name| Some(headers.get(name)?.to_str().ok()?.to_owned()));
+        self.parts = self.parts.replace(&own_action(browser), OWN_ACTION);
         let json = Zeroizing::new(serde_json::to_vec(&self).ok()?);
         let packed = Zeroizing::new(deflate::compress_to_vec(
             &json,
@@ -86,10 +94,11 @@ impl KeptPage {
         serde_json::from_slice(&Zeroizing::new(inflate::decompress_to_vec(packed).ok()?)).ok()
     }
 
-    pub(super) async fn show(self, services: Arc<Services>, browser: Browser) -> Response {
-        if self.path != browser.path() {
+    pub(super) async fn show(mut self, services: Arc<Services>, browser: Browser) -> Response {
+        if self.address != address_digest(&browser) {
             return super::to_plain_address(&browser);
         }
+        self.parts = self.parts.replace(OWN_ACTION, &own_action(&browser));
         if self.session.is_none() && !self.has_menu {
             return self.with_headers(browser.show(self.page()));
         }
@@ -134,4 +143,15 @@ impl KeptPage {
         }
         response
     }
+}
+
+/// Ties a page to its address, so that a link cannot make its forms answer another request.
+fn address_digest(browser: &Browser) -> String {
+    BASE64URL_NOPAD.encode(&Sha256::digest(&browser.address)[..16])
+}
+
+/// The page's address as the value of an attribute. That of a sign-in contains the application's whole request.
+fn own_action(browser: &Browser) -> String {
+    let Ok(address) = filters::escape(&browser.address, filters::Html);
+    format!("=\"{address}\"")
 }

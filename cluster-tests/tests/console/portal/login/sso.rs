@@ -98,6 +98,7 @@ pub fn sessions(portal: &mut Portal) -> Result<()> {
     portal.open_as("helpdesk", "/people/sven.ek")?;
     portal.inspect("sso-user")?;
     portal.click_in("sso-chat", "End session")?;
+    portal.click("Yes, continue")?;
     portal.see("The session was ended")?;
     let left = portal.api()?.get("/api/v1/users/sven.ek/sessions")?;
     ensure!(left["items"] == json!([]), "{left}");
