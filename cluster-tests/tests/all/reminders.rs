@@ -1,4 +1,4 @@
-//! Scheduled reminders, with a real mail server, while days pass and the leader changes.
+//! Scheduled reminders, with a real mail server, while days pass and all nodes restart.
 
 use std::time::Duration;
 

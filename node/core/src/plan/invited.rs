@@ -40,7 +40,7 @@ fn has_only_temporary_codes(state: &State, user: &User) -> bool {
 fn awaits_replacement(state: &State, user: &User) -> bool {
     let ends_it = |token: &Arc<Token>| match token.kind {
         TokenKind::Registration => token.invitation != Some(Invitation::Replacement),
-        _ => token.is_personal() && token.standing == Standing::Enabled,
+        _ => token.is_personal() && token.standing != Standing::Unverified,
     };
     let mut since = state
         .tokens_of(user.id)
@@ -68,7 +68,7 @@ impl Plan {
         if !state.tokens_of(user.id).any(is_open) || !is_invited_again(state, user) {
             return codes;
         }
-        let is_first = needs_first_token(state, user);
+        let is_first = has_only_temporary_codes(state, user);
         match codes[..] {
             _ if is_first && !self.application.admits_newcomer(user) => codes,
             [only] => vec![only.with(CodeKinds::REGISTRATION)],

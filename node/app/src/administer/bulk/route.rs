@@ -73,7 +73,8 @@ impl<'a> Route<'a> {
         let mut gateways = self.state.gateways().filter(|gateway| gateway.enabled);
         let asks_for_password = || self.portal.is_some() || self.applications().any(|it| it.asks_for_password());
         if self.mailbox().is_none() {
-            match self.user.address_wait_at(self.now_ms) {
+            let is_listed = self.user.origin.as_ref().is_some_and(|origin| !origin.mail.is_empty());
+            match self.user.address_wait_at(self.now_ms).filter(|_| is_listed) {
                 Some(_) => RowOutcome::AddressWaiting,
                 None => RowOutcome::NoAddress,
             }

@@ -33,9 +33,7 @@ fn address(verified: bool) -> Option<TokenSpec> {
 }
 
 async fn with_gateway() -> World {
-    let world = World::founded();
-    world.raise_level();
-    prepared(world).await
+    prepared(World::current()).await
 }
 
 /// Adds a gateway for email, and an application that takes registration codes.
@@ -247,7 +245,7 @@ async fn reminded_after(world: &World, days: u64) -> Vec<Zeroizing<String>> {
 
 #[tokio::test]
 async fn scheduled_reminders_are_limited_and_leave_earlier_codes_valid() {
-    let world = prepared(World::current()).await;
+    let world = with_gateway().await;
     let alice = UserId(person(&world, "alice", true, address(false)).await);
     world.admin.bulk.invite(ROOT, everybody(false, None)).await.unwrap();
     let mut codes = Vec::new();
@@ -268,9 +266,21 @@ async fn scheduled_reminders_are_limited_and_leave_earlier_codes_valid() {
 
 #[tokio::test]
 async fn an_expired_invitation_gets_no_scheduled_reminder() {
-    let world = prepared(World::current()).await;
+    let world = with_gateway().await;
     person(&world, "alice", true, address(false)).await;
     world.admin.bulk.invite(ROOT, everybody(false, None)).await.unwrap();
     assert_eq!(reminded_after(&world, 0).await.len(), 1);
     assert!(reminded_after(&world, 8).await.is_empty());
+}
+
+#[tokio::test]
+async fn an_invitation_from_before_the_upgrade_gets_no_scheduled_reminder() {
+    let world = World::founded();
+    world.raise_level_to(quorate_core::Level::SECOND);
+    let world = prepared(world).await;
+    person(&world, "alice", true, address(false)).await;
+    world.admin.bulk.invite(ROOT, everybody(false, None)).await.unwrap();
+    assert_eq!(reminded_after(&world, 0).await.len(), 1);
+    world.raise_level();
+    assert!(reminded_after(&world, 4).await.is_empty());
 }

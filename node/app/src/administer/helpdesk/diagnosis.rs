@@ -92,6 +92,8 @@ impl Evidence<'_> {
             (_, Some(NoToken | CodeUsed)) if self.factors().is_empty() => Diagnosis::NoFactor,
             (Verdict::Accept, None) if is_at_portal && self.factors().is_empty() => Diagnosis::NoFactor,
             (Verdict::Reject(reason), _) if refusals.contains(&reason) => Diagnosis::LastLogin,
+            // Only passwordless logins are locked, which the story of the last one explains.
+            (Verdict::Reject(_), Some(Locked)) => Diagnosis::LastLogin,
             (_, Some(reason)) => Diagnosis::Blocked(*reason),
             (Verdict::Reject(NoToken | NotValidYet), None) if self.factors().is_empty() => Diagnosis::NoFactor,
             (

@@ -82,16 +82,23 @@ impl Helpdesk {
         Ok(situations)
     }
 
-    /// The addresses from the user's directory and tokens, without those that a session has only typed.
+    /// The addresses from the user's directory and tokens. Agents call these back, so an address is left out if it may
+    /// be someone else's: a session has only typed it, it is in its waiting period, or it is reported lost.
     ///
     /// # Errors
     /// [`AdminError`], if the actor may not identify this user as a caller.
     pub fn contacts(&self, actor: Actor, user: &User) -> Result<Contacts, AdminError> {
         let (state, mut contacts) = (self.submitter.state(), Contacts::default());
         actor.may_help(&state, Permission::IdentifyCallers, user.id)?;
-        if let Some(origin) = &user.origin {
-            contacts.add(Channel::Sms, &origin.mobile);
-            contacts.add(Channel::Email, &origin.mail);
+        let now_ms = self.submitter.clock.now_ms();
+        let lost = state.tokens_of(user.id).filter(|it| it.standing == Standing::Lost);
+        let lost = Vec::from_iter(lost.filter_map(|it| it.kind.channel()));
+        for channel in [Channel::Sms, Channel::Email] {
+            // A lost address is probably still in the directory.
+            let is_lost = lost.contains(&channel) || (channel == Channel::Sms && lost.contains(&Channel::Voice));
+            if let Some(address) = user.listed_address(channel, now_ms).filter(|_| !is_lost) {
+                contacts.add(channel, address);
+            }
         }
         for token in state
             .tokens_of(user.id)

@@ -221,3 +221,37 @@ async fn expired_temporary_codes_give_way_to_new_ones() {
     desk.world.clock.advance_ms(25 * 3_600_000);
     give().await.unwrap();
 }
+
+#[tokio::test]
+async fn a_login_is_the_answer_only_while_it_is_recent_and_still_applies() {
+    let desk = Desk::open().await;
+    let (zoe, vpn) = (
+        desk.person("zoe", "", Role::User).await,
+        desk.client("vpn", "10.0.0.0/8").await,
+    );
+    let after = async |age_ms: u64| {
+        let (admin, state) = (&desk.world.admin, desk.world.admin.state());
+        let logins = admin
+            .helpdesk
+            .recent_logins(desk.agent, &desk.audit, zoe, None, 1)
+            .await
+            .unwrap();
+        let evidence = diagnosis::Evidence {
+            state: &state,
+            user: state.user(zoe).unwrap(),
+            now_ms: logins.stories[0].at_ms + age_ms,
+            last: logins.stories.first(),
+            unfinished: None,
+            directory: None,
+            gateways: &[],
+        };
+        evidence.diagnosis()
+    };
+    desk.log_in(&vpn, "zoe", "123456").await;
+    assert_eq!(after(0).await, Diagnosis::NoFactor);
+    desk.token(zoe, of_kind(SHEET)).await;
+    assert_eq!(after(0).await, Diagnosis::Resolved);
+    desk.log_in(&vpn, "zoe", "AAAA-AAAA-AAAA").await;
+    assert_eq!(after(0).await, Diagnosis::LastLogin);
+    assert_eq!(after(crate::limits::DIAGNOSIS_RECENT_MS).await, Diagnosis::Quiet);
+}
