@@ -121,10 +121,25 @@ impl Sources {
             every_hours: backup.every_hours,
             keep: backup.keep,
             is_default: backup.is_default,
-            node: self.file.node.name.clone(),
+            node: self.name_in_backups(),
             data_dir: self.file.node.data_dir.clone(),
             disk_reserve_bytes: u64::from(self.file.limits.disk_reserve_mib) << 20,
         })
+    }
+
+    /// A restored cluster inherits the storage of the original, which may still be running with the same node names.
+    /// A node deletes only backups with its own name, so the cluster's ID keeps the two apart.
+    fn name_in_backups(&self) -> String {
+        let (name, storage) = (&self.file.node.name, &self.state.cluster_settings().backup.storage);
+        let may_be_shared = !self.file.overrides.backup && *storage != Storage::Directory(None);
+        match self
+            .state
+            .cluster()
+            .filter(|it| may_be_shared && it.restored_ms.is_some())
+        {
+            Some(restored) => format!("{name}-{}", data_encoding::HEXLOWER.encode(&restored.id[..4])),
+            None => name.clone(),
+        }
     }
 
     pub(super) fn cluster_backup(&self) -> Option<Backup> {
