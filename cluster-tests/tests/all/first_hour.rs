@@ -125,7 +125,7 @@ fn new_token(node: &Node, user: &str) -> Result<(String, Vec<u8>)> {
 }
 
 /// Runs `quorate COMMAND` at a terminal (by util-linux's `script`) at which this is typed.
-fn at_a_terminal(node: &Node, command: &str, typed: &str) -> Result<Output> {
+pub fn at_a_terminal(node: &Node, command: &str, typed: &str) -> Result<Output> {
     let quorate = node.command(&[])?.get_program().to_string_lossy().into_owned();
     let mut script = Command::new("script");
     script.args(["--quiet", "--return", "--command", &format!("{quorate} {command}")]);

@@ -47,9 +47,9 @@ impl PreviousObject {
     }
 
     /// Whether the event changes this object, or makes it impossible to restore.
-    fn conflicts_with(&self, event: &Event) -> bool {
+    fn conflicts_with(&self, event: &Event, state: &State) -> bool {
         if let PreviousObject::Configuration(items) = self {
-            return undo::conflicts(items, event);
+            return undo::conflicts(items, event, state);
         }
         match event {
             Event::Saved(saved) if self.is_replaced_by(saved.as_any()) => true,
@@ -166,7 +166,7 @@ impl Pending {
 /// # Errors
 /// [`Refusal::Waits`] names the pending change.
 pub(crate) fn check_pending_changes(state: &State, events: &[Event]) -> Result<(), Refusal> {
-    let concerns = |pending: &&Arc<Pending>| events.iter().any(|event| pending.former.conflicts_with(event));
+    let concerns = |pending: &&Arc<Pending>| events.iter().any(|event| pending.former.conflicts_with(event, state));
     match state.pending().find(concerns) {
         Some(pending) => Err(Refusal::Waits(pending.id)),
         None => Ok(()),

@@ -54,7 +54,8 @@ settings.size = 3                       # not a known key
 
 [backup.storage.s3]                     # key_id
 bucket = "s3://backups"
-endpoint = "https://s3.example.org"
+endpoint = "ftp://s3.example.org"       # endpoint
+secret = "a secret"
 
 [[rule]]                                # position
 name = "guests"
@@ -82,6 +83,30 @@ fn every_mistake_is_reported_with_its_line() {
         }
         apply(node, "", "--prune --yes", 5)?.must_have(["no settings"])?;
         exports(node, &before)
+    });
+}
+
+#[test]
+fn missing_keys_hide_neither_each_other_nor_wrong_values() {
+    with_cluster(1, |cluster| {
+        let file = "[[directory]]\nname = 'office'\n\
+                    [directory.settings]\naccount_password = 'a password'\nsync_every_s = 1\n\
+                    [[gateway]]\nname = 'email'\n[gateway.settings.kind.smtp]\nreply_to = 'nobody'";
+        let found = mistakes(&cluster.nodes[0], file)?;
+        let expected = [
+            (3, "account"),
+            (3, "base"),
+            (3, "controllers"),
+            (5, "sync_every_s"),
+            (8, "from"),
+            (8, "servers"),
+            (9, "reply_to"),
+        ];
+        ensure!(found.len() == expected.len(), "{found:?}");
+        for ((line, text), (at, key)) in found.iter().zip(expected) {
+            ensure!(*line == at && text.contains(key), "{found:?}");
+        }
+        Ok(())
     });
 }
 

@@ -114,3 +114,36 @@ fn changes_that_exceed_one_command_are_refused() {
         apply(&cluster.nodes[0], String::from_iter((0..150).map(client)), "--yes", 3)?.must_have(["several parts"])
     });
 }
+
+#[test]
+fn at_a_terminal_only_yes_applies_the_plan() {
+    with_cluster(1, |cluster| {
+        let node = &cluster.nodes[0];
+        let (before, file) = (export(node)?, node.home.join("asked.toml"));
+        fs::write(&file, "[[captcha]]\nname = 'asked'")?;
+        let answer = |typed| crate::first_hour::at_a_terminal(node, &format!("config apply {}", file.display()), typed);
+        ends(answer("no\n")?, 3)?.must_have(["+ create captcha", "Apply this plan?"])?;
+        exports(node, &before)?;
+        ends(answer("yes\n")?, 0)?.must_have(["Applied 1 change"])
+    });
+}
+
+#[test]
+fn the_key_for_acme_is_not_exported_and_stays_with_its_server() {
+    with_cluster(1, |cluster| {
+        let (node, server) = (&cluster.nodes[0], TcpListener::bind("127.0.0.1:0")?);
+        let (before, key) = (export(node)?, "a2V5LW9mLXRoZS1hY2NvdW50");
+        let file = format!(
+            "[https]\nnames = ['mfa.example.org']\n[https.certificate.acme]\ndirectory = 'https://{}/first'\n\
+             agree_to_terms = true\neab_key_id = 'kid-1'\neab_key = '{key}'",
+            server.local_addr()?
+        );
+        let (plan, exported) = (apply(node, &file, "--yes", 0)?, export(node)?);
+        ensure!(!plan.contains(key) && !exported.contains(key), "{plan}\n{exported}");
+        is_unchanged(apply(node, &file, "", 0)?)?;
+        is_unchanged(apply(node, &exported, "", 0)?)?;
+        apply(node, exported.replace("/first", "/second"), "--yes", 5)?.must_have(["eab_key"])?;
+        apply(node, &before, "--yes", 0)?;
+        exports(node, &before)
+    });
+}

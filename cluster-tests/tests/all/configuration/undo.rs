@@ -47,3 +47,18 @@ fn deleted_secrets_return_after_a_key_rotation_and_a_restart() {
         is_unchanged(file.apply(node, "")?)
     });
 }
+
+#[test]
+fn what_the_file_did_not_change_can_be_disabled_meanwhile_and_stays_disabled() {
+    with_cluster(1, |cluster| {
+        let node = &cluster.nodes[0];
+        let stolen = "[[oauth_client]]\nname = 'stolen'\nrole = 'admin'";
+        apply(node, stolen, "--yes", 0)?;
+        apply(node, "[[captcha]]\nname = 'new'", "--yes --confirm-within 1h", 0)?;
+        node.cli("oauth-client disable stolen")?;
+        node.exits_with(3, &["oauth-client", "enable", "stolen"], "pending")?;
+        node.exits_with(3, &["captcha", "disable", "new"], "pending")?;
+        node.cli("pending undo")?;
+        is_unchanged(apply(node, format!("{stolen}\nenabled = false"), "", 0)?)
+    });
+}

@@ -18,8 +18,8 @@ use crate::{
     state::State,
 };
 
-/// The revision of everything that staged changes have touched.
-pub(crate) const STAGED: Revision = Revision(u64::MAX);
+/// The revision of everything that staged changes have touched. Adapters must not cache settings that have it.
+pub const STAGED: Revision = Revision(u64::MAX);
 
 /// Returns a copy of the state with these changes, and the items that they have set.
 ///

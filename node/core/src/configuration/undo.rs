@@ -1,6 +1,6 @@
 //! Undoes an applied configuration that was not confirmed.
 //!
-//! While it is pending, the rest of the configuration cannot change either, so the previous items always fit back in.
+//! While it is pending, other configured objects can only be disabled, so the previous items always fit back in.
 //! Users and logins are not held up. The users of a new directory, and the API tokens and machines of a new client,
 //! are therefore deleted together with it.
 
@@ -8,15 +8,19 @@ use super::Item;
 use crate::{
     audit::{ChangeEntry, Object, evolve_and_compare},
     change::{Change, DeleteApiToken, DeleteMachine, DeleteUser, Effect},
-    configured::{Behavior, ConfiguredRecord},
+    configured::{AnyRecord, Behavior, ConfiguredRecord},
     event::{Event, UserEvent},
     ids::Revision,
     state::State,
 };
 
 /// Whether an event has to wait until the pending configuration, which replaced these items, is settled.
-pub(crate) fn conflicts(previous: &[Item], event: &Event) -> bool {
+pub(crate) fn conflicts(previous: &[Item], event: &Event, state: &State) -> bool {
     match event {
+        // Otherwise, a stolen OAuth client could prevent its own revocation by keeping a change pending.
+        Event::Saved(record) if is_being_disabled(record.as_any(), state) => {
+            previous.iter().any(|item| item.object() == record.as_any().object())
+        }
         // The first login at a new client may need the cluster's first signing key.
         Event::Saved(ConfiguredRecord::SigningKey(key)) => previous.iter().any(|item| {
             item.object() == Object::SigningKey(key.id)
@@ -31,6 +35,10 @@ pub(crate) fn conflicts(previous: &[Item], event: &Event) -> bool {
         }),
         other => Item::set_by(other).is_some(),
     }
+}
+
+fn is_being_disabled(saved: &dyn AnyRecord, state: &State) -> bool {
+    !saved.is_enabled() && state.record(saved.object()).is_some_and(|stored| stored.is_enabled())
 }
 
 /// The events that restore the items, with an audit record like `entry` for each.

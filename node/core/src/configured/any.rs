@@ -15,6 +15,7 @@ pub(crate) trait AnyRecord: Send + Sync {
     /// The ID as a number.
     fn number(&self) -> u64;
     fn object_name(&self) -> &str;
+    fn is_enabled(&self) -> bool;
     fn to_bytes(&self) -> Vec<u8>;
     fn audit_values(&self, state: &State, values: &mut Values);
     fn sealed_values(&self) -> Vec<(SealedPlace, &Sealed)>;
@@ -30,6 +31,10 @@ impl<Id: Behavior<Settings = S>, S: Settings> AnyRecord for Record<Id, S> {
 
     fn number(&self) -> u64 {
         self.id.into()
+    }
+
+    fn is_enabled(&self) -> bool {
+        self.enabled
     }
 
     fn object_name(&self) -> &str {

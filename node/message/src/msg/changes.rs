@@ -15,7 +15,7 @@ messages! {
     would_lock_out_one_user() = "The change would lock out 1 user who can log in now.";
     would_lock_out_users(count) = "The change would lock out {count} users who can log in now.";
     too_many_wrong_passwords() = "There were too many wrong passwords. Wait a minute, then try again.";
-    change_pending(id) = "Another change to this object is pending. Confirm or undo {id} first.";
+    change_pending(id) = "Another change is pending. Confirm or undo {id} first.";
     request_refused(reason: Message) = "The request was refused: {reason}.";
     request_not_possible_now(reason) = "This is not possible right now: {reason}.";
     plan_outdated() = "The plan has changed since it was shown. Nothing was applied; review the new plan.";

@@ -13,7 +13,7 @@ use crate::ports::ExaminedStep;
 
 impl ConfiguredObjects {
     /// The revision with which adapters see a draft.
-    pub const UNSAVED: Revision = Revision(u64::MAX);
+    pub const UNSAVED: Revision = quorate_core::configuration::STAGED;
 
     /// Tests a directory up to the search for users. The edit must have started with [`Edit::for_test`].
     ///

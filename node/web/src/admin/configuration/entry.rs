@@ -1,12 +1,14 @@
 //! One entry of a document, and the mistakes that were found in it.
 //!
 //! Parsing a request stops at the first unknown field or wrong type. To find all of them, the field is discarded and the
-//! entry is tried again.
+//! entry is tried again. A missing field gets a stand-in for the same reason.
+
+use std::collections::BTreeMap;
 
 use quorate_api::FieldProblem;
 use quorate_api::configuration::ConfigurationEntry;
 use quorate_message::{Message, msg};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::sections::Section;
 use super::tree;
@@ -25,6 +27,8 @@ pub(super) struct Entry {
     found: Vec<FieldProblem>,
     /// The paths of the discarded values, each as it was at that time.
     discarded: Vec<String>,
+    /// How many stand-ins each missing field has had.
+    stand_ins: BTreeMap<String, usize>,
 }
 
 impl Entry {
@@ -49,6 +53,7 @@ impl Entry {
             path,
             found,
             discarded: Vec::new(),
+            stand_ins: BTreeMap::new(),
         }
     }
 
@@ -64,19 +69,36 @@ impl Entry {
         }
     }
 
-    /// Takes the errors of an attempt. Returns true if an unreadable value was discarded, so that another attempt can
-    /// get further.
+    /// Takes the errors of an attempt. Returns true if an unreadable value was discarded or a missing one filled in,
+    /// so that another attempt can get further.
     pub(super) fn refuse(&mut self, errors: Vec<FieldProblem>) -> bool {
         self.refused = errors.into_iter().map(located).collect();
         let Some(unreadable) = self.refused.iter().find(|error| is_unreadable(error)).cloned() else {
             return false;
         };
         let path = unreadable.field.clone();
+        let mistake = with_missing_field(unreadable);
+        if code(&mistake) == "is_missing" && self.stand_in_for(&mistake.field) {
+            self.add(mistake);
+            return true;
+        }
         if tree::remove(&mut self.value, &path).is_none() {
             return false;
         }
-        self.add(with_missing_field(unreadable));
+        self.add(mistake);
         self.discarded.push(path);
+        true
+    }
+
+    /// The type of the field is unknown here, so each call tries another one. Returns false if none is left.
+    fn stand_in_for(&mut self, path: &str) -> bool {
+        let original = self.original(path);
+        let tried = self.stand_ins.entry(original).or_default();
+        let Some(value) = [json!(""), json!([]), json!(0), json!(false)].into_iter().nth(*tried) else {
+            return false;
+        };
+        *tried += 1;
+        tree::set_if_absent(&mut self.value, path, value);
         true
     }
 
