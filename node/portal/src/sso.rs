@@ -8,7 +8,7 @@ use quorate_core::{Client, PortalId};
 use quorate_ui::prelude::*;
 use quorate_ui::protect::{self, SSO_COOKIE};
 use quorate_ui::sign_in::{SignInContext, SignedIn};
-use quorate_ui::{sign_in, trouble};
+use quorate_ui::{kept, sign_in, trouble};
 
 /// The field of the form with which a user agrees that approvers are asked.
 const ASK_APPROVERS: &str = "ask_approvers";
@@ -78,6 +78,7 @@ pub(crate) async fn sign_out(services: Arc<Services>, browser: Browser) -> Respo
         let mut response = browser.show(trouble::page(&ProblemKind::NoQuorum.into(), &browser));
         protect::set_cookie(&mut response, &protect::session_cookie(browser.client()), "", Some(0));
         protect::set_cookie(&mut response, SSO_COOKIE, "", Some(0));
+        kept::forget(&mut response);
         return response;
     }
     let visits = crate::federation::visit_saml_clients(&services, &browser);

@@ -21,7 +21,7 @@ pub mod captcha;
 pub mod form;
 pub mod geography;
 pub mod handover;
-mod kept;
+pub mod kept;
 pub mod layout;
 pub mod limits;
 mod pages;

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use quorate_app::SessionRefused;
 use quorate_ui::prelude::*;
-use quorate_ui::protect;
 use quorate_ui::routes::resume_at;
+use quorate_ui::{kept, protect};
 
 use super::{RETURN, Site};
 use crate::sso;
@@ -35,6 +35,7 @@ pub(super) async fn page(services: Arc<Services>, browser: Browser) -> Response 
     let visits = crate::federation::visit_saml_clients(&services, &browser);
     let mut response = visits.unwrap_or_else(|| browser.show(done.part(site.back())));
     protect::set_cookie(&mut response, &protect::session_cookie(site.client.id), "", Some(0));
+    kept::forget(&mut response);
     response
 }
 

@@ -116,6 +116,16 @@ async fn an_administrator_ends_the_wait_of_a_token() {
 }
 
 #[tokio::test]
+async fn the_helpdesk_is_not_shown_a_waiting_number() {
+    let world = office(number(NUMBER)).await;
+    let alice = change(&world, number("+491712222222")).await;
+    let phones = || world.admin.helpdesk.contacts(ROOT, &alice).unwrap().phones;
+    assert!(phones().is_empty());
+    world.clock.advance_ms(2 * WAIT_MS);
+    assert_eq!(phones(), ["01712222222"]);
+}
+
+#[tokio::test]
 async fn an_invitation_is_not_sent_to_a_waiting_address() {
     let world = office(email("first@example.org")).await;
     let alice = change(&world, email("second@example.org")).await;

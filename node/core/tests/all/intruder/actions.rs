@@ -311,6 +311,8 @@ impl Intruder {
             let replace =
                 format!("admin lose-token {lost} by=desk ; replace-token NEW user=victim lost={lost} verified=no");
             tries.push(self.gain(CodeKind::Totp, &[&replace, "admin verify-token NEW by=desk"]));
+            let link = replace.replace("verified=no", "kind=registration lasts=86400s");
+            tries.push(self.gain(CodeKind::Registration, &[&link]));
         }
         tries.into_iter().flatten().collect()
     }

@@ -65,7 +65,8 @@ pub fn ask(services: &Services, browser: &Browser) -> Response {
         return protect::redirect(&onward.values.at("/sign-in"));
     }
     let why = t("Your session has ended. Sign in again to continue. Your input has been kept.");
-    first(services, browser, &onward.door(browser), Some(Notice::warning(why)))
+    let page = first(services, browser, &onward.door(browser), Some(Notice::warning(why)));
+    onward.guard(page)
 }
 
 /// The answer to a dangerous change, if the factor was proven too long ago.
@@ -98,7 +99,7 @@ pub async fn sign_in(services: Arc<Services>, browser: Browser) -> Response {
         ..Onward::of(&browser).door(&browser)
     };
     match converse(&services, &browser, &door).await {
-        ControlFlow::Break(page) => page,
+        ControlFlow::Break(page) => Onward::of(&browser).guard(page),
         ControlFlow::Continue(signed_in) => finish(services, browser, &signed_in),
     }
 }

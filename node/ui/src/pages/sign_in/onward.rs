@@ -4,7 +4,7 @@ use super::SignInContext;
 use crate::layout::FORM_TOKEN;
 use crate::pages::trouble::Held;
 use crate::prelude::*;
-use crate::protect;
+use crate::{kept, protect};
 
 /// The hidden fields that carry it through the sign-in. They give no rights: the form passes its gate like any other.
 pub(super) struct Onward {
@@ -58,6 +58,14 @@ impl Onward {
             user: self.step_up_of().map(str::to_owned),
             ..SignInContext::new(browser.client(), "/sign-in")
         }
+    }
+
+    /// A form can contain a password. Once its session has ended, the browser's next user must not find it in the history.
+    pub(super) fn guard(&self, mut response: Response) -> Response {
+        if self.values.has("held_at") && self.step_up_of().is_none() {
+            kept::skip(&mut response);
+        }
+        response
     }
 
     pub(super) fn page(&self) -> &str {
