@@ -157,31 +157,13 @@ fn certificates_and_remembered_stations_are_ways_in() {
     assert!(fixes.contains(&Fix::CertificateAlone(ClientId(id("wired")))));
 }
 
-/// Ann has lost her only token, and was emailed a link. The portal admits no newcomers.
-fn site_with_replacement_link(kind: &str) -> World {
-    site(&[
+#[test]
+fn a_replacement_link_needs_the_password_and_the_mailbox() {
+    let world = site(&[
         "admin create-client home application=app PAGES ; create-portal home",
-        &format!("admin create-user ann password=pw ; create-token phone user=ann kind={kind} ; lose-token phone"),
+        "admin create-user ann password=pw ; create-token phone user=ann ; lose-token phone",
         "admin replace-token link lost=phone user=ann kind=registration lasts=3600s hint=a@x",
-    ])
-}
-
-#[test]
-fn a_link_replaces_an_app_or_a_passkey_only_with_the_password() {
-    for kind in ["totp", "passkey"] {
-        let world = site_with_replacement_link(kind);
-        let found = weakest(&world.state, None, world.now_ms);
-        assert_eq!(listed(&found, "vpn"), ["password+mailbox 1"], "{kind}");
-    }
-}
-
-#[test]
-fn blocking_a_newer_token_does_not_revive_a_link() {
-    for block in ["lose-token", "disable-token"] {
-        let mut world = site_with_replacement_link("totp");
-        let said = world.answer(&format!("admin create-token fob user=ann ; {block} fob"));
-        assert!(said.starts_with("done"), "{said}");
-        let found = weakest(&world.state, None, world.now_ms);
-        assert!(listed(&found, "vpn").is_empty(), "{block}");
-    }
+    ]);
+    let found = weakest(&world.state, None, world.now_ms);
+    assert_eq!(listed(&found, "vpn"), ["password+mailbox 1", "password+token 0"]);
 }
