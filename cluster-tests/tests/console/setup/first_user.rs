@@ -16,7 +16,7 @@ pub fn by_email(stage: &Stage, machines: &Cluster, mailbox: &Server) -> Result<(
     }
     stage.click("Continue setup")?;
     inspect(stage, "setup-invitation")?;
-    stage.pick("User name", "nurse1", "nurse1@example.org")?;
+    stage.fill("User name", "nurse1")?;
     stage.click("Invite the user")?;
     let invitation = Message::of_mail(&wait::until("the invitation", limits::READY, || {
         mailbox
