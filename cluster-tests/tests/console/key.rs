@@ -35,11 +35,11 @@ fn unseal_and_rotate(stage: &mut Stage) -> Result<()> {
     stage.fill("Passphrase", PASSPHRASE)?;
     stage.click("Unseal")?;
     stage.see("The node is unsealed.")?;
-    stage.click("Rotate the key")?;
+    stage.click_and_confirm("Rotate the key")?;
     stage.see("Key 2 is in use")?;
 
     stage.fill("Accept the previous key for", "0")?;
-    stage.click("Rotate the key")?;
+    stage.click_and_confirm("Rotate the key")?;
     wait::until_true("the former keys to be retired", limits::READY, || {
         Ok(node.metric("quorate_key_rotating")? == 0.0)
     })?;

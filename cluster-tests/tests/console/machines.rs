@@ -31,7 +31,7 @@ fn life_cycle(stage: &mut Stage) -> Result<()> {
     stage.click_and_confirm("Revoke")?;
     stage.see("Machine revoked")?;
     ensure!(laptop.check_in(&user.name).is_err());
-    stage.click("Delete")?;
+    stage.click_and_confirm("Delete")?;
     stage.see("terminal-server")?;
     stage.lacks("LAPTOP-17")
 }

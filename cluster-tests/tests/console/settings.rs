@@ -286,7 +286,7 @@ fn many_clients(stage: &mut Stage) -> Result<()> {
     stage.click("Next")?;
     ensure!(stage.texts("td > a")? == ["ward-51"]);
     stage.click("ward-51")?;
-    stage.click("Replace the secret")?;
+    stage.click_and_confirm("Replace the secret")?;
     stage.see("shown only once")?;
     stage.click("ward-51")?;
     stage.see("Two secrets are valid.")?;

@@ -32,7 +32,7 @@ const OF_THE_HELPDESK: &[&str] = &["", "account", "logins", "people", "radius-se
 /// How many addresses of one kind are tried for each role.
 const SAMPLES: usize = 2;
 
-/// The server of the tour's gateway and directory.
+/// The server of the tour's gateway, directory and syslog messages.
 static NOBODY: LazyLock<ClosedPort> = LazyLock::new(ClosedPort::new);
 
 /// Where a link or a button leads.
@@ -171,6 +171,18 @@ fn furnish(stage: &Stage) -> Result<()> {
     let node = &stage.cluster.nodes[0];
     node.quorate(&["rule", "create", "tour-guests", "--user", "tour-*", "--refuse"])?;
     node.quorate(&["reply", "create", "tour-vlan", "--group", "tour", "--vlan", "20"])?;
+    for command in [
+        "alert-rule create tour-attacks --rule lockouts --count 20",
+        "alert-receiver create tour-operators --email operators@tour.example",
+        &format!("syslog-server create tour-siem --transport tcp --address {server}"),
+        "portal create tour-staff --url https://tour.localhost",
+        "captcha create tour-work",
+        "reset-profile create tour-reset --captcha tour-work",
+        "geo-profile create tour-office --allow 10.0.0.0/8",
+        "risk-policy create tour-risk",
+    ] {
+        node.cli(command)?;
+    }
     node.cli("client create tour-laptops --machines --application gateway")?;
     let created = node.cli_json("machine token create --client tour-laptops --uses 2")?;
     Machine::enrol(

@@ -121,7 +121,7 @@ fn upload(stage: &Stage) -> Result<()> {
     node.cli(&format!("console change --url https://{NAME}"))?;
     stage.open(&format!("https://{}/sign-in", node.https))?;
     stage.open_as("super_admin", "/https")?;
-    stage.see("sets “https.names” on these nodes, and takes precedence over this page: n2.")?;
+    stage.see("On n2, “https.names” in the configuration file takes precedence over this page.")?;
     stage.click("Upload a certificate")?;
     load("Certificate", "notepad.pem")?;
     load("Private key", "short.key.der")?;
@@ -148,7 +148,7 @@ fn other_forms(stage: &Stage) -> Result<()> {
         ("/backups", "Backups to keep per node", "30"),
     ] {
         stage.open(page)?;
-        stage.see("takes precedence over this page: n2.")?;
+        stage.see("On n2, “")?;
         stage.fill(field, value)?;
         stage.click("Save")?;
         stage.see("The settings were saved.")?;

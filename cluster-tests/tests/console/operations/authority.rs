@@ -9,7 +9,7 @@ pub fn is_rotated(stage: &mut Stage) -> Result<()> {
     stage.lacks("Expires soon")?;
     let file = stage.href("Download the CA certificate")?;
     let old = stage.get(&file)?.body;
-    stage.click("Rotate the CA")?;
+    stage.click_and_confirm("Rotate the CA")?;
     stage.see("A rotation is in progress")?;
     stage.inspect("rotation")?;
     let both = stage.get(&file)?.body;

@@ -303,14 +303,15 @@ fn trust(said: &DirectoryConnection, problems: &mut Vec<FieldError>) -> Trust {
                 ));
             }
             let pins: Option<Vec<[u8; 32]>> = said.pins.iter().map(|pin| digest(pin)).collect();
-            Trust::Pinned(pins.unwrap_or_else(|| {
+            pins.map(Trust::Pinned).unwrap_or_else(|| {
                 problems.push(FieldError::new(
                     "settings.pins",
                     msg::has_invalid_digest(),
                     msg::use_hexadecimal_digits(64),
                 ));
-                Vec::new()
-            }))
+                // Never used, and unlike an empty list of pins it causes no second error.
+                Trust::System
+            })
         }
     }
 }

@@ -51,7 +51,7 @@ impl Authenticator {
         let (deps, user) = (self.deps.clone(), foreign.user);
         let deadline = Instant::now() + limits::REHASH_DEADLINE;
         tokio::spawn(async move {
-            let sealing = deps.seal_password(verifier_aad(user), foreign.typed, lane, deadline);
+            let sealing = deps.seal_password(verifier_aad(user), &foreign.typed, lane, deadline);
             let Ok(verifier) = sealing.await else {
                 return;
             };

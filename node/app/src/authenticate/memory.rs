@@ -64,7 +64,7 @@ impl Authenticator {
             return;
         }
         let aad = aad(Field::RememberedPassword, user.id.0);
-        let Ok(verifier) = self.deps.seal_password(aad, typed, lane, deadline).await else {
+        let Ok(verifier) = self.deps.seal_password(aad, &typed, lane, deadline).await else {
             return;
         };
         let command = Command::RememberPassword(RememberPassword {

@@ -43,8 +43,10 @@ impl Authenticator {
             return self.set_in_directory(login, set).await;
         }
         let aad = verifier_aad(set.user().ok_or(Silence::Refused)?.id);
-        let (lane, typed) = (self.lane(login), in_normal_form(set.candidate()));
-        let command = set.command(self.deps.seal_password(aad, typed, lane, login.deadline).await?);
+        let sealing = self
+            .deps
+            .seal_password(aad, set.candidate(), self.lane(login), login.deadline);
+        let command = set.command(sealing.await?);
         let outcome = propose_renewal(&self.deps, &command, login.deadline).await?;
         Ok(set.answer(&outcome))
     }

@@ -24,6 +24,7 @@ use quorate_message::{Message, msg};
 use quorate_seal::{AddKeyError, KeyId, KeyRing};
 use tokio::time::Instant;
 
+pub(crate) use self::keeper::aad_of;
 use self::talk::KeyRequest;
 pub use self::talk::{Holder, KeyReport};
 use crate::administer::is_key_of;

@@ -13,7 +13,7 @@ use super::{Clock, Directories, Entropy, Notifier, ProposeError, Proposed, Repli
 use crate::geography::Geography;
 use crate::hash_queue::{HashLane, HashQueue, HashRefused};
 use crate::limits;
-use crate::passwords::nt_hash_to_keep;
+use crate::passwords::{in_normal_form, nt_hash_to_keep};
 use crate::propose::propose_until_known;
 
 /// The dependencies of a node's use cases, for [`crate::Administrator`] and [`crate::Authenticator`].
@@ -83,16 +83,20 @@ impl Deps {
             .open(aad(Field::TokenSecret, token.id.0), token.secret.as_bytes())
     }
 
-    /// Hashes a password, which must be in normal form, and seals its verifier.
+    /// Hashes a password as it was typed, and seals its verifier. MS-CHAPv2 clients do not normalise passwords, so
+    /// the NT hash must not either.
     pub(crate) async fn seal_password(
         &self,
         aad: Aad,
-        password: Zeroizing<Vec<u8>>,
+        typed: &[u8],
         lane: HashLane,
         deadline: Instant,
     ) -> Result<Sealed, HashRefused> {
-        let nt_hash = nt_hash_to_keep(&self.state(), &password).filter(|_| aad.field == Field::UserPassword);
-        let verifier = self.hashes.compute(lane, password, self.random(), deadline).await?;
+        let nt_hash = nt_hash_to_keep(&self.state(), typed).filter(|_| aad.field == Field::UserPassword);
+        let verifier = self
+            .hashes
+            .compute(lane, in_normal_form(typed), self.random(), deadline)
+            .await?;
         Ok(self.seal(aad, &verifier.with_nt_hash(nt_hash).encode()).into())
     }
 }

@@ -11,7 +11,7 @@ use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_core::audit::{AuditRecord, Chain, Head, HeadSignature, Segment, head_statement};
 use quorate_core::limits::RECORDS_PER_SEGMENT;
-use quorate_core::{Channel, ClientId, Gateway, GatewayId, NodeId, Report, TokenId};
+use quorate_core::{Channel, Gateway, GatewayId, NodeId, Report, TokenId};
 use quorate_message::msg;
 use sha2::{Digest, Sha256};
 use strum::IntoEnumIterator;

@@ -12,6 +12,8 @@ pub(crate) struct Section(pub(crate) Text, pub(crate) &'static str, pub(crate) &
 pub(crate) enum Entry {
     /// Label, path, and who sees it.
     Page(Text, &'static str, Permission),
+    /// A page with settings of the cluster: label, path, their prefix in the audit, and the fields that name them there.
+    Settings(Text, &'static str, &'static str, fn() -> Vec<Field>),
     /// A kind of configured object. The entry also gives the kind its routes and its words in the audit.
     Objects(&'static dyn AnyKind),
 }
@@ -59,6 +61,7 @@ impl Entry {
     fn parts(&self) -> (&Text, &'static str, Permission) {
         match self {
             Self::Page(label, path, permission) => (label, path, *permission),
+            Self::Settings(label, path, ..) => (label, path, Permission::ReadConfiguration),
             Self::Objects(kind) => (&kind.titles().list, kind.path(), Permission::ReadConfiguration),
         }
     }
@@ -76,7 +79,16 @@ impl Entry {
 pub(crate) fn kinds(menu: &'static Menu) -> impl Iterator<Item = &'static dyn AnyKind> {
     entries(menu).filter_map(|entry| match entry {
         Entry::Objects(kind) => Some(*kind),
-        Entry::Page(..) => None,
+        Entry::Page(..) | Entry::Settings(..) => None,
+    })
+}
+
+/// The label of one of the cluster's settings, such as `backup.keep`.
+pub(crate) fn setting_label(menu: &'static Menu, setting: &str) -> Option<Text> {
+    let (wanted, path) = setting.split_once('.')?;
+    entries(menu).find_map(|entry| match entry {
+        Entry::Settings(_, _, prefix, fields) if *prefix == wanted => Field::label_at(&fields(), path),
+        _ => None,
     })
 }
 

@@ -119,6 +119,7 @@ pub(crate) fn outbound_fields() -> Vec<Field> {
             .if_empty(""),
         Field::area("ca_pem", t("Trusted CAs"))
             .example("-----BEGIN CERTIFICATE-----")
+            .hint(t("Leave this empty to use the system’s CAs."))
             .if_empty(""),
     ]
 }

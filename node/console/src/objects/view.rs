@@ -24,10 +24,20 @@ impl<K: ConfiguredObject> Kind<K> {
         if may && offers_undo {
             fields.push(undo_field(trial.map(|_| limits::UNDO_MS)));
         }
-        self.with_test(Form::new(visit, action, button, fields), object)
+        let form = self
+            .with_test(Form::new(visit, action, button, fields), object)
             .showing(&object)
-            .button(t("Preview impact"), preview)
-            .editable(may)
+            .editable(may);
+        match self.is_for_alerts() {
+            true => form,
+            false => form.button(t("Preview impact"), preview),
+        }
+    }
+
+    /// Such objects have no effect on logins.
+    fn is_for_alerts(&self) -> bool {
+        use ConfiguredKind::{AlertReceiver, AlertRule, SyslogServer};
+        matches!(self.stored, AlertRule | AlertReceiver | SyslogServer)
     }
 
     pub(super) async fn respond(&self, visit: &Visit, object: Option<&K>, mut form: Form) -> Outcome {
@@ -58,11 +68,9 @@ impl<K: ConfiguredObject> Kind<K> {
                 .with("revision", object.revision())
                 .on_trial(offers_undo.then_some(limits::UNDO_MS))
         };
-        let question = match self.stored {
-            ConfiguredKind::AlertRule | ConfiguredKind::AlertReceiver | ConfiguredKind::SyslogServer => {
-                t("Disable {name}? You may miss alerts.")
-            }
-            _ => t("Disable {name}? Logins that depend on it may fail."),
+        let question = match self.is_for_alerts() {
+            true => t("Disable {name}? You may miss alerts."),
+            false => t("Disable {name}? Logins that depend on it may fail."),
         };
         let switch = match object.is_enabled() {
             true => button(t("Disable"), "disable", can_be_undone(K::DISABLE))

@@ -115,7 +115,7 @@ static MENU: &Menu = &[
     Section(t("Messages"), "mail", &[
         Entry::Objects(&gateways::GATEWAYS),
         Entry::Page(t("Message templates"), "/texts", ReadConfiguration),
-        Entry::Page(t("Web Push"), "/web-push", ReadConfiguration),
+        Entry::Settings(t("Web Push"), "/web-push", "web_push", web_push::fields),
     ]),
     Section(t("Alerts"), "bell", &[
         Entry::Page(t("Alerts"), "/alerts", ReadCluster),
@@ -126,8 +126,8 @@ static MENU: &Menu = &[
     Section(t("Cluster"), "cluster", &[
         Entry::Page(t("Cluster"), "/cluster", ReadCluster),
         Entry::Page(t("Node settings"), "/node-settings", ReadCluster),
-        Entry::Page(t("HTTPS"), "/https", ReadConfiguration),
-        Entry::Page(t("Backups"), "/backups", ReadCluster),
+        Entry::Settings(t("HTTPS"), "/https", "https", https::fields),
+        Entry::Settings(t("Backups"), "/backups", "backup", backups::schedule::fields),
         Entry::Page(t("Application key"), "/key", ReadCluster),
     ]),
     Section(t("Access"), "shield", &[

@@ -66,7 +66,7 @@ impl Decide for RevokeMachineToken {
     }
 }
 
-/// Revokes a machine's credential for good.
+/// Permanently revokes a machine's credential.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct RevokeMachine {
     #[n(0)]

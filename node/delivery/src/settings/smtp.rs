@@ -44,7 +44,8 @@ pub struct Smtp {
     /// The CAs trusted for the servers.
     #[serde(default)]
     pub trust: Trust,
-    /// SHA-256 fingerprints, in hexadecimal. If there are any, only these certificates are trusted, and no CA.
+    /// SHA-256 fingerprints, in hexadecimal. If there are any, only these certificates are trusted, and no CA. An
+    /// empty list is not stored, because earlier releases reject unknown keys.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pins: Vec<String>,
 }

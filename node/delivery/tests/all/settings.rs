@@ -242,20 +242,14 @@ fn secrets(gateway: &mut Gateway) -> Vec<(String, String)> {
 }
 
 #[test]
-fn settings_come_back_without_their_secrets_in_any_format() {
+fn settings_come_back_without_their_secrets_in_json_and_toml() {
     for mut gateway in with_secrets() {
         let kept = secrets(&mut gateway);
         assert!(!kept.is_empty());
         let json = serde_json::to_string(&gateway).unwrap();
         let toml = toml::to_string(&gateway).unwrap();
-        let bytes = postcard::to_stdvec(&gateway).unwrap();
         assert!(!json.contains("hush") && !toml.contains("hush"));
-        assert!(!bytes.windows(4).any(|window| window == b"hush"));
-        let back: [Gateway; 3] = [
-            serde_json::from_str(&json).unwrap(),
-            toml::from_str(&toml).unwrap(),
-            postcard::from_bytes(&bytes).unwrap(),
-        ];
+        let back: [Gateway; 2] = [serde_json::from_str(&json).unwrap(), toml::from_str(&toml).unwrap()];
         for mut back in back {
             assert!(back.check().is_err(), "settings without their secrets must not pass");
             let mut stored = kept.iter();

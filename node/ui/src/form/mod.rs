@@ -27,6 +27,7 @@ pub struct Form {
     fields: Vec<Field>,
     /// Label and address. The Enter key presses the first.
     buttons: Vec<(Text, String)>,
+    question: Option<Text>,
     values: Values,
     errors: Vec<(String, Text)>,
     above: Html,
@@ -47,6 +48,7 @@ impl Form {
             action,
             fields,
             values,
+            question: None,
             errors: Vec::new(),
             above: Html::default(),
             would_lock_out: false,
@@ -78,6 +80,12 @@ impl Form {
     /// Another button, which sends the same fields elsewhere.
     pub fn button(mut self, label: Text, address: impl Into<String>) -> Self {
         self.buttons.push((label, address.into()));
+        self
+    }
+
+    /// For a change that cannot be undone: the first button is not highlighted, and asks this before it submits.
+    pub fn confirmed(mut self, question: Text) -> Self {
+        self.question = Some(question);
         self
     }
 

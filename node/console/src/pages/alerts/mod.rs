@@ -22,7 +22,7 @@ pub(super) fn routes(routes: Routes) -> Routes {
 
 async fn show(visit: Visit) -> Outcome {
     let survey = visit.survey().await?;
-    let lead = t("Each node reports problems that need attention by webhook, email and syslog.");
+    let lead = t("When a problem needs attention, each node sends an alert by email, webhook or syslog.");
     let page = Page::new(t("Alerts")).lead(lead);
     let administrators = administrators::card(&visit)
         .await?

@@ -41,21 +41,22 @@ fn page(visit: &Visit, form: Form) -> Outcome {
 fn form(visit: &Visit) -> Form {
     let languages = || Language::iter().map(|language| (language.tag(), language.name().text()));
     let mut fields = vec![
-        Field::line("name", t("Name")).example(PRODUCT),
+        Field::line("name", t("Name")).example(PRODUCT).by_default(PRODUCT),
         helpdesk_field(),
         Field::line("accent", t("Accent colour"))
-            .example("#3b4bd8")
+            .by_default("#3b4bd8")
             .hint(t("Used for buttons and links. Dark mode uses a lighter shade.")),
         Field::file("logo", t("Logo")).hint(t("PNG, JPEG or WebP, up to {n} KiB.").with("n", LOGO_BYTES / 1024)),
     ];
     if visit.appearance.logo.is_some() {
-        fields.push(Field::switch("without_logo", t("Remove the logo")));
+        fields.push(Field::switch("without_logo", t("Remove the logo")).without_default());
     }
     fields.extend([
         Field::choices("languages", t("Available languages"), languages()),
         Field::choice("default_language", t("Default language"), languages())
             .hint(t("Used when the browser requests none of the available languages.")),
     ]);
+    let fields = Field::stating_defaults(fields, &shown(&Appearance::default()));
     Form::new(visit, PAGE, t("Save"), fields).showing(&shown(&visit.appearance))
 }
 

@@ -123,7 +123,10 @@ fn subject(state: &State, entry: &Entry) -> Option<Text> {
 }
 
 fn changed(change: &ChangeEntry) -> Option<Text> {
-    if matches!(change.object, Object::Policy | Object::Retention | Object::Appearance) {
+    if matches!(
+        change.object,
+        Object::Policy | Object::Retention | Object::Configuration | Object::Appearance
+    ) {
         return None;
     }
     let mut names = Vec::from_iter(change.owner.iter().map(|(_, owner)| owner).chain([&change.name]));

@@ -4,6 +4,7 @@ use quorate_core::audit::{Object, Value};
 use quorate_core::{CodeKind, Role};
 use quorate_ui::words;
 
+use crate::frame::menu;
 use crate::objects;
 use crate::prelude::*;
 
@@ -15,7 +16,7 @@ pub(super) fn name(visit: &Visit, object: Object, setting: &str) -> Text {
     known(setting)
         .or_else(in_form)
         .or_else(of_protocol)
-        .or_else(|| crate::pages::node_settings::label(setting))
+        .or_else(|| menu::setting_label(visit.menu, setting))
         .unwrap_or_else(by_words)
 }
 
@@ -52,6 +53,7 @@ fn word(label: &str) -> Text {
 
 fn known(label: &str) -> Option<Text> {
     Some(match label {
+        "sites.preferred" => t("Preferred sites"),
         "absolute_ms" => t("Maximum session length"),
         "attributes" => t("Attributes"),
         "certificate_pem" => t("Certificate"),

@@ -3,7 +3,7 @@
 use quorate_core::cluster_settings::BackupSchedule;
 
 use super::{PATH, page};
-use crate::pages::node_settings::route_fields;
+use crate::objects::connections::outbound_fields;
 use crate::prelude::*;
 
 pub(super) async fn show(visit: Visit) -> Outcome {
@@ -35,7 +35,7 @@ pub(crate) fn fields() -> Vec<Field> {
         ("s3", t("S3-compatible storage"), s3_fields()),
     ];
     vec![
-        Field::switch("enabled", t("Take scheduled backups")),
+        Field::switch("enabled", t("Take scheduled backups")).by_default(default.enabled),
         Field::number("every_hours", t("Hours between backups"))
             .required()
             .by_default(default.every_hours),
@@ -43,7 +43,7 @@ pub(crate) fn fields() -> Vec<Field> {
             .required()
             .hint(t("Older backups are deleted after the next backup."))
             .by_default(default.keep),
-        Field::variants("storage", t("Store backups in"), places),
+        Field::variants("storage", t("Store backups in"), places).default_text(t("A folder on each node")),
     ]
 }
 
@@ -60,6 +60,6 @@ fn s3_fields() -> Vec<Field> {
             "Leave this empty to keep the stored key, unless you change the connection or the key ID.",
         )),
         Field::line("region", t("Region")).by_default("us-east-1"),
-        Field::folded(t("Proxy and trusted CAs"), route_fields()),
+        Field::folded(t("Proxy and trusted CAs"), outbound_fields()),
     ]
 }

@@ -233,7 +233,11 @@ fn secret_form(visit: &Visit, client: &Client) -> Form {
             .chain([keep])
             .collect(),
     );
-    Form::new(visit, action, t("Replace the secret"), fields).showing(client)
+    Form::new(visit, action, t("Replace the secret"), fields)
+        .confirmed(t(
+            "Replace the secret? Any secret that you do not keep stops working immediately.",
+        ))
+        .showing(client)
 }
 
 async fn rotate(visit: Visit) -> Outcome {

@@ -209,11 +209,20 @@ fn saml(visit: &Visit) -> Vec<Field> {
             formats.map(|(name, label)| (name, label.text())),
         ),
         Field::line("saml.name_id_field", t("User field for the NameID"))
+            .default_text(t(
+                "the email address, the user name or an opaque ID, depending on the format",
+            ))
             .suggesting(FIELDS)
             .if_empty(""),
-        Field::line("saml.audience", "Audience".text()).if_empty(""),
-        Field::line("saml.issuer", t("Issuer")).if_empty(""),
-        Field::line("saml.mfa_context", t("Authentication context for MFA")).if_empty(""),
+        Field::line("saml.audience", "Audience".text())
+            .default_text(t("the service provider’s entity ID"))
+            .if_empty(""),
+        Field::line("saml.issuer", t("Issuer"))
+            .default_text(t("the portal’s metadata URL"))
+            .if_empty(""),
+        Field::line("saml.mfa_context", t("Authentication context for MFA"))
+            .default_text("https://refeds.org/profile/mfa".text())
+            .if_empty(""),
     ];
     vec![
         Field::folded(

@@ -35,7 +35,9 @@ pub(super) fn card(visit: &Visit, status: &AuthorityStatus) -> Card {
     }
     let is_one_down = status.nodes.iter().any(|node| node.expires_ms.is_none());
     let next = match status.also_trusted {
-        None => Action::new(t("Rotate the CA"), ROTATE),
+        None => Action::new(t("Rotate the CA"), ROTATE).confirmed(t(
+            "Create a new CA? You will need to install it on all HTTPS clients that trust the current one.",
+        )),
         Some(_) if is_one_down => Action::new(t("Finish the rotation"), format!("{FINISH}?force=1")).confirmed(t(
             "A node is down. If you finish without it, you must issue its certificate manually.",
         )),

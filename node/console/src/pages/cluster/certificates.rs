@@ -48,7 +48,7 @@ pub(super) async fn show(visit: Visit) -> Outcome {
         true => t("Certificates to renew"),
         false => t("Certificates"),
     };
-    let lead = t("To renew an HTTPS certificate, replace its files. You do not need to restart the node.");
+    let lead = t("To renew an HTTPS certificate, upload a new one under Cluster > HTTPS, or replace the node’s files.");
     let page = Page::new(title).under(t("Cluster"), "/cluster").lead(lead);
     let (table, authority) = (table(&visit, &survey, only_due), authority::card(&visit, &status));
     visit.show(page.part(words::unreported(&survey)).part(table).part(authority))

@@ -108,7 +108,10 @@ pub(crate) fn margin(survey: &Survey) -> Text {
 /// A prominent warning if no node may fail.
 pub(crate) fn margin_warning(survey: &Survey) -> Html {
     let (tone, remedy) = match survey.nodes.len() {
-        ..3 => (Tone::Warning, t("Run three nodes, so that one can fail.")),
+        ..3 => (
+            Tone::Warning,
+            t("Run three nodes so that logins continue if one fails."),
+        ),
         _ => (Tone::Bad, t("Do not restart another node until all nodes are back.")),
     };
     let notice = Notice::new(tone, t("One more node failure will stop logins.")).part(remedy.within("cluster-remedy"));

@@ -87,7 +87,7 @@ fn answer(explanation: &Explanation) -> Html {
         .part(Html::all(places))
         .part(rules.or(t("There are no rules, so the client’s own application applies.")));
     let factors = Table::new([t("Factor"), t("Status")], explanation.factors.iter().map(factor));
-    let factors = Card::new(t("Application {name}").with("name", &explanation.application)).part(factors);
+    let factors = Card::new(t("Application: {name}").with("name", &explanation.application)).part(factors);
     let attributes = &explanation.reply.attributes;
     let rows = attributes.iter().map(|it| cells![&it.name, &it.value, &it.rule]);
     let reply = Card::new(t("Reply contents")).part(Table::new([t("Attribute"), t("Value"), t("Reply rule")], rows));

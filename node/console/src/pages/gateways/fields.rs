@@ -200,9 +200,13 @@ fn answer() -> Field {
         ("json", t("Has a JSON value"), value),
     ];
     let fields = vec![
-        statuses("success.statuses", t("Success status codes")).if_empty(json!(null)),
+        statuses("success.statuses", t("Success status codes"))
+            .default_text("200–299".text())
+            .if_empty(json!(null)),
         Field::variants("success.body", t("Success response body"), bodies),
-        statuses("refused", t("Rejection status codes")).if_empty(json!(null)),
+        statuses("refused", t("Rejection status codes"))
+            .default_text("300–499, 501, 503, 505".text())
+            .if_empty(json!(null)),
         Field::line("reference", t("Path to the provider’s message ID")).example("messages.0.id"),
     ];
     Field::folded(t("Provider response"), fields).hint(t("Leave a field empty to use the default."))

@@ -30,6 +30,8 @@ pub(super) struct Finding {
     /// The label of the button that leads there.
     pub(super) action: Text,
     pub(super) since_ms: Option<u64>,
+    /// For what only this page notices, so that no node knows when it started.
+    noticed_ms: Option<u64>,
 }
 
 impl Finding {
@@ -42,6 +44,7 @@ impl Finding {
             address,
             action: t("Details"),
             since_ms: None,
+            noticed_ms: None,
         }
     }
 
@@ -50,7 +53,14 @@ impl Finding {
     }
 
     pub(super) fn time(&self) -> Text {
-        words::since(self.since_ms)
+        match self.noticed_ms {
+            Some(at_ms) => t("Checked at {time}").with("time", Text::Clock(at_ms)),
+            None => words::since(self.since_ms),
+        }
+    }
+
+    fn noticed(self, noticed_ms: Option<u64>) -> Self {
+        Self { noticed_ms, ..self }
     }
 
     pub(super) fn action(self, action: Text) -> Self {
@@ -60,7 +70,7 @@ impl Finding {
 
 /// The sentence on top, and the others.
 pub(super) fn of(visit: &Visit, survey: &Survey, failure_spike: Option<Finding>) -> (Finding, Vec<Finding>) {
-    let mut found = of_nodes(survey);
+    let mut found = of_nodes(survey, visit.reader.now_ms);
     found.extend(of_connections(visit, survey));
     found.extend(failure_spike);
     found.sort_by_key(|finding| Reverse(finding.tone));
@@ -82,11 +92,11 @@ pub(super) async fn of_ways_in(visit: &Visit) -> Option<Finding> {
     (count > 0).then(|| Finding::new(Tone::Warning, what, remedy, ways_in::PATH))
 }
 
-fn of_nodes(survey: &Survey) -> Vec<Finding> {
+fn of_nodes(survey: &Survey, now_ms: u64) -> Vec<Finding> {
     let mut found = Vec::new();
     if survey.heads() == Heads::Different {
         let (tone, what, remedy) = words::heads(survey);
-        found.push(Finding::new(tone, what, remedy, "/cluster"));
+        found.push(Finding::new(tone, what, remedy, "/cluster").noticed(Some(now_ms)));
     }
     for node in &survey.nodes {
         let Some((what, remedy)) = words::trouble(node) else {
@@ -96,8 +106,9 @@ fn of_nodes(survey: &Survey) -> Vec<Finding> {
         let is_only_late = node.report.is_none() && node.member.release.is_some();
         let is_minor = is_only_late || at_site.any(|(_, report)| report.serves);
         let tone = if is_minor { Tone::Warning } else { Tone::Bad };
-        let finding =
-            Finding::new(tone, what, remedy, words::address(&node.member)).since(words::trouble_since_ms(node));
+        let finding = Finding::new(tone, what, remedy, words::address(&node.member))
+            .since(words::trouble_since_ms(node))
+            .noticed(is_only_late.then_some(now_ms));
         found.push(finding.action(t("Check {node}").with("node", &node.member.name)));
     }
     found

@@ -76,6 +76,7 @@ fn rotate_form(visit: &Visit) -> Form {
         .default_text(t("Challenge timeout"))
         .hint(hint);
     Form::new(visit, "/key/rotate", t("Rotate the key"), vec![grace])
+        .confirmed(t("Rotate the key? You will need to back up the new key."))
 }
 
 fn rotate_card(form: Form) -> Card {

@@ -66,7 +66,8 @@ fn row(machine: &Machine) -> [Html; 6] {
     };
     let question = t("Revoke {name}? Its logons will be rejected until it enrols again.").with("name", &machine.name);
     let action = match machine.revoked {
-        true => Action::new(t("Delete"), "/machines/delete"),
+        true => Action::new(t("Delete"), "/machines/delete")
+            .confirmed(t("Delete {name}? This cannot be undone.").with("name", &machine.name)),
         false => Action::new(t("Revoke"), "/machines/revoke").confirmed(question),
     };
     cells![

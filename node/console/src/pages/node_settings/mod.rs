@@ -95,34 +95,9 @@ pub(crate) fn overridden_in(survey: &Survey, settings: &[&str]) -> Html {
         let is_own = |setting: &NodeSetting| setting.name == name && setting.own.is_some();
         let overrides = |report: &NodeReport| report.settings.iter().flatten().any(is_own);
         let nodes = Vec::from_iter(survey.reports().filter(|it| overrides(it.1)).map(|it| &it.0.name));
-        let sentence =
-            t("The configuration file sets “{setting}” on these nodes, and takes precedence over this page: {nodes}.");
+        let sentence = t("On {nodes}, “{setting}” in the configuration file takes precedence over this page.");
         Notice::warning(sentence.with("setting", name).with("nodes", Text::list(&nodes)))
             .part(Link::new(t("Compare node settings"), PATH))
             .only_if(!nodes.is_empty())
     }))
-}
-
-/// How nodes reach another system.
-pub(super) fn route_fields() -> Vec<Field> {
-    vec![
-        Field::line("proxy", t("HTTP proxy"))
-            .example("proxy.example.org:3128")
-            .if_empty(""),
-        Field::area("ca_pem", t("Trusted CAs"))
-            .example("-----BEGIN CERTIFICATE-----")
-            .hint(t("Leave this empty to use the system’s CAs."))
-            .if_empty(""),
-    ]
-}
-
-/// The label of one of the cluster's settings in the audit log.
-pub(super) fn label(setting: &str) -> Option<Text> {
-    match setting.split_once('.')? {
-        ("backup", path) => Field::label_at(&super::backups::schedule::fields(), path),
-        ("https", path) => Field::label_at(&super::https::fields(), path),
-        ("web_push", path) => Field::label_at(&super::web_push::fields(), path),
-        ("sites", "preferred") => Some(t("Preferred sites")),
-        _ => None,
-    }
 }

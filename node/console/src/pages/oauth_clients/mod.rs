@@ -35,6 +35,7 @@ pub(super) static OAUTH_CLIENTS: Kind<OauthClient> = Kind {
         created: |visit, shown| Box::pin(async { show_secret(visit, shown) }),
         trial: None,
         impact: None,
+        connection: None,
     },
 };
 
@@ -107,6 +108,9 @@ fn secret_form(visit: &Visit, client: &OauthClient) -> Form {
         t("Replace the secret"),
         vec![keep],
     )
+    .confirmed(t(
+        "Replace the secret? Any secret that you do not keep stops working immediately.",
+    ))
     .showing(client)
 }
 

@@ -19,7 +19,9 @@ async fn list(visit: Visit) -> Outcome {
     let table = Table::new(columns, changes.iter().filter_map(|change| row(&visit, change)));
     let lead = t("These changes are in effect now, and will be undone unless they are confirmed.");
     let page = Page::new(t("Pending changes")).lead(lead);
-    visit.show(page.part(table.or(t("No pending changes"))))
+    visit.show(page.part(table.or(t(
+        "No pending changes. To try a change safely, choose an automatic undo when you save it.",
+    ))))
 }
 
 fn row(visit: &Visit, change: &PendingChange) -> Option<[Html; 4]> {

@@ -237,7 +237,11 @@ fn access(visit: &Visit) -> Vec<Field> {
     let hint = || t("Only a super admin can relax the policy.");
     vec![
         role_field(visit),
-        Field::choice("mfa", t("Always requires two factors"), rule("required", "exempt")).hint(hint()),
-        Field::choice("trust", t("Can trust browsers"), rule("allowed", "denied")).hint(hint()),
+        Field::choice("mfa", t("Always requires two factors"), rule("required", "exempt"))
+            .hint(hint())
+            .by_default("by_role"),
+        Field::choice("trust", t("Can trust browsers"), rule("allowed", "denied"))
+            .hint(hint())
+            .by_default("by_role"),
     ]
 }

@@ -123,10 +123,10 @@ fn back(visit: &Visit, sentence: Text) -> Outcome {
 fn role_field(visit: &Visit) -> Field {
     let roles = Role::iter().filter(|role| visit.actor().reach(&visit.state(), Some(*role)).is_ok());
     let roles = roles.map(|role| (role.into_str(), words::role(role)));
-    Field::choice("role", t("Role"), roles)
+    Field::choice("role", t("Role"), roles).by_default(Role::User.into_str())
 }
 
 fn must_change_field() -> Field {
     let label = t("The password must be changed at the next login");
-    Field::switch("must_change_password", label)
+    Field::switch("must_change_password", label).by_default(false)
 }

@@ -71,7 +71,7 @@ pub(crate) fn password_enrolment_field(may_stay_open: bool) -> Field {
     let hint = t("Without an invitation, anyone who steals a new user’s password can enrol their own phone.");
     Field::choice("password_enrolment", label, open.into_iter().chain(choices))
         .hint(hint)
-        .without_default()
+        .by_default(if may_stay_open { "" } else { "false" })
 }
 
 /// The warning for a portal or an application that enrols by password, while the policy has not decided that.

@@ -34,7 +34,9 @@ async fn list(visit: Visit) -> Outcome {
     let list = List {
         query: visit.query.clone(),
         clients: clients.map(|client| client.name.to_string()).collect(),
-        table: table(&visit, &sessions).or(t("No sessions found")),
+        table: table(&visit, &sessions).or(t(
+            "No sessions found. Change the filter, or turn on RADIUS accounting on your devices.",
+        )),
         next,
     };
     let lead = t("VPN gateways and other devices report these sessions by RADIUS accounting.");

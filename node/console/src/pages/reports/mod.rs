@@ -21,7 +21,7 @@ struct Share {
 }
 
 async fn show(visit: Visit) -> Outcome {
-    let invite = Link::new(t("Send invitations"), "/people/invite").class("button small primary");
+    let invite = Link::new(t("Send invitations"), "/people/invite").class("button small");
     let without = Card::new(t("Users without a factor"))
         .lead(t("These users have no token that they can log in with."))
         .action(invite.only_if(visit.may(Permission::ManageUsers)));

@@ -11,7 +11,7 @@ pub(super) fn page(visit: &Visit) -> Result<Page, Refused> {
 
 fn with_proof(visit: &Visit, machine: &dyn Machine, proof: Form) -> Page {
     let source = match may_see(visit, machine) {
-        true => Action::new(t("Show the key"), "/setup/key").html(),
+        true => Action::new(t("Show the key"), "/setup/key").class("primary").html(),
         false => t("Copy the key from the machine. Run “quorate config show” to see where it is.").html(),
     };
     beginning()

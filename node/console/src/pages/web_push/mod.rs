@@ -2,7 +2,8 @@
 
 use quorate_core::cluster_settings::WebPush;
 
-use super::node_settings::{overridden, route_fields};
+use super::node_settings::overridden;
+use crate::objects::connections::outbound_fields;
 use crate::prelude::*;
 
 const PATH: &str = "/web-push";
@@ -48,6 +49,6 @@ pub(super) fn fields() -> Vec<Field> {
                 "Push services use it to report problems. Without it, they get a portal’s address.",
             ))
             .if_empty(""),
-        Field::folded(t("Proxy and trusted CAs"), route_fields()),
+        Field::folded(t("Proxy and trusted CAs"), outbound_fields()),
     ]
 }

@@ -137,6 +137,7 @@ impl Node {
                 peers: Arc::new(Alone),
                 host: Arc::new(Alone),
                 drain: Arc::default(),
+                pages: Arc::default(),
             }),
             replica: replica.clone(),
             archive: Arc::new(EmptyArchive),
@@ -562,7 +563,11 @@ impl LoginStatistics for OneHour {
         Ok([].into())
     }
 
-    fn client_used_ms(&self, _client: quorate_core::ClientId) -> std::io::Result<Option<u64>> {
+    fn active_users(&self) -> std::io::Result<Vec<quorate_app::ActiveUsers>> {
+        Ok(Vec::new())
+    }
+
+    fn object_used_ms(&self, _: quorate_core::audit::Object) -> std::io::Result<Option<u64>> {
         Ok(None)
     }
 
