@@ -92,10 +92,10 @@ fn old_and_new(stage: &mut Stage) -> Result<()> {
     stage.open("/audit/integrity")?;
     stage.fill("Maximum age", "0")?;
     stage.fill("Maximum size", "2048")?;
-    stage.click("Save")?;
+    stage.click_and_confirm("Save")?;
     stage.see("Maximum age in days:")?;
     stage.fill("Maximum age", "365")?;
-    stage.click("Save")?;
+    stage.click_and_confirm("Save")?;
     stage.see("The retention settings were saved")?;
     stage.api()?.put("/api/v1/audit/retention", &json!({}))?;
     stage.open_at(2, "/audit?kind=set_retention")?;

@@ -27,7 +27,16 @@ pub const SCENARIOS: &[Scenario] = &[
 const GUEST: &str = "maximiliane.von-hohenzollern-sigmaringen";
 
 /// All that the helpdesk may see.
-const OF_THE_HELPDESK: &[&str] = &["", "account", "logins", "people", "radius-sessions", "search", "tokens"];
+const OF_THE_HELPDESK: &[&str] = &[
+    "",
+    "account",
+    "groups",
+    "logins",
+    "people",
+    "radius-sessions",
+    "search",
+    "tokens",
+];
 
 /// How many addresses of one kind are tried for each role.
 const SAMPLES: usize = 2;

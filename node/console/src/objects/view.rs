@@ -28,7 +28,7 @@ impl<K: ConfiguredObject> Kind<K> {
             .with_test(Form::new(visit, action, button, fields), object)
             .showing(&object)
             .editable(may);
-        match self.is_for_alerts() {
+        match !may || self.is_for_alerts() {
             true => form,
             false => form.button(t("Preview impact"), preview),
         }

@@ -122,6 +122,9 @@ fn retention(visit: &Visit) -> Form {
     ];
     let fields = fields.map(|field| field.hint(t("Leave empty for no limit.")).default_text(t("none")));
     Form::new(visit, "/audit/integrity/retention", t("Save"), fields.into())
+        .confirmed(t(
+            "Apply these limits? Records that exceed them will be permanently deleted.",
+        ))
         .editable(visit.may(Permission::ManageAudit))
 }
 

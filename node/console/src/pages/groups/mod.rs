@@ -25,7 +25,12 @@ async fn show(visit: Visit) -> Outcome {
         .under(t("Users"), "/people")
         .part(Html::of(Search(typed(&visit).to_owned())))
         .part(Html::all(caveats(&found).into_iter().map(Notice::warning)));
-    visit.show(page.part(Table::new([t("Name")], found.names.iter().map(link)).or(t("No matches"))))
+    visit.show(
+        page.part(
+            Table::new([t("Name")], found.names.iter().map(link))
+                .or(t("No matches. Enter another part of the group’s name.")),
+        ),
+    )
 }
 
 async fn options(visit: Visit) -> Outcome {

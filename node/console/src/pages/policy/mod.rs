@@ -62,7 +62,7 @@ pub(crate) fn code_fields() -> Vec<Field> {
 
 /// The choice of whether a password alone may enrol a first factor. Once it is made, it cannot be left open again.
 pub(crate) fn password_enrolment_field(may_stay_open: bool) -> Field {
-    let open = may_stay_open.then(|| ("", t("Not set: each application decides")));
+    let open = may_stay_open.then(|| ("", t("Not set (each application decides)")));
     let choices = [
         ("false", t("No, require an invitation")),
         ("true", t("Yes, where the application allows it")),

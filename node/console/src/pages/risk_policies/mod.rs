@@ -16,7 +16,9 @@ pub(super) static RISK_POLICIES: Kind<RiskPolicy> = Kind {
     stored: ConfiguredKind::RiskPolicy,
     titles: Titles {
         list: t("Risk policies"),
-        lead: t("A risk policy rates each login, asks unusual logins for more factors, and rejects dangerous ones."),
+        lead: t(
+            "A risk policy rates each login, requires more factors for unusual logins, and rejects dangerous ones.",
+        ),
         add: t("Add a risk policy"),
         created: t("Risk policy created"),
         changed: t("Risk policy changed"),

@@ -13,7 +13,7 @@ pub(super) static TLS_PROFILES: Kind<TlsProfile> = Kind {
     stored: ConfiguredKind::TlsProfile,
     titles: Titles {
         list: t("TLS profiles"),
-        lead: t("A TLS profile has the certificates for Wi-Fi, 802.1X and RadSec."),
+        lead: t("A TLS profile contains the certificates for Wi-Fi, 802.1X and RadSec."),
         add: t("Add a TLS profile"),
         created: t("TLS profile created"),
         changed: t("TLS profile changed"),

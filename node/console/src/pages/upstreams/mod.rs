@@ -34,7 +34,7 @@ fn fields(visit: &Visit, upstream: Option<&Upstream>) -> Vec<Field> {
         Field::list("servers", t("Servers"))
             .required()
             .example("nps1.example.org:1812")
-            .hint(t("One on each line, in failover order.")),
+            .hint(t("One per line, in failover order.")),
         match upstream {
             Some(_) => secret.hint(change::kept_secret()),
             None => secret,
