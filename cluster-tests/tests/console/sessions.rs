@@ -97,7 +97,7 @@ fn ended_by_user(stage: &mut Stage) -> Result<()> {
     stage.picture("account")?;
     stage.click("End session")?;
     ensure!([admitted(&oldest)?, admitted(&older)?, admitted(&own)?] == [3, 0, 3]);
-    stage.click("End all other sessions")?;
+    stage.click_and_confirm("End all other sessions")?;
     ensure!([admitted(&oldest)?, admitted(&own)?] == [0, 3]);
     for (old, says) in [
         ("mistyped", "Current password: is incorrect"),

@@ -36,7 +36,7 @@ impl Kind for AlertRule {
         table
             .column("NAME", |it| &it.name)
             .column("CONDITION", |it| &it.rule)
-            .column("THRESHOLDS", |it| thresholds(it))
+            .column("THRESHOLDS", thresholds)
             .column("STATE", |it| enabled(it.enabled))
     }
 

@@ -43,7 +43,11 @@ fn sessions(visit: &Visit) -> Card {
     let lead = t("Sessions also end after {duration} of inactivity.");
     Card::new(t("Sessions"))
         .lead(lead.with("duration", Text::duration(state.console().idle_ms)))
-        .action(end(t("End all other sessions")).only_if(sessions.len() > 1))
+        .action(
+            end(t("End all other sessions"))
+                .confirmed(t("Sign out in all your other browsers?"))
+                .only_if(sessions.len() > 1),
+        )
         .part(table)
 }
 
