@@ -197,8 +197,9 @@ impl Node {
             quorate_portal::router(&console.services),
             quorate_portal::sealed_router(&console.services),
         );
-        let http = Http::start(config, web, tls, &stopping).await?;
         let radius = serve_radius(config, &parts, &stack, &metrics).await?;
+        // Last, so that /readyz never succeeds before the other ports are open.
+        let http = Http::start(config, web, tls, &stopping).await?;
         Ok(Node {
             stack,
             authenticator: parts.authenticator.clone(),
