@@ -120,6 +120,8 @@ fn groups(stage: &mut Stage) -> Result<()> {
     stage.open_as("admin", "/clients/gate")?;
     stage.see("“team-1999” could not be checked, because the directory plant is unavailable.")?;
     stage.lacks("does not exist")?;
+    // The page polls its client, so leave it before the client is deleted.
+    stage.open("/clients")?;
     stage.api()?.ask("DELETE", "/api/v1/clients/gate", None)?;
     stage
         .api()?

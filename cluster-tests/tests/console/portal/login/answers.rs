@@ -169,5 +169,7 @@ pub fn console(portal: &mut Portal) -> Result<()> {
     portal.click("Add")?;
     portal.see(&format!("{}/login/c-", portal.url))?;
     ensure!(portal.api()?.get("/api/v1/clients/intranet")?["return_urls"] == json!([BACK]));
-    portal.inspect("client-login-page")
+    portal.inspect("client-login-page")?;
+    // The page polls its client, which is deleted next.
+    portal.open("/clients")
 }
