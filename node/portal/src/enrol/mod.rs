@@ -56,6 +56,10 @@ fn page_of(token: TokenId, below: &str) -> String {
 /// Takes an invited user straight to the key for an app, which works with every kind of client. That page leads to the
 /// other methods too. If the portal offers no apps, the user chooses.
 pub(super) async fn start(services: Arc<Services>, browser: Browser, signed_in: &SignedIn) -> Response {
+    // Scripts written for release 0.2 expect the choice of methods, and no token that they did not ask for.
+    if !browser.has_history() {
+        return sign_in::enter(signed_in, ENROL);
+    }
     let visit = Visit::new(services, signed_in.session.clone(), browser);
     let spec = TokenSpec {
         name: methods::free_name(&visit, CodeKind::Totp, None),
