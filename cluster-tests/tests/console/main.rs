@@ -41,6 +41,7 @@ fn scenarios() {
     harness::play(&[
         // First, because the other scenarios prove nothing if the harness overlooks mistakes.
         harness_checks::SCENARIOS,
+        overviews::WHILE_EMPTY,
         sign_in::SCENARIOS,
         sessions::SCENARIOS,
         audit::SCENARIOS,

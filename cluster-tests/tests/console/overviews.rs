@@ -8,8 +8,10 @@ use serde_json::json;
 
 use crate::harness::{Scenario, Stage};
 
+/// For a cluster to which no scenario has added anything yet.
+pub const WHILE_EMPTY: &[Scenario] = &[("overviews: the menu has at most 12 entries, all within 800 px", menu)];
+
 pub const SCENARIOS: &[Scenario] = &[
-    ("overviews: the menu has at most 12 entries, all within 800 px", menu),
     ("overviews: the list shows that a directory is down", dead_directory),
     (
         "overviews: logins show in lists, reports and the audit's presets",
@@ -66,7 +68,7 @@ fn logins(stage: &mut Stage) -> Result<()> {
     stage.click("Rejected logins")?;
     assert_eq!(stage.texts(".tabs [aria-current]")?, ["7 days", "Rejected logins"]);
     assert_eq!(stage.value("User")?, "monthly");
-    assert_eq!(stage.texts("#content .badge")?, ["Rejected"]);
+    assert_eq!(stage.texts(".event > a")?, ["Login rejected"]);
     let today = stage.href("Today")?;
     stage.click("Yesterday")?;
     let midnight = stage.value("Until")?;

@@ -100,7 +100,6 @@ fn groups(stage: &mut Stage) -> Result<()> {
     stage.click("User and network restrictions")?;
     stage.fill("Required groups", "team")?;
     stage.see("There are more groups.")?;
-    stage.picture("group-picker")?;
     stage.pick("Required groups", "m-199", "team-1999")?;
     stage.fill("Required groups", "team-*")?;
     stage.press(ENTER)?;
@@ -141,7 +140,6 @@ fn user(stage: &mut Stage) -> Result<()> {
     stage.choose("Message language", "Deutsch")?;
     stage.press("erland")?;
     ensure!(stage.texts(":popover-open [role=option]")? == ["Nederlands (nl)"]);
-    stage.picture("long-list")?;
     stage.press(ENTER)?;
     stage.click("Save")?;
     stage.see("The account was saved.")?;

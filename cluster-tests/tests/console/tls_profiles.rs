@@ -58,7 +58,7 @@ fn upstream(stage: &mut Stage) -> Result<()> {
     stage.fill("Servers", "127.0.0.1:1, LocalHost:2")?;
     stage.click("Save")?;
     stage.see("Nothing was changed.")?;
-    ensure!(stage.texts(".field:has(> [aria-invalid]) > label")? == ["Shared secret"]);
+    ensure!(stage.texts(".field:has([aria-invalid]) > label")? == ["Shared secret"]);
     stage.fill("Shared secret", "between us")?;
     stage.click("Save")?;
     stage.see("Saved.")?;

@@ -32,6 +32,7 @@ fn password_and_clock(portal: &mut Portal) -> Result<()> {
     api.add_token(name, &token)?;
     portal.open("/")?;
     portal.look("portal-sign-in")?;
+    portal.picture("portal-sign-in")?;
     enter(portal, name, PASSWORD)?;
     portal.look("portal-sign-in-due")?;
     answer(portal, "New password", NEW_PASSWORD)?;
