@@ -21,7 +21,9 @@ mod key;
 mod lists;
 mod machines;
 mod operations;
+mod overviews;
 mod passkeys;
+mod pickers;
 mod portal;
 mod radius_sessions;
 mod risk_thresholds;
@@ -39,11 +41,13 @@ fn scenarios() {
     harness::play(&[
         // First, because the other scenarios prove nothing if the harness overlooks mistakes.
         harness_checks::SCENARIOS,
+        overviews::WHILE_EMPTY,
         sign_in::SCENARIOS,
         sessions::SCENARIOS,
         audit::SCENARIOS,
         helpdesk::SCENARIOS,
         user::SCENARIOS,
+        pickers::SCENARIOS,
         forms::SCENARIOS,
         settings::SCENARIOS,
         passkeys::SCENARIOS,
@@ -58,6 +62,7 @@ fn scenarios() {
         lists::SCENARIOS,
         address_sources::SCENARIOS,
         tls_profiles::SCENARIOS,
+        overviews::SCENARIOS,
         weakest::SCENARIOS,
         enrolment::SCENARIOS,
         machines::SCENARIOS,

@@ -17,8 +17,8 @@ use zeroize::Zeroizing;
 use crate::fields::FieldError;
 use crate::limits;
 use crate::ports::{
-    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, NotChanged,
-    People, Person,
+    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, FoundGroups,
+    GroupQuery, NotChanged, People, Person,
 };
 
 /// A report about a directory.
@@ -209,6 +209,10 @@ impl Directories for WatchedDirectories {
         self.noted(directory, answer)
     }
 
+    async fn search_groups(&self, directory: &Directory, query: &GroupQuery, deadline: Instant) -> Option<FoundGroups> {
+        self.directories.search_groups(directory, query, deadline).await
+    }
+
     fn groups_max_age(&self, directory: &Directory) -> Option<Duration> {
         self.directories.groups_max_age(directory)
     }
@@ -227,6 +231,10 @@ impl Directories for WatchedDirectories {
         person: Option<(String, Option<Zeroizing<String>>)>,
     ) -> Vec<ExaminedStep> {
         self.directories.examine(directory, person).await
+    }
+
+    async fn recheck(&self, directory: &Directory) {
+        self.directories.recheck(directory).await;
     }
 
     fn standing(&self, directory: &Directory) -> DirectoryStatus {

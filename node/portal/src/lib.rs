@@ -25,7 +25,7 @@ use std::sync::Arc;
 use axum::Router;
 use axum::middleware::from_fn_with_state;
 use quorate_ui::routes::{Host, Routes};
-use quorate_ui::{Services, branding, captcha, language, passkeys, protect, sign_in};
+use quorate_ui::{Services, branding, captcha, language, passkeys, protect, recovery_codes, sign_in};
 
 /// The pages of portals, for [`quorate_web::Web::with_portals`].
 pub fn router(services: &Arc<Services>) -> Router {
@@ -35,7 +35,7 @@ pub fn router(services: &Arc<Services>) -> Router {
         .layer(from_fn_with_state(host.clone(), admission::admit));
     let for_users = admitted.merge(frame_routes().finish(&host));
     // Web applications and their proxies ask these. A geographic profile is about users, so it does not apply.
-    let for_servers = login::server_routes(Routes::default()).finish(&host);
+    let for_servers = login::server_routes(Routes::default()).finish_for_servers(&host);
     protect::around_servers(for_servers.merge(federation::entry_routes(&host)))
         .merge(protect::around(services.bundle, for_users))
 }
@@ -51,6 +51,7 @@ fn host(services: &Arc<Services>) -> Host {
     Host {
         services: services.clone(),
         frame: Arc::new(frame::PortalFrame),
+        nodes: None,
     }
 }
 
@@ -61,6 +62,7 @@ fn routes() -> Routes {
         .own_dangerous(passkeys::PAGE, passkeys::add);
     routes = passkeys::routes(routes);
     routes = captcha::routes(routes);
+    routes = recovery_codes::routes(routes);
     routes = app::routes(routes);
     routes = enrol::routes(routes);
     routes = me::routes(routes);

@@ -32,6 +32,7 @@ fn password_and_clock(portal: &mut Portal) -> Result<()> {
     api.add_token(name, &token)?;
     portal.open("/")?;
     portal.look("portal-sign-in")?;
+    portal.picture("portal-sign-in")?;
     enter(portal, name, PASSWORD)?;
     portal.look("portal-sign-in-due")?;
     answer(portal, "New password", NEW_PASSWORD)?;
@@ -40,7 +41,6 @@ fn password_and_clock(portal: &mut Portal) -> Result<()> {
     answer(portal, "Code", &otp::code(seed, ahead))?;
     portal.see("If your phone shows a different time")?;
     portal.look("portal-sign-in-refused")?;
-    enter(portal, name, NEW_PASSWORD)?;
     portal.fill("Code", &otp::code(seed, ahead))?;
     portal.click("My codes do not work")?;
     portal.look("portal-sign-in-clock")?;

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use askama::FastWritable;
 use quorate_ui::{Content, Frame};
 
-use self::menu::{Item, Menu};
+use self::menu::{Menu, Navigation};
 use crate::prelude::*;
 use crate::ways_in;
 
@@ -19,6 +19,8 @@ pub(crate) struct Full {
     pub(crate) banner: fn(&Visit) -> Option<Html>,
     /// Shown below the title.
     pub(crate) reminder: fn(&Visit) -> Option<Notice>,
+    /// Shown in place of every page while there is no quorum.
+    pub(crate) outage: fn(&Console, &Browser) -> Option<Response>,
 }
 
 /// The frame on a machine that has no node yet, where no one can sign in.
@@ -37,13 +39,17 @@ struct Document<'a> {
 /// What only a visitor who is signed in sees.
 #[derive(Default)]
 struct Extras {
-    menu: Vec<(Option<Text>, Vec<Item>)>,
+    navigation: Navigation,
     pending: usize,
     banner: Option<Html>,
     reminder: Option<Notice>,
 }
 
 impl Frame for Full {
+    fn without_quorum(&self, browser: &Browser) -> Option<Response> {
+        (self.outage)(&self.console, browser)
+    }
+
     fn around<'a>(&self, content: Content<'a>) -> Box<dyn FastWritable + 'a> {
         let extras = content.visit.map(|base| {
             let visit = Visit {
@@ -52,7 +58,7 @@ impl Frame for Full {
                 menu: self.menu,
             };
             Extras {
-                menu: menu::of(&visit),
+                navigation: Navigation::of(&visit),
                 pending: pending(&visit),
                 banner: (self.banner)(&visit),
                 reminder: (self.reminder)(&visit),

@@ -16,8 +16,12 @@ use crate::prelude::Text;
 const FORMS: &[(&str, &str, &str)] = &[
     ("access", "ChangeRole CreateApiToken", "RoleRule ApiToken"),
     ("address_sources", "AddressSourceSettings", "AddressSource"),
+    ("alerts/receivers", "AlertReceiverSettings", "AlertReceiver"),
+    ("alerts/rules", "AlertRuleSettings", "AlertRule"),
+    ("alerts/syslog", "SyslogServerSettings", "SyslogServer"),
     ("applications", "ApplicationSettings", "Application"),
     ("audit", "SetRetention", "Retention"),
+    ("backups", "ChangeBackupSchedule", "BackupSchedule"),
     ("captchas", "CaptchaSettings ChangeConsole", "Captcha ConsoleSettings"),
     ("clients", "ClientSettings RotateSecret", "Client"),
     ("cluster", "CreateJoinToken CertifyNode", ""),
@@ -26,8 +30,14 @@ const FORMS: &[(&str, &str, &str)] = &[
     ("directories", "ExamineDirectory", ""),
     ("explain", "Explain", ""),
     ("gateways/mod", "TestGateway", ""),
+    ("https", "ChangeHttps", "HttpsSettings"),
     ("key", "RotateKey Unseal", ""),
     ("machines", "CreateMachineToken", ""),
+    (
+        "node_settings",
+        "ChangeSites ChangeWebPush",
+        "SiteSettings WebPushSettings",
+    ),
     ("oauth_clients", "OauthClientSettings RotateOauthSecret", "OauthClient"),
     ("person/edit", "ChangeUser ChangeAccess SetPassword SetPin", "User"),
     ("person", "CreateUser", "User"),
@@ -45,6 +55,7 @@ const FORMS: &[(&str, &str, &str)] = &[
     ("token/forms", "ChangeToken VerifyToken ResyncToken", "Token"),
     ("token", "CreateToken", ""),
     ("upstreams", "UpstreamSettings", "Upstream"),
+    ("web_push", "ChangeWebPush", "WebPushSettings"),
     // The API has no schema for the settings of a gateway.
     ("gateways", "", ""),
     // These pages read their forms themselves.
@@ -59,7 +70,7 @@ const FORMS: &[(&str, &str, &str)] = &[
 const SHORTHANDS: &str = "code generated kinds limit message profile written";
 
 /// Fields that a handler takes out of its form and does not send under this name.
-const NOT_SENT: &str = "expected_head file lacking owner protocol risk_switch step_up value";
+const NOT_SENT: &str = "confirmed expected_head file lacking owner preset protocol risk_switch step_up value";
 
 /// Fields that the API accepts but does not show.
 const NOT_SHOWN: &str = "account_password code codes keep_current key_pem mail mobile password pin \
@@ -144,7 +155,8 @@ fn field_paths(source: &str) -> impl Iterator<Item = &str> {
         let argument = source[at + 1..].trim_start().trim_start_matches("&format!(");
         let (path, after) = argument.strip_prefix('"')?.split_once('"')?;
         let before = source[..at].trim_end_matches(is_in_name);
-        let is_field = before.ends_with("Field::") || is_in(SHORTHANDS, &source[before.len()..at]);
+        let is_field =
+            before.ends_with("Field::") || before.ends_with("groups::") || is_in(SHORTHANDS, &source[before.len()..at]);
         let is_heading = after.starts_with(".text()");
         path.split('[').next().filter(|_| is_field && !is_heading)
     })

@@ -156,3 +156,14 @@ fn certificates_and_remembered_stations_are_ways_in() {
     assert!(fixes.contains(&Fix::RememberedStations(ClientId(id("wifi")))));
     assert!(fixes.contains(&Fix::CertificateAlone(ClientId(id("wired")))));
 }
+
+#[test]
+fn a_replacement_link_needs_the_password_and_the_mailbox() {
+    let world = site(&[
+        "admin create-client home application=app PAGES ; create-portal home",
+        "admin create-user ann password=pw ; create-token phone user=ann ; lose-token phone",
+        "admin replace-token link lost=phone user=ann kind=registration lasts=3600s hint=a@x",
+    ]);
+    let found = weakest(&world.state, None, world.now_ms);
+    assert_eq!(listed(&found, "vpn"), ["password+mailbox 1", "password+token 0"]);
+}

@@ -1,8 +1,11 @@
 //! Forms. A field is named by its path in the API's request, so one list of fields shows an object, reads what was
 //! typed, and puts each of the API's errors at its place.
 
+mod copy;
+mod defaults;
 mod field;
 mod json;
+mod picks;
 mod view;
 
 use quorate_api::{Lockouts, Problem};
@@ -24,6 +27,7 @@ pub struct Form {
     fields: Vec<Field>,
     /// Label and address. The Enter key presses the first.
     buttons: Vec<(Text, String)>,
+    question: Option<Text>,
     values: Values,
     errors: Vec<(String, Text)>,
     above: Html,
@@ -44,6 +48,7 @@ impl Form {
             action,
             fields,
             values,
+            question: None,
             errors: Vec::new(),
             above: Html::default(),
             would_lock_out: false,
@@ -78,6 +83,12 @@ impl Form {
         self
     }
 
+    /// For a change that cannot be undone: the first button is not highlighted, and asks this before it submits.
+    pub fn confirmed(mut self, question: Text) -> Self {
+        self.question = Some(question);
+        self
+    }
+
     /// Only to be read, unless the visitor may send it.
     pub fn editable(mut self, may: bool) -> Self {
         self.buttons.retain(|_| may);
@@ -88,6 +99,15 @@ impl Form {
     pub fn read(&self) -> Result<Value, Refused> {
         let read = json::read(&self.fields, &self.values, &self.reader);
         read.map_err(|errors| Refused(Box::new(Problem::new(ProblemKind::Invalid).errors(errors))))
+    }
+
+    /// Whether what was typed for this JSON pointer is still what the form showed for the object.
+    pub fn unchanged(&self, object: &impl Serialize, pointer: &str) -> bool {
+        let part = |values: &Values| {
+            let request = json::read(&self.fields, values, &self.reader).ok()?;
+            request.pointer(pointer).cloned()
+        };
+        part(&self.values) == part(&self.values_of(&serde_json::to_value(object).unwrap_or_default()))
     }
 
     /// Puts something above the fields.

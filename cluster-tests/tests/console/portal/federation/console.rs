@@ -114,8 +114,34 @@ fn saving_keeps_everything(portal: &Portal, admin: &Browser) -> Result<()> {
             json!([]),
         )?;
         admin.inspect(&format!("client-{name}"))?;
+        duplicate(portal, admin, name)?;
     }
     Ok(())
+}
+
+fn duplicate(portal: &Portal, admin: &Browser, name: &str) -> Result<()> {
+    let mut original = portal.api()?.get(&format!("/api/v1/clients/{name}"))?;
+    admin.click("Duplicate")?;
+    let unique = [
+        ("/saml/entity_id", "Service provider", "Entity ID"),
+        ("/saml/audience", "Assertion", "Audience"),
+    ];
+    for (path, section, label) in unique {
+        if let Some(value) = original.pointer_mut(path) {
+            let own = format!("urn:example:copy{path}");
+            admin.click(section)?;
+            admin.fill(label, &own)?;
+            *value = own.into();
+        }
+    }
+    admin.click("Add")?;
+    admin.lacks("Nothing was changed.")?;
+    let path = format!("/api/v1/clients/{name}-2");
+    let copy = portal.api()?.get(&path)?;
+    for part in ["oidc", "saml", "attributes", "portal", "single_sign_on"] {
+        ensure!(original[part] == copy[part], "{original}\n{copy}");
+    }
+    portal.api()?.ask("DELETE", &path, None).map(drop)
 }
 
 fn signing_key(portal: &Portal, admin: &Browser) -> Result<()> {

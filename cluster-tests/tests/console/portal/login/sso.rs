@@ -23,7 +23,6 @@ pub fn only_what_is_missing(portal: &mut Portal) -> Result<()> {
     answer(portal, "Code", &user.wrong_code(1))?;
     portal.see("The code was not accepted")?;
     portal.look("sso-wrong-code")?;
-    portal.click("Try again")?;
     portal.kill_a_node()?;
     answer(portal, "Code", &user.code())?;
     arrives(portal, "sana.oda")?;
@@ -99,6 +98,7 @@ pub fn sessions(portal: &mut Portal) -> Result<()> {
     portal.open_as("helpdesk", "/people/sven.ek")?;
     portal.inspect("sso-user")?;
     portal.click_in("sso-chat", "End session")?;
+    portal.click("Yes, continue")?;
     portal.see("The session was ended")?;
     let left = portal.api()?.get("/api/v1/users/sven.ek/sessions")?;
     ensure!(left["items"] == json!([]), "{left}");

@@ -41,26 +41,37 @@ fn page(visit: &Visit, form: Form) -> Outcome {
 fn form(visit: &Visit) -> Form {
     let languages = || Language::iter().map(|language| (language.tag(), language.name().text()));
     let mut fields = vec![
-        Field::line("name", t("Name")).example(PRODUCT),
+        Field::line("name", t("Name")).example(PRODUCT).by_default(PRODUCT),
+        helpdesk_field(),
         Field::line("accent", t("Accent colour"))
-            .example("#3b4bd8")
+            .by_default("#3b4bd8")
             .hint(t("Used for buttons and links. Dark mode uses a lighter shade.")),
         Field::file("logo", t("Logo")).hint(t("PNG, JPEG or WebP, up to {n} KiB.").with("n", LOGO_BYTES / 1024)),
     ];
     if visit.appearance.logo.is_some() {
-        fields.push(Field::switch("without_logo", t("Remove the logo")));
+        fields.push(Field::switch("without_logo", t("Remove the logo")).without_default());
     }
     fields.extend([
         Field::choices("languages", t("Available languages"), languages()),
         Field::choice("default_language", t("Default language"), languages())
             .hint(t("Used when the browser requests none of the available languages.")),
     ]);
+    let fields = Field::stating_defaults(fields, &shown(&Appearance::default()));
     Form::new(visit, PAGE, t("Save"), fields).showing(&shown(&visit.appearance))
+}
+
+pub(crate) fn helpdesk_field() -> Field {
+    Field::line("helpdesk", t("Helpdesk contact"))
+        .example("help@example.com, +44 20 7946 0000")
+        .hint(t(
+            "Every email to users ends with this contact, so that they can check that it is genuine.",
+        ))
 }
 
 fn shown(appearance: &Appearance) -> Value {
     json!({
         "name": appearance.name,
+        "helpdesk": appearance.helpdesk,
         "accent": appearance.accent.map(colour),
         "languages": Vec::from_iter(Language::offered(appearance).into_iter().map(Language::tag)),
         "default_language": appearance.fallback_language(),
@@ -87,6 +98,7 @@ fn read(visit: &Visit) -> Result<Appearance, FieldError> {
     let languages: Box<[Box<str>]> = form.all("languages").map(Into::into).collect();
     Ok(Appearance {
         name: form.filled("name").map(Into::into),
+        helpdesk: form.filled("helpdesk").map(Into::into),
         logo: match visit.upload("logo") {
             Some(upload) => Some(upload.content.as_ref().ok_or_else(too_large)?.as_slice().into()),
             None => visit.appearance.logo.clone().filter(|_| !form.has("without_logo")),

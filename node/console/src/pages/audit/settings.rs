@@ -4,6 +4,7 @@ use quorate_core::audit::{Object, Value};
 use quorate_core::{CodeKind, Role};
 use quorate_ui::words;
 
+use crate::frame::menu;
 use crate::objects;
 use crate::prelude::*;
 
@@ -15,6 +16,7 @@ pub(super) fn name(visit: &Visit, object: Object, setting: &str) -> Text {
     known(setting)
         .or_else(in_form)
         .or_else(of_protocol)
+        .or_else(|| menu::setting_label(visit.menu, setting))
         .unwrap_or_else(by_words)
 }
 
@@ -51,13 +53,14 @@ fn word(label: &str) -> Text {
 
 fn known(label: &str) -> Option<Text> {
     Some(match label {
+        "sites.preferred" => t("Preferred sites"),
         "absolute_ms" => t("Maximum session length"),
         "attributes" => t("Attributes"),
         "certificate_pem" => t("Certificate"),
         "client_secret" => t("Client secret"),
         "protocol" => t("Protocol"),
         "tunnel_password" => "Tunnel-Password".text(),
-        "url_host" => t("Download server"),
+        "url_host" => t("Server"),
         "trip.countries" => t("Countries of the trip"),
         "trip.from_ms" => t("Start of the trip"),
         "trip.until_ms" => t("End of the trip"),
@@ -68,6 +71,8 @@ fn known(label: &str) -> Option<Text> {
         "address_wait_ms" => t("Waiting period for changed addresses"),
         "default_country" => t("Default country code"),
         "address_wait_until_ms" => t("New address usable from"),
+        "reminders" => t("Reminders per invitation"),
+        "reminder_days" => t("Days between reminders"),
         "had_factor" => t("Has had a factor"),
         "password_enrolment" => t("Allow enrolling a first factor with only a password"),
         "allowed" => t("Allowed"),
@@ -118,6 +123,7 @@ fn known(label: &str) -> Option<Text> {
         "max_code_failures" => t("Wrong codes before lockout"),
         "may_trust" | "trust" => t("Can trust a browser"),
         "mfa" | "mfa_required" => t("Requires two factors"),
+        "passphrase_chars" => t("Passphrase length"),
         "min_chars" => t("Minimum length"),
         "mobile" => t("Mobile number"),
         "must_change_password" => t("Must change password"),
@@ -155,6 +161,10 @@ fn known(label: &str) -> Option<Text> {
         "secret" => t("Shared secret"),
         "sends_per_prefix" => t("Daily messages per number prefix"),
         "sends_per_user" => t("Daily messages per user"),
+        "advance_code_ms" => t("Lifetime of codes sent in advance"),
+        "alert_administrators" => t("Emails to administrators"),
+        "notify_users" => t("Email users about password resets and changed factors"),
+        "helpdesk_contact" => t("Helpdesk contact"),
         "sent_code_ms" => t("Lifetime of sent codes"),
         "special" => t("Require a special character"),
         "state" => t("Status"),

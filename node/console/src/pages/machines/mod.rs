@@ -38,7 +38,8 @@ async fn list(visit: Visit) -> Outcome {
     let list = List {
         query: query.clone(),
         clients: client_names(&visit),
-        table: Table::new(columns, found.items.iter().map(row)).or(t("No machines found")),
+        table: Table::new(columns, found.items.iter().map(row))
+            .or(t("No machines found. Change the filter, or enrol a machine.")),
         next: found.next.map(link),
     };
     let page = Page::new(t("Machines"))
@@ -65,7 +66,8 @@ fn row(machine: &Machine) -> [Html; 6] {
     };
     let question = t("Revoke {name}? Its logons will be rejected until it enrols again.").with("name", &machine.name);
     let action = match machine.revoked {
-        true => Action::new(t("Delete"), "/machines/delete"),
+        true => Action::new(t("Delete"), "/machines/delete")
+            .confirmed(t("Delete {name}? This cannot be undone.").with("name", &machine.name)),
         false => Action::new(t("Revoke"), "/machines/revoke").confirmed(question),
     };
     cells![
