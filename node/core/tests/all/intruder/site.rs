@@ -156,7 +156,9 @@ impl Site {
 
     fn add_client(&mut self, name: &str, settings: &str) {
         let application = self.world.state.application_by_name(name).unwrap();
-        let trusted = match application.asks_for_password() && application.asks_for_code() {
+        // A machine checks the password itself, so a trusted network would leave nothing to prove.
+        let checks_password = application.asks_for_password() && !settings.contains("machines=");
+        let trusted = match checks_password && application.asks_for_code() {
             true => self.pick(&["", "", "trusted=10.0.0.0/8:code", "trusted=10.0.0.0/8:password"]),
             false => "",
         };
