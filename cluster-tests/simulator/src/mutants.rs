@@ -1,7 +1,5 @@
 //! `simulate --mutants`: whether, and how soon, the simulator finds planted bugs.
 
-use std::collections::BTreeMap;
-
 use anyhow::{Context, Result, bail};
 use quorate_mutants::Mutant;
 
@@ -9,10 +7,6 @@ use super::{Arguments, run_all};
 
 /// A bug that is not found within this many seeds has escaped.
 const SEEDS: u64 = 200;
-/// Runs started together. A bug that is found in one of them needs no further round.
-const ROUND: u64 = 10;
-/// Enough findings for a good mean.
-const CATCHES: usize = 5;
 
 /// Plants the bug with this name in this process.
 pub fn plant(name: Option<&str>) -> Result<()> {
@@ -24,30 +18,18 @@ pub fn plant(name: Option<&str>) -> Result<()> {
 
 /// Prints one line per bug, as a table in Markdown.
 pub fn hunt(arguments: &Arguments) -> Result<()> {
-    println!("| Planted bug | What is wrong | Seeds until found | Mean seeds until found | Found by |");
-    println!("|---|---|---|---|---|");
+    println!("| Planted bug | What is wrong | First seed | Found by |");
+    println!("|---|---|---|---|");
     let mut escaped = Vec::new();
     for mutant in Mutant::ALL {
-        let (seeds, catches) = hunt_one(mutant, arguments);
-        let Some((first, _)) = catches.first() else {
-            println!("| {} | {} | none in {seeds} | | |", mutant.name(), mutant.what());
-            escaped.push(mutant.name());
-            continue;
-        };
-        let mut by: BTreeMap<&str, usize> = BTreeMap::new();
-        for (_, found) in &catches {
-            *by.entry(found).or_default() += 1;
+        let (name, what) = (mutant.name(), mutant.what());
+        match first_violation(mutant, arguments) {
+            Some((seed, violation)) => println!("| {name} | {what} | {seed} | {} |", named(&violation)),
+            None => {
+                println!("| {name} | {what} | none in {SEEDS} | |");
+                escaped.push(name);
+            }
         }
-        let mut by: Vec<_> = by.into_iter().collect();
-        by.sort_by_key(|(_, times)| std::cmp::Reverse(*times));
-        let by: Vec<String> = by.iter().map(|(name, times)| format!("{name} ({times})")).collect();
-        println!(
-            "| {} | {} | {first} | {:.1} | {} |",
-            mutant.name(),
-            mutant.what(),
-            seeds as f64 / catches.len() as f64,
-            by.join(", ")
-        );
     }
     if escaped.is_empty() {
         return Ok(());
@@ -55,31 +37,20 @@ pub fn hunt(arguments: &Arguments) -> Result<()> {
     bail!("not found within {SEEDS} seeds: {}", escaped.join(", "))
 }
 
-/// Returns the number of seeds run, and which of them found the bug through which invariant.
-fn hunt_one(mutant: Mutant, arguments: &Arguments) -> (u64, Vec<(u64, String)>) {
-    let mut catches = Vec::new();
-    let mut seeds = 0;
-    while seeds < SEEDS && catches.len() < CATCHES {
+/// Returns the first seed that shows the bug, and its violation.
+fn first_violation(mutant: Mutant, arguments: &Arguments) -> Option<(u64, String)> {
+    let mut rounds = (arguments.seed..arguments.seed + SEEDS).step_by(arguments.jobs);
+    rounds.find_map(|seed| {
         let round = Arguments {
-            seed: arguments.seed + seeds,
-            seeds: ROUND,
+            seed,
+            seeds: arguments.jobs as u64,
             minutes: None,
-            jobs: arguments.jobs,
-            covered: false,
-            one: None,
-            trace: false,
-            sites: false,
             mutant: Some(mutant.name()),
-            mutants: false,
+            ..*arguments
         };
-        let reports = run_all(&round);
-        seeds += ROUND;
-        let caught = reports
-            .into_iter()
-            .filter_map(|report| Some((report.seed + 1 - arguments.seed, named(&report.violation?))));
-        catches.extend(caught);
-    }
-    (seeds, catches)
+        let mut reports = run_all(&round).into_iter();
+        reports.find_map(|report| Some((report.seed, report.violation?)))
+    })
 }
 
 /// The name of the violated invariant, or a short description of the failure.
