@@ -1,8 +1,8 @@
 //! A cluster, its people, and their logins signed beforehand.
 
-use std::{collections::BTreeSet, path::PathBuf, time::Duration};
+use std::{collections::BTreeSet, path::Path, time::Duration};
 
-use anyhow::Result;
+use anyhow::{Context, Result};
 use cluster_tests::cluster::{SECRET, Sources, audit_of};
 use cluster_tests::{Cluster, Person, wire::Secret};
 
@@ -37,9 +37,13 @@ impl Armed {
     }
 
     /// Starts a cluster of this program, or of the one under test, and waits until it is idle.
-    pub fn start(program: Option<PathBuf>, nodes: usize, users: usize) -> Result<Self> {
+    pub fn start(program: Option<&Path>, nodes: usize, users: usize) -> Result<Self> {
         let mut cluster = Cluster::empty(Sources::LOOPBACK)?;
-        cluster.ground.program = program;
+        let find = |path: &Path| {
+            path.canonicalize()
+                .with_context(|| format!("cannot find {}", path.display()))
+        };
+        cluster.ground.program = program.map(find).transpose()?;
         cluster.grow_to(nodes)?;
         let people = cluster.add_users("u", users)?;
         usage::until_idle(&usage::pids(&cluster)?)?;

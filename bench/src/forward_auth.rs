@@ -1,6 +1,6 @@
 //! The rate at which a follower checks web passes for a reverse proxy, beside the rate of its `/livez`.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result};
@@ -38,15 +38,12 @@ pub struct Options {
 
 pub fn run(options: &Options) -> Result<()> {
     if let Some(baseline) = &options.baseline {
-        let program = baseline
-            .canonicalize()
-            .with_context(|| format!("cannot find {}", baseline.display()))?;
-        compare("Baseline", Some(program), options)?;
+        compare("Baseline", Some(baseline), options)?;
     }
     compare("This program", None, options)
 }
 
-fn compare(name: &str, program: Option<PathBuf>, options: &Options) -> Result<()> {
+fn compare(name: &str, program: Option<&Path>, options: &Options) -> Result<()> {
     let users = usize::from(*options.connections.iter().max().context("no connections")?);
     let Armed {
         cluster, mut people, ..

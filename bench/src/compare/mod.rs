@@ -66,6 +66,9 @@ pub struct Options {
     /// Who takes part
     #[arg(long, value_delimiter = ',', value_enum, default_values = ["quorate", "etcd", "galera", "privacyidea"])]
     only: Vec<Who>,
+    /// Another quorate program that takes turns with them
+    #[arg(long, value_name = "FILE")]
+    baseline: Option<PathBuf>,
     /// Turns of each system
     #[arg(long, default_value_t = 3)]
     turns: usize,
@@ -168,8 +171,11 @@ fn make(options: &Options) -> Result<Vec<Box<dyn System>>> {
     if options.wants(Who::Galera) {
         systems.push(Box::new(Galera::make(options.users)?));
     }
+    if let Some(baseline) = &options.baseline {
+        systems.insert(0, Box::new(Quorate::make(Some(baseline), options.users, options.rate)?));
+    }
     if options.wants(Who::Quorate) {
-        systems.insert(0, Box::new(Quorate::make(options.users, options.rate)?));
+        systems.insert(0, Box::new(Quorate::make(None, options.users, options.rate)?));
     }
     Ok(systems)
 }

@@ -5,11 +5,11 @@
 
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
-use std::{io::ErrorKind, net::UdpSocket};
+use std::{io::ErrorKind, net::UdpSocket, path::Path};
 
 use anyhow::{Context, Result, bail};
 use cluster_tests::wire::{Request, Secret};
-use cluster_tests::{Cluster, Node, Person, cluster::SECRET, users};
+use cluster_tests::{Node, Person, cluster::SECRET};
 
 use super::system::{Client, System};
 use super::wire::Verdict;
@@ -25,8 +25,10 @@ fn at_most_per_second(in_flight: usize) -> f64 {
 const RESERVE_S: usize = 36;
 
 pub const NAME: &str = "Quorate";
+pub const BASELINE: &str = "baseline";
 
 pub struct Quorate {
+    name: &'static str,
     armed: Armed,
     reserve: Arc<Mutex<Reserve>>,
 }
@@ -39,12 +41,12 @@ struct Reserve {
 
 impl Quorate {
     /// Makes a cluster with `users` for the rates and others for the kills, and leaves it stopped.
-    pub fn make(users: usize, per_second: u32) -> Result<Self> {
-        let cluster = Cluster::on_loopback(super::system::NODES)?;
-        let people = users::import(&cluster.api()?, "u", users)?;
-        let reserve = cluster.add_users("k", per_second as usize * RESERVE_S)?;
+    pub fn make(baseline: Option<&Path>, users: usize, per_second: u32) -> Result<Self> {
+        let armed = Armed::start(baseline, super::system::NODES, users)?;
+        let reserve = armed.cluster.add_users("k", per_second as usize * RESERVE_S)?;
         let mut quorate = Self {
-            armed: Armed::new(cluster, people),
+            name: if baseline.is_some() { BASELINE } else { NAME },
+            armed,
             reserve: Arc::new(Mutex::new(Reserve {
                 people: reserve,
                 next: 0,
@@ -57,7 +59,7 @@ impl Quorate {
 
 impl System for Quorate {
     fn name(&self) -> &'static str {
-        NAME
+        self.name
     }
 
     fn start(&mut self) -> Result<()> {

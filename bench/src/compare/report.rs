@@ -44,7 +44,7 @@ impl Report {
         let peers = || {
             measured
                 .iter()
-                .filter(|system| system.name != quorate::NAME && ours.is_some())
+                .filter(|system| ![quorate::NAME, quorate::BASELINE].contains(&system.name) && ours.is_some())
         };
         heads.extend(["× the faster", "goal"].map(str::to_owned));
         let mut table = Table::new(&heads.iter().map(String::as_str).collect::<Vec<_>>());

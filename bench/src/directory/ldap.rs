@@ -60,8 +60,8 @@ pub struct Options {
     /// Seconds of offering them, at most 20. The other measurements take a quarter of that
     #[arg(long, default_value_t = 12)]
     seconds: u64,
-    /// Logins in flight, one measurement each, to find the highest rate
-    #[arg(long, value_delimiter = ',', default_values_t = [1, 16, 256])]
+    /// Logins in flight, one measurement each, to find the highest rate. A node drops those beyond its 160th
+    #[arg(long, value_delimiter = ',', default_values_t = [1, 16, 128])]
     in_flight: Vec<usize>,
 }
 

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use cluster_tests::{cluster::SECRET, wire::Secret};
 
 use crate::{armed::Armed, magazine::Magazine, rounds, table::whole};
@@ -12,11 +12,8 @@ const USERS: usize = 100_000;
 const LOGINS_PER_ROUND: usize = 50_000;
 
 pub fn run(baseline: &Path, nodes: usize, rounds: u8) -> Result<()> {
-    let program = baseline
-        .canonicalize()
-        .with_context(|| format!("cannot find {}", baseline.display()))?;
     let mut sides = [
-        Armed::start(Some(program), nodes, USERS)?,
+        Armed::start(Some(baseline), nodes, USERS)?,
         Armed::start(None, nodes, USERS)?,
     ];
     println!("Passcode-only PAP, {nodes} node(s), {} users:", whole(USERS as f64));
