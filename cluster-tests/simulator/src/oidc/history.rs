@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use quorate_core::limits::SESSIONS_PER_USER;
 use quorate_oauth::ErrorCode;
 
 #[derive(Debug, Default)]
@@ -100,7 +101,10 @@ impl OidcHistory {
         let of_flow = || so_far().filter(|it| it.flow == refresh.flow);
         let started_ms = of_flow().next().map_or(0, |first| first.asked_ms);
         let newest = of_flow().filter(|it| it.call == Call::Refresh).last();
+        // Sign-ins that pile up during an outage can displace the user's oldest session, and its grant with it.
+        let sign_ins = so_far().filter(|it| it.call == Call::SignIn && it.user == refresh.user);
         newest.is_some_and(|newest| newest.presented == refresh.presented)
+            && sign_ins.count() <= SESSIONS_PER_USER
             && !so_far().any(|it| it.ends_grant_of(refresh))
             && self
                 .unsettled_ms

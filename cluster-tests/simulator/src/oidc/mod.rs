@@ -19,7 +19,7 @@ use self::setup::{Registration, USERS};
 use crate::dice::Dice;
 use crate::world::World;
 
-/// Mean time between two sign-ins. A user stays far below the limits on sessions and grants.
+/// Mean time between two sign-ins.
 const SIGN_IN_PAUSE_MS: u64 = 400;
 /// How long the client waits for an answer before it repeats a request.
 const RETRY_MS: u64 = 300;
