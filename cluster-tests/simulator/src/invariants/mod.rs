@@ -23,6 +23,7 @@ mod single_use;
 mod terms_never_fall;
 pub(crate) mod time_is_true;
 mod time_never_falls;
+mod vote_is_durable;
 
 use std::collections::BTreeMap;
 
@@ -100,6 +101,7 @@ impl Watch {
     /// The name of the first violated invariant, and what was found.
     pub fn check(&mut self, world: &World) -> Result<(), String> {
         named("accept_is_durable", self.accept_is_durable.check(world))?;
+        named("vote_is_durable", vote_is_durable::check(world))?;
         if world.now_ms().is_multiple_of(20) {
             named("committed_never_changes", self.committed.check(world))?;
             named("leader_has_all", self.leader.check(world, &self.committed.ledger))?;
