@@ -101,16 +101,14 @@ pub(crate) fn open(
 ) -> Result<Vec<Arc<RadiusSocket>>, BindError> {
     let address = without_ipv6(address);
     let fail = |source| BindError::new(address, source);
-    if address.port() != 0 {
-        // Exclusively first: with SO_REUSEPORT, the kernel would admit a second process of the same user and give it
-        // half of the packets.
-        bound(address, false, None).map_err(fail)?;
-    }
-    let first = bound(address, count > 1, Some(receive_buffer_bytes)).map_err(fail)?;
+    // Exclusively first: with SO_REUSEPORT, the kernel would admit a second process of the same user and give it half
+    // of the packets. A separate socket for this check could live on in a child process, and block the port.
+    let first = bound(address, false, receive_buffer_bytes).map_err(fail)?;
+    first.set_reuse_port(count > 1).map_err(fail)?;
     let chosen = first.local_addr().map_err(fail)?.as_socket().unwrap_or(address);
     let mut sockets = vec![RadiusSocket::new(first).map_err(fail)?];
     for _ in 1..count {
-        let next = bound(chosen, true, Some(receive_buffer_bytes)).map_err(fail)?;
+        let next = bound(chosen, true, receive_buffer_bytes).map_err(fail)?;
         sockets.push(RadiusSocket::new(next).map_err(fail)?);
     }
     Ok(sockets.into_iter().map(Arc::new).collect())
@@ -124,7 +122,7 @@ pub(crate) fn without_ipv6(address: SocketAddr) -> SocketAddr {
     address
 }
 
-fn bound(address: SocketAddr, shared: bool, buffer_bytes: Option<usize>) -> io::Result<Socket> {
+fn bound(address: SocketAddr, shared: bool, buffer_bytes: usize) -> io::Result<Socket> {
     let socket = Socket::new(Domain::for_address(address), Type::DGRAM, Some(Protocol::UDP))?;
     socket.set_nonblocking(true)?;
     if address.is_ipv6() {
@@ -136,11 +134,9 @@ fn bound(address: SocketAddr, shared: bool, buffer_bytes: Option<usize>) -> io::
     if shared {
         socket.set_reuse_port(true)?;
     }
-    if let Some(bytes) = buffer_bytes {
-        // Root may exceed net.core.rmem_max; others get what the kernel allows.
-        if setsockopt(&socket, sockopt::RcvBufForce, &bytes).is_err() {
-            socket.set_recv_buffer_size(bytes)?;
-        }
+    // Root may exceed net.core.rmem_max; others get what the kernel allows.
+    if setsockopt(&socket, sockopt::RcvBufForce, &buffer_bytes).is_err() {
+        socket.set_recv_buffer_size(buffer_bytes)?;
     }
     socket.bind(&address.into())?;
     Ok(socket)
@@ -236,5 +232,28 @@ impl Batch {
             };
             (&slot[..metadata.len.min(slot.len())], peer)
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::process::Command;
+
+    use super::*;
+
+    /// A node checks its statistics in a child process while it opens its ports.
+    #[tokio::test]
+    async fn child_processes_do_not_make_a_free_port_look_used() {
+        let reserved = std::net::UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
+        let port = reserved.local_addr().unwrap().port();
+        let children = std::thread::spawn(|| (0..200).all(|_| Command::new("true").status().unwrap().success()));
+        // A new address each time, because a child may still hold the previous sockets.
+        for host in Ipv4Addr::new(127, 1, 0, 0)..Ipv4Addr::new(127, 2, 0, 0) {
+            open((host, port).into(), 2, DATAGRAM_BYTES).unwrap();
+            if children.is_finished() {
+                break;
+            }
+        }
+        assert!(children.join().unwrap());
     }
 }
