@@ -483,3 +483,40 @@ fn at_the_first_level_the_upgrade_ends_it() {
     let now = scenario.timestep(0);
     assert_eq!(scenario.login(2, 4, now), Some(Decision::Accept));
 }
+
+#[test]
+fn a_new_leader_survives_getting_its_own_commands_back_from_its_predecessor() {
+    let mut scenario = Scenario::of(3);
+    let ((leader, _), user) = (scenario.leader(), scenario.users[0]);
+    let [successor, other] = scenario.followers()[..] else {
+        unreachable!()
+    };
+    let write = move |parts: Parts| async move { parts.admin.users.enable_user(ROOT, user, None).await };
+    let log_in = |scenario: &mut Scenario, node, user| {
+        let login = scenario.clients.login(&scenario.world, user, scenario.timestep(0));
+        scenario.clients.send_to(&scenario.world, node, login);
+        scenario.pass(10);
+    };
+
+    // Only the successor has the whole log. Once a hand-over has declined it, it waits even for a deposed leader.
+    scenario.cut(leader, other, true);
+    scenario.ask(leader, 50, write).unwrap().unwrap();
+    let until_ms = scenario.world.now_ms() + 50;
+    scenario.world.host(successor, |host| host.disk.stall_until(until_ms));
+    log_in(&mut scenario, leader, 0);
+    scenario.world.spawn(leader, |parts| async move {
+        let _ = parts.raft.hand_over(Instant::now() + Duration::from_millis(20)).await;
+    });
+    log_in(&mut scenario, successor, 1);
+    scenario.pass(100);
+
+    // The leader's pipeline fills up, so the successor's login is still in its queue after the election.
+    scenario.cut(leader, successor, true);
+    (0..4).for_each(|_| log_in(&mut scenario, leader, 2));
+    log_in(&mut scenario, successor, 3);
+    assert!((0..2_000).any(|_| scenario.status(successor).role == Role::Leader));
+    scenario.cut_off(leader, false);
+    scenario.pass(1_000);
+    assert_eq!(scenario.leader().0, successor);
+    assert!(scenario.can_write(successor));
+}

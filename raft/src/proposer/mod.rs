@@ -303,7 +303,8 @@ impl Proposer {
                     Ok(outcomes) => flight.succeed(Position { index, id: entry }, outcomes),
                     Err(_) => flight.fail(ProposeError::Unknown),
                 }
-                if let Some(entry) = entry {
+                // A deposed leader passes the batch on to its successor, which may be this node.
+                if let Some(entry) = entry.filter(|entry| entry.node == leader) {
                     self.note_committed(entry).await;
                 }
             }
