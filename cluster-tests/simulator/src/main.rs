@@ -78,6 +78,7 @@ fn main() -> Result<()> {
     #[cfg(feature = "mutants")]
     mutants::plant(arguments.mutant.as_deref())?;
     if let Some(seed) = arguments.one {
+        exit_on_panic();
         entropy::begin(seed);
         let folder = tempfile::tempdir()?;
         let report = run::run(seed, folder.path(), arguments.trace)?;
@@ -102,6 +103,15 @@ fn main() -> Result<()> {
         check_coverage(&reports)?;
     }
     Ok(())
+}
+
+/// Otherwise the runtime would catch a node's panic, and the next simulated crash would hide it.
+fn exit_on_panic() {
+    let print = std::panic::take_hook();
+    std::panic::set_hook(Box::new(move |panic| {
+        print(panic);
+        std::process::exit(1);
+    }));
 }
 
 /// Prints a table in Markdown.
