@@ -107,7 +107,7 @@ pub struct History {
     pub logins: Vec<Login>,
     pub answers: Vec<Answered>,
     pub acts: Vec<AdminRequest>,
-    /// When the clocks of all nodes jumped ahead.
+    /// When the clocks of all nodes jumped ahead, and when the log's time followed them.
     pub jumps: Vec<u64>,
     /// For each rotation, the earliest time at which it may retire a key.
     pub retirements: Vec<u64>,

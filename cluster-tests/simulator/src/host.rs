@@ -249,6 +249,13 @@ impl Host {
         self.parts().is_some_and(|parts| parts.raft.status().diverged)
     }
 
+    /// How far this node's idea of the cluster's time is ahead of the true time, if it has one.
+    pub fn cluster_time_off_ms(&self) -> Option<i64> {
+        let (runtime, parts) = self.running.as_ref()?;
+        let _monotonic_clock = runtime.enter();
+        Some(self.clock.off_ms() - parts.raft.clock().ahead_ms?)
+    }
+
     /// Starts the node with what is on its disk.
     pub fn start(&mut self) -> anyhow::Result<()> {
         let runtime = tokio::runtime::Builder::new_current_thread()

@@ -24,6 +24,8 @@ use crate::network::Net;
 
 /// How long until the system restarts a node that exited, in ms.
 const RESTARTED_AFTER_MS: u64 = 400;
+/// Time moves ahead by this many ms at once only if all clocks do.
+const JUMP_MS: u64 = 30_000;
 
 /// Everything that is simulated.
 pub struct World {
@@ -43,6 +45,8 @@ pub struct World {
     restart: Vec<(u64, u64)>,
     /// Whether the clocks of all nodes have been wrong.
     pub time_was_wrong: bool,
+    /// The latest time in the state of any running node, in ms since 1970.
+    log_time_ms: u64,
     /// The level at which the cluster is founded, and the release that nodes are upgraded from and taken back to.
     pub earlier: Level,
     /// Whether someone has tried to raise the level: from then on no node goes back to its former release.
@@ -83,6 +87,7 @@ impl World {
             skipped_ms: 0,
             restart: Vec::new(),
             time_was_wrong: false,
+            log_time_ms: 0,
             earlier: Level::FIRST,
             finalized: false,
         })
@@ -115,9 +120,20 @@ impl World {
         for host in &mut self.hosts {
             host.tick(now_ms);
         }
+        self.note_log_time(now_ms);
         if now_ms.is_multiple_of(50) {
             self.restart_exited(now_ms);
         }
+    }
+
+    /// A jump of all clocks reaches the state only with the next entry, which can be seconds later.
+    fn note_log_time(&mut self, now_ms: u64) {
+        let latest_ms = self.applied().map(|(_, view, _)| view.state.stamp().ms).max();
+        let latest_ms = latest_ms.unwrap_or(self.log_time_ms);
+        if self.time_was_wrong && latest_ms > self.log_time_ms + JUMP_MS {
+            self.shared.history.lock().jumps.push(now_ms);
+        }
+        self.log_time_ms = latest_ms;
     }
 
     fn restart_exited(&mut self, now_ms: u64) {
@@ -335,9 +351,13 @@ impl World {
         true
     }
 
-    /// Whether all clocks are ahead, or the log's time still is.
+    /// Whether all clocks are ahead, or the cluster's time still is: in the log, or at a node that has not seen a
+    /// majority of the clocks since they were corrected.
     pub fn is_time_ahead(&self) -> bool {
-        self.hosts.iter().all(|host| host.clock.off_ms() != 0) || time_is_true::check(self).is_err()
+        let keeps_wrong_time = |host: &Host| host.cluster_time_off_ms() > Some(JUMP_MS.cast_signed());
+        self.hosts.iter().all(|host| host.clock.off_ms() != 0)
+            || time_is_true::check(self).is_err()
+            || (self.time_was_wrong && self.hosts.iter().any(keeps_wrong_time))
     }
 
     pub fn is_rotating_key(&self) -> bool {
