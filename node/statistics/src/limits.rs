@@ -24,6 +24,9 @@ pub const FLUSH_MS: u64 = 10_000;
 /// listed faster, smaller ones are written faster: with a million tokens, a row has 1,200 bytes.
 pub const USE_ROWS: u64 = 16_384;
 
+/// Rows of last uses or active users in one batch. Until a batch ends, sled keeps about 4 KB for each row in it.
+pub const BATCH_ROWS: usize = 512;
+
 /// How long new records are gathered before they are counted together.
 pub const GATHER: Duration = Duration::from_secs(1);
 

@@ -12,8 +12,9 @@
 //! Numbers in keys are big-endian; rows are CBOR. Large rows and few of them, because sled needs more memory for a row
 //! than for its bytes. A new table takes the next number and needs no new format.
 //!
-//! Every batch writes the counts together with the position up to which they reach, so a crash counts nothing twice and
-//! leaves nothing out. sled recovers whole batches after a crash, but guarantees little after a power loss. So the head
+//! One batch writes the counts by hour together with the position up to which they reach, so a crash counts nothing
+//! twice and leaves nothing out. Last uses and active users go ahead in batches of their own, because adding them again
+//! changes nothing. sled recovers whole batches after a crash, but guarantees little after a power loss. So the head
 //! has a digest over all other rows, and [`Store::verify`] shows whether they belong together.
 //!
 //! Writing a row costs sled more than a login costs the node. So the newest counts wait in memory, where readers see
@@ -28,8 +29,10 @@ use std::path::Path;
 use minicbor::{Decode, Encode};
 use sha2::{Digest, Sha256};
 
-use crate::active::{Counted, Seen, Totals};
-use crate::limits::{CACHE_BYTES, FLUSH_MS, HOURS_BYTES, HOURS_DROPPED, HOURS_KEPT, UNWRITTEN_USES, USE_ROWS};
+use crate::active::{Counted, Groups, Seen, Totals};
+use crate::limits::{
+    BATCH_ROWS, CACHE_BYTES, FLUSH_MS, HOURS_BYTES, HOURS_DROPPED, HOURS_KEPT, UNWRITTEN_USES, USE_ROWS,
+};
 use crate::tally::{HOUR_MS, Hour, Tally, Uses, add_hour};
 
 /// Raise this when stored rows change their meaning: a store of another format is made again.
@@ -226,30 +229,34 @@ impl Store {
         }
         // If this fails, the records count as not counted.
         let mut tally = std::mem::replace(&mut self.unwritten, Tally::starting_at(self.head.next_seq));
-        let mut change = Change::of(self);
-        if tally.seqs.start > change.head.next_seq {
-            // The records in between were deleted before they could be counted.
-            change.head.complete_from_ms = tally.first_ms;
-            change.head.users_from_ms = None;
-        }
-        change.head.users_from_ms.get_or_insert(tally.first_ms);
-        change.count_users(&tally.users)?;
-        change.head.next_seq = tally.seqs.end;
-        change.drop_old(&mut tally.hours)?;
-        for (hour, counts) in tally.hours {
-            change.update(Table::Hours, hour, |stored| add_hour(stored, counts))?;
-        }
-        for (table, uses) in tally.uses {
-            for (row, uses) in by_row(uses) {
-                change.update(table, row, |stored: &mut Uses| {
-                    stored.extend(uses);
-                    stored.retain(|_, last_ms| *last_ms / HOUR_MS + HOURS_KEPT > tally.first_ms / HOUR_MS);
-                })?;
+        self.write_ahead(&mut tally)?;
+        self.apply(|change| change.advance(tally))?;
+        self.unwritten = Tally::starting_at(self.head.next_seq);
+        Ok(())
+    }
+
+    /// Takes what can be added twice without harm out of the tally, and writes it in small batches.
+    pub(crate) fn write_ahead(&mut self, tally: &mut Tally) -> Result<(), Unusable> {
+        for (table, uses) in std::mem::take(&mut tally.uses) {
+            for rows in by_row(uses).chunks(BATCH_ROWS) {
+                self.apply(|change| change.note_uses(table, rows, tally.first_ms))?;
             }
         }
+        // Only a user's latest month is stored, so the logins of an earlier month would count again.
+        if tally.users.len() == 1 {
+            for rows in users_by_row(&std::mem::take(&mut tally.users)).chunks(BATCH_ROWS) {
+                self.apply(|change| change.count_users(rows).map(drop))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Writes one batch.
+    fn apply(&mut self, prepare: impl FnOnce(&mut Change<'_>) -> Result<(), Unusable>) -> Result<(), Unusable> {
+        let mut change = Change::of(self);
+        prepare(&mut change)?;
         let (batch, head) = change.finish();
         self.rows.apply_batch(batch)?;
-        self.unwritten = Tally::starting_at(head.next_seq);
         self.head = head;
         Ok(())
     }
@@ -257,7 +264,7 @@ impl Store {
     /// The active users of each month, and the time from which they are complete.
     pub fn months(&self) -> Result<(BTreeMap<u64, Totals>, u64), Unusable> {
         // The change is not applied: it only adds the users that wait in memory.
-        let months = Change::of(self).count_users(&self.unwritten.users)?;
+        let months = Change::of(self).count_users(&users_by_row(&self.unwritten.users))?;
         Ok((months, self.head.users_from_ms.unwrap_or(self.unwritten.first_ms)))
     }
 }
@@ -304,18 +311,43 @@ impl<'a> Change<'a> {
         Ok(())
     }
 
+    /// Adds the rest of a tally, and moves the position to its end.
+    fn advance(&mut self, mut tally: Tally) -> Result<(), Unusable> {
+        if tally.seqs.start > self.head.next_seq {
+            // The records in between were deleted before they could be counted.
+            self.head.complete_from_ms = tally.first_ms;
+            self.head.users_from_ms = None;
+        }
+        self.head.users_from_ms.get_or_insert(tally.first_ms);
+        self.count_users(&users_by_row(&tally.users))?;
+        self.head.next_seq = tally.seqs.end;
+        self.drop_old(&mut tally.hours)?;
+        for (hour, counts) in tally.hours {
+            self.update(Table::Hours, hour, |stored| add_hour(stored, counts))?;
+        }
+        Ok(())
+    }
+
+    fn note_uses(&mut self, table: Table, rows: &[RowValues<u64>], now_ms: u64) -> Result<(), Unusable> {
+        for (row, uses) in rows {
+            self.update(table, *row, |stored: &mut Uses| {
+                stored.extend(uses.iter().copied());
+                stored.retain(|_, last_ms| *last_ms / HOUR_MS + HOURS_KEPT > now_ms / HOUR_MS);
+            })?;
+        }
+        Ok(())
+    }
+
     /// Counts the users who are new in their month. Returns the totals of all months.
-    fn count_users(&mut self, seen: &Seen) -> Result<BTreeMap<u64, Totals>, Unusable> {
+    fn count_users(&mut self, rows: &[RowValues<(u64, Groups)>]) -> Result<BTreeMap<u64, Totals>, Unusable> {
         let mut months = BTreeMap::<u64, Totals>::new();
         for row in self.rows.scan_prefix([Table::Months as u8]) {
             let (key, bytes) = row?;
             months.insert(number_of(&key), minicbor::decode(&bytes)?);
         }
-        let logins =
-            (seen.iter()).flat_map(|(month, users)| users.iter().map(|(user, groups)| (*user, (*month, *groups))));
-        for (row, logins) in by_row(logins) {
-            self.update(Table::Users, row, |users: &mut BTreeMap<u64, Counted>| {
-                for (user, (month, groups)) in logins {
+        for (row, logins) in rows {
+            self.update(Table::Users, *row, |users: &mut BTreeMap<u64, Counted>| {
+                for &(user, (month, groups)) in logins {
                     let totals = months.entry(month).or_default();
                     users.entry(user).or_default().add(month, groups, totals);
                 }
@@ -392,13 +424,22 @@ pub(crate) fn open_rows(dir: &Path) -> Result<sled::Db, Unusable> {
     Ok(config.flush_every_ms(Some(FLUSH_MS)).open()?)
 }
 
+/// The number of a row, and new values for some of its IDs.
+type RowValues<T> = (u64, Vec<(u64, T)>);
+
+/// Each value is a month and the user's groups in it.
+fn users_by_row(seen: &Seen) -> Vec<RowValues<(u64, Groups)>> {
+    let months = seen.iter();
+    by_row(months.flat_map(|(month, users)| users.iter().map(|(user, groups)| (*user, (*month, *groups)))))
+}
+
 /// Groups values by the row that their IDs belong to.
-fn by_row<T>(values: impl IntoIterator<Item = (u64, T)>) -> BTreeMap<u64, Vec<(u64, T)>> {
+fn by_row<T>(values: impl IntoIterator<Item = (u64, T)>) -> Vec<RowValues<T>> {
     let mut rows: BTreeMap<u64, Vec<_>> = BTreeMap::new();
     for (id, value) in values {
         rows.entry(id % USE_ROWS).or_default().push((id, value));
     }
-    rows
+    Vec::from_iter(rows)
 }
 
 fn read_head(bytes: &[u8]) -> Result<Head, Unusable> {

@@ -3,8 +3,8 @@ use quorate_core::{Method, Reason, Verdict};
 use super::records::{login, records};
 use super::{runs, tally};
 use crate::active::report;
-use crate::limits::USE_ROWS;
-use crate::store::Store;
+use crate::limits::{BATCH_ROWS, USE_ROWS};
+use crate::store::{Store, Table};
 use crate::tally::HOUR_MS;
 
 /// From the first record, on 14 November 2023 at 22:13:20 UTC.
@@ -47,4 +47,25 @@ fn a_user_counts_once_in_each_month_however_the_audit_is_cut() {
     let mut late = Store::open(dir.path()).unwrap();
     late.add(tally(4, &records[4..])).unwrap();
     assert_eq!(months(&late), ["2023-11 1 false", "2023-12 2 true"]);
+}
+
+#[test]
+fn a_crash_between_batches_counts_no_one_twice() {
+    let users = 2 * BATCH_ROWS + 1;
+    let accept = |user: usize| login(1, Method::OneStep, Verdict::Accept, user as u64);
+    let november = (0..users).map(|user| (0, accept(user)));
+    let records = records(november.chain([(UNTIL_DECEMBER_MS, accept(7))]));
+    for written in [users / 2, users, users + 1] {
+        let dir = tempfile::tempdir().unwrap();
+        let mut store = Store::open(dir.path()).unwrap();
+        store.write_ahead(&mut tally(0, &records[..written])).unwrap();
+        drop(store);
+
+        let mut store = Store::open(dir.path()).unwrap();
+        store.verify().unwrap();
+        assert_eq!(store.reached().next_seq, 0);
+        store.add(tally(0, &records)).unwrap();
+        assert_eq!(months(&store), [&format!("2023-11 {users} true"), "2023-12 1 true"]);
+        assert_eq!(store.uses(Table::Tokens).unwrap().len(), users);
+    }
 }
