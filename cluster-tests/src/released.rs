@@ -29,8 +29,15 @@ pub const V0_2: Release = Release {
     level: 2,
 };
 
+/// Release 0.3.
+pub const V0_3: Release = Release {
+    commit: "a92df52",
+    version: "0.3.0",
+    level: 3,
+};
+
 /// The highest cluster level that this build knows.
-pub const CURRENT_LEVEL: u64 = 3;
+pub const CURRENT_LEVEL: u64 = 4;
 
 impl Release {
     /// Its program, which `ops/released` provides. A test that does not get it is [`optional`].

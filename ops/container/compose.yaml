@@ -1,6 +1,6 @@
 # Three Quorate nodes on one host. See docs/guide/containers.md.
 x-node: &node
-  image: localhost/quorate:0.3.0
+  image: localhost/quorate:0.4.0
   restart: unless-stopped
   # A node finishes its logins and transfers leadership before it stops.
   stop_grace_period: 90s

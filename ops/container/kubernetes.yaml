@@ -51,7 +51,7 @@ spec:
           - {name: net.ipv4.ip_unprivileged_port_start, value: "443"}
       containers:
         - name: quorate
-          image: localhost/quorate:0.3.0
+          image: localhost/quorate:0.4.0
           env:
             - name: POD_NAME
               valueFrom:

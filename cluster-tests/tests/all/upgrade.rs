@@ -107,6 +107,11 @@ fn release_0_2_is_upgraded_without_losing_a_login() {
     upgrade_under_load(released::V0_2);
 }
 
+#[test]
+fn release_0_3_is_upgraded_without_losing_a_login() {
+    upgrade_under_load(released::V0_3);
+}
+
 /// Upgrades a cluster of this release, takes it back, upgrades it again, and finalizes the upgrade.
 fn upgrade_under_load(release: Release) {
     let Some(former) = release.program() else { return };
@@ -192,6 +197,11 @@ fn this_release_follows_release_0_2() {
 }
 
 #[test]
+fn this_release_follows_release_0_3() {
+    side_by_side(released::V0_3, Newcomer::Current);
+}
+
+#[test]
 fn release_0_1_follows_this_one() {
     side_by_side(released::V0_1, Newcomer::Released);
 }
@@ -199,6 +209,11 @@ fn release_0_1_follows_this_one() {
 #[test]
 fn release_0_2_follows_this_one() {
     side_by_side(released::V0_2, Newcomer::Released);
+}
+
+#[test]
+fn release_0_3_follows_this_one() {
+    side_by_side(released::V0_3, Newcomer::Released);
 }
 
 /// The program of the node that joins last.

@@ -27,9 +27,11 @@ impl Level {
     pub const SECOND: Level = Level(2);
     /// Release 0.3: logins leave a proof, and a weak way in opens no strong one.
     pub const THIRD: Level = Level(3);
+    /// Release 0.4.
+    pub const FOURTH: Level = Level(4);
 
     /// The highest level that this build knows.
-    pub const CURRENT: Level = Level::THIRD;
+    pub const CURRENT: Level = Level::FOURTH;
 
     /// Checks that a program that knows the levels up to `known` can continue at this one.
     ///
