@@ -33,8 +33,7 @@ pub fn down_since_ms(shared: &Shared) -> BTreeMap<u64, u64> {
 }
 
 fn silences(shared: &Shared) -> BTreeMap<u64, Duration> {
-    let patience = Duration::from_millis(limits::DOWN_AFTER_MS).max(shared.config.reach());
-    shared.peers.silent_for(patience)
+    shared.peers.silent_for(Duration::from_millis(limits::DOWN_AFTER_MS))
 }
 
 /// The answer to [`Request::Absences`]. It has durations, so that the two clocks need not agree.
@@ -48,8 +47,8 @@ pub async fn recall(shared: &Shared) {
     if peers.seen().len() == peers.known().len() {
         return;
     }
-    let patience = Duration::from_millis(limits::PROBE_TIMEOUT_MS);
-    for peer in peers.seen_within(shared.config.reach()).into_keys() {
+    for peer in peers.answering().into_keys() {
+        let patience = peers.patience(peer);
         if let Ok((Response::Answer, tail)) = peers.call(peer, &Request::Absences, &mut [], patience).await
             && let Ok((silences, _)) = wire::decode::<BTreeMap<u64, Duration>>(&tail)
         {
@@ -62,7 +61,7 @@ pub async fn recall(shared: &Shared) {
 /// the removed one has to acknowledge its own removal, and the other would be left without a quorum if it stopped.
 pub fn has_left(shared: &Shared, node: u64) -> bool {
     let membership = shared.membership();
-    let committed = shared.log_gauges.committed.lock().map(|at| at.index);
+    let committed = shared.committed().map(|at| at.index);
     shared.admission.is_removed(node)
         && membership.nodes().all(|(id, _)| *id != node)
         && membership.log_id().is_some_and(|at| Some(at.index) <= committed)

@@ -17,7 +17,7 @@ use quorate_storage::LogId;
 use serde::{Deserialize, Serialize};
 
 use crate::NodeInfo;
-use crate::types::{Batch, Types, engine_log_id, stored_log_id};
+use crate::types::{Batch, EngineMembership, EnginePayload, engine_log_id, stored_log_id};
 
 const BLANK: u8 = 0;
 const BATCH: u8 = 1;
@@ -93,7 +93,7 @@ fn take_framed<'a>(rest: &mut &'a [u8]) -> Option<&'a [u8]> {
 }
 
 /// Encodes an entry's payload.
-pub fn encode_payload(payload: &EntryPayload<Types>) -> Bytes {
+pub fn encode_payload(payload: &EnginePayload) -> Bytes {
     match payload {
         EntryPayload::Blank => Bytes::from_static(&[BLANK]),
         EntryPayload::Normal(batch) => batch.encoded.clone(),
@@ -108,13 +108,14 @@ pub fn encode_payload(payload: &EntryPayload<Types>) -> Bytes {
 ///
 /// # Errors
 /// When the tag is unknown or a membership does not decode.
-pub fn decode_payload(bytes: Bytes) -> Result<EntryPayload<Types>, Malformed> {
+pub fn decode_payload(bytes: Bytes) -> Result<EnginePayload, Malformed> {
     match bytes.first() {
         Some(&BLANK) => Ok(EntryPayload::Blank),
         Some(&BATCH) => Ok(EntryPayload::Normal(Batch::stored(bytes))),
         Some(&MEMBERSHIP) => postcard::from_bytes::<WireMembership>(&bytes[1..])
-            .map(|membership| EntryPayload::Membership(membership.into_engine()))
-            .map_err(|_| Malformed("invalid membership")),
+            .map_err(|_| Malformed("invalid membership"))
+            .and_then(WireMembership::into_engine)
+            .map(EntryPayload::Membership),
         Some(_) => Err(Malformed("unknown tag")),
         None => Err(Malformed("empty")),
     }
@@ -135,14 +136,14 @@ impl WireMembership {
         }
     }
 
-    pub fn into_engine(self) -> Membership<u64, NodeInfo> {
-        Membership::new(self.configs, self.nodes)
+    pub fn into_engine(self) -> Result<Membership<u64, NodeInfo>, Malformed> {
+        Membership::new(self.configs, self.nodes).map_err(|_| Malformed("a voter is no member"))
     }
 }
 
 /// Encodes a membership with the log position it was written at: the form that the machine keeps for us and snapshots
 /// carry.
-pub fn encode_stored_membership(stored: &StoredMembership<u64, NodeInfo>) -> Vec<u8> {
+pub fn encode_stored_membership(stored: &EngineMembership) -> Vec<u8> {
     let at = stored.log_id().as_ref().map(stored_log_id);
     postcard::to_stdvec(&(at, WireMembership::of(stored.membership()))).expect("invariant: a membership serializes")
 }
@@ -151,13 +152,13 @@ pub fn encode_stored_membership(stored: &StoredMembership<u64, NodeInfo>) -> Vec
 ///
 /// # Errors
 /// When the bytes do not decode.
-pub fn decode_stored_membership(bytes: &[u8]) -> Result<StoredMembership<u64, NodeInfo>, Malformed> {
+pub fn decode_stored_membership(bytes: &[u8]) -> Result<EngineMembership, Malformed> {
     if bytes.is_empty() {
         return Ok(StoredMembership::default());
     }
     let (at, membership): (Option<LogId>, WireMembership) =
         postcard::from_bytes(bytes).map_err(|_| Malformed("invalid stored membership"))?;
-    Ok(StoredMembership::new(at.map(engine_log_id), membership.into_engine()))
+    Ok(StoredMembership::new(at.map(engine_log_id), membership.into_engine()?))
 }
 
 #[cfg(test)]
@@ -211,7 +212,7 @@ mod tests {
             ),
             (2, NodeInfo::default()),
         ]);
-        let membership = Membership::new(vec![BTreeSet::from([1])], nodes);
+        let membership = Membership::new(vec![BTreeSet::from([1])], nodes).unwrap();
         let payload = decode_payload(encode_payload(&EntryPayload::Membership(membership.clone()))).unwrap();
         assert!(matches!(payload, EntryPayload::Membership(decoded) if decoded == membership));
     }

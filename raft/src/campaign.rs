@@ -1,30 +1,36 @@
 //! When this node campaigns: the election timer, and before each election a *pre-vote* (Ongaro, "Consensus: bridging
 //! theory and practice", §9.6).
 //!
-//! openraft has no pre-vote, and its own election timer is off: it would raise the term of a node that merely does not
-//! hear the leader, and so depose a leader that all others follow. Here a node first asks the others whether they would
+//! openraft's own timer and lease are fixed at the start, so both are out of use. Its pre-vote is too: it knows nothing
+//! of disks and lost entries, and releases before 0.4 do not speak it. A node first asks the others whether they would
 //! vote for it, which changes nothing anywhere. They refuse while they hear a leader. So a node that is cut off, from
 //! all others or only from the leader, does not raise the term, and a node that starts or returns deposes no leader.
 //!
 //! The timer waits for one lease without a leader plus a short delay, which differs by node and attempt so that two
 //! nodes seldom campaign at once. The delay is not random: a simulation must be able to repeat it.
+//!
+//! Only the pre-vote looks at the lease. A request for a real vote follows a pre-vote that a quorum has granted, or a
+//! hand-over.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use quorate_storage::LogId;
+use openraft::raft::VoteRequest;
+use quorate_storage::{LogId, Vote};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
 
 use crate::rank;
 use crate::shared::Shared;
 use crate::standing::is_quorum;
+use crate::status::Tally;
 use crate::transport::wire::{Request, Response};
+use crate::types::{engine_log_id, engine_vote, stored_log_id, stored_vote};
 
 /// Campaigns whenever it is due. Never returns.
 pub async fn run(shared: Arc<Shared>) {
-    let pause = Duration::from_millis(shared.config.heartbeat_ms);
+    let pause = shared.timers().heartbeat;
     let mut not_before = Instant::now();
     let mut attempt = 0;
     loop {
@@ -58,7 +64,12 @@ async fn begin(shared: &Shared, due: impl Fn() -> Instant) -> Result<(), String>
         return Err("this node must not campaign at present".into());
     }
     shared.gate.note_vote();
-    shared.engine.trigger().elect().await.map_err(|error| error.to_string())
+    shared
+        .engine
+        .trigger()
+        .elect(false)
+        .await
+        .map_err(|error| error.to_string())
 }
 
 /// When this node will have waited long enough for a leader, and for the candidate it last voted for.
@@ -67,9 +78,9 @@ fn due(shared: &Shared, attempt: u64) -> Instant {
         // No other node could lead.
         return shared.gate.voted();
     }
-    let lease = Duration::from_millis(shared.config.election_max_ms);
-    let apart = shared.config.election_max_ms - shared.config.election_min_ms;
-    let apart = Duration::from_millis(delay_ms(shared.id, attempt, apart));
+    let (lease, spread) = (shared.lease(), shared.timers().spread(shared.peers.farthest()));
+    let spread_ms = u64::try_from(spread.as_millis()).unwrap_or(u64::MAX);
+    let apart = Duration::from_millis(delay_ms(shared.id, attempt, spread_ms));
     let heard = shared.gate.heard() + lease;
     // The successor of a hand-over campaigns after one lease, and has another to win.
     let awaited = shared.gate.hand_over().map_or(heard, |at| heard.max(at + 2 * lease));
@@ -79,7 +90,7 @@ fn due(shared: &Shared, attempt: u64) -> Instant {
 }
 
 fn candidate_awaited_until(shared: &Shared) -> Instant {
-    shared.gate.voted() + Duration::from_millis(shared.config.election_min_ms)
+    shared.gate.voted() + shared.timers().answer(shared.peers.farthest())
 }
 
 /// The shorter of two draws. Under load, often only one follower has the last entries and can win, because the other
@@ -100,7 +111,8 @@ fn scattered(id: u64, draw: u64) -> u64 {
 fn may_campaign(shared: &Shared) -> bool {
     let votes = shared.membership().voter_ids().any(|voter| voter == shared.id);
     let in_time = shared.fence.is_anchored() && shared.fence.standing().in_time;
-    votes && in_time && shared.disk.may_lead() && shared.gate.may_vote() && !shared.leads()
+    let is_intact = shared.gate.is_intact() && has_all_committed(shared, shared.log.last());
+    votes && in_time && shared.disk.may_lead() && is_intact && !shared.leads()
 }
 
 /// Whether a quorum of every configuration in force would vote for this node.
@@ -113,7 +125,7 @@ async fn would_win(shared: &Arc<Shared>) -> bool {
     let mut answers = JoinSet::new();
     for voter in membership.voter_ids().filter(|voter| *voter != shared.id) {
         let peers = shared.peers.clone();
-        let patience = Duration::from_millis(shared.config.election_min_ms);
+        let patience = peers.patience(voter);
         answers.spawn(async move {
             let answer = peers.call(voter, &Request::PreVote { last }, &mut [], patience).await;
             matches!(answer, Ok((Response::PreVote(true), _))).then_some(voter)
@@ -140,16 +152,64 @@ pub fn claimed(last: Option<LogId>) -> Option<LogId> {
 
 /// Whether this node would vote for `candidate`, whose log ends at `last`.
 pub fn would_vote(shared: &Shared, candidate: u64, last: Option<LogId>) -> bool {
-    let lease = Duration::from_millis(shared.config.election_max_ms);
     let led = if shared.leads() {
         !shared.gate.is_out_of_touch()
     } else {
-        shared.gate.heard().elapsed() <= lease
+        shared.gate.heard().elapsed() <= shared.lease()
     };
     // With a stalled disk, the vote could not be saved and so not be sent.
-    let may_vote = shared.gate.may_vote() && !shared.disk.standing().stalled;
+    let may_vote = shared.gate.may_vote_for(last) && !shared.disk.standing().stalled;
     // The term is not compared: a candidate with a lower term learns ours from the election itself, and wins the next.
-    !led && may_vote && last >= shared.log.last() && last >= shared.ledger.of(candidate).log
+    !led && may_vote && last >= shared.log.last() && has_lost_nothing(shared, candidate, last)
+}
+
+/// Answers a request for a real vote.
+pub async fn vote(shared: &Shared, candidate: u64, vote: Vote, last: Option<LogId>) -> Response {
+    if !shared.gate.may_vote_for(last) || shared.gate.may_follow(vote).is_err() {
+        return Response::Failed("this node must not vote at present".into());
+    }
+    if !has_lost_nothing(shared, candidate, last) {
+        Tally::one(&shared.tally.refused_votes);
+        tracing::warn!(
+            candidate,
+            "refused to vote for a candidate whose log lacks entries that are committed, or that it had acknowledged"
+        );
+        return Response::Failed("the candidate's log lacks entries".into());
+    }
+    let _voting = shared.voting.lock().await;
+    let request = VoteRequest {
+        vote: engine_vote(vote),
+        last_log_id: last.map(engine_log_id),
+        // Overrides the engine's lease, which never ends.
+        leadership_transfer_from: shared.engine.with_raft_state(|state| *state.vote_ref()).await.ok(),
+    };
+    match shared.engine.vote(request).await {
+        Ok(answer) => {
+            if answer.vote_granted {
+                shared.gate.note_vote();
+            }
+            Response::Vote {
+                vote: stored_vote(&answer.vote),
+                granted: answer.vote_granted,
+                last: answer.last_log_id.as_ref().map(stored_log_id),
+            }
+        }
+        Err(error) => Response::Failed(error.to_string()),
+    }
+}
+
+fn has_lost_nothing(shared: &Shared, candidate: u64, last: Option<LogId>) -> bool {
+    last >= shared.ledger.of(candidate).log && has_all_committed(shared, last)
+}
+
+/// Whether a log that ends at `last` reaches what any peer has called committed. Every rightful leader's log does, so
+/// this blocks no healthy election. It keeps a majority of reverted machines from overruling an intact node.
+fn has_all_committed(shared: &Shared, last: Option<LogId>) -> bool {
+    #[cfg(feature = "mutants")]
+    if quorate_mutants::is_planted(quorate_mutants::Mutant::RevertedMajorityElects) {
+        return true;
+    }
+    last >= shared.peers.highest_committed()
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
-//! Consensus settings, with defaults for nodes within a few milliseconds of each other.
+//! Consensus settings. The defaults suit any distance, because the times grow with the measured round trips.
 
-use std::time::Duration;
+use std::collections::BTreeMap;
 
 use crate::errors::StartError;
 use crate::{Rank, limits};
@@ -8,13 +8,12 @@ use crate::{Rank, limits};
 /// Consensus settings. All nodes of a cluster should use the same heartbeat and election times.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// The leader's heartbeat interval, and the time limit for one AppendEntries round trip, in milliseconds. Must
-    /// exceed round trip + fsync at p99.
+    /// The leader's heartbeat interval, in milliseconds.
     pub heartbeat_ms: u64,
-    /// How long a node that has voted waits for its candidate before it campaigns itself, in milliseconds.
+    /// The least time that a node waits for an answer, or for the candidate that it voted for, in milliseconds.
     pub election_min_ms: u64,
-    /// A leader's lease, in milliseconds. No node votes until it has not heard the leader for this long. It then
-    /// campaigns after a further delay of at most the difference between the two election times.
+    /// A leader's shortest lease, in milliseconds. A node that has not heard the leader for a lease campaigns, after a
+    /// further delay of at most the difference between the two election times.
     pub election_max_ms: u64,
     /// Tolerance between this node's wall clock and the cluster's time, in milliseconds. Beyond it, the node judges no
     /// time-based codes and does not lead.
@@ -28,8 +27,10 @@ pub struct Config {
     pub digest_every: u64,
     /// How much this node should lead.
     pub rank: Rank,
-    /// Most entries a leader has in flight at once.
+    /// Most batches in flight at once on a LAN. Longer round trips allow more.
     pub pipeline: usize,
+    /// Where to reach members, by name, instead of the addresses in the membership. For a cluster that has moved.
+    pub peer_addresses: BTreeMap<String, String>,
 }
 
 impl Default for Config {
@@ -44,16 +45,12 @@ impl Default for Config {
             digest_every: limits::DIGEST_EVERY,
             rank: Rank::Ordinary,
             pipeline: limits::PIPELINE,
+            peer_addresses: BTreeMap::new(),
         }
     }
 }
 
 impl Config {
-    /// How long a peer that does not answer still counts as reachable.
-    pub(crate) fn reach(&self) -> Duration {
-        Duration::from_millis(self.election_min_ms + self.election_max_ms)
-    }
-
     /// # Errors
     /// When the settings contradict each other or are out of range.
     pub(crate) fn check(&self) -> Result<(), StartError> {

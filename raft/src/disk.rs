@@ -168,7 +168,7 @@ pub async fn watch(disk: Arc<Disk>, space: Arc<dyn Space>, log: Arc<dyn Log>, wa
 /// snapshot gives an estimate of its size; without one, the log does.
 async fn shrink_log(engine: Engine, log_bytes: u64, spare_bytes: u64) {
     let previous = engine.get_snapshot().await.ok().flatten();
-    let previous = previous.and_then(|snapshot| snapshot.snapshot.0);
+    let previous = previous.map(|snapshot| snapshot.snapshot);
     if previous.map_or(log_bytes, |file| file.len_bytes()) <= spare_bytes {
         let _ = engine.trigger().snapshot().await;
     }

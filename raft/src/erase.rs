@@ -14,7 +14,7 @@ pub(crate) async fn erase_history(shared: &Shared) -> Option<()> {
         tokio::time::sleep(Duration::from_millis(limits::ERASE_STEP_MS)).await;
         // A new leader may have cut off the last entries.
         end = end.min(shared.log.last()?.index);
-        let metrics = shared.engine.metrics().borrow().clone();
+        let metrics = shared.metrics(Clone::clone);
         if metrics.snapshot.is_some_and(|snapshot| snapshot.index >= end) {
             shared.engine.trigger().purge_log(end).await.ok()?;
         } else if metrics.last_applied.is_some_and(|applied| applied.index >= end) {

@@ -1,22 +1,30 @@
 //! How a leader passes its role on.
 //!
-//! openraft has no leadership transfer. Instead: hold proposals, pause heartbeats until the followers' lease on this
-//! leader has expired, and have a caught-up voter campaign at that moment. Commands wait in their queues for about one
-//! lease; none is lost.
+//! The leader first finds a successor that answers, while logins continue. Only then does it hold proposals, wait until
+//! the successor has the whole log, and have it campaign. Commands wait in their queues meanwhile; none is lost. If that
+//! successor does not take over, the next one is tried.
 //!
-//! The election timers of the other voters would run out at the same moment, so they are told to wait a lease longer.
+//! Releases before 0.4 refuse to vote during their lease, and do not know openraft's own transfer. While one of them
+//! votes, the leader therefore pauses its heartbeats for a lease first. The election timers of the other voters would
+//! run out at the same moment, so they are told to wait a lease longer.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::StreamExt;
+use futures_util::stream::FuturesOrdered;
+use openraft::async_runtime::WatchReceiver;
 use tokio::task::JoinSet;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use crate::errors::ChangeError;
 use crate::membership::lag_of;
 use crate::shared::Shared;
 use crate::transport::wire::Request;
 use crate::{Rank, limits, rank};
+
+const NO_SUCCESSOR: &str = "no other voter is reachable and caught up, with its clock and disk in order";
 
 /// Hands leadership over to a caught-up voter; see [`crate::Raft::hand_over`].
 ///
@@ -31,82 +39,112 @@ pub async fn hand_over(shared: &Arc<Shared>, deadline: Instant) -> Result<Option
 /// # Errors
 /// As for [`hand_over`].
 pub async fn hand_over_above(shared: &Arc<Shared>, than: Rank, deadline: Instant) -> Result<Option<u64>, ChangeError> {
-    let Ok(_alone) = tokio::time::timeout_at(deadline, shared.handing_over.lock()).await else {
+    let Ok(_alone) = timeout_at(deadline, shared.handing_over.lock()).await else {
         return Err(ChangeError::Refused("another hand-over is in progress".into()));
     };
-    if !shared.leads() {
-        return Ok(shared.leader());
+    let mut failed = BTreeSet::new();
+    while shared.leads() {
+        let is_hopeless = !has_untried_voter(shared, &failed) || shared.metrics(|it| it.running_state.is_err());
+        if is_hopeless || Instant::now() >= deadline {
+            let why = if failed.is_empty() {
+                NO_SUCCESSOR
+            } else {
+                "no other voter took over in time"
+            };
+            return Err(ChangeError::Refused(why.into()));
+        }
+        match choose_successor(shared, than, &failed).await {
+            Some(successor) => {
+                let _held = Held::begin(shared);
+                // One lease to catch up, one that may have to be waited out, and one for the election.
+                let until = deadline.min(Instant::now() + 3 * shared.lease());
+                let _ = timeout_at(until, hand_over_to(shared, successor)).await;
+                failed.insert(successor);
+            }
+            // A voter that answers may be about to catch up, or to finish its start.
+            None => sleep(Duration::from_millis(limits::REROUTE_MS)).await,
+        }
     }
-    shared.proposer.hold(true);
-    let result = hand_over_held(shared, than, deadline).await;
-    shared.engine.runtime_config().heartbeat(true);
-    shared.proposer.hold(false);
-    result
+    let mut metrics = shared.engine.metrics();
+    let led = timeout_at(deadline, metrics.wait_until(|metrics| metrics.current_leader.is_some())).await;
+    Ok(led.ok().and_then(|led| led.ok()?.current_leader))
 }
 
-async fn hand_over_held(shared: &Arc<Shared>, than: Rank, deadline: Instant) -> Result<Option<u64>, ChangeError> {
-    let best_until = Instant::now() + Duration::from_millis(shared.config.election_min_ms);
-    let successor = loop {
-        if !shared.leads() {
-            return Ok(shared.leader());
-        }
-        if let Some(successor) = caught_up_voter(shared, than, Instant::now() < best_until) {
-            break successor;
-        }
-        if Instant::now() >= deadline {
-            return Err(ChangeError::Refused(
-                "no other voter is reachable and caught up, with its clock and disk in order".into(),
-            ));
-        }
-        sleep(Duration::from_millis(limits::REROUTE_MS)).await;
+/// Whether a voter that is no witness is reachable, and has not failed to take over yet.
+fn has_untried_voter(shared: &Shared, failed: &BTreeSet<u64>) -> bool {
+    let reachable = shared.peers.reachable();
+    let members = shared.membership();
+    let mut voters = members.voter_ids().filter(|voter| !failed.contains(voter));
+    let is_full = |voter| reachable.get(&voter).is_some_and(|it| it.rank != Rank::Witness);
+    voters.any(|voter| is_full(voter) && !shared.admission.is_witness(voter))
+}
+
+/// The best voter that answers right now. The last probe of a frozen one may still look recent.
+async fn choose_successor(shared: &Shared, than: Rank, failed: &BTreeSet<u64>) -> Option<u64> {
+    let ask = |voter| async move {
+        let patience = shared.peers.patience(voter);
+        let answer = shared.peers.call(voter, &Request::Probe, &mut [], patience).await;
+        answer.is_ok().then_some(voter)
     };
-    let _announcements = announce(shared, successor);
-    shared.engine.runtime_config().heartbeat(false);
-    // The notice of the last commit may still renew their lease.
-    sleep(Duration::from_millis(limits::NOTICE_MS + shared.config.election_max_ms)).await;
-    while shared.leads() {
-        if Instant::now() >= deadline {
-            return Err(ChangeError::Refused("no other voter took over in time".into()));
+    let voters = rank::better(shared, than).into_iter().map(|(_, voter)| voter);
+    let mut answers: FuturesOrdered<_> = voters.filter(|voter| !failed.contains(voter)).map(ask).collect();
+    loop {
+        if let Some(voter) = answers.next().await? {
+            return Some(voter);
         }
-        let patience = Duration::from_millis(shared.config.heartbeat_ms);
+    }
+}
+
+/// Holds proposals while it exists. Afterwards, proposals and heartbeats continue.
+struct Held<'a>(&'a Shared);
+
+impl<'a> Held<'a> {
+    fn begin(shared: &'a Shared) -> Self {
+        shared.proposer.hold(true);
+        Self(shared)
+    }
+}
+
+impl Drop for Held<'_> {
+    fn drop(&mut self) {
+        self.0.engine.runtime_config().heartbeat(true);
+        self.0.proposer.hold(false);
+    }
+}
+
+/// Returns when this node no longer leads.
+async fn hand_over_to(shared: &Shared, successor: u64) {
+    while shared.leads() && (shared.proposer.in_flight() > 0 || lag_of(shared, successor) != Some(0)) {
+        sleep(Duration::from_millis(limits::NOTICE_MS)).await;
+    }
+    let others = Vec::from_iter(shared.membership().voter_ids().filter(|voter| *voter != shared.id));
+    let is_released = |voter: &u64| shared.peers.of(*voter, |it| Some(it.reachable()?.details.is_none())) == Some(true);
+    if shared.leads() && others.iter().any(is_released) {
+        wait_out_leases(shared, others.into_iter().filter(|voter| *voter != successor)).await;
+    }
+    let patience = shared.peers.patience(successor);
+    let mut metrics = shared.engine.metrics();
+    while shared.leads() {
         let _ = shared
             .peers
             .call(successor, &Request::Campaign, &mut [], patience)
             .await;
-        let mut metrics = shared.engine.metrics();
-        let grace = Duration::from_millis(shared.config.election_min_ms);
-        let led = metrics.wait_for(|metrics| metrics.current_leader != Some(shared.id));
-        if let Ok(Err(_)) = timeout(grace, led).await {
-            // The engine has stopped and its last metrics will never change: there is nothing to wait for.
-            return Err(ChangeError::Refused("consensus has stopped".into()));
+        let deposed = metrics.wait_until(|metrics| metrics.current_leader != Some(shared.id));
+        if let Ok(Err(_)) = timeout(patience, deposed).await {
+            // The engine has stopped, and its last metrics will never change.
+            return;
         }
     }
-    let mut metrics = shared.engine.metrics();
-    let led = tokio::time::timeout_at(deadline, metrics.wait_for(|metrics| metrics.current_leader.is_some())).await;
-    Ok(led.ok().and_then(|led| led.ok()?.current_leader))
 }
 
-/// Tells the voters besides the successor. Nothing waits for their answers: some may be down.
-fn announce(shared: &Shared, successor: u64) -> JoinSet<()> {
-    let patience = Duration::from_millis(shared.config.election_max_ms);
-    let members = shared.membership();
-    let others = members.voter_ids().filter(|id| ![shared.id, successor].contains(id));
-    let calls = others.map(|voter| {
-        let peers = shared.peers.clone();
+async fn wait_out_leases(shared: &Shared, bystanders: impl Iterator<Item = u64>) {
+    let announce = |voter| {
+        let (peers, patience) = (shared.peers.clone(), shared.lease());
         async move { drop(peers.call(voter, &Request::HandingOver, &mut [], patience).await) }
-    });
-    calls.collect()
-}
-
-/// With `best_only`, a distant voter of the best rank is waited for rather than passed over.
-fn caught_up_voter(shared: &Shared, than: Rank, best_only: bool) -> Option<u64> {
-    if shared.proposer.in_flight() > 0 {
-        return None;
-    }
-    let voters = rank::better(shared, than);
-    let (best, _) = *voters.first()?;
-    let (rank, voter) = voters
-        .into_iter()
-        .find(|(_, voter)| lag_of(shared, *voter) == Some(0))?;
-    (rank == best || !best_only).then_some(voter)
+    };
+    // Nothing waits for their answers: some may be down.
+    let _announcements: JoinSet<()> = bystanders.map(announce).collect();
+    shared.engine.runtime_config().heartbeat(false);
+    // The notice of the last commit may still renew their lease.
+    sleep(Duration::from_millis(limits::NOTICE_MS + shared.config.election_max_ms)).await;
 }

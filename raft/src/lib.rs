@@ -1,7 +1,7 @@
 #![forbid(unsafe_code)]
 //! Consensus for Quorate: a replicated log of opaque commands, its transport, and cluster membership.
 //!
-//! The engine is openraft 0.9, which is not visible outside this crate. The modules around it provide what openraft
+//! The engine is openraft 0.10, which is not visible outside this crate. The modules around it provide what openraft
 //! leaves to its user, and what it lacks:
 //!
 //! | module | what it is |
@@ -9,16 +9,19 @@
 //! | [`Raft`] | the handle: start, propose, read, change the membership, stop |
 //! | `proposer` | batches many commands into one entry, from any node; *unknown* unless certain |
 //! | `store` | openraft's log and state machine on `quorate-storage` and a [`Machine`] |
-//! | `transport` | QUIC with mutual TLS; one stream per RPC; snapshots on their own connection |
+//! | `transport` | QUIC with mutual TLS; one stream per RPC; snapshots on their own connection; relays; clones |
 //! | [`ports`] | network, log and threads, which a simulation replaces |
-//! | `campaign` | the election timer, and the pre-vote that openraft lacks |
+//! | `campaign` | the election timer, pre-votes and votes |
+//! | `timers` | deadlines and leases, which follow the measured round trips |
 //! | `rank` | who should lead: preferred sites first, a witness last |
 //! | `digest` | nodes compare digests of their states; the one that differs stops |
 //! | `disk` | free space and write latency, and stepping aside when either is bad |
 //! | `fence` | whether this node's clock can be trusted, and the cluster's time |
 //! | `standing`, `ledger` | who may vote (not a node that lost acknowledged data), and when a leader must keep silent |
-//! | `membership` | learner, voter, removal, linearizable reads |
-//! | `hand_over` | the leadership transfer that openraft lacks |
+//! | `membership` | learner, voter, removal |
+//! | `barrier` | reads that a quorum has confirmed |
+//! | `history` | a leader that contradicts what this node has applied is not followed |
+//! | `hand_over` | how a leader passes its role on |
 //! | [`join`](mod@join), [`pki`] | how a machine with a token becomes a node |
 //! | [`recovery`] | what a stopped node has, and who still answers, when the majority may be lost |
 //! | [`trust`] | which certificates are accepted, and until when |
@@ -31,6 +34,7 @@
 //! monotonic clock; the wall clock is only written into entries, and compared.
 
 mod absence;
+mod barrier;
 mod batch;
 mod campaign;
 pub mod config;
@@ -40,6 +44,7 @@ pub mod erase;
 mod errors;
 mod fence;
 mod hand_over;
+mod history;
 pub mod join;
 mod ledger;
 pub mod limits;
@@ -61,6 +66,7 @@ mod standing;
 mod start;
 mod status;
 mod store;
+mod timers;
 mod transport;
 pub mod trust;
 mod types;
@@ -76,6 +82,6 @@ pub use quorate_storage::LogId;
 pub use raft::{Committed, Deps, PromotionProgress, Raft};
 pub use rank::{Rank, ReluctanceGuard};
 pub use start::Environment;
-pub use status::{Counters, RaftStatus, Role, Standing};
+pub use status::{Counters, LinkState, LinkStatus, RaftStatus, Role, Standing};
 pub use store::found_on;
 pub use trust::Trust;

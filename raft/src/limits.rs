@@ -1,8 +1,6 @@
 //! Every limit of this crate, each with its reason.
 
-/// Default heartbeat interval in milliseconds. It is also openraft's AppendEntries timeout, so it must exceed round
-/// trip + fsync at p99. 60 ms leaves headroom on a busy disk and still lets a dead leader be noticed well within a
-/// second.
+/// Default heartbeat interval in milliseconds: five fit into the shortest lease.
 pub const HEARTBEAT_MS: u64 = 60;
 /// Default minimum election time in milliseconds: more than two heartbeats, so that one lost heartbeat causes no
 /// election.
@@ -17,6 +15,8 @@ pub const SNAPSHOT_LOG_BYTES: u64 = 256 << 20;
 pub const CLOCK_TOLERANCE_MS: u64 = 5_000;
 /// Time limit for one attempt to hand leadership over because of a wrong clock or disk, in milliseconds.
 pub const STEP_ASIDE_MS: u64 = 3_000;
+/// Pause after such an attempt has failed, in milliseconds: each attempt is logged.
+pub const STEP_ASIDE_PAUSE_MS: u64 = 1_000;
 /// Pause between the steps that erase the log, in milliseconds: healthy followers get the last entries meanwhile.
 pub const ERASE_STEP_MS: u64 = 250;
 /// Entries kept behind a snapshot, so that a peer that was briefly away needs no snapshot.
@@ -24,17 +24,22 @@ pub const KEEP_ENTRIES: u64 = 2_000;
 /// An orderly stop writes a snapshot if there are more new entries than [`KEEP_ENTRIES`] divided by this; fewer are
 /// replayed faster than a snapshot is written.
 pub const STOP_SNAPSHOT_SHARE: u64 = 8;
-/// Entries in flight at the leader: the next is written to disk while the previous one is replicated.
+/// openraft's own lease, in milliseconds: a year. It is fixed at the start, and a leader refuses writes when it ends,
+/// so it must never end. The lease that counts follows the round trip.
+pub const ENGINE_LEASE_MS: u64 = 365 * 86_400_000;
+/// Batches in flight on a LAN: the next is written to disk while the previous one is replicated.
 pub const PIPELINE: usize = 2;
-/// Most bytes of commands in one entry. An entry must be copied, checksummed and sent within one heartbeat; a larger
-/// one would make a heartbeat late.
+/// Most batches that a node sends per round trip between distant sites. A login waits for half of that interval on
+/// average, which is little beside the round trip.
+pub const BATCHES_PER_ROUND_TRIP: u32 = 20;
+/// Most bytes of commands in one entry. Copying and checksumming a larger one would make a heartbeat late.
 pub const MAX_BATCH_BYTES: usize = 256 << 10;
 /// Once a batch of a follower or a single node has this many commands, the next one gathers for all of [`GATHER_MS`].
 /// With fewer, waiting would leave the processors idle.
 pub const GATHER_FROM_COMMANDS: usize = 32;
 
-/// How long commands are gathered at most while a batch is in flight, in milliseconds: longer than a commit takes
-/// within a site, and short beside one between sites.
+/// How long commands are gathered at most while a batch is in flight within a site, in milliseconds: longer than a
+/// commit takes there.
 pub const GATHER_MS: u64 = 3;
 /// Most commands in one entry, so that applying it does not hold up readers for long.
 pub const MAX_BATCH_COMMANDS: usize = 4_096;
@@ -57,9 +62,17 @@ pub const MAX_QUEUED_COMMANDS: usize = 16_384;
 /// Bytes that may wait for the proposer at one node, so that a few imports cannot fill the memory.
 pub const MAX_QUEUED_BYTES: usize = 64 << 20;
 
-/// Most bytes of entries in one AppendEntries. Even if the largest entry is added just before the limit is reached, it
-/// passes a 100 Mbit/s line within a heartbeat.
+/// Most bytes of entries that are read for one AppendEntries: less than half a second of a 10 Mbit/s line.
 pub const MAX_APPEND_BYTES: usize = 512 << 10;
+/// No further AppendEntries goes to a peer while this many bytes are unanswered: 20,000 logins a second at 300 ms.
+pub const APPEND_WINDOW_BYTES: usize = 1 << 20;
+/// A request that waits to be sent takes up later ones until it has this many entries, so that its head stays below
+/// [`MAX_HEAD_BYTES`].
+pub const MERGED_ENTRIES: usize = 512;
+/// The longest deadline of an AppendEntries on a slow line or disk, in milliseconds: the largest one at 300 kbit/s.
+pub const MAX_APPEND_PATIENCE_MS: u64 = 30_000;
+/// How long a follower keeps a request that has overtaken the previous one, in milliseconds: many retransmissions.
+pub const OVERTAKEN_PATIENCE_MS: u64 = 5_000;
 /// Most bytes of one frame that is read as a whole: the largest AppendEntries, with headroom.
 pub const MAX_FRAME_BYTES: usize = 4 << 20;
 /// Most bytes of a head that is read separately from its tail.
@@ -71,6 +84,8 @@ pub const SNAPSHOT_RETRY_MS: u64 = 10_000;
 /// How long a peer may take to verify and install a snapshot that it has received, in milliseconds: a million users
 /// take seconds. Nothing else goes to that peer meanwhile, so a lost answer must not be waited for forever.
 pub const SNAPSHOT_ANSWER_MS: u64 = 60_000;
+/// How long a leader waits for a relay to deliver a snapshot, in milliseconds: a million users over 10 Mbit/s.
+pub const RELAYED_SNAPSHOT_MS: u64 = 15 * 60_000;
 /// How often the growth of the log is checked, in milliseconds.
 pub const SNAPSHOT_CHECK_MS: u64 = 1_000;
 
@@ -85,6 +100,13 @@ pub const INITIAL_RTT_MS: u64 = 10;
 /// Bytes sent before the first acknowledgement: a typical entry in one flight, and well below the kernel's default
 /// receive buffer of 208 KiB.
 pub const INITIAL_WINDOW_BYTES: u64 = 64 << 10;
+/// The least that a connection may send per round trip, in bytes. QUIC takes every loss for congestion. With many small
+/// packets and 2 % loss, its window would shrink to two packets, and logins would queue on an idle line.
+pub const MIN_WINDOW_BYTES: u64 = 32 << 10;
+/// A packet counts as lost once this many later ones have arrived. QUIC's default of three mistakes jitter for loss.
+pub const REORDERED_PACKETS: u32 = 16;
+/// The same after this many round trips, instead of QUIC's 9/8.
+pub const REORDERED_ROUND_TRIPS: f32 = 1.5;
 /// Packets that QUIC may leave unacknowledged until its timer fires. With its default of one, every other request and
 /// answer wakes the sender once more. Gaps are reported at once all the same.
 pub const UNACKNOWLEDGED_PACKETS: u32 = 8;
@@ -127,8 +149,25 @@ pub const QUORUM_FRESH_MS: u64 = 2_000;
 
 /// Interval of probes to each peer, in milliseconds.
 pub const PROBE_MS: u64 = 100;
-/// How long one probe may take, in milliseconds.
-pub const PROBE_TIMEOUT_MS: u64 = 500;
+/// How long one probe may take, in milliseconds. Probes measure the round trip, so this does not depend on it. QUIC
+/// gives a connection up after the same time.
+pub const PROBE_TIMEOUT_MS: u64 = IDLE_TIMEOUT_MS;
+/// Probes whose median sets the timers: they follow a change at once, but ignore a single retransmission.
+pub const RECENT_PROBES: usize = 3;
+/// Probes whose median operators see: three seconds.
+pub const SHOWN_PROBES: usize = 31;
+/// Probes over which the loss of packets is averaged: half a minute, in which an idle link carries a thousand packets.
+pub const LOSS_PROBES: u32 = 300;
+/// How long a call without a route waits before it looks for a relay again, in milliseconds.
+pub const ROUTE_CHECK_MS: u64 = 50;
+/// How old a quorum's confirmation may be for a read that grants nothing, in milliseconds. It exceeds the age of the
+/// confirmations that probes bring at 300 ms, and limits how long a node that was cut off still reveals anything.
+pub const RECENTLY_CONFIRMED_MS: u64 = 1_000;
+/// How long two processes must answer as one node before one is called a clone, in milliseconds, besides the round
+/// trips: longer than the last packets of a process that was restarted are in transit.
+pub const CLONE_PROOF_MS: u64 = 1_000;
+/// How long a clone is reported, in milliseconds. It stops at once, so the alarm has to outlast it.
+pub const CLONE_ALARM_MS: u64 = 3_600_000;
 
 /// How long a member must be silent to be called down, in milliseconds: longer than it takes to notice a broken
 /// connection and make a new one.
@@ -151,7 +190,7 @@ pub const FORMER_NODE_ALARM_MS: u64 = 3_600_000;
 pub const MAX_FORMER_NODES: usize = 64;
 
 /// How long a deposed leader waits for its successor to commit its entries before it reports their outcome as unknown,
-/// in milliseconds: the successor's first heartbeats settle most of them.
+/// in milliseconds, besides the round trips: the successor's first heartbeats settle most of them.
 pub const DEPOSED_GRACE_MS: u64 = 300;
 /// Pause before resending a batch that was certainly not proposed, in milliseconds.
 pub const REROUTE_MS: u64 = 20;
@@ -163,9 +202,7 @@ pub const STANDING_CHECK_MS: u64 = 30;
 /// How long a restarted node waits for all answers before a quorum's are enough, in milliseconds: long enough for every
 /// live peer, short compared with a restart.
 pub const ASK_GRACE_MS: u64 = 1_000;
-/// How long one peer may take to answer what we had acknowledged, in milliseconds.
-pub const ASK_PATIENCE_MS: u64 = 250;
-/// Pause between two rounds of these questions, in milliseconds.
+/// Pause between two rounds of its questions, in milliseconds.
 pub const ASK_PAUSE_MS: u64 = 50;
 
 /// Longest time that a forwarded batch may ask us to wait, in milliseconds: no login lasts longer than ten seconds.
@@ -174,20 +211,18 @@ pub const MAX_PATIENCE_MS: u64 = 30_000;
 pub const CHANGE_RETRY_MS: u64 = 50;
 /// Time limit for one attempt at a membership change, in milliseconds: ample for two commits.
 pub const CHANGE_PATIENCE_MS: u64 = 5_000;
-/// Time limit for one request for a read index, in milliseconds, before it is repeated: a dead leader must not use up
-/// the whole deadline.
-pub const BARRIER_PATIENCE_MS: u64 = 500;
 /// Entries that a learner may lack when it becomes a voter: a fraction of a second of load.
 pub const PROMOTE_LAG_ENTRIES: u64 = 100;
 /// How long a leader that is being removed tries to hand over first, in milliseconds.
 pub const HAND_OVER_MS: u64 = 3_000;
-/// Entries that a voter may lack to be chosen as the next leader: logins wait while it gets them.
-pub const SUCCESSOR_LAG_ENTRIES: u64 = 50;
+/// Entries that a voter may lack to be chosen as the next leader: more than are in flight between distant sites, and few
+/// enough that logins can wait while it gets them.
+pub const SUCCESSOR_LAG_ENTRIES: u64 = 100;
 /// How long a node at a preferred site must have been fit before it is handed leadership, in milliseconds: a node or a
 /// line that comes and goes must not hold up logins each time.
 pub const PREFERRED_STEADY_MS: u64 = 10_000;
-/// Time limit for handing over to a better node, in leases: one to catch up, one to expire, two for elections.
-pub const GIVE_WAY_LEASES: u64 = 4;
+/// Time limit for handing over to a better node, in leases: one to choose it, and three for the hand-over.
+pub const GIVE_WAY_LEASES: u32 = 4;
 /// Pause after that has failed, in milliseconds, in which the logins that waited are answered. It doubles each time.
 pub const GIVE_WAY_PAUSE_MS: u64 = 2_000;
 /// The longest such pause, in milliseconds: attempts then take less than a hundredth of the time.

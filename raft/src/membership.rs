@@ -1,4 +1,4 @@
-//! Membership changes and reads through the quorum: what only the leader can do, requested from any node.
+//! Membership changes: what only the leader can do, requested from any node.
 //!
 //! Every change is idempotent, so a lost answer is resolved by asking again. openraft makes a change in two steps
 //! (joint, then uniform). If the leader dies in between, the cluster stays in the joint configuration until the next
@@ -8,15 +8,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use openraft::error::{ClientWriteError, RaftError};
-use openraft::{ChangeMembers, StoredMembership};
+use openraft::ChangeMembers;
+use openraft::errors::{ClientWriteError, RaftError};
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::errors::{BarrierError, ChangeError};
+use crate::errors::ChangeError;
 use crate::hand_over::hand_over;
 use crate::ports::CallError;
 use crate::shared::Shared;
 use crate::transport::wire::{Change, ChangeDeclined, Request, Response};
+use crate::types::EngineMembership;
 use crate::{NodeInfo, limits};
 
 type Changes = ChangeMembers<u64, NodeInfo>;
@@ -133,8 +134,7 @@ async fn add_learner(shared: &Shared, id: u64, info: NodeInfo) -> Result<(), Cha
     let nodes = BTreeMap::from([(id, info.clone())]);
     match membership.membership().get_node(&id) {
         Some(known) if *known == info => Ok(()),
-        // Only the node's address changes, not who votes. Its certificate still proves its identity, so a wrong address
-        // cannot split the cluster.
+        // Only the node's address changes, not who votes. The request of a clone does not get here.
         Some(_) => submit(shared, Changes::SetNodes(nodes)).await,
         None => submit(shared, Changes::AddNodes(nodes)).await,
     }
@@ -167,7 +167,7 @@ async fn promote(shared: &Shared, id: u64) -> Result<(), ChangeDeclined> {
 
 /// Entries a peer has not acknowledged; all of them if it has acknowledged nothing.
 pub fn lag_of(shared: &Shared, id: u64) -> Option<u64> {
-    let metrics = shared.engine.metrics().borrow().clone();
+    let metrics = shared.metrics(Clone::clone);
     let last = metrics.last_log_index.unwrap_or(0);
     let matched = metrics
         .replication
@@ -210,58 +210,7 @@ async fn submit(shared: &Shared, changes: Changes) -> Result<(), ChangeDeclined>
     }
 }
 
-/// On the leader: asks a quorum whether this node still leads. Returns the index that a read must wait for.
-pub async fn confirm_leadership(shared: &Shared) -> Option<u64> {
-    // The heartbeats that this sends would renew the lease that a hand-over is waiting out.
-    if shared.proposer.is_held() {
-        return None;
-    }
-    #[cfg(feature = "mutants")]
-    if quorate_mutants::is_planted(quorate_mutants::Mutant::StaleLeaderServes) {
-        return Some(*shared.machine.watch_applied().borrow());
-    }
-    let (read_at, _) = shared.engine.get_read_log_id().await.ok()?;
-    Some(read_at.map_or(0, |at| at.index))
-}
-
-/// A linearizable read from any node; see [`crate::Raft::barrier`].
-///
-/// # Errors
-/// See [`BarrierError`].
-pub async fn barrier(shared: &Arc<Shared>, deadline: Instant) -> Result<u64, BarrierError> {
-    let index = loop {
-        if let Some(index) = barrier_index(shared, deadline).await {
-            break index;
-        }
-        if Instant::now() >= deadline {
-            return Err(BarrierError::NoQuorum);
-        }
-        sleep(Duration::from_millis(limits::REROUTE_MS)).await;
-    };
-    let mut applied = shared.machine.watch_applied();
-    match tokio::time::timeout_at(deadline, applied.wait_for(|applied| *applied >= index)).await {
-        Ok(Ok(_)) => Ok(index),
-        _ => Err(BarrierError::Behind {
-            applied: *shared.machine.watch_applied().borrow(),
-            wanted: index,
-        }),
-    }
-}
-
-async fn barrier_index(shared: &Arc<Shared>, deadline: Instant) -> Option<u64> {
-    let leader = shared.leader()?;
-    let patience = deadline.saturating_duration_since(Instant::now());
-    if leader == shared.id {
-        return timeout(patience, confirm_leadership(shared)).await.ok()?;
-    }
-    let patience = patience.min(Duration::from_millis(limits::BARRIER_PATIENCE_MS));
-    match shared.peers.call(leader, &Request::Barrier, &mut [], patience).await {
-        Ok((Response::Barrier(index), _)) => index,
-        _ => None,
-    }
-}
-
 /// Whether a change is half complete.
-pub fn is_joint(membership: &StoredMembership<u64, NodeInfo>) -> bool {
+pub fn is_joint(membership: &EngineMembership) -> bool {
     membership.membership().get_joint_config().len() > 1
 }

@@ -51,6 +51,26 @@ pub trait Network: Send + Sync + 'static {
     async fn close(&self);
 }
 
+/// Who has sent a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Caller {
+    /// The node that its certificate names.
+    pub node: u64,
+    /// Identifies the connection. It depends on the random numbers of both ends, so a copy of one end cannot repeat it.
+    pub connection: u64,
+}
+
+/// The datagrams of one connection.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Datagrams {
+    /// The largest UDP payload that is known to get through, in bytes.
+    pub largest_bytes: u16,
+    /// Packets sent since the connection was opened.
+    pub sent: u64,
+    /// Those of them that were lost.
+    pub lost: u64,
+}
+
 /// One connection to one node.
 #[async_trait::async_trait]
 pub trait Link: Send + Sync + 'static {
@@ -69,8 +89,11 @@ pub trait Link: Send + Sync + 'static {
     /// Completes when the connection ends, with the reason.
     async fn closed(&self) -> String;
 
-    /// The largest UDP payload that is known to get through, in bytes; none on a network without datagrams.
-    fn datagram_bytes(&self) -> Option<u16> {
+    /// The number by which both ends know this connection; see [`Caller::connection`].
+    fn id(&self) -> u64;
+
+    /// What the connection has counted; none on a network without datagrams.
+    fn datagrams(&self) -> Option<Datagrams> {
         None
     }
 

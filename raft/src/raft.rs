@@ -8,30 +8,31 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use openraft::ServerState;
-use openraft::error::{InitializeError, RaftError};
+use openraft::async_runtime::WatchReceiver;
+use openraft::errors::{InitializeError, RaftError};
 use parking_lot::Mutex;
 use quorate_storage::SnapshotStore;
 use tokio::runtime::{Handle, Runtime};
-use tokio::time::{Instant, timeout_at};
+use tokio::time::Instant;
 
-use crate::absence;
 use crate::disk::DiskStatus;
 use crate::errors::{BarrierError, ChangeError, ProposeError, StartError};
 use crate::fence::ClockStatus;
 use crate::hand_over::hand_over;
 use crate::membership;
 use crate::node::Identity;
-use crate::ports::{Log, Space};
+use crate::ports::{Caller, Log, Space};
 use crate::previous_cluster::PreviousCluster;
 use crate::rank::{Rank, ReluctanceGuard};
 use crate::service::on_this_runtime;
 use crate::shared::Shared;
 use crate::start::{self, Environment};
-use crate::status::{RaftStatus, Role};
+use crate::status::{RaftStatus, Role, Standing};
+use crate::transport::path::Heard;
 use crate::transport::serve;
 use crate::transport::wire::{Change, Request, Response};
 use crate::types::stored_log_id;
-use crate::{Admission, Config, Machine, NodeInfo, PeerService, WallClock, limits};
+use crate::{Admission, Config, Machine, NodeInfo, PeerService, WallClock, absence, barrier, limits};
 
 /// What consensus is built on.
 pub struct Deps {
@@ -181,9 +182,9 @@ impl Raft {
         Ok(Raft { owner: Arc::new(owner) })
     }
 
-    /// Answers a frame that `peer` sent; see [`Raft::start_on`]. None if the frame is invalid.
-    pub async fn answer(&self, peer: u64, frame: &Bytes) -> Option<Vec<Bytes>> {
-        serve::answer_frame(&self.owner.shared, peer, frame).await.ok()
+    /// Answers a frame of another node; see [`Raft::start_on`]. None if the frame is invalid.
+    pub async fn answer(&self, caller: Caller, frame: &Bytes) -> Option<Vec<Bytes>> {
+        serve::answer_frame(&self.owner.shared, caller, frame).await.ok()
     }
 
     /// Makes this node the only voter of a new cluster, and waits until it leads. Does nothing if this was done before.
@@ -196,7 +197,7 @@ impl Raft {
             match shared.engine.initialize(nodes).await {
                 Ok(()) => {
                     let mut metrics = shared.engine.metrics();
-                    let led = metrics.wait_for(|metrics| metrics.current_leader.is_some()).await;
+                    let led = metrics.wait_until(|metrics| metrics.local_committed.is_some()).await;
                     led.map(|_| ())
                         .map_err(|_| ChangeError::Refused("consensus has stopped".into()))
                 }
@@ -217,16 +218,13 @@ impl Raft {
             return Err(ProposeError::DiskFull);
         }
         let (index, outcome) = self.owner.shared.proposer.propose(command, deadline).await?;
+        self.owner.shared.last_proposed.fetch_max(index, Ordering::Release);
         Ok(Committed { index, outcome })
     }
 
     /// Waits until this node has applied `index`; false if the deadline passes first.
     pub async fn wait_applied(&self, index: u64, deadline: Instant) -> bool {
-        let mut applied = self.owner.shared.machine.watch_applied();
-        matches!(
-            timeout_at(deadline, applied.wait_for(|applied| *applied >= index)).await,
-            Ok(Ok(_))
-        )
+        barrier::applied(&self.owner.shared, index, deadline).await.is_ok()
     }
 
     /// A linearizable read: has a quorum confirm an index that covers everything committed before this call, waits
@@ -235,9 +233,22 @@ impl Raft {
     /// # Errors
     /// See [`BarrierError`].
     pub async fn barrier(&self, deadline: Instant) -> Result<u64, BarrierError> {
-        self.on_own_threads(move |shared| async move { membership::barrier(&shared, deadline).await })
+        self.on_own_threads(move |shared| async move { barrier::barrier(&shared, deadline).await })
             .await
             .unwrap_or(Err(BarrierError::NoQuorum))
+    }
+
+    /// An index that covers everything that was committed a second ago, and everything that was proposed at this node.
+    /// None unless a quorum has confirmed the leader within that second. Takes no round trip.
+    #[must_use]
+    pub fn recent_index(&self) -> Option<u64> {
+        barrier::recent_index(&self.owner.shared)
+    }
+
+    /// The round trip to the farthest member that is reachable.
+    #[must_use]
+    pub fn round_trip(&self) -> Duration {
+        self.owner.shared.peers.farthest()
     }
 
     /// Makes a node a learner, or updates its description. Works on any node.
@@ -387,7 +398,7 @@ impl Raft {
     #[must_use]
     pub fn peers_in_time(&self) -> Vec<u64> {
         let shared = &self.owner.shared;
-        let seen = shared.peers.seen_within(shared.config.reach());
+        let seen = shared.peers.answering();
         let voters: BTreeSet<u64> = shared.membership().voter_ids().collect();
         let fit = seen
             .iter()
@@ -422,16 +433,16 @@ impl Raft {
     #[must_use]
     pub fn status(&self) -> RaftStatus {
         let shared = &self.owner.shared;
-        let metrics = shared.engine.metrics().borrow().clone();
+        let metrics = shared.metrics(Clone::clone);
         let membership = metrics.membership_config.membership();
-        let farewell = shared.peers.farewell();
+        let (farewell, reachable) = (shared.peers.farewell(), shared.peers.reachable());
         let last = metrics.last_log_index.unwrap_or(0);
         let replication = metrics.replication.unwrap_or_default();
         let lag = replication.into_iter().filter(|(id, _)| *id != shared.id);
-        let is_acknowledged = |age_ms| age_ms <= limits::QUORUM_FRESH_MS;
+        let is_acknowledged = |age| age <= Duration::from_millis(limits::QUORUM_FRESH_MS);
         let is_led = match metrics.state {
             ServerState::Leader => {
-                !shared.gate.is_out_of_touch() && metrics.millis_since_quorum_ack.is_none_or(is_acknowledged)
+                !shared.gate.is_out_of_touch() && shared.acknowledged_ago().is_none_or(is_acknowledged)
             }
             ServerState::Follower | ServerState::Learner => shared.leader().is_some(),
             ServerState::Candidate | ServerState::Shutdown => false,
@@ -443,22 +454,33 @@ impl Raft {
             since_campaign: shared.log_gauges.campaigned.lock().map(|at| at.elapsed()),
             leader: shared.leader(),
             last_log: shared.log.last(),
-            committed: *shared.log_gauges.committed.lock(),
+            committed: shared.committed(),
             applied: metrics.last_applied.as_ref().map(stored_log_id),
             snapshot: metrics.snapshot.as_ref().map(stored_log_id),
             purged: metrics.purged.as_ref().map(stored_log_id),
             voters: membership.voter_ids().collect(),
-            learners: membership.learner_ids().collect(),
+            learners: membership.non_write_voter_ids().collect(),
             nodes: membership.nodes().map(|(id, info)| (*id, info.clone())).collect(),
             lag: lag
                 .map(|(id, at)| (id, last.saturating_sub(at.map_or(0, |at| at.index))))
                 .collect(),
             has_quorum: is_led || self.disk().majority_short,
             peers_rtt_us: round_trips(shared),
+            links: shared
+                .peers
+                .links()
+                .into_iter()
+                .chain(reachable.values().flat_map(|it| it.links().iter().copied()))
+                .collect(),
+            cloned: shared.callers.recently_cloned(),
+            in_conflict: in_conflict(shared),
             down_since_ms: absence::down_since_ms(shared),
-            datagram_bytes: shared.peers.datagram_bytes(),
+            datagram_bytes: shared.peers.each(Heard::datagram_bytes),
             removed: farewell.is_some(),
-            introductions: introductions(shared),
+            introductions: reachable
+                .into_iter()
+                .map(|(id, seen)| (id, seen.introduction))
+                .collect(),
             standing: shared.gate.standing(),
             clock: shared.fence.standing(),
             disk: shared.disk.standing(),
@@ -473,7 +495,11 @@ impl Raft {
             fatal: match shared.digests.diverged() {
                 Some(why) => Some(why.to_owned()),
                 None if farewell.is_some() => farewell.map(str::to_owned),
-                None => (shared.unflushed.failure()).or(metrics.running_state.err().map(|fatal| fatal.to_string())),
+                None => shared
+                    .restart_reason
+                    .get()
+                    .cloned()
+                    .or(metrics.running_state.err().map(|fatal| fatal.to_string())),
             },
         }
     }
@@ -527,13 +553,16 @@ fn role_of(state: ServerState) -> Role {
     }
 }
 
-fn introductions(shared: &Shared) -> BTreeMap<u64, Bytes> {
-    let seen = shared.peers.seen_within(shared.config.reach()).into_iter();
-    seen.map(|(id, seen)| (id, seen.introduction)).collect()
+fn in_conflict(shared: &Shared) -> Vec<u64> {
+    let others = shared
+        .peers
+        .each(|heard| heard.reachable()?.details.as_ref()?.in_conflict.then_some(()));
+    let own = (shared.gate.standing() == Standing::InConflict).then_some(shared.id);
+    others.into_keys().chain(own).collect()
 }
 
 fn round_trips(shared: &Shared) -> BTreeMap<u64, u64> {
-    let seen = shared.peers.seen_within(shared.config.reach()).into_iter();
+    let seen = shared.peers.answering().into_iter();
     seen.map(|(id, seen)| (id, u64::try_from(seen.round_trip.as_micros()).unwrap_or(u64::MAX)))
         .collect()
 }

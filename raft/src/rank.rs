@@ -3,7 +3,7 @@
 //! A node's rank is its own word, so all nodes see the same order, whatever their configurations say, and leadership
 //! cannot go round in a circle. Ranks never enter a vote: any voter may win an election, and they cannot affect safety.
 //!
-//! Caveat: a hand-over holds logins for about one lease.
+//! Caveat: a hand-over holds logins for about three round trips.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -63,15 +63,14 @@ fn own(shared: &Shared) -> Rank {
 pub fn told(shared: &Shared) -> Rank {
     match shared.gate.standing() {
         Standing::Full => own(shared),
-        Standing::Asking | Standing::Behind { .. } | Standing::Alone => Rank::Unfit,
+        Standing::Asking | Standing::Behind { .. } | Standing::Alone | Standing::InConflict => Rank::Unfit,
     }
 }
 
 /// Whether a voter with a better rank has answered within the last lease, and is well.
 pub fn hears_a_better(shared: &Shared) -> bool {
-    let seen = shared
-        .peers
-        .seen_within(Duration::from_millis(shared.config.election_max_ms));
+    let (mut seen, lease) = (shared.peers.seen(), shared.lease());
+    seen.retain(|_, seen| seen.asked.elapsed() < lease + seen.round_trip / 2);
     let members = shared.membership();
     let mut voters = members.voter_ids().filter_map(|voter| seen.get(&voter));
     voters.any(|seen| seen.rank < own(shared) && shared.is_well(seen))
@@ -79,7 +78,7 @@ pub fn hears_a_better(shared: &Shared) -> bool {
 
 /// On the leader: the voters better than `than` that are well and keep up, the best first.
 pub fn better(shared: &Shared, than: Rank) -> Vec<(Rank, u64)> {
-    let seen = shared.peers.seen_within(shared.config.reach());
+    let seen = shared.peers.answering();
     let keeps_up = |voter| membership::lag_of(shared, voter).is_some_and(|lag| lag <= limits::SUCCESSOR_LAG_ENTRIES);
     let members = shared.membership();
     let ranked = members.voter_ids().filter_map(|voter| {
@@ -97,8 +96,7 @@ pub async fn give_way(shared: Arc<Shared>) {
     loop {
         let rank = outranked(&shared).await;
         tracing::info!(?rank, "handing leadership over to a node that is better placed");
-        let lease_ms = shared.config.election_max_ms;
-        let deadline = Instant::now() + Duration::from_millis(limits::GIVE_WAY_LEASES * lease_ms);
+        let deadline = Instant::now() + limits::GIVE_WAY_LEASES * shared.lease();
         match hand_over_above(&shared, rank, deadline).await {
             Ok(_) => pause_ms = limits::GIVE_WAY_PAUSE_MS,
             Err(error) => {

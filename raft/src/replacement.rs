@@ -167,7 +167,7 @@ fn objection(shared: &Shared, damaged: u64) -> Option<ChangeDeclined> {
             "another change of the membership is in progress".into(),
         ));
     }
-    let seen = shared.peers.seen_within(shared.config.reach());
+    let seen = shared.peers.reachable();
     if seen.contains_key(&damaged) {
         return Some(ChangeDeclined::Busy(format!(
             "node {damaged} still answers the cluster's probes; \

@@ -1,13 +1,14 @@
 //! The parts of a running node, shared by its tasks.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
-use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::{AtomicU64, AtomicUsize};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
-use openraft::StoredMembership;
-use quorate_storage::SnapshotStore;
+use openraft::Instant as _;
+use openraft::async_runtime::WatchReceiver;
+use quorate_storage::{LogId, SnapshotStore};
 use tokio::sync::{Mutex, Semaphore};
 
 use crate::digest::Digests;
@@ -17,11 +18,14 @@ use crate::ledger::Ledger;
 use crate::node::Identity;
 use crate::ports::{Log, Network, Waiting};
 use crate::proposer::Proposer;
-use crate::standing::Gate;
+use crate::standing::{Gate, is_quorum};
 use crate::status::Tally;
-use crate::store::{Driver, LogGauges, Unflushed};
-use crate::transport::peers::{Peers, ProbeResult};
-use crate::types::Engine;
+use crate::store::{Driver, LogGauges};
+use crate::timers::Timers;
+use crate::transport::callers::Callers;
+use crate::transport::peers::Peers;
+use crate::transport::probe::ProbeResult;
+use crate::types::{Engine, EngineMembership, EngineMetrics};
 use crate::{Admission, Config, NodeInfo, PeerService};
 
 pub struct Shared {
@@ -33,6 +37,7 @@ pub struct Shared {
     pub network: Arc<dyn Network>,
     pub waiting: Waiting,
     pub peers: Arc<Peers>,
+    pub callers: Callers,
     pub ledger: Arc<Ledger>,
     pub gate: Arc<Gate>,
     pub fence: Arc<Fence>,
@@ -51,7 +56,10 @@ pub struct Shared {
     pub machine: Driver,
     pub log: Arc<dyn Log>,
     pub log_gauges: Arc<LogGauges>,
-    pub unflushed: Arc<Unflushed>,
+    /// The index of the last entry whose outcome a caller on this node has received.
+    pub last_proposed: AtomicU64,
+    /// Why this node has stopped its engine, so that the process starts again.
+    pub restart_reason: OnceLock<String>,
     pub snapshots: Arc<SnapshotStore>,
     pub admission: Arc<dyn Admission>,
     pub introduction: Bytes,
@@ -64,9 +72,44 @@ impl Shared {
     /// The leader: this node, or the one it follows. A leader that has not been heard for twice its lease is no longer
     /// followed.
     pub fn leader(&self) -> Option<u64> {
-        let leader = self.engine.metrics().borrow().current_leader?;
-        let lease = Duration::from_millis(self.config.election_max_ms);
-        (leader == self.id || self.gate.heard().elapsed() <= 2 * lease).then_some(leader)
+        let leader = self.metrics(|metrics| metrics.current_leader)?;
+        let is_heard = || self.gate.heard().elapsed() <= 2 * self.lease_of(Some(leader));
+        (leader == self.id || is_heard()).then_some(leader)
+    }
+
+    /// How long the leader that this node has followed last may be silent.
+    pub fn lease(&self) -> Duration {
+        self.lease_of(self.metrics(|metrics| metrics.current_leader))
+    }
+
+    fn lease_of(&self, leader: Option<u64>) -> Duration {
+        let other = leader.filter(|leader| *leader != self.id);
+        let round_trip = other.map_or_else(|| self.peers.farthest(), |leader| self.peers.round_trip(leader));
+        self.timers().lease(round_trip)
+    }
+
+    pub fn timers(&self) -> Timers {
+        self.peers.timers
+    }
+
+    /// Reads from the engine's metrics.
+    pub fn metrics<T>(&self, read: impl FnOnce(&EngineMetrics) -> T) -> T {
+        read(&self.engine.metrics().borrow_watched())
+    }
+
+    /// The newest entry that this node knows to be committed.
+    pub fn committed(&self) -> Option<LogId> {
+        *self.log_gauges.committed.lock()
+    }
+
+    /// On the leader: how long ago it sent the last request that a quorum has answered.
+    pub fn acknowledged_ago(&self) -> Option<Duration> {
+        self.metrics(
+            |metrics| match is_quorum(&metrics.membership_config, &[self.id].into()) {
+                true => Some(Duration::ZERO),
+                false => metrics.last_quorum_acked.map(|sent| sent.elapsed()),
+            },
+        )
     }
 
     pub fn leads(&self) -> bool {
@@ -84,8 +127,8 @@ impl Shared {
         seen.disk_in_order && self.fence.is_in_time(seen.wall_now_ms())
     }
 
-    pub fn membership(&self) -> Arc<StoredMembership<u64, NodeInfo>> {
-        self.engine.metrics().borrow().membership_config.clone()
+    pub fn membership(&self) -> Arc<EngineMembership> {
+        self.metrics(|metrics| metrics.membership_config.clone())
     }
 
     pub fn nodes(&self) -> BTreeMap<u64, NodeInfo> {

@@ -1,15 +1,15 @@
 //! Whether this node may vote and campaign.
 //!
-//! Three things can prevent it.
+//! Four things can prevent it.
 //!
-//! - *It has just restarted.* It cannot know what its disk lost (a flush that was acknowledged and never happened), but
-//!   the nodes that received the acknowledgement do. So it first asks every other voter. All must answer or, after a
-//!   grace period, enough to form a quorum with it.
-//! - *Its log ends before an entry that it had acknowledged*, or its vote is older than one it gave. It takes part
-//!   again once the leader has given it back what it lost.
+//! - *It has just restarted.* It cannot know what its disk lost (a flush that never happened, or a revert of the whole
+//!   machine), but other nodes do. So it first asks every other voter what it had acknowledged to them, and what they
+//!   know to be committed. All must answer or, after a grace period, enough to form a quorum with it.
+//! - *Its log ends before an entry that it had acknowledged*, or its vote is older than one it gave. It campaigns again
+//!   once the leader has given it back what it lost. Meanwhile it votes as if it had lost nothing.
 //! - *It reaches no quorum* in both directions. Then it cannot win an election. As a leader it keeps silent, so that
-//!   followers that hear it but are not heard by it can elect another one ([`Gate::is_out_of_touch`]; openraft's leader
-//!   would lead forever).
+//!   followers that hear it but are not heard by it can elect another one ([`Gate::is_out_of_touch`]).
+//! - *Its history conflicts with the leader's* ([`crate::history`]).
 //!
 //! [`crate::campaign`] decides when a node that may campaign does so.
 //!
@@ -20,20 +20,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use openraft::StoredMembership;
+use futures_util::future::join_all;
 use parking_lot::Mutex;
 use quorate_storage::{LogId, Vote};
 use tokio::time::{Instant, sleep};
 
-use crate::disk::Disk;
 use crate::fence::Fence;
 use crate::ledger::Acknowledged;
+use crate::limits;
 use crate::ports::Log;
+use crate::shared::Shared;
 use crate::status::Standing;
-use crate::transport::peers::{Peers, ProbeResult};
+use crate::transport::peers::Peers;
+use crate::transport::probe::ProbeResult;
 use crate::transport::wire::{Request, Response};
-use crate::types::Engine;
-use crate::{Config, NodeInfo, limits};
+use crate::types::{EngineMembership, stored_log_id, stored_vote};
 
 /// What currently keeps this node from taking part in elections.
 pub struct Gate {
@@ -43,6 +44,7 @@ pub struct Gate {
 
 struct State {
     asking: bool,
+    in_conflict: bool,
     alone: bool,
     out_of_touch: bool,
     floor: Acknowledged,
@@ -59,6 +61,7 @@ impl Gate {
             log,
             state: Mutex::new(State {
                 asking,
+                in_conflict: false,
                 alone: false,
                 out_of_touch: false,
                 floor: Acknowledged::default(),
@@ -72,6 +75,9 @@ impl Gate {
 
     pub fn standing(&self) -> Standing {
         let state = self.state.lock();
+        if state.in_conflict {
+            return Standing::InConflict;
+        }
         if state.asking {
             return Standing::Asking;
         }
@@ -83,17 +89,38 @@ impl Gate {
         if state.alone { Standing::Alone } else { Standing::Full }
     }
 
-    /// Whether this node may vote now.
-    pub fn may_vote(&self) -> bool {
+    /// Whether this node has everything that it had acknowledged, and so may campaign.
+    pub fn is_intact(&self) -> bool {
         matches!(self.standing(), Standing::Full | Standing::Alone)
     }
 
-    /// Whether a leader with this vote may be followed: not if this node has promised its vote to a later one, and not
-    /// while it is still asking its peers whether it has.
-    pub fn may_follow(&self, vote: Vote) -> bool {
+    /// Whether this node may vote for a candidate whose log ends at `last`, whatever its own log holds now.
+    pub fn may_vote_for(&self, last: Option<LogId>) -> bool {
+        let state = self.state.lock();
+        !state.asking && !state.in_conflict && last >= state.floor.log
+    }
+
+    /// Checks that a leader or a candidate with this vote may be followed.
+    ///
+    /// # Errors
+    /// Why it may not.
+    pub fn may_follow(&self, vote: Vote) -> Result<(), &'static str> {
         let state = self.state.lock();
         let keeps_promise = |floor: Vote| (vote.term, vote.node) >= (floor.term, floor.node);
-        !state.asking && state.floor.vote.is_none_or(keeps_promise)
+        if state.in_conflict {
+            Err("this node's history conflicts with the leader's")
+        } else if state.asking {
+            Err("this node is still asking its peers what it had acknowledged")
+        } else if !state.floor.vote.is_none_or(keeps_promise) {
+            Err("this node has promised its vote to a later leader")
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Keeps this node from following anyone until it is restarted.
+    pub fn note_conflict(&self) {
+        self.state.lock().in_conflict = true;
     }
 
     /// When a leader was last heard, or else when this node started.
@@ -140,48 +167,52 @@ impl Gate {
 
 /// Keeps connections to the members up to date, and what is known of their reachability, clocks and disks. Never
 /// returns.
-pub async fn watch(
-    gate: Arc<Gate>,
-    fence: Arc<Fence>,
-    disk: Arc<Disk>,
-    engine: Engine,
-    peers: Arc<Peers>,
-    id: u64,
-    config: Config,
-) {
-    let reach = config.reach();
+pub async fn watch(shared: Arc<Shared>) {
+    let Shared {
+        id, gate, disk, peers, ..
+    } = &*shared;
     let mut known: Option<Option<LogId>> = None;
     loop {
-        let membership = engine.metrics().borrow().membership_config.clone();
-        let at = membership.log_id().as_ref().map(crate::types::stored_log_id);
+        let membership = shared.membership();
+        let at = membership.log_id().as_ref().map(stored_log_id);
         if known != Some(at) && membership.nodes().next().is_some() {
             known = Some(at);
-            let nodes: BTreeMap<u64, NodeInfo> = membership.nodes().map(|(id, info)| (*id, info.clone())).collect();
-            peers.keep(&nodes);
+            peers.keep(&shared.nodes());
         }
-        let seen = peers.seen_within(reach);
-        compare_clocks(&fence, &membership, &seen, id);
-        let with_space = seen.iter().filter(|(_, seen)| !seen.disk_short).map(|(peer, _)| *peer);
-        let with_space = with_space.chain((!disk.standing().short).then_some(id)).collect();
-        let alone = !is_quorum(&membership, &seen.into_keys().chain([id]).collect());
+        let reachable = peers.reachable();
+        compare_clocks(&shared.fence, &membership, &reachable, *id);
+        let with_space = reachable
+            .iter()
+            .filter(|(_, seen)| !seen.disk_short)
+            .map(|(peer, _)| *peer);
+        let with_space = with_space.chain((!disk.standing().short).then_some(*id)).collect();
+        let alone = !is_quorum(&membership, &peers.answering().into_keys().chain([*id]).collect());
         disk.set_majority_short(!alone && !is_quorum(&membership, &with_space));
-        let ack_age_ms = engine.metrics().borrow().millis_since_quorum_ack;
-        let unheard = ack_age_ms.is_none_or(|age_ms| Duration::from_millis(age_ms) > reach);
+        let reach = shared.timers().reach(peers.farthest());
+        let unheard = shared.acknowledged_ago().is_none_or(|age| age > reach);
         {
             let mut state = gate.state.lock();
             state.alone = alone;
             state.out_of_touch = alone && unheard;
         }
+        if shared.leads() && has_forgotten(shared.metrics(|it| stored_vote(&it.vote)), &*shared.log, peers) {
+            let why = "another node has entries that this leader wrote and no longer has, so this machine was \
+                       probably reverted to a snapshot; it has to start again";
+            shared.restart_reason.get_or_init(|| why.to_owned());
+            let _ = shared.engine.shutdown().await;
+        }
         sleep(Duration::from_millis(limits::STANDING_CHECK_MS)).await;
     }
 }
 
-fn compare_clocks(
-    fence: &Fence,
-    membership: &StoredMembership<u64, NodeInfo>,
-    seen: &BTreeMap<u64, ProbeResult>,
-    id: u64,
-) {
+/// Whether a peer has committed an entry of the leader with this vote that the leader's own log lacks. A machine that
+/// was reverted together with its memory does not restart, and would use the same log ids again for other entries.
+pub fn has_forgotten(vote: Vote, log: &dyn Log, peers: &Peers) -> bool {
+    let is_own = |entry: &LogId| (entry.term, entry.node) == (vote.term, vote.node);
+    peers.highest_committed().filter(is_own) > log.last()
+}
+
+fn compare_clocks(fence: &Fence, membership: &EngineMembership, seen: &BTreeMap<u64, ProbeResult>, id: u64) {
     let voters: BTreeSet<u64> = membership.voter_ids().collect();
     let others = seen.iter().filter(|(peer, _)| **peer != id && voters.contains(peer));
     let own = voters.contains(&id).then(|| fence.wall_ms());
@@ -190,7 +221,7 @@ fn compare_clocks(
 }
 
 /// Whether these nodes form a majority in every configuration in force.
-pub fn is_quorum(membership: &StoredMembership<u64, NodeInfo>, nodes: &BTreeSet<u64>) -> bool {
+pub fn is_quorum(membership: &EngineMembership, nodes: &BTreeSet<u64>) -> bool {
     let configs = membership.membership().get_joint_config();
     configs
         .iter()
@@ -198,26 +229,33 @@ pub fn is_quorum(membership: &StoredMembership<u64, NodeInfo>, nodes: &BTreeSet<
 }
 
 /// Asks the other voters what this node had acknowledged to them, then allows it to vote.
-pub async fn ask_acknowledged(gate: Arc<Gate>, engine: Engine, peers: Arc<Peers>, id: u64) {
+pub async fn ask_acknowledged(shared: Arc<Shared>) {
+    let Shared { id, gate, peers, .. } = &*shared;
     if !gate.state.lock().asking {
         return;
     }
-    let grace_over = Instant::now() + Duration::from_millis(limits::ASK_GRACE_MS);
-    let mut answered = BTreeSet::from([id]);
-    loop {
-        let membership = engine.metrics().borrow().membership_config.clone();
-        let voters: BTreeSet<u64> = membership.voter_ids().collect();
-        for peer in voters.difference(&answered.clone()) {
-            let patience = Duration::from_millis(limits::ASK_PATIENCE_MS);
-            let answer = peers.call(*peer, &Request::Acknowledged, &mut [], patience).await;
-            if let Ok((Response::Acknowledged { log, vote }, _)) = answer {
-                gate.raise_floor(Acknowledged { log, vote });
-                answered.insert(*peer);
-            }
+    // A link is used only after its first probe, so a peer that answers here has also told what it has committed.
+    let ask = |peer: u64| async move {
+        match peers
+            .call(peer, &Request::Acknowledged, &mut [], peers.patience(peer))
+            .await
+        {
+            Ok((Response::Acknowledged { log, vote }, _)) => gate.raise_floor(Acknowledged { log, vote }),
+            _ => return None,
         }
+        Some(peer)
+    };
+    let begun = Instant::now();
+    let mut answered = BTreeSet::from([*id]);
+    loop {
+        let membership = shared.membership();
+        let voters: BTreeSet<u64> = membership.voter_ids().collect();
+        let asking = join_all(voters.difference(&answered).copied().map(ask));
+        answered.extend(asking.await.into_iter().flatten());
+        let grace = Duration::from_millis(limits::ASK_GRACE_MS) + 4 * peers.farthest();
+        let are_enough = voters.is_subset(&answered) || (begun.elapsed() >= grace && is_quorum(&membership, &answered));
         // The engine publishes its membership a moment after it starts.
-        let all = !voters.is_empty() && voters.is_subset(&answered);
-        if all || (!voters.is_empty() && Instant::now() >= grace_over && is_quorum(&membership, &answered)) {
+        if are_enough && !voters.is_empty() {
             break;
         }
         sleep(Duration::from_millis(limits::ASK_PAUSE_MS)).await;
@@ -226,7 +264,7 @@ pub async fn ask_acknowledged(gate: Arc<Gate>, engine: Engine, peers: Arc<Peers>
     if let Standing::Behind { until } = gate.standing() {
         tracing::warn!(
             until,
-            "this node lost data that it had acknowledged; it does not vote until it has it back"
+            "this node lost data that it had acknowledged; it does not campaign until it has it back"
         );
     }
 }
@@ -239,6 +277,7 @@ mod tests {
     use quorate_storage::{DurableLog, LogOptions};
 
     use super::*;
+    use crate::NodeInfo;
 
     fn at(term: u64, index: u64) -> LogId {
         LogId { term, node: 1, index }
@@ -252,7 +291,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_lost_what_it_had_acknowledged_votes_only_once_it_has_it_again() {
+    fn a_node_that_lost_what_it_had_acknowledged_campaigns_only_once_it_has_it_again() {
         let dir = tempfile::tempdir().unwrap();
         let log = DurableLog::open(dir.path(), LogOptions::default()).unwrap();
         append(&log, at(1, 0));
@@ -263,7 +302,7 @@ mod tests {
             node: 1,
             committed: true,
         };
-        assert!(!gate.may_vote() && !gate.may_follow(any_leader));
+        assert!(!gate.is_intact() && gate.may_follow(any_leader).is_err());
 
         gate.raise_floor(Acknowledged {
             log: Some(at(1, 2)),
@@ -271,13 +310,14 @@ mod tests {
         });
         gate.state.lock().asking = false;
         assert_eq!(gate.standing(), Standing::Behind { until: 2 });
-        assert!(!gate.may_vote());
+        assert!(!gate.is_intact());
+        assert!(gate.may_vote_for(Some(at(1, 2))) && !gate.may_vote_for(Some(at(1, 1))));
         append(&log, at(1, 1));
-        assert!(!gate.may_vote());
+        assert!(!gate.is_intact());
         // Not the lost entry but one of a later leader, which shows that the lost one was never committed.
         append(&log, at(2, 2));
         assert_eq!(gate.standing(), Standing::Full);
-        assert!(gate.may_vote());
+        assert!(gate.is_intact());
     }
 
     #[test]
@@ -294,23 +334,25 @@ mod tests {
             log: None,
             vote: Some(vote(5, 2)),
         });
-        assert!(!gate.may_vote());
-        assert!(!gate.may_follow(vote(5, 1)) && !gate.may_follow(vote(4, 3)));
+        assert!(!gate.is_intact());
+        assert!(gate.may_follow(vote(5, 1)).is_err() && gate.may_follow(vote(4, 3)).is_err());
         assert!(
             gate.may_follow(Vote {
                 committed: true,
                 ..vote(5, 2)
-            }) && gate.may_follow(vote(6, 1))
+            })
+            .is_ok()
+                && gate.may_follow(vote(6, 1)).is_ok()
         );
         log.save_vote(vote(5, 2)).unwrap();
-        assert!(gate.may_vote());
+        assert!(gate.is_intact());
     }
 
     #[test]
     fn a_quorum_is_a_majority_of_every_configuration() {
         let nodes: BTreeMap<u64, NodeInfo> = (1..=5).map(|id| (id, NodeInfo::default())).collect();
         let configs = vec![BTreeSet::from([1, 2, 3]), BTreeSet::from([3, 4, 5])];
-        let joint = StoredMembership::new(None, openraft::Membership::new(configs, nodes));
+        let joint = EngineMembership::new(None, openraft::Membership::new(configs, nodes).unwrap());
         assert!(is_quorum(&joint, &BTreeSet::from([1, 3, 4])));
         assert!(!is_quorum(&joint, &BTreeSet::from([1, 2, 4])));
     }

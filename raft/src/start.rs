@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use openraft::async_runtime::WatchReceiver;
 use openraft::{Config as EngineConfig, SnapshotPolicy};
 use quorate_storage::Vote;
 use tokio::runtime::Handle;
@@ -30,7 +31,7 @@ use crate::transport::network::ClientFactory;
 use crate::transport::peers::Peers;
 use crate::transport::quic::Quic;
 use crate::transport::wire::Change;
-use crate::transport::{serve, tls};
+use crate::transport::{relay, serve, tls};
 use crate::types::Engine;
 use crate::{Config, NodeInfo, campaign, limits, membership, rank};
 
@@ -78,7 +79,7 @@ pub async fn start_on(
 ) -> Result<Arc<Shared>, StartError> {
     let Environment { network, waiting } = ground;
     let id = identity.node_id;
-    let peers = Arc::new(Peers::new(id, network.clone()));
+    let peers = Arc::new(Peers::new(id, network.clone(), &config));
     let fence = Arc::new(Fence::new(deps.clock, config.clock_tolerance_ms));
     let (ledger, tally) = (Arc::new(Ledger::default()), Arc::new(Tally::default()));
     let gate = Arc::new(Gate::new(deps.log.clone()));
@@ -97,17 +98,18 @@ pub async fn start_on(
         .await
         .map_err(storage)?;
     refuse_a_gap(&*deps.log, &machine).await?;
+    drop_superseded_entries(&*deps.log, &machine).await?;
     let disk = Arc::new(Disk::default());
-    let log_store = LogStore::new(deps.log.clone(), waiting, disk.clone(), id).stepping_down();
-    let (log_gauges, unflushed) = (log_store.gauges(), log_store.unflushed.clone());
+    let log_store = LogStore::new(deps.log.clone(), waiting, disk.clone(), id);
+    let log_gauges = log_store.gauges();
 
     let factory = ClientFactory {
         peers: peers.clone(),
         ledger: ledger.clone(),
         gate: gate.clone(),
         tally: tally.clone(),
-        unflushed: unflushed.clone(),
-        log: log_gauges.clone(),
+        log: deps.log.clone(),
+        log_gauges: log_gauges.clone(),
         routine: machine.routine,
     };
     let engine_config = Arc::new(engine_config(&config)?);
@@ -122,7 +124,6 @@ pub async fn start_on(
         fence.clone(),
         gate.clone(),
         tally.clone(),
-        config.pipeline,
     );
     let shared = Arc::new(Shared {
         id,
@@ -134,6 +135,7 @@ pub async fn start_on(
         network,
         waiting,
         peers,
+        callers: Default::default(),
         ledger,
         gate,
         fence,
@@ -147,7 +149,8 @@ pub async fn start_on(
         machine,
         log: deps.log,
         log_gauges,
-        unflushed,
+        last_proposed: Default::default(),
+        restart_reason: Default::default(),
         snapshots,
         admission: deps.admission,
         introduction: deps.introduction,
@@ -174,6 +177,18 @@ async fn refuse_a_gap(log: &dyn Log, machine: &Driver) -> Result<(), StartError>
     Ok(())
 }
 
+/// Cuts off entries that a later leader has replaced. They remain if the node stopped just after it had received a
+/// snapshot, and the engine would take them for damage.
+async fn drop_superseded_entries(log: &dyn Log, machine: &Driver) -> Result<(), StartError> {
+    let (applied, _) = machine.applied().await.map_err(storage)?;
+    match applied.zip(log.last()) {
+        Some((applied, last)) if last < applied && last.index >= applied.index => {
+            log.truncate_from(applied.index).map_err(storage)
+        }
+        _ => Ok(()),
+    }
+}
+
 /// Waits until the engine's metrics describe this node: before its first round they show term 0 and no members,
 /// whatever the log holds.
 async fn has_begun(engine: &Engine, vote: Option<Vote>) {
@@ -181,7 +196,7 @@ async fn has_begun(engine: &Engine, vote: Option<Vote>) {
     // An error means that the engine has stopped, which its status shows.
     let _ = engine
         .metrics()
-        .wait_for(|metrics| metrics.vote.leader_id.term >= term)
+        .wait_until(|metrics| metrics.current_term >= term)
         .await;
 }
 
@@ -193,16 +208,21 @@ fn engine_config(config: &Config) -> Result<EngineConfig, StartError> {
     let engine = EngineConfig {
         cluster_name: "quorate".into(),
         heartbeat_interval: config.heartbeat_ms,
-        election_timeout_min: config.election_min_ms,
-        election_timeout_max: config.election_max_ms,
+        // A follower that has just acknowledged entries needs no heartbeat.
+        heartbeat_min_interval: Some(config.heartbeat_ms / 2),
+        election_timeout_min: limits::ENGINE_LEASE_MS / 2,
+        election_timeout_max: limits::ENGINE_LEASE_MS,
+        // A follower that has lost entries gets them again. `standing` keeps that safe.
+        allow_log_reversion: Some(true),
         // Triggered by bytes, in `snapshot_when_grown`.
         snapshot_policy: SnapshotPolicy::Never,
         max_in_snapshot_log_to_keep: config.keep_entries,
         purge_batch_size: limits::PURGE_BATCH_ENTRIES,
         // A peer gets a snapshot only when the entries it needs are gone.
         replication_lag_threshold: u64::MAX,
-        // `campaign` starts the elections.
+        // `campaign` starts the elections, also that of a leader that has restarted.
         enable_elect: false,
+        enable_leader_restore: Some(false),
         ..EngineConfig::default()
     };
     engine.validate().map_err(|e| StartError::Config(e.to_string()))
@@ -217,23 +237,9 @@ fn spawn_tasks(shared: &Arc<Shared>) {
     tokio::spawn(rank::give_way(shared.clone()));
     tokio::spawn(campaign::run(shared.clone()));
     tokio::spawn(compare_states(shared.clone()));
-    tokio::spawn(stop_after_a_failed_flush(shared.clone()));
-    let (gate, engine, peers) = (&shared.gate, &shared.engine, &shared.peers);
-    tokio::spawn(standing::watch(
-        gate.clone(),
-        shared.fence.clone(),
-        shared.disk.clone(),
-        engine.clone(),
-        peers.clone(),
-        shared.id,
-        shared.config.clone(),
-    ));
-    tokio::spawn(standing::ask_acknowledged(
-        gate.clone(),
-        engine.clone(),
-        peers.clone(),
-        shared.id,
-    ));
+    tokio::spawn(relay::look_for_relays(shared.peers.clone()));
+    tokio::spawn(standing::watch(shared.clone()));
+    tokio::spawn(standing::ask_acknowledged(shared.clone()));
 }
 
 /// Keeps the proposer informed of who leads.
@@ -241,7 +247,8 @@ async fn follow_the_leader(shared: Arc<Shared>) {
     let mut metrics = shared.engine.server_metrics();
     let look = Duration::from_millis(limits::STANDING_CHECK_MS);
     loop {
-        let term = metrics.borrow_and_update().vote.leader_id().term;
+        drop(metrics.borrow_and_update());
+        let term = shared.metrics(|metrics| metrics.current_term);
         shared.proposer.follow(shared.leader(), term);
         // Nothing notifies us when a leader falls silent, hence the timeout.
         if let Ok(Err(_)) = timeout(look, metrics.changed()).await {
@@ -279,6 +286,7 @@ async fn step_aside(shared: Arc<Shared>) {
                 holds = true;
                 shared.proposer.hold(true);
             }
+            tokio::time::sleep(Duration::from_millis(limits::STEP_ASIDE_PAUSE_MS)).await;
         }
     }
 }
@@ -302,11 +310,6 @@ async fn compare_states(shared: Arc<Shared>) {
             return;
         }
     }
-}
-
-async fn stop_after_a_failed_flush(shared: Arc<Shared>) {
-    shared.unflushed.failed().await;
-    let _ = shared.engine.shutdown().await;
 }
 
 /// Builds a snapshot each time the log has grown by the configured number of bytes.

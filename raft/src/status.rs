@@ -7,6 +7,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use parking_lot::Mutex;
 use quorate_storage::LogId;
+use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
 use crate::disk::DiskStatus;
@@ -64,11 +65,17 @@ pub struct RaftStatus {
     pub has_quorum: bool,
     /// On any node: round trip of the last probe to each peer that answers, in microseconds.
     pub peers_rtt_us: BTreeMap<u64, u64>,
+    /// The links between the members that this node reaches, as each of them reports its own.
+    pub links: Vec<LinkStatus>,
+    /// Members of which a clone has called this node within the last hour.
+    pub cloned: Vec<u64>,
+    /// Members whose history conflicts with the leader's, including this node.
+    pub in_conflict: Vec<u64>,
     /// On any node: when each member that is down answered last, in ms since 1970.
     pub down_since_ms: BTreeMap<u64, u64>,
     /// The largest UDP payload that has got through to each peer, in bytes.
     pub datagram_bytes: BTreeMap<u64, u16>,
-    /// Whether a member has told this node that it was removed, or left behind by a recovery: see
+    /// Whether a member has told this node that it was removed, left behind by a recovery, or is a clone: see
     /// [`RaftStatus::fatal`].
     pub removed: bool,
     /// What the peers that answer tell about their applications; empty from one that tells nothing.
@@ -102,13 +109,43 @@ pub enum Standing {
     Full,
     /// Restarted, and still asking its peers what it had acknowledged before.
     Asking,
-    /// Its log or vote is older than what it once acknowledged; it votes again once it has caught up.
+    /// Its log or vote is older than what it once acknowledged; it campaigns again once it has caught up.
     Behind {
         /// The index it must reach.
         until: u64,
     },
     /// Reaches no quorum, so it cannot be elected (it still votes); as a leader it keeps silent.
     Alone,
+    /// Has applied entries that the leader's log contradicts, and takes no part.
+    InConflict,
+}
+
+/// The link from one member to another that is running.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LinkStatus {
+    /// The member that has measured it.
+    pub from: u64,
+    /// The other end.
+    pub to: u64,
+    /// What it has measured.
+    pub state: LinkState,
+}
+
+/// The condition of a link.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LinkState {
+    /// The other end answers.
+    Working {
+        /// The median round trip of the last seconds, in microseconds.
+        round_trip_us: u64,
+        /// Packets lost in about the last half minute, in a thousand.
+        loss_permille: u16,
+    },
+    /// The other end answers only through a third member.
+    Broken {
+        /// That member.
+        relay: u64,
+    },
 }
 
 /// Totals since the start of the process.

@@ -7,29 +7,32 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use bytes::Bytes;
-use openraft::{CommittedLeaderId, LeaderId};
+use openraft::impls::leader_id_adv::LeaderId;
+use openraft::type_config::alias::{
+    EntryOf, EntryPayloadOf, LogIdOf, SnapshotMetaOf, SnapshotOf, StoredMembershipOf, VoteOf,
+};
 use quorate_storage::{LogId, SnapshotFile, Vote};
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::NodeInfo;
+use crate::store::StateStore;
 
 openraft::declare_raft_types!(
     /// openraft, as Quorate uses it.
     pub Types:
         D = Batch,
         R = Outcomes,
-        NodeId = u64,
         Node = NodeInfo,
-        Entry = openraft::Entry<Types>,
-        SnapshotData = SnapshotHandle,
-        AsyncRuntime = openraft::TokioRuntime,
 );
 
-pub type EngineLogId = openraft::LogId<u64>;
-pub type EngineVote = openraft::Vote<u64>;
-pub type EngineEntry = openraft::Entry<Types>;
-pub type EngineMetrics = openraft::RaftMetrics<u64, NodeInfo>;
-pub type Engine = openraft::Raft<Types>;
+pub type EngineLogId = LogIdOf<Types>;
+pub type EngineVote = VoteOf<Types>;
+pub type EngineEntry = EntryOf<Types>;
+pub type EnginePayload = EntryPayloadOf<Types>;
+pub type EngineMembership = StoredMembershipOf<Types>;
+pub type EngineSnapshot = SnapshotOf<Types, Arc<SnapshotFile>>;
+pub type EngineSnapshotMeta = SnapshotMetaOf<Types>;
+pub type EngineMetrics = openraft::RaftMetrics<Types>;
+pub type Engine = openraft::Raft<Types, StateStore>;
 
 /// A batch of commands in its only encoding (see [`crate::batch`]).
 #[derive(Clone)]
@@ -62,6 +65,7 @@ impl Batch {
     }
 
     /// Whether this node has proposed it as the leader.
+    #[cfg(feature = "mutants")]
     pub fn is_proposed_here(&self) -> bool {
         self.appended.is_some()
     }
@@ -79,30 +83,22 @@ impl std::fmt::Debug for Batch {
     }
 }
 
-// The engine requires serde; our own codecs never use these two.
-impl Serialize for Batch {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.encoded.serialize(serializer)
-    }
-}
-
-impl<'de> Deserialize<'de> for Batch {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        Bytes::deserialize(deserializer).map(Self::stored)
+impl std::fmt::Display for Batch {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        std::fmt::Debug::fmt(self, f)
     }
 }
 
 /// The machine's answer to a batch: one outcome per command.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default)]
 pub struct Outcomes(pub Vec<Bytes>);
 
-/// A snapshot as the engine passes it around: a handle, never the data. Empty only between "begin" and "received", a
-/// path that our transport does not use.
-#[derive(Clone, Debug, Default)]
-pub struct SnapshotHandle(pub Option<Arc<SnapshotFile>>);
-
 pub fn engine_log_id(id: LogId) -> EngineLogId {
-    EngineLogId::new(CommittedLeaderId::new(id.term, id.node), id.index)
+    let leader = LeaderId {
+        term: id.term,
+        node_id: id.node,
+    };
+    EngineLogId::new(leader, id.index)
 }
 
 pub fn stored_log_id(id: &EngineLogId) -> LogId {
@@ -115,7 +111,10 @@ pub fn stored_log_id(id: &EngineLogId) -> LogId {
 
 pub fn engine_vote(vote: Vote) -> EngineVote {
     EngineVote {
-        leader_id: LeaderId::new(vote.term, vote.node),
+        leader_id: LeaderId {
+            term: vote.term,
+            node_id: vote.node,
+        },
         committed: vote.committed,
     }
 }

@@ -209,6 +209,7 @@ impl Replica for Still {
             snapshot: None,
             members: Vec::new(),
             has_quorum: true,
+            network: Default::default(),
             proposals: ProposalCounts::default(),
             clock: ClockStatus::UNQUESTIONED,
             disk: DiskStatus::default(),

@@ -18,7 +18,11 @@ pub enum Mutant {
     SnapshotWithoutATable,
     HalfABatch,
     ApplyBeforeCommit,
-    LeadAgainInTheOldTerm,
+    NoRelay,
+    CloneTakesTheSeat,
+    RevertedMajorityElects,
+    FollowAnotherHistory,
+    FixedTimers,
     ElectedWithAShorterLog,
     StaleLeaderServes,
     StampNotClamped,
@@ -42,7 +46,7 @@ pub enum Mutant {
 
 impl Mutant {
     /// The mutants that the simulator of clusters has to find.
-    pub const ALL: [Mutant; 22] = [
+    pub const ALL: [Mutant; 26] = [
         Mutant::ReplyBeforeCommit,
         Mutant::AcknowledgeBeforeFlush,
         Mutant::CommitBeforeOwnFlush,
@@ -51,7 +55,11 @@ impl Mutant {
         Mutant::SnapshotWithoutATable,
         Mutant::HalfABatch,
         Mutant::ApplyBeforeCommit,
-        Mutant::LeadAgainInTheOldTerm,
+        Mutant::NoRelay,
+        Mutant::CloneTakesTheSeat,
+        Mutant::RevertedMajorityElects,
+        Mutant::FollowAnotherHistory,
+        Mutant::FixedTimers,
         Mutant::ElectedWithAShorterLog,
         Mutant::StaleLeaderServes,
         Mutant::StampNotClamped,
@@ -101,7 +109,11 @@ impl Mutant {
             Mutant::SnapshotWithoutATable => "snapshots lack the table of remembered verdicts",
             Mutant::HalfABatch => "the second half of a batch is answered but not applied",
             Mutant::ApplyBeforeCommit => "followers apply what they receive, committed or not",
-            Mutant::LeadAgainInTheOldTerm => "a leader that restarts continues in its old term",
+            Mutant::NoRelay => "no node passes requests on around a broken link",
+            Mutant::CloneTakesTheSeat => "any process with a member's certificate counts as that member",
+            Mutant::RevertedMajorityElects => "voters ignore what other nodes know to be committed",
+            Mutant::FollowAnotherHistory => "a node follows a leader that contradicts what it has applied",
+            Mutant::FixedTimers => "deadlines and leases ignore the round trip",
             Mutant::ElectedWithAShorterLog => "a candidate claims a longer log than it has",
             Mutant::StaleLeaderServes => "a leader answers reads without asking its quorum",
             Mutant::StampNotClamped => "the leader's wall clock goes into the log, even if it is wrong",

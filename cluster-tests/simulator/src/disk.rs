@@ -116,6 +116,13 @@ impl Disk {
         self.0.lock().durable.clone()
     }
 
+    /// Replaces the content, while the node is down.
+    pub fn replace(&self, content: Content) {
+        let mut inner = self.0.lock();
+        inner.pending.clear();
+        (inner.seen, inner.durable) = (content.clone(), content);
+    }
+
     /// The vote that a power cut would leave.
     pub fn durable_vote(&self) -> Option<Vote> {
         self.0.lock().durable.vote

@@ -2,7 +2,7 @@
 //! told to.
 
 use std::future::Future;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -31,9 +31,9 @@ use zeroize::Zeroizing;
 
 use crate::clock::{NodeClock, NodeEntropy};
 use crate::dice::Dice;
-use crate::disk::{Disk, Lost};
+use crate::disk::{Content, Disk, Lost};
 use crate::keys::KeyFile;
-use crate::network::Net;
+use crate::network::{Net, address_of};
 
 /// The cluster that all hosts belong to.
 pub const CLUSTER: [u8; 16] = [7; 16];
@@ -63,6 +63,8 @@ pub struct Platform {
     pub log: Arc<dyn Log>,
     pub space: Arc<dyn Space>,
     pub network: Arc<dyn Network>,
+    /// The cluster address that the node advertises.
+    pub address: String,
     pub waiting: Waiting,
     pub clock: NodeClock,
     /// Where snapshots and segments are stored.
@@ -119,11 +121,15 @@ impl Parts {
             introduction,
             service: Some(answers.clone()),
         };
+        let info = NodeInfo {
+            cluster: platform.address,
+            ..info(id)
+        };
         let ground = Environment {
             network: platform.network,
             waiting: platform.waiting,
         };
-        let raft = Raft::start_on(ground, config, identity(id), info(id), deps).await?;
+        let raft = Raft::start_on(ground, config, identity(id), info, deps).await?;
         let replica = ClusterReplica::new(raft.clone(), published.clone(), release, Arc::new(|_| {}));
         let deps = Deps {
             replica: replica.clone(),
@@ -175,6 +181,7 @@ impl Parts {
 /// One node. Its disk and its files survive restarts.
 pub struct Host {
     pub id: u64,
+    is_clone: bool,
     pub disk: Disk,
     pub clock: NodeClock,
     /// The highest level that its program knows; another program takes effect at the next start.
@@ -199,6 +206,7 @@ impl Host {
     pub fn new(id: u64, net: Net, folder: PathBuf, hashes: Arc<HashQueue>, config: Config, mut dice: Dice) -> Self {
         Self {
             id,
+            is_clone: false,
             disk: Disk::new(dice.fork(1)),
             clock: NodeClock::default(),
             release: Level::CURRENT,
@@ -266,8 +274,8 @@ impl Host {
         // Reopens the disk: whatever was not durable is lost now.
         self.disk.crash();
         let parts = runtime.block_on(self.build())?;
-        self.net.set_life(self.id, Some(self.lives));
-        self.net.set_paused(self.id, false);
+        self.net.set_life(self.machine(), Some(self.lives));
+        self.net.set_paused(self.machine(), false);
         self.running = Some((runtime, parts));
         Ok(())
     }
@@ -281,7 +289,8 @@ impl Host {
         let platform = Platform {
             log: Arc::new(self.disk.clone()),
             space: Arc::new(self.disk.clone()),
-            network: Arc::new(self.net.of(self.id)),
+            network: Arc::new(self.net.of(self.machine(), self.id)),
+            address: address_of(self.machine()),
             waiting: Waiting::InPlace,
             clock: self.clock.clone(),
             folder: self.folder.clone(),
@@ -298,7 +307,7 @@ impl Host {
         let Some((runtime, parts)) = self.running.take() else {
             return Lost::default();
         };
-        self.net.set_life(self.id, None);
+        self.net.set_life(self.machine(), None);
         self.paused_until_ms = None;
         self.stopped = Arc::default();
         drop(parts);
@@ -323,6 +332,39 @@ impl Host {
         Ok(SnapshotStore::open(&self.folder.join("snapshots"))?)
     }
 
+    /// The number of its machine in the network.
+    pub fn machine(&self) -> u64 {
+        self.id + if self.is_clone { 100 } else { 0 }
+    }
+
+    /// Copies the disk of a node that is down, as a hypervisor does.
+    pub fn take_image(&self) -> std::io::Result<Image> {
+        let folder = self.folder.with_extension("image");
+        copy_folder(&self.folder, &folder)?;
+        let log = self.disk.durable();
+        Ok(Image { log, folder })
+    }
+
+    /// Reverts the disk of a node that is down.
+    pub fn revert(&mut self, image: &Image) -> std::io::Result<()> {
+        self.disk.replace(image.log.clone());
+        copy_folder(&image.folder, &self.folder)
+    }
+
+    /// A second machine with this node's identity and disk, at another address. This node must be down.
+    pub fn clone_machine(&mut self) -> std::io::Result<Host> {
+        let (net, hashes, folder) = (
+            self.net.clone(),
+            self.hashes.clone(),
+            self.folder.with_extension("clone"),
+        );
+        let mut clone = Host::new(self.id, net, folder, hashes, self.config.clone(), self.dice.fork(2));
+        (clone.is_clone, clone.release) = (true, self.release);
+        (clone.clock, clone.keys) = (self.clock.clone(), self.keys.clone());
+        clone.revert(&self.take_image()?)?;
+        Ok(clone)
+    }
+
     /// Gives a node that is down an empty disk.
     pub fn wipe(&mut self) -> std::io::Result<()> {
         self.disk = Disk::new(self.dice.fork(1));
@@ -334,7 +376,7 @@ impl Host {
     pub fn pause_until(&mut self, until_ms: u64) {
         if self.is_up() {
             self.paused_until_ms = Some(until_ms);
-            self.net.set_paused(self.id, true);
+            self.net.set_paused(self.machine(), true);
         }
     }
 
@@ -353,11 +395,11 @@ impl Host {
         }
         let slept_ms = std::mem::take(&mut self.slept_ms);
         if self.paused_until_ms.take().is_some() {
-            self.net.set_paused(self.id, false);
+            self.net.set_paused(self.machine(), false);
         }
         self.disk.advance(now_ms);
         let Some((runtime, parts)) = &self.running else { return };
-        let (id, net) = (self.id, &self.net);
+        let (id, net) = (self.machine(), &self.net);
         let arrivals = net.take(id);
         runtime.block_on(async {
             if slept_ms > 0 {
@@ -366,7 +408,7 @@ impl Host {
             for arrival in arrivals {
                 let (raft, net) = (parts.raft.clone(), net.clone());
                 tokio::spawn(async move {
-                    let frame = raft.answer(arrival.from, &arrival.frame).await;
+                    let frame = raft.answer(arrival.caller, &arrival.frame).await;
                     let frame = frame.map(|pieces| Bytes::from(pieces.concat()));
                     net.reply(id, arrival.from, arrival.call, frame);
                 });
@@ -378,6 +420,28 @@ impl Host {
             self.net.set_life(id, None);
         }
     }
+}
+
+/// A copy of everything that a node has on its disk.
+pub struct Image {
+    log: Content,
+    folder: PathBuf,
+}
+
+/// Replaces `to` by a copy of `from`.
+fn copy_folder(from: &Path, to: &Path) -> std::io::Result<()> {
+    if to.exists() {
+        std::fs::remove_dir_all(to)?;
+    }
+    std::fs::create_dir(to)?;
+    for entry in std::fs::read_dir(from)? {
+        let entry = entry?;
+        match entry.file_type()?.is_dir() {
+            true => copy_folder(&entry.path(), &to.join(entry.file_name()))?,
+            false => drop(std::fs::copy(entry.path(), to.join(entry.file_name()))?),
+        }
+    }
+    Ok(())
 }
 
 fn identity(id: u64) -> Identity {
@@ -395,7 +459,7 @@ fn identity(id: u64) -> Identity {
 pub fn info(id: u64) -> NodeInfo {
     NodeInfo {
         name: format!("node-{id}"),
-        cluster: format!("10.0.0.{id}:7443"),
+        cluster: address_of(id),
         ..NodeInfo::default()
     }
 }

@@ -27,7 +27,6 @@ pub mod network;
 pub mod oidc;
 mod recovery;
 pub mod run;
-pub mod sites;
 pub mod trace;
 mod upgrade;
 pub mod world;

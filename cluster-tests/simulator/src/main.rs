@@ -10,7 +10,6 @@ use anyhow::{Context, Result, bail};
 use clap::Parser;
 use quorate_simulator::faults::{Kind, PROCEDURES};
 use quorate_simulator::run::{self, Report};
-use quorate_simulator::sites::{self, Cost};
 use strum::IntoEnumIterator;
 
 mod entropy;
@@ -45,9 +44,6 @@ struct Arguments {
     /// With --one: trace what happens on standard error
     #[arg(long)]
     trace: bool,
-    /// Simulate distances between sites instead, and print their cost
-    #[arg(long)]
-    sites: bool,
     /// Plant this bug in every run
     #[cfg(feature = "mutants")]
     #[arg(long)]
@@ -85,9 +81,6 @@ fn main() -> Result<()> {
         println!("{}", serde_json::to_string(&report)?);
         return Ok(());
     }
-    if arguments.sites {
-        return print_distances();
-    }
     let begun = Instant::now();
     let reports = run_all(&arguments);
     summary(&reports, begun.elapsed());
@@ -112,34 +105,6 @@ fn exit_on_panic() {
         print(panic);
         std::process::exit(1);
     }));
-}
-
-/// Prints a table in Markdown.
-fn print_distances() -> Result<()> {
-    println!(
-        "| Place | Round trip | Heartbeat, election | Login near the leader p50/p99 | \
-         Login elsewhere p50/p99 | Gap p50/longest |"
-    );
-    println!("|---|---|---|---|---|---|");
-    for layout in sites::layouts() {
-        entropy::begin(1);
-        let folder = tempfile::tempdir()?;
-        let Cost { near, far, gap } = sites::cost_of(&layout, folder.path())?;
-        let times = layout.times();
-        let pair = |[middle, high]: [u64; 2]| format!("{middle}/{high} ms");
-        println!(
-            "| {} | {} ms | {}, {}–{} ms | {} | {} | {} |",
-            layout.name,
-            layout.round_trip_ms,
-            times.heartbeat_ms,
-            times.election_min_ms,
-            times.election_max_ms,
-            pair(near),
-            pair(far),
-            pair(gap)
-        );
-    }
-    Ok(())
 }
 
 fn run_all(arguments: &Arguments) -> Vec<Report> {

@@ -11,7 +11,7 @@ use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use quorate_raft::ports::{CallError, Link, Network};
+use quorate_raft::ports::{CallError, Caller, Link, Network};
 use quorate_storage::SnapshotFile;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{oneshot, watch};
@@ -53,15 +53,17 @@ pub struct Counts {
 
 /// A frame that a node has to answer.
 pub struct Arrival {
+    /// The machine that has sent it. A machine has the number of its node, unless it is a clone.
     pub from: u64,
+    pub caller: Caller,
     pub call: u64,
     pub frame: Bytes,
 }
 
 enum Body {
     Connect(u64),
-    /// Call, frame, and the run of the recipient that it is meant for: a restarted node does not get it.
-    Request(u64, Bytes, u64),
+    /// Call, frame, the run of the recipient that it is meant for (a restarted node does not get it), and its sender.
+    Request(u64, Bytes, u64, Caller),
     Reply(u64, Option<Bytes>),
 }
 
@@ -77,6 +79,7 @@ struct LinkState {
     from: u64,
     to: u64,
     life: u64,
+    caller: Caller,
     broken: watch::Sender<bool>,
     silent_since_ms: Mutex<Option<u64>>,
 }
@@ -88,6 +91,10 @@ struct Inner {
     latest: BTreeMap<(u64, u64), u64>,
     calls: BTreeMap<u64, Call>,
     conditions: BTreeMap<(u64, u64), Conditions>,
+    /// The round trip between any two nodes, on top of their conditions.
+    round_trip_ms: u64,
+    /// Two nodes that cannot reach each other, whatever their conditions.
+    broken: Option<[u64; 2]>,
     /// The current run of each node; none while it is down.
     lives: BTreeMap<u64, Option<u64>>,
     paused: BTreeMap<u64, bool>,
@@ -109,6 +116,8 @@ impl Net {
             latest: BTreeMap::new(),
             calls: BTreeMap::new(),
             conditions: BTreeMap::new(),
+            round_trip_ms: 0,
+            broken: None,
             lives: BTreeMap::new(),
             paused: BTreeMap::new(),
             links: Vec::new(),
@@ -117,10 +126,11 @@ impl Net {
         })))
     }
 
-    /// The network as one node sees it.
-    pub fn of(&self, node: u64) -> NodeNet {
+    /// The network as a node on this machine sees it.
+    pub fn of(&self, machine: u64, node: u64) -> NodeNet {
         NodeNet {
             net: self.clone(),
+            machine,
             node,
         }
     }
@@ -144,6 +154,16 @@ impl Net {
             ..Conditions::default()
         };
         self.set_conditions(from, to, conditions);
+    }
+
+    /// Moves all nodes this far apart. It outlasts [`Net::clear_conditions`].
+    pub fn set_round_trip(&self, round_trip_ms: u64) {
+        self.0.lock().round_trip_ms = round_trip_ms;
+    }
+
+    /// Breaks the link between two nodes, or repairs it. It outlasts [`Net::clear_conditions`].
+    pub fn set_broken(&self, between: Option<[u64; 2]>) {
+        self.0.lock().broken = between;
     }
 
     pub fn clear_conditions(&self) {
@@ -176,8 +196,13 @@ impl Net {
             };
             match body {
                 Body::Connect(call) => inner.send(node, from, Body::Reply(call, Some(Bytes::new()))),
-                Body::Request(call, frame, life) if inner.lives.get(&node) == Some(&Some(life)) => {
-                    arrivals.push(Arrival { from, call, frame });
+                Body::Request(call, frame, life, caller) if inner.lives.get(&node) == Some(&Some(life)) => {
+                    arrivals.push(Arrival {
+                        from,
+                        caller,
+                        call,
+                        frame,
+                    });
                 }
                 Body::Request(..) => {}
                 Body::Reply(call, frame) => {
@@ -213,13 +238,16 @@ impl Net {
 
 impl Inner {
     fn blocked(&self, from: u64, to: u64) -> bool {
-        self.conditions.get(&(from, to)).is_some_and(|link| link.blocked)
+        let is_broken = self
+            .broken
+            .is_some_and(|ends| ends.contains(&from) && ends.contains(&to));
+        is_broken || self.conditions.get(&(from, to)).is_some_and(|link| link.blocked)
     }
 
     fn send(&mut self, from: u64, to: u64, body: Body) {
         let conditions = self.conditions.get(&(from, to)).cloned().unwrap_or_default();
         self.counts.sent += 1;
-        if conditions.blocked {
+        if self.blocked(from, to) {
             self.counts.blocked += 1;
             return;
         }
@@ -228,17 +256,17 @@ impl Inner {
             return;
         }
         if self.dice.permille(conditions.doubled_permille)
-            && let Body::Request(call, frame, life) = &body
+            && let Body::Request(call, frame, life, caller) = &body
         {
             self.counts.doubled += 1;
-            let again = Body::Request(*call, frame.clone(), *life);
+            let again = Body::Request(*call, frame.clone(), *life, *caller);
             self.put(from, to, again, &conditions);
         }
         self.put(from, to, body, &conditions);
     }
 
     fn put(&mut self, from: u64, to: u64, body: Body, conditions: &Conditions) {
-        let due = self.now_ms + 1 + self.dice.of(conditions.delay_ms.clone());
+        let due = self.now_ms + 1 + self.round_trip_ms / 2 + self.dice.of(conditions.delay_ms.clone());
         let latest = self.latest.entry((from, to)).or_default();
         if due < *latest {
             self.counts.overtaken += 1;
@@ -274,16 +302,27 @@ impl Inner {
 /// The network as one node sees it.
 pub struct NodeNet {
     net: Net,
+    machine: u64,
     node: u64,
+}
+
+/// The cluster address of a machine.
+pub fn address_of(machine: u64) -> String {
+    format!("10.0.0.{machine}:7443")
+}
+
+fn machine_at(address: &str) -> Option<u64> {
+    address.strip_prefix("10.0.0.")?.strip_suffix(":7443")?.parse().ok()
 }
 
 #[async_trait::async_trait]
 impl Network for NodeNet {
-    async fn connect(&self, node: u64, _address: &str) -> Result<Arc<dyn Link>, String> {
+    async fn connect(&self, _node: u64, address: &str) -> Result<Arc<dyn Link>, String> {
+        let node = machine_at(address).ok_or("no such address")?;
         let answered = {
             let mut inner = self.net.0.lock();
             let (call, answered) = inner.call();
-            inner.send(self.node, node, Body::Connect(call));
+            inner.send(self.machine, node, Body::Connect(call));
             answered
         };
         let patience = std::time::Duration::from_millis(quorate_raft::limits::CONNECT_TIMEOUT_MS);
@@ -295,8 +334,14 @@ impl Network for NodeNet {
             return Err("reset".into());
         };
         let (broken, watch) = watch::channel(false);
+        inner.serial += 1;
+        let caller = Caller {
+            node: self.node,
+            connection: inner.serial,
+        };
         let state = Arc::new(LinkState {
-            from: self.node,
+            caller,
+            from: self.machine,
             to: node,
             life,
             broken,
@@ -311,7 +356,7 @@ impl Network for NodeNet {
     }
 
     fn local_addr(&self) -> SocketAddr {
-        SocketAddr::from((Ipv4Addr::new(10, 0, 0, self.node as u8), 7443))
+        SocketAddr::from((Ipv4Addr::new(10, 0, 0, self.machine as u8), 7443))
     }
 
     async fn close(&self) {}
@@ -349,8 +394,10 @@ impl Link for SimLink {
             let mut inner = self.net.0.lock();
             let (call, answered) = inner.call();
             let frame = Bytes::from(request.concat());
-            let LinkState { from, to, life, .. } = *self.state;
-            inner.send(from, to, Body::Request(call, frame, life));
+            let LinkState {
+                from, to, life, caller, ..
+            } = *self.state;
+            inner.send(from, to, Body::Request(call, frame, life, caller));
             answered
         };
         tokio::select! {
@@ -375,6 +422,10 @@ impl Link for SimLink {
                 return answer.map_err(|e| e.to_string());
             }
         }
+    }
+
+    fn id(&self) -> u64 {
+        self.state.caller.connection
     }
 
     async fn closed(&self) -> String {

@@ -1,5 +1,7 @@
 //! One run: found a cluster, expose it to clients and faults, end the faults, and check the invariants.
 
+mod accidents;
+
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -119,6 +121,16 @@ pub fn run(seed: u64, folder: &Path, traced: bool) -> Result<Report> {
     let mut found = found.and_then(|()| run.heal(&mut faults, &mut clients, &users));
     if run.upgrade.take().is_some() {
         faults.count(UPGRADE);
+    }
+    if !seed.is_multiple_of(2) {
+        let mut trial = accidents::Trial {
+            run: &mut run,
+            faults: &mut faults,
+            clients: &mut clients,
+            users: &users,
+            dice: dice.fork(7),
+        };
+        found = found.and_then(|()| trial.perform(seed));
     }
     // One of each half.
     if matches!(seed % 8, 3 | 6) {

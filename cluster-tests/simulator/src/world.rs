@@ -55,18 +55,13 @@ pub struct World {
 
 impl World {
     /// Creates empty nodes with small logs, so that snapshots, purges and snapshot transfers happen all the time.
-    pub fn new(nodes: u64, folder: &Path, dice: Dice) -> Result<Self> {
+    pub fn new(nodes: u64, folder: &Path, mut dice: Dice) -> Result<Self> {
         let config = Config {
             snapshot_log_bytes: 24 << 10,
             keep_entries: 20,
             digest_every: 32,
             ..Config::default()
         };
-        Self::with_times(nodes, folder, dice, &config)
-    }
-
-    /// Creates empty nodes.
-    pub fn with_times(nodes: u64, folder: &Path, mut dice: Dice, config: &Config) -> Result<Self> {
         let net = Net::new(dice.fork(1));
         let hashes = Arc::new(HashQueue::in_place());
         let mut hosts = Vec::new();
@@ -238,11 +233,6 @@ impl World {
 
     /// Founds the cluster, adds all nodes, and creates the users and clients that the load needs.
     pub fn found(&mut self, dice: &mut Dice) -> Result<Population> {
-        self.found_with(dice, USERS)
-    }
-
-    /// The same, with this many users.
-    pub fn found_with(&mut self, dice: &mut Dice, users: usize) -> Result<Population> {
         self.start(0);
         let entropy = NodeEntropy::new(dice.fork(3));
         self.finish(1, |parts| async move { founding::found(&parts, &entropy).await })
@@ -253,7 +243,7 @@ impl World {
                 .context("cannot raise the level")?;
         }
         self.join_all()?;
-        self.finish(1, move |parts| async move { founding::populate(&parts, users).await })
+        self.finish(1, move |parts| async move { founding::populate(&parts, USERS).await })
             .context("cannot create the users")
     }
 

@@ -594,8 +594,14 @@ pub const UPGRADE_BYTES: usize = 128 << 20;
 /// Bytes of it that go to another node at a time: as many as of a snapshot, so that no heartbeat is late.
 pub const UPGRADE_PIECE_BYTES: usize = 256 << 10;
 
-/// How long a member's report is waited for: a round trip between continents, and [`REPORT_CATCH_UP`].
+/// How long a member's report is waited for: [`REPORT_CATCH_UP`] and a busy machine. The round trip is added to it.
 pub const REPORT_DEADLINE: Duration = Duration::from_millis(500);
+/// A link with this round trip is called slow, in microseconds: well above the 300 ms that Quorate is tested with.
+pub const SLOW_LINK_US: u64 = 350_000;
+
+/// A link that loses this many packets in a thousand is called lossy: one login in five then waits for a retransmission.
+pub const LOSSY_LINK_PERMILLE: u16 = 50;
+
 /// How long a member waits for the entries that the asking node has applied: about one heartbeat.
 pub const REPORT_CATCH_UP: Duration = Duration::from_millis(150);
 /// How long a leader tries to hand over at an administrator's request: several elections.

@@ -17,7 +17,7 @@ pub(crate) async fn propose_until_known(
     deadline: Instant,
 ) -> Result<Proposed, ProposeError> {
     let mut pause = limits::RETRY_PAUSE_MIN;
-    let mut patience = limits::PROPOSE_FIRST_TRY;
+    let mut patience = limits::PROPOSE_FIRST_TRY + 3 * replica.round_trip();
     let mut may_be_committed = false;
     loop {
         let this_try = deadline.min(Instant::now() + patience);

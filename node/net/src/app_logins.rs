@@ -81,6 +81,10 @@ impl Logins for AppLogins {
         self.authenticator.cause_of(Silence::Late)
     }
 
+    fn round_trip(&self) -> std::time::Duration {
+        self.replica.round_trip()
+    }
+
     fn is_sealed(&self) -> bool {
         self.authenticator.is_sealed()
     }

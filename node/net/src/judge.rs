@@ -115,7 +115,11 @@ pub(crate) async fn judge<L: Logins>(
     }
     match answer.decision {
         Decision::Accept if answer.is_held => (),
-        Decision::Accept => intake.overload.accepted(received.elapsed(), Instant::now()),
+        Decision::Accept => {
+            // The way to the leader and its quorum takes this long on an idle node, too.
+            let waited = received.elapsed().saturating_sub(2 * intake.logins.round_trip());
+            intake.overload.accepted(waited, Instant::now());
+        }
         // An accept is not cached but decided again, because the user or client may have been disabled in between.
         _ => pending.answer = Some(Arc::clone(&datagram)),
     }

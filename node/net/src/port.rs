@@ -28,6 +28,11 @@ pub trait Logins: Send + Sync + 'static {
         Silence::Late
     }
 
+    /// The round trip to the farthest node of the cluster.
+    fn round_trip(&self) -> std::time::Duration {
+        std::time::Duration::ZERO
+    }
+
     /// Whether this node lacks the application key, without which it cannot even tell who sent a packet.
     fn is_sealed(&self) -> bool {
         false

@@ -1,5 +1,6 @@
 //! The replica as the use cases see it: core's commands and state on top of consensus, which carries bytes.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -7,8 +8,8 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use quorate_app::nodes::Peers;
 use quorate_app::{
-    ClockStatus, ClusterStatus, DeadlineExceeded, DiskStatus, Member, MemberKind, ProposalCounts, ProposeError,
-    Proposed, Replica, Role,
+    ClockStatus, ClusterStatus, DeadlineExceeded, DiskStatus, LinkState, Member, MemberKind, NetworkStatus, NodeLink,
+    ProposalCounts, ProposeError, Proposed, Replica, Role,
 };
 use quorate_core::{Command, Level, NodeId, Outcome, Refusal, Release, State};
 use quorate_raft::{BarrierError, ChangeError, Raft, RaftStatus};
@@ -40,6 +41,13 @@ impl ClusterReplica {
             release,
             on_commit,
         })
+    }
+}
+
+impl ClusterReplica {
+    fn can_write(&self) -> bool {
+        let disk = self.raft.disk();
+        disk.in_order() && !disk.lacks_space()
     }
 }
 
@@ -104,6 +112,17 @@ impl Replica for ClusterReplica {
             Err(BarrierError::NoQuorum) => Err(ProposeError::NoLeader),
             Err(BarrierError::Behind { .. }) => Err(ProposeError::Behind { disk_full: disk.short }),
         }
+    }
+
+    async fn recent_barrier(&self, deadline: Instant) -> Result<u64, ProposeError> {
+        match self.raft.recent_index().filter(|_| self.can_write()) {
+            Some(index) if self.raft.wait_applied(index, deadline).await => Ok(index),
+            _ => self.barrier(deadline).await,
+        }
+    }
+
+    fn round_trip(&self) -> Duration {
+        self.raft.round_trip()
     }
 
     fn status(&self) -> ClusterStatus {
@@ -196,6 +215,7 @@ fn seen_by_use_cases(status: RaftStatus, state: &State, own: &Release) -> Cluste
         },
     });
     ClusterStatus {
+        network: network_of(&status),
         cluster: state.cluster().map(|cluster| cluster.id).unwrap_or_default(),
         node: NodeId(status.id),
         role: match status.role {
@@ -219,6 +239,35 @@ fn seen_by_use_cases(status: RaftStatus, state: &State, own: &Release) -> Cluste
         },
         clock: clock_of(status.clock),
         disk: disk_of(status.disk),
+    }
+}
+
+fn network_of(status: &RaftStatus) -> NetworkStatus {
+    let mut links = BTreeMap::<[NodeId; 2], LinkState>::new();
+    for link in &status.links {
+        let state = match link.state {
+            quorate_raft::LinkState::Broken { relay } => LinkState::Broken { relay: NodeId(relay) },
+            quorate_raft::LinkState::Working {
+                round_trip_us,
+                loss_permille,
+            } => LinkState::Working {
+                round_trip_us,
+                loss_permille,
+            },
+        };
+        let ends = [link.from.min(link.to), link.from.max(link.to)].map(NodeId);
+        links
+            .entry(ends)
+            .and_modify(|known| *known = known.or_worse(state))
+            .or_insert(state);
+    }
+    NetworkStatus {
+        links: links
+            .into_iter()
+            .map(|(ends, state)| NodeLink { ends, state })
+            .collect(),
+        cloned: status.cloned.iter().copied().map(NodeId).collect(),
+        in_conflict: status.in_conflict.iter().copied().map(NodeId).collect(),
     }
 }
 

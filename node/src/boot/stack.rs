@@ -156,6 +156,7 @@ fn consensus(config: &Config, rank: Rank) -> quorate_raft::Config {
         clock_tolerance_ms: config.cluster.clock_tolerance_ms,
         snapshot_log_bytes: u64::from(config.limits.snapshot_after_log_mib) << 20,
         rank,
+        peer_addresses: config.cluster.peer_addresses.clone(),
         ..quorate_raft::Config::default()
     }
 }

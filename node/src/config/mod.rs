@@ -136,9 +136,10 @@ pub struct Cluster {
     pub listen: SocketAddr,
     /// HOST:PORT at which the other nodes reach this one; see [`Config::advertised`].
     pub advertise: Option<String>,
-    /// Interval of the leader's heartbeats, in milliseconds. Must exceed a round trip plus an fsync.
+    /// Interval of the leader's heartbeats, in milliseconds.
     pub heartbeat_ms: u64,
-    /// A follower that hears from no leader starts an election after a random time in this range, in milliseconds.
+    /// A follower that hears from no leader starts an election after a time in this range, in milliseconds. Long round
+    /// trips lengthen it.
     pub election_timeout_min_ms: u64,
     pub election_timeout_max_ms: u64,
     /// How far a node's clock may be from the cluster's time, in milliseconds. Beyond that the node stops judging
@@ -153,6 +154,8 @@ pub struct Cluster {
     pub spare: bool,
     /// The sites whose nodes should lead, the best first.
     pub preferred_sites: Vec<String>,
+    /// Where to reach members, by name, instead of the addresses that they have advertised.
+    pub peer_addresses: std::collections::BTreeMap<String, String>,
     /// How long every member must have known a higher cluster level before it comes into force by itself, in hours; 0
     /// for never: then only `quorate upgrade finalize` raises it.
     pub finalize_after_hours: u32,

@@ -140,8 +140,7 @@ fn read_cluster(section: &mut Section<'_, '_>, cluster: &mut Cluster) {
             false => section.complain("advertise", format!("\"{text}\" is not HOST:PORT"), right),
         }
     }
-    // The heartbeat is also the deadline for one append to a peer: no disk keeps up with less than 10 ms; with more
-    // than 5 s a dead leader would go unnoticed for half a minute.
+    // Below 10 ms, a busy machine misses heartbeats; above 5 s, a dead leader would go unnoticed for half a minute.
     section.set_number("heartbeat_ms", &mut cluster.heartbeat_ms, 10..=5_000, "milliseconds");
     let min = &mut cluster.election_timeout_min_ms;
     section.set_number("election_timeout_min_ms", min, 20..=30_000, "milliseconds");
@@ -162,6 +161,14 @@ fn read_cluster(section: &mut Section<'_, '_>, cluster: &mut Cluster) {
     cluster.spare = section.flag("spare", false);
     let site = |site: &str| (!site.trim().is_empty()).then(|| site.to_owned());
     cluster.preferred_sites = section.list("preferred_sites", "the name of a site", "ankara", site);
+    let peer = |text: &str| {
+        let (name, address) = text
+            .rsplit_once('=')
+            .map(|(name, address)| (name.trim(), address.trim()))?;
+        (!name.is_empty() && is_host_port(address)).then(|| (name.to_owned(), address.to_owned()))
+    };
+    let peers = section.list("peer_addresses", "NAME=HOST:PORT", "mfa-2=10.0.0.2:7443", peer);
+    cluster.peer_addresses = peers.into_iter().collect();
     let finalize = &mut cluster.finalize_after_hours;
     section.set_number("finalize_after_hours", finalize, 0..=8_760, "hours");
 }
@@ -368,6 +375,7 @@ impl Config {
                 replace_dead_after_s: 0,
                 spare: false,
                 preferred_sites: Vec::new(),
+                peer_addresses: Default::default(),
                 finalize_after_hours: 24,
             },
             key: KeySource::File(PathBuf::from(super::DEFAULT_KEY_FILE)),

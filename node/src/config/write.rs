@@ -48,6 +48,11 @@ impl Config {
         out.plain("replace_dead_after_s", self.cluster.replace_dead_after_s);
         out.plain("spare", self.cluster.spare);
         out.list("preferred_sites", &self.cluster.preferred_sites);
+        let peers = self.cluster.peer_addresses.iter();
+        out.list(
+            "peer_addresses",
+            &Vec::from_iter(peers.map(|(name, address)| format!("{name}={address}"))),
+        );
         out.plain("finalize_after_hours", self.cluster.finalize_after_hours);
         out.header("[key]");
         match &self.key {

@@ -140,7 +140,11 @@ fn finding(name: &str, ok: bool, detail: impl Into<String>) -> Check {
 
 async fn quorum(site: &Site) -> Check {
     let since = Instant::now();
-    let (ok, detail) = match site.replica.barrier(since + limits::READY).await {
+    let (ok, detail) = match site
+        .replica
+        .barrier(since + limits::READY.max(4 * site.replica.round_trip()))
+        .await
+    {
         Ok(index) => (
             true,
             format!("a quorum confirmed index {index}, which this node has applied"),

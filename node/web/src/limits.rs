@@ -40,7 +40,7 @@ pub const HEAD_BYTES: usize = 64 * 1024;
 pub const REQUEST: Duration = Duration::from_secs(10);
 
 /// Time for the barrier of `/readyz`: below the timeout of common probes (HAProxy 2 s, systemd and Kubernetes at least
-/// 1 s), so that a probe gets "not ready" instead of no response.
+/// 1 s), so that a probe gets "not ready" instead of no response. A link whose round trips need more raises it.
 pub const READY: Duration = Duration::from_millis(900);
 
 /// How long a request waits until a quorum has confirmed this node's state: an election, and time to catch up.

@@ -1,9 +1,9 @@
 //! The batching proposer: turns single commands into entries, here or at the leader.
 //!
-//! openraft writes one entry at a time and has no group commit, so commands are gathered while the previous entry is in
-//! flight and go out as one. Every node runs the same loop: it takes the waiting commands and either proposes them (if
-//! this node leads) or forwards them as one batch to the leader, whose own loop merges the batch with others. A few
-//! batches may be in flight at once, so that the leader's disk works on one while the followers receive another.
+//! An entry costs nearly the same however much it carries, so commands are gathered for a moment while a batch is in
+//! flight, and go out as one. Every node runs the same loop: it takes the waiting commands and either proposes them (if
+//! this node leads) or forwards them as one batch to the leader, whose own loop merges the batch with others. The longer
+//! the round trip, the more batches may be in flight, so a command never waits for the round trip of another.
 //!
 //! One rule governs what a caller is told: the outcome is *unknown* unless it is certain. A command was certainly not
 //! proposed if it never left this queue, if the leader said so, or if the engine refused a batch that never reached the
@@ -12,14 +12,16 @@
 mod queue;
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use openraft::error::ClientWriteError;
+use openraft::async_runtime::WatchReceiver;
+use openraft::errors::ClientWriteError;
+use openraft::impls::ProgressResponder;
 use openraft::raft::AppendEntriesRequest;
 use quorate_storage::{LogId, Vote};
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
+use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
 pub use queue::{Group, GroupResult};
@@ -30,6 +32,7 @@ use crate::fence::Fence;
 use crate::ports::CallError;
 use crate::standing::Gate;
 use crate::status::Tally;
+use crate::transport::path::Heard;
 use crate::transport::peers::Peers;
 use crate::transport::wire::{self, Declined, Request, Response};
 use crate::types::{Batch, Engine, EngineMetrics, engine_log_id, engine_vote, stored_log_id};
@@ -42,9 +45,9 @@ struct Route {
     term: u64,
     /// Whether sending is paused, for example while leadership is handed over.
     held: bool,
-    /// Batches that may be in flight on this route. Renewed with each leader, so that batches stuck at a dead one do
+    /// Batches in flight on this route. Renewed with each leader, so that batches stuck at a dead one do
     /// not hold up those for its successor.
-    permits: Arc<Semaphore>,
+    load: watch::Sender<usize>,
 }
 
 /// Gathers commands and gets them committed.
@@ -55,12 +58,9 @@ pub struct Proposer {
     fence: Arc<Fence>,
     gate: Arc<Gate>,
     tally: Arc<Tally>,
-    pipeline: usize,
     queue: Queue,
     route: watch::Sender<Route>,
     in_flight: AtomicUsize,
-    /// The last term whose leader has sent a batch back, as it does while it hands over.
-    declined_term: AtomicU64,
 }
 
 impl Proposer {
@@ -71,14 +71,12 @@ impl Proposer {
         fence: Arc<Fence>,
         gate: Arc<Gate>,
         tally: Arc<Tally>,
-        pipeline: usize,
     ) -> Self {
-        let permits = Arc::new(Semaphore::new(pipeline));
         let (route, _) = watch::channel(Route {
             leader: None,
             term: 0,
             held: false,
-            permits,
+            load: watch::Sender::new(0),
         });
         Self {
             id,
@@ -87,11 +85,9 @@ impl Proposer {
             fence,
             gate,
             tally,
-            pipeline,
             queue: Queue::default(),
             route,
             in_flight: AtomicUsize::new(0),
-            declined_term: AtomicU64::new(0),
         }
     }
 
@@ -146,12 +142,11 @@ impl Proposer {
         self.route.send_if_modified(|route| {
             let changed = (route.leader, route.term) != (leader, term);
             if changed {
-                let permits = Arc::new(Semaphore::new(self.pipeline));
                 *route = Route {
                     leader,
                     term,
                     held: route.held,
-                    permits,
+                    load: watch::Sender::new(0),
                 };
             }
             changed
@@ -199,23 +194,23 @@ impl Proposer {
                 }
                 continue;
             };
-            // The permit first, then the batch, so that the batch is as full as possible.
+            // Room for it first, then the batch, so that the batch is as full as possible.
             let next = async {
                 self.queue.until_filled().await;
                 self.gather(&route, gather_until, gathers_longer).await;
-                let permit = route.permits.clone().acquire_owned().await;
-                (permit, self.queue.take().await)
+                let round_trip = self.peers.farthest();
+                route.until_fewer_than(self.peers.timers.window(round_trip)).await;
+                (self.queue.take().await, round_trip)
             };
-            let (permit, groups) = tokio::select! {
+            let (groups, round_trip) = tokio::select! {
                 next = next => next,
                 _ = routes.changed() => continue,
             };
-            let permit = permit.expect("invariant: the semaphore is never closed");
-            gather_until = Instant::now() + Duration::from_millis(limits::GATHER_MS);
+            gather_until = Instant::now() + self.peers.timers.gather(round_trip);
             gathers_longer = self.gathers_longer_after(&groups, leader);
             let flight = Flight {
                 groups,
-                permit,
+                slot: Slot::take(&route),
                 term: route.term,
             };
             let proposer = self.clone();
@@ -231,15 +226,15 @@ impl Proposer {
         }
     }
 
-    /// An entry costs nearly the same however much it carries. So commands gather until the batch before them is
-    /// answered, and longer while many people log in at once. A lone command never waits.
+    /// Commands gather until the batches before them are answered, and longer while many users log in at once. A lone
+    /// command never waits.
     async fn gather(&self, route: &Route, until: Instant, gathers_longer: bool) {
         if Instant::now() >= until {
             return;
         }
         match gathers_longer {
             true => sleep_until(until).await,
-            false => drop(timeout_at(until, route.permits.acquire_many(self.pipeline as u32)).await),
+            false => drop(timeout_at(until, route.until_fewer_than(1)).await),
         }
     }
 
@@ -255,12 +250,13 @@ impl Proposer {
         let count = commands.clone().count() as u64;
         let (batch, appended) = Batch::proposed(batch::encode(self.fence.stamp_ms(), commands));
         tracing::trace!(target: "quorate::path", "proposed");
-        let Ok(answer) = self.engine.client_write_ff(batch).await else {
+        let (responder, answer) = ProgressResponder::complete_only();
+        if self.engine.client_write_ff(batch, Some(responder)).await.is_err() {
             return flight.fail(ProposeError::NoLeader);
-        };
+        }
         let answer = tokio::select! {
             answer = timeout_at(flight.deadline(), answer) => answer.ok(),
-            () = self.until_deposed(self.id, flight.term, limits::DEPOSED_GRACE_MS) => None,
+            () = self.until_deposed(self.id, flight.term) => None,
         };
         let was_appended = appended.load(Ordering::Acquire);
         match answer {
@@ -290,12 +286,9 @@ impl Proposer {
             patience_ms: u64::try_from(patience.as_millis()).unwrap_or(u64::MAX),
             lengths: wire::lengths(tail.iter()),
         };
-        // A dead leader never answers, so there is no need to wait once it has a successor. One that hands over does.
-        let hands_over = self.declined_term.load(Ordering::Relaxed) == flight.term;
-        let grace_ms = if hands_over { limits::DEPOSED_GRACE_MS } else { 0 };
         let answer = tokio::select! {
             answer = self.peers.call(leader, &request, &mut tail, patience) => answer,
-            () = self.until_deposed(leader, flight.term, grace_ms) => Err(CallError::Lost("the leader changed".into())),
+            () = self.until_deposed(leader, flight.term) => Err(CallError::Lost("the leader changed".into())),
         };
         match answer {
             Ok((Response::Proposed { index, lengths, entry }, tail)) => {
@@ -309,9 +302,7 @@ impl Proposer {
                 }
             }
             Ok((Response::NotProposed(Declined::Overloaded), _)) => flight.fail(ProposeError::Overloaded),
-            Err(CallError::NotSent(_)) => self.requeue(flight).await,
-            Ok((Response::NotProposed(Declined::NotLeader), _)) => {
-                self.declined_term.store(flight.term, Ordering::Relaxed);
+            Ok((Response::NotProposed(Declined::NotLeader), _)) | Err(CallError::NotSent(_)) => {
                 self.requeue(flight).await;
             }
             Ok(_) | Err(CallError::Lost(_)) => flight.fail(ProposeError::Unknown),
@@ -328,7 +319,7 @@ impl Proposer {
         let is_here =
             |metrics: &EngineMetrics| metrics.vote == engine_vote(vote) && metrics.last_log_index >= Some(entry.index);
         // If the entry has not arrived yet, the leader's own notice follows it.
-        if !is_here(&self.engine.metrics().borrow()) || !self.gate.may_follow(vote) {
+        if !is_here(&self.engine.metrics().borrow_watched()) || self.gate.may_follow(vote).is_err() {
             return;
         }
         let notice = AppendEntriesRequest {
@@ -348,13 +339,39 @@ impl Proposer {
         self.queue.put_back(flight.groups);
     }
 
-    /// Completes `grace_ms` after `leader` has stopped leading in `term`.
-    async fn until_deposed(&self, leader: u64, term: u64, grace_ms: u64) {
+    /// Completes when `leader` has stopped leading in `term`, and no answer from it can be expected any more.
+    async fn until_deposed(&self, leader: u64, term: u64) {
         let mut routes = self.route.subscribe();
         let changed =
             routes.wait_for(|route| route.leader.is_some() && (route.leader != Some(leader) || route.term != term));
         let _ = changed.await;
-        sleep(Duration::from_millis(grace_ms)).await;
+        // A dead leader has been silent for a whole lease by now. One that has handed over still answers.
+        let is_recent = |heard: &Heard| Some(heard.latest()?.age() < self.peers.timers.answer(heard.round_trip()));
+        if leader == self.id || self.peers.of(leader, is_recent) == Some(true) {
+            sleep(Duration::from_millis(limits::DEPOSED_GRACE_MS) + 2 * self.peers.farthest()).await;
+        }
+    }
+}
+
+impl Route {
+    async fn until_fewer_than(&self, batches: usize) {
+        let _ = self.load.subscribe().wait_for(|load| *load < batches).await;
+    }
+}
+
+/// Counts one batch in the load of its route while it exists.
+struct Slot(watch::Sender<usize>);
+
+impl Slot {
+    fn take(route: &Route) -> Self {
+        route.load.send_modify(|load| *load += 1);
+        Self(route.load.clone())
+    }
+}
+
+impl Drop for Slot {
+    fn drop(&mut self) {
+        self.0.send_modify(|load| *load -= 1);
     }
 }
 
@@ -362,7 +379,7 @@ impl Proposer {
 struct Flight {
     groups: Vec<Group>,
     term: u64,
-    permit: OwnedSemaphorePermit,
+    slot: Slot,
 }
 
 impl Flight {
@@ -376,7 +393,7 @@ impl Flight {
     }
 
     fn succeed(self, entry: Position, outcomes: Vec<Bytes>) {
-        drop(self.permit);
+        drop(self.slot);
         let mut outcomes = outcomes.into_iter();
         for group in self.groups {
             let own: Vec<Bytes> = outcomes.by_ref().take(group.commands.len()).collect();
@@ -390,7 +407,7 @@ impl Flight {
     }
 
     fn fail(self, error: ProposeError) {
-        drop(self.permit);
+        drop(self.slot);
         for group in self.groups {
             group.answer(Err(error));
         }

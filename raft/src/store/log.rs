@@ -1,7 +1,8 @@
 //! The log adapter: openraft's log on top of a [`Log`].
 //!
-//! An append returns once the entries are queued and readable; the callback follows the fsync, except for a leader's
-//! batches ([`Unflushed`]). Truncation and purge wait for the disk themselves, so they run where they may block.
+//! An append returns once the entries are queued and readable, and its callback follows the fsync. So a leader writes to
+//! its disk while the followers write to theirs. Truncation and purge wait for the disk themselves, so they run where
+//! they may block.
 
 use std::fmt::Debug;
 use std::io;
@@ -9,13 +10,12 @@ use std::ops::{Bound, RangeBounds};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use openraft::storage::{LogFlushed, RaftLogStorage};
-use openraft::{AnyError, EntryPayload, LogState, OptionalSend, RaftLogReader, StorageError, StorageIOError};
+use openraft::storage::{IOFlushed, RaftLogStorage};
+use openraft::{EntryPayload, LogState, OptionalSend, RaftLogReader};
 use parking_lot::Mutex;
-use quorate_storage::{Done, LogId};
-use tokio::sync::oneshot;
+use quorate_storage::LogId;
+use tokio::sync::{Notify, oneshot};
 
-use super::Unflushed;
 use crate::batch;
 use crate::disk::Disk;
 use crate::limits;
@@ -23,8 +23,6 @@ use crate::ports::{Log, Waiting};
 use crate::types::{
     EngineEntry, EngineLogId, EngineVote, Types, engine_log_id, engine_vote, stored_log_id, stored_vote,
 };
-
-type Failure = StorageError<u64>;
 
 /// Figures about the log for other parts of the node.
 #[derive(Default)]
@@ -37,6 +35,8 @@ pub struct LogGauges {
     pub campaigned: Mutex<Option<tokio::time::Instant>>,
     /// The newest position that this node was told is committed.
     pub committed: Mutex<Option<LogId>>,
+    /// Notified after each append.
+    pub appended: Notify,
 }
 
 /// openraft's view of the durable log.
@@ -47,9 +47,6 @@ pub struct LogStore {
     node_id: u64,
     disk: Arc<Disk>,
     gauges: Arc<LogGauges>,
-    pub unflushed: Arc<Unflushed>,
-    /// The vote found at the start, if this node led with it: see [`LogStore::stepping_down`].
-    abdicate: Option<EngineVote>,
 }
 
 impl LogStore {
@@ -65,22 +62,7 @@ impl LogStore {
             node_id,
             disk,
             gauges: Arc::new(gauges),
-            unflushed: Arc::default(),
-            abdicate: None,
         }
-    }
-
-    /// A leader that restarts must not simply continue in its old term, as openraft would: if the end of its log was
-    /// lost, it would assign the same log ids a second time, to other entries. So it forgets that a quorum had
-    /// confirmed its vote, and campaigns again.
-    pub fn stepping_down(mut self) -> Self {
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::LeadAgainInTheOldTerm) {
-            return self;
-        }
-        let vote = self.log.vote().map(engine_vote);
-        self.abdicate = vote.filter(|vote| vote.committed && vote.leader_id.node_id == self.node_id);
-        self
     }
 
     pub fn gauges(&self) -> Arc<LogGauges> {
@@ -116,7 +98,7 @@ impl RaftLogReader<Types> for LogStore {
     async fn try_get_log_entries<RB: RangeBounds<u64> + Clone + Debug + OptionalSend>(
         &mut self,
         range: RB,
-    ) -> Result<Vec<EngineEntry>, Failure> {
+    ) -> io::Result<Vec<EngineEntry>> {
         let start = match range.start_bound() {
             Bound::Included(start) => *start,
             Bound::Excluded(before) => before + 1,
@@ -128,19 +110,22 @@ impl RaftLogReader<Types> for LogStore {
             Bound::Unbounded => u64::MAX,
         };
         let last = self.log.last().map_or(0, |last| last.index + 1);
-        self.read(start, end.min(last), usize::MAX).map_err(read_failed)
+        self.read(start, end.min(last), usize::MAX)
     }
 
-    async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> Result<Vec<EngineEntry>, Failure> {
-        // One AppendEntries must finish within a heartbeat, however far behind the peer is.
-        self.read(start, end, limits::MAX_APPEND_BYTES).map_err(read_failed)
+    async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> io::Result<Vec<EngineEntry>> {
+        self.read(start, end, limits::MAX_APPEND_BYTES)
+    }
+
+    async fn read_vote(&mut self) -> io::Result<Option<EngineVote>> {
+        Ok(self.log.vote().map(engine_vote))
     }
 }
 
 impl RaftLogStorage<Types> for LogStore {
     type LogReader = Self;
 
-    async fn get_log_state(&mut self) -> Result<LogState<Types>, Failure> {
+    async fn get_log_state(&mut self) -> io::Result<LogState<Types>> {
         Ok(LogState {
             last_purged_log_id: self.log.purged().map(engine_log_id),
             last_log_id: self.log.last().map(engine_log_id),
@@ -151,7 +136,7 @@ impl RaftLogStorage<Types> for LogStore {
         self.clone()
     }
 
-    async fn save_vote(&mut self, vote: &EngineVote) -> Result<(), Failure> {
+    async fn save_vote(&mut self, vote: &EngineVote) -> io::Result<()> {
         let vote = stored_vote(vote);
         let (sender, saved) = oneshot::channel();
         let write = self.disk.begin_write();
@@ -165,8 +150,7 @@ impl RaftLogStorage<Types> for LogStore {
             return Ok(());
         }
         let saved = saved.await.unwrap_or_else(|_| Err(io::Error::other("the log stopped")));
-        saved.map_err(|e| StorageIOError::write_vote(AnyError::new(&e)))?;
-        self.abdicate = None;
+        saved.map_err(write_failed)?;
         if vote.node == self.node_id && !vote.committed {
             self.gauges.elections.fetch_add(1, Ordering::Relaxed);
             *self.gauges.campaigned.lock() = Some(tokio::time::Instant::now());
@@ -174,35 +158,26 @@ impl RaftLogStorage<Types> for LogStore {
         Ok(())
     }
 
-    async fn read_vote(&mut self) -> Result<Option<EngineVote>, Failure> {
-        if let Some(mut vote) = self.abdicate {
-            vote.committed = false;
-            return Ok(Some(vote));
-        }
-        Ok(self.log.vote().map(engine_vote))
-    }
-
-    async fn save_committed(&mut self, committed: Option<EngineLogId>) -> Result<(), Failure> {
+    async fn save_committed(&mut self, committed: Option<EngineLogId>) -> io::Result<()> {
         let committed = committed.as_ref().map(stored_log_id);
-        self.unflushed.wait_for(committed).await.map_err(write_failed)?;
         tracing::trace!(target: "quorate::path", index = committed.map(|at| at.index), "committed");
         *self.gauges.committed.lock() = committed;
-        self.log
-            .save_committed(committed)
-            .map_err(|e| StorageIOError::write(AnyError::new(&e)).into())
+        self.log.save_committed(committed).map_err(write_failed)
     }
 
-    async fn read_committed(&mut self) -> Result<Option<EngineLogId>, Failure> {
+    async fn read_committed(&mut self) -> io::Result<Option<EngineLogId>> {
         Ok(self.log.committed().map(engine_log_id))
     }
 
-    async fn append<I>(&mut self, entries: I, callback: LogFlushed<Types>) -> Result<(), Failure>
+    async fn append<I>(&mut self, entries: I, callback: IOFlushed<Types>) -> io::Result<()>
     where
         I: IntoIterator<Item = EngineEntry> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
         let purged = self.log.purged().map(|purged| purged.index);
-        let (mut bytes, mut leads) = (0, false);
+        let mut bytes = 0;
+        #[cfg(feature = "mutants")]
+        let mut is_reported_early = quorate_mutants::is_planted(quorate_mutants::Mutant::AcknowledgeBeforeFlush);
         let mut stored = Vec::new();
         for entry in entries {
             // Purged entries are committed and in a snapshot: they need not be stored again, and cannot be.
@@ -211,49 +186,47 @@ impl RaftLogStorage<Types> for LogStore {
             }
             if let EntryPayload::Normal(batch) = &entry.payload {
                 batch.mark_appended();
-                leads = batch.is_proposed_here();
+                #[cfg(feature = "mutants")]
+                if quorate_mutants::is_planted(quorate_mutants::Mutant::CommitBeforeOwnFlush) {
+                    is_reported_early = batch.is_proposed_here();
+                }
             }
             let payload = batch::encode_payload(&entry.payload);
             bytes += payload.len() as u64;
             stored.push((stored_log_id(&entry.log_id), payload));
         }
         let Some(index) = stored.last().map(|(id, _)| id.index) else {
-            callback.log_io_completed(Ok(()));
+            callback.io_completed(Ok(()));
             return Ok(());
         };
         tracing::trace!(target: "quorate::path", index, "appended");
         self.gauges.grown_bytes.fetch_add(bytes, Ordering::Relaxed);
         #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::AcknowledgeBeforeFlush) {
-            callback.log_io_completed(Ok(()));
+        if is_reported_early {
+            callback.io_completed(Ok(()));
             self.log.append(stored, Box::new(|_| {}));
+            self.gauges.appended.notify_waiters();
             return Ok(());
         }
-        let report: Done = if leads {
-            let (unflushed, first) = (self.unflushed.clone(), stored[0].0.index);
-            unflushed.begin(first);
-            callback.log_io_completed(Ok(()));
-            Box::new(move |result| unflushed.end(first, result))
-        } else {
-            Box::new(|result| callback.log_io_completed(result))
-        };
         let write = self.disk.begin_write();
-        let done = move |result| {
+        let done = move |result: io::Result<()>| {
             drop(write);
             tracing::trace!(target: "quorate::path", index, "flushed");
-            report(result);
+            callback.io_completed(result.map_err(write_failed));
         };
         self.log.append(stored, Box::new(done));
+        self.gauges.appended.notify_waiters();
         Ok(())
     }
 
-    async fn truncate(&mut self, since: EngineLogId) -> Result<(), Failure> {
-        self.blocking(move |log| log.truncate_from(since.index))
+    async fn truncate_after(&mut self, last: Option<EngineLogId>) -> io::Result<()> {
+        let first = last.map_or(0, |last| last.index + 1);
+        self.blocking(move |log| log.truncate_from(first))
             .await
             .map_err(write_failed)
     }
 
-    async fn purge(&mut self, upto: EngineLogId) -> Result<(), Failure> {
+    async fn purge(&mut self, upto: EngineLogId) -> io::Result<()> {
         let upto = stored_log_id(&upto);
         self.blocking(move |log| log.purge_upto(upto))
             .await
@@ -261,10 +234,6 @@ impl RaftLogStorage<Types> for LogStore {
     }
 }
 
-fn read_failed(error: io::Error) -> Failure {
-    StorageIOError::read_logs(AnyError::new(&error)).into()
-}
-
-fn write_failed(error: io::Error) -> Failure {
-    StorageIOError::write_logs(AnyError::new(&error)).into()
+fn write_failed(error: io::Error) -> io::Error {
+    io::Error::new(error.kind(), format!("cannot write the log: {error}"))
 }

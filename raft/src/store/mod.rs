@@ -3,12 +3,10 @@
 mod driver;
 mod log;
 mod state;
-mod unflushed;
 
 pub use driver::{Driver, StateHook};
 pub use log::{LogGauges, LogStore};
-pub use state::{StateStore, found_on, leave_snapshot, meta_of};
-pub use unflushed::Unflushed;
+pub use state::{StateStore, as_snapshot, found_on, leave_snapshot};
 
 #[cfg(test)]
 mod suite;

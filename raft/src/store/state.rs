@@ -1,25 +1,24 @@
 //! The state-machine adapter: openraft's state machine on top of the machine's driver and the snapshot store.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use openraft::storage::RaftStateMachine;
-use openraft::{
-    AnyError, EntryPayload, Membership, OptionalSend, RaftSnapshotBuilder, Snapshot, SnapshotMeta, StorageError,
-    StorageIOError, StoredMembership,
-};
+use futures_util::{Stream, TryStreamExt};
+use openraft::storage::{EntryResponder, RaftStateMachine};
+use openraft::{EntryPayload, Membership, OptionalSend, RaftSnapshotBuilder, StoredMembership};
 use parking_lot::Mutex;
 use quorate_storage::{LogId, SnapshotFile, SnapshotStore};
 
 use super::driver::{Committed, Driver, View};
 use crate::batch::{decode_stored_membership, encode_stored_membership};
 use crate::ports::Waiting;
-use crate::types::{EngineEntry, EngineLogId, Outcomes, SnapshotHandle, Types, engine_log_id, stored_log_id};
+use crate::types::{
+    EngineEntry, EngineLogId, EngineMembership, EngineSnapshot, EngineSnapshotMeta, Outcomes, Types, engine_log_id,
+    stored_log_id,
+};
 use crate::{NodeInfo, limits};
-
-type Failure = StorageError<u64>;
 
 /// openraft's view of the machine and its snapshots.
 #[derive(Clone)]
@@ -89,13 +88,13 @@ pub fn found_on(
     info: NodeInfo,
     write: impl FnOnce(&mut dyn FnMut(&[u8]) -> io::Result<()>) -> io::Result<()>,
 ) -> io::Result<()> {
-    // The position that the first membership of a new cluster has otherwise: that of the entry that `bootstrap` makes.
+    // Before any entry of a leader.
     let first = LogId {
         term: 0,
         node: 0,
         index: 0,
     };
-    let membership = Membership::new(vec![BTreeSet::from([node])], BTreeMap::from([(node, info)]));
+    let membership = Membership::from(BTreeMap::from([(node, info)]));
     let stored = StoredMembership::new(Some(engine_log_id(first)), membership);
     let mut writer = snapshots
         .create(Some(first), &encode_stored_membership(&stored))
@@ -139,46 +138,39 @@ fn write(snapshots: &SnapshotStore, view: View) -> io::Result<Arc<SnapshotFile>>
     writer.finish().map_err(io::Error::other)
 }
 
-/// The engine's description of a snapshot file.
+/// A snapshot file as the engine passes it around.
 ///
 /// # Errors
 /// When the file's membership does not decode.
-pub fn meta_of(file: &SnapshotFile) -> io::Result<SnapshotMeta<u64, NodeInfo>> {
-    let last_membership = decode_stored_membership(file.meta()).map_err(io::Error::other)?;
-    let snapshot_id = match file.last() {
-        Some(at) => format!("{}-{}-{}", at.term, at.node, at.index),
-        None => "empty".to_owned(),
-    };
-    Ok(SnapshotMeta {
+pub fn as_snapshot(file: Arc<SnapshotFile>) -> io::Result<EngineSnapshot> {
+    let meta = EngineSnapshotMeta {
         last_log_id: file.last().map(engine_log_id),
-        last_membership,
-        snapshot_id,
-    })
+        last_membership: decode_stored_membership(file.meta()).map_err(io::Error::other)?,
+    };
+    Ok(EngineSnapshot { meta, snapshot: file })
 }
 
-fn as_snapshot(file: Arc<SnapshotFile>) -> io::Result<Snapshot<Types>> {
-    let meta = meta_of(&file)?;
-    Ok(Snapshot {
-        meta,
-        snapshot: Box::new(SnapshotHandle(Some(file))),
-    })
-}
-
-fn snapshot_failed(error: io::Error) -> Failure {
-    StorageIOError::read_snapshot(None, AnyError::new(&error)).into()
-}
-
-fn machine_failed(error: io::Error) -> Failure {
-    StorageIOError::write_state_machine(AnyError::new(&error)).into()
+fn as_committed(entry: EngineEntry) -> (LogId, Committed) {
+    let committed = match entry.payload {
+        EntryPayload::Blank => Committed::Blank,
+        EntryPayload::Normal(batch) => Committed::Batch(batch.encoded),
+        EntryPayload::Membership(membership) => {
+            let stored = StoredMembership::new(Some(entry.log_id), membership);
+            Committed::Membership(encode_stored_membership(&stored))
+        }
+    };
+    (stored_log_id(&entry.log_id), committed)
 }
 
 impl RaftSnapshotBuilder<Types> for StateStore {
+    type SnapshotData = Arc<SnapshotFile>;
+
     /// An error here would stop the node, but a snapshot that cannot be written (a full disk) is no reason to stop
     /// answering. So this retries until it succeeds.
-    async fn build_snapshot(&mut self) -> Result<Snapshot<Types>, Failure> {
+    async fn build_snapshot(&mut self) -> io::Result<EngineSnapshot> {
         loop {
             match self.build().await {
-                Ok(file) => return as_snapshot(file).map_err(snapshot_failed),
+                Ok(file) => return as_snapshot(file),
                 Err(error) => tracing::error!(%error, "could not write a snapshot; retrying later"),
             }
             tokio::time::sleep(Duration::from_millis(limits::SNAPSHOT_RETRY_MS)).await;
@@ -187,61 +179,43 @@ impl RaftSnapshotBuilder<Types> for StateStore {
 }
 
 impl RaftStateMachine<Types> for StateStore {
+    type SnapshotData = Arc<SnapshotFile>;
     type SnapshotBuilder = Self;
 
-    async fn applied_state(&mut self) -> Result<(Option<EngineLogId>, StoredMembership<u64, NodeInfo>), Failure> {
-        let (applied, membership) = self.machine.applied().await.map_err(machine_failed)?;
-        let membership = decode_stored_membership(&membership).map_err(|e| machine_failed(io::Error::other(e)))?;
+    async fn applied_state(&mut self) -> io::Result<(Option<EngineLogId>, EngineMembership)> {
+        let (applied, membership) = self.machine.applied().await?;
+        let membership = decode_stored_membership(&membership).map_err(io::Error::other)?;
         Ok((applied.map(engine_log_id), membership))
     }
 
-    async fn apply<I>(&mut self, entries: I) -> Result<Vec<Outcomes>, Failure>
+    async fn apply<S>(&mut self, entries: S) -> io::Result<()>
     where
-        I: IntoIterator<Item = EngineEntry> + OptionalSend,
-        I::IntoIter: OptionalSend,
+        S: Stream<Item = io::Result<EntryResponder<Types>>> + Unpin + OptionalSend,
     {
-        let entries = entries.into_iter().map(|entry| {
-            let committed = match entry.payload {
-                EntryPayload::Blank => Committed::Blank,
-                EntryPayload::Normal(batch) => Committed::Batch(batch.encoded),
-                EntryPayload::Membership(membership) => Committed::Membership(encode_stored_membership(
-                    &StoredMembership::new(Some(entry.log_id), membership),
-                )),
-            };
-            (stored_log_id(&entry.log_id), committed)
-        });
-        let outcomes = self.machine.apply(entries.collect()).await.map_err(machine_failed)?;
-        Ok(outcomes.into_iter().map(Outcomes).collect())
+        let entries = entries.map_ok(|(entry, responder)| (as_committed(entry), responder));
+        let (entries, responders): (Vec<_>, Vec<_>) = entries.try_collect().await?;
+        let outcomes = self.machine.apply(entries).await?;
+        for (responder, outcomes) in responders.into_iter().zip(outcomes) {
+            if let Some(responder) = responder {
+                responder.send(Outcomes(outcomes));
+            }
+        }
+        Ok(())
     }
 
     async fn get_snapshot_builder(&mut self) -> Self {
         self.clone()
     }
 
-    async fn begin_receiving_snapshot(&mut self) -> Result<Box<SnapshotHandle>, Failure> {
-        // Our transport receives into the snapshot store and hands over a finished file.
-        Ok(Box::default())
-    }
-
-    async fn install_snapshot(
-        &mut self,
-        meta: &SnapshotMeta<u64, NodeInfo>,
-        snapshot: Box<SnapshotHandle>,
-    ) -> Result<(), Failure> {
-        let file = snapshot
-            .0
-            .ok_or_else(|| snapshot_failed(io::Error::other("no file was received")))?;
+    async fn install_snapshot(&mut self, meta: &EngineSnapshotMeta, file: Arc<SnapshotFile>) -> io::Result<()> {
         let membership = encode_stored_membership(&meta.last_membership);
-        self.machine
-            .install(file.clone(), membership)
-            .await
-            .map_err(machine_failed)?;
+        self.machine.install(file.clone(), membership).await?;
         *self.current.lock() = Some(file);
         Ok(())
     }
 
-    async fn get_current_snapshot(&mut self) -> Result<Option<Snapshot<Types>>, Failure> {
+    async fn get_current_snapshot(&mut self) -> io::Result<Option<EngineSnapshot>> {
         let current = self.current.lock().clone();
-        current.map(as_snapshot).transpose().map_err(snapshot_failed)
+        current.map(as_snapshot).transpose()
     }
 }

@@ -5,8 +5,8 @@ use std::io;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use openraft::testing::{StoreBuilder, Suite};
-use openraft::{AnyError, StorageError, StorageIOError};
+use openraft::StorageError;
+use openraft::testing::log::{StoreBuilder, Suite};
 use quorate_storage::{DurableLog, LogId, LogOptions, SnapshotStore};
 use tempfile::TempDir;
 
@@ -78,7 +78,7 @@ impl Machine for Keeper {
 struct OnDisk;
 
 impl StoreBuilder<Types, LogStore, StateStore, TempDir> for OnDisk {
-    async fn build(&self) -> Result<(TempDir, LogStore, StateStore), StorageError<u64>> {
+    async fn build(&self) -> Result<(TempDir, LogStore, StateStore), StorageError<Types>> {
         let dir = tempfile::tempdir().unwrap();
         let log = DurableLog::open(&dir.path().join("log"), LogOptions::default()).unwrap();
         let snapshots = Arc::new(SnapshotStore::open(&dir.path().join("snapshots")).unwrap());
@@ -87,14 +87,13 @@ impl StoreBuilder<Types, LogStore, StateStore, TempDir> for OnDisk {
             call: Box::new(|_, _| {}),
         };
         let machine = Driver::new(0, Box::<Keeper>::default(), hook, Waiting::OnThreads);
-        let state = StateStore::open(machine, snapshots, Waiting::OnThreads).await;
-        let state = state.map_err(|e| StorageIOError::read_state_machine(AnyError::new(&e)))?;
+        let state = StateStore::open(machine, snapshots, Waiting::OnThreads).await.unwrap();
         let log = LogStore::new(Arc::new(log), Waiting::OnThreads, Arc::default(), 0);
         Ok((dir, log, state))
     }
 }
 
-#[test]
-fn openrafts_suite_passes() {
-    Suite::test_all(OnDisk).unwrap();
+#[tokio::test]
+async fn openrafts_suite_passes() {
+    Suite::test_all(OnDisk).await.unwrap();
 }

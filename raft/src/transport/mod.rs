@@ -4,15 +4,22 @@
 //! member ([`peers`]) and answers on those that others open ([`serve`]). An RPC is one stream ([`wire`]). A snapshot
 //! has its own connection, so that gigabytes never queue in front of a heartbeat ([`quic`]). The certificate shows who
 //! is at the other end: the name that is checked is the node id ([`tls`]). Until it has, a connection gets little
-//! ([`lobby`]).
+//! ([`handshakes`]). While the link to a member is broken, a third member passes requests on ([`relay`]).
 
+pub mod append;
+pub mod callers;
+mod congestion;
 pub mod credentials;
+mod dialer;
 pub mod handshakes;
+mod meter;
 pub mod network;
-mod notice;
+pub mod path;
 pub mod peers;
+mod pipeline;
+pub mod probe;
 pub mod quic;
-mod rest;
+pub mod relay;
 pub mod serve;
 pub mod snapshot;
 pub mod tls;

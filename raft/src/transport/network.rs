@@ -1,33 +1,38 @@
-//! openraft's network: its three RPCs over [`Peers`].
+//! openraft's network: its RPCs over [`Peers`].
 
 use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
 
-use openraft::error::{NetworkError, RPCError, RaftError, ReplicationClosed, StreamingError, Unreachable};
-use openraft::network::{Backoff, RPCOption, RaftNetwork, RaftNetworkFactory};
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, VoteRequest, VoteResponse};
-use openraft::{OptionalSend, Snapshot};
-use quorate_storage::LogId;
-use tokio::task::JoinSet;
-use tokio::time::{Instant, sleep};
+use bytes::Bytes;
+use futures_util::future::BoxFuture;
+use futures_util::stream::{BoxStream, FuturesUnordered};
+use futures_util::{Stream, StreamExt};
+use openraft::OptionalSend;
+use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Unreachable};
+use openraft::network::{Backoff, RPCOption, RaftNetworkFactory, RaftNetworkV2, stream_append_sequential};
+use openraft::raft::{
+    AppendEntriesRequest, AppendError, AppendResult, ConflictHint, SnapshotResponse, VoteRequest, VoteResponse,
+};
+use quorate_storage::{LogId, SnapshotFile};
+use tokio::time::{MissedTickBehavior, interval};
 
-use super::notice::Acknowledgement;
 use super::peers::Peers;
-use super::rest::Rest;
+use super::pipeline::{Outgoing, Pipeline};
 use super::snapshot;
 use super::wire::{self, Appended, Request, Response};
-use crate::batch;
 use crate::ledger::Ledger;
-use crate::limits;
-use crate::ports::CallError;
-use crate::standing::Gate;
+use crate::ports::{CallError, Log};
+use crate::standing::{self, Gate};
 use crate::status::Tally;
-use crate::store::{LogGauges, Unflushed};
-use crate::types::{EngineVote, Types, engine_log_id, engine_vote, stored_log_id, stored_vote};
-use crate::{NodeInfo, Routine};
+use crate::store::LogGauges;
+use crate::types::{EngineSnapshot, EngineVote, Types, engine_log_id, engine_vote, stored_log_id, stored_vote};
+use crate::{NodeInfo, Routine, limits};
 
-type RpcError = RPCError<u64, NodeInfo, RaftError<u64>>;
+pub type RpcError = RPCError<Types>;
+
+/// The result of one AppendEntries.
+pub type Answer = Result<AppendResult<Types>, RpcError>;
 
 /// Makes one [`PeerClient`] per peer and use.
 #[derive(Clone)]
@@ -36,8 +41,8 @@ pub struct ClientFactory {
     pub ledger: Arc<Ledger>,
     pub gate: Arc<Gate>,
     pub tally: Arc<Tally>,
-    pub unflushed: Arc<Unflushed>,
-    pub log: Arc<LogGauges>,
+    pub log: Arc<dyn Log>,
+    pub log_gauges: Arc<LogGauges>,
     pub routine: Routine,
 }
 
@@ -47,87 +52,72 @@ impl RaftNetworkFactory<Types> for ClientFactory {
     async fn new_client(&mut self, target: u64, node: &NodeInfo) -> PeerClient {
         // A new learner is contacted before its membership entry has been applied here.
         self.peers.introduce(target, node);
+        let peer = Peer {
+            id: target,
+            node: self.clone(),
+        };
         PeerClient {
-            target,
-            factory: self.clone(),
-            acknowledged: None,
-            notice: None,
-            rest: Rest::default(),
+            peer,
+            sends_heartbeats: false,
+            patience: Duration::ZERO,
+        }
+    }
+
+    async fn new_heartbeat_client(&mut self, target: u64, node: &NodeInfo) -> PeerClient {
+        PeerClient {
+            sends_heartbeats: true,
+            ..self.new_client(target, node).await
         }
     }
 }
 
-/// The engine's client for one peer.
+/// The engine's client for one peer. It ignores the deadlines that the engine offers, which are fixed.
 pub struct PeerClient {
-    target: u64,
-    factory: ClientFactory,
-    acknowledged: Option<Acknowledgement>,
-    /// The notice of a commit that was put off. Dropping this cancels it.
-    notice: Option<JoinSet<()>>,
-    rest: Rest,
+    peer: Peer,
+    sends_heartbeats: bool,
+    /// Outlasts each [`Pipeline`]; see there.
+    patience: Duration,
 }
 
-impl RaftNetwork<Types> for PeerClient {
-    async fn append_entries(
-        &mut self,
-        rpc: AppendEntriesRequest<Types>,
+impl RaftNetworkV2<Types> for PeerClient {
+    type SnapshotData = Arc<SnapshotFile>;
+
+    fn stream_append<'s, S>(
+        &'s mut self,
+        input: S,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<u64>, RpcError> {
-        if self.factory.gate.is_out_of_touch() {
-            return Err(Unreachable::new(&std::io::Error::other("this leader has lost its quorum")).into());
+    ) -> BoxFuture<'s, Result<BoxStream<'s, Answer>, RpcError>>
+    where
+        S: Stream<Item = AppendEntriesRequest<Types>> + OptionalSend + Unpin + 'static,
+    {
+        if self.sends_heartbeats {
+            return stream_append_sequential(self, input, option);
         }
-        let prev = rpc.prev_log_id.as_ref().map(stored_log_id);
-        let commit = rpc.leader_commit.as_ref().map(stored_log_id);
-        let mut tail: Vec<_> = rpc
-            .entries
-            .iter()
-            .map(|entry| batch::encode_payload(&entry.payload))
-            .collect();
-        let entries: Vec<_> = rpc
-            .entries
-            .iter()
-            .map(|entry| stored_log_id(&entry.log_id))
-            .zip(wire::lengths(tail.iter()))
-            .collect();
-        let sent = entries.last().map(|(id, _)| *id).or(prev);
-        let request = Request::Append {
-            vote: stored_vote(&rpc.vote),
-            prev,
-            commit,
-            entries,
-        };
-        self.notice = None;
-        let flushed = self.factory.unflushed.wait_for(commit).await;
-        flushed.map_err(|error| Unreachable::new(&error))?;
-        if self
-            .acknowledged
-            .take()
-            .is_some_and(|it| tail.is_empty() && it.covers(prev, commit))
-        {
-            self.put_off(request, option.hard_ttl());
-            return Ok(AppendEntriesResponse::Success);
-        }
-        let is_routine = !tail.is_empty() && tail.iter().all(|entry| batch::is_all(entry, self.factory.routine));
-        // A witness that alone has the last entries would have to lead after a failure.
-        if is_routine && !self.factory.peers.has_witness() {
-            self.rest.wait().await;
-        }
-        let appended = match self.call(&request, &mut tail, option.hard_ttl()).await? {
-            Response::Append(appended) => appended,
-            other => return Err(unexpected(&other)),
-        };
-        if is_routine && matches!(appended, Appended::Success) {
-            self.rest.acknowledged(sent, *self.factory.log.committed.lock());
-            self.acknowledged = Some(Acknowledgement {
-                last: sent,
-                commit,
-                at: Instant::now(),
-            });
-        }
-        Ok(self.appended(appended, sent))
+        let answers = Pipeline::new(&self.peer, &mut self.patience, input.boxed()).answers();
+        Box::pin(async { Ok(answers) })
     }
 
-    async fn vote(&mut self, rpc: VoteRequest<u64>, option: RPCOption) -> Result<VoteResponse<u64>, RpcError> {
+    /// Sends a heartbeat. The engine waits for its answer before the next one, which would leave gaps as long as the
+    /// round trip. So it is repeated at the usual interval until any copy is answered.
+    async fn append_entries(&mut self, rpc: AppendEntriesRequest<Types>, _option: RPCOption) -> Answer {
+        let (peer, heartbeat) = (&self.peer, Outgoing::of(&rpc));
+        let peers = &peer.node.peers;
+        let mut ticks = interval(peers.timers.heartbeat);
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        ticks.reset();
+        let send = || peer.append(heartbeat.clone(), false, peers.timers.reach(peers.round_trip(peer.id)));
+        let mut copies = FuturesUnordered::from_iter([send()]);
+        loop {
+            tokio::select! {
+                biased;
+                Some(answer) = copies.next() => return answer,
+                _ = ticks.tick() => copies.push(send()),
+            }
+        }
+    }
+
+    async fn vote(&mut self, rpc: VoteRequest<Types>, _option: RPCOption) -> Result<VoteResponse<Types>, RpcError> {
+        let Peer { id, node } = &self.peer;
         let last = rpc.last_log_id.as_ref().map(stored_log_id);
         #[cfg(feature = "mutants")]
         let last = crate::campaign::claimed(last);
@@ -135,88 +125,101 @@ impl RaftNetwork<Types> for PeerClient {
             vote: stored_vote(&rpc.vote),
             last,
         };
-        match self.call(&request, &mut [], option.hard_ttl()).await? {
-            Response::Vote { vote, granted, last } => {
+        let patience = node.peers.timers.reach(node.peers.round_trip(*id));
+        match self.peer.call(&request, &mut [], patience).await? {
+            (Response::Vote { vote, granted, last }, _) => {
                 if granted {
-                    self.factory.ledger.record_vote(self.target, vote);
+                    node.ledger.record_vote(*id, vote);
                 }
                 Ok(VoteResponse::new(engine_vote(vote), last.map(engine_log_id), granted))
             }
-            other => Err(unexpected(&other)),
+            (other, _) => Err(unreachable(format!("unexpected answer {other:?}"))),
         }
     }
 
     async fn full_snapshot(
         &mut self,
         vote: EngineVote,
-        snapshot: Snapshot<Types>,
+        snapshot: EngineSnapshot,
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
-    ) -> Result<SnapshotResponse<u64>, StreamingError<Types, openraft::error::Fatal<u64>>> {
-        let last = snapshot.meta.last_log_id.as_ref().map(stored_log_id);
-        let file = snapshot
-            .snapshot
-            .0
-            .ok_or_else(|| Unreachable::new(&std::io::Error::other("no file")))?;
-        tracing::info!(to = self.target, ?last, bytes = file.len_bytes(), "sending a snapshot");
-        let sending = snapshot::send(&self.factory.peers, self.target, stored_vote(&vote), &file);
+    ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
+        let Peer { id, node } = &self.peer;
+        let file = snapshot.snapshot;
+        tracing::info!(to = id, last = ?file.last(), bytes = file.len_bytes(), "sending a snapshot");
+        let sending = snapshot::send(&node.peers, *id, stored_vote(&vote), &file);
         let answer = tokio::select! {
             closed = cancel => return Err(closed.into()),
-            answer = sending => answer.map_err(|problem| Unreachable::new(&std::io::Error::other(problem)))?,
+            answer = sending => answer.map_err(Unreachable::<Types>::from_string)?,
         };
         if answer <= stored_vote(&vote) {
-            self.factory.ledger.record_log(self.target, last);
-            Tally::one(&self.factory.tally.snapshots_sent);
+            node.ledger.record_log(*id, file.last());
+            Tally::one(&node.tally.snapshots_sent);
         }
         Ok(SnapshotResponse::new(engine_vote(answer)))
     }
 
-    fn backoff(&self) -> Backoff {
-        Backoff::new(std::iter::repeat(Duration::from_millis(limits::RECONNECT_MS)))
+    fn backoff(&self) -> Option<Backoff> {
+        let pause = Duration::from_millis(limits::RECONNECT_MS);
+        Some(Backoff::new(std::iter::repeat(pause)))
     }
 }
 
-impl PeerClient {
+/// One peer, and the parts of this node that requests to it need.
+pub struct Peer {
+    pub id: u64,
+    pub node: ClientFactory,
+}
+
+impl Peer {
+    /// Sends one AppendEntries. `is_next` says that the previous one is still unanswered.
+    pub async fn append(&self, outgoing: Outgoing, is_next: bool, patience: Duration) -> Answer {
+        let Outgoing { head, mut payloads } = outgoing;
+        let node = &self.node;
+        if node.gate.is_out_of_touch() || standing::has_forgotten(head.vote, &*node.log, &node.peers) {
+            return Err(unreachable("this node must not lead at present"));
+        }
+        let (prev, last) = (head.prev, head.last());
+        let request = if is_next {
+            Request::AppendNext(head)
+        } else {
+            Request::Append(head)
+        };
+        match (self.call(&request, &mut payloads, patience).await?, prev) {
+            ((Response::Append(Appended::Success), _), _) => {
+                tracing::trace!(target: "quorate::path", index = last.map(|at| at.index), "replicated");
+                node.ledger.record_log(self.id, last);
+                Ok(Ok(last.map(engine_log_id)))
+            }
+            ((Response::Append(Appended::Conflict), tail), Some(prev)) => {
+                let ids = wire::decode::<Vec<LogId>>(&tail).ok();
+                let hint = ids.map(|(ids, _)| ConflictHint::new(ids.into_iter().map(engine_log_id).collect()));
+                let log_id = engine_log_id(prev);
+                Ok(Err(AppendError::Conflict { log_id, hint }))
+            }
+            ((Response::Append(Appended::HigherVote(vote)), _), _) => {
+                Ok(Err(AppendError::HigherVote(engine_vote(vote))))
+            }
+            ((other, _), _) => Err(unreachable(format!("unexpected answer {other:?}"))),
+        }
+    }
+
     async fn call(
         &self,
         request: &Request,
-        tail: &mut [bytes::Bytes],
+        tail: &mut [Bytes],
         patience: Duration,
-    ) -> Result<Response, RpcError> {
-        match self.factory.peers.call(self.target, request, tail, patience).await {
-            Ok((Response::Failed(problem), _)) => Err(NetworkError::new(&std::io::Error::other(problem)).into()),
-            Ok((response, _)) => Ok(response),
-            Err(error @ CallError::NotSent(_)) => Err(Unreachable::new(&error).into()),
+    ) -> Result<(Response, Bytes), RpcError> {
+        match self.node.peers.call(self.id, request, tail, patience).await {
+            Ok((Response::Failed(problem), _)) => Err(unreachable(problem)),
+            Ok(answer) => Ok(answer),
+            Err(error @ CallError::NotSent(_)) => Err(unreachable(error)),
             Err(error @ CallError::Lost(_)) => Err(NetworkError::new(&error).into()),
-        }
-    }
-
-    fn put_off(&mut self, notice: Request, patience: Duration) {
-        let (peers, target) = (self.factory.peers.clone(), self.target);
-        self.notice.get_or_insert_default().spawn(async move {
-            sleep(Duration::from_millis(limits::NOTICE_MS)).await;
-            // If it is lost, the next heartbeat tells the same.
-            let _ = peers.call(target, &notice, &mut [], patience).await;
-        });
-    }
-
-    fn appended(&self, appended: Appended, sent: Option<LogId>) -> AppendEntriesResponse<u64> {
-        match appended {
-            Appended::Success => {
-                tracing::trace!(target: "quorate::path", index = sent.map(|at| at.index), "replicated");
-                self.factory.ledger.record_log(self.target, sent);
-                AppendEntriesResponse::Success
-            }
-            Appended::Partial(upto) => {
-                self.factory.ledger.record_log(self.target, upto);
-                AppendEntriesResponse::PartialSuccess(upto.map(engine_log_id))
-            }
-            Appended::Conflict => AppendEntriesResponse::Conflict,
-            Appended::HigherVote(vote) => AppendEntriesResponse::HigherVote(engine_vote(vote)),
         }
     }
 }
 
-fn unexpected(response: &Response) -> RpcError {
-    NetworkError::new(&std::io::Error::other(format!("unexpected answer {response:?}"))).into()
+/// The error after which the engine pauses before it tries again.
+fn unreachable(why: impl ToString) -> RpcError {
+    Unreachable::from_string(why).into()
 }

@@ -1,60 +1,44 @@
-//! Connections to the other members, kept open in advance.
+//! The other members: how to reach each, and what it said last.
 //!
-//! One task per peer connects, probes and reconnects. A caller never opens a connection itself but uses the live one,
-//! because a heartbeat has 60 ms and a handshake on a busy machine may take longer. The probes also show who is
-//! reachable *in both directions*, which matters for elections ([`crate::standing`]).
+//! Connections are opened in advance ([`super::dialer`]), so a request never waits for a handshake. A peer *answers* if
+//! a recent probe on its own link came back, which shows that the link works in both directions. Elections count only
+//! such peers. A peer is *reachable* if it answers, or if a probe came back through a [relay](super::relay).
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use bytes::Bytes;
-use parking_lot::{Mutex, RwLock};
+use parking_lot::RwLock;
 use quorate_storage::{LogId, SnapshotFile};
-use tokio::sync::watch;
 use tokio::task::JoinHandle;
-use tokio::time::{Instant, timeout};
+use tokio::time::{Instant, timeout_at};
 
+use super::dialer::Dialer;
+use super::path::{Heard, Path};
+use super::probe::ProbeResult;
+use super::relay;
 use super::wire::{self, Request, Response};
-use crate::digest::StateDigest;
 use crate::ports::{CallError, Link, Network};
-use crate::{NodeInfo, Rank, absence, limits, previous_cluster};
+use crate::status::LinkStatus;
+use crate::timers::Timers;
+use crate::{Config, NodeInfo, Rank, limits};
 
-/// The result of a peer's last probe.
-#[derive(Clone, Debug)]
-pub struct ProbeResult {
-    pub at: Instant,
-    pub round_trip: Duration,
-    datagram_bytes: Option<u16>,
-    pub leader: Option<u64>,
-    pub committed: Option<LogId>,
-    /// Whether its disk allows it to lead.
-    pub disk_in_order: bool,
-    /// Whether only the reserve is left on its disk.
-    pub disk_short: bool,
-    /// The newest digest of its state.
-    pub digest: Option<StateDigest>,
-    pub rank: Rank,
-    /// What it tells about its application.
-    pub introduction: Bytes,
-    /// Its wall clock at `at`, in ms since 1970, accurate to half a round trip.
-    wall_ms: u64,
-}
-
-impl ProbeResult {
-    /// Its wall clock now, in ms since 1970, extrapolated by our monotonic clock: our wall clock may have been set
-    /// meanwhile.
-    pub fn wall_now_ms(&self) -> u64 {
-        let passed_ms = u64::try_from(self.at.elapsed().as_millis()).unwrap_or(u64::MAX);
-        self.wall_ms.saturating_add(passed_ms)
-    }
+/// All peers of this node.
+pub struct Peers {
+    id: u64,
+    network: Arc<dyn Network>,
+    pub timers: Timers,
+    /// See [`Config::peer_addresses`].
+    addresses: BTreeMap<String, String>,
+    peers: RwLock<BTreeMap<u64, Peer>>,
+    farewell: Arc<OnceLock<String>>,
 }
 
 struct Peer {
-    info: NodeInfo,
-    link: watch::Receiver<Option<Arc<dyn Link>>>,
-    seen: Arc<Mutex<Option<ProbeResult>>>,
-    keeper: JoinHandle<()>,
+    address: String,
+    path: Arc<Path>,
+    dialer: JoinHandle<()>,
     known_since: Instant,
     /// How long other nodes had missed it by then.
     missed_before: Duration,
@@ -62,26 +46,20 @@ struct Peer {
 
 impl Drop for Peer {
     fn drop(&mut self) {
-        self.keeper.abort();
-        if let Some(link) = self.link.borrow().as_ref() {
+        self.dialer.abort();
+        if let Some(link) = self.path.link() {
             link.close();
         }
     }
 }
 
-/// All peers of this node.
-pub struct Peers {
-    id: u64,
-    network: Arc<dyn Network>,
-    peers: RwLock<BTreeMap<u64, Peer>>,
-    farewell: Arc<OnceLock<String>>,
-}
-
 impl Peers {
-    pub fn new(id: u64, network: Arc<dyn Network>) -> Self {
+    pub fn new(id: u64, network: Arc<dyn Network>, config: &Config) -> Self {
         Self {
             id,
             network,
+            timers: Timers::of(config),
+            addresses: config.peer_addresses.clone(),
             peers: RwLock::default(),
             farewell: Arc::default(),
         }
@@ -89,80 +67,159 @@ impl Peers {
 
     /// Keeps connections to exactly these nodes (except this one). Must run on the runtime.
     pub fn keep(&self, nodes: &BTreeMap<u64, NodeInfo>) {
-        let mut peers = self.peers.write();
-        peers.retain(|id, peer| nodes.get(id).is_some_and(|info| info.cluster == peer.info.cluster));
-        for (id, info) in nodes {
-            if *id != self.id && !peers.contains_key(id) {
-                peers.insert(*id, self.peer(*id, info.clone()));
-            }
+        let is_current = |id: &u64, peer: &mut Peer| nodes.get(id).map(|it| self.address_of(it)) == Some(&peer.address);
+        self.peers.write().retain(is_current);
+        for name in self
+            .addresses
+            .keys()
+            .filter(|name| nodes.values().all(|it| it.name != **name))
+        {
+            tracing::warn!(
+                name,
+                "cluster.peer_addresses names a node that is not a member at present"
+            );
         }
+        nodes.iter().for_each(|(id, info)| self.introduce(*id, info));
     }
 
     /// Adds one peer if it is not known yet.
     pub fn introduce(&self, id: u64, info: &NodeInfo) {
         if id != self.id {
-            self.peers
-                .write()
-                .entry(id)
-                .or_insert_with(|| self.peer(id, info.clone()));
+            self.peers.write().entry(id).or_insert_with(|| self.peer(id, info));
         }
     }
 
-    fn peer(&self, id: u64, info: NodeInfo) -> Peer {
-        let (sender, link) = watch::channel(None);
-        let seen = Arc::new(Mutex::new(None));
+    fn address_of<'a>(&'a self, info: &'a NodeInfo) -> &'a String {
+        self.addresses.get(&info.name).unwrap_or(&info.cluster)
+    }
+
+    fn peer(&self, id: u64, info: &NodeInfo) -> Peer {
+        let (address, path) = (self.address_of(info), Arc::new(Path::new(self.timers)));
         let dialer = Dialer {
             network: self.network.clone(),
             peer: id,
             name: info.name.clone(),
+            address: address.clone(),
+            path: path.clone(),
             farewell: self.farewell.clone(),
-            address: info.cluster.clone(),
         };
-        let keeper = tokio::spawn(keep_connected(dialer, sender, seen.clone()));
         Peer {
-            info,
-            link,
-            seen,
-            keeper,
+            address: address.clone(),
+            path,
+            dialer: tokio::spawn(dialer.run()),
             known_since: Instant::now(),
             missed_before: Duration::ZERO,
         }
+    }
+
+    /// Forgets all peers and closes their connections.
+    pub fn clear(&self) {
+        self.peers.write().clear();
     }
 
     pub fn known(&self) -> Vec<u64> {
         self.peers.read().keys().copied().collect()
     }
 
-    /// The last probe of each peer that has ever answered.
-    pub fn seen(&self) -> BTreeMap<u64, ProbeResult> {
-        let peers = self.peers.read();
-        peers
-            .iter()
-            .filter_map(|(id, peer)| Some((*id, peer.seen.lock().clone()?)))
-            .collect()
+    pub fn path(&self, node: u64) -> Option<Arc<Path>> {
+        self.peers.read().get(&node).map(|peer| peer.path.clone())
     }
 
-    /// The last probes of the peers that answered within `time`.
-    pub fn seen_within(&self, time: Duration) -> BTreeMap<u64, ProbeResult> {
-        let mut seen = self.seen();
-        seen.retain(|_, seen| seen.at.elapsed() < time);
-        seen
+    /// Reads something about one peer.
+    pub fn of<T>(&self, node: u64, read: impl FnOnce(&Heard) -> Option<T>) -> Option<T> {
+        read(&self.peers.read().get(&node)?.path.heard())
+    }
+
+    /// Reads something about each peer.
+    pub fn each<T>(&self, read: impl Fn(&Heard) -> Option<T>) -> BTreeMap<u64, T> {
+        let peers = self.peers.read();
+        let found = peers.iter().map(|(id, peer)| Some((*id, read(&peer.path.heard())?)));
+        found.flatten().collect()
+    }
+
+    /// The last probe of each peer that has ever answered.
+    pub fn seen(&self) -> BTreeMap<u64, ProbeResult> {
+        self.each(|heard| heard.direct().cloned())
+    }
+
+    /// The last probes of the peers that answer.
+    pub fn answering(&self) -> BTreeMap<u64, ProbeResult> {
+        self.each(|heard| heard.answering().cloned())
+    }
+
+    /// The last probes of the peers that answer, directly or through a relay.
+    pub fn reachable(&self) -> BTreeMap<u64, ProbeResult> {
+        self.each(|heard| heard.reachable().cloned())
+    }
+
+    /// The round trip to a peer; zero if it was never measured.
+    pub fn round_trip(&self, node: u64) -> Duration {
+        self.of(node, |heard| Some(heard.round_trip())).unwrap_or_default()
+    }
+
+    /// The longest round trip to a peer that is reachable.
+    pub fn farthest(&self) -> Duration {
+        let round_trip = |peer: &Peer| {
+            let heard = peer.path.heard();
+            heard.reachable().map(|_| heard.round_trip())
+        };
+        self.peers
+            .read()
+            .values()
+            .filter_map(round_trip)
+            .max()
+            .unwrap_or_default()
+    }
+
+    /// The deadline of a small request to a peer.
+    pub fn patience(&self, node: u64) -> Duration {
+        self.timers.answer(self.round_trip(node))
+    }
+
+    /// The newest entry that any peer has called committed.
+    pub fn highest_committed(&self) -> Option<LogId> {
+        let committed = |peer: &Peer| peer.path.heard().latest()?.committed;
+        self.peers.read().values().filter_map(committed).max()
     }
 
     /// Whether one of them has said that it is a witness.
     pub fn has_witness(&self) -> bool {
-        let is_witness = |peer: &Peer| peer.seen.lock().as_ref().is_some_and(|seen| seen.rank == Rank::Witness);
+        let is_witness = |peer: &Peer| peer.path.heard().latest().is_some_and(|it| it.rank == Rank::Witness);
         self.peers.read().values().any(is_witness)
     }
 
-    /// The peers that this node has not heard for `time`, and how long each has been silent.
+    /// Whether a peer has shown that it runs release 0.4 or a later one.
+    pub fn is_current(&self, node: u64) -> bool {
+        self.of(node, |heard| heard.latest()?.details.as_ref().map(drop))
+            .is_some()
+    }
+
+    /// The id of this node's connection to a peer.
+    pub fn connection_to(&self, node: u64) -> Option<u64> {
+        self.of(node, Heard::connection)
+    }
+
+    /// This node's links to the peers that are reachable.
+    pub fn links(&self) -> Vec<LinkStatus> {
+        let states = self.each(Heard::link_state).into_iter();
+        states
+            .map(|(to, state)| LinkStatus {
+                from: self.id,
+                to,
+                state,
+            })
+            .collect()
+    }
+
+    /// The peers that this node has not reached for `time` or longer, and how long each has been silent.
     pub fn silent_for(&self, time: Duration) -> BTreeMap<u64, Duration> {
         let silence = |(id, peer): (&u64, &Peer)| {
-            let (own, before) = match &*peer.seen.lock() {
-                Some(seen) => (seen.at.elapsed(), Duration::ZERO),
+            let heard = peer.path.heard();
+            let (own, before) = match heard.latest() {
+                Some(seen) => (seen.age(), Duration::ZERO),
                 None => (peer.known_since.elapsed(), peer.missed_before),
             };
-            (own >= time).then_some((*id, own.saturating_add(before)))
+            (own >= time.max(heard.reach())).then_some((*id, own.saturating_add(before)))
         };
         self.peers.read().iter().filter_map(silence).collect()
     }
@@ -176,13 +233,7 @@ impl Peers {
         }
     }
 
-    /// See [`Link::datagram_bytes`].
-    pub fn datagram_bytes(&self) -> BTreeMap<u64, u16> {
-        let size = |(id, peer): (&u64, &Peer)| Some((*id, peer.seen.lock().as_ref()?.datagram_bytes?));
-        self.peers.read().iter().filter_map(size).collect()
-    }
-
-    /// Why this node has to stop, if one of them has said that it is no member any more.
+    /// Why this node has to stop, if one of them has said that it is no member any more, or a clone.
     pub fn farewell(&self) -> Option<&str> {
         self.farewell.get().map(String::as_str)
     }
@@ -199,23 +250,33 @@ impl Peers {
         patience: Duration,
     ) -> Result<(Response, Bytes), CallError> {
         let deadline = Instant::now() + patience;
-        let link = self.link(node, deadline).await?;
-        match tokio::time::timeout_at(deadline, exchange(&*link, request, tail)).await {
-            Ok(answer) => answer,
-            Err(_) => Err(CallError::Lost("no answer in time".into())),
-        }
+        let route = timeout_at(deadline, self.route(node, request.may_be_relayed())).await;
+        let (link, is_relay) = route.map_err(|_| CallError::NotSent("no connection".into()))??;
+        let answer = async {
+            match is_relay {
+                false => exchange(&*link, request, tail).await,
+                true => Box::pin(relay::exchange(&*link, node, request, tail, patience)).await,
+            }
+        };
+        let answer = timeout_at(deadline, answer).await;
+        answer.unwrap_or_else(|_| Err(CallError::Lost("no answer in time".into())))
     }
 
-    async fn link(&self, node: u64, deadline: Instant) -> Result<Arc<dyn Link>, CallError> {
-        let mut watch = match self.peers.read().get(&node) {
-            Some(peer) => peer.link.clone(),
-            None => return Err(CallError::NotSent("not a known node".into())),
-        };
-        let live = tokio::time::timeout_at(deadline, watch.wait_for(Option::is_some)).await;
-        match live {
-            Ok(Ok(link)) => link.clone().ok_or_else(|| CallError::NotSent("no connection".into())),
-            Ok(Err(_)) => Err(CallError::NotSent("no longer a peer".into())),
-            Err(_) => Err(CallError::NotSent("no connection".into())),
+    /// Waits for a link on which to send to `node`, and says whether it leads to a relay.
+    async fn route(&self, node: u64, may_relay: bool) -> Result<(Arc<dyn Link>, bool), CallError> {
+        loop {
+            let path = self
+                .path(node)
+                .ok_or_else(|| CallError::NotSent("not a known node".into()))?;
+            let relay = path.heard().relay().filter(|_| may_relay);
+            if let Some(link) = relay.and_then(|relay| self.path(relay)?.link()) {
+                return Ok((link, true));
+            }
+            if let Some(link) = path.link() {
+                return Ok((link, false));
+            }
+            let until = Instant::now() + Duration::from_millis(limits::ROUTE_CHECK_MS);
+            let _ = timeout_at(until, path.linked()).await;
         }
     }
 
@@ -224,124 +285,20 @@ impl Peers {
     /// # Errors
     /// A description, when the node is unknown, cannot be reached or does not answer.
     pub async fn send_file(&self, node: u64, request: &Request, file: &SnapshotFile) -> Result<Response, String> {
-        let address = match self.peers.read().get(&node) {
-            Some(peer) => peer.info.cluster.clone(),
-            None => return Err("not a known node".into()),
-        };
-        let link = self.network.connect(node, &address).await?;
+        let address = self.peers.read().get(&node).map(|peer| peer.address.clone());
+        let link = self.network.connect(node, &address.ok_or("not a known node")?).await?;
         let answer = link.exchange_with_file(wire::encode_head(request), file).await;
         link.close();
         let (response, _) = wire::decode(&answer?).map_err(|e| e.to_string())?;
         Ok(response)
     }
-
-    /// Forgets all peers and closes their connections.
-    pub fn clear(&self) {
-        self.peers.write().clear();
-    }
 }
 
-async fn exchange(link: &dyn Link, request: &Request, tail: &mut [Bytes]) -> Result<(Response, Bytes), CallError> {
-    let mut frame = vec![wire::encode_head(request)];
-    frame.extend(tail.iter_mut().map(std::mem::take));
-    let answer = link.exchange(frame).await?;
+/// Sends one request on a link, and waits for its answer.
+///
+/// # Errors
+/// See [`CallError`].
+pub async fn exchange(link: &dyn Link, request: &Request, tail: &mut [Bytes]) -> Result<(Response, Bytes), CallError> {
+    let answer = link.exchange(wire::frame(request, tail)).await?;
     wire::decode(&answer).map_err(|error| CallError::Lost(error.to_string()))
-}
-
-struct Dialer {
-    network: Arc<dyn Network>,
-    peer: u64,
-    name: String,
-    farewell: Arc<OnceLock<String>>,
-    address: String,
-}
-
-/// Connects, probes until the connection breaks, and starts again.
-async fn keep_connected(
-    dialer: Dialer,
-    sender: watch::Sender<Option<Arc<dyn Link>>>,
-    seen: Arc<Mutex<Option<ProbeResult>>>,
-) {
-    let mut was_refused = false;
-    let mut problem = String::new();
-    loop {
-        match dialer.network.connect(dialer.peer, &dialer.address).await {
-            Ok(link) => {
-                tracing::debug!(peer = dialer.peer, "connected");
-                problem.clear();
-                sender.send_replace(Some(link.clone()));
-                let reason = probe_until_closed(&*link, &seen).await;
-                sender.send_replace(None);
-                tracing::debug!(peer = dialer.peer, %reason, "disconnected");
-                // Believed only here, where the peer has shown its certificate.
-                if reason.contains(absence::REMOVED) {
-                    dialer
-                        .farewell
-                        .get_or_init(|| match reason.contains(previous_cluster::RECOVERED) {
-                            true => previous_cluster::farewell(&dialer.name),
-                            false => absence::FAREWELL.to_owned(),
-                        });
-                    return;
-                }
-                if reason.contains(absence::STRANGER) {
-                    if !std::mem::replace(&mut was_refused, true) {
-                        tracing::warn!(peer = dialer.peer, "a peer refuses this node, as it does a removed one");
-                    }
-                    tokio::time::sleep(Duration::from_millis(limits::REFUSED_PAUSE_MS)).await;
-                }
-            }
-            Err(error) => {
-                // Logged once per problem: a dead peer must not fill the log.
-                if error != problem {
-                    tracing::info!(peer = dialer.peer, address = %dialer.address, %error, "cannot connect");
-                    problem = error;
-                }
-            }
-        }
-        tokio::time::sleep(Duration::from_millis(limits::RECONNECT_MS)).await;
-    }
-}
-
-async fn probe_until_closed(link: &dyn Link, seen: &Mutex<Option<ProbeResult>>) -> String {
-    let mut ticks = tokio::time::interval(Duration::from_millis(limits::PROBE_MS));
-    ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-    loop {
-        tokio::select! {
-            reason = link.closed() => return reason,
-            _ = ticks.tick() => {}
-        }
-        let asked = Instant::now();
-        let answer = exchange(link, &Request::Probe, &mut []);
-        let answer = timeout(Duration::from_millis(limits::PROBE_TIMEOUT_MS), answer).await;
-        if let Ok(Ok((
-            Response::Probe {
-                leader,
-                committed,
-                wall_ms,
-                disk_in_order,
-                digest,
-                rank,
-                disk_short,
-            },
-            introduction,
-        ))) = answer
-        {
-            let round_trip = asked.elapsed();
-            let half_ms = u64::try_from(round_trip.as_millis() / 2).unwrap_or(u64::MAX);
-            // As of the request, not the answer: only that is certain.
-            *seen.lock() = Some(ProbeResult {
-                at: asked,
-                datagram_bytes: link.datagram_bytes(),
-                round_trip,
-                leader,
-                committed,
-                disk_in_order,
-                disk_short,
-                digest,
-                rank,
-                introduction,
-                wall_ms: wall_ms.saturating_sub(half_ms),
-            });
-        }
-    }
 }

@@ -18,7 +18,7 @@ use super::credentials::Credentials;
 use super::tls;
 use crate::errors::StartError;
 use crate::node::Identity;
-use crate::ports::{CallError, Link, Network};
+use crate::ports::{CallError, Datagrams, Link, Network};
 use crate::previous_cluster::PreviousCluster;
 use crate::{limits, pki};
 
@@ -133,6 +133,14 @@ pub fn shown_certificate(connection: &Connection) -> Option<CertificateDer<'stat
     chain.first().cloned()
 }
 
+/// See [`crate::ports::Caller::connection`].
+pub fn connection_id(connection: &Connection) -> u64 {
+    let mut id = [0; 8];
+    let exported = connection.export_keying_material(&mut id, b"quorate connection id", &[]);
+    exported.expect("invariant: an established session exports eight bytes");
+    u64::from_le_bytes(id)
+}
+
 /// A connection and its guard.
 struct QuicLink(Connection, JoinHandle<()>);
 
@@ -177,8 +185,17 @@ impl Link for QuicLink {
         }
     }
 
-    fn datagram_bytes(&self) -> Option<u16> {
-        Some(self.0.stats().path.current_mtu)
+    fn id(&self) -> u64 {
+        connection_id(&self.0)
+    }
+
+    fn datagrams(&self) -> Option<Datagrams> {
+        let path = self.0.stats().path;
+        Some(Datagrams {
+            largest_bytes: path.current_mtu,
+            sent: path.sent_packets,
+            lost: path.lost_packets,
+        })
     }
 
     async fn closed(&self) -> String {

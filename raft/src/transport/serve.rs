@@ -8,22 +8,20 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest};
 use quinn::crypto::rustls::HandshakeData;
 use quinn::{Connection, Endpoint, Incoming, RecvStream, SendStream};
-use quorate_storage::{LogId, Vote};
+use quorate_storage::Vote;
 use tokio::time::{Instant, timeout};
 
 use super::handshakes::PendingHandshakes;
 use super::quic::{self, Quic};
-use super::wire::{self, Appended, BadFrame, Change, ChangeDeclined, Declined, Request, Response};
-use super::{snapshot, tls};
-use crate::absence;
+use super::wire::{self, BadFrame, Change, ChangeDeclined, Declined, Request, Response};
+use super::{append, callers, probe, relay, snapshot, tls};
 use crate::errors::ProposeError;
+use crate::ports::Caller;
 use crate::shared::Shared;
 use crate::status::Tally;
-use crate::types::{EngineEntry, engine_log_id, engine_vote, stored_log_id, stored_vote};
-use crate::{batch, campaign, join, limits, membership, previous_cluster, replacement};
+use crate::{absence, barrier, campaign, join, limits, membership, previous_cluster, replacement};
 
 /// Accepts connections until the endpoint is closed.
 pub async fn accept(endpoint: Endpoint, network: Arc<Quic>, shared: Arc<Shared>) {
@@ -97,6 +95,10 @@ fn protocol(connection: &Connection) -> Option<Vec<u8>> {
 }
 
 async fn answer_all(connection: Connection, peer: u64, shared: Arc<Shared>) {
+    let caller = Caller {
+        node: peer,
+        connection: quic::connection_id(&connection),
+    };
     let mut fenced_at = None;
     while let Ok((send, receive)) = connection.accept_bi().await {
         if shared.admission.is_removed(peer) {
@@ -110,7 +112,7 @@ async fn answer_all(connection: Connection, peer: u64, shared: Arc<Shared>) {
         }
         let shared = shared.clone();
         tokio::spawn(async move {
-            if let Err(error) = answer_one(send, receive, peer, &shared).await {
+            if let Err(error) = answer_one(send, receive, caller, &shared).await {
                 tracing::debug!(peer, %error, "could not answer a request");
             }
         });
@@ -120,7 +122,7 @@ async fn answer_all(connection: Connection, peer: u64, shared: Arc<Shared>) {
 async fn answer_one(
     mut send: SendStream,
     mut receive: RecvStream,
-    peer: u64,
+    caller: Caller,
     shared: &Arc<Shared>,
 ) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
     let request: Request = wire::receive_head(&mut receive).await?;
@@ -128,46 +130,51 @@ async fn answer_one(
         Request::Snapshot { vote } => (Box::pin(take_snapshot(&mut receive, vote, shared)).await, Vec::new()),
         request => {
             let tail = Bytes::from(receive.read_to_end(limits::MAX_FRAME_BYTES).await?);
-            answer(request, tail, peer, shared).await
+            answer(request, tail, caller, shared).await
         }
     };
     Ok(wire::send(&mut send, &response, &mut tail).await?)
 }
 
-/// Answers one whole frame of `peer` with another; a simulated network delivers both.
+/// Answers one whole frame with another; a simulated network delivers both.
 ///
 /// # Errors
 /// When the frame is invalid.
-pub async fn answer_frame(shared: &Arc<Shared>, peer: u64, frame: &Bytes) -> Result<Vec<Bytes>, BadFrame> {
+pub async fn answer_frame(shared: &Arc<Shared>, caller: Caller, frame: &Bytes) -> Result<Vec<Bytes>, BadFrame> {
     let (request, tail) = wire::decode(frame)?;
-    let (response, tail) = match request {
+    let (response, mut tail) = match request {
         Request::Snapshot { vote } => (take_whole_snapshot(&tail, vote, shared).await, Vec::new()),
-        request => answer(request, tail, peer, shared).await,
+        request => answer(request, tail, caller, shared).await,
     };
-    let mut frame = vec![wire::encode_head(&response)];
-    frame.extend(tail);
-    Ok(frame)
+    Ok(wire::frame(&response, &mut tail))
 }
 
-async fn answer(request: Request, tail: Bytes, peer: u64, shared: &Arc<Shared>) -> (Response, Vec<Bytes>) {
+async fn answer(request: Request, tail: Bytes, caller: Caller, shared: &Arc<Shared>) -> (Response, Vec<Bytes>) {
+    if request.uses_seat()
+        && let Err(why) = callers::check_seat(shared, caller)
+    {
+        let refusal = match request {
+            Request::Change(_) => Response::Changed(Err(ChangeDeclined::Busy(why.to_owned()))),
+            Request::Relay { .. } => Response::NotRelayed,
+            _ => Response::Failed(why.to_owned()),
+        };
+        return (refusal, Vec::new());
+    }
     match request {
-        Request::Append {
-            vote,
-            prev,
-            commit,
-            entries,
-        } => (append(shared, vote, prev, commit, &entries, &tail).await, Vec::new()),
+        Request::Append(head) => append::answer(shared, head, &tail).await,
+        Request::AppendNext(head) => append::answer_in_order(shared, head, &tail).await,
         Request::Propose { patience_ms, lengths } => propose(shared, patience_ms, lengths, &tail).await,
         // Boxed, or every entry's task would carry and copy the room that the largest of them needs.
-        rare => Box::pin(answer_rare(rare, tail, peer, shared)).await,
+        rare => Box::pin(answer_rare(rare, tail, caller, shared)).await,
     }
 }
 
-async fn answer_rare(request: Request, tail: Bytes, peer: u64, shared: &Arc<Shared>) -> (Response, Vec<Bytes>) {
+async fn answer_rare(request: Request, tail: Bytes, caller: Caller, shared: &Arc<Shared>) -> (Response, Vec<Bytes>) {
+    let peer = caller.node;
     let response = match request {
-        Request::Vote { vote, last } => grant(shared, peer, vote, last).await,
+        Request::Vote { vote, last } => campaign::vote(shared, peer, vote, last).await,
         Request::PreVote { last } => Response::PreVote(campaign::would_vote(shared, peer, last)),
-        Request::Barrier => Response::Barrier(membership::confirm_leadership(shared).await),
+        Request::Barrier => Response::Barrier(barrier::confirm_leadership(shared).await),
         Request::Change(Change::AddLearner(id, _) | Change::Promote(id)) if id != peer => {
             Response::Changed(Err(ChangeDeclined::Refused("a node joins only for itself".to_owned())))
         }
@@ -175,18 +182,8 @@ async fn answer_rare(request: Request, tail: Bytes, peer: u64, shared: &Arc<Shar
         Request::Succeed { csr_der, node } => {
             Response::Successor(replacement::grant(shared, peer, &csr_der, &node).await)
         }
-        Request::Probe => {
-            let response = Response::Probe {
-                leader: shared.leader(),
-                committed: *shared.log_gauges.committed.lock(),
-                wall_ms: shared.fence.wall_ms(),
-                disk_in_order: shared.disk.standing().in_order(),
-                digest: shared.digests.own(),
-                rank: crate::rank::told(shared),
-                disk_short: shared.disk.standing().short,
-            };
-            return (response, vec![shared.introduction.clone()]);
-        }
+        Request::Probe if callers::is_clone(shared, caller) => Response::Cloned,
+        Request::Probe => return probe::answer(shared, peer),
         Request::Absences => return absence::tell(shared),
         Request::Acknowledged => {
             let known = shared.ledger.of(peer);
@@ -203,102 +200,14 @@ async fn answer_rare(request: Request, tail: Bytes, peer: u64, shared: &Arc<Shar
             shared.gate.note_hand_over();
             Response::Done
         }
+        Request::Relay { to, patience_ms } => return relay::pass_on(&shared.peers, to, patience_ms, tail).await,
+        Request::RelaySnapshot { to, vote, index } => snapshot::send_for_leader(shared, to, vote, index).await,
         Request::Ask => return ask(shared, peer, tail).await,
-        Request::Append { .. } | Request::Propose { .. } | Request::Snapshot { .. } => {
+        Request::Append(_) | Request::AppendNext(_) | Request::Propose { .. } | Request::Snapshot { .. } => {
             unreachable!("the callers answer these")
         }
     };
     (response, Vec::new())
-}
-
-async fn append(
-    shared: &Shared,
-    vote: Vote,
-    prev: Option<LogId>,
-    commit: Option<LogId>,
-    entries: &[(LogId, u32)],
-    tail: &Bytes,
-) -> Response {
-    if !shared.gate.may_follow(vote) {
-        return promised_to_another();
-    }
-    // Without its entries, the request still counts as a heartbeat. Otherwise this node would think it had no leader.
-    let is_refused = !entries.is_empty() && !shared.disk.admit(tail.len());
-    let entries = match decode_entries(entries, tail) {
-        Ok(_) if is_refused => Vec::new(),
-        Ok(entries) => entries,
-        Err(problem) => return Response::Failed(problem),
-    };
-    #[cfg(feature = "mutants")]
-    let commit = match entries.last() {
-        Some(last) if quorate_mutants::is_planted(quorate_mutants::Mutant::ApplyBeforeCommit) => {
-            Some(crate::types::stored_log_id(&last.log_id))
-        }
-        _ => commit,
-    };
-    let request = AppendEntriesRequest {
-        vote: engine_vote(vote),
-        prev_log_id: prev.map(engine_log_id),
-        entries,
-        leader_commit: commit.map(engine_log_id),
-    };
-    let answer = shared.engine.append_entries(request).await;
-    if !matches!(answer, Ok(AppendEntriesResponse::HigherVote(_)) | Err(_)) {
-        shared.gate.note_leader();
-    }
-    match answer {
-        Ok(AppendEntriesResponse::Success) if is_refused => {
-            Response::Failed("there is no space left on this node's disk".into())
-        }
-        Ok(AppendEntriesResponse::Success) => Response::Append(Appended::Success),
-        Ok(AppendEntriesResponse::PartialSuccess(upto)) => {
-            Response::Append(Appended::Partial(upto.as_ref().map(stored_log_id)))
-        }
-        Ok(AppendEntriesResponse::Conflict) => Response::Append(Appended::Conflict),
-        Ok(AppendEntriesResponse::HigherVote(vote)) => Response::Append(Appended::HigherVote(stored_vote(&vote))),
-        Err(error) => Response::Failed(error.to_string()),
-    }
-}
-
-fn decode_entries(heads: &[(LogId, u32)], tail: &Bytes) -> Result<Vec<EngineEntry>, String> {
-    let payloads = wire::split(tail, heads.iter().map(|(_, length)| *length)).map_err(|e| e.to_string())?;
-    let entries = heads.iter().zip(payloads).map(|((id, _), bytes)| {
-        let payload = batch::decode_payload(bytes).map_err(|e| e.to_string())?;
-        Ok(EngineEntry {
-            log_id: engine_log_id(*id),
-            payload,
-        })
-    });
-    entries.collect()
-}
-
-async fn grant(shared: &Shared, candidate: u64, vote: Vote, last: Option<LogId>) -> Response {
-    if !shared.gate.may_vote() || !shared.gate.may_follow(vote) {
-        return Response::Failed("this node must not vote at present".into());
-    }
-    if last < shared.ledger.of(candidate).log {
-        Tally::one(&shared.tally.refused_votes);
-        tracing::warn!(
-            candidate,
-            "refused to vote for a candidate whose log lacks entries that it had acknowledged"
-        );
-        return Response::Failed("the candidate's log lacks entries that it had acknowledged".into());
-    }
-    let request = VoteRequest::new(engine_vote(vote), last.map(engine_log_id));
-    let _voting = shared.voting.lock().await;
-    match shared.engine.vote(request).await {
-        Ok(answer) => {
-            if answer.vote_granted {
-                shared.gate.note_vote();
-            }
-            Response::Vote {
-                vote: stored_vote(&answer.vote),
-                granted: answer.vote_granted,
-                last: answer.last_log_id.as_ref().map(stored_log_id),
-            }
-        }
-        Err(error) => Response::Failed(error.to_string()),
-    }
 }
 
 async fn propose(shared: &Shared, patience_ms: u64, lengths: Vec<u32>, tail: &Bytes) -> (Response, Vec<Bytes>) {
@@ -343,8 +252,8 @@ async fn ask(shared: &Shared, peer: u64, request: Bytes) -> (Response, Vec<Bytes
 }
 
 async fn take_snapshot(receive: &mut RecvStream, vote: Vote, shared: &Shared) -> Response {
-    if !shared.gate.may_follow(vote) {
-        return promised_to_another();
+    if let Err(why) = shared.gate.may_follow(vote) {
+        return Response::Failed(why.to_owned());
     }
     match write_snapshot(receive, shared).await {
         Ok(incoming) => install(incoming, vote, shared).await,
@@ -366,8 +275,8 @@ async fn write_snapshot(receive: &mut RecvStream, shared: &Shared) -> Result<quo
 }
 
 async fn take_whole_snapshot(bytes: &[u8], vote: Vote, shared: &Shared) -> Response {
-    if !shared.gate.may_follow(vote) {
-        return promised_to_another();
+    if let Err(why) = shared.gate.may_follow(vote) {
+        return Response::Failed(why.to_owned());
     }
     let written = shared.snapshots.receive().and_then(|mut incoming| {
         incoming.write(bytes)?;
@@ -380,7 +289,7 @@ async fn take_whole_snapshot(bytes: &[u8], vote: Vote, shared: &Shared) -> Respo
 }
 
 async fn install(incoming: quorate_storage::Incoming, vote: Vote, shared: &Shared) -> Response {
-    match snapshot::install(incoming, vote, shared.waiting, &shared.engine).await {
+    match snapshot::install(incoming, vote, shared).await {
         Ok(vote) => {
             shared.gate.note_leader();
             Tally::one(&shared.tally.snapshots_received);
@@ -388,8 +297,4 @@ async fn install(incoming: quorate_storage::Incoming, vote: Vote, shared: &Share
         }
         Err(problem) => Response::Failed(problem),
     }
-}
-
-fn promised_to_another() -> Response {
-    Response::Failed("this node has promised its vote to a later leader".into())
 }

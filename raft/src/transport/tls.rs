@@ -13,6 +13,7 @@ use quinn::{ClientConfig, Connection, Endpoint, EndpointConfig, IdleTimeout, Ser
 use rustls::client::Resumption;
 use rustls::crypto::CryptoProvider;
 
+use super::congestion::CubicWithFloor;
 use super::credentials::Credentials;
 use crate::errors::StartError;
 use crate::node::Identity;
@@ -126,8 +127,6 @@ pub fn server_name(identity: &Identity, node_id: u64) -> String {
 fn transport(window_bytes: u32) -> Arc<TransportConfig> {
     let mut config = TransportConfig::default();
     let idle = IdleTimeout::try_from(Duration::from_millis(limits::IDLE_TIMEOUT_MS));
-    let mut congestion = quinn::congestion::CubicConfig::default();
-    congestion.initial_window(limits::INITIAL_WINDOW_BYTES);
     let mut acks = quinn::AckFrequencyConfig::default();
     acks.ack_eliciting_threshold(VarInt::from_u32(limits::UNACKNOWLEDGED_PACKETS));
     config
@@ -140,7 +139,9 @@ fn transport(window_bytes: u32) -> Arc<TransportConfig> {
         .stream_receive_window(VarInt::from_u32(limits::STREAM_WINDOW_BYTES))
         .receive_window(VarInt::from_u32(window_bytes))
         .datagram_receive_buffer_size(None)
-        .congestion_controller_factory(Arc::new(congestion));
+        .packet_threshold(limits::REORDERED_PACKETS)
+        .time_threshold(limits::REORDERED_ROUND_TRIPS)
+        .congestion_controller_factory(Arc::new(CubicWithFloor));
     Arc::new(config)
 }
 

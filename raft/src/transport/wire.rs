@@ -13,22 +13,16 @@ use quorate_storage::{LogId, Vote};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
+use super::probe::ProbeAnswer;
 use crate::NodeInfo;
-use crate::digest::StateDigest;
 use crate::join::Successor;
 use crate::limits;
-use crate::rank::Rank;
 
 /// A request from one node to another.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Request {
     /// Raft's AppendEntries; the tail holds the payloads, one after the other.
-    Append {
-        vote: Vote,
-        prev: Option<LogId>,
-        commit: Option<LogId>,
-        entries: Vec<(LogId, u32)>,
-    },
+    Append(Append),
     /// Raft's RequestVote.
     Vote { vote: Vote, last: Option<LogId> },
     /// Whether the receiver would vote for the sender, whose log ends at `last`.
@@ -55,6 +49,54 @@ pub enum Request {
     Absences,
     /// The leader is about to fall silent, and has another node campaign. Release 0.1 does not answer.
     HandingOver,
+    /// An AppendEntries that was sent before the previous one was answered, and may have overtaken it. Since 0.4.
+    AppendNext(Append),
+    /// Pass the frame in the tail on to another member. Since 0.4.
+    Relay { to: u64, patience_ms: u64 },
+    /// Send another member a snapshot that reaches at least this index, on behalf of the leader. Since 0.4.
+    RelaySnapshot { to: u64, vote: Vote, index: u64 },
+}
+
+impl Request {
+    /// Whether a third node may pass this on: it holds no secret, and its answer does not depend on who asks.
+    pub fn may_be_relayed(&self) -> bool {
+        matches!(
+            self,
+            Self::Append(_) | Self::AppendNext(_) | Self::Propose { .. } | Self::Barrier | Self::Probe
+        )
+    }
+
+    /// Whether this uses the sender's seat in the cluster, which a clone of the sender must not do.
+    pub fn uses_seat(&self) -> bool {
+        matches!(
+            self,
+            Self::Append(_)
+                | Self::AppendNext(_)
+                | Self::Vote { .. }
+                | Self::PreVote { .. }
+                | Self::Change(_)
+                | Self::Campaign
+                | Self::Relay { .. }
+                | Self::RelaySnapshot { .. }
+        )
+    }
+}
+
+/// The head of an AppendEntries.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Append {
+    pub vote: Vote,
+    pub prev: Option<LogId>,
+    pub commit: Option<LogId>,
+    /// The id of each entry, and the length of its payload.
+    pub entries: Vec<(LogId, u32)>,
+}
+
+impl Append {
+    /// Where the receiver's log matches the sender's after a success.
+    pub fn last(&self) -> Option<LogId> {
+        self.entries.last().map(|(id, _)| *id).or(self.prev)
+    }
 }
 
 /// A change of the membership.
@@ -93,22 +135,7 @@ pub enum Response {
     Changed(Result<(), ChangeDeclined>),
     Successor(Result<Successor, ChangeDeclined>),
     /// The tail holds what the answerer tells about its application. Release 0.1 tells nothing.
-    Probe {
-        leader: Option<u64>,
-        committed: Option<LogId>,
-        /// The answering node's wall clock, in ms since 1970.
-        wall_ms: u64,
-        /// Whether its disk allows it to lead.
-        disk_in_order: bool,
-        /// The newest digest of its state.
-        digest: Option<StateDigest>,
-        /// How much it should lead.
-        #[serde(deserialize_with = "if_told")]
-        rank: Rank,
-        /// Whether only the reserve is left on its disk. Releases before 0.3 do not tell.
-        #[serde(deserialize_with = "if_told")]
-        disk_short: bool,
-    },
+    Probe(ProbeAnswer),
     /// The highest log position and vote that the sender is known to have acknowledged.
     Acknowledged {
         log: Option<LogId>,
@@ -120,10 +147,16 @@ pub enum Response {
     Installed(Vote),
     /// The request failed, for this reason.
     Failed(String),
+    /// The tail holds the frame with which the other member has answered.
+    Relayed,
+    /// The frame was certainly not passed on.
+    NotRelayed,
+    /// Another process answers at the sender's address in the membership, so the sender has to stop.
+    Cloned,
 }
 
 /// For the last fields of a head, which earlier releases do not send.
-fn if_told<'de, D: serde::Deserializer<'de>, T: Deserialize<'de> + Default>(from: D) -> Result<T, D::Error> {
+pub fn if_told<'de, D: serde::Deserializer<'de>, T: Deserialize<'de> + Default>(from: D) -> Result<T, D::Error> {
     Ok(T::deserialize(from).unwrap_or_default())
 }
 
@@ -131,7 +164,9 @@ fn if_told<'de, D: serde::Deserializer<'de>, T: Deserialize<'de> + Default>(from
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Appended {
     Success,
-    Partial(Option<LogId>),
+    /// No release sends this, but the variants after it keep their numbers.
+    Partial,
+    /// Since 0.4, the tail holds some ids from the receiver's log, which spare the sender a search.
     Conflict,
     HigherVote(Vote),
 }
@@ -193,6 +228,13 @@ pub fn encode_head<H: Serialize>(head: &H) -> Bytes {
     let length = u32::try_from(bytes.len() - 4).expect("invariant: heads are small");
     bytes[..4].copy_from_slice(&length.to_le_bytes());
     Bytes::from(bytes)
+}
+
+/// The pieces of a frame. They are taken out of `tail`.
+pub fn frame<H: Serialize>(head: &H, tail: &mut [Bytes]) -> Vec<Bytes> {
+    let mut frame = vec![encode_head(head)];
+    frame.extend(tail.iter_mut().map(std::mem::take));
+    frame
 }
 
 /// Receives only the head; the tail stays in the stream.

@@ -1,7 +1,8 @@
-//! Once a disable is acknowledged, no node accepts that user, or reveals by a challenge that a password was right,
-//! until somebody starts to enable the user again. That includes remembered accepts.
+//! Once a disable is acknowledged, no node accepts that user until someone starts to enable the user again. That
+//! includes remembered accepts. A second later, no node reveals by a challenge that a password was right.
 
 use quorate_app::Decision;
+use quorate_raft::limits::RECENTLY_CONFIRMED_MS;
 
 use super::Evidence;
 use crate::history::Action;
@@ -23,8 +24,11 @@ pub fn check(evidence: &Evidence<'_>) -> Result<(), String> {
             .unwrap_or(u64::MAX);
         let wrong = evidence.history.answers.iter().find(|answer| {
             evidence.history.logins[answer.login].user == disable.user
-                && matches!(answer.decision, Decision::Accept | Decision::Challenge { .. })
-                && answer.asked_ms > disabled_ms
+                && match answer.decision {
+                    Decision::Accept => answer.asked_ms > disabled_ms,
+                    Decision::Challenge { .. } => answer.asked_ms > disabled_ms + RECENTLY_CONFIRMED_MS,
+                    Decision::Reject(_) | Decision::Silent(_) => false,
+                }
                 && answer.at_ms < ended_ms
         });
         if let Some(answer) = wrong {

@@ -1,7 +1,7 @@
 //! Logins that an application submits over the API, with the same conversation as any other login.
 //!
-//! The caller is the bearer of an API token that is bound to a client. First, a quorum confirms that this node's state
-//! is up to date: once a revocation is acknowledged, no node evaluates logins for that token. From then on, the login
+//! The caller is the bearer of an API token that is bound to a client. The token is checked before the login, and again
+//! before an accept: once a revocation is acknowledged, no node accepts a login for that token. In between, the login
 //! is handled like one through RADIUS. A RADIUS datagram has a fingerprint of its own; here it is a keyed digest over
 //! the client, the content and the caller's idempotency key.
 //!
@@ -24,6 +24,7 @@ use super::evaluate::silence_of;
 use super::{AccessRequest, Answer, Authenticator, Decision, PasskeyProof, PresentedBrowser};
 use crate::fields::{FieldError, FieldErrors};
 use crate::limits;
+use crate::ports::ProposeError;
 use crate::webauthn::{Ceremony, PasskeyChallenge};
 
 /// A login as an application submits it.
@@ -77,6 +78,17 @@ pub struct ApiLoginResult {
     pub device: Option<TrustedDevice>,
 }
 
+impl ApiLoginResult {
+    fn silent(error: ProposeError) -> Self {
+        Self {
+            decision: Decision::Silent(silence_of(error)),
+            text: None,
+            user: None,
+            device: None,
+        }
+    }
+}
+
 /// Why a login was not evaluated.
 #[derive(Debug, thiserror::Error)]
 pub enum ApiLoginError {
@@ -92,7 +104,7 @@ impl Authenticator {
     /// Evaluates a login for the client that the actor's token is bound to.
     ///
     /// # Errors
-    /// [`ApiLoginError`]. Nothing was used up then.
+    /// [`ApiLoginError`]. Nothing was used up then, unless the token was revoked within the last second.
     pub async fn authenticate_api_login(
         &self,
         actor: Actor,
@@ -100,15 +112,11 @@ impl Authenticator {
     ) -> Result<ApiLoginResult, ApiLoginError> {
         let (received, received_ms) = (Instant::now(), self.deps.now_ms());
         let attributes = check(&api_login).map_err(ApiLoginError::Invalid)?;
-        if let Err(error) = self.deps.replica.barrier(received + limits::LOGIN_DEADLINE).await {
-            return Ok(ApiLoginResult {
-                decision: Decision::Silent(silence_of(error)),
-                text: None,
-                user: None,
-                device: None,
-            });
-        }
-        let client = actor.client(&self.deps.state()).cloned();
+        let deadline = received + limits::LOGIN_DEADLINE;
+        let client = match self.client_of(actor, deadline).await {
+            Ok(client) => client,
+            Err(error) => return Ok(ApiLoginResult::silent(error)),
+        };
         let (Some(client), Actor::ApiToken { source, .. } | Actor::Agent { source, .. }) = (client, actor) else {
             return Err(ApiLoginError::NoClient);
         };
@@ -121,6 +129,13 @@ impl Authenticator {
         let passkey = api_login.passkey.as_ref();
         let user = passkey.and_then(|proof| self.present_passkey(&mut access, proof, None));
         let Answer { decision, reply, .. } = self.authenticate(access).await;
+        // The verdict does not depend on the API token. If that was revoked before the verdict, it must gain nothing.
+        if decision == Decision::Accept {
+            match self.client_of(actor, deadline).await {
+                Ok(client) => drop(client.ok_or(ApiLoginError::NoClient)?),
+                Err(error) => return Ok(ApiLoginResult::silent(error)),
+            }
+        }
         let user = user.filter(|_| matches!(decision, Decision::Accept | Decision::Challenge { .. }));
         let device = match (&decision, wish) {
             (Decision::Accept, Some(wish)) => self.remember_browser(wish).await,
@@ -133,6 +148,17 @@ impl Authenticator {
             user,
             device,
         })
+    }
+
+    /// The client that the actor's token is bound to, in a state that includes this node's own verdicts. A token is
+    /// refused only by the current state, because it may have been bound a moment ago.
+    async fn client_of(&self, actor: Actor, deadline: Instant) -> Result<Option<Arc<Client>>, ProposeError> {
+        self.deps.replica.recent_barrier(deadline).await?;
+        // With a wrong clock, another node proposes the verdicts.
+        if actor.client(&self.deps.state()).is_none() || self.require_clock().is_err() {
+            self.deps.replica.barrier(deadline).await?;
+        }
+        Ok(actor.client(&self.deps.state()).cloned())
     }
 
     /// The request for a login that has just arrived.

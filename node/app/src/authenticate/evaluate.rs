@@ -245,11 +245,11 @@ impl Authenticator {
         Ok(send.answer(&outcome))
     }
 
-    /// A challenge reveals that the password was right, but it needs no log entry. A quorum therefore has to confirm
-    /// that this node's state is up to date: an isolated node must neither serve as an oracle for passwords nor
-    /// challenge disabled users.
+    /// A challenge reveals that the password was right, but it needs no log entry. A quorum must therefore have
+    /// confirmed this node's state recently: an isolated node, which cannot count wrong passwords, must not serve as an
+    /// oracle for them. A user who was disabled a moment ago may still be challenged, but the verdict notices that.
     async fn seal_state(&self, state: &State, login: &Login, mut seal: SealState) -> Performed {
-        self.deps.replica.barrier(login.deadline).await?;
+        self.deps.replica.recent_barrier(login.deadline).await?;
         let known_as = |state: &State| {
             let name = login.request.user.as_ref()?;
             state

@@ -224,6 +224,11 @@ struct Reported {
 }
 
 impl Nodes {
+    /// How long a member's report is waited for.
+    pub fn report_patience(&self) -> std::time::Duration {
+        limits::REPORT_DEADLINE + self.replica.round_trip()
+    }
+
     /// Asks all members. Needs no quorum.
     ///
     /// # Errors
@@ -233,7 +238,7 @@ impl Nodes {
         actor.permit(&state, Permission::ReadCluster)?;
         let (records, index) = (state.audit().next_seq(), *self.replica.applied().borrow());
         let status = self.replica.status();
-        let deadline = Instant::now() + limits::REPORT_DEADLINE;
+        let deadline = Instant::now() + self.report_patience();
         let mut asked = JoinSet::new();
         for mut member in status.members.iter().cloned() {
             let (this, committed) = (self.clone(), status.committed);
@@ -307,7 +312,7 @@ impl Nodes {
         &self,
         question: impl Fn() -> NodeRequest,
     ) -> Vec<Option<T>> {
-        let deadline = Instant::now() + limits::REPORT_DEADLINE;
+        let deadline = Instant::now() + self.report_patience();
         let mut asked = JoinSet::new();
         for member in self.replica.status().members.into_iter().filter(|it| !it.witness) {
             let (this, question) = (self.clone(), question());

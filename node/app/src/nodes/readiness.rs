@@ -5,7 +5,7 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use super::{NodeReport, NodeRequest, Nodes, Reported};
-use crate::{Member, MemberKind, limits};
+use crate::{Member, MemberKind};
 
 impl Nodes {
     /// Whether another full node is in service and fit for logins. One that is drained does not count even while it
@@ -32,7 +32,7 @@ impl Nodes {
             // Release 0.1 gives no reports, and a drain leaves it ready.
             Some(release) if release.level == Level::FIRST => true,
             Some(_) => {
-                let deadline = Instant::now() + limits::REPORT_DEADLINE;
+                let deadline = Instant::now() + self.report_patience();
                 let reported: Option<Reported> = self.ask(member.id, NodeRequest::Report(0, 0), deadline).await;
                 reported.is_some_and(|it| is_in_service(&it.report))
             }

@@ -6,6 +6,7 @@
 mod audit;
 mod deps;
 mod directory;
+mod links;
 mod notifier;
 mod statistics;
 mod status;
@@ -27,6 +28,7 @@ pub use directory::{
     Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, FoundGroups,
     GroupQuery, ListedGroup, NoDirectories, NotChanged, People, Person,
 };
+pub use links::{LinkState, LinkTrouble, NetworkStatus, NodeLink};
 pub use notifier::{
     AccountChange, CustomTemplates, Delivery, GatewayRequest, GatewayStanding, Message, NewPlace, NoGateways, Notifier,
     Preview, Reach, ReadGateway, SendReason, ShownGateway, WrittenText,
@@ -62,6 +64,20 @@ pub trait Replica: Send + Sync + 'static {
     /// [`ProposeError::NoLeader`] without a quorum, [`ProposeError::Behind`] if the state did not catch up, and
     /// otherwise [`ProposeError::DiskFull`] while nothing could be written.
     async fn barrier(&self, deadline: Instant) -> Result<u64, ProposeError>;
+
+    /// Like [`Replica::barrier`], but what other nodes have committed within the last second may be missing. It usually
+    /// takes no round trip, and is meant for answers that grant nothing.
+    ///
+    /// # Errors
+    /// As for [`Replica::barrier`].
+    async fn recent_barrier(&self, deadline: Instant) -> Result<u64, ProposeError> {
+        self.barrier(deadline).await
+    }
+
+    /// The round trip to the farthest member that answers. Deadlines between nodes have to allow for it.
+    fn round_trip(&self) -> std::time::Duration {
+        std::time::Duration::ZERO
+    }
 
     /// The consensus status as this node currently sees it.
     fn status(&self) -> ClusterStatus;

@@ -25,6 +25,7 @@ pub struct ClusterStatus {
     pub members: Vec<Member>,
     /// Whether this node reaches a quorum, as far as it can tell without a round trip.
     pub has_quorum: bool,
+    pub network: super::NetworkStatus,
     pub proposals: ProposalCounts,
     pub clock: ClockStatus,
     pub disk: DiskStatus,

@@ -247,6 +247,7 @@ impl Replica for TestReplica {
             snapshot: None,
             members: self.members.lock().clone(),
             has_quorum: true,
+            network: Default::default(),
             proposals: ProposalCounts::default(),
             clock: self.clock(),
             disk: DiskStatus::default(),

@@ -12,7 +12,7 @@ use anyhow::{Context, Result};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use quorate_app::HashQueue;
-use quorate_raft::ports::{CallError, Link, Log, Network, Waiting};
+use quorate_raft::ports::{CallError, Caller, Link, Log, Network, Waiting};
 use quorate_raft::{Config, LogId, Raft};
 use quorate_simulator::clock::{NodeClock, NodeEntropy};
 use quorate_simulator::dice::Dice;
@@ -87,6 +87,7 @@ impl Cluster {
                 clock: clock.clone(),
                 folder: home,
                 halt: Box::new(|why| panic!("a node halted: {why}")),
+                address: quorate_simulator::network::address_of(id),
                 release: quorate_core::Level::CURRENT,
             };
             let entropy = NodeEntropy::new(dice.fork(id));
@@ -179,7 +180,15 @@ impl Link for LocalLink {
     async fn exchange(&self, request: Vec<Bytes>) -> Result<Bytes, CallError> {
         let raft = self.registry.lock().get(&self.to).cloned();
         let raft = raft.ok_or_else(|| CallError::NotSent("down".to_owned()))?;
-        let answer = raft.answer(self.from, &Bytes::from(request.concat())).await;
+        let answer = raft
+            .answer(
+                Caller {
+                    node: self.from,
+                    connection: self.id(),
+                },
+                &Bytes::from(request.concat()),
+            )
+            .await;
         answer
             .map(|pieces| Bytes::from(pieces.concat()))
             .ok_or_else(|| CallError::Lost("no frame".to_owned()))
@@ -189,6 +198,11 @@ impl Link for LocalLink {
         let bytes = fs::read(file.path()).map_err(|error| error.to_string())?;
         let answer = self.exchange(vec![request, Bytes::from(bytes)]).await;
         answer.map_err(|error| error.to_string())
+    }
+
+    /// There are no clones here, and one link between any two nodes.
+    fn id(&self) -> u64 {
+        self.from
     }
 
     async fn closed(&self) -> String {

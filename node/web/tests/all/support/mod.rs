@@ -449,6 +449,7 @@ impl Replica for OneState {
             applied,
             snapshot: None,
             has_quorum: !self.alone.load(Ordering::SeqCst),
+            network: Default::default(),
             proposals: ProposalCounts::default(),
             clock: self.clock(),
             disk: quorate_app::DiskStatus::default(),

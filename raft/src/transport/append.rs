@@ -1,0 +1,94 @@
+//! AppendEntries at the follower.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use openraft::raft::{AppendEntriesRequest, AppendError};
+use quorate_storage::LogId;
+use tokio::time::timeout;
+
+use super::wire::{self, Append, Appended, Response};
+use crate::shared::Shared;
+use crate::types::{EngineEntry, engine_log_id, engine_vote, stored_log_id, stored_vote};
+use crate::{batch, history, limits};
+
+/// Answers a request that may have overtaken the previous one. The engine would take the gap for a conflict, and the
+/// leader would search for the end of this log again.
+pub async fn answer_in_order(shared: &Shared, append: Append, tail: &Bytes) -> (Response, Vec<Bytes>) {
+    let patience = Duration::from_millis(limits::OVERTAKEN_PATIENCE_MS);
+    match timeout(patience, until_appended(shared, append.prev)).await {
+        Ok(()) => answer(shared, append, tail).await,
+        Err(_) => failed("the previous entries have not arrived"),
+    }
+}
+
+async fn until_appended(shared: &Shared, entry: Option<LogId>) {
+    loop {
+        let appended = shared.log_gauges.appended.notified();
+        if shared.log.last() >= entry {
+            return;
+        }
+        appended.await;
+    }
+}
+
+pub async fn answer(shared: &Shared, append: Append, tail: &Bytes) -> (Response, Vec<Bytes>) {
+    let ids = append.prev.into_iter().chain(append.entries.iter().map(|(id, _)| *id));
+    if let Err(why) = history::check_leader(shared, append.vote, ids) {
+        return failed(why);
+    }
+    // Without its entries, the request still counts as a heartbeat. Otherwise this node would think it had no leader.
+    let is_refused = !append.entries.is_empty() && !shared.disk.admit(tail.len());
+    let entries = match decode_entries(&append.entries, tail) {
+        Ok(_) if is_refused => Vec::new(),
+        Ok(entries) => entries,
+        Err(problem) => return failed(&problem),
+    };
+    let commit = append.commit;
+    #[cfg(feature = "mutants")]
+    let commit = match quorate_mutants::is_planted(quorate_mutants::Mutant::ApplyBeforeCommit) {
+        true => commit.max(append.last()),
+        false => commit,
+    };
+    let request = AppendEntriesRequest {
+        vote: engine_vote(append.vote),
+        prev_log_id: append.prev.map(engine_log_id),
+        entries,
+        leader_commit: commit.map(engine_log_id),
+    };
+    let answer = match shared.engine.append_entries(request).await {
+        Ok(answer) => answer,
+        Err(error) => return failed(&error.to_string()),
+    };
+    if !matches!(answer, Err(AppendError::HigherVote(_))) {
+        shared.gate.note_leader();
+    }
+    match answer {
+        Ok(_) if is_refused => failed("there is no space left on this node's disk"),
+        // The engine answers a heartbeat without the disk. But a quorum's answers are taken to mean that it can commit.
+        Ok(_) if append.entries.is_empty() && shared.disk.standing().stalled => failed("this node's disk has stalled"),
+        Ok(_) => (Response::Append(Appended::Success), Vec::new()),
+        Err(AppendError::Conflict { hint, .. }) => {
+            let ids = hint.map(|hint| Vec::from_iter(hint.log_ids.iter().map(stored_log_id)));
+            let tail = ids.iter().map(wire::encode_head).collect();
+            (Response::Append(Appended::Conflict), tail)
+        }
+        Err(AppendError::HigherVote(vote)) => (Response::Append(Appended::HigherVote(stored_vote(&vote))), Vec::new()),
+    }
+}
+
+fn failed(why: &str) -> (Response, Vec<Bytes>) {
+    (Response::Failed(why.to_owned()), Vec::new())
+}
+
+fn decode_entries(heads: &[(LogId, u32)], tail: &Bytes) -> Result<Vec<EngineEntry>, String> {
+    let payloads = wire::split(tail, heads.iter().map(|(_, length)| *length)).map_err(|e| e.to_string())?;
+    let entries = heads.iter().zip(payloads).map(|((id, _), bytes)| {
+        let payload = batch::decode_payload(bytes).map_err(|e| e.to_string())?;
+        Ok(EngineEntry {
+            log_id: engine_log_id(*id),
+            payload,
+        })
+    });
+    entries.collect()
+}

@@ -1,0 +1,172 @@
+//! The way to one peer: its link, a relay while that link is broken, and the probes that came back on either.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::{Mutex, MutexGuard};
+use tokio::sync::watch;
+use tokio::time::Instant;
+
+use super::meter::Meter;
+use super::probe::ProbeResult;
+use crate::limits;
+use crate::ports::Link;
+use crate::status::LinkState;
+use crate::timers::Timers;
+
+pub struct Path {
+    /// Set once the peer has answered a probe on it, so that no request goes to a peer about which nothing is known.
+    link: watch::Sender<Option<Arc<dyn Link>>>,
+    heard: Mutex<Heard>,
+}
+
+impl Path {
+    pub fn new(timers: Timers) -> Self {
+        let heard = Heard {
+            timers,
+            connection: None,
+            direct: None,
+            relayed: None,
+            meter: Meter::default(),
+        };
+        Self {
+            link: watch::Sender::new(None),
+            heard: Mutex::new(heard),
+        }
+    }
+
+    pub fn link(&self) -> Option<Arc<dyn Link>> {
+        self.link.borrow().clone()
+    }
+
+    /// Completes when there is a link.
+    pub async fn linked(&self) {
+        let _ = self.link.subscribe().wait_for(Option::is_some).await;
+    }
+
+    pub fn heard(&self) -> MutexGuard<'_, Heard> {
+        self.heard.lock()
+    }
+
+    /// Records that a connection was opened, or has ended.
+    pub fn note_connection(&self, id: Option<u64>) {
+        self.heard().connection = id;
+        self.link.send_replace(None);
+    }
+
+    /// Records a probe that came back on the peer's own link.
+    pub fn note_direct(&self, link: &Arc<dyn Link>, probe: ProbeResult) {
+        let is_new = self.link.borrow().is_none();
+        let mut heard = self.heard();
+        match link.datagrams() {
+            Some(datagrams) if !is_new && heard.answering().is_some() => heard.meter.note_datagrams(datagrams),
+            datagrams => heard.meter.count_from(datagrams),
+        }
+        heard.meter.note_round_trip(probe.round_trip);
+        if heard.direct.as_ref().is_none_or(|last| last.asked < probe.asked) {
+            heard.direct = Some(probe);
+        }
+        heard.relayed = None;
+        drop(heard);
+        if is_new {
+            self.link.send_replace(Some(link.clone()));
+        }
+    }
+
+    /// Records a probe that came back through another member.
+    pub fn note_relayed(&self, via: u64, probe: ProbeResult) {
+        let mut heard = self.heard();
+        if heard.answering().is_some() {
+            return;
+        }
+        heard.meter.note_round_trip(probe.round_trip);
+        let since = heard.working_relay().map_or(probe.asked, |relayed| relayed.since);
+        if heard.latest().is_none_or(|last| last.asked < probe.asked) {
+            heard.relayed = Some(Relayed { via, since, probe });
+        }
+    }
+}
+
+/// What has been heard of one peer.
+pub struct Heard {
+    timers: Timers,
+    connection: Option<u64>,
+    direct: Option<ProbeResult>,
+    /// Only if it is newer than `direct`.
+    relayed: Option<Relayed>,
+    meter: Meter,
+}
+
+struct Relayed {
+    via: u64,
+    /// Since when the peer has been reachable only through relays.
+    since: Instant,
+    probe: ProbeResult,
+}
+
+impl Heard {
+    /// The id of the open connection to the peer.
+    pub fn connection(&self) -> Option<u64> {
+        self.connection
+    }
+
+    /// The last probe on the peer's own link, however old.
+    pub fn direct(&self) -> Option<&ProbeResult> {
+        self.direct.as_ref()
+    }
+
+    /// The last probe on any route, however old.
+    pub fn latest(&self) -> Option<&ProbeResult> {
+        self.relayed.as_ref().map(|relayed| &relayed.probe).or(self.direct())
+    }
+
+    /// The last probe on the peer's own link, if it is recent.
+    pub fn answering(&self) -> Option<&ProbeResult> {
+        self.direct()
+            .filter(|probe| self.relayed.is_none() && probe.age() < self.reach())
+    }
+
+    /// The last probe on any route, if it is recent.
+    pub fn reachable(&self) -> Option<&ProbeResult> {
+        self.latest().filter(|probe| probe.age() < self.reach())
+    }
+
+    /// The member through which requests to the peer go at present.
+    pub fn relay(&self) -> Option<u64> {
+        self.working_relay().map(|relayed| relayed.via)
+    }
+
+    fn working_relay(&self) -> Option<&Relayed> {
+        self.relayed.as_ref().filter(|it| it.probe.age() < self.reach())
+    }
+
+    /// On the route that is in use.
+    pub fn round_trip(&self) -> Duration {
+        #[cfg(feature = "mutants")]
+        if quorate_mutants::is_planted(quorate_mutants::Mutant::FixedTimers) {
+            return Duration::ZERO;
+        }
+        self.meter.recent()
+    }
+
+    pub fn reach(&self) -> Duration {
+        self.timers.reach(self.round_trip())
+    }
+
+    pub fn datagram_bytes(&self) -> Option<u16> {
+        self.meter.datagram_bytes()
+    }
+
+    /// None while the peer is not reachable. A link is not called broken at once, because a peer that has restarted is
+    /// often reached through a relay first.
+    pub fn link_state(&self) -> Option<LinkState> {
+        if let Some(Relayed { via, since, .. }) = self.working_relay() {
+            let has_lasted = since.elapsed() >= Duration::from_millis(limits::DOWN_AFTER_MS);
+            return has_lasted.then_some(LinkState::Broken { relay: *via });
+        }
+        self.answering().map(|_| LinkState::Working {
+            round_trip_us: u64::try_from(self.meter.typical().as_micros()).unwrap_or(u64::MAX),
+            loss_permille: self.meter.loss_permille(),
+        })
+    }
+}

@@ -1,0 +1,230 @@
+//! The stream of entries to one follower: several requests in flight, answered in order.
+//!
+//! Each request has its own QUIC stream, and the follower restores their order ([`super::append`]). A follower of a
+//! release before 0.4 cannot do that, and gets one request at a time.
+//!
+//! An exchange and a flush cost nearly the same however much they carry. So a request that is not urgent waits for a
+//! moment, and takes up the ones that follow it:
+//!
+//! - The notice that routine entries are committed waits for an entry to travel with. The node that proposed them
+//!   learns of the commit with their outcome.
+//! - A follower that was not needed for the last commit gets routine entries only after a short rest. When it is needed
+//!   again, its answer comes before the commit, and the rests end.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use futures_util::StreamExt;
+use futures_util::future::BoxFuture;
+use futures_util::stream::{self, BoxStream, FuturesOrdered};
+use openraft::errors::NetworkError;
+use openraft::raft::AppendEntriesRequest;
+use tokio::time::{Instant, sleep_until};
+
+use super::network::{Answer, Peer};
+use super::wire::{self, Append};
+use crate::types::{Types, stored_log_id, stored_vote};
+use crate::{batch, limits};
+
+/// An AppendEntries that is ready to be sent.
+#[derive(Clone)]
+pub struct Outgoing {
+    pub head: Append,
+    pub payloads: Vec<Bytes>,
+}
+
+impl Outgoing {
+    pub fn of(request: &AppendEntriesRequest<Types>) -> Self {
+        let payloads = Vec::from_iter(request.entries.iter().map(|it| batch::encode_payload(&it.payload)));
+        let ids = request.entries.iter().map(|entry| stored_log_id(&entry.log_id));
+        let head = Append {
+            vote: stored_vote(&request.vote),
+            prev: request.prev_log_id.as_ref().map(stored_log_id),
+            commit: request.leader_commit.as_ref().map(stored_log_id),
+            entries: ids.zip(wire::lengths(payloads.iter())).collect(),
+        };
+        Self { head, payloads }
+    }
+
+    /// Adds the request that follows this one.
+    fn extend(&mut self, next: Outgoing) {
+        self.head.commit = next.head.commit;
+        self.head.entries.extend(next.head.entries);
+        self.payloads.extend(next.payloads);
+    }
+
+    fn bytes(&self) -> usize {
+        self.payloads.iter().map(Bytes::len).sum()
+    }
+
+    fn is_full(&self) -> bool {
+        self.payloads.len() >= limits::MERGED_ENTRIES || 2 * self.bytes() >= limits::MAX_APPEND_BYTES
+    }
+}
+
+/// One stream of requests, until it ends or one of them fails.
+pub struct Pipeline<'a> {
+    peer: &'a Peer,
+    /// How long the oldest request may take, if that is longer than the round trip suggests. A slow line or disk raises
+    /// it.
+    patience: &'a mut Duration,
+    /// None once it has ended.
+    requests: Option<BoxStream<'static, AppendEntriesRequest<Types>>>,
+    /// The next request, and when it is due.
+    waiting: Option<(Outgoing, Instant)>,
+    /// Each yields its answer and its size.
+    in_flight: FuturesOrdered<BoxFuture<'a, (Answer, usize)>>,
+    bytes_in_flight: usize,
+    /// Since when the oldest request in flight has been the oldest.
+    oldest_since: Instant,
+    last_sent: Instant,
+    /// A follower that refuses entries is not sent many at once.
+    has_succeeded: bool,
+    was_routine: bool,
+    is_resting: bool,
+}
+
+#[expect(clippy::result_large_err, reason = "the engine prescribes the type")]
+impl<'a> Pipeline<'a> {
+    pub fn new(
+        peer: &'a Peer,
+        patience: &'a mut Duration,
+        requests: BoxStream<'static, AppendEntriesRequest<Types>>,
+    ) -> Self {
+        Self {
+            peer,
+            patience,
+            requests: Some(requests),
+            waiting: None,
+            in_flight: FuturesOrdered::new(),
+            bytes_in_flight: 0,
+            oldest_since: Instant::now(),
+            last_sent: Instant::now(),
+            has_succeeded: false,
+            was_routine: false,
+            is_resting: false,
+        }
+    }
+
+    pub fn answers(self) -> BoxStream<'a, Answer> {
+        let next = |pipeline: Option<Self>| async {
+            let mut pipeline = pipeline?;
+            let answer = pipeline.next_answer().await?;
+            let continues = matches!(answer, Ok(Ok(_)));
+            Some((answer, continues.then_some(pipeline)))
+        };
+        stream::unfold(Some(self), next).boxed()
+    }
+
+    async fn next_answer(&mut self) -> Option<Answer> {
+        loop {
+            let due = self.waiting.as_ref().map(|(_, due)| *due).filter(|_| self.has_room());
+            if due.is_some_and(|due| due <= Instant::now() || self.requests.is_none()) {
+                self.send();
+                continue;
+            }
+            let deadline = (!self.in_flight.is_empty()).then(|| self.oldest_since + self.patience());
+            let is_full = self.waiting.as_ref().is_some_and(|(waiting, _)| waiting.is_full());
+            let requests = self.requests.as_mut().filter(|_| !is_full);
+            tokio::select! {
+                biased;
+                Some((answer, bytes)) = self.in_flight.next() => return Some(self.settle(answer, bytes)),
+                Some(request) = async { Some(requests?.next().await) } => match request {
+                    Some(request) => self.take(Outgoing::of(&request)),
+                    None => self.requests = None,
+                },
+                Some(()) = at(due) => {}
+                Some(()) = at(deadline) => return Some(self.give_up()),
+                else => return None,
+            }
+        }
+    }
+
+    fn has_room(&self) -> bool {
+        let peers = &self.peer.node.peers;
+        self.in_flight.is_empty()
+            || (self.has_succeeded
+                && self.bytes_in_flight < limits::APPEND_WINDOW_BYTES
+                && self.in_flight.len() < peers.timers.window(peers.round_trip(self.peer.id))
+                && peers.is_current(self.peer.id))
+    }
+
+    fn patience(&self) -> Duration {
+        let peers = &self.peer.node.peers;
+        peers.timers.lease(peers.round_trip(self.peer.id)).max(*self.patience)
+    }
+
+    /// Takes a request from the engine, and decides when it is due.
+    fn take(&mut self, next: Outgoing) {
+        let node = &self.peer.node;
+        if !next.payloads.is_empty() {
+            self.was_routine = next.payloads.iter().all(|entry| batch::is_all(entry, node.routine));
+        }
+        let due = match (self.was_routine, next.payloads.is_empty()) {
+            (true, true) => {
+                let gap = node.peers.round_trip(self.peer.id) / limits::BATCHES_PER_ROUND_TRIP;
+                Instant::now() + Duration::from_millis(limits::NOTICE_MS) + gap
+            }
+            // A witness that alone has the last entries would have to lead after a failure.
+            (true, false) if self.is_resting && !node.peers.has_witness() => {
+                self.last_sent + Duration::from_millis(limits::FOLLOWER_REST_MS)
+            }
+            _ => Instant::now(),
+        };
+        match &mut self.waiting {
+            Some((waiting, earlier)) => {
+                waiting.extend(next);
+                *earlier = due.min(*earlier);
+            }
+            None => self.waiting = Some((next, due)),
+        }
+    }
+
+    fn send(&mut self) {
+        let Some((outgoing, _)) = self.waiting.take() else {
+            return;
+        };
+        let (peer, bytes, is_next) = (self.peer, outgoing.bytes(), !self.in_flight.is_empty());
+        if !is_next {
+            self.oldest_since = Instant::now();
+        }
+        if bytes > 0 {
+            self.last_sent = Instant::now();
+        }
+        self.bytes_in_flight += bytes;
+        let patience = Duration::from_millis(limits::MAX_APPEND_PATIENCE_MS);
+        let flight = async move { (peer.append(outgoing, is_next, patience).await, bytes) };
+        self.in_flight.push_back(Box::pin(flight));
+    }
+
+    fn settle(&mut self, answer: Answer, bytes: usize) -> Answer {
+        self.bytes_in_flight -= bytes;
+        if let Ok(Ok(last)) = &answer {
+            self.has_succeeded = true;
+            // It shrinks slowly, because requests that share a slow line are answered in bursts.
+            *self.patience = (2 * self.oldest_since.elapsed()).max(*self.patience * 3 / 4);
+            if bytes > 0 {
+                self.is_resting = *self.peer.node.log_gauges.committed.lock() >= last.as_ref().map(stored_log_id);
+            }
+        }
+        self.oldest_since = Instant::now();
+        answer
+    }
+
+    fn give_up(&mut self) -> Answer {
+        // If its probes are answered, the follower is slow and not gone.
+        let is_slow = self
+            .peer
+            .node
+            .peers
+            .of(self.peer.id, |heard| heard.reachable().map(drop));
+        *self.patience = is_slow.map_or(Duration::ZERO, |()| 2 * self.patience());
+        Err(NetworkError::from_string("no answer in time").into())
+    }
+}
+
+/// Completes at that time, or at once with none.
+async fn at(time: Option<Instant>) -> Option<()> {
+    sleep_until(time?).await;
+    Some(())
+}

@@ -1,0 +1,128 @@
+//! What nodes tell each other about themselves, ten times a second.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use quorate_storage::LogId;
+use serde::{Deserialize, Serialize};
+use tokio::time::Instant;
+
+use super::wire::{Response, if_told};
+use crate::barrier::{self, Confirmed};
+use crate::digest::StateDigest;
+use crate::shared::Shared;
+use crate::status::{LinkStatus, Standing};
+use crate::{Rank, rank};
+
+/// The answer to a probe, as it travels.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct ProbeAnswer {
+    leader: Option<u64>,
+    committed: Option<LogId>,
+    wall_ms: u64,
+    disk_in_order: bool,
+    digest: Option<StateDigest>,
+    #[serde(deserialize_with = "if_told")]
+    rank: Rank,
+    /// Releases before 0.3 do not tell.
+    #[serde(deserialize_with = "if_told")]
+    disk_short: bool,
+    #[serde(deserialize_with = "if_told")]
+    details: Option<Details>,
+}
+
+/// What a node tells since release 0.4. One that tells it also understands the requests of that release.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Details {
+    /// The connection that the node has opened to the asker.
+    pub connection: Option<u64>,
+    /// Its links to the members that it reaches.
+    pub links: Vec<LinkStatus>,
+    /// From the leader: what a quorum has confirmed.
+    pub confirmed: Option<Confirmed>,
+    /// Whether its history conflicts with the leader's.
+    pub in_conflict: bool,
+}
+
+/// The answer to a probe from `asker`. The tail is what the application tells about itself.
+pub fn answer(shared: &Shared, asker: u64) -> (Response, Vec<Bytes>) {
+    let disk = shared.disk.standing();
+    let answer = ProbeAnswer {
+        leader: shared.leader(),
+        committed: shared.committed(),
+        wall_ms: shared.fence.wall_ms(),
+        disk_in_order: disk.in_order(),
+        digest: shared.digests.own(),
+        rank: rank::told(shared),
+        disk_short: disk.short,
+        details: Some(Details {
+            connection: shared.peers.connection_to(asker),
+            links: shared.peers.links(),
+            confirmed: barrier::confirmed_here(shared),
+            in_conflict: shared.gate.standing() == Standing::InConflict,
+        }),
+    };
+    (Response::Probe(answer), vec![shared.introduction.clone()])
+}
+
+/// A probe that was answered.
+#[derive(Clone, Debug)]
+pub struct ProbeResult {
+    /// When it was sent. Everything in it is at least this recent.
+    pub asked: Instant,
+    pub round_trip: Duration,
+    pub leader: Option<u64>,
+    pub committed: Option<LogId>,
+    /// Whether the peer's disk allows it to lead.
+    pub disk_in_order: bool,
+    /// Whether only the reserve is left on its disk.
+    pub disk_short: bool,
+    /// The newest digest of its state.
+    pub digest: Option<StateDigest>,
+    pub rank: Rank,
+    /// What it tells about its application. Release 0.1 tells nothing.
+    pub introduction: Bytes,
+    /// None from a release before 0.4.
+    pub details: Option<Arc<Details>>,
+    /// Its wall clock at `asked`, in ms since 1970, accurate to half a round trip.
+    wall_ms: u64,
+}
+
+impl ProbeResult {
+    /// For an answer that arrives now.
+    pub fn new(asked: Instant, answer: ProbeAnswer, introduction: Bytes) -> Self {
+        let round_trip = asked.elapsed();
+        let half_ms = u64::try_from(round_trip.as_millis() / 2).unwrap_or(u64::MAX);
+        Self {
+            asked,
+            round_trip,
+            leader: answer.leader,
+            committed: answer.committed,
+            disk_in_order: answer.disk_in_order,
+            disk_short: answer.disk_short,
+            digest: answer.digest,
+            rank: answer.rank,
+            introduction,
+            details: answer.details.map(Arc::new),
+            wall_ms: answer.wall_ms.saturating_sub(half_ms),
+        }
+    }
+
+    /// The time since the answer arrived.
+    pub fn age(&self) -> Duration {
+        self.asked.elapsed().saturating_sub(self.round_trip)
+    }
+
+    /// The peer's wall clock now, in ms since 1970, extrapolated by our monotonic clock: our wall clock may have been
+    /// set meanwhile.
+    pub fn wall_now_ms(&self) -> u64 {
+        let passed_ms = u64::try_from(self.asked.elapsed().as_millis()).unwrap_or(u64::MAX);
+        self.wall_ms.saturating_add(passed_ms)
+    }
+
+    /// The peer's own links.
+    pub fn links(&self) -> &[LinkStatus] {
+        self.details.as_ref().map_or(&[], |details| &details.links)
+    }
+}

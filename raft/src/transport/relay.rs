@@ -1,0 +1,100 @@
+//! Replication around a broken link: a member that reaches both ends passes their requests on.
+//!
+//! The relay sends the request as its own, and can read it. So only requests that hold no secret and whose answer does
+//! not depend on the sender are relayed ([`Request::may_be_relayed`]), and a witness can be a relay too. A request passes
+//! at most one relay.
+//!
+//! Caveat: votes and the requests of the application need a working link.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, sleep, timeout};
+
+use super::path::Heard;
+use super::peers::{self, Peers};
+use super::probe::ProbeResult;
+use super::wire::{self, Request, Response};
+use crate::limits;
+use crate::ports::{CallError, Link};
+use crate::status::LinkState;
+
+/// Probes each peer that does not answer through a member that says that it reaches the peer. Never returns.
+pub async fn look_for_relays(peers: Arc<Peers>) {
+    let mut probes = JoinSet::new();
+    loop {
+        sleep(Duration::from_millis(limits::PROBE_MS)).await;
+        while probes.try_join_next().is_some() {}
+        #[cfg(feature = "mutants")]
+        if quorate_mutants::is_planted(quorate_mutants::Mutant::NoRelay) {
+            continue;
+        }
+        let answering = peers.answering();
+        for target in peers.known().into_iter().filter(|peer| !answering.contains_key(peer)) {
+            let current = peers.of(target, Heard::relay);
+            let detours = answering
+                .iter()
+                .filter_map(|(via, probe)| Some((detour(probe, target)?, *via)));
+            // Changing the relay reorders the requests in flight, so a working one stays.
+            if let Some((_, via)) = detours.min_by_key(|(length, via)| (Some(*via) != current, *length)) {
+                probes.spawn(probe(peers.clone(), target, via));
+            }
+        }
+    }
+}
+
+/// The round trip to `target` through the peer that has answered this probe, if that peer reaches it.
+fn detour(probe: &ProbeResult, target: u64) -> Option<Duration> {
+    match probe.links().iter().find(|link| link.to == target)?.state {
+        LinkState::Working { round_trip_us, .. } => Some(probe.round_trip + Duration::from_micros(round_trip_us)),
+        LinkState::Broken { .. } => None,
+    }
+}
+
+async fn probe(peers: Arc<Peers>, target: u64, via: u64) -> Option<()> {
+    let (asked, patience) = (Instant::now(), Duration::from_millis(limits::PROBE_TIMEOUT_MS));
+    let link = peers.path(via)?.link()?;
+    let answer = timeout(patience, exchange(&*link, target, &Request::Probe, &mut [], patience)).await;
+    if let Ok(Ok((Response::Probe(answer), introduction))) = answer {
+        peers
+            .path(target)?
+            .note_relayed(via, ProbeResult::new(asked, answer, introduction));
+    }
+    Some(())
+}
+
+/// Sends a request to `to` through the member at the other end of `link`.
+///
+/// # Errors
+/// See [`CallError`].
+pub async fn exchange(
+    link: &dyn Link,
+    to: u64,
+    request: &Request,
+    tail: &mut [Bytes],
+    patience: Duration,
+) -> Result<(Response, Bytes), CallError> {
+    let patience_ms = u64::try_from(patience.as_millis()).unwrap_or(u64::MAX);
+    let mut frame = wire::frame(request, tail);
+    match peers::exchange(link, &Request::Relay { to, patience_ms }, &mut frame).await? {
+        (Response::Relayed, frame) => wire::decode(&frame).map_err(|error| CallError::Lost(error.to_string())),
+        (Response::NotRelayed, _) => Err(CallError::NotSent("the relay does not reach the node".into())),
+        _ => Err(CallError::Lost("the relay got no answer".into())),
+    }
+}
+
+/// Answers [`Request::Relay`].
+pub async fn pass_on(peers: &Peers, to: u64, patience_ms: u64, frame: Bytes) -> (Response, Vec<Bytes>) {
+    let is_allowed = wire::decode::<Request>(&frame).is_ok_and(|(request, _)| request.may_be_relayed());
+    let Some(link) = peers.path(to).and_then(|path| path.link()).filter(|_| is_allowed) else {
+        return (Response::NotRelayed, Vec::new());
+    };
+    let patience = Duration::from_millis(patience_ms.min(limits::MAX_PATIENCE_MS));
+    match timeout(patience, link.exchange(vec![frame])).await {
+        Ok(Ok(answer)) => (Response::Relayed, vec![answer]),
+        Ok(Err(CallError::NotSent(_))) => (Response::NotRelayed, Vec::new()),
+        Ok(Err(CallError::Lost(_))) | Err(_) => (Response::Failed("the node did not answer".into()), Vec::new()),
+    }
+}
