@@ -234,6 +234,22 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'quorate_cloned_nodes{instance="ill"}', values: '1x40'}
+      - {series: 'quorate_cloned_nodes{instance="well"}', values: '0+0x40'}
+      - {series: 'quorate_cloned_nodes{instance="reverted"}', values: '0+0x40'}
+      - {series: 'quorate_raft_nodes_in_conflict{instance="reverted"}', values: '1x40'}
+      - {series: 'quorate_raft_peer_link_broken{instance="ill", peer="2"}', values: '1x40'}
+      - {series: 'quorate_raft_peer_link_broken{instance="well", peer="2"}', values: '0+0x40'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateNodeConflict", instance="ill"}', value: 1}
+          - {labels: '{alertname="QuorateNodeConflict", instance="reverted"}', value: 1}
+          - {labels: '{alertname="QuorateBrokenLink", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
       - {series: 'quorate_panics_total{instance="ill"}', values: '0+0x25 1x15'}
       - {series: 'quorate_panics_total{instance="well"}', values: '1x40'}
     promql_expr_test:

@@ -138,6 +138,21 @@ groups:
           summary: "A node from before the recovery has called {{ $labels.instance }}"
           description: Its log names that node. See docs/guide/runbooks/lost-majority.md.
 
+      - alert: QuorateNodeConflict
+        expr: quorate_cloned_nodes > 0 or quorate_raft_nodes_in_conflict > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has seen a node that was cloned, or that contradicts the leader"
+          description: See docs/guide/runbooks/reverted-or-cloned.md.
+
+      - alert: QuorateBrokenLink
+        expr: quorate_raft_peer_link_broken > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reaches node {{ $labels.peer }} only through a third node"
+          description: Both nodes are running. Allow UDP traffic between their cluster ports.
+
       - alert: QuorateInternalError
         expr: increase(quorate_panics_total[15m]) > 0
         labels: {severity: warning}

@@ -70,6 +70,47 @@ pub struct ClusterStatus {
     /// Gateways in the order in which they are used, as seen from this node.
     pub gateways: Vec<GatewayHealth>,
     pub nodes: Vec<NodeStatus>,
+    /// The links between the nodes that are running.
+    #[serde(default)]
+    pub links: Vec<LinkStatus>,
+    /// Nodes of which a copy has contacted the responding node within the last hour. The copy was told to stop.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub cloned_nodes: Vec<u64>,
+    /// Nodes that have applied entries that the leader's log contradicts. They take no part in the cluster.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub nodes_in_conflict: Vec<u64>,
+}
+
+/// The link between two nodes.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct LinkStatus {
+    /// The end with the lower ID.
+    pub from: u64,
+    /// The other end.
+    pub to: u64,
+    pub condition: LinkCondition,
+    /// The median round trip of the last seconds, in milliseconds. Absent if the link is broken.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub round_trip_ms: Option<f64>,
+    /// The share of packets that were lost in about the last half minute. Absent if the link is broken.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub loss_percent: Option<f64>,
+    /// The node through which the two ends of a broken link replicate.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub relay: Option<u64>,
+}
+
+/// The condition of a link between two nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum LinkCondition {
+    Working,
+    /// Its round trip is 350 ms or more.
+    Slow,
+    /// It loses 5 % of the packets or more.
+    Lossy,
+    /// Both nodes are running, but they reach each other only through a third one.
+    Broken,
 }
 
 /// How far the log's time is ahead of the clocks.

@@ -102,7 +102,9 @@ pub use client_options::{
     DevicePreset, DeviceSetup, LdapSettings, RadiusSettings, ServerIdentity, SetupField, SetupStep,
 };
 pub use clients::{Client, ClientSettings, DeviceProblem, Modes, RotateSecret, ShownClient, TrustedNetwork, Waives};
-pub use cluster::{AuditExtent, ClusterStatus, NodeRole, NodeStatus, TimeAhead, UNCONFIRMED_HEADER};
+pub use cluster::{
+    AuditExtent, ClusterStatus, LinkCondition, LinkStatus, NodeRole, NodeStatus, TimeAhead, UNCONFIRMED_HEADER,
+};
 pub use cluster_settings::{
     AcmeSettings, BackupDirectory, BackupSchedule, BackupStorage, CertificateSummary, ChangeBackupSchedule,
     ChangeHttps, ChangeSites, ChangeWebPush, ComparedSetting, HttpsCertificate, HttpsSettings, NodeSettings, NodeValue,

@@ -94,3 +94,6 @@ pub(crate) const PASSPHRASE_CHARS: u8 = 20;
 
 /// Up to this many users, the setup offers a list to pick its first user from. At larger sites, the name is typed.
 pub(crate) const SUGGESTED_USERS: usize = 500;
+
+/// With more nodes, the lines in the cluster's drawing cross, and only the table has room for their round trips.
+pub(crate) const LABELLED_NODES: usize = 3;

@@ -79,6 +79,13 @@ pub enum Fact {
         /// Their names.
         names: Vec<String>,
     },
+    /// These nodes were copied or contradict the leader, and no others.
+    NodeConflicts {
+        /// The names of those of which a copy has called recently.
+        cloned: Vec<String>,
+        /// The names of those whose history conflicts with the leader's.
+        contradicted: Vec<String>,
+    },
     /// A backup finished.
     Backup {
         /// The error; `None` if it succeeded.

@@ -72,6 +72,8 @@ pub enum RuleKind {
     PasswordSpraying,
     /// The node has no data for an address source, or its refresh is overdue.
     AddressSourceStale,
+    /// A copy of a node has called, or a node's history conflicts with the leader's.
+    NodeConflict,
 }
 
 impl RuleKind {
@@ -102,6 +104,7 @@ impl RuleKind {
             | RuleKind::AuditDamaged
             | RuleKind::ClockFenced
             | RuleKind::DiskFull
+            | RuleKind::NodeConflict
             | RuleKind::FormerNode => Urgency::Critical,
             RuleKind::Lockouts
             | RuleKind::FailureRate
@@ -137,6 +140,7 @@ impl RuleKind {
             RuleKind::BackupFailed
             | RuleKind::LoginDisowned
             | RuleKind::FormerNode
+            | RuleKind::NodeConflict
             | RuleKind::HighRiskLogin
             | RuleKind::PasswordSpraying => &[],
         }

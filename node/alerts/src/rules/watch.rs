@@ -99,6 +99,9 @@ impl Watch {
             }
             (RuleKind::MemberDown, Fact::Members { down }) => self.members(now_ms, down),
             (RuleKind::FormerNode, Fact::FormerNodes { names }) => self.former_nodes(now_ms, names),
+            (RuleKind::NodeConflict, Fact::NodeConflicts { cloned, contradicted }) => {
+                self.node_conflicts(now_ms, cloned, contradicted)
+            }
             (RuleKind::BackupFailed, Fact::Backup { failed }) => {
                 let sentence = failed.clone().map(msg::alert_backup_failed);
                 self.state(now_ms, "", sentence);
@@ -200,6 +203,15 @@ impl Watch {
     fn former_nodes(&mut self, now_ms: u64, names: &[String]) {
         let subjects = names.iter().map(|name| (name.as_str(), msg::alert_former_node(name)));
         self.only(now_ms, subjects.collect());
+    }
+
+    fn node_conflicts(&mut self, now_ms: u64, cloned: &[String], contradicted: &[String]) {
+        let cloned = cloned.iter().filter(|name| !contradicted.contains(name));
+        let cloned = cloned.map(|name| (name.as_str(), msg::alert_node_cloned(name)));
+        let contradicted = contradicted
+            .iter()
+            .map(|name| (name.as_str(), msg::alert_node_contradicted(name)));
+        self.only(now_ms, cloned.chain(contradicted).collect());
     }
 
     fn address_sources(&mut self, now_ms: u64, stale: &[(String, Option<u64>)]) {

@@ -33,7 +33,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 pub use self::board::Board;
 pub use self::notice::{Certificates, expiry_ms, overdue_ms};
-use self::notice::{SamlCertificates, audit, clock, disk, if_gone, members, of_record, quorum, spraying};
+use self::notice::{SamlCertificates, audit, clock, conflicts, disk, if_gone, members, of_record, quorum, spraying};
 use self::receivers::Receivers;
 pub use self::settings::{Alerting, FileSettings, Prepared, Settings};
 pub use self::sinks::Sinks;
@@ -186,6 +186,13 @@ impl Watch {
         if self.deps.former.is_some() && rules.iter().all(|rule| rule.rule != RuleKind::FormerNode) {
             rules.push(Rule::of(RuleKind::FormerNode));
         }
+        // The rule stays once it was needed, so that the end of the conflict is reported too.
+        let status = self.deps.raft.status();
+        let is_for_conflicts = |rule: &Rule| rule.rule == RuleKind::NodeConflict;
+        let has_conflicts = !status.cloned.is_empty() || !status.in_conflict.is_empty();
+        if (has_conflicts || self.rules.iter().any(is_for_conflicts)) && !rules.iter().any(is_for_conflicts) {
+            rules.push(Rule::of(RuleKind::NodeConflict));
+        }
         // The cluster's rules also reach witnesses, which take no backups.
         rules.retain(|rule| rule.rule != RuleKind::BackupOld || self.deps.process.has_backups());
         if rules != self.rules {
@@ -283,7 +290,7 @@ impl Watch {
         certificates.extend(self.saml.facts(&self.deps.process.replica.state(), now_ms));
         certificates.extend(self.tls.facts(&self.deps.process.replica.state(), now_ms));
         let outside = self.outside_facts();
-        let own = [quorum(&status), clock(&status), members(&status)];
+        let own = [quorum(&status), clock(&status), members(&status), conflicts(&status)];
         if let Some(former) = &self.deps.former {
             let names = former.recent_callers();
             self.machine.observe(now_ms, &Fact::FormerNodes { names });

@@ -31,6 +31,19 @@ pub fn members(status: &RaftStatus) -> Fact {
     }
 }
 
+/// The members that were cloned, or that contradict the leader.
+pub fn conflicts(status: &RaftStatus) -> Fact {
+    let names = |ids: &[u64]| {
+        ids.iter()
+            .filter_map(|id| Some(status.nodes.get(id)?.name.clone()))
+            .collect()
+    };
+    Fact::NodeConflicts {
+        cloned: names(&status.cloned),
+        contradicted: names(&status.in_conflict),
+    }
+}
+
 /// Whether this node has stepped aside because of its clock.
 pub fn clock(status: &RaftStatus) -> Fact {
     let ahead_ms = status.clock.ahead_ms.unwrap_or_default();

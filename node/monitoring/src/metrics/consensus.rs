@@ -1,6 +1,6 @@
 //! Metrics of consensus, as this node sees it.
 
-use quorate_raft::{Counters, LogId, RaftStatus, Role, Standing};
+use quorate_raft::{Counters, LinkState, LogId, RaftStatus, Role, Standing};
 
 use super::Scrape;
 
@@ -8,6 +8,7 @@ pub fn collect(scrape: &mut Scrape, status: &RaftStatus) {
     leadership(scrape, status);
     log(scrape, status);
     members(scrape, status);
+    links(scrape, status);
     machine(scrape, status);
     proposals(scrape, status);
     events(scrape, &status.counters);
@@ -31,6 +32,11 @@ fn leadership(scrape: &mut Scrape, status: &RaftStatus) {
     let diverged = status.others_diverged.len() + usize::from(status.diverged);
     let help = "Nodes, including this one, whose state differs from that of the majority; alert if above 0.";
     scrape.gauge("quorate_raft_diverged_nodes", help, diverged as f64);
+    let help =
+        "Nodes, including this one, that have applied entries that the leader's log contradicts; alert if above 0.";
+    scrape.gauge("quorate_raft_nodes_in_conflict", help, status.in_conflict.len() as f64);
+    let help = "Nodes of which a copy has contacted this node within the last hour; alert if above 0.";
+    scrape.gauge("quorate_cloned_nodes", help, status.cloned.len() as f64);
 }
 
 fn log(scrape: &mut Scrape, status: &RaftStatus) {
@@ -76,6 +82,22 @@ fn members(scrape: &mut Scrape, status: &RaftStatus) {
     let rtt = scrape.gauges("quorate_raft_peer_round_trip_seconds", help, &["peer"]);
     for (peer, rtt_us) in &status.peers_rtt_us {
         rtt.with_label_values(&[peer.to_string()]).set(*rtt_us as f64 / 1e6);
+    }
+}
+
+fn links(scrape: &mut Scrape, status: &RaftStatus) {
+    let help = "Share of the packets to this peer that were lost in about the last half minute.";
+    let loss = scrape.gauges("quorate_raft_peer_loss_ratio", help, &["peer"]);
+    let help = "1 while this peer is running but answers only through a third node, else 0.";
+    let broken = scrape.gauges("quorate_raft_peer_link_broken", help, &["peer"]);
+    for link in status.links.iter().filter(|link| link.from == status.id) {
+        let peer = &[link.to.to_string()];
+        broken
+            .with_label_values(peer)
+            .set(matches!(link.state, LinkState::Broken { .. }).into());
+        if let LinkState::Working { loss_permille, .. } = link.state {
+            loss.with_label_values(peer).set(f64::from(loss_permille) / 1_000.0);
+        }
     }
 }
 

@@ -1,6 +1,6 @@
 //! Checks of the cluster, from what the node knows: quorum, members, certificates, backups.
 
-use quorate_api::{BackupStatus, CertificateExpiry, ClusterStatus, NodeStatus, NodeVitals};
+use quorate_api::{BackupStatus, CertificateExpiry, ClusterStatus, NodeRole, NodeStatus, NodeVitals};
 use quorate_app::counted;
 use quorate_cli::{
     limits::DAY_MS,
@@ -13,6 +13,7 @@ use crate::cli::limits;
 
 pub fn check(view: &View, now_ms: u64) -> Vec<Finding> {
     let mut findings = vec![cluster(&view.status)];
+    findings.extend(super::links::check(&view.status));
     findings.extend(audit_growth(&view.status));
     for (node, report) in view.nodes().filter(|(node, _)| node.id != view.status.node) {
         findings.push(member(node, report, now_ms));
@@ -26,6 +27,11 @@ pub fn check(view: &View, now_ms: u64) -> Vec<Finding> {
 
 fn cluster(status: &ClusterStatus) -> Finding {
     let nodes = counted(status.nodes.len(), "node");
+    let voters = || status.nodes.iter().filter(|node| node.role != NodeRole::Learner);
+    if !status.quorum && 2 * voters().filter(|node| node.down_since_ms.is_none()).count() > voters().count() {
+        let remedy = "run this check again, and also on the other nodes; look at their links, clocks and disks";
+        return bad("cluster", "no quorum, although a majority of the voters answer", remedy);
+    }
     if !status.quorum {
         let remedy = "a majority of voters must be running and able to reach each other (cluster port, UDP); \
                       if they are permanently lost: quorate recover --help";

@@ -2,6 +2,7 @@
 
 mod addresses;
 mod finding;
+mod links;
 mod machine;
 mod members;
 mod network;

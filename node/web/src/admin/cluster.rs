@@ -1,7 +1,7 @@
 //! The cluster and its nodes.
 
-use quorate_api::{ClusterStatus, NodeRole, NodeStatus, Nothing, ProblemKind, TimeAhead};
-use quorate_app::{AuditGrowth, Member, MemberKind, ProposeError};
+use quorate_api::{ClusterStatus, LinkCondition, LinkStatus, NodeRole, NodeStatus, Nothing, ProblemKind, TimeAhead};
+use quorate_app::{AuditGrowth, LinkState, LinkTrouble, Member, MemberKind, NodeLink, ProposeError};
 use quorate_core::NodeId;
 use quorate_message::msg;
 use tokio::time::Instant;
@@ -50,7 +50,10 @@ pub(crate) async fn hand_over(call: Call<Nothing>) -> Answer<ClusterStatus> {
 
 async fn status(site: &Site) -> ClusterStatus {
     // Checked first, so that the status below is at least as recent as this result.
-    let confirmed = site.replica.barrier(Instant::now() + limits::READY).await;
+    let confirmed = site
+        .replica
+        .barrier(Instant::now() + limits::READY + 2 * site.replica.round_trip())
+        .await;
     let (seen, state) = (site.replica.status(), site.replica.state());
     let growth = AuditGrowth::of(&state, site.clock.now_ms());
     ClusterStatus {
@@ -77,7 +80,33 @@ async fn status(site: &Site) -> ClusterStatus {
         pending_changes: pending::waiting(&state),
         backups: (site.backup_status)(),
         gateways: gateways::health(site),
+        links: seen.network.links.iter().map(link).collect(),
+        cloned_nodes: seen.network.cloned.iter().map(|id| id.0).collect(),
+        nodes_in_conflict: seen.network.in_conflict.iter().map(|id| id.0).collect(),
         nodes: seen.members.iter().map(|member| shape(member, seen.leader)).collect(),
+    }
+}
+
+fn link(link: &NodeLink) -> LinkStatus {
+    let (measured, relay) = match link.state {
+        LinkState::Working {
+            round_trip_us,
+            loss_permille,
+        } => (Some((round_trip_us, loss_permille)), None),
+        LinkState::Broken { relay } => (None, Some(relay.0)),
+    };
+    LinkStatus {
+        from: link.ends[0].0,
+        to: link.ends[1].0,
+        condition: match link.state.trouble() {
+            None => LinkCondition::Working,
+            Some(LinkTrouble::Slow) => LinkCondition::Slow,
+            Some(LinkTrouble::Lossy) => LinkCondition::Lossy,
+            Some(LinkTrouble::Broken) => LinkCondition::Broken,
+        },
+        round_trip_ms: measured.map(|(us, _)| us as f64 / 1_000.0),
+        loss_percent: measured.map(|(_, permille)| f64::from(permille) / 10.0),
+        relay,
     }
 }
 

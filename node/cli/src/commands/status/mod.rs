@@ -1,6 +1,7 @@
 //! `quorate status`: the cluster as one node sees it, once or as a live view.
 
 mod details;
+mod network;
 mod overview;
 #[cfg(test)]
 pub(super) mod tests;
@@ -20,6 +21,7 @@ use crate::{
     wrap::{prose, width_of},
 };
 
+pub use self::network::{conflicts, describe_link};
 pub use self::overview::hindrance;
 
 /// Show the cluster as seen from one node
@@ -60,7 +62,12 @@ impl Status {
         let view = View::of(&api).await?;
         context.format.show(&view, |view| text(view, now_ms()));
         let unavailable = |message: &str, advice: &str| Err(Failure::new(Exit::Unavailable, message).advise(advice));
-        if !view.status.quorum {
+        if view.status.nodes_in_conflict.contains(&view.status.node) {
+            unavailable(
+                "this node's data conflicts with the leader's, so it answers no logins",
+                "run: quorate doctor",
+            )
+        } else if !view.status.quorum {
             let advice = "more than half of the voters must run and reach each other (cluster port, UDP)";
             unavailable("this node cannot reach a quorum, so it answers no logins", advice)
         } else if view.status.disk_short {

@@ -2,7 +2,7 @@
 
 use quorate_api::{NodeRole, NodeStatus, NodeVitals, RecentFailure};
 
-use super::{View, details, down_since};
+use super::{View, details, down_since, network};
 use crate::{
     limits::DAY_MS,
     output::{Table, duration, facts, shown_or},
@@ -22,8 +22,15 @@ pub fn text(view: &View, now_ms: u64) -> String {
         let trouble = down_since(node, now_ms).or_else(|| hindrance(node, report?).map(str::to_owned));
         head.extend(trouble.map(|trouble| ("WARNING", format!("{}: {trouble}", node.name))));
     }
-    let parts = [facts(&head), nodes(view, now_ms), failures(view, now_ms)];
-    parts.join("\n\n").trim_end().to_owned()
+    head.extend(network::warnings(status).map(|warning| ("WARNING", warning)));
+    let parts = [
+        facts(&head),
+        nodes(view, now_ms),
+        network::links(status),
+        failures(view, now_ms),
+    ];
+    let parts = parts.iter().map(|part| part.trim_end()).filter(|part| !part.is_empty());
+    Vec::from_iter(parts).join("\n\n")
 }
 
 /// What keeps a node that runs from its work.

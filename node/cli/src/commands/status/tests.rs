@@ -39,6 +39,9 @@ pub fn status(voters: u64) -> ClusterStatus {
         disk_free_bytes: Some(1 << 30),
         disk_waiting_ms: 0,
         level: 2,
+        links: Vec::new(),
+        cloned_nodes: Vec::new(),
+        nodes_in_conflict: Vec::new(),
         audit: AuditExtent {
             records: 1,
             missing_segments: 0,

@@ -10,7 +10,7 @@ use quorate_core::Verdict;
 use quorate_core::audit::Entry;
 use quorate_ui::parts::{Chart, Column};
 
-use super::words;
+use super::{links, words};
 use crate::limits;
 use crate::pages::audit;
 use crate::prelude::*;
@@ -23,16 +23,25 @@ struct Live {
     title: Text,
     margin: Text,
     alarms: Html,
+    lines: Vec<Line>,
     spots: Vec<Spot>,
     pulse: Card,
     nodes: Card,
+    links: Html,
+}
+
+/// A link in the drawing.
+struct Line {
+    from: (f64, f64),
+    to: (f64, f64),
+    tone: Tone,
+    /// Its round trip; empty if there is none, or no room for it.
+    label: String,
 }
 
 /// A node in the drawing.
 struct Spot {
     at: (f64, f64),
-    /// Where the leader is.
-    from: (f64, f64),
     /// Its name stands on the side that no line comes from.
     label_y: i32,
     name: String,
@@ -51,6 +60,7 @@ pub(super) async fn part(visit: &Visit, survey: &Survey) -> Result<Html, Refused
     let pulse = pulse(visit).await?;
     let leads = |node: &Surveyed| Some(node.member.id) == survey.status.leader;
     let leader = survey.nodes.iter().position(leads);
+    let spots = spots(survey, leader);
     Ok(Html::of(Live {
         address: (!visit.query.has("paused")).then(|| visit.query.at("/cluster/live")),
         title: match leader {
@@ -58,10 +68,14 @@ pub(super) async fn part(visit: &Visit, survey: &Survey) -> Result<Html, Refused
             None => t("The nodes are electing a leader"),
         },
         margin: words::margin(survey),
-        alarms: words::margin_warning(survey).and(Html::all(survey.nodes.iter().filter_map(alarm))),
-        spots: spots(survey, leader),
+        alarms: words::margin_warning(survey)
+            .and(Html::all(survey.nodes.iter().filter_map(alarm)))
+            .and(links::alarms(&survey.status)),
+        lines: lines(survey, &spots),
+        spots,
         pulse,
         nodes: nodes(survey),
+        links: links::card(&survey.status),
     }))
 }
 
@@ -95,7 +109,6 @@ fn spots(survey: &Survey, leader: Option<usize>) -> Vec<Spot> {
         let (at, tone) = (position(place), words::standing(node).0);
         Spot {
             at,
-            from: leader.map_or(at, position),
             label_y: if at.1 < 0.0 { -50 } else { 44 },
             name: shortened(&node.member.name),
             role: words::role(survey, &node.member),
@@ -105,6 +118,38 @@ fn spots(survey: &Survey, leader: Option<usize>) -> Vec<Spot> {
         }
     };
     survey.nodes.iter().enumerate().map(spot).collect()
+}
+
+/// One line for each pair of nodes. A node that is down has dashed lines.
+fn lines(survey: &Survey, spots: &[Spot]) -> Vec<Line> {
+    let placed = Vec::from_iter(survey.nodes.iter().map(|node| node.member.id).zip(spots));
+    let pairs = placed.iter().flat_map(|one| {
+        placed
+            .iter()
+            .filter(move |other| one.0 < other.0)
+            .map(move |other| (one, other))
+    });
+    let lines = pairs.map(|((from, one), (to, other))| {
+        let link = survey
+            .status
+            .network
+            .links
+            .iter()
+            .find(|link| link.ends == [*from, *to]);
+        let is_down = one.tone == Tone::Bad || other.tone == Tone::Bad;
+        let label = link
+            .and_then(links::round_trip)
+            .filter(|_| spots.len() <= limits::LABELLED_NODES);
+        Line {
+            from: one.at,
+            to: other.at,
+            tone: link.map_or(if is_down { Tone::Bad } else { Tone::Neutral }, |link| {
+                links::badge(link).0
+            }),
+            label: label.unwrap_or_default(),
+        }
+    });
+    lines.collect()
 }
 
 fn shortened(name: &str) -> String {

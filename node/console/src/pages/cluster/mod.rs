@@ -4,6 +4,7 @@ pub(crate) mod alert_words;
 mod appliance;
 mod authority;
 pub(crate) mod certificates;
+mod links;
 mod live;
 pub(crate) mod node;
 pub(crate) mod words;
