@@ -13,7 +13,7 @@
 use std::{
     cmp::Reverse,
     collections::{BTreeMap, BinaryHeap},
-    net::{IpAddr, SocketAddr, UdpSocket},
+    net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket},
     sync::{
         Arc, Mutex, MutexGuard,
         atomic::{AtomicBool, Ordering},
@@ -25,7 +25,7 @@ use std::{
 use anyhow::{Context, Result};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 
-use crate::dice::Dice;
+use crate::{Cluster, Environment, dice::Dice, with_cluster_on};
 
 /// The longest sleep of the loop, which has to notice when it should stop.
 const NAP: Duration = Duration::from_millis(50);
@@ -33,6 +33,9 @@ const NAP: Duration = Duration::from_millis(50);
 /// How long a datagram is held back so that others overtake it: longer than the gap between datagrams on a busy link,
 /// but shorter than a heartbeat.
 const OVERTAKEN: Duration = Duration::from_millis(8);
+
+/// The buffer of the router in front of a slow line.
+const LINE_QUEUE: Duration = Duration::from_millis(100);
 
 /// Larger than any datagram.
 const DATAGRAM_BYTES: usize = 65_536;
@@ -48,6 +51,8 @@ pub struct Conditions {
     pub duplicate_percent: u8,
     /// Percentage of datagrams that later ones overtake.
     pub reorder_percent: u8,
+    /// The speed of a line that all links with such a limit share, in both directions; 0 for none.
+    pub kilobits_per_second: u32,
 }
 
 impl Conditions {
@@ -58,7 +63,26 @@ impl Conditions {
         loss_percent: 100,
         duplicate_percent: 0,
         reorder_percent: 0,
+        kilobits_per_second: 0,
     };
+
+    /// A perfect link with this round trip, if both directions have these conditions.
+    pub fn with_round_trip_ms(round_trip_ms: u64) -> Self {
+        Self {
+            delay: Duration::from_millis(round_trip_ms) / 2,
+            ..Self::default()
+        }
+    }
+}
+
+/// Runs a test on a cluster whose nodes reach each other through a relay.
+pub fn with_relay(size: usize, test: impl FnOnce(&mut Cluster) -> Result<()>) {
+    let relay = Relay::start(size, Ipv4Addr::LOCALHOST.into(), 1).expect("a relay on loopback");
+    let ground = Environment {
+        relay: Some(relay),
+        ..Environment::default()
+    };
+    with_cluster_on(ground, size, test);
 }
 
 /// What happened to datagrams between members.
@@ -108,6 +132,7 @@ impl Relay {
             dice: Dice::new(seed),
             later: BinaryHeap::new(),
             sequence: 0,
+            line_free: Instant::now(),
         };
         event_loop
             .sockets
@@ -201,6 +226,8 @@ struct EventLoop {
     dice: Dice,
     later: BinaryHeap<Reverse<Delayed>>,
     sequence: u64,
+    /// When the shared line will have sent everything that waits for it.
+    line_free: Instant,
 }
 
 impl EventLoop {
@@ -268,7 +295,11 @@ impl EventLoop {
             let copies = 1 + u64::from(self.chance(conditions.duplicate_percent));
             counts.duplicated = copies - 1;
             for _ in 0..copies {
-                let mut late = conditions.delay + self.up_to(conditions.jitter);
+                let Some(queued) = self.queue_for_line(conditions, bytes.len()) else {
+                    counts.lost += 1;
+                    continue;
+                };
+                let mut late = queued + conditions.delay + self.up_to(conditions.jitter);
                 if self.chance(conditions.reorder_percent) {
                     counts.reordered += 1;
                     late += OVERTAKEN;
@@ -280,6 +311,17 @@ impl EventLoop {
         if counted {
             self.shared.topology().counts.add(counts);
         }
+    }
+
+    /// How long a datagram waits for the shared line; none if its queue is full.
+    fn queue_for_line(&mut self, conditions: Conditions, bytes: usize) -> Option<Duration> {
+        if conditions.kilobits_per_second == 0 {
+            return Some(Duration::ZERO);
+        }
+        let now = Instant::now();
+        let queued = Some(self.line_free.saturating_duration_since(now)).filter(|queued| *queued < LINE_QUEUE)?;
+        self.line_free = now + queued + Duration::from_millis(8 * bytes as u64) / conditions.kilobits_per_second;
+        Some(self.line_free - now)
     }
 
     fn dispatch(&mut self, late: Duration, leaves: usize, address: SocketAddr, bytes: &[u8]) {

@@ -1,11 +1,11 @@
 //! Links that are slow, reordered, lossy, or dead in one direction.
 
-use std::{net::Ipv4Addr, time::Duration};
+use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
-use cluster_tests::relay::{Conditions, Counts, Relay};
+use anyhow::{Context, ensure};
+use cluster_tests::relay::{Conditions, Counts, with_relay};
 use cluster_tests::trial::{PER_SECOND, costs_no_login};
-use cluster_tests::{Cluster, Environment, namespaces::Network, rolling::with_machines, with_cluster_on};
+use cluster_tests::{Cluster, namespaces::Network, rolling::with_machines};
 
 #[test]
 fn slow_and_uneven_links_cost_no_login() {
@@ -41,7 +41,7 @@ fn lost_datagrams_cost_no_login() {
 /// First no node hears the leader, then the leader hears no node.
 #[test]
 fn a_leader_cut_in_one_direction_is_replaced() {
-    on_a_relay(|cluster| {
+    with_relay(3, |cluster| {
         costs_no_login(
             cluster,
             "a leader cut in one direction, then in the other",
@@ -81,7 +81,7 @@ fn one_direction_between_two_machines_is_firewalled() {
 
 /// Checks that no login is lost under these conditions, and that the relay's counts show their effect.
 fn under_conditions(name: &str, conditions: Conditions, took_effect: fn(Counts) -> bool) {
-    on_a_relay(|cluster| {
+    with_relay(3, |cluster| {
         costs_no_login(cluster, name, |cluster, load| {
             cluster.relay()?.set_all(conditions);
             load.wait_for_accepts(4 * PER_SECOND)?;
@@ -92,15 +92,6 @@ fn under_conditions(name: &str, conditions: Conditions, took_effect: fn(Counts) 
         ensure!(took_effect(counts), "{counts:?}");
         Ok(())
     });
-}
-
-fn on_a_relay(test: impl FnOnce(&mut Cluster) -> Result<()>) {
-    let relay = Relay::start(3, Ipv4Addr::LOCALHOST.into(), 1).expect("a relay on loopback");
-    let ground = Environment {
-        relay: Some(relay),
-        ..Environment::default()
-    };
-    with_cluster_on(ground, 3, test);
 }
 
 fn others(cluster: &Cluster, node: usize) -> impl Iterator<Item = usize> + use<> {

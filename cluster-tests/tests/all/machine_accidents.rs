@@ -1,0 +1,156 @@
+//! What happens to virtual machines: they are cloned, reverted to a snapshot, and moved to another network.
+
+use std::{fs, net::Ipv4Addr, path::Path, process::Command};
+
+use anyhow::{Result, ensure};
+use cluster_tests::{Cluster, Expect, Node, limits, process, wait, wire::Request, with_cluster};
+
+#[test]
+fn a_clone_stops_and_is_reported_while_the_original_keeps_its_seat() {
+    with_cluster(3, |cluster| {
+        cluster.nodes[2].stop()?;
+        let mut clone = Node::prepare(&cluster.folder().join("clone"), "n3", Ipv4Addr::LOCALHOST.into(), None)?;
+        copy(&cluster.nodes[2].data_dir(), &clone.data_dir())?;
+        fs::copy(cluster.nodes[2].key_file(), clone.key_file())?;
+        cluster.restart(2)?;
+        for node in &cluster.nodes {
+            wait::until_true("all links to work", limits::READY, || {
+                Ok(node.status()?["links"][2].is_object())
+            })?;
+        }
+
+        clone.start()?;
+        ensure!(
+            clone.exit_status()?.code() == Some(3),
+            "systemd would start the clone again"
+        );
+        ensure!(clone.has_logged("this machine is a copy of a node that is running"));
+        let status = cluster.nodes[0].status()?;
+        ensure!(
+            status["nodes"][2]["cluster"] == cluster.nodes[2].cluster.to_string(),
+            "{status}"
+        );
+        let alert = "rule=\"node_conflict\" phase=\"begun\" subject=\"n3\"";
+        wait::until_true("an alert", limits::READY, || Ok(cluster.has_logged(alert)))?;
+        cluster.nodes[2].ready()
+    });
+}
+
+#[test]
+fn two_reverted_nodes_do_not_overrule_the_third() {
+    with_cluster(3, |cluster| {
+        let used = use_a_code_after_an_image(cluster)?;
+        cluster.nodes.iter_mut().try_for_each(Node::kill)?;
+        cluster.nodes[2].start()?;
+        // It answers the others from now on.
+        wait::until_ok("n3 to run", limits::READY, || cluster.nodes[2].readiness())?;
+        revert_two(cluster)?;
+        cluster.nodes.iter().try_for_each(Node::ready)?;
+        let mut client = cluster.passcode_client();
+        for at in 0..3 {
+            let request = Request::access(client.secret(), &used.0, used.1.as_bytes(), None);
+            let reply = cluster.ask(&mut client, at, request)?;
+            ensure!(reply.as_ref().is_some_and(|reply| !reply.is_accept()), "{reply:?}");
+        }
+        Ok(())
+    });
+}
+
+#[test]
+fn a_node_that_meets_another_history_keeps_its_own_and_all_nodes_report_it() {
+    with_cluster(3, |cluster| {
+        use_a_code_after_an_image(cluster)?;
+        cluster.nodes[2].stop()?;
+        revert_two(cluster)?;
+        cluster.nodes[0].ready()?;
+        cluster.nodes[2].start()?;
+        for node in &cluster.nodes {
+            node.wait_for_log("rule=\"node_conflict\" phase=\"begun\" subject=\"n3\"")?;
+            ensure!(node.metric("quorate_raft_nodes_in_conflict")? == 1.0);
+            process::text(&node.try_quorate(&["doctor"])?).must_have(["n3 has data that the leader contradicts"])?;
+        }
+        cluster.nodes[2].exits_with(4, &["status"], "conflicts with the leader's")?;
+        cluster.nodes[2].cli("user list")?.must_have(["later"])
+    });
+}
+
+#[test]
+fn a_cluster_whose_nodes_all_have_new_addresses_comes_back() {
+    with_cluster(3, |cluster| {
+        cluster.nodes.iter_mut().try_for_each(Node::stop)?;
+        for node in &mut cluster.nodes {
+            let moved = Ipv4Addr::new(127, 0, 9, 1).into();
+            for address in [&mut node.cluster, &mut node.radius, &mut node.https] {
+                address.set_ip(moved);
+            }
+        }
+        let peers = Vec::from_iter(
+            cluster
+                .nodes
+                .iter()
+                .map(|node| format!("{}={}", node.name, node.cluster)),
+        );
+        for node in &mut cluster.nodes {
+            node.write_config_with("[cluster]\n", &format!("[cluster]\npeer_addresses = {peers:?}\n"))?;
+            node.start()?;
+        }
+        for (at, node) in cluster.nodes.iter().enumerate() {
+            wait::for_command(
+                "the new address to be known, and in the certificate",
+                limits::READY,
+                || {
+                    let status = cluster.nodes[0].status()?;
+                    ensure!(status["nodes"][at]["cluster"] == node.cluster.to_string(), "{status}");
+                    let mut curl = Command::new("curl");
+                    curl.args(["--silent", "--fail", "--noproxy", "*", "--cacert"])
+                        .arg(node.ca_file());
+                    curl.arg(format!("https://{}/readyz", node.https));
+                    process::succeed(curl).map(drop)
+                },
+            )?;
+        }
+        // The setting is needed only once.
+        cluster.converged()?;
+        cluster.nodes.iter_mut().try_for_each(Node::stop)?;
+        cluster.nodes.iter().try_for_each(Node::write_config)?;
+        cluster.nodes.iter_mut().try_for_each(Node::start)?;
+        cluster.nodes.iter().try_for_each(Node::ready)
+    });
+}
+
+/// Takes an image of the first two nodes. Then uses a code, which is returned with its user, and creates a user.
+fn use_a_code_after_an_image(cluster: &mut Cluster) -> Result<(String, String)> {
+    let mut user = cluster.add_users("u", 1)?.remove(0);
+    for at in 0..2 {
+        cluster.nodes[at].stop()?;
+        copy(&cluster.nodes[at].data_dir(), &cluster.nodes[at].home.join("image"))?;
+        cluster.restart(at)?;
+    }
+    let (code, mut client) = (user.code(), cluster.passcode_client());
+    let request = user.login_with(client.secret(), &code);
+    let reply = cluster.ask(&mut client, 1, request)?;
+    ensure!(reply.as_ref().is_some_and(|reply| reply.is_accept()), "{reply:?}");
+    // The second entry writes down that the first is committed.
+    for name in ["later", "last"] {
+        cluster.add_users(name, 1)?;
+        cluster.converged()?;
+    }
+    Ok((user.name, code))
+}
+
+fn revert_two(cluster: &mut Cluster) -> Result<()> {
+    for node in &mut cluster.nodes[..2] {
+        if node.is_running() {
+            node.kill()?;
+        }
+        fs::remove_dir_all(node.data_dir())?;
+        copy(&node.home.join("image"), &node.data_dir())?;
+    }
+    cluster.nodes[..2].iter_mut().try_for_each(Node::start)
+}
+
+fn copy(from: &Path, to: &Path) -> Result<()> {
+    let mut cp = Command::new("cp");
+    cp.arg("-aT").arg(from).arg(to);
+    process::succeed(cp).map(drop)
+}
