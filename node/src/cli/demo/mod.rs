@@ -9,6 +9,7 @@
 //! - [`content`] creates what a login needs; [`crowd`] creates thousands of users; [`console`] opens the console.
 //! - [`apps`] starts a sample application for OpenID Connect and one for SAML.
 //! - [`front`] gives console and portal an address that outlives any node.
+//! - [`distance`] delays the traffic between the nodes.
 //! - [`report`] prints the result, as text or as one line of JSON.
 //!
 //! For testing only: everything listens on loopback, and the secrets are printed.
@@ -18,6 +19,7 @@ mod children;
 mod console;
 mod content;
 mod crowd;
+mod distance;
 mod front;
 mod plan;
 mod report;
@@ -60,6 +62,7 @@ const POLL: Duration = Duration::from_millis(50);
 Examples:
   quorate demo
   quorate demo --fresh --dir /tmp/try
+  quorate demo --round-trip 150ms
   quorate demo --users 1000 --json | head -1 | jq .nodes
 
 Try killing the leader while you log in; the demo prints its process ID. The
@@ -75,6 +78,9 @@ pub struct Demo {
     /// Also create users u000001, u000002, … with one token each, and list them in users.csv
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u32).range(0..=1_000_000))]
     users: u32,
+    /// Delay the traffic between the nodes, as if they were at sites this far apart, such as 150ms
+    #[arg(long, value_name = "TIME", value_parser = distance::parse)]
+    round_trip: Option<Duration>,
 }
 
 impl Demo {
@@ -85,7 +91,7 @@ impl Demo {
         // Signals are handled before the first child starts, so that no Ctrl-C can leave one behind.
         let mut stop = Stop::listen()?;
         let raised = tokio::select! {
-            raised = bring_up(&home, &mut plan, &mut children, self.users) => raised,
+            raised = bring_up(&home, &mut plan, &mut children, self.users, self.round_trip) => raised,
             () = stop.told() => {
                 let text = "stopped before all nodes were ready; run it again to continue";
                 Err(Failure::failed(text))
@@ -108,11 +114,13 @@ async fn bring_up(
     plan: &mut Plan,
     children: &mut Children,
     users: u32,
+    round_trip: Option<Duration>,
 ) -> Done<(ClusterStatus, report::Links)> {
     plan.ports_are_free().await?;
     front::open(plan).await?;
+    let peer_addresses = distance::open(plan, round_trip).await?;
     for index in 0..plan.nodes.len() {
-        home.write_settings(plan, index)?;
+        home.write_settings(plan, index, &peer_addresses)?;
     }
     if !plan.nodes[0].made {
         create_cluster(home, plan).await?;

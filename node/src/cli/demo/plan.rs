@@ -14,6 +14,7 @@
 //! ```
 
 use std::{
+    collections::BTreeMap,
     fs::{self, File},
     io::Write,
     net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket},
@@ -177,7 +178,7 @@ impl Home {
     }
 
     /// Writes the node's settings file, anew at each start: it belongs to the demo, not to the user.
-    pub fn write_settings(&self, plan: &Plan, index: usize) -> Done {
+    pub fn write_settings(&self, plan: &Plan, index: usize, peer_addresses: &BTreeMap<String, String>) -> Done {
         let node = &plan.nodes[index];
         let mut config =
             Config::from_text(&self.settings_file(index), "").or_fail("cannot create a node's settings")?;
@@ -190,6 +191,7 @@ impl Home {
         // Otherwise the certificate would get the name a moment after the demo has printed it.
         config.https.names = vec![super::console::PORTAL_HOST.to_owned()];
         config.cluster.listen = node.cluster;
+        config.cluster.peer_addresses.clone_from(peer_addresses);
         config.key = KeySource::File(self.node_dir(index).join("application.key"));
         config.api.socket = self.socket(index);
         let write = || {
@@ -407,7 +409,7 @@ mod tests {
         let plan = home.plan().expect("plans");
         assert_eq!(plan.nodes.len(), 3);
         assert_eq!(home.plan().expect("reads").secret, plan.secret);
-        home.write_settings(&plan, 0).expect("writes");
+        home.write_settings(&plan, 0, &BTreeMap::new()).expect("writes");
         let config = Config::load(Some(&home.settings_file(0))).expect("the settings are right");
         assert_eq!(config.radius.listen, [plan.nodes[0].radius]);
     }
