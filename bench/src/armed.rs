@@ -4,7 +4,7 @@ use std::{collections::BTreeSet, path::Path, time::Duration};
 
 use anyhow::{Context, Result};
 use cluster_tests::cluster::{SECRET, Sources, audit_of};
-use cluster_tests::{Cluster, Person, wire::Secret};
+use cluster_tests::{Cluster, Environment, Person, wire::Secret};
 
 use crate::{
     generator::{self, Outcome, Pace},
@@ -38,12 +38,13 @@ impl Armed {
 
     /// Starts a cluster of this program, or of the one under test, and waits until it is idle.
     pub fn start(program: Option<&Path>, nodes: usize, users: usize) -> Result<Self> {
+        Self::start_on(running(program)?, nodes, users)
+    }
+
+    /// The same in any environment.
+    pub fn start_on(ground: Environment, nodes: usize, users: usize) -> Result<Self> {
         let mut cluster = Cluster::empty(Sources::LOOPBACK)?;
-        let find = |path: &Path| {
-            path.canonicalize()
-                .with_context(|| format!("cannot find {}", path.display()))
-        };
-        cluster.ground.program = program.map(find).transpose()?;
+        cluster.ground = ground;
         cluster.grow_to(nodes)?;
         let people = cluster.add_users("u", users)?;
         usage::until_idle(&usage::pids(&cluster)?)?;
@@ -104,4 +105,16 @@ impl Armed {
             std::thread::sleep(Duration::from_millis(200));
         }
     }
+}
+
+/// The environment in which nodes run this program, or the one under test.
+pub fn running(program: Option<&Path>) -> Result<Environment> {
+    let find = |path: &Path| {
+        path.canonicalize()
+            .with_context(|| format!("cannot find {}", path.display()))
+    };
+    Ok(Environment {
+        program: program.map(find).transpose()?,
+        ..Environment::default()
+    })
 }

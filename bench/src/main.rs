@@ -71,6 +71,8 @@ enum Work {
     Size(size::Options),
     /// The same work done by etcd, Galera, privacyIDEA and Quorate in turn, with ratios
     Compare(compare::Options),
+    /// Round trips per login, rate and failover between distant sites, beside etcd
+    Sites(compare::sites::Options),
     /// Logins of a directory's people, a bind for each, beside what slapd does alone
     Ldap(directory::ldap::Options),
     /// A directory of a hundred thousand people taken over, beside reading it with ldapsearch
@@ -104,7 +106,7 @@ impl Work {
             Work::Noise(_) | Work::Ldap(_) | Work::Sync(_) | Work::Pages(_) | Work::Enrolments(_) | Work::Radius(_) => {
                 true
             }
-            Work::ForwardAuth(_) | Work::Endurance(_) => true,
+            Work::ForwardAuth(_) | Work::Endurance(_) | Work::Sites(_) => true,
             Work::Compare(options) => options.needs_quorate(),
             Work::Risk(options) => options.rate,
             Work::Audit(_) | Work::Ceilings => false,
@@ -125,6 +127,7 @@ fn main() -> Result<()> {
         Work::Noise(options) => noise::run(&options),
         Work::Size(options) => size::run(&options),
         Work::Compare(options) => compare::run(&options),
+        Work::Sites(options) => compare::sites::run(&options),
         Work::Ldap(options) => directory::ldap::run(&options),
         Work::Sync(options) => directory::sync::run(&options),
         Work::Audit(options) => audit::run(&options),

@@ -11,6 +11,7 @@ use cluster_tests::{limits, ports, wait};
 use tempfile::TempDir;
 
 use super::daemon::{self, Daemon};
+use super::delay::Delay;
 use super::http;
 use super::peer::{Codes, Roamer};
 use super::system::{Client, NODES, System};
@@ -35,21 +36,27 @@ struct Node {
     daemon: Daemon,
     client: SocketAddr,
     peer: SocketAddr,
+    /// Where the other nodes reach `peer`.
+    front: SocketAddr,
 }
 
 impl Etcd {
     /// Makes a cluster with `users` in it, and leaves it stopped.
-    pub fn make(users: usize) -> Result<Self> {
+    pub fn make(users: usize, delay: Option<&Delay>) -> Result<Self> {
         let program = daemon::need("etcd", "etcd")?;
         let folder = daemon::folder("etcd")?;
-        let nodes = (1..=NODES).map(|n| Node {
-            daemon: Daemon::new(folder.path().join(format!("n{n}.log"))),
-            client: ports::free(),
-            peer: ports::free(),
+        let nodes = (1..=NODES).map(|n| {
+            let peer = ports::free();
+            Ok(Node {
+                front: delay.map_or(Ok(peer), |delay| delay.front(peer))?,
+                daemon: Daemon::new(folder.path().join(format!("n{n}.log"))),
+                client: ports::free(),
+                peer,
+            })
         });
         let mut etcd = Self {
             program,
-            nodes: nodes.collect(),
+            nodes: nodes.collect::<Result<_>>()?,
             folder,
             codes: Codes::of(users),
             connections: Vec::new(),
@@ -70,12 +77,14 @@ impl Etcd {
     }
 
     fn command(&self, node: usize) -> Command {
-        let Node { client, peer, .. } = &self.nodes[node];
+        let Node {
+            client, peer, front, ..
+        } = &self.nodes[node];
         let members = self
             .nodes
             .iter()
             .enumerate()
-            .map(|(n, node)| format!("n{}=http://{}", n + 1, node.peer));
+            .map(|(n, node)| format!("n{}=http://{}", n + 1, node.front));
         let mut command = Command::new(&self.program);
         command
             .args(["--name", &format!("n{}", node + 1)])
@@ -84,7 +93,7 @@ impl Etcd {
             .args(["--listen-client-urls", &format!("http://{client}")])
             .args(["--advertise-client-urls", &format!("http://{client}")])
             .args(["--listen-peer-urls", &format!("http://{peer}")])
-            .args(["--initial-advertise-peer-urls", &format!("http://{peer}")])
+            .args(["--initial-advertise-peer-urls", &format!("http://{front}")])
             .args(["--initial-cluster", &members.collect::<Vec<_>>().join(",")])
             .args(["--log-level", "warn"]);
         command

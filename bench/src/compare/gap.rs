@@ -55,20 +55,26 @@ impl Account {
 
 #[derive(Default)]
 struct Board {
+    patience: Duration,
     stop: AtomicBool,
     accepts: Mutex<Vec<Instant>>,
     others: Mutex<Account>,
 }
 
-/// Kills the leader `kills` times under `per_second` logins a second.
-pub fn kill_leaders(system: &mut dyn System, kills: usize, per_second: u32) -> Result<Account> {
-    let clients = (0..CLIENTS).map(|_| system.client()).collect::<Result<Vec<_>>>()?;
-    let board = Board::default();
-    let between = Duration::from_secs(CLIENTS as u64) / per_second;
+/// Kills the leader `kills` times under `per_second` logins a second. The nodes are `round_trip` apart.
+pub fn kill_leaders(system: &mut dyn System, kills: usize, per_second: u32, round_trip: Duration) -> Result<Account> {
+    // Each client waits for its login, so distance needs more of them for the same rate.
+    let count = CLIENTS + (2.0 * round_trip.as_secs_f64() * f64::from(per_second)) as usize;
+    let clients = (0..count).map(|_| system.client()).collect::<Result<Vec<_>>>()?;
+    let board = Board {
+        patience: PATIENCE + 3 * round_trip,
+        ..Board::default()
+    };
+    let between = Duration::from_secs(count as u64) / per_second;
     let mut gaps = Vec::new();
     std::thread::scope(|scope| {
         for (number, client) in clients.into_iter().enumerate() {
-            let (board, first) = (&board, Instant::now() + between * number as u32 / CLIENTS as u32);
+            let (board, first) = (&board, Instant::now() + between * number as u32 / count as u32);
             scope.spawn(move || log_in(client, number % NODES, first, between, board));
         }
         let killed: Result<()> = (0..kills).try_for_each(|_| {
@@ -135,7 +141,7 @@ fn log_in(mut client: Box<dyn Client>, home: usize, first: Instant, between: Dur
 fn roam(client: &mut dyn Client, home: usize, board: &Board) -> Option<Verdict> {
     let begun = Instant::now();
     for attempt in 0.. {
-        match client.ask((home + attempt) % NODES, PATIENCE) {
+        match client.ask((home + attempt) % NODES, board.patience) {
             Ok(Verdict::Failed) | Err(_) => {}
             Ok(verdict) => return Some(verdict),
         }

@@ -10,6 +10,7 @@
 //! the write is on a second disk (`galera`).
 
 mod daemon;
+mod delay;
 mod etcd;
 mod galera;
 mod gap;
@@ -21,6 +22,7 @@ mod privacyidea;
 mod quorate;
 mod report;
 pub mod sample;
+pub mod sites;
 mod system;
 mod txn;
 mod wire;
@@ -166,16 +168,26 @@ pub fn run(options: &Options) -> Result<()> {
 fn make(options: &Options) -> Result<Vec<Box<dyn System>>> {
     let mut systems: Vec<Box<dyn System>> = Vec::new();
     if options.wants(Who::Etcd) {
-        systems.push(Box::new(Etcd::make(options.users)?));
+        systems.push(Box::new(Etcd::make(options.users, None)?));
     }
     if options.wants(Who::Galera) {
         systems.push(Box::new(Galera::make(options.users)?));
     }
     if let Some(baseline) = &options.baseline {
-        systems.insert(0, Box::new(Quorate::make(Some(baseline), options.users, options.rate)?));
+        systems.insert(
+            0,
+            Box::new(Quorate::make(
+                crate::armed::running(Some(baseline))?,
+                options.users,
+                options.rate,
+            )?),
+        );
     }
     if options.wants(Who::Quorate) {
-        systems.insert(0, Box::new(Quorate::make(None, options.users, options.rate)?));
+        systems.insert(
+            0,
+            Box::new(Quorate::make(Default::default(), options.users, options.rate)?),
+        );
     }
     Ok(systems)
 }
@@ -202,7 +214,7 @@ fn take_turn(system: &mut dyn System, options: &Options, kills: usize, measured:
     }
     if kills > 0 {
         let before = Ticks::now()?;
-        let killed = gap::kill_leaders(system, kills, options.rate)?;
+        let killed = gap::kill_leaders(system, kills, options.rate, Duration::ZERO)?;
         eprintln!("  … {}, {kills} kills: {:?}", system.name(), killed.gaps);
         measured.killed.add(killed);
         measured.stolen.push(Ticks::now()?.stolen_since(before));

@@ -5,11 +5,11 @@
 
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
-use std::{io::ErrorKind, net::UdpSocket, path::Path};
+use std::{io::ErrorKind, net::UdpSocket};
 
 use anyhow::{Context, Result, bail};
 use cluster_tests::wire::{Request, Secret};
-use cluster_tests::{Node, Person, cluster::SECRET};
+use cluster_tests::{Cluster, Environment, Node, Person, cluster::SECRET};
 
 use super::system::{Client, System};
 use super::wire::Verdict;
@@ -41,11 +41,12 @@ struct Reserve {
 
 impl Quorate {
     /// Makes a cluster with `users` for the rates and others for the kills, and leaves it stopped.
-    pub fn make(baseline: Option<&Path>, users: usize, per_second: u32) -> Result<Self> {
-        let armed = Armed::start(baseline, super::system::NODES, users)?;
+    pub fn make(ground: Environment, users: usize, per_second: u32) -> Result<Self> {
+        let name = if ground.program.is_some() { BASELINE } else { NAME };
+        let armed = Armed::start_on(ground, super::system::NODES, users)?;
         let reserve = armed.cluster.add_users("k", per_second as usize * RESERVE_S)?;
         let mut quorate = Self {
-            name: if baseline.is_some() { BASELINE } else { NAME },
+            name,
             armed,
             reserve: Arc::new(Mutex::new(Reserve {
                 people: reserve,
@@ -54,6 +55,10 @@ impl Quorate {
         };
         quorate.stop()?;
         Ok(quorate)
+    }
+
+    pub fn cluster(&self) -> &Cluster {
+        &self.armed.cluster
     }
 }
 

@@ -1,0 +1,273 @@
+//! Three nodes at three sites, with default settings, beside etcd: round trips per login, rate and failover.
+//!
+//! All traffic between the nodes passes a relay in this process, also at 0 ms. The round trips of a login are its median
+//! time, less the median at 0 ms, divided by the round trip.
+
+use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+use cluster_tests::application::Application;
+use cluster_tests::relay::{Conditions, Relay};
+use cluster_tests::users::PASSWORD;
+use cluster_tests::{Cluster, Environment, Person, cluster::Sources, crowd::Login, figures::percentile};
+use cluster_tests::{load::Load, wire::Request};
+use serde_json::json;
+
+use super::system::{NODES, System};
+use super::{delay::Delay, etcd::Etcd, gap, measure, quorate::Quorate, wire::Verdict};
+use crate::table::{Table, milliseconds, whole};
+
+/// Users who log in at the same time, and how often each does.
+const USERS_AT_ONCE: usize = 6;
+const LOGINS_EACH: usize = 8;
+
+/// Logins per second while leaders are killed, or a node joins.
+const PER_SECOND: u32 = 100;
+
+/// For a login without faults.
+const PATIENCE: Duration = Duration::from_secs(10);
+
+/// Until both systems have measured a new round trip.
+const SETTLING: Duration = Duration::from_secs(3);
+
+#[derive(Args)]
+pub struct Options {
+    /// Round trips to measure besides 0, in ms
+    #[arg(long, value_delimiter = ',', default_value = "20,80,300")]
+    round_trips: Vec<u64>,
+    /// Users in each system
+    #[arg(long, default_value_t = 100_000)]
+    users: usize,
+    /// Logins in flight while the rate is measured
+    #[arg(long, default_value_t = 4_096)]
+    in_flight: usize,
+    /// Seconds for which the rate is measured
+    #[arg(long, default_value_t = 5)]
+    seconds: u64,
+    /// Leaders to kill at each round trip
+    #[arg(long, default_value_t = 5)]
+    kills: usize,
+    /// Instead, let a fourth node join over a line of 10 Mbit/s that the logins use too
+    #[arg(long)]
+    join: bool,
+}
+
+pub fn run(options: &Options) -> Result<()> {
+    if options.join {
+        return join(options.users);
+    }
+    let mut logins = Logins::default();
+    let mut table = Table::new(&["System", "Round trip ms", "Logins/s", "Failover p50 ms", "Longest ms"]);
+    let round_trips = || {
+        [0].into_iter()
+            .chain(options.round_trips.iter().copied().filter(|ms| *ms > 0))
+    };
+
+    let mut quorate = Quorate::make(relayed(NODES)?, options.users, PER_SECOND)?;
+    quorate.start()?;
+    let shop = Application::create(quorate.cluster(), "shop")?;
+    for ms in round_trips() {
+        quorate.cluster().relay()?.set_all(Conditions::with_round_trip_ms(ms));
+        std::thread::sleep(SETTLING);
+        logins.with_a_password(quorate.cluster(), &shop, ms)?;
+        table.row(measure_system(&mut quorate, &mut logins, ms, options)?);
+    }
+    quorate.stop()?;
+
+    let delay = Delay::default();
+    let mut etcd = Etcd::make(options.users, Some(&delay))?;
+    etcd.start()?;
+    for ms in round_trips() {
+        delay.set_round_trip(Duration::from_millis(ms));
+        std::thread::sleep(SETTLING);
+        table.row(measure_system(&mut etcd, &mut logins, ms, options)?);
+    }
+    etcd.stop()?;
+    logins.print();
+    table.print();
+    Ok(())
+}
+
+fn relayed(nodes: usize) -> Result<Environment> {
+    Ok(Environment {
+        relay: Some(Relay::start(nodes, Ipv4Addr::LOCALHOST.into(), 1)?),
+        ..Environment::default()
+    })
+}
+
+fn measure_system(system: &mut dyn System, logins: &mut Logins, ms: u64, options: &Options) -> Result<Vec<String>> {
+    let name = system.name();
+    eprintln!("  … {name} at {ms} ms");
+    logins.measure(format!("{name}, a code"), ms, system.leader()?, |node| {
+        let clients = (0..USERS_AT_ONCE).map(|_| system.client());
+        at_once(clients.collect::<Result<_>>()?, |client| {
+            client.take_code()?;
+            ensure!(
+                client.ask(node, PATIENCE)? == Verdict::Accepted,
+                "a fresh code was refused"
+            );
+            Ok(())
+        })
+    })?;
+    let sample = measure(system, options.in_flight, Duration::from_secs(options.seconds))?;
+    let mut gaps = gap::kill_leaders(system, options.kills, PER_SECOND, Duration::from_millis(ms))?.gaps;
+    gaps.sort_unstable();
+    let [median, longest] = [0.5, 1.0].map(|share| milliseconds(percentile(&gaps, share)));
+    Ok(vec![
+        name.to_owned(),
+        ms.to_string(),
+        whole(sample.rate),
+        median,
+        longest,
+    ])
+}
+
+/// The median times at the leader and elsewhere, by the kind of login and the round trip.
+#[derive(Default)]
+struct Logins(BTreeMap<String, BTreeMap<u64, [Duration; 2]>>);
+
+impl Logins {
+    fn measure(
+        &mut self,
+        kind: String,
+        ms: u64,
+        leader: usize,
+        mut median_at: impl FnMut(usize) -> Result<Duration>,
+    ) -> Result<()> {
+        let medians = [median_at(leader)?, median_at((leader + 1) % NODES)?];
+        self.0.entry(kind).or_default().insert(ms, medians);
+        Ok(())
+    }
+
+    fn with_a_password(&mut self, cluster: &Cluster, shop: &Application, ms: u64) -> Result<()> {
+        let users = |stem: &str, node: usize| -> Result<Vec<Vec<Person>>> {
+            let all = cluster.add_users(&format!("{stem}-{ms}-{node}-"), USERS_AT_ONCE * LOGINS_EACH)?;
+            Ok(all.chunks(LOGINS_EACH).map(<[Person]>::to_vec).collect())
+        };
+        self.measure(
+            "Quorate, password then code".to_owned(),
+            ms,
+            cluster.leader()?,
+            |node| {
+                let (server, users) = (cluster.nodes[node].radius, users("radius", node)?.into_iter());
+                at_once(
+                    users.map(|users| (cluster.gateway::<()>(), users)).collect(),
+                    |(gateway, users)| {
+                        let mut user = users.pop().context("no user is left")?;
+                        let request = user.login_with(gateway.secret(), PASSWORD);
+                        let challenge = gateway.ask(Login::once(request, server))?.context("no challenge")?;
+                        let (code, state) = (user.code(), challenge.state());
+                        let request = Request::access(gateway.secret(), &user.name, code.as_bytes(), state);
+                        let reply = gateway.ask(Login::once(request, server))?;
+                        ensure!(reply.is_some_and(|reply| reply.is_accept()), "a login failed");
+                        Ok(())
+                    },
+                )
+            },
+        )?;
+        self.measure(
+            "Quorate, password then code, API".to_owned(),
+            ms,
+            cluster.leader()?,
+            |node| {
+                let at = &cluster.nodes[node];
+                at_once(users("api", node)?, |users| {
+                    let mut user = users.pop().context("no user is left")?;
+                    let challenge = shop.ask(at, &json!({"user": user.name, "typed": PASSWORD}))?.body;
+                    let code = user.code();
+                    let answer = shop.ask(
+                        at,
+                        &json!({"user": user.name, "typed": code, "state": challenge["state"]}),
+                    )?;
+                    ensure!(answer.body["result"] == "accepted", "{answer}");
+                    Ok(())
+                })
+            },
+        )
+    }
+
+    fn print(&self) {
+        let mut table = Table::new(&[
+            "Login",
+            "Round trip ms",
+            "At the leader ms",
+            "Round trips",
+            "Elsewhere ms",
+            "Round trips",
+        ]);
+        for (kind, medians) in &self.0 {
+            for (ms, times) in medians {
+                let cells = times.iter().zip(medians[&0]).flat_map(|(time, nearby)| {
+                    let round_trips = time.saturating_sub(nearby).as_secs_f64() * 1_000.0 / *ms as f64;
+                    [
+                        milliseconds(*time),
+                        if *ms == 0 {
+                            "-".to_owned()
+                        } else {
+                            format!("{round_trips:.2}")
+                        },
+                    ]
+                });
+                table.row([kind.clone(), ms.to_string()].into_iter().chain(cells).collect());
+            }
+        }
+        table.print();
+    }
+}
+
+/// The median time of a login while all of these clients log in at once.
+fn at_once<C: Send>(clients: Vec<C>, log_in: impl Fn(&mut C) -> Result<()> + Sync) -> Result<Duration> {
+    let series = |number: usize, mut client: C| -> Result<Vec<Duration>> {
+        let time = |round: usize| {
+            // Uneven pauses, or the clients would fall into step and share their batches.
+            std::thread::sleep(Duration::from_millis(
+                ((37 * number + 53 * round * number + 11 * round) % 100) as u64,
+            ));
+            let begun = Instant::now();
+            log_in(&mut client).map(|()| begun.elapsed())
+        };
+        (0..LOGINS_EACH).map(time).collect()
+    };
+    let times: Result<Vec<_>> = std::thread::scope(|scope| {
+        let start = |(number, client)| scope.spawn(move || series(number, client));
+        let threads = Vec::from_iter(clients.into_iter().enumerate().map(start));
+        threads
+            .into_iter()
+            .map(|thread| thread.join().expect("invariant: a client does not panic"))
+            .collect()
+    });
+    let mut times = times?.concat();
+    times.sort_unstable();
+    Ok(percentile(&times, 0.5))
+}
+
+fn join(users: usize) -> Result<()> {
+    let mut cluster = Cluster::empty(Sources::LOOPBACK)?;
+    cluster.ground = relayed(NODES + 1)?;
+    cluster.grow_to(NODES)?;
+    let people = cluster.add_users("u", users)?;
+    cluster.converged()?;
+    cluster.relay()?.set_all(Conditions {
+        kilobits_per_second: 10_000,
+        ..Conditions::with_round_trip_ms(80)
+    });
+    let load = Load::start(cluster.servers(), cluster.sources.passcode, people, PER_SECOND);
+    load.wait_for_accepts(3 * PER_SECOND)?;
+    let (begun, term) = (Instant::now(), cluster.nodes[0].metric("quorate_raft_term")?);
+    cluster.join(Ipv4Addr::LOCALHOST.into(), None)?;
+    let (took, mut account) = (begun.elapsed(), load.stop()?);
+    account.latencies.sort_unstable();
+    let [median, slow] = [0.5, 0.99].map(|share| milliseconds(percentile(&account.latencies, share)));
+    println!(
+        "A node joined {} users in {} s. Meanwhile: {} logins, {} lost, p50 {median} ms, p99 {slow} ms, {} elections",
+        whole(users as f64),
+        took.as_secs(),
+        account.sent,
+        account.lost.len(),
+        cluster.nodes[0].metric("quorate_raft_term")? - term,
+    );
+    Ok(())
+}
