@@ -95,6 +95,10 @@ pub const EAP_FORWARDED_PER_NODE: usize = 64;
 /// The owner of an EAP conversation counts as dead after this time, which is shorter than a NAS's usual timeout.
 pub const EAP_OWNER_PATIENCE: Duration = Duration::from_secs(2);
 
+/// How long the first packet of a conversation waits while this node cannot commit. An election is then usually over,
+/// and costs no retransmission.
+pub const EAP_ELECTION: Duration = Duration::from_secs(1);
+
 /// How long an owner holds a forwarded packet before it answers that it is busy, and the pause before the next
 /// request. Most logins take less time, and a user who has approved a push does not notice it.
 pub const EAP_POLL: Duration = Duration::from_millis(100);

@@ -1,11 +1,11 @@
-//! Conversations that belong to another client, that come over RadSec, that are abandoned, or whose node dies.
+//! Conversations that belong to another client, that come over RadSec, that are abandoned, or whose node fails.
 
 use std::{fs, mem::replace, net::UdpSocket};
 
 use anyhow::{Context, ensure};
 use cluster_tests::radsecproxy::{RadSecProxy, TlsSide};
-use cluster_tests::{Expect, cluster::SECRET, ports, process::Usage, users::PASSWORD};
-use quorate_nas::ReplyCode;
+use cluster_tests::{Expect, cluster::SECRET, limits, ports, process::Usage, users::PASSWORD, wait, wire};
+use quorate_nas::{ReplyCode, Request, rfc2869::EAP_MESSAGE_TYPE};
 use rustls::{ClientConnection, version::TLS12};
 
 use super::scripted::{self, NAK, PEAP, Script, TTLS, Tunnel};
@@ -44,6 +44,33 @@ fn a_conversation_whose_owner_dies_is_rejected_and_the_next_attempt_succeeds() {
         wifi.cluster.restart(owner)?;
         forgotten.server = servers[1];
         wifi.explains("eap_lost", || forgotten.respond(&[NAK, TTLS])?.must_be_rejected())
+    });
+}
+
+#[test]
+fn a_node_that_cannot_commit_opens_no_conversation() {
+    with_wifi(2, |wifi| {
+        wifi.cluster.nodes[1].kill()?;
+        let node = &wifi.cluster.nodes[0];
+        wait::until_true("the quorum to be lost", limits::READY, || {
+            Ok(node.status()?["quorum"] == false)
+        })?;
+        let identity = Request::access(b"anonymous").attribute(EAP_MESSAGE_TYPE, b"\x02\0\0\x0e\x01anonymous");
+        let sent = identity.encode(0, wire::random(), SECRET.as_bytes())?;
+        let socket = UdpSocket::bind((wifi.cluster.sources.gateway, 0))?;
+        socket.send_to(sent.datagram(), node.radius)?;
+        wait::until_true("the packet to be dropped", limits::READY, || {
+            Ok(node
+                .metrics()?
+                .contains("quorate_radius_drops_total{reason=\"not_serving\"} 1"))
+        })?;
+        ensure!(node.metric("quorate_eap_conversations_bytes")? == 0.0);
+
+        wifi.cluster.restart(1)?;
+        wifi.cluster.nodes[0].ready()?;
+        let reply = super::exchange_on(&socket, wifi.server(), sent.datagram())?;
+        ensure!(sent.verify(&reply, SECRET.as_bytes())?.code == ReplyCode::Challenge);
+        Ok(())
     });
 }
 

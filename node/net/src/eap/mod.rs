@@ -46,7 +46,7 @@ use crate::carried::LeftOutLog;
 use crate::drops::DropReason;
 use crate::intake::reply_code;
 use crate::judge::{InFlight, Pending};
-use crate::limits::{EAP_LOGIN_IDLE, EAP_POLL, EAP_TABLE_BYTES};
+use crate::limits::{EAP_ELECTION, EAP_LOGIN_IDLE, EAP_POLL, EAP_TABLE_BYTES};
 use crate::sink::ReplySink;
 use crate::socket::Peer;
 use crate::{AppLogins, Logins, Metrics};
@@ -125,6 +125,11 @@ impl Eap {
         let _in_progress = intake.drain.note_login();
         // Copies of later packets go to their conversation, which has the last reply and needs to know of them.
         let pending = request.state().is_none().then_some(pending);
+        if pending.is_some()
+            && let Some(why) = self.lasting_hindrance(&request).await
+        {
+            return intake.discard_with(DropReason::NotServing, &peer, &why);
+        }
         match self.respond(&request).await {
             Ok(reply) => {
                 if let Some(mut pending) = pending {
@@ -133,6 +138,18 @@ impl Eap {
                 intake.send(&reply, reply_code(&reply), &peer, &*sink);
             }
             Err(reason) => intake.discard(reason, &peer),
+        }
+    }
+
+    /// Why this node must not open a conversation. It would be silent only on the last packet, which no other node can
+    /// answer, so the NAS would never fail over.
+    async fn lasting_hindrance(&self, request: &EapRequest) -> Option<String> {
+        loop {
+            let why = self.deps.logins.hindrance()?;
+            if request.received.elapsed() >= EAP_ELECTION {
+                return Some(why);
+            }
+            sleep(EAP_POLL).await;
         }
     }
 
