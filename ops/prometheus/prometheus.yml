@@ -15,5 +15,6 @@ scrape_configs:
     authorization:
       credentials_file: quorate.token
     static_configs:
-      # Every node and witness, never a balancer.
-      - targets: [192.0.2.11:443, 192.0.2.12:443, 192.0.2.13:443]
+      # Every node and witness, never a balancer. Use the host in each node's cluster.advertise, because
+      # that is the name or address in its certificate.
+      - targets: [mfa-1.example.org:443, mfa-2.example.org:443, mfa-3.example.org:443]

@@ -32,6 +32,19 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'up{instance="a", job="quorate-ill"}', values: '0+0x40'}
+      - {series: 'up{instance="b", job="quorate-ill"}', values: '1x20 0+0x19'}
+      - {series: 'up{instance="a", job="quorate-well"}', values: '0+0x40'}
+      - {series: 'up{instance="b", job="quorate-well"}', values: '1x40'}
+      - {series: 'up{instance="a", job="other"}', values: '0+0x40'}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing", severity="critical"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateNoNodeAnswers", job="quorate-ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
       - {series: 'quorate_raft_leader{instance="ill"}', values: '0+0x40'}
       - {series: 'quorate_raft_leader{instance="well"}', values: '1x29 0 2x9'}
     promql_expr_test:

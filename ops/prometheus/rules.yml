@@ -14,6 +14,15 @@ groups:
           summary: "Prometheus cannot read the metrics of {{ $labels.instance }}"
           description: Check that the node is running, and that the job has the right API token and CA.
 
+      # The other critical alerts need a node that answers, so they end when the last one dies.
+      - alert: QuorateNoNodeAnswers
+        expr: max by (job) (up{job=~"quorate.*"}) == 0
+        for: 15s
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus cannot read the metrics of any node of {{ $labels.job }}"
+          description: All nodes may be down. If they are running, check the job's API token and CA.
+
       # A leader that has lost its followers still names itself. Nodes before 0.3 have only the first gauge.
       - alert: QuorateNoLeader
         expr: quorate_raft_leader == 0 or quorate_quorum == 0

@@ -8,7 +8,8 @@
 //!   └─────────────────┴──────────────────────────────── off for a while: over
 //! ```
 //!
-//! A condition that comes back shortly after it went off is still the same occurrence, and is counted.
+//! A condition that comes back shortly after it went off is still the same occurrence, and is counted. A critical
+//! one that comes back after `over` has no hold-down, or the last message during an outage would say that it is over.
 
 use super::Phase;
 use crate::limits;
@@ -23,6 +24,8 @@ pub(super) struct Timing {
     pub after_ms: u64,
     /// Minimum time between two messages that it began or continues.
     pub interval_ms: u64,
+    /// Whether every beginning is reported, however recent the last message is.
+    pub is_critical: bool,
 }
 
 /// See the diagram above.
@@ -56,6 +59,8 @@ pub(super) struct Event {
     pub phase: Phase,
     pub count: u64,
     pub since_ms: u64,
+    /// When the condition went off, if it is over.
+    pub off_ms: Option<u64>,
 }
 
 impl Condition {
@@ -120,30 +125,33 @@ impl Condition {
             .reported_ms
             .is_none_or(|last_ms| now_ms >= last_ms.saturating_add(timing.interval_ms));
         let over_after_ms = limits::OVER_AFTER_MS.min(timing.interval_ms);
+        let may_begin = free || timing.is_critical;
         match self.state {
-            State::Pending { since_ms, off_ms: None } if free && now_ms >= since_ms.saturating_add(timing.after_ms) => {
+            State::Pending { since_ms, off_ms: None }
+                if may_begin && now_ms >= since_ms.saturating_add(timing.after_ms) =>
+            {
                 self.state = State::Raised { since_ms, off_ms: None };
                 self.reported_ms = Some(now_ms);
-                Some(self.event(Phase::Begun, since_ms))
+                Some(self.event(Phase::Begun, since_ms, None))
             }
             State::Pending {
                 since_ms,
-                off_ms: Some(_),
+                off_ms: Some(off_ms),
             } if free => {
                 self.state = State::Quiet;
                 self.reported_ms = Some(now_ms);
-                Some(self.event(Phase::Over, since_ms))
+                Some(self.event(Phase::Over, since_ms, Some(off_ms)))
             }
             State::Raised { since_ms, off_ms: None } if free && (self.count > 0 || self.is_to_be_reminded(now_ms)) => {
                 self.reported_ms = Some(now_ms);
-                Some(self.event(Phase::Continues, since_ms))
+                Some(self.event(Phase::Continues, since_ms, None))
             }
             State::Raised {
                 since_ms,
                 off_ms: Some(off_ms),
             } if now_ms >= off_ms.saturating_add(over_after_ms) => {
                 self.state = State::Quiet;
-                Some(self.event(Phase::Over, since_ms))
+                Some(self.event(Phase::Over, since_ms, Some(off_ms)))
             }
             _ => None,
         }
@@ -154,11 +162,12 @@ impl Condition {
             .is_some_and(|last_ms| now_ms >= last_ms.saturating_add(REMIND_MS))
     }
 
-    fn event(&mut self, phase: Phase, since_ms: u64) -> Event {
+    fn event(&mut self, phase: Phase, since_ms: u64, off_ms: Option<u64>) -> Event {
         Event {
             phase,
             count: std::mem::take(&mut self.count),
             since_ms,
+            off_ms,
         }
     }
 }
@@ -172,10 +181,16 @@ mod tests {
     const TIMING: Timing = Timing {
         after_ms: 0,
         interval_ms: 900_000,
+        is_critical: false,
     };
 
-    fn event(phase: Phase, count: u64, since_ms: u64) -> Option<Event> {
-        Some(Event { phase, count, since_ms })
+    fn event(phase: Phase, count: u64, since_ms: u64, off_ms: Option<u64>) -> Option<Event> {
+        Some(Event {
+            phase,
+            count,
+            since_ms,
+            off_ms,
+        })
     }
 
     #[test]
@@ -183,12 +198,15 @@ mod tests {
         let mut condition = Condition::new();
         assert_eq!(condition.due(0, TIMING), None);
         condition.on(10, 1);
-        assert_eq!(condition.due(10, TIMING), event(Phase::Begun, 1, 10));
+        assert_eq!(condition.due(10, TIMING), event(Phase::Begun, 1, 10, None));
         condition.on(20, 0);
         assert_eq!(condition.due(2_000_000, TIMING), None, "it merely continues");
         condition.off(2_000_000, TIMING);
         assert_eq!(condition.due(2_059_999, TIMING), None);
-        assert_eq!(condition.due(2_060_000, TIMING), event(Phase::Over, 0, 10));
+        assert_eq!(
+            condition.due(2_060_000, TIMING),
+            event(Phase::Over, 0, 10, Some(2_000_000))
+        );
         assert_eq!(condition.due(9_000_000, TIMING), None);
         assert!(condition.is_forgettable(9_000_000, TIMING));
     }
@@ -238,7 +256,10 @@ mod tests {
         condition.on(100_000, 1);
         condition.off(110_000, TIMING);
         assert_eq!(condition.due(899_999, TIMING), None);
-        assert_eq!(condition.due(900_000, TIMING), event(Phase::Over, 1, 100_000));
+        assert_eq!(
+            condition.due(900_000, TIMING),
+            event(Phase::Over, 1, 100_000, Some(110_000))
+        );
     }
 
     #[test]

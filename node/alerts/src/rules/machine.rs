@@ -85,7 +85,8 @@ impl Machine {
 
 fn text(notification: &Notification, now_ms: u64) -> Message {
     let sentence = notification.sentence.clone();
-    let lasted_s = now_ms.saturating_sub(notification.event.since_ms) / 1_000;
+    let until_ms = notification.event.off_ms.unwrap_or(now_ms);
+    let lasted_s = until_ms.saturating_sub(notification.event.since_ms) / 1_000;
     match (notification.event.phase, notification.event.count) {
         (Phase::Begun, _) => sentence,
         (Phase::Continues, 0) => msg::alert_ongoing(lasted_s, sentence),

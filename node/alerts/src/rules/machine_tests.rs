@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use quorate_message::Message;
 use strum::IntoEnumIterator;
 
-use super::super::RuleKind;
+use super::super::{RuleKind, Urgency};
 use super::*;
 use crate::limits;
 
@@ -32,6 +32,27 @@ fn lockouts(count: u32, within_s: u64) -> Rule {
 fn gateway(name: &str, down: Option<&str>) -> Fact {
     let (name, down) = (name.to_owned(), down.map(Message::verbatim));
     Fact::Gateway { name, down }
+}
+
+#[test]
+fn a_second_outage_is_reported_at_once_and_each_with_its_own_duration() {
+    let mut machine = machine(Rule::built_in().filter(|rule| rule.rule == RuleKind::QuorumLost));
+    let mut alerts = Vec::new();
+    for (held, seconds) in [(false, 0..16), (true, 16..100), (false, 100..175), (true, 175..300)] {
+        machine.observe(seconds.start * 1_000, &Fact::Quorum { held });
+        alerts.extend(over(&mut machine, seconds));
+    }
+    assert_eq!(
+        Vec::from_iter(alerts.iter().map(|alert| (alert.phase, alert.at_ms / 1_000))),
+        [
+            (Phase::Begun, 10),
+            (Phase::Over, 76),
+            (Phase::Begun, 110),
+            (Phase::Over, 235)
+        ]
+    );
+    assert!(alerts[1].text.starts_with("resolved after 16 s"), "{alerts:?}");
+    assert!(alerts[3].text.starts_with("resolved after 75 s"), "{alerts:?}");
 }
 
 #[test]
@@ -296,7 +317,9 @@ proptest! {
             machine.observe(at_ms, &fact);
             for alert in machine.due(at_ms) {
                 prop_assert!(ids.insert(alert.id.clone()), "twice: {alert:?}");
-                if alert.phase != Phase::Over {
+                if alert.phase == Phase::Over && alert.urgency == Urgency::Critical {
+                    told.remove(&(alert.rule, alert.subject));
+                } else if alert.phase != Phase::Over {
                     let last = told.insert((alert.rule, alert.subject.clone()), alert.at_ms);
                     prop_assert!(last.is_none_or(|last| alert.at_ms - last >= limits::INTERVAL_S * 1_000));
                 }

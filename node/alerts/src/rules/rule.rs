@@ -26,6 +26,7 @@ pub struct Rule {
     /// For states: how long it must last before it is reported, in seconds.
     pub after_s: Option<u64>,
     /// Hold-down in seconds: at most one message per subject in this time, plus one when it is over.
+    /// A critical condition that returns after that is reported at once.
     pub interval_s: u64,
 }
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use quorate_message::{Message, msg};
 
 use super::condition::{Condition, Event, Timing};
-use super::{Fact, Rule, RuleKind};
+use super::{Fact, Rule, RuleKind, Urgency};
 use crate::limits;
 use crate::timestamp::rfc3339;
 
@@ -160,6 +160,7 @@ impl Watch {
         Timing {
             after_ms: self.rule.after_ms(),
             interval_ms: self.rule.interval_ms(),
+            is_critical: self.rule.rule.urgency() == Urgency::Critical,
         }
     }
 
