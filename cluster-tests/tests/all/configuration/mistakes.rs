@@ -148,6 +148,34 @@ fn another_encoding_is_reported_together_with_the_other_mistakes() {
     });
 }
 
+#[test]
+fn the_search_stops_at_a_hundred_mistakes_and_says_so() {
+    with_cluster(1, |cluster| {
+        let node = &cluster.nodes[0];
+        let keys = |count| String::from_iter((0..count).map(|number| format!("key{number} = 1\n")));
+        let entries = String::from_iter((0..500).map(|number| format!("[[captcha]]\nname = 'c{number}'\nkey = 1\n")));
+        for file in [format!("[policy]\n{}", keys(5_000)), keys(5_000), entries] {
+            apply(node, file, "--preview", 5)?.must_have(["100 errors in", "The file has more errors."])?;
+        }
+        let printed = apply(node, format!("[policy]\n{}", keys(100)), "--preview", 5)?;
+        ensure!(
+            printed.contains("100 errors in") && !printed.contains("more errors"),
+            "{printed}"
+        );
+        Ok(())
+    });
+}
+
+#[test]
+fn a_webhook_without_its_url_is_one_mistake() {
+    with_cluster(1, |cluster| {
+        let file = "[[alert_receiver]]\nname = 'chat'\nemail = ''\nurl = { env = 'QUORATE_UNSET', keep = true }";
+        let found = mistakes(&cluster.nodes[0], file)?;
+        ensure!(found.iter().map(|it| it.0).eq([4]), "{found:?}");
+        Ok(())
+    });
+}
+
 fn mistakes(node: &Node, file: impl AsRef<[u8]>) -> Result<Vec<(u64, String)>> {
     let report = preview(node, file)?;
     let text = |it: &Value| {

@@ -110,3 +110,49 @@ fn a_new_secret_in_the_fields_of_a_preset_is_a_change() {
         with("another")?.must_have(["set from the file", "Applied 1 change"])
     });
 }
+
+#[test]
+fn modes_that_are_left_out_have_their_defaults() {
+    with_cluster(1, |cluster| {
+        let node = &cluster.nodes[0];
+        for (mode, two_step) in [
+            ("one_step = true", true),
+            ("two_step = false", false),
+            ("one_step = true", true),
+        ] {
+            let file =
+                format!("[[client]]\nname = 'vpn'\napplication = 'gateway'\nnetworks = ['192.0.2.1']\nmodes.{mode}");
+            apply(node, &file, "--yes", 0)?;
+            is_unchanged(apply(node, &file, "", 0)?)?;
+            let modes = serde_json::json!({"one_step": true, "two_step": two_step, "passcode_only": false});
+            ensure!(node.api().get("/api/v1/clients/vpn")?["modes"] == modes, "{mode}");
+        }
+        Ok(())
+    });
+}
+
+#[test]
+fn the_export_of_a_radsec_client_needs_no_secret() {
+    with_cluster(1, |cluster| {
+        let node = &cluster.nodes[0];
+        let ca = fs::read_to_string(node.ca_file())?;
+        let file = format!(
+            "[[tls_profile]]\nname = 'radsec'\nserver_name = 'radius.example.org'\nkey_type = 'ecdsa'\n\
+             peer_ca_pem = {ca:?}\n[[client]]\nname = 'branch'\napplication = 'gateway'\nnetworks = ['192.0.2.1']\n\
+             radius = {{ radsec_profile = 'radsec', radsec_name = 'branch' }}\n"
+        );
+        apply(node, &file, "--yes", 0)?;
+        let exported = export(node)?;
+        is_unchanged(apply(node, &exported, "", 0)?)?;
+        // As release 0.3 has exported it.
+        is_unchanged(apply(
+            node,
+            file + "secret = { env = 'QUORATE_UNSET', keep = true }",
+            "",
+            0,
+        )?)?;
+        node.api().ask("DELETE", "/api/v1/clients/branch", None)?;
+        apply(node, &exported, "--yes", 0)?.must_have(["Applied 1 change"])?;
+        exports(node, &exported)
+    });
+}

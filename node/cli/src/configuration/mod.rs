@@ -8,6 +8,7 @@ mod write;
 use std::path::PathBuf;
 
 use clap::Args;
+use quorate_api::FieldProblem;
 use quorate_api::configuration::{AppliedConfiguration, ApplyConfiguration, ConfigurationPlan, PlanConfiguration};
 use quorate_api::endpoints;
 use quorate_app::counted;
@@ -99,11 +100,23 @@ impl Apply {
             prune: self.prune,
         };
         let plan = api.tell(endpoints::PLAN_CONFIGURATION, &[], &request).await;
-        let mistakes = file.mistakes(plan.as_ref().map_or(&[], |plan| &plan.mistakes));
+        let reported: &[FieldProblem] = plan.as_ref().map_or(&[], |plan| &plan.mistakes);
+        let (reported, is_cut_off) = match reported {
+            [first @ .., last]
+                if last.field == "mistakes" && last.problem().code() == Some("has_more_entries_than") =>
+            {
+                (first, true)
+            }
+            all => (all, false),
+        };
+        let mistakes = file.mistakes(reported);
         if mistakes.is_empty() {
             return plan;
         }
-        let failure = mistake::failure(&self.file, &mistakes, format);
+        let mut failure = mistake::failure(&self.file, &mistakes, format);
+        if is_cut_off {
+            failure = failure.advise("The file has more errors. Fix these, then run the command again.");
+        }
         Err(match plan {
             Ok(_) => failure,
             Err(other) => failure.advise(format!("The settings were not checked: {}.", other.message)),

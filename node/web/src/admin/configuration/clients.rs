@@ -56,6 +56,12 @@ impl Declared for Client {
         Ok(())
     }
 
+    /// RadSec uses no shared secret.
+    fn not_exported(entry: &Value) -> Option<&'static str> {
+        let profile = entry["radius"]["radsec_profile"].as_str();
+        profile.is_some_and(|name| !name.is_empty()).then_some("secret")
+    }
+
     fn resemble(initial: &mut ClientSettings, client: &RecordOf<Self>, state: &State) {
         initial.secrets.clone_from(&client.secrets);
         initial.return_urls = client.return_urls.as_ref().map(|_| Box::default());
@@ -120,6 +126,12 @@ fn create_client(job: &Job<'_>, mut entry: Value) -> Written {
     if CLIENTS.contains(&ClientId(job.id)) {
         entry["api"] = true.into();
     }
+    // A request needs all modes or none.
+    let usual = ClientSettings::default().modes;
+    let two_step = usual.two_step && entry.get("ldap").is_none();
+    tree::set_if_absent(&mut entry, "modes.one_step", usual.one_step);
+    tree::set_if_absent(&mut entry, "modes.two_step", two_step);
+    tree::set_if_absent(&mut entry, "modes.passcode_only", usual.passcode_only);
     // A request without a key would create the cluster's first one, but a plan must not change anything.
     let state = job.site.replica.state();
     let key = state.active_key(KeyPurpose::Saml, SigningAlgorithm::Rs256, job.site.clock.now_ms());
@@ -177,7 +189,9 @@ impl Declared for Application {
 }
 
 impl Declared for Portal {
-    const NOT_EXPORTED: &'static [&'static str] = &["application"];
+    fn not_exported(_: &Value) -> Option<&'static str> {
+        Some("application")
+    }
 
     fn adjust(site: &Site, portal: &RecordOf<Self>, entry: &mut Value) -> Result<(), Failure> {
         entry["client"] = name_of(&site.replica.state(), portal.client).into();

@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 
 use super::sections::Section;
 use super::tree;
+use crate::limits;
 
 pub(super) struct Entry {
     pub section: &'static dyn Section,
@@ -63,10 +64,18 @@ impl Entry {
 
     /// Records a mistake that no other entry can fix.
     pub(super) fn add(&mut self, mut mistake: FieldProblem) {
+        if self.found.len() > limits::MISTAKES {
+            return;
+        }
         mistake.field = self.original(&mistake.field);
         if !self.follows_from_found(&mistake) {
             self.found.push(mistake);
         }
+    }
+
+    /// How many mistakes were found that no other entry can fix, including those that only follow from others.
+    pub(super) fn mistake_count(&self) -> usize {
+        self.found.len().max(self.discarded.len())
     }
 
     /// Takes the errors of an attempt. Returns true if an unreadable value was discarded or a missing one filled in,

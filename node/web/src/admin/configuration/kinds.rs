@@ -32,6 +32,9 @@ impl Declared for api::AddressSource {
 }
 
 impl Declared for api::AlertReceiver {
+    /// Without a URL, a webhook would be taken for a mailbox that lacks its address.
+    const STAND_IN: Option<(&'static str, &'static str)> = Some(("url", "https://webhook.invalid"));
+
     fn adjust(_: &Site, receiver: &RecordOf<Self>, entry: &mut Value) -> Result<(), Failure> {
         entry["url"] = receiver.url.is_some().then(stored_secret).into();
         entry["secret"] = placeholder(&receiver.secret);

@@ -24,8 +24,6 @@ pub(super) type RecordOf<K> = Record<<K as Served>::Id, StoredSettings<K>>;
 pub(super) trait Declared: Served {
     /// Fields of a request that are one-time actions. A document must mean the same each time that it is applied.
     const ACTIONS: &'static [&'static str] = &[];
-    /// Settings that another section exports.
-    const NOT_EXPORTED: &'static [&'static str] = &[];
     /// See [`Section::kept_secret`].
     const KEPT_SECRET: Option<&'static str> = None;
     /// A path and its value; see [`Section::stand_in`].
@@ -34,6 +32,11 @@ pub(super) trait Declared: Served {
     /// Replaces IDs with names, and adds placeholders for secrets.
     fn adjust(_site: &Site, _record: &RecordOf<Self>, _entry: &mut Value) -> Result<(), Failure> {
         Ok(())
+    }
+
+    /// A setting that an export leaves out, because another section has it or because it has no effect.
+    fn not_exported(_entry: &Value) -> Option<&'static str> {
+        None
     }
 
     /// Gives the initial settings those parts of an object without which its defaults cannot be shown.
@@ -109,9 +112,9 @@ impl<K: Declared> Section for Objects<K> {
     }
 
     fn exported(&self, mut entry: Value) -> Value {
-        K::NOT_EXPORTED
-            .iter()
-            .for_each(|path| drop(tree::remove(&mut entry, path)));
+        if let Some(path) = K::not_exported(&entry) {
+            tree::remove(&mut entry, path);
+        }
         entry
     }
 

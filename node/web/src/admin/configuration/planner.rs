@@ -28,6 +28,8 @@ pub(super) struct Planner {
     /// The sections and names in the document.
     listed: BTreeSet<(&'static str, String)>,
     deadline: Instant,
+    /// The mistakes so far that no other entry can fix.
+    mistake_count: usize,
 }
 
 impl Planner {
@@ -40,17 +42,25 @@ impl Planner {
             actor,
             listed: BTreeSet::new(),
             deadline: Instant::now() + limits::PLANNING,
+            mistake_count: 0,
         }
     }
 
-    /// Stages as much as possible, and returns all mistakes.
+    /// Stages as much as possible, and returns the mistakes. If there are too many, the last one says so.
     pub(super) fn run(&mut self, asked: PlanConfiguration) -> Result<Vec<FieldProblem>, Failure> {
         let (mut entries, mut mistakes) = self.read(asked.configuration);
+        self.mistake_count = mistakes.len() + entries.iter().map(Entry::mistake_count).sum::<usize>();
         let mut waiting = Vec::from_iter(&mut entries);
         // An entry may need one that comes later, or an address that another one gives up.
         let undeletable = loop {
             let count = waiting.len();
             waiting.iter_mut().try_for_each(|entry| self.try_entry(entry))?;
+            if self.mistake_count > limits::MISTAKES {
+                // An entry may have been refused only because another one was not staged yet.
+                waiting.iter_mut().for_each(|entry| entry.refused.clear());
+                let found = entries.iter().flat_map(|entry| entry.mistakes(&[]));
+                return Ok(cut_off(mistakes.into_iter().chain(found)));
+            }
             waiting.retain(|entry| !entry.refused.is_empty());
             if waiting.len() == count {
                 let unlisted = if asked.prune { self.unlisted() } else { Vec::new() };
@@ -61,12 +71,16 @@ impl Planner {
             }
         };
         let failed = Vec::from_iter(entries.iter().filter(|entry| !entry.refused.is_empty()));
-        mistakes.extend(entries.iter().flat_map(|entry| entry.mistakes(&failed)));
+        let found = entries.iter().flat_map(|entry| entry.mistakes(&failed));
+        mistakes.extend(found.take(limits::MISTAKES + 1));
         // These are usually just consequences of the other mistakes.
         if mistakes.is_empty() {
             mistakes.extend(failed.iter().flat_map(|entry| entry.mistakes(&[])).chain(undeletable));
         }
-        Ok(mistakes)
+        Ok(match mistakes.len() > limits::MISTAKES {
+            true => cut_off(mistakes.into_iter()),
+            false => mistakes,
+        })
     }
 
     /// What pruning would delete now.
@@ -96,13 +110,16 @@ impl Planner {
         }
         let known = Vec::from_iter(SECTIONS.iter().map(|it| format!("`{}`", it.key()))).join(", ");
         let unknown = |key: &String| FieldProblem::new(key, msg::unknown_body_field(key), msg::use_one_of(&known));
-        mistakes.extend(document.keys().map(unknown));
+        mistakes.extend(document.keys().take(limits::MISTAKES + 1).map(unknown));
         (entries, mistakes)
     }
 
     fn try_entry(&mut self, entry: &mut Entry) -> Result<(), Failure> {
         while Instant::now() < self.deadline {
-            let start = self.stage.checkpoint();
+            if self.mistake_count > limits::MISTAKES {
+                return Ok(());
+            }
+            let (start, count) = (self.stage.checkpoint(), entry.mistake_count());
             let errors = match self.stage_entry(entry) {
                 Ok(()) => Vec::new(),
                 Err(failure) => {
@@ -110,7 +127,9 @@ impl Planner {
                     errors_of(failure, &entry.label())?
                 }
             };
-            if !entry.refuse(errors) {
+            let may_get_further = entry.refuse(errors);
+            self.mistake_count += entry.mistake_count() - count;
+            if !may_get_further {
                 return Ok(());
             }
         }
@@ -172,6 +191,12 @@ impl Planner {
     }
 }
 
+/// The first mistakes, followed by the notice that there are more.
+fn cut_off(mistakes: impl Iterator<Item = FieldProblem>) -> Vec<FieldProblem> {
+    let notice = FieldProblem::new("mistakes", msg::has_more_entries_than(limits::MISTAKES), None);
+    mistakes.take(limits::MISTAKES).chain([notice]).collect()
+}
+
 /// The tables of a section, with their paths.
 fn tables(section: &dyn Section, value: Value, mistakes: &mut Vec<FieldProblem>) -> Vec<(String, Value)> {
     let key = section.key();
@@ -203,10 +228,12 @@ fn resolve_secrets(entry: &mut Entry, asked: &mut Value, current: Option<&Value>
     // An item can move within its list.
     let unnumbered = |path: &str| path.replace(|letter: char| letter.is_ascii_digit(), "");
     for path in tree::stored_secrets(asked, "") {
+        let mut kept = entry.section.kept_secret();
         if !stored.iter().any(|other| unnumbered(other) == unnumbered(&path)) {
             entry.add(FieldProblem::new(&path, msg::has_no_stored_secret(), None));
+            kept = entry.section.stand_in(&path).or(kept);
         }
-        match entry.section.kept_secret() {
+        match kept {
             Some(kept) => tree::set(asked, &path, kept),
             None => drop(tree::remove(asked, &path)),
         }
