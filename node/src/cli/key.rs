@@ -136,7 +136,12 @@ async fn rotate(api: &Api, grace_s: Option<u64>, no_wait: bool) -> Done<KeyStatu
     ));
     let mut told = None;
     while !no_wait && status.phase != KeyPhase::Settled {
-        if told.replace(status.phase) != Some(status.phase) {
+        let progress = Some((
+            status.phase,
+            (status.phase == KeyPhase::Cleaning).then(|| waited_for(&status)),
+        ));
+        if told != progress {
+            told = progress;
             output::remark(phase(&status));
         }
         tokio::time::sleep(limits::KEY_POLL).await;
@@ -196,9 +201,22 @@ fn phase(status: &KeyStatus) -> String {
     match status.phase {
         KeyPhase::Resealing => format!("re-encrypting secrets, {} remaining", status.remaining),
         KeyPhase::Grace => "waiting for logins that started with the previous key".to_owned(),
-        KeyPhase::Cleaning => "waiting for every node to delete its old log and snapshots".to_owned(),
+        KeyPhase::Cleaning => format!("waiting for {} to delete old files", waited_for(status)),
         KeyPhase::Settled => "none in progress".to_owned(),
     }
+}
+
+/// The nodes that have not deleted their old log and snapshots yet.
+fn waited_for(status: &KeyStatus) -> String {
+    let named = status
+        .nodes
+        .iter()
+        .filter(|node| !node.clean)
+        .map(|node| match node.state {
+            NodeKeyState::NoAnswer => format!("{} (not answering)", node.name),
+            _ => node.name.clone(),
+        });
+    Vec::from_iter(named).join(", ")
 }
 
 fn text(status: &KeyStatus) -> String {

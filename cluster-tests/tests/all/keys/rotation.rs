@@ -30,6 +30,8 @@ fn a_rotation_under_load_survives_its_leader_and_loses_no_login() {
         reaches(&cluster.nodes[other], "cleaning", 2)?;
         let why = format!("{} does not answer", cluster.nodes[leader].name);
         cluster.nodes[other].exits_with(3, &ROTATE, &why)?;
+        let waited_for = format!("{} (not answering)", cluster.nodes[leader].name);
+        cluster.nodes[other].exits_with(0, &["key", "status"], &waited_for)?;
         cluster.restart(leader)?;
         reaches(&cluster.nodes[other], "settled", 3)?;
         load.wait_for_accepts(20)?;
