@@ -30,6 +30,15 @@ pub struct ClockStatus {
     pub agreed: bool,
 }
 
+impl ClockStatus {
+    /// The status while the cluster's time is not known.
+    pub const UNKNOWN: Self = Self {
+        in_time: true,
+        ahead_ms: None,
+        agreed: false,
+    };
+}
+
 /// The cluster's time at one instant of the monotonic clock.
 #[derive(Clone, Copy, Debug)]
 struct Anchor {
@@ -121,11 +130,7 @@ impl Fence {
 
     pub fn standing(&self) -> ClockStatus {
         let Some(cluster_ms) = self.cluster_ms() else {
-            return ClockStatus {
-                in_time: true,
-                ahead_ms: None,
-                agreed: false,
-            };
+            return ClockStatus::UNKNOWN;
         };
         let ahead_ms = self.wall_ms().wrapping_sub(cluster_ms).cast_signed();
         ClockStatus {

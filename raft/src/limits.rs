@@ -238,7 +238,11 @@ pub const JOIN_TALK_MS: u64 = 5_000;
 /// Time limit for admitting a joining node, in milliseconds: two commits, and some patience with a cluster that is
 /// electing a leader.
 pub const JOIN_PATIENCE_MS: u64 = 15_000;
-/// How long a joining node tries to connect, in milliseconds.
+/// How long a node looks for a quorum before it refers a joining node to the others, in milliseconds: an election.
+pub const JOIN_QUORUM_MS: u64 = 4_000;
+/// How long a handshake that failed because of a CA is remembered, in milliseconds: several attempts to connect.
+pub const DISTRUST_MS: u64 = 5_000;
+/// How long a joining node tries to connect, and the cluster tries to call it back, in milliseconds.
 pub const JOIN_CONNECT_MS: u64 = 5_000;
 
 /// How long a node's certificate is valid: longer than a repair takes, shorter than a discarded disk is remembered.

@@ -44,6 +44,11 @@ pub trait Network: Send + Sync + 'static {
     /// See [`crate::Raft::turn_away`]. A simulated network has no certificates to recognise anyone by.
     fn turn_away(&self, _former: Arc<crate::previous_cluster::PreviousCluster>) {}
 
+    /// Whether a connection has just failed because one side did not know the CA of the other.
+    fn meets_another_ca(&self) -> bool {
+        false
+    }
+
     /// The address at which others reach this node, with the port that the system chose.
     fn local_addr(&self) -> SocketAddr;
 

@@ -447,6 +447,7 @@ impl Raft {
             ServerState::Follower | ServerState::Learner => shared.leader().is_some(),
             ServerState::Candidate | ServerState::Shutdown => false,
         };
+        let distrusted = !is_led && shared.network.meets_another_ca();
         RaftStatus {
             id: shared.id,
             role: role_of(metrics.state),
@@ -482,7 +483,12 @@ impl Raft {
                 .map(|(id, seen)| (id, seen.introduction))
                 .collect(),
             standing: shared.gate.standing(),
-            clock: shared.fence.standing(),
+            distrusted,
+            clock: match shared.fence.standing() {
+                // After a pause, the time that this node remembers is outdated, and no peer will correct it.
+                clock if distrusted && !clock.agreed => ClockStatus::UNKNOWN,
+                clock => clock,
+            },
             disk: shared.disk.standing(),
             log_bytes: shared.log.bytes(),
             counters: shared

@@ -129,7 +129,7 @@ pub async fn call_roll(
 }
 
 async fn call(network: &Quic, id: u64, address: &str) -> Presence {
-    if quic::resolve(address, None).await.is_err() {
+    if quic::resolve(address).await.is_err() {
         return Presence::Silent;
     }
     match network.connect(id, address).await {

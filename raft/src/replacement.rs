@@ -68,9 +68,9 @@ pub async fn ask(
 }
 
 /// QUIC closes its socket in the background, and the successor needs the same port at once.
-async fn until_free(listen: SocketAddr) {
+pub(crate) async fn until_free(listen: SocketAddr) {
     let freeing = async {
-        while std::net::UdpSocket::bind(listen).is_err() {
+        while quorate_sockets::bind_udp(listen).is_err() {
             sleep(Duration::from_millis(limits::CLOSE_PATIENCE_MS)).await;
         }
     };

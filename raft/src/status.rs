@@ -82,6 +82,8 @@ pub struct RaftStatus {
     pub introductions: BTreeMap<u64, Bytes>,
     /// Whether this node may vote and campaign, or why not.
     pub standing: Standing,
+    /// Whether this node has no leader, and a peer has a certificate from another CA: one of them has missed a rotation.
+    pub distrusted: bool,
     /// This node's clock compared with the cluster's time.
     pub clock: ClockStatus,
     /// This node's disk.

@@ -1,11 +1,12 @@
 //! The CA is rotated while the cluster serves. OpenSSL and curl judge the certificates.
 
 use std::path::{Path, PathBuf};
-use std::{fs, net::Ipv4Addr, process::Command};
+use std::{fs, net::Ipv4Addr, process::Command, time::Duration};
 
 use anyhow::{Result, ensure};
 use cluster_tests::trial::{PER_SECOND, costs_no_login};
-use cluster_tests::{Node, cluster::audit_of, limits, process, wait, with_cluster};
+use cluster_tests::{Environment, Expect, Node, cluster::audit_of, faketime::Clocks};
+use cluster_tests::{limits, process, wait, with_cluster, with_cluster_on};
 
 pub fn file(node: &Node, name: &str) -> PathBuf {
     node.data_dir().join("certificates").join(name)
@@ -103,4 +104,38 @@ fn the_authority_is_rotated_without_losing_a_login() {
         another.quorate(&["authority", "finish"])?;
         another.stop()
     });
+}
+
+#[test]
+fn a_node_that_was_frozen_during_a_rotation_names_its_certificate_and_not_its_clock() {
+    for knows_new_ca in [false, true] {
+        with_cluster_on(Environment::with_clocks(Clocks::All), 3, |cluster| {
+            let (leader, frozen) = (&cluster.nodes[cluster.leader()?], &cluster.nodes[cluster.follower()?]);
+            if knows_new_ca {
+                leader.quorate(&["authority", "rotate"])?;
+                wait::until_true("both CAs", limits::READY, || {
+                    Ok(fs::read_to_string(frozen.ca_file())?.matches("BEGIN").count() == 2)
+                })?;
+                frozen.pause()?;
+            } else {
+                frozen.pause()?;
+                leader.quorate(&["authority", "rotate"])?;
+            }
+            leader.quorate(&["authority", "finish", "--force"])?;
+            wait::until_true("the previous CA to be gone", limits::READY, || {
+                let mut others = cluster.nodes.iter().filter(|node| node.name != frozen.name);
+                let has_one = |pem: String| pem.matches("BEGIN").count() == 1;
+                Ok(others.all(|node| fs::read_to_string(node.ca_file()).is_ok_and(has_one)))
+            })?;
+            // To the node, this is a pause of a minute.
+            frozen.clock()?.ahead(Duration::from_secs(60))?;
+            frozen.resume()?;
+            wait::for_command("the cause", limits::READY, || {
+                let found = process::text(&frozen.try_quorate(&["doctor", "--json"])?);
+                found.must_have(["certificates from different CAs", "the cluster's time is not known"])
+            })?;
+            ensure!(frozen.status()?["clock_in_time"] == true);
+            leader.ready()
+        });
+    }
 }

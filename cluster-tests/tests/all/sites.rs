@@ -35,7 +35,7 @@ fn survives(page: &str, layout: &str, third: &str) -> Result<()> {
             page.fill_in(if is_witness { "qw1-…" } else { "qj1-…" }, token);
             let mut node = cluster.prepare(Network::address(at), Some(network.machine(at)))?;
             supply(&mut node, layout, file)?;
-            page.step(&mut node)?;
+            network.at_machine(at, || page.step(&mut node))?;
             cluster.nodes.push(node);
             cluster.until_voter(at)?;
         }

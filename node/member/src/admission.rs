@@ -13,6 +13,7 @@ use quorate_seal::KeyRing;
 use zeroize::Zeroizing;
 
 use crate::certificates::validity;
+use crate::key_check;
 
 /// Admits nodes on behalf of the cluster.
 ///
@@ -64,6 +65,16 @@ impl Admission for Admissions {
     async fn token_secret(&self, token_id: u64) -> Option<Zeroizing<[u8; 32]>> {
         let administrator = self.administrator.get()?;
         administrator.cluster.join_token_secret(JoinTokenId(token_id))
+    }
+
+    fn has_token(&self, token_id: u64, now_ms: u64) -> bool {
+        let state = self.published.state();
+        let token = state.join_token(JoinTokenId(token_id));
+        token.is_some_and(|token| now_ms < token.expires_ms)
+    }
+
+    fn secrets_digest(&self) -> Vec<u8> {
+        key_check::digest(&self.keys)
     }
 
     async fn admit(

@@ -59,12 +59,8 @@ pub fn keep(source: &KeySource, data_dir: &Path, ring: &KeyRing) -> Result<Optio
         KeySource::File(path) if path.exists() => {
             let there = load(source, data_dir)?;
             let is_related = there.ids().any(|id| ring.ids().any(|other| other == id));
-            let both = ring.with(&there).ok().filter(|_| is_related).ok_or_else(|| {
-                MemberError::Key(format!(
-                    "key.file = \"{}\" contains the key of another cluster; move that file away, or set another key.file",
-                    path.display()
-                ))
-            })?;
+            let both = ring.with(&there).ok().filter(|_| is_related);
+            let both = both.ok_or_else(|| of_another_cluster(source))?;
             if !holds_all(&there, ring) {
                 write_whole(path, &[both.to_text().as_bytes()]).map_err(MemberError::file("write", path))?;
             }
@@ -79,11 +75,7 @@ pub fn keep(source: &KeySource, data_dir: &Path, ring: &KeyRing) -> Result<Optio
         }
         KeySource::SystemdCredential(_) => match holds_all(&load(source, data_dir)?, ring) {
             true => Ok(None),
-            false => Err(MemberError::Key(
-                "key.credential does not contain this cluster's application key; supply the key from one of \
-                 the cluster's nodes"
-                    .to_owned(),
-            )),
+            false => Err(of_another_cluster(source)),
         },
         KeySource::PassphraseEnv(_) | KeySource::PassphraseFile(_) | KeySource::Unseal(_) => {
             let path = wrapped_file(data_dir);
@@ -92,6 +84,19 @@ pub fn keep(source: &KeySource, data_dir: &Path, ring: &KeyRing) -> Result<Optio
             Ok(Some(path))
         }
     }
+}
+
+/// The error for a supplied key that is not the cluster's.
+pub(crate) fn of_another_cluster(source: &KeySource) -> MemberError {
+    MemberError::Key(match source {
+        KeySource::File(path) => format!(
+            "key.file = \"{}\" contains the key of another cluster; move that file away, or set another key.file",
+            path.display()
+        ),
+        _ => "key.credential does not contain this cluster's application key; supply the key from one of the \
+              cluster's nodes"
+            .to_owned(),
+    })
 }
 
 /// Stores a key ring for a stopped node, as configured. Keys under a passphrase are kept beside the new file until the

@@ -5,6 +5,7 @@
 //! | [`identity`], [`former`], [`witness`] | the files in `certificates/` that say who this node is |
 //! | [`certificates`] | renews this node's certificate, and signs for members that have no application key |
 //! | [`keys`], [`key_store`] | reads and stores the application key |
+//! | [`join_key`], [`key_check`] | let a joining machine check itself first, and repeat a join that has failed |
 //! | [`admission`] | admits joining nodes |
 //! | [`membership`], [`drain`] | becomes a voter, completes removals, and takes this node out of service |
 
@@ -17,6 +18,8 @@ pub mod drain;
 mod error;
 pub mod former;
 pub mod identity;
+pub mod join_key;
+pub mod key_check;
 pub mod key_store;
 pub mod keys;
 pub mod membership;

@@ -99,7 +99,7 @@ pub(crate) fn open(
     count: usize,
     receive_buffer_bytes: usize,
 ) -> Result<Vec<Arc<RadiusSocket>>, BindError> {
-    let address = without_ipv6(address);
+    let address = quorate_sockets::available(address);
     let fail = |source| BindError::new(address, source);
     // Exclusively first: with SO_REUSEPORT, the kernel would admit a second process of the same user and give it half
     // of the packets. A separate socket for this check could live on in a child process, and block the port.
@@ -112,14 +112,6 @@ pub(crate) fn open(
         sockets.push(RadiusSocket::new(next).map_err(fail)?);
     }
     Ok(sockets.into_iter().map(Arc::new).collect())
-}
-
-pub(crate) fn without_ipv6(address: SocketAddr) -> SocketAddr {
-    let unspecified_v6 = address.is_ipv6() && address.ip().is_unspecified();
-    if unspecified_v6 && Socket::new(Domain::IPV6, Type::DGRAM, Some(Protocol::UDP)).is_err() {
-        return SocketAddr::new(Ipv4Addr::UNSPECIFIED.into(), address.port());
-    }
-    address
 }
 
 fn bound(address: SocketAddr, shared: bool, buffer_bytes: usize) -> io::Result<Socket> {

@@ -3,18 +3,16 @@
 use std::{fmt, io, net::SocketAddr, time::Duration};
 
 use tokio::{
-    net::{TcpStream, lookup_host},
+    net::TcpStream,
     time::{Instant, timeout},
 };
-
-use crate::limits::ADDRESSES;
 
 /// How long to wait for a host with several addresses.
 #[derive(Debug, Clone, Copy)]
 pub enum ConnectTimeout {
     /// So long for each address.
     Each(Duration),
-    /// Until then for all of them; each gets an equal share of the time that is left.
+    /// Until then for all of them.
     Until(Instant),
 }
 
@@ -46,52 +44,43 @@ impl fmt::Display for ConnectError {
     }
 }
 
-/// The first [`ADDRESSES`] addresses of a host, which is a name or an address without brackets. Never empty.
+/// The first few addresses of a host, which is a name or an address without brackets. Never empty.
 ///
 /// # Errors
 /// The resolver's, or that the name has no address. The resolver may take a minute; the caller limits it.
 pub async fn resolve(host: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
-    let found: Vec<_> = lookup_host((host, port)).await?.take(ADDRESSES).collect();
-    match found.is_empty() {
-        true => Err(io::Error::new(io::ErrorKind::NotFound, "the name has no address")),
-        false => Ok(found),
-    }
+    quorate_sockets::resolve((host, port)).await
 }
 
-/// Connects to the first address that accepts.
+/// Connects to the first address that accepts. One that does not answer delays the next only briefly.
 ///
 /// # Errors
 /// [`ConnectError`], with what happened at each address.
 pub async fn connect(addresses: &[SocketAddr], patience: ConnectTimeout) -> Result<TcpStream, ConnectError> {
-    let mut failures = Vec::new();
-    for (at, address) in addresses.iter().enumerate() {
-        let most = patience.share(addresses.len() - at);
-        let error = match timeout(most, TcpStream::connect(address)).await {
-            Ok(Ok(stream)) => {
-                // Requests are small, and each is waited for. Without this option the connection still works.
-                let _ = stream.set_nodelay(true);
-                return Ok(stream);
-            }
-            Ok(Err(error)) => error,
-            Err(_) => io::Error::new(
-                io::ErrorKind::TimedOut,
-                format!("no answer within {} ms", most.as_millis()),
-            ),
-        };
-        failures.push((*address, error));
-    }
-    Err(ConnectError { failures })
+    let attempt = |address| connect_to(address, patience.left());
+    let connected = quorate_sockets::race(addresses, patience.left(), attempt).await;
+    connected.map_err(|failures| ConnectError { failures })
+}
+
+async fn connect_to(address: SocketAddr, most: Duration) -> io::Result<TcpStream> {
+    let silent = |_| {
+        io::Error::new(
+            io::ErrorKind::TimedOut,
+            format!("no answer within {} ms", most.as_millis()),
+        )
+    };
+    let stream = timeout(most, TcpStream::connect(address)).await.map_err(silent)??;
+    // Requests are small, and each is waited for. Without this option the connection still works.
+    let _ = stream.set_nodelay(true);
+    Ok(stream)
 }
 
 impl ConnectTimeout {
-    /// For the next address, with so many left.
-    fn share(self, left: usize) -> Duration {
+    /// For an attempt that starts now.
+    fn left(self) -> Duration {
         match self {
             Self::Each(most) => most,
-            Self::Until(deadline) => {
-                let left = u32::try_from(left).unwrap_or(u32::MAX);
-                deadline.saturating_duration_since(Instant::now()) / left
-            }
+            Self::Until(deadline) => deadline.saturating_duration_since(Instant::now()),
         }
     }
 }
@@ -122,16 +111,6 @@ mod tests {
             format!("{closed}: Connection refused; {closed}: Connection refused")
         );
         assert_eq!(error.into_last().kind(), io::ErrorKind::ConnectionRefused);
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn addresses_share_the_time_that_is_left() {
-        let patience = ConnectTimeout::Until(Instant::now() + Duration::from_secs(4));
-        assert_eq!(patience.share(4), Duration::from_secs(1));
-        tokio::time::advance(Duration::from_secs(1)).await;
-        assert_eq!(patience.share(3), Duration::from_secs(1));
-        tokio::time::advance(Duration::from_secs(9)).await;
-        assert_eq!(patience.share(1), Duration::ZERO);
     }
 
     #[tokio::test]

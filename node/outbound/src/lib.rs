@@ -12,7 +12,7 @@
 //!
 //! Certificates are always verified; there is no switch to turn that off.
 //!
-//! The crate depends on no other crate of Quorate but `message`, and knows none of its settings.
+//! The crate depends on no other crate of Quorate but `address`, `message` and `sockets`, and knows none of its settings.
 
 #![forbid(unsafe_code)]
 #![warn(missing_docs)]

@@ -2,10 +2,6 @@
 
 use std::time::Duration;
 
-/// Addresses tried for one host. The domain name of an Active Directory stands for all of its controllers; behind more
-/// addresses than this is a load balancer, whose other addresses are no better.
-pub const ADDRESSES: usize = 8;
-
 /// Bytes of a file with certificates or a key: a bundle of all public CAs has a quarter of a megabyte.
 pub const PEM_BYTES: u64 = 4 * 1024 * 1024;
 

@@ -40,9 +40,8 @@ pub use self::waiting::{HandOver, SetupQueue, Waiting};
 
 /// Whether the data directory is known to hold nothing of a node. One that cannot be read is not.
 pub fn is_vacant(data_dir: &Path) -> bool {
-    let notes = DataDir::setup_in(data_dir);
     match fs::read_dir(data_dir) {
-        Ok(mut entries) => entries.all(|entry| entry.is_ok_and(|entry| entry.path() == notes)),
+        Ok(mut entries) => entries.all(|entry| entry.is_ok_and(|entry| DataDir::predates_node(&entry.path()))),
         // A link to nowhere is a disk that is not mounted.
         Err(error) => error.kind() == io::ErrorKind::NotFound && !data_dir.is_symlink(),
     }

@@ -80,6 +80,7 @@ impl BootError {
                 Exit::Refused
             }
             BootError::Join(JoinError::Unreachable { .. }) | BootError::Unavailable(_) => Exit::Unavailable,
+            BootError::Join(JoinError::Unfit(_)) => Exit::Failed,
             BootError::Join(_) => Exit::Refused,
             BootError::Http(ListenError::NotPermitted { .. }) => Exit::NotAllowed,
             BootError::Radius(BindError::NotPermitted { .. }) => Exit::NotAllowed,

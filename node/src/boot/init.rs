@@ -214,7 +214,7 @@ async fn propose(stack: &Stack, command: &Command) -> Result<(), BootError> {
     }
 }
 
-/// Removes what a failed founding left behind. The directory is ours: `DataDir::create` accepts only a new or an empty
+/// Removes what a failed founding or join left behind. The directory is ours: `DataDir::create` accepts only a new or an empty
 /// one. The notes of a waiting setup were there before.
 pub(super) fn remove_partial_node(root: &Path, key_file: Option<&Path>) {
     if let Some(key_file) = key_file {
@@ -223,7 +223,7 @@ pub(super) fn remove_partial_node(root: &Path, key_file: Option<&Path>) {
     let entries = std::fs::read_dir(root).into_iter().flatten().flatten();
     for path in entries.map(|entry| entry.path()) {
         let _ = match path.is_dir() {
-            _ if path == DataDir::setup_in(root) => continue,
+            _ if DataDir::predates_node(&path) => continue,
             true => std::fs::remove_dir_all(&path),
             false => std::fs::remove_file(&path),
         };

@@ -28,7 +28,7 @@ use quorate_raft::NodeInfo;
 
 pub use self::error::BootError;
 pub use self::init::{init, init_with_sample_history};
-pub use self::join::join;
+pub use self::join::{JoinOptions, join};
 pub use self::life::{Remote, needs_restart};
 pub use self::recover::Survivor;
 pub use self::restore::{RestoreOrder, RestoredNode, restore};

@@ -15,6 +15,10 @@ pub const DEAD_FOR: Duration = Duration::from_secs(30);
 /// How long the addresses of a server are used before its name is resolved again.
 pub const ADDRESSES_FOR: Duration = Duration::from_secs(60);
 
+/// How long an address that did not answer over UDP is tried after the server's other addresses. Finding out that it is
+/// still dead costs a request, but all nodes should return to the same address some time.
+pub const SILENT_FOR: Duration = Duration::from_secs(900);
+
 /// A RadSec connection that is unused for this long is closed, before a firewall silently forgets it.
 pub const IDLE_CONNECTION: Duration = Duration::from_secs(240);
 

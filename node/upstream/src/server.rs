@@ -1,5 +1,6 @@
 //! One server of an upstream: its addresses, its connection, and whether it answers.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -14,7 +15,7 @@ use tokio::time::{Instant, timeout_at};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::ServerName;
 
-use crate::limits::{ADDRESSES_FOR, DEAD_FOR, OUTSTANDING_MAX};
+use crate::limits::{ADDRESSES_FOR, DEAD_FOR, OUTSTANDING_MAX, SILENT_FOR};
 use crate::radsec::Connection;
 use crate::{SendError, udp};
 
@@ -45,6 +46,8 @@ struct Health {
     last_reply: Option<Instant>,
     dead_until: Option<Instant>,
     last_failure: String,
+    /// When each address that is tried last has failed to answer over UDP.
+    silent: BTreeMap<SocketAddr, Instant>,
 }
 
 impl Server {
@@ -126,6 +129,8 @@ impl Server {
         }
     }
 
+    /// A request that may have arrived is not sent to another address, because it would use its code twice. Later
+    /// requests avoid the address that did not answer.
     async fn over_udp(
         &self,
         secret: &SharedSecret,
@@ -134,13 +139,31 @@ impl Server {
         deadline: Instant,
     ) -> Result<ReceivedReply, SendError> {
         let mut result = Err(SendError::Timeout);
-        for address in self.addresses(deadline).await? {
+        for address in self.silent_last(self.addresses(deadline).await?) {
+            let sent = Instant::now();
             result = udp::exchange(address, secret, request, must_be_signed, deadline).await;
+            if matches!(result, Err(SendError::Timeout)) {
+                self.note_silence(address, sent);
+            }
             if !matches!(result, Err(SendError::Unreachable(_))) {
                 break;
             }
         }
         result
+    }
+
+    fn silent_last(&self, mut addresses: Vec<SocketAddr>) -> Vec<SocketAddr> {
+        let silent = &mut self.health.lock().silent;
+        silent.retain(|address, at| at.elapsed() < SILENT_FOR && addresses.contains(address));
+        addresses.sort_by_key(|address| silent.get(address).copied());
+        addresses
+    }
+
+    fn note_silence(&self, address: SocketAddr, sent: Instant) {
+        let mut health = self.health.lock();
+        if health.last_reply.is_none_or(|at| at <= sent) {
+            health.silent.insert(address, Instant::now());
+        }
     }
 
     /// Either side may close an idle connection just as a request is sent, so the request gets a second one.
@@ -218,6 +241,22 @@ impl Server {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test]
+    async fn after_a_silence_the_next_request_goes_to_another_address() {
+        let sockets = [(); 2].map(|()| std::net::UdpSocket::bind("127.0.0.1:0").unwrap());
+        let addresses = Vec::from_iter(sockets.iter().map(|socket| socket.local_addr().unwrap()));
+        let server = Server::new("radius.test:1812");
+        *server.addresses.lock() = Some((addresses, Instant::now() + DEAD_FOR));
+        let secret = SharedSecret::new(b"secret");
+        let request = Request::new(quorate_radius::Code::AccessRequest);
+        for socket in sockets.iter().cycle().take(3) {
+            let deadline = Instant::now() + crate::limits::FIRST_RETRANSMISSION;
+            assert!(server.over_udp(&secret, &request, true, deadline).await.is_err());
+            socket.set_nonblocking(true).unwrap();
+            socket.recv(&mut [0; 64]).unwrap();
+        }
+    }
 
     #[test]
     fn a_dead_server_gets_one_request_per_period_until_it_answers() {

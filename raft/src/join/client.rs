@@ -1,68 +1,62 @@
-//! The joining node's side: connect, prove, check the cluster's proof, return the new identity.
+//! The joining node's side: connect, prove, check the offer and the cluster's proof, return the new identity.
 //!
-//! The joining node has no certificate, and of all certificates knows only the authority's, by its fingerprint. A
-//! server is a node of the cluster if its chain contains a certificate with that fingerprint and was signed by it.
-//! Which node it is does not matter.
+//! The joining node has no certificate, and of all certificates knows only the authority's, by its fingerprint. Which
+//! node of the cluster answers does not matter.
 
-use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
-use std::sync::Arc;
+use std::net::{Ipv6Addr, SocketAddr};
 use std::time::Duration;
 
 use bytes::Bytes;
-use quinn::{Connection, Endpoint};
-use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::client::{Resumption, verify_server_cert_signed_by_trust_anchor};
-use rustls::crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature};
-use rustls::server::ParsedCertificate;
-use rustls::{CertificateError, DigitallySignedStruct, RootCertStore, SignatureScheme};
-use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
+use quinn::{Connection, ConnectionError, TransportErrorCode};
+use rustls::AlertDescription;
 use tokio::time::timeout;
 use zeroize::Zeroizing;
 
-use super::proof::{Answer, Binding, Hello, JoinRequest, Prover};
-use super::{JoinError, Joined, Token};
+use super::callback::Listener;
+use super::proof::{Answer, Binding, Grant, Hello, INVALID_TOKEN, JoinRequest, Offer, Preamble, Prover};
+use super::{JoinError, Joined, Token, pinned};
 use crate::node::Identity;
 use crate::pki::{NodeKey, fingerprint};
-use crate::transport::{credentials, quic, tls, wire};
+use crate::transport::quic::{self, DialError};
+use crate::transport::{tls, wire};
 use crate::{NodeInfo, limits};
 
-/// Joins through the node at `host_port` and returns the new identity. The caller stores it,
-/// starts consensus with it and calls [`crate::Raft::enter`].
-///
-/// `introduction` tells the cluster about this node's application, as [`crate::Deps::introduction`] does later.
-/// `now_ms` only serves to report an expired token early; the cluster decides.
+/// A machine that wants to become a node.
+pub struct Joiner<'a> {
+    /// Its join token.
+    pub token: &'a Token,
+    /// The key for its certificate. With the same key, a join can be repeated after the token was spent.
+    pub key: &'a NodeKey,
+    /// Its description.
+    pub info: NodeInfo,
+    /// Tells the cluster about its application, as [`crate::Deps::introduction`] does later.
+    pub introduction: &'a [u8],
+    /// Where it will listen, if the cluster is to check that it reaches the advertised address.
+    pub listen: Option<SocketAddr>,
+    /// Its wall clock, in ms since 1970.
+    pub now_ms: u64,
+    /// Gets [`super::Admission::secrets_digest`] before the token is spent, and can end the join with a reason.
+    pub check_secrets: &'a (dyn Fn(&[u8]) -> Result<(), String> + Sync),
+}
+
+/// Joins through the node at `host_port`, or through the members that it refers to, and returns the new identity. The
+/// caller stores it, starts consensus with it and calls [`crate::Raft::enter`].
 ///
 /// # Errors
 /// See [`JoinError`].
-pub async fn join(
-    host_port: &str,
-    token: &Token,
-    info: NodeInfo,
-    introduction: &[u8],
-    now_ms: u64,
-) -> Result<Joined, JoinError> {
-    if token.expires_ms <= now_ms {
-        return Err(JoinError::Expired);
+pub async fn join(host_port: &str, joiner: &Joiner<'_>) -> Result<Joined, JoinError> {
+    let listener = joiner.listen.map(Listener::open).transpose();
+    let listener = listener.map_err(|error| JoinError::Unfit(error.to_string()))?;
+    let preamble = Preamble {
+        callback: listener.as_ref().map(|listener| listener.fingerprint),
+    };
+    let granted = joiner.ask_any(host_port, &preamble).await;
+    if let Some(listener) = listener {
+        listener.close().await;
     }
-    let key = NodeKey::generate().map_err(|e| JoinError::Protocol(e.to_string()))?;
-    let csr_der = key.csr_der().map_err(|e| JoinError::Protocol(e.to_string()))?;
-    let connection = connect(host_port, token).await?;
-    let request = JoinRequest {
-        token_id: token.id,
-        csr_der,
-        node: info,
-    };
-    let patience = Duration::from_millis(limits::JOIN_PATIENCE_MS);
-    let answer = match timeout(patience, exchange(&connection, token, request, introduction)).await {
-        Ok(answer) => answer,
-        Err(_) => Err(unreachable(host_port, "no answer in time")),
-    };
-    connection.close(0u32.into(), b"done");
-    let mut grant = answer?;
-    if fingerprint(&grant.ca_der) != token.ca_fingerprint {
-        return Err(JoinError::WrongCluster {
-            address: host_port.to_owned(),
-        });
+    let mut grant = granted?;
+    if fingerprint(&grant.ca_der) != joiner.token.ca_fingerprint {
+        return Err(wrong_cluster(host_port));
     }
     Ok(Joined {
         secrets: Zeroizing::new(std::mem::take(&mut grant.secrets)),
@@ -71,154 +65,144 @@ pub async fn join(
             cluster_id: grant.cluster_id,
             node_id: grant.node_id,
             certificate_der: std::mem::take(&mut grant.certificate_der),
-            private_key_der: key.private_key_der(),
+            private_key_der: joiner.key.private_key_der(),
             ca_der: std::mem::take(&mut grant.ca_der),
             trust: crate::Trust::default(),
         },
     })
 }
 
+/// How a conversation with one member has ended, unless the join has failed.
+enum Reply {
+    Granted(Grant),
+    Referred { reason: String, members: Vec<String> },
+}
+
+impl Joiner<'_> {
+    /// Only the referrals of the first member are followed, because every member knows all others.
+    async fn ask_any(&self, host_port: &str, preamble: &Preamble) -> Result<Grant, JoinError> {
+        let (mut reasons, members) = match self.ask(host_port, preamble).await? {
+            Reply::Granted(grant) => return Ok(grant),
+            Reply::Referred { reason, members } => (reason, members),
+        };
+        for member in members {
+            let reason = match self.ask(&member, preamble).await {
+                Ok(Reply::Granted(grant)) => return Ok(grant),
+                Ok(Reply::Referred { reason, .. }) => reason,
+                Err(error @ (JoinError::Unreachable { .. } | JoinError::WrongCluster { .. })) => error.to_string(),
+                Err(error) => return Err(error),
+            };
+            reasons = format!("{reasons}\n{reason}");
+        }
+        Err(JoinError::Unavailable(reasons))
+    }
+
+    async fn ask(&self, host_port: &str, preamble: &Preamble) -> Result<Reply, JoinError> {
+        let connection = connect(host_port, self.token).await?;
+        let reply = self.converse(&connection, host_port, preamble).await;
+        connection.close(0u32.into(), b"done");
+        reply
+    }
+
+    async fn converse(&self, connection: &Connection, address: &str, preamble: &Preamble) -> Result<Reply, JoinError> {
+        let binding = Binding::of(connection).ok_or_else(|| broken("the session exports no key"))?;
+        let is_late = self.token.expires_ms <= self.now_ms;
+        let mut message = Vec::new();
+        if tls::protocol(connection).as_deref() == Some(tls::JOIN_ALPN) {
+            message = postcard::to_stdvec(preamble).map_err(broken)?;
+        } else if is_late {
+            // Releases up to 0.3 make no offer, so this is the last moment to stop.
+            return Err(JoinError::Expired);
+        }
+        message = postcard::to_extend(&self.hello(&binding)?, message).map_err(broken)?;
+        message.extend_from_slice(self.introduction);
+        let mut answer = exchange(connection, address, &message).await?;
+        if let Answer::Offer(offer) = &answer {
+            self.check(offer)?;
+            answer = exchange(connection, address, &[]).await?;
+        }
+        match answer {
+            Answer::Welcome { grant, proof } if binding.verify(&self.token.secret, Prover::Cluster, &grant, &proof) => {
+                Ok(Reply::Granted(grant))
+            }
+            Answer::Welcome { .. } => Err(wrong_cluster(address)),
+            Answer::Refused(reason) if is_late && reason == INVALID_TOKEN => Err(JoinError::Expired),
+            Answer::Refused(reason) => Err(JoinError::Refused(reason)),
+            Answer::Referral { reason, members } => Ok(Reply::Referred { reason, members }),
+            Answer::NoCallback(problem) => Err(JoinError::NoCallback {
+                address: self.info.cluster.clone(),
+                problem,
+            }),
+            Answer::Offer(_) => Err(broken("a second offer")),
+        }
+    }
+
+    fn hello(&self, binding: &Binding) -> Result<Hello, JoinError> {
+        let request = JoinRequest {
+            token_id: self.token.id,
+            csr_der: self.key.csr_der().map_err(broken)?,
+            node: self.info.clone(),
+        };
+        let proof = binding.prove(&self.token.secret, Prover::Joiner, &request);
+        Ok(Hello { request, proof })
+    }
+
+    fn check(&self, offer: &Offer) -> Result<(), JoinError> {
+        if self.token.expires_ms <= self.now_ms {
+            let ahead_s = self.now_ms.saturating_sub(offer.now_ms) / 1_000;
+            return Err(JoinError::ClockAhead { ahead_s });
+        }
+        (self.check_secrets)(&offer.secrets_digest).map_err(JoinError::Unfit)
+    }
+}
+
 async fn connect(host_port: &str, token: &Token) -> Result<Connection, JoinError> {
-    let address = quic::resolve(host_port, None)
-        .await
-        .map_err(|problem| unreachable(host_port, &problem))?;
-    let any: SocketAddr = if address.is_ipv4() {
-        (Ipv4Addr::UNSPECIFIED, 0).into()
-    } else {
-        (Ipv6Addr::UNSPECIFIED, 0).into()
+    let addresses = quic::resolve(host_port).await;
+    let addresses = addresses.map_err(|problem| unreachable(host_port, problem))?;
+    let endpoint = tls::client_endpoint((Ipv6Addr::UNSPECIFIED, 0).into());
+    let endpoint = endpoint.map_err(|error| unreachable(host_port, error))?;
+    let config = pinned::client_config(token.ca_fingerprint).map_err(broken)?;
+    let patience = Duration::from_millis(limits::JOIN_CONNECT_MS);
+    let expired = TransportErrorCode::crypto(AlertDescription::CertificateExpired.into());
+    let connected = quic::dial(&endpoint, &config, &addresses, pinned::SERVER_NAME, patience).await;
+    connected.map_err(|error| match error {
+        DialError::Failed(ConnectionError::TransportError(error)) if error.code == expired => {
+            JoinError::CertificateExpired {
+                address: host_port.to_owned(),
+            }
+        }
+        // The only other TLS failure that we raise: the pinned authority did not sign this server's certificate.
+        DialError::Failed(ConnectionError::TransportError(_)) => wrong_cluster(host_port),
+        DialError::NoAnswer => unreachable(host_port, "no answer; is it a node's cluster address (UDP)?"),
+        other => unreachable(host_port, other),
+    })
+}
+
+async fn exchange(connection: &Connection, address: &str, message: &[u8]) -> Result<Answer, JoinError> {
+    let answered = async {
+        let (mut send, mut receive) = connection.open_bi().await.map_err(broken)?;
+        send.write_all(message).await.map_err(broken)?;
+        let _ = send.finish();
+        receive.read_to_end(limits::MAX_FRAME_BYTES).await.map_err(broken)
     };
-    let endpoint = Endpoint::client(any).map_err(|e| unreachable(host_port, &e.to_string()))?;
-    let config = client_config(token.ca_fingerprint)?;
-    let connecting = endpoint
-        .connect_with(config, address, "join.quorate.internal")
-        .map_err(|e| unreachable(host_port, &e.to_string()))?;
-    match timeout(Duration::from_millis(limits::JOIN_CONNECT_MS), connecting).await {
-        Ok(Ok(connection)) => Ok(connection),
-        // The only TLS failure that we raise: the pinned authority did not sign this server's certificate.
-        Ok(Err(quinn::ConnectionError::TransportError(_))) => Err(JoinError::WrongCluster {
-            address: host_port.to_owned(),
-        }),
-        Ok(Err(error)) => Err(unreachable(host_port, &error.to_string())),
-        Err(_) => Err(unreachable(
-            host_port,
-            "no answer; is it a node's cluster address (UDP)?",
-        )),
-    }
+    let answer = timeout(Duration::from_millis(limits::JOIN_PATIENCE_MS), answered).await;
+    let answer = answer.map_err(|_| unreachable(address, "no answer in time"))??;
+    Ok(wire::decode(&Bytes::from(answer)).map_err(broken)?.0)
 }
 
-async fn exchange(
-    connection: &Connection,
-    token: &Token,
-    request: JoinRequest,
-    introduction: &[u8],
-) -> Result<super::proof::Grant, JoinError> {
-    let broken = |error: &dyn std::fmt::Display| JoinError::Protocol(error.to_string());
-    let binding = Binding::of(connection).ok_or_else(|| broken(&"the session exports no key"))?;
-    let proof = binding.prove(&token.secret, Prover::Joiner, &request);
-    let mut hello = postcard::to_stdvec(&Hello { request, proof }).map_err(|e| broken(&e))?;
-    hello.extend_from_slice(introduction);
-    let (mut send, mut receive) = connection.open_bi().await.map_err(|e| broken(&e))?;
-    send.write_all(&hello).await.map_err(|e| broken(&e))?;
-    let _ = send.finish();
-    let answer = receive
-        .read_to_end(limits::MAX_FRAME_BYTES)
-        .await
-        .map_err(|e| broken(&e))?;
-    let (answer, _): (Answer, _) = wire::decode(&Bytes::from(answer)).map_err(|e| broken(&e))?;
-    match answer {
-        Answer::Refused(reason) => Err(JoinError::Refused(reason)),
-        Answer::Welcome { grant, proof } if binding.verify(&token.secret, Prover::Cluster, &grant, &proof) => Ok(grant),
-        Answer::Welcome { .. } => Err(JoinError::WrongCluster {
-            address: connection.remote_address().to_string(),
-        }),
-    }
-}
-
-fn unreachable(address: &str, problem: &str) -> JoinError {
+fn unreachable(address: &str, problem: impl ToString) -> JoinError {
     JoinError::Unreachable {
         address: address.to_owned(),
-        problem: problem.to_owned(),
+        problem: problem.to_string(),
     }
 }
 
-fn client_config(ca_fingerprint: [u8; 32]) -> Result<quinn::ClientConfig, JoinError> {
-    let internal = |error: &dyn std::fmt::Display| JoinError::Protocol(error.to_string());
-    let provider = tls::provider();
-    let mut config = rustls::ClientConfig::builder_with_provider(provider.clone())
-        .with_protocol_versions(&[&rustls::version::TLS13])
-        .map_err(|e| internal(&e))?
-        .dangerous()
-        .with_custom_certificate_verifier(Arc::new(PinnedAuthority {
-            ca_fingerprint,
-            provider,
-        }))
-        .with_no_client_auth();
-    config.alpn_protocols = vec![tls::JOIN_ALPN.to_vec()];
-    config.resumption = Resumption::disabled();
-    tls::quic_client(config).map_err(|e| internal(&e))
+fn wrong_cluster(address: &str) -> JoinError {
+    JoinError::WrongCluster {
+        address: address.to_owned(),
+    }
 }
 
-/// Trusts exactly one authority, identified by its fingerprint.
-#[derive(Debug)]
-struct PinnedAuthority {
-    ca_fingerprint: [u8; 32],
-    provider: Arc<CryptoProvider>,
-}
-
-impl ServerCertVerifier for PinnedAuthority {
-    fn verify_server_cert(
-        &self,
-        end_entity: &CertificateDer<'_>,
-        intermediates: &[CertificateDer<'_>],
-        _server_name: &ServerName<'_>,
-        _ocsp_response: &[u8],
-        now: UnixTime,
-    ) -> Result<ServerCertVerified, rustls::Error> {
-        let pinned = intermediates
-            .iter()
-            .find(|certificate| fingerprint(certificate) == self.ca_fingerprint);
-        let pinned = pinned.ok_or(CertificateError::UnknownIssuer)?;
-        let mut roots = RootCertStore::empty();
-        roots.add(pinned.clone().into_owned())?;
-        verify_server_cert_signed_by_trust_anchor(
-            &ParsedCertificate::try_from(end_entity)?,
-            &roots,
-            intermediates,
-            now.max(credentials::beginning(end_entity)),
-            self.provider.signature_verification_algorithms.all,
-        )?;
-        Ok(ServerCertVerified::assertion())
-    }
-
-    fn verify_tls12_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        verify_tls12_signature(
-            message,
-            certificate,
-            signature,
-            &self.provider.signature_verification_algorithms,
-        )
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        verify_tls13_signature(
-            message,
-            certificate,
-            signature,
-            &self.provider.signature_verification_algorithms,
-        )
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.provider.signature_verification_algorithms.supported_schemes()
-    }
+fn broken(error: impl ToString) -> JoinError {
+    JoinError::Protocol(error.to_string())
 }

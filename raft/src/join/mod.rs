@@ -2,12 +2,17 @@
 //!
 //! ```text
 //! joiner                                            any node of the cluster
-//!   TLS 1.3, ALPN quorate-join/1; the server's chain must lead to the pinned authority
-//!   request {token id, CSR, description}, proof   →  token known? proof right?
-//!                                                    Admission::admit: spend the token through
+//!   TLS 1.3, ALPN quorate-join/2; the server's chain must lead to the pinned authority
+//!   request {token id, CSR, description}, proof   →  quorum? token readable here? else a referral
+//!                                                    proof right?
+//!   listens on its cluster port                   ←  callback to the advertised address
+//!   clock right? application key fits?            ←  offer {time, digest of the secrets}
+//!   accepts                                       →  Admission::admit: spend the token through
 //!                                                    the log, choose an id, sign the CSR
 //!   proof right?                                  ←  grant {id, certificate, secrets, peers}, proof
 //! ```
+//!
+//! Releases up to 0.3 speak `quorate-join/1`, which has no referral, callback or offer. Both sides still support it.
 //!
 //! The private key never leaves the joining node. The application's secrets are sent only after the joining node's
 //! proof, within the session that the proof is bound to. The rest (learner, catching up, voter) is ordinary consensus:
@@ -18,12 +23,14 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
+mod callback;
 mod client;
+mod pinned;
 mod proof;
 pub(crate) mod server;
 mod token;
 
-pub use client::join;
+pub use client::{Joiner, join};
 pub use token::{Token, TokenError};
 
 use crate::node::Identity;
@@ -35,6 +42,16 @@ use crate::NodeInfo;
 pub trait Admission: Send + Sync + 'static {
     /// The secret of a token that is known, unused and not expired.
     async fn token_secret(&self, token_id: u64) -> Option<Zeroizing<[u8; 32]>>;
+
+    /// Whether a token exists and is valid at this time, in ms since 1970, even if this node cannot read its secret.
+    fn has_token(&self, _token_id: u64, _now_ms: u64) -> bool {
+        false
+    }
+
+    /// Identifies [`Admitted::secrets`] without revealing them, so that a joining node can check that they will fit.
+    fn secrets_digest(&self) -> Vec<u8> {
+        Vec::new()
+    }
 
     /// Marks the token as used through the log, picks the node id and signs the CSR (PKCS #10, DER, its self-signature
     /// already verified). Called only after the mutual proof. A `witness` must get no secrets.
@@ -138,9 +155,43 @@ pub enum JoinError {
         /// The address tried.
         address: String,
     },
-    /// The token has expired.
-    #[error("the token has expired; create a new one with `quorate join-token create`")]
+    /// The node there has a certificate that has expired by this machine's clock.
+    #[error(
+        "the certificate of the node at {address} has expired by this machine's clock; correct the clock, or join \
+         through another node"
+    )]
+    CertificateExpired {
+        /// The address tried.
+        address: String,
+    },
+    /// The token has expired by this machine's clock, and the cluster has not said otherwise.
+    #[error(
+        "the token has expired; check this machine's clock, or create a new token with `quorate join-token create`"
+    )]
     Expired,
+    /// The token is valid, but has expired by this machine's clock.
+    #[error("this machine's clock is {ahead_s} s ahead of the cluster's; correct it, then run the same command again")]
+    ClockAhead {
+        /// By how many seconds.
+        ahead_s: u64,
+    },
+    /// The cluster does not reach this machine.
+    #[error(
+        "the cluster cannot reach this machine at {address} (UDP): {problem}\nCheck cluster.advertise, cluster.listen \
+         and your firewalls, then run the same command again"
+    )]
+    NoCallback {
+        /// The advertised address.
+        address: String,
+        /// What happened there.
+        problem: String,
+    },
+    /// This machine cannot become a node as it is.
+    #[error("{0}")]
+    Unfit(String),
+    /// No member can admit a node at present. Has one line for each member that was tried.
+    #[error("{0}\nRun `quorate status` on a node. When the cluster is healthy, run the same command again")]
+    Unavailable(String),
     /// The cluster turned this node away.
     #[error("the cluster refused: {0}")]
     Refused(String),

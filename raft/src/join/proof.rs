@@ -13,7 +13,17 @@ use serde::{Deserialize, Serialize};
 
 use crate::NodeInfo;
 
-/// The joining node's only message. Its introduction follows it as it is: release 0.1 sends none, and reads no further.
+/// The refusal for a token that is unknown or has expired, and for a wrong proof.
+pub const INVALID_TOKEN: &str = "the token has expired, was already used, or does not exist";
+
+/// Precedes [`Hello`] in `quorate-join/2`.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub struct Preamble {
+    /// The fingerprint of the authority with which the machine answers a callback, if it wants one.
+    pub callback: Option<[u8; 32]>,
+}
+
+/// The joining node's request. Its introduction follows it as it is: release 0.1 sends none, and reads no further.
 #[derive(Serialize, Deserialize)]
 pub struct Hello {
     pub request: JoinRequest,
@@ -27,11 +37,31 @@ pub struct JoinRequest {
     pub node: NodeInfo,
 }
 
-/// The cluster's only answer.
+/// The cluster's answer. `quorate-join/1` has only the first two.
 #[derive(Serialize, Deserialize)]
 pub enum Answer {
-    Welcome { grant: Grant, proof: Vec<u8> },
+    Welcome {
+        grant: Grant,
+        proof: Vec<u8>,
+    },
     Refused(String),
+    /// This node cannot admit anyone now; the members at these addresses may.
+    Referral {
+        reason: String,
+        members: Vec<String>,
+    },
+    /// What happened at the advertised address.
+    NoCallback(String),
+    Offer(Offer),
+}
+
+/// What a joining node checks before its token is spent.
+#[derive(Serialize, Deserialize)]
+pub struct Offer {
+    /// The cluster's time, in ms since 1970.
+    pub now_ms: u64,
+    /// See [`super::Admission::secrets_digest`]; empty for a witness.
+    pub secrets_digest: Vec<u8>,
 }
 
 #[derive(Serialize, Deserialize)]

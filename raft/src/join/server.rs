@@ -3,40 +3,43 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use quinn::{Connection, SendStream};
-use tokio::time::timeout;
+use quinn::{Connection, Endpoint, SendStream};
+use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
 
-use super::Admitted;
-use super::proof::{Answer, Binding, Grant, Hello, Prover};
+use super::proof::{Answer, Binding, Grant, Hello, INVALID_TOKEN, Offer, Preamble, Prover};
 use super::token::witness_secret;
-use crate::limits;
+use super::{Admitted, callback};
+use crate::errors::BarrierError;
 use crate::shared::Shared;
-use crate::transport::wire;
+use crate::transport::{tls, wire};
+use crate::{barrier, limits};
 
 /// Hears what a machine that has connected to join has to say. It may be a stranger who says nothing, so this may be
 /// ended at any time. Once the machine has proven that it holds a valid token, another task serves it to the end.
-pub async fn hear(connection: Connection, shared: Arc<Shared>) {
+pub async fn hear(connection: Connection, endpoint: Endpoint, shared: Arc<Shared>) {
     let from = connection.remote_address();
-    let mut asked = match timeout(Duration::from_millis(limits::JOIN_TALK_MS), listen(&connection)).await {
+    let mut asked = match timeout(Duration::from_millis(limits::JOIN_TALK_MS), listen(connection)).await {
         Ok(Ok(asked)) => asked,
         Ok(Err(problem)) => return tracing::warn!(%from, problem, "a node could not join"),
         Err(_) => return tracing::info!(%from, "a machine connected to join, but sent no request"),
     };
+    // The token may have been created a moment ago, on another node.
+    if let Err(blocker) = catch_up(&shared).await {
+        let referral = asked.referral(&shared, &blocker);
+        return asked.end(referral).await;
+    }
     match asked.proven_secret(&shared).await {
-        Some(secret) => {
-            tokio::spawn(serve(connection, asked, secret, shared));
-        }
-        // An unknown token and a wrong proof get the same answer.
-        None => {
-            let reason = "the token has expired, was already used, or does not exist";
-            asked.refuse(&connection, reason.to_owned()).await;
-        }
+        Ok(secret) => drop(tokio::spawn(serve(asked, secret, endpoint, shared))),
+        Err(answer) => asked.end(answer).await,
     }
 }
 
 /// A joining node's request, and the way to answer it.
 struct Asked {
+    connection: Connection,
+    /// Releases up to 0.3 send none, and understand only [`Answer::Welcome`] and [`Answer::Refused`].
+    preamble: Option<Preamble>,
     hello: Hello,
     introduction: Vec<u8>,
     /// Whether it has proven only the secret for a witness.
@@ -45,49 +48,128 @@ struct Asked {
     send: SendStream,
 }
 
-async fn listen(connection: &Connection) -> Result<Asked, String> {
+async fn listen(connection: Connection) -> Result<Asked, String> {
     let words = |error: &dyn std::fmt::Display| error.to_string();
     let (send, mut receive) = connection.accept_bi().await.map_err(|e| words(&e))?;
     let request = receive
         .read_to_end(limits::MAX_JOIN_BYTES)
         .await
         .map_err(|e| words(&e))?;
-    let (hello, introduction): (Hello, _) = postcard::take_from_bytes(&request).map_err(|_| "protocol error")?;
+    let (mut preamble, mut rest) = (None, &request[..]);
+    if tls::protocol(&connection).as_deref() == Some(tls::JOIN_ALPN) {
+        let (first, after) = postcard::take_from_bytes(rest).map_err(|_| "protocol error")?;
+        (preamble, rest) = (Some(first), after);
+    }
+    let (hello, introduction): (Hello, _) = postcard::take_from_bytes(rest).map_err(|_| "protocol error")?;
     Ok(Asked {
+        preamble,
         hello,
         introduction: introduction.to_vec(),
         witness: false,
-        binding: Binding::of(connection).ok_or("the session exports no key")?,
+        binding: Binding::of(&connection).ok_or("the session exports no key")?,
+        connection,
         send,
     })
 }
 
-async fn serve(connection: Connection, asked: Asked, secret: Zeroizing<[u8; 32]>, shared: Arc<Shared>) {
-    let from = connection.remote_address();
-    let patience = Duration::from_millis(limits::JOIN_PATIENCE_MS);
-    match timeout(patience, asked.admit(&shared)).await {
+/// Waits for everything that is committed. Fails if this node could not commit an admission either.
+async fn catch_up(shared: &Arc<Shared>) -> Result<(), String> {
+    if shared.disk.standing().lacks_space() {
+        return Err("it or most other nodes have a full disk".to_owned());
+    }
+    let deadline = Instant::now() + Duration::from_millis(limits::JOIN_QUORUM_MS);
+    match barrier::barrier(shared, deadline).await {
+        Ok(_) => Ok(()),
+        Err(BarrierError::NoQuorum) => Err("it reaches no quorum".to_owned()),
+        Err(_) => Err("it has not caught up with the cluster".to_owned()),
+    }
+}
+
+async fn serve(mut asked: Asked, secret: Zeroizing<[u8; 32]>, endpoint: Endpoint, shared: Arc<Shared>) {
+    let from = asked.connection.remote_address();
+    if let Some(Preamble { callback }) = asked.preamble {
+        if let Some(fingerprint) = callback
+            && let Err(problem) = asked.call_back(&endpoint, fingerprint, &shared).await
+        {
+            return asked.end(Answer::NoCallback(problem)).await;
+        }
+        let accepted = timeout(Duration::from_millis(limits::JOIN_TALK_MS), asked.offer(&shared)).await;
+        if !matches!(accepted, Ok(Some(()))) {
+            return tracing::info!(%from, "a machine did not complete its join; the join token is unused");
+        }
+    }
+    match timeout(Duration::from_millis(limits::JOIN_PATIENCE_MS), asked.admit(&shared)).await {
         Ok(Ok(grant)) => {
             tracing::info!(%from, node_id = grant.node_id, "admitted a new node");
             let proof = asked.binding.prove(&secret, Prover::Cluster, &grant);
-            asked.answer(&connection, Answer::Welcome { grant, proof }).await;
+            asked.end(Answer::Welcome { grant, proof }).await;
         }
-        Ok(Err(reason)) => asked.refuse(&connection, reason).await,
+        Ok(Err(reason)) => asked.end(Answer::Refused(reason)).await,
         Err(_) => tracing::warn!(%from, "a join timed out"),
     }
 }
 
 impl Asked {
     /// The token's secret, if the token is valid and the request proves knowledge of it.
-    async fn proven_secret(&mut self, shared: &Shared) -> Option<Zeroizing<[u8; 32]>> {
+    async fn proven_secret(&mut self, shared: &Shared) -> Result<Zeroizing<[u8; 32]>, Answer> {
+        // An unknown token and a wrong proof get the same answer.
+        let invalid = || Answer::Refused(INVALID_TOKEN.to_owned());
+        let Some(secret) = shared.admission.token_secret(self.hello.request.token_id).await else {
+            return Err(match self.names_a_token(shared) {
+                true => self.referral(shared, why_unreadable(shared)),
+                false => invalid(),
+            });
+        };
         let Hello { request, proof } = &self.hello;
-        let secret = shared.admission.token_secret(request.token_id).await?;
         if self.binding.verify(&secret, Prover::Joiner, request, proof) {
-            return Some(secret);
+            return Ok(secret);
         }
         self.witness = true;
         let secret = witness_secret(&secret);
         let is_proven = self.binding.verify(&secret, Prover::Joiner, request, proof);
-        is_proven.then_some(secret)
+        is_proven.then_some(secret).ok_or_else(invalid)
+    }
+
+    fn names_a_token(&self, shared: &Shared) -> bool {
+        let token_id = self.hello.request.token_id;
+        shared.admission.has_token(token_id, shared.fence.stamp_ms())
+    }
+
+    /// Sends the machine to the other full nodes. It has proven nothing, so it learns their addresses only if it knows
+    /// the random ID of a valid token.
+    fn referral(&self, shared: &Shared, why: &str) -> Answer {
+        let reason = format!("the node at {} cannot admit a node: {why}", shared.info.cluster);
+        if self.preamble.is_none() {
+            return Answer::Refused(reason);
+        }
+        let answering = shared.peers.reachable();
+        let mut members = match self.names_a_token(shared) {
+            true => Vec::from_iter(shared.nodes()),
+            false => Vec::new(),
+        };
+        members.retain(|(id, _)| *id != shared.id && !shared.admission.is_witness(*id));
+        members.sort_by_key(|(id, _)| !answering.contains_key(id));
+        let members = members.into_iter().map(|(_, member)| member.cluster).collect();
+        Answer::Referral { reason, members }
+    }
+
+    async fn call_back(&self, endpoint: &Endpoint, fingerprint: [u8; 32], shared: &Shared) -> Result<(), String> {
+        let _turn = shared.joiners.acquire().await.map_err(|e| e.to_string())?;
+        callback::call(endpoint, &self.hello.request.node.cluster, fingerprint).await
+    }
+
+    /// Makes the offer, and waits until the machine accepts it by opening the stream for the last answer.
+    async fn offer(&mut self, shared: &Shared) -> Option<()> {
+        let offer = Answer::Offer(Offer {
+            now_ms: shared.fence.stamp_ms(),
+            secrets_digest: match self.witness {
+                true => Vec::new(),
+                false => shared.admission.secrets_digest(),
+            },
+        });
+        wire::send(&mut self.send, &offer, &mut []).await.ok()?;
+        self.send = self.connection.accept_bi().await.ok()?.0;
+        Some(())
     }
 
     async fn admit(&self, shared: &Shared) -> Result<Grant, String> {
@@ -106,21 +188,39 @@ impl Asked {
         Ok(grant(&mut admitted.map_err(|e| e.to_string())?, shared))
     }
 
-    async fn refuse(self, connection: &Connection, reason: String) {
-        tracing::warn!(from = %connection.remote_address(), problem = reason, "a node could not join");
-        self.answer(connection, Answer::Refused(reason)).await;
-    }
-
-    async fn answer(mut self, connection: &Connection, answer: Answer) {
+    /// Sends the last answer.
+    async fn end(mut self, answer: Answer) {
+        let from = self.connection.remote_address();
+        match &answer {
+            Answer::Refused(problem) | Answer::Referral { reason: problem, .. } => {
+                tracing::warn!(%from, problem, "a node could not join");
+            }
+            Answer::NoCallback(problem) => {
+                let address = &self.hello.request.node.cluster;
+                tracing::warn!(%from, address, problem, "a node could not join: its address cannot be reached");
+            }
+            Answer::Welcome { .. } | Answer::Offer(_) => {}
+        }
         let read = async {
             wire::send(&mut self.send, &answer, &mut []).await?;
             // The joining node closes the connection when it has read the answer; closing it first would cut it off.
-            connection.closed().await;
+            self.connection.closed().await;
             Ok::<(), quinn::WriteError>(())
         };
         if let Ok(Err(error)) = timeout(Duration::from_millis(limits::JOIN_TALK_MS), read).await {
-            tracing::warn!(from = %connection.remote_address(), %error, "a joining node got no answer");
+            tracing::warn!(%from, %error, "a joining node got no answer");
         }
+    }
+}
+
+/// Why this node cannot read the secret of a valid token.
+fn why_unreadable(shared: &Shared) -> &'static str {
+    if shared.admission.is_witness(shared.id) {
+        "it is a witness"
+    } else if !shared.fence.standing().in_time {
+        "its clock is wrong"
+    } else {
+        "it is sealed, or still starting"
     }
 }
 

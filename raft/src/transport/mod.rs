@@ -11,6 +11,7 @@ pub mod callers;
 mod congestion;
 pub mod credentials;
 mod dialer;
+mod distrust;
 pub mod handshakes;
 mod meter;
 pub mod network;

@@ -8,13 +8,14 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use quinn::{ClientConfig, Connection, Endpoint};
+use quinn::{ClientConfig, Connection, ConnectionError, Endpoint};
 use quorate_storage::SnapshotFile;
 use rustls_pki_types::CertificateDer;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
 use super::credentials::Credentials;
+use super::distrust::Distrust;
 use super::tls;
 use crate::errors::StartError;
 use crate::node::Identity;
@@ -27,14 +28,15 @@ pub const NO_ANSWER: &str = "no answer";
 
 /// Connects from the node's only socket.
 pub struct Quic {
-    endpoint: Endpoint,
+    pub endpoint: Endpoint,
     local_addr: SocketAddr,
     client: ClientConfig,
     /// Only its ids are used.
     identity: Identity,
     pub credentials: Arc<Credentials>,
-    /// Where each member was last looked for. It connects to others from the same address.
-    members: Mutex<BTreeMap<u64, SocketAddr>>,
+    /// Where each member was last looked for. It connects to others from one of these addresses.
+    members: Mutex<BTreeMap<u64, Vec<SocketAddr>>>,
+    distrust: Arc<Distrust>,
 }
 
 impl Quic {
@@ -58,13 +60,14 @@ impl Quic {
             credentials,
             identity,
             members: Mutex::default(),
+            distrust: Arc::default(),
         })
     }
 
     /// Whether a member is known to be at this address.
     pub fn has_member_at(&self, address: SocketAddr) -> bool {
         let address = canonical(address);
-        self.members.lock().values().any(|member| *member == address)
+        self.members.lock().values().any(|member| member.contains(&address))
     }
 }
 
@@ -76,27 +79,31 @@ fn canonical(address: SocketAddr) -> SocketAddr {
 #[async_trait::async_trait]
 impl Network for Quic {
     async fn connect(&self, node: u64, address: &str) -> Result<Arc<dyn Link>, String> {
-        let address = resolve(address, Some(self.local_addr)).await?;
-        self.members.lock().insert(node, canonical(address));
+        let addresses = resolve(address).await?;
+        let known = addresses.iter().copied().map(canonical).collect();
+        self.members.lock().insert(node, known);
         if self.credentials.would_call_in_vain() {
             return Err("this node's certificate has expired; see `quorate certificate --help`".into());
         }
         let name = tls::server_name(&self.identity, node);
-        let connecting = self
-            .endpoint
-            .connect_with(self.client.clone(), address, &name)
-            .map_err(|e| e.to_string())?;
-        let connection = match timeout(Duration::from_millis(limits::CONNECT_TIMEOUT_MS), connecting).await {
-            Err(_) | Ok(Err(quinn::ConnectionError::TimedOut)) => return Err(NO_ANSWER.into()),
-            Ok(connection) => connection.map_err(|e| e.to_string())?,
-        };
+        let patience = Duration::from_millis(limits::CONNECT_TIMEOUT_MS);
+        let connected = dial(&self.endpoint, &self.client, &addresses, &name, patience).await;
+        if let Err(DialError::Failed(error)) = &connected {
+            self.distrust.note(error);
+        }
+        let connection = connected.map_err(|error| error.to_string())?;
         // TLS has checked that one of the certificate's names is this node's. We also check that it is the node name
         // that the certificate stands for.
         if shown_id(&connection, &self.identity.cluster_id) != Some(node) {
             connection.close(1u32.into(), b"another node was expected");
             return Err("a different node answers at this address".into());
         }
-        let guard = tokio::spawn(self.credentials.clone().guard(connection.clone()));
+        let watch = self.distrust.watch(connection.clone());
+        let guarding = self.credentials.clone().guard(connection.clone());
+        let guard = tokio::spawn(async move {
+            guarding.await;
+            drop(watch);
+        });
         Ok(Arc::new(QuicLink(connection, guard)))
     }
 
@@ -106,6 +113,10 @@ impl Network for Quic {
 
     fn turn_away(&self, former: Arc<PreviousCluster>) {
         self.credentials.recognise(former);
+    }
+
+    fn meets_another_ca(&self) -> bool {
+        self.distrust.is_recent()
     }
 
     fn local_addr(&self) -> SocketAddr {
@@ -213,20 +224,52 @@ fn read_chunk(file: &mut std::fs::File) -> std::io::Result<Bytes> {
     Ok(Bytes::from(chunk))
 }
 
-/// The first address of `host:port` that our socket can reach.
+/// The addresses of `host:port`.
 ///
 /// # Errors
 /// A description, when the name has no address.
-pub async fn resolve(host_port: &str, local: Option<SocketAddr>) -> Result<SocketAddr, String> {
-    let addresses: Vec<SocketAddr> = tokio::net::lookup_host(host_port)
-        .await
-        .map_err(|e| format!("{host_port}: {e}"))?
-        .collect();
-    let same_family = addresses
-        .iter()
-        .find(|a| local.is_none_or(|local| a.is_ipv4() == local.is_ipv4()));
-    same_family
-        .or(addresses.first())
-        .copied()
-        .ok_or_else(|| format!("{host_port} has no address"))
+pub async fn resolve(host_port: &str) -> Result<Vec<SocketAddr>, String> {
+    let found = quorate_sockets::resolve(host_port).await;
+    found.map_err(|error| format!("{host_port}: {error}"))
+}
+
+/// Why there is no connection to any address of a host.
+#[derive(Debug, thiserror::Error)]
+pub enum DialError {
+    #[error("{}", NO_ANSWER)]
+    NoAnswer,
+    #[error(transparent)]
+    NotSent(#[from] quinn::ConnectError),
+    #[error(transparent)]
+    Failed(ConnectionError),
+}
+
+/// Connects to the first of these addresses that completes the handshake, and gives each one `patience` for it.
+///
+/// # Errors
+/// That of the first address where more than silence happened, if there is one.
+pub async fn dial(
+    endpoint: &Endpoint,
+    config: &ClientConfig,
+    addresses: &[SocketAddr],
+    name: &str,
+    patience: Duration,
+) -> Result<Connection, DialError> {
+    let (local, mut addresses) = (endpoint.local_addr().ok(), addresses.to_vec());
+    let is_usable = |remote: &SocketAddr| local.is_none_or(|local| quorate_sockets::can_send(local, *remote));
+    if addresses.iter().any(is_usable) {
+        addresses.retain(is_usable);
+    }
+    let attempt = |address| async move {
+        match timeout(patience, endpoint.connect_with(config.clone(), address, name)?).await {
+            Err(_) | Ok(Err(ConnectionError::TimedOut)) => Err(DialError::NoAnswer),
+            Ok(connected) => connected.map_err(DialError::Failed),
+        }
+    };
+    let connected = quorate_sockets::race(&addresses, patience, attempt).await;
+    connected.map_err(|failures| {
+        let mut errors = failures.into_iter().map(|(_, error)| error);
+        let telling = errors.find(|error| !matches!(error, DialError::NoAnswer));
+        telling.unwrap_or(DialError::NoAnswer)
+    })
 }

@@ -8,7 +8,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use quinn::crypto::rustls::HandshakeData;
 use quinn::{Connection, Endpoint, Incoming, RecvStream, SendStream};
 use quorate_storage::Vote;
 use tokio::time::{Instant, timeout};
@@ -65,8 +64,8 @@ async fn identify(incoming: Incoming, network: Arc<Quic>, shared: Arc<Shared>) {
         cluster.note_call(node, from);
         return connection.close(1u32.into(), previous_cluster::RECOVERED.as_bytes());
     }
-    if protocol(&connection).as_deref() == Some(tls::JOIN_ALPN) {
-        return join::server::hear(connection, shared).await;
+    if tls::protocol(&connection).is_some_and(|protocol| tls::JOIN_ALPNS.contains(&protocol.as_slice())) {
+        return join::server::hear(connection, network.endpoint.clone(), shared).await;
     }
     // No other node may have this node's id.
     let peer = quic::shown_id(&connection, &shared.identity.cluster_id).filter(|id| *id != shared.id);
@@ -88,10 +87,6 @@ async fn identify(incoming: Incoming, network: Arc<Quic>, shared: Arc<Shared>) {
             connection.close(1u32.into(), why.as_bytes());
         }
     }
-}
-
-fn protocol(connection: &Connection) -> Option<Vec<u8>> {
-    connection.handshake_data()?.downcast::<HandshakeData>().ok()?.protocol
 }
 
 async fn answer_all(connection: Connection, peer: u64, shared: Arc<Shared>) {

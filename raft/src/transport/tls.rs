@@ -2,13 +2,13 @@
 //!
 //! The server accepts two kinds of clients on one port: nodes, which show a certificate, and joining nodes, which have
 //! none yet. So TLS requests a certificate without requiring one, and [`super::serve`] requires it for every protocol
-//! except `quorate-join/1`.
+//! except those for joining.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
+use quinn::crypto::rustls::{HandshakeData, QuicClientConfig, QuicServerConfig};
 use quinn::{ClientConfig, Connection, Endpoint, EndpointConfig, IdleTimeout, ServerConfig, TransportConfig, VarInt};
 use rustls::client::Resumption;
 use rustls::crypto::CryptoProvider;
@@ -22,7 +22,14 @@ use crate::{limits, pki};
 /// The protocol between nodes. A new wire format gets a new number.
 pub const PEER_ALPN: &[u8] = b"quorate/1";
 /// The protocol for joining.
-pub const JOIN_ALPN: &[u8] = b"quorate-join/1";
+pub const JOIN_ALPN: &[u8] = b"quorate-join/2";
+/// All protocols for joining, the preferred one first. Releases up to 0.3 know only the last.
+pub const JOIN_ALPNS: [&[u8]; 2] = [JOIN_ALPN, b"quorate-join/1"];
+
+/// The protocol that the handshake has chosen.
+pub fn protocol(connection: &Connection) -> Option<Vec<u8>> {
+    connection.handshake_data()?.downcast::<HandshakeData>().ok()?.protocol
+}
 
 /// The only crypto provider of this program.
 pub fn provider() -> Arc<CryptoProvider> {
@@ -38,18 +45,9 @@ pub fn endpoint(
     identity: &Identity,
     credentials: &Arc<Credentials>,
 ) -> Result<Endpoint, StartError> {
-    let socket = std::net::UdpSocket::bind(listen).map_err(|source| StartError::Listen {
-        address: listen,
-        source,
-    })?;
     let mut config = EndpointConfig::new(Arc::new(reset_key(identity)));
     config.grease_quic_bit(false);
-    let runtime = quinn::default_runtime().ok_or_else(|| StartError::Config("no tokio runtime".into()))?;
-    let server = server_config(credentials)?;
-    Endpoint::new(config, Some(server), socket, runtime).map_err(|source| StartError::Listen {
-        address: listen,
-        source,
-    })
+    open(listen, config, Some(server_config(credentials)?))
 }
 
 /// Opens the node's socket for outgoing connections only.
@@ -57,7 +55,13 @@ pub fn endpoint(
 /// # Errors
 /// When the address cannot be bound.
 pub fn client_endpoint(listen: SocketAddr) -> Result<Endpoint, StartError> {
-    Endpoint::client(listen).map_err(|source| StartError::Listen {
+    open(listen, EndpointConfig::default(), None)
+}
+
+fn open(listen: SocketAddr, config: EndpointConfig, server: Option<ServerConfig>) -> Result<Endpoint, StartError> {
+    let runtime = quinn::default_runtime().ok_or_else(|| StartError::Config("no tokio runtime".into()))?;
+    let opened = quorate_sockets::bind_udp(listen).and_then(|socket| Endpoint::new(config, server, socket, runtime));
+    opened.map_err(|source| StartError::Listen {
         address: listen,
         source,
     })
@@ -77,7 +81,7 @@ fn server_config(credentials: &Arc<Credentials>) -> Result<ServerConfig, StartEr
         .map_err(unusable)?
         .with_client_cert_verifier(credentials.clone())
         .with_cert_resolver(credentials.clone());
-    tls.alpn_protocols = vec![PEER_ALPN.to_vec(), JOIN_ALPN.to_vec()];
+    tls.alpn_protocols = [PEER_ALPN].into_iter().chain(JOIN_ALPNS).map(<[u8]>::to_vec).collect();
     tls.send_tls13_tickets = 0;
     let mut config = ServerConfig::with_crypto(Arc::new(QuicServerConfig::try_from(tls).map_err(unusable)?));
     config.transport_config(transport(limits::STRANGER_WINDOW_BYTES));

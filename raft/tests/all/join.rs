@@ -4,19 +4,28 @@ use std::time::Duration;
 
 use crate::common::{Book, CLUSTER, Node, cluster, config, eventually, identity, soon};
 use bytes::Bytes;
-use quorate_raft::pki::ClusterCa;
-use quorate_raft::{ChangeError, JoinError, Joined, NodeInfo, Token, join};
+use quorate_raft::pki::{ClusterCa, NodeKey};
+use quorate_raft::{ChangeError, JoinError, Joined, Joiner, NodeInfo, Token, join};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 const NOW_MS: u64 = 1_700_000_000_000;
 
-async fn join_at(member: &Node, token: &Token) -> Result<Joined, JoinError> {
+pub async fn join_at(member: &Node, token: &Token) -> Result<Joined, JoinError> {
     let newcomer = NodeInfo {
         name: "newcomer".into(),
         ..NodeInfo::default()
     };
-    join(&member.info.cluster, token, newcomer, b"test", NOW_MS).await
+    let joiner = Joiner {
+        token,
+        key: &NodeKey::generate().unwrap(),
+        info: newcomer,
+        introduction: b"test",
+        listen: None,
+        now_ms: NOW_MS,
+        check_secrets: &|_| Ok(()),
+    };
+    join(&member.info.cluster, &joiner).await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -79,9 +88,12 @@ async fn wrong_unknown_and_expired_tokens_are_refused_and_spend_nothing() {
     );
     let expired = Token {
         expires_ms: NOW_MS,
-        ..book.token(1)
+        ..book.token(55)
     };
     assert!(matches!(join_at(&nodes[0], &expired).await, Err(JoinError::Expired)));
+    let valid_in_the_cluster = Token { id: 1, ..expired };
+    let refused = join_at(&nodes[0], &valid_in_the_cluster).await;
+    assert!(matches!(refused, Err(JoinError::ClockAhead { .. })));
     assert!(book.spent.lock().is_empty());
 }
 

@@ -9,7 +9,7 @@ use std::time::Duration;
 use crate::common::{Book, CLUSTER, Node, cluster, config, soon};
 use quinn::crypto::rustls::QuicClientConfig;
 use quinn::{ClientConfig, Connection, Endpoint};
-use quorate_raft::{NodeInfo, join, limits};
+use quorate_raft::limits;
 use rustls::RootCertStore;
 use tokio::net::UdpSocket;
 use tokio::time::timeout_at;
@@ -66,8 +66,7 @@ fn is_retry(datagram: &[u8]) -> bool {
 }
 
 async fn joins(book: &Book, through: &Node) {
-    let info = NodeInfo::default();
-    let joined = join(&through.info.cluster, &book.token(1), info, b"test", 1_700_000_000_000).await;
+    let joined = crate::join::join_at(through, &book.token(1)).await;
     assert_eq!(joined.unwrap().identity.cluster_id, CLUSTER);
 }
 

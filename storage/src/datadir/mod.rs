@@ -37,6 +37,8 @@ const IDENTITY: &str = "identity";
 const LOCK: &str = "lock";
 const CERTIFICATES: &str = "certificates";
 const SETUP: &str = "setup";
+/// At the top of every ext4 file system.
+const LOST_AND_FOUND: &str = "lost+found";
 const FOLDERS: [&str; 5] = ["log", "snapshots", "segments", "index", "statistics"];
 
 /// Whose data a directory holds. Never changes during the life of the directory.
@@ -185,6 +187,23 @@ impl DataDir {
         root.join(SETUP)
     }
 
+    /// Whether this entry of a data directory may be there before a node is, and is therefore no part of one.
+    #[must_use]
+    pub fn predates_node(entry: &Path) -> bool {
+        entry.ends_with(SETUP) || entry.ends_with(LOST_AND_FOUND)
+    }
+
+    /// Whether the directory `root` holds at most what a join writes: an identity and certificates, but no data.
+    #[must_use]
+    pub fn has_no_history(root: &Path) -> bool {
+        let is_harmless = |entry: fs::DirEntry| match entry.file_name().to_str() {
+            Some(IDENTITY | LOCK | CERTIFICATES | SETUP | LOST_AND_FOUND) => true,
+            Some(name) if FOLDERS.contains(&name) => fs::read_dir(entry.path()).is_ok_and(|mut it| it.next().is_none()),
+            name => name.is_some_and(|name| name == format!("{IDENTITY}.{}", durable::UNFINISHED)),
+        };
+        fs::read_dir(root).is_ok_and(|mut entries| entries.all(|entry| entry.is_ok_and(is_harmless)))
+    }
+
     /// For [`crate::DurableLog::open`].
     pub fn log_dir(&self) -> PathBuf {
         self.root.join("log")
@@ -221,7 +240,7 @@ fn refuse_strangers(path: &Path) -> Result<(), DataDirError> {
             .file_name()
             .to_string_lossy()
             .into_owned();
-        let ours = [IDENTITY, LOCK, SETUP].contains(&name.as_str())
+        let ours = [IDENTITY, LOCK, SETUP, LOST_AND_FOUND].contains(&name.as_str())
             || name == format!("{IDENTITY}.{}", durable::UNFINISHED)
             || FOLDERS.contains(&name.as_str());
         if !ours {

@@ -53,7 +53,7 @@ pub(crate) async fn open(
     protect(stream, controller, tls, until).await
 }
 
-/// Connects to the first address that accepts. Each gets its share of the time.
+/// Connects to the first address that accepts.
 pub(crate) async fn connect(addresses: &[SocketAddr], until: Instant) -> Result<TcpStream, Failure> {
     let begun = Instant::now();
     let connected = quorate_outbound::connect(addresses, ConnectTimeout::Until(until)).await;

@@ -25,7 +25,7 @@ use self::trust::Refusal;
 use crate::intake::Intake;
 use crate::limits::{RADSEC_BIND_INTERVAL, RADSEC_CONNECTIONS, RADSEC_CONNECTIONS_PER_ADDRESS, RECEIVE_ERROR_PAUSE};
 use crate::port::Logins;
-use crate::socket::{Peer, without_ipv6};
+use crate::socket::Peer;
 
 /// Where RadSec is served, and what it needs from the rest of the node.
 pub struct RadSec {
@@ -56,7 +56,7 @@ impl RadSec {
         intake: Arc<Intake<L>>,
         stop: watch::Receiver<bool>,
     ) {
-        let listener = self.bind(without_ipv6(address)).await;
+        let listener = self.bind(address).await;
         tracing::info!(%address, "serving RadSec");
         let places = Places::new(RADSEC_CONNECTIONS, RADSEC_CONNECTIONS_PER_ADDRESS);
         loop {
@@ -88,7 +88,7 @@ impl RadSec {
         }
         let mut is_logged = false;
         loop {
-            match TcpListener::bind(address).await {
+            match quorate_sockets::bind_tcp(address) {
                 Ok(listener) => return listener,
                 Err(_) if is_logged => {}
                 Err(error) => tracing::error!(%address, %error, "cannot serve RadSec; check radius.radsec_listen"),

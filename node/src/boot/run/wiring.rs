@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use quorate_adapters::recaptcha::SiteVerify;
+use quorate_api::Check;
 use quorate_app::nodes::{CertificateUse, Job, Nodes};
 use quorate_app::{Clock as _, IssuedJoinToken};
 use quorate_console::{Console, setup::Machine};
@@ -14,7 +15,7 @@ use quorate_monitoring::metrics::Metrics;
 use quorate_monitoring::report::{HttpsCertificate, Process, Restart};
 use quorate_monitoring::syslog::{self, Reporting};
 use quorate_net::{AppLogins, RadiusServer};
-use quorate_raft::join::Token;
+use quorate_raft::{Raft, join::Token};
 use quorate_web::{Deps, Web};
 use tokio::task::{AbortHandle, JoinSet};
 use zeroize::Zeroizing;
@@ -167,6 +168,7 @@ pub(super) fn web(
 ) -> Result<Web, BootError> {
     let attempts = GatewayAttempts::register(&metrics.registry, parts.outside.clone())?;
     let (source, schedule) = (parts.backups.clone(), parts.schedule.clone());
+    let raft = stack.raft.clone();
     let deps = Deps {
         administrator: parts.administrator.clone(),
         authenticator: parts.authenticator.clone(),
@@ -182,7 +184,7 @@ pub(super) fn web(
         node: parts.node,
         registry: metrics.registry.clone(),
         refresh: Box::new(move || attempts.refresh()),
-        extra_checks: Vec::new(),
+        extra_checks: vec![Box::new(move || certificate_check(&raft))],
         scrape_from: config.metrics.networks.clone(),
         join_address: parts.join_address.clone(),
         write_join_token: Box::new(join_token_text),
@@ -191,6 +193,24 @@ pub(super) fn web(
         backup_status: Box::new(move || schedule.as_ref()?.status()),
     };
     Ok(Web::new(deps)?)
+}
+
+/// Whether this node is cut off by its certificate.
+fn certificate_check(raft: &Raft) -> Check {
+    let ok = !raft.status().distrusted;
+    let detail = match ok {
+        true => "no mismatch with the other nodes",
+        false => {
+            "this node and another node have certificates from different CAs; one of them has missed a CA \
+             rotation, and needs a new certificate; see `quorate certificate --help`"
+        }
+    };
+    Check {
+        name: "certificate".into(),
+        ok,
+        detail: detail.into(),
+        took_ms: 0,
+    }
 }
 
 pub(super) fn console(

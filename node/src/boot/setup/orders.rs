@@ -8,7 +8,7 @@ use quorate_raft::join::JoinError;
 use quorate_seal::KeyRing;
 
 use crate::boot::init::{Seed, init_from};
-use crate::boot::{self, BootError, RestoreOrder};
+use crate::boot::{self, BootError, JoinOptions, RestoreOrder};
 use crate::config::Config;
 
 pub async fn carry_out(config: &Config, seed: &Seed, order: Order) -> Result<Founded, NotFounded> {
@@ -23,7 +23,7 @@ pub async fn carry_out(config: &Config, seed: &Seed, order: Order) -> Result<Fou
         }
         Order::Join { address, token } => {
             let mut progress = |sentence: &str| tracing::info!("{sentence}");
-            boot::join(config, &address, &token, false, &mut progress).await?;
+            boot::join(config, &address, &token, JoinOptions::default(), &mut progress).await?;
             Ok(Founded::Joined)
         }
         Order::Restore { backup, key } => restore(config, &backup, key.as_deref().map(String::as_str)),
@@ -61,7 +61,9 @@ impl From<BootError> for NotFounded {
         let cause = match error {
             BootError::Token(_) => Cause::TokenDamaged,
             BootError::Join(JoinError::Unreachable { .. }) => Cause::Unreachable,
-            BootError::Join(_) => Cause::TokenRefused,
+            BootError::Join(
+                JoinError::Expired | JoinError::WrongCluster { .. } | JoinError::Refused(_) | JoinError::Protocol(_),
+            ) => Cause::TokenRefused,
             _ => Cause::Machine,
         };
         because(cause, &error)

@@ -3,13 +3,14 @@
 //! Only name lookups leave the machine. What is said of a path, the node has measured on its own connections.
 
 use std::{
-    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, UdpSocket},
+    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket},
     time::Instant,
 };
 
 use quorate_api::NodeStatus;
 use quorate_cli::{limits::LOOK_TIMEOUT, status::View};
 use quorate_core::Cidr;
+use quorate_sockets::{bind_tcp, bind_udp, can_send};
 use rustix::net::sockopt;
 
 use super::finding::{Finding, bad, good, warning};
@@ -27,8 +28,8 @@ pub fn ports(config: &Config, is_running: bool) -> Vec<Finding> {
     for (check, addresses, protocol) in listeners {
         for address in addresses {
             let tried = match protocol {
-                "udp" => UdpSocket::bind(address).map(drop),
-                _ => TcpListener::bind(address).map(drop),
+                "udp" => bind_udp(*address).map(drop),
+                _ => bind_tcp(*address).map(drop),
             };
             findings.push(match (is_running, tried) {
                 (false, tried) => port(check, address, tried),
@@ -83,12 +84,13 @@ pub fn udp_buffers(config: &Config, granted: Option<usize>) -> Option<Finding> {
 /// The names of all members, and the path to each of the others.
 pub async fn peers(config: &Config, view: Option<&View>) -> Vec<Finding> {
     let (mut names, mut paths) = (Vec::new(), Vec::new());
+    let listen = config.cluster.listen;
     if let Some(own) = &config.cluster.advertise {
-        resolve(own, &mut names).await;
+        resolve(own, listen, &mut names).await;
     }
     if let Some(View { status, .. }) = view {
         for node in status.nodes.iter().filter(|node| node.id != status.node) {
-            let address = resolve(&node.cluster, &mut names).await;
+            let address = resolve(&node.cluster, listen, &mut names).await;
             paths.extend(address.and_then(|address| mtu(node, address.ip(), route_mtu(address)?)));
         }
     }
@@ -98,22 +100,47 @@ pub async fn peers(config: &Config, view: Option<&View>) -> Vec<Finding> {
     names.into_iter().chain(paths).collect()
 }
 
-async fn resolve(host_port: &str, findings: &mut Vec<Finding>) -> Option<SocketAddr> {
+/// The address of a member that a node on `listen` tries first, among those to which it can send.
+async fn resolve(host_port: &str, listen: SocketAddr, findings: &mut Vec<Finding>) -> Option<SocketAddr> {
     if let Ok(address) = host_port.parse() {
         return Some(address);
     }
     let begun = Instant::now();
-    let answer = tokio::time::timeout(LOOK_TIMEOUT, tokio::net::lookup_host(host_port)).await;
-    let address = answer.ok().and_then(|found| found.ok()?.next());
-    let remedy = "check /etc/resolv.conf, or list the members in /etc/hosts";
-    findings.push(match (address, begun.elapsed()) {
-        (None, _) => bad("DNS", format!("{host_port} does not resolve"), remedy),
-        (_, took) if took > limits::SLOW_LOOKUP => {
-            warning("DNS", format!("{host_port} took {} ms", took.as_millis()), remedy)
-        }
-        (Some(address), _) => good("DNS", format!("{host_port} is {}", address.ip())),
-    });
-    address
+    let answer = tokio::time::timeout(LOOK_TIMEOUT, quorate_sockets::resolve(host_port)).await;
+    let (took, remedy) = (
+        begun.elapsed(),
+        "check /etc/resolv.conf, or list the members in /etc/hosts",
+    );
+    let Ok(Ok(addresses)) = answer else {
+        findings.push(bad("DNS", format!("{host_port} does not resolve"), remedy));
+        return None;
+    };
+    if took > limits::SLOW_LOOKUP {
+        findings.push(warning(
+            "DNS",
+            format!("{host_port} took {} ms", took.as_millis()),
+            remedy,
+        ));
+    }
+    let is_usable = |address: &SocketAddr| can_send(listen, *address) && route_mtu(*address).is_some();
+    let (usable, unusable): (Vec<_>, Vec<_>) = addresses.into_iter().partition(is_usable);
+    findings.push(routes(host_port, &usable, &unusable));
+    usable.first().copied()
+}
+
+fn routes(host_port: &str, usable: &[SocketAddr], unusable: &[SocketAddr]) -> Finding {
+    let list = |addresses: &[SocketAddr]| Vec::from_iter(addresses.iter().map(|it| it.ip().to_string())).join(", ");
+    let (working, broken) = (list(usable), list(unusable));
+    let remedy = "add a route, set cluster.listen to [::] for both IP versions, or correct the name's DNS records";
+    match (usable, unusable) {
+        (_, []) => good("DNS", format!("{host_port} is {working}")),
+        ([], _) => bad("DNS", format!("{host_port} has no route to {broken}"), remedy),
+        _ => warning(
+            "DNS",
+            format!("{host_port} is {working}, but has no route to {broken}"),
+            remedy,
+        ),
+    }
 }
 
 /// What the kernel knows of the path. Connecting a UDP socket sends nothing.

@@ -20,6 +20,9 @@ use crate::{boot, cli::block_on};
 /// The join token authenticates this machine and the cluster to each other. This machine then receives its certificate
 /// and the application key, and creates its data directory. When you start the node, it copies all data as a learner,
 /// and then automatically becomes a voter.
+///
+/// Before the join token is used, the cluster checks that it reaches this machine at its advertised address. If the
+/// command fails, fix the cause and run it again with the same join token.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples (`quorate join-token create` prints the complete command):
@@ -35,6 +38,9 @@ pub struct Join {
     /// Join as a witness: vote and keep the log, but get no application key and answer no logins
     #[arg(long)]
     witness: bool,
+    /// Join even if the cluster cannot reach this machine's advertised address yet
+    #[arg(long)]
+    skip_address_check: bool,
     /// Also write the cluster's CA certificate to this file
     #[arg(long, value_name = "FILE")]
     ca_out: Option<std::path::PathBuf>,
@@ -70,7 +76,11 @@ impl Join {
             given => Zeroizing::new(given.to_owned()),
         };
         let mut progress = |sentence: &str| eprintln!("{sentence}");
-        let joined = boot::join(&config, &self.node, &token, self.witness, &mut progress).await?;
+        let options = boot::JoinOptions {
+            as_witness: self.witness,
+            skip_address_check: self.skip_address_check,
+        };
+        let joined = boot::join(&config, &self.node, &token, options, &mut progress).await?;
         if let Some(copy) = &self.ca_out {
             std::fs::write(copy, &joined.ca_pem).or_fail(format!("joined, but cannot write {}", copy.display()))?;
         }

@@ -53,9 +53,7 @@ pub fn changing_tls_config(certificates: Arc<dyn ResolvesServerCert>) -> Result<
 /// # Errors
 /// [`ListenError`], with the remedy.
 pub async fn bind_tls(address: SocketAddr) -> Result<TcpListener, ListenError> {
-    TcpListener::bind(address)
-        .await
-        .map_err(|error| ListenError::new(address, error))
+    quorate_sockets::bind_tcp(address).map_err(|error| ListenError::new(address, error))
 }
 
 pub(super) async fn serve(entrance: Arc<Entrance>, listener: TcpListener, config: Arc<ServerConfig>, mut stop: Stop) {

@@ -32,11 +32,12 @@ pub struct Exchange {
     pub signed: bool,
 }
 
-/// A server as the user named it, and its address.
+/// A server as the user named it, and its addresses.
 #[derive(Debug, Clone)]
 pub struct Server {
     pub name: String,
-    pub address: SocketAddr,
+    /// Never empty.
+    pub addresses: Vec<SocketAddr>,
 }
 
 /// A valid answer, and the server that sent it.
@@ -83,7 +84,7 @@ impl Server {
         let addresses = quorate_outbound::resolve(host, port.unwrap_or(RADIUS_PORT)).await;
         Ok(Server {
             name: name.to_owned(),
-            address: addresses.map_err(|e| unknown(e.to_string()))?[0],
+            addresses: addresses.map_err(|e| unknown(e.to_string()))?,
         })
     }
 }
@@ -104,12 +105,28 @@ impl Exchange {
         Ok(Err(silences))
     }
 
-    /// Sends to one server, up to `tries` times.
+    /// Sends to one address of a server after another, up to `tries` times each.
     ///
     /// # Errors
     /// As [`Exchange::ask`].
     pub async fn ask_one(&self, server: &Server, request: &Request) -> Done<Result<Answered, Silence>> {
-        let socket = self.socket(server).await?;
+        let mut result = self.ask_at(server, server.addresses[0], request).await;
+        for address in &server.addresses[1..] {
+            if matches!(result, Ok(Ok(_))) {
+                break;
+            }
+            // A silence explains more than an address to which this machine cannot send.
+            result = match (result, self.ask_at(server, *address, request).await) {
+                (_, Ok(Ok(answered))) => Ok(Ok(answered)),
+                (Ok(silence), _) => Ok(silence),
+                (Err(_), next) => next,
+            };
+        }
+        result
+    }
+
+    async fn ask_at(&self, server: &Server, address: SocketAddr, request: &Request) -> Done<Result<Answered, Silence>> {
+        let socket = self.socket(server, address).await?;
         let request = request.clone();
         let request = if self.signed { request } else { request.unsigned() };
         let sent = request
@@ -171,15 +188,15 @@ impl Exchange {
         }
     }
 
-    async fn socket(&self, server: &Server) -> Done<UdpSocket> {
-        let any = match server.address {
+    async fn socket(&self, server: &Server, address: SocketAddr) -> Done<UdpSocket> {
+        let any = match address {
             SocketAddr::V4(_) => IpAddr::V4(Ipv4Addr::UNSPECIFIED),
             SocketAddr::V6(_) => IpAddr::V6(Ipv6Addr::UNSPECIFIED),
         };
         let source = self.source.unwrap_or(any);
         let cannot = |e: std::io::Error| Failure::system(format!("cannot send from {source} to {}", server.name), e);
         let socket = UdpSocket::bind((source, 0)).await.map_err(cannot)?;
-        socket.connect(server.address).await.map_err(cannot)?;
+        socket.connect(address).await.map_err(cannot)?;
         Ok(socket)
     }
 }

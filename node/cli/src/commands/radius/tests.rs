@@ -42,7 +42,7 @@ fn honest(datagram: &[u8]) -> Option<Vec<u8>> {
 fn exchange(servers: &[SocketAddr]) -> Exchange {
     let server = |address: &SocketAddr| Server {
         name: address.to_string(),
-        address: *address,
+        addresses: vec![*address],
     };
     Exchange {
         servers: servers.iter().map(server).collect(),
@@ -164,7 +164,7 @@ async fn servers_are_named_in_several_ways() {
         ("[::1]:1645", "[::1]:1645"),
     ] {
         let server = Server::resolve(name).await.expect("valid");
-        assert_eq!(server.address.to_string(), address, "{name}");
+        assert_eq!(server.addresses[0].to_string(), address, "{name}");
     }
     assert!(Server::resolve("no.such.host.invalid").await.is_err());
 }
