@@ -3,7 +3,7 @@
 //! A [`barrier`] is Raft's *ReadIndex*: the leader notes what is committed, and then has a quorum confirm that it still
 //! leads. It asks the voters itself, because the engine would first wait for the heartbeat in flight.
 //!
-//! A [`recent_index`] takes a confirmation from the last second instead, and needs no round trip. The leader
+//! A [`recent_barrier`] takes a confirmation from the last second instead, and needs no round trip. The leader
 //! gets confirmations with the answers to its heartbeats, and passes them on in its answers to probes.
 
 use std::collections::BTreeSet;
@@ -13,7 +13,9 @@ use std::time::Duration;
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
+use tokio::sync::{OnceCell, Semaphore};
 use tokio::time::{Instant, sleep, timeout_at};
 
 use crate::errors::BarrierError;
@@ -28,9 +30,25 @@ use crate::types::{stored_log_id, stored_vote};
 /// # Errors
 /// See [`BarrierError`].
 pub async fn barrier(shared: &Arc<Shared>, deadline: Instant) -> Result<u64, BarrierError> {
+    until_confirmed(shared, || read_index(shared), deadline).await
+}
+
+/// See [`crate::Raft::recent_barrier`].
+///
+/// # Errors
+/// See [`BarrierError`].
+pub async fn recent_barrier(shared: &Shared, deadline: Instant) -> Result<u64, BarrierError> {
+    until_confirmed(shared, || recent_index(shared), deadline).await
+}
+
+async fn until_confirmed<F: Future<Output = Option<u64>>>(
+    shared: &Shared,
+    ask: impl Fn() -> F,
+    deadline: Instant,
+) -> Result<u64, BarrierError> {
     let asking = async {
         loop {
-            if let Some(index) = read_index(shared).await {
+            if let Some(index) = ask().await {
                 return index;
             }
             sleep(Duration::from_millis(limits::REROUTE_MS)).await;
@@ -55,7 +73,40 @@ pub async fn applied(shared: &Shared, index: u64, deadline: Instant) -> Result<u
     }
 }
 
+/// Limits the requests for a confirmation that are in flight. Callers that have to wait share the next one.
+pub struct Rounds {
+    permits: Semaphore,
+    /// The round that has not begun yet.
+    next: Mutex<Arc<OnceCell<Option<u64>>>>,
+}
+
+impl Default for Rounds {
+    fn default() -> Self {
+        Self {
+            permits: Semaphore::new(limits::BARRIERS_IN_FLIGHT),
+            next: Mutex::default(),
+        }
+    }
+}
+
+impl Rounds {
+    /// The result of an `ask` that began after this call.
+    async fn join(&self, ask: impl Future<Output = Option<u64>>) -> Option<u64> {
+        let round = self.next.lock().clone();
+        let begin = || async {
+            let _permit = self.permits.acquire().await;
+            *self.next.lock() = Arc::default();
+            ask.await
+        };
+        *round.get_or_init(begin).await
+    }
+}
+
 async fn read_index(shared: &Shared) -> Option<u64> {
+    shared.barriers.join(ask_leader(shared)).await
+}
+
+async fn ask_leader(shared: &Shared) -> Option<u64> {
     let leader = shared.leader()?;
     if leader == shared.id {
         return confirm_leadership(shared).await;
@@ -97,6 +148,7 @@ pub async fn confirm_leadership(shared: &Shared) -> Option<u64> {
         prev: None,
         commit: None,
         entries: Vec::new(),
+        prev_stamp_ms: None,
     });
     let ask = |voter| async move {
         let answer = shared
@@ -121,9 +173,16 @@ pub struct Confirmed {
     age: Duration,
 }
 
-/// On a leader that takes proposals: what a quorum has confirmed last.
+impl Confirmed {
+    fn older_by(self, time: Duration) -> Self {
+        let age = self.age.saturating_add(time);
+        Self { age, ..self }
+    }
+}
+
+/// On a leader that can commit: what a quorum has confirmed last.
 pub fn confirmed_here(shared: &Shared) -> Option<Confirmed> {
-    if !shared.leads() || shared.proposer.is_held() {
+    if !shared.leads() || shared.proposer.is_held() || shared.gate.is_stuck() {
         return None;
     }
     let (term, age) = (shared.metrics(|it| it.current_term), shared.acknowledged_ago()?);
@@ -136,17 +195,43 @@ pub fn confirmed_here(shared: &Shared) -> Option<Confirmed> {
     })
 }
 
-/// See [`crate::Raft::recent_index`].
-pub fn recent_index(shared: &Shared) -> Option<u64> {
-    let Confirmed { index, age } = match shared.leader()? {
-        leader if leader == shared.id => confirmed_here(shared)?,
-        leader => shared.peers.of(leader, |heard| {
-            let probe = heard.latest()?;
-            let Confirmed { index, age } = probe.details.as_ref()?.confirmed?;
-            let age = age.saturating_add(probe.asked.elapsed());
-            Some(Confirmed { index, age })
-        })?,
+async fn recent_index(shared: &Shared) -> Option<u64> {
+    let confirmed = match shared.leader()? {
+        leader if leader == shared.id => Some(confirmed_here(shared)?),
+        leader => {
+            let probe = shared.peers.of(leader, |heard| heard.latest().cloned())?;
+            match &probe.details {
+                Some(details) => Some(details.confirmed?.older_by(probe.asked.elapsed())),
+                None => None,
+            }
+        }
     };
-    let is_recent = age <= Duration::from_millis(limits::RECENTLY_CONFIRMED_MS);
-    is_recent.then(|| index.max(shared.last_proposed.load(Ordering::Acquire)))
+    match confirmed.filter(|it| it.age <= Duration::from_millis(limits::RECENTLY_CONFIRMED_MS)) {
+        Some(Confirmed { index, .. }) => Some(index.max(shared.last_proposed.load(Ordering::Acquire))),
+        // The leader is very far away, or of a release before 0.4.
+        None => Box::pin(read_index(shared)).await,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::AtomicU64;
+
+    use futures_util::future::join_all;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn callers_beyond_the_limit_share_one_later_round() {
+        let (rounds, begun) = (Rounds::default(), AtomicU64::new(0));
+        let ask = || async {
+            let number = begun.fetch_add(1, Ordering::Relaxed);
+            tokio::task::yield_now().await;
+            Some(number)
+        };
+        let limit = limits::BARRIERS_IN_FLIGHT as u64;
+        let answers = join_all((0..limit + 5).map(|_| rounds.join(ask()))).await;
+        let expected = (0..limit).chain([limit; 5]).map(Some);
+        assert_eq!(answers, Vec::from_iter(expected));
+    }
 }

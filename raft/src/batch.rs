@@ -66,6 +66,11 @@ pub fn decode(encoded: &Bytes) -> Result<(u64, Vec<Bytes>), Malformed> {
     }
 }
 
+/// The stamp of this entry, if it is a batch.
+pub fn stamp_ms(encoded: &[u8]) -> Option<u64> {
+    split_head(encoded).ok().map(|(stamp_ms, _, _)| stamp_ms)
+}
+
 /// Whether this entry is a batch, and all of its commands are routine.
 pub fn is_all(encoded: &[u8], routine: crate::Routine) -> bool {
     split_head(encoded)

@@ -3,41 +3,71 @@
 //! Raft rules that out as long as a majority keeps its disks. It happens if a majority of the machines were reverted to
 //! an earlier state while they could not reach this node. The engine would then accept the leader's entries on top of
 //! the ones that it has applied. Instead, this node keeps its data, takes no further part, and tells the others in its
-//! probes. An operator has to decide which history counts.
+//! probes. An operator has to decide which history counts. The intact node may also be the one that wins the next
+//! election, and then it is the reverted nodes that stop.
+//!
+//! A reverted majority may elect the same leader in the same term as before, and use the same log ids for other entries.
+//! So the first request of each stream also carries the time stamp of the entry that it continues from.
 //!
 //! Caveat: the comparison needs a leader that still has the entries in question. A snapshot that reaches beyond this
-//! node's log shows no contradiction.
+//! node's log seldom shows a contradiction.
 
+use bytes::Bytes;
 use quorate_storage::{LogId, Vote};
 
+use crate::batch;
+use crate::ports::Log;
 use crate::shared::Shared;
 
-/// Checks that a leader with this vote, whose log has these entries, may be followed.
+/// Checks that a leader with this vote, whose log has these entries, may be followed. `stamped` is an entry of that log
+/// with its [`stamp_of`].
 ///
 /// # Errors
 /// Why it may not.
-pub fn check_leader(shared: &Shared, vote: Vote, mut entries: impl Iterator<Item = LogId>) -> Result<(), &'static str> {
+pub fn check_leader(
+    shared: &Shared,
+    vote: Vote,
+    mut entries: impl Iterator<Item = LogId>,
+    stamped: Option<(LogId, u64)>,
+) -> Result<(), &'static str> {
     shared.gate.may_follow(vote)?;
     #[cfg(feature = "mutants")]
     if quorate_mutants::is_planted(quorate_mutants::Mutant::FollowAnotherHistory) {
         return Ok(());
     }
     // A deposed leader may well have other entries. The engine turns it away.
-    let is_current = |committed: &LogId| (vote.term, vote.node) >= (committed.term, committed.node);
-    let Some(committed) = shared.committed().filter(is_current) else {
+    let is_deposed = |own: Vote| (vote.term, vote.node) < (own.term, own.node);
+    let Some(committed) = shared
+        .committed()
+        .filter(|_| !shared.log.vote().is_some_and(is_deposed))
+    else {
         return Ok(());
     };
-    let own_at = |index| Some(shared.log.read(index..index + 1, 0).ok()?.first()?.0).filter(|own| own.index == index);
-    if let Some(entry) = entries.find(|entry| contradicts(*entry, committed, own_at)) {
+    let own_at = |index| Some(entry_at(&*shared.log, index)?.0);
+    let reused = stamped.filter(|(id, stamp)| stamp_of(&*shared.log, *id).is_some_and(|own| own != *stamp));
+    let foreign = entries.find(|entry| contradicts(*entry, committed, own_at));
+    if let Some(entry) = foreign.or(reused.map(|(id, _)| id)) {
         tracing::error!(
             leader = vote.node,
             index = entry.index,
-            "the leader's log contradicts entries that this node has applied, probably because other nodes were \
+            "the leader's log contradicts entries that this node has applied, probably because some nodes were \
              reverted to a snapshot; this node keeps its data and takes no further part; see `quorate doctor`"
         );
         shared.gate.note_conflict();
     }
     shared.gate.may_follow(vote)
+}
+
+/// The entry at this index, if the log still has it.
+pub fn entry_at(log: &dyn Log, index: u64) -> Option<(LogId, Bytes)> {
+    let entries = log.read(index..index + 1, 0).ok()?;
+    entries.into_iter().find(|(id, _)| id.index == index)
+}
+
+/// When this entry was proposed, if the log has it and it holds commands.
+pub fn stamp_of(log: &dyn Log, entry: LogId) -> Option<u64> {
+    let (_, payload) = entry_at(log, entry.index).filter(|(id, _)| *id == entry)?;
+    batch::stamp_ms(&payload)
 }
 
 /// Whether a log that has `entry` cannot also have `committed`. `own_at` looks into the log that has `committed`.

@@ -163,6 +163,8 @@ pub const ROUTE_CHECK_MS: u64 = 50;
 /// How old a quorum's confirmation may be for a read that grants nothing, in milliseconds. It exceeds the age of the
 /// confirmations that probes bring at 300 ms, and limits how long a node that was cut off still reveals anything.
 pub const RECENTLY_CONFIRMED_MS: u64 = 1_000;
+/// Most requests for a quorum's confirmation that a node has in flight. They must leave streams for entries and probes.
+pub const BARRIERS_IN_FLIGHT: usize = 16;
 /// How long two processes must answer as one node before one is called a clone, in milliseconds, besides the round
 /// trips: longer than the last packets of a process that was restarted are in transit.
 pub const CLONE_PROOF_MS: u64 = 1_000;

@@ -238,11 +238,13 @@ impl Raft {
             .unwrap_or(Err(BarrierError::NoQuorum))
     }
 
-    /// An index that covers everything that was committed a second ago, and everything that was proposed at this node.
-    /// None unless a quorum has confirmed the leader within that second. Takes no round trip.
-    #[must_use]
-    pub fn recent_index(&self) -> Option<u64> {
-        barrier::recent_index(&self.owner.shared)
+    /// Like [`Self::barrier`], but usually without a round trip: the index covers everything that was committed a second
+    /// ago, and everything that was proposed at this node. It also fails while the leader's entries are not committed.
+    ///
+    /// # Errors
+    /// See [`BarrierError`].
+    pub async fn recent_barrier(&self, deadline: Instant) -> Result<u64, BarrierError> {
+        barrier::recent_barrier(&self.owner.shared, deadline).await
     }
 
     /// The round trip to the farthest member that is reachable.

@@ -11,6 +11,7 @@ use openraft::async_runtime::WatchReceiver;
 use quorate_storage::{LogId, SnapshotStore};
 use tokio::sync::{Mutex, Semaphore};
 
+use crate::barrier::Rounds;
 use crate::digest::Digests;
 use crate::disk::Disk;
 use crate::fence::Fence;
@@ -38,6 +39,7 @@ pub struct Shared {
     pub waiting: Waiting,
     pub peers: Arc<Peers>,
     pub callers: Callers,
+    pub barriers: Rounds,
     pub ledger: Arc<Ledger>,
     pub gate: Arc<Gate>,
     pub fence: Arc<Fence>,

@@ -47,6 +47,7 @@ struct State {
     in_conflict: bool,
     alone: bool,
     out_of_touch: bool,
+    stuck: bool,
     floor: Acknowledged,
     heard: Instant,
     voted: Instant,
@@ -64,6 +65,7 @@ impl Gate {
                 in_conflict: false,
                 alone: false,
                 out_of_touch: false,
+                stuck: false,
                 floor: Acknowledged::default(),
                 // A node that starts waits for a leader first.
                 heard: Instant::now(),
@@ -158,6 +160,12 @@ impl Gate {
         self.state.lock().out_of_touch
     }
 
+    /// Whether an entry has waited long for its commit. A quorum may still answer heartbeats meanwhile, for example
+    /// while a follower receives a snapshot.
+    pub fn is_stuck(&self) -> bool {
+        self.state.lock().stuck
+    }
+
     fn raise_floor(&self, by: Acknowledged) {
         let mut state = self.state.lock();
         state.floor.log = state.floor.log.max(by.log);
@@ -172,6 +180,7 @@ pub async fn watch(shared: Arc<Shared>) {
         id, gate, disk, peers, ..
     } = &*shared;
     let mut known: Option<Option<LogId>> = None;
+    let mut awaited = (None, Instant::now());
     loop {
         let membership = shared.membership();
         let at = membership.log_id().as_ref().map(stored_log_id);
@@ -190,8 +199,12 @@ pub async fn watch(shared: Arc<Shared>) {
         disk.set_majority_short(!alone && !is_quorum(&membership, &with_space));
         let reach = shared.timers().reach(peers.farthest());
         let unheard = shared.acknowledged_ago().is_none_or(|age| age > reach);
+        if !shared.leads() || shared.committed() >= awaited.0 {
+            awaited = (shared.log.last(), Instant::now());
+        }
         {
             let mut state = gate.state.lock();
+            state.stuck = awaited.1.elapsed() > Duration::from_millis(limits::RECENTLY_CONFIRMED_MS) + peers.farthest();
             state.alone = alone;
             state.out_of_touch = alone && unheard;
         }

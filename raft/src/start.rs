@@ -7,16 +7,18 @@ use std::time::Duration;
 
 use openraft::async_runtime::WatchReceiver;
 use openraft::{Config as EngineConfig, SnapshotPolicy};
-use quorate_storage::Vote;
+use quorate_storage::{LogId, Vote};
 use tokio::runtime::Handle;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, interval, timeout};
 
+use crate::barrier::Rounds;
 use crate::digest::Digests;
 use crate::disk::{self, Disk};
 use crate::errors::StartError;
 use crate::fence::Fence;
 use crate::hand_over::hand_over;
+use crate::history;
 use crate::ledger::Ledger;
 use crate::node::Identity;
 use crate::ports::{Log, Network, Waiting};
@@ -136,6 +138,7 @@ pub async fn start_on(
         waiting,
         peers,
         callers: Default::default(),
+        barriers: Rounds::default(),
         ledger,
         gate,
         fence,
@@ -177,16 +180,14 @@ async fn refuse_a_gap(log: &dyn Log, machine: &Driver) -> Result<(), StartError>
     Ok(())
 }
 
-/// Cuts off entries that a later leader has replaced. They remain if the node stopped just after it had received a
+/// Drops entries that a later leader has replaced. They remain if the node stopped just after it had received a
 /// snapshot, and the engine would take them for damage.
 async fn drop_superseded_entries(log: &dyn Log, machine: &Driver) -> Result<(), StartError> {
     let (applied, _) = machine.applied().await.map_err(storage)?;
-    match applied.zip(log.last()) {
-        Some((applied, last)) if last < applied && last.index >= applied.index => {
-            log.truncate_from(applied.index).map_err(storage)
-        }
-        _ => Ok(()),
-    }
+    let is_foreign = |applied: &LogId| history::entry_at(log, applied.index).is_none_or(|(own, _)| own != *applied);
+    applied
+        .filter(is_foreign)
+        .map_or(Ok(()), |applied| log.purge_upto(applied).map_err(storage))
 }
 
 /// Waits until the engine's metrics describe this node: before its first round they show term 0 and no members,

@@ -428,6 +428,25 @@ fn a_clone_beyond_a_partition_gives_the_old_leader_no_quorum() {
 }
 
 #[test]
+fn a_clone_does_not_replace_a_node_that_the_leader_reaches_only_through_a_relay() {
+    let mut scenario = Scenario::of(3);
+    let ((leader, _), original) = (scenario.leader(), scenario.followers()[0]);
+    let index = scenario.index(original);
+    scenario.world.crash(index);
+    let mut clone = scenario.world.hosts[index].clone_machine().unwrap();
+    scenario.world.start(index);
+    scenario.world.net.set_broken(Some([leader, original]));
+    scenario.pass(3_000);
+    clone.start().unwrap();
+    for _ in 0..5_000 {
+        scenario.pass(1);
+        clone.tick(scenario.world.now_ms());
+        assert_eq!(scenario.status(leader).nodes[&original], info(original));
+    }
+    assert!(clone.fatal().is_some() && scenario.can_write(original));
+}
+
+#[test]
 fn restarted_followers_do_not_depose_the_leader() {
     let mut scenario = Scenario::of(5);
     let led = scenario.leader();

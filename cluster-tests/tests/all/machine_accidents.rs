@@ -75,6 +75,35 @@ fn a_node_that_meets_another_history_keeps_its_own_and_all_nodes_report_it() {
 }
 
 #[test]
+fn a_reverted_majority_that_repeats_its_last_term_is_noticed() {
+    with_cluster(3, |cluster| {
+        cluster.nodes.iter_mut().try_for_each(Node::kill)?;
+        for node in &cluster.nodes[..2] {
+            copy(&node.data_dir(), &node.home.join("image"))?;
+        }
+        // Both times, the two elect the same leader in the same term, unless the votes happen to split.
+        revert_two(cluster)?;
+        cluster.nodes[0].ready()?;
+        cluster.restart(2)?;
+        for name in ["later", "last"] {
+            cluster.nodes[0].cli(&format!("user create {name}"))?;
+            cluster.converged()?;
+        }
+        cluster.nodes[2].kill()?;
+        revert_two(cluster)?;
+        cluster.nodes[0].ready()?;
+        for number in 0..20 {
+            cluster.nodes[0].cli(&format!("user create other{number}"))?;
+        }
+        cluster.nodes[2].start()?;
+        wait::until_true("a conflict", limits::READY, || {
+            Ok(cluster.nodes[0].metric("quorate_raft_nodes_in_conflict")? >= 1.0)
+        })?;
+        cluster.nodes[2].cli("user list")?.must_have(["later"])
+    });
+}
+
+#[test]
 fn a_cluster_whose_nodes_all_have_new_addresses_comes_back() {
     with_cluster(3, |cluster| {
         cluster.nodes.iter_mut().try_for_each(Node::stop)?;

@@ -49,6 +49,27 @@ impl ClusterReplica {
         let disk = self.raft.disk();
         disk.in_order() && !disk.lacks_space()
     }
+
+    /// Runs a barrier, which never succeeds without disk space. A barrier lets a node reveal that a password was right,
+    /// which it must not do while it cannot count the wrong ones.
+    async fn with_disk_space<F: Future<Output = Result<u64, BarrierError>>>(
+        &self,
+        mut deadline: Instant,
+        barrier: impl FnOnce(Instant) -> F,
+    ) -> Result<u64, ProposeError> {
+        if self.raft.disk().lacks_space() {
+            deadline = deadline.min(Instant::now() + Duration::from_millis(FULL_BARRIER_MS));
+        }
+        let confirmed = barrier(deadline).await;
+        let disk = self.raft.disk();
+        match confirmed {
+            Ok(_) if disk.lacks_space() => Err(ProposeError::DiskFull),
+            Ok(index) => Ok(index),
+            Err(BarrierError::NoQuorum) if disk.majority_short => Err(ProposeError::DiskFull),
+            Err(BarrierError::NoQuorum) => Err(ProposeError::NoLeader),
+            Err(BarrierError::Behind { .. }) => Err(ProposeError::Behind { disk_full: disk.short }),
+        }
+    }
 }
 
 #[async_trait]
@@ -97,28 +118,17 @@ impl Replica for ClusterReplica {
         }
     }
 
-    /// Never succeeds without disk space. A barrier lets a node reveal that a password was right, which it must not do
-    /// while it cannot count the wrong ones.
-    async fn barrier(&self, mut deadline: Instant) -> Result<u64, ProposeError> {
-        if self.raft.disk().lacks_space() {
-            deadline = deadline.min(Instant::now() + Duration::from_millis(FULL_BARRIER_MS));
-        }
-        let confirmed = self.raft.barrier(deadline).await;
-        let disk = self.raft.disk();
-        match confirmed {
-            Ok(_) if disk.lacks_space() => Err(ProposeError::DiskFull),
-            Ok(index) => Ok(index),
-            Err(BarrierError::NoQuorum) if disk.majority_short => Err(ProposeError::DiskFull),
-            Err(BarrierError::NoQuorum) => Err(ProposeError::NoLeader),
-            Err(BarrierError::Behind { .. }) => Err(ProposeError::Behind { disk_full: disk.short }),
-        }
+    async fn barrier(&self, deadline: Instant) -> Result<u64, ProposeError> {
+        self.with_disk_space(deadline, |deadline| self.raft.barrier(deadline))
+            .await
     }
 
     async fn recent_barrier(&self, deadline: Instant) -> Result<u64, ProposeError> {
-        match self.raft.recent_index().filter(|_| self.can_write()) {
-            Some(index) if self.raft.wait_applied(index, deadline).await => Ok(index),
-            _ => self.barrier(deadline).await,
+        if !self.can_write() {
+            return self.barrier(deadline).await;
         }
+        self.with_disk_space(deadline, |deadline| self.raft.recent_barrier(deadline))
+            .await
     }
 
     fn round_trip(&self) -> Duration {

@@ -34,7 +34,7 @@ async fn until_appended(shared: &Shared, entry: Option<LogId>) {
 
 pub async fn answer(shared: &Shared, append: Append, tail: &Bytes) -> (Response, Vec<Bytes>) {
     let ids = append.prev.into_iter().chain(append.entries.iter().map(|(id, _)| *id));
-    if let Err(why) = history::check_leader(shared, append.vote, ids) {
+    if let Err(why) = history::check_leader(shared, append.vote, ids, append.prev.zip(append.prev_stamp_ms)) {
         return failed(why);
     }
     // Without its entries, the request still counts as a heartbeat. Otherwise this node would think it had no leader.

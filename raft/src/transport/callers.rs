@@ -5,8 +5,8 @@
 //! change the membership. If another connection with the same certificate stays active meanwhile, it belongs to a clone,
 //! which is told to stop.
 //!
-//! If nothing answers at the address, the caller may be a member that has moved, or a clone whose original is beyond a
-//! partition. It gets the seat only if the original could not form a quorum with the voters that are silent here.
+//! If no member gets an answer at the address, the caller may be a member that has moved, or a clone whose original is
+//! beyond a partition. It gets the seat only if the original could not form a quorum with the voters that are silent here.
 //!
 //! Caveat: releases before 0.4 name no connection, so their clones are noticed only by that second rule.
 
@@ -21,6 +21,7 @@ use crate::limits;
 use crate::ports::Caller;
 use crate::shared::Shared;
 use crate::standing::is_quorum;
+use crate::status::{LinkState, LinkStatus};
 
 /// What is known about the nodes that probe this one.
 #[derive(Default)]
@@ -60,10 +61,11 @@ enum Claim {
 
 fn claim(shared: &Shared, caller: Caller) -> Claim {
     let read = |heard: &Heard| {
-        let named = heard.direct()?.details.as_ref().map(|details| details.connection);
+        let details = heard.latest()?.details.as_ref();
+        let named = details.map(|details| details.connections.get(&shared.id).copied());
         Some(match named {
             Some(Some(connection)) if connection == caller.connection => Claim::Own,
-            _ if heard.answering().is_none() => Claim::Silent,
+            _ if heard.reachable().is_none() => Claim::Silent,
             Some(Some(_)) => Claim::Disowned,
             Some(None) => Claim::Pending,
             None => Claim::Own,
@@ -83,13 +85,23 @@ pub fn check_seat(shared: &Shared, caller: Caller) -> Result<(), &'static str> {
     }
     match claim(shared, caller) {
         Claim::Own => Ok(()),
+        Claim::Silent if is_reached_by_another(shared, caller.node) => {
+            Err("another member reaches a node at this member's address, which has not confirmed this connection")
+        }
         Claim::Silent if !could_split(shared, caller.node) => Ok(()),
         Claim::Silent => Err(
-            "this node does not answer at its address in the membership, and too few other voters \
-                              answer to rule out that it is a copy; if it has moved, set cluster.peer_addresses",
+            "this node does not answer at its address in the membership, and too few other voters answer to rule out \
+             that it is a copy; if it has moved, set cluster.peer_addresses",
         ),
         Claim::Disowned | Claim::Pending => Err("the node at this member's address has not confirmed this connection"),
     }
+}
+
+/// If so, a probe through that member will tell in a moment whose connection this is.
+fn is_reached_by_another(shared: &Shared, member: u64) -> bool {
+    let is_working = |link: &LinkStatus| link.to == member && matches!(link.state, LinkState::Working { .. });
+    let answering = shared.peers.answering();
+    answering.values().any(|probe| probe.links().iter().any(is_working))
 }
 
 /// Whether another process in this member's seat could have a quorum without this node knowing.

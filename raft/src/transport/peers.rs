@@ -194,11 +194,6 @@ impl Peers {
             .is_some()
     }
 
-    /// The id of this node's connection to a peer.
-    pub fn connection_to(&self, node: u64) -> Option<u64> {
-        self.of(node, Heard::connection)
-    }
-
     /// This node's links to the peers that are reachable.
     pub fn links(&self) -> Vec<LinkStatus> {
         let states = self.each(Heard::link_state).into_iter();

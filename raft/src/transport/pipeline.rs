@@ -24,7 +24,7 @@ use tokio::time::{Instant, sleep_until};
 use super::network::{Answer, Peer};
 use super::wire::{self, Append};
 use crate::types::{Types, stored_log_id, stored_vote};
-use crate::{batch, limits};
+use crate::{batch, history, limits};
 
 /// An AppendEntries that is ready to be sent.
 #[derive(Clone)]
@@ -42,6 +42,7 @@ impl Outgoing {
             prev: request.prev_log_id.as_ref().map(stored_log_id),
             commit: request.leader_commit.as_ref().map(stored_log_id),
             entries: ids.zip(wire::lengths(payloads.iter())).collect(),
+            prev_stamp_ms: None,
         };
         Self { head, payloads }
     }
@@ -181,9 +182,12 @@ impl<'a> Pipeline<'a> {
     }
 
     fn send(&mut self) {
-        let Some((outgoing, _)) = self.waiting.take() else {
+        let Some((mut outgoing, _)) = self.waiting.take() else {
             return;
         };
+        if let Some(prev) = outgoing.head.prev.filter(|_| !self.has_succeeded) {
+            outgoing.head.prev_stamp_ms = history::stamp_of(&*self.peer.node.log, prev);
+        }
         let (peer, bytes, is_next) = (self.peer, outgoing.bytes(), !self.in_flight.is_empty());
         if !is_next {
             self.oldest_since = Instant::now();

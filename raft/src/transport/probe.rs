@@ -1,5 +1,6 @@
 //! What nodes tell each other about themselves, ten times a second.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -8,6 +9,7 @@ use quorate_storage::LogId;
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
+use super::path::Heard;
 use super::wire::{Response, if_told};
 use crate::barrier::{self, Confirmed};
 use crate::digest::StateDigest;
@@ -35,18 +37,18 @@ pub struct ProbeAnswer {
 /// What a node tells since release 0.4. One that tells it also understands the requests of that release.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Details {
-    /// The connection that the node has opened to the asker.
-    pub connection: Option<u64>,
+    /// The connections that the node has opened, by member. All of them, because the probe may come through a relay.
+    pub connections: BTreeMap<u64, u64>,
     /// Its links to the members that it reaches.
     pub links: Vec<LinkStatus>,
-    /// From the leader: what a quorum has confirmed.
+    /// From a leader that can commit: what a quorum has confirmed.
     pub confirmed: Option<Confirmed>,
     /// Whether its history conflicts with the leader's.
     pub in_conflict: bool,
 }
 
-/// The answer to a probe from `asker`. The tail is what the application tells about itself.
-pub fn answer(shared: &Shared, asker: u64) -> (Response, Vec<Bytes>) {
+/// The answer to a probe. The tail is what the application tells about itself.
+pub fn answer(shared: &Shared) -> (Response, Vec<Bytes>) {
     let disk = shared.disk.standing();
     let answer = ProbeAnswer {
         leader: shared.leader(),
@@ -57,7 +59,7 @@ pub fn answer(shared: &Shared, asker: u64) -> (Response, Vec<Bytes>) {
         rank: rank::told(shared),
         disk_short: disk.short,
         details: Some(Details {
-            connection: shared.peers.connection_to(asker),
+            connections: shared.peers.each(Heard::connection),
             links: shared.peers.links(),
             confirmed: barrier::confirmed_here(shared),
             in_conflict: shared.gate.standing() == Standing::InConflict,

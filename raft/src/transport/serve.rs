@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use quinn::{Connection, Endpoint, Incoming, RecvStream, SendStream};
-use quorate_storage::Vote;
+use quorate_storage::{LogId, Vote};
 use tokio::time::{Instant, timeout};
 
 use super::handshakes::PendingHandshakes;
@@ -20,7 +20,7 @@ use crate::errors::ProposeError;
 use crate::ports::Caller;
 use crate::shared::Shared;
 use crate::status::Tally;
-use crate::{absence, barrier, campaign, join, limits, membership, previous_cluster, replacement};
+use crate::{absence, barrier, campaign, history, join, limits, membership, previous_cluster, replacement};
 
 /// Accepts connections until the endpoint is closed.
 pub async fn accept(endpoint: Endpoint, network: Arc<Quic>, shared: Arc<Shared>) {
@@ -122,7 +122,10 @@ async fn answer_one(
 ) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
     let request: Request = wire::receive_head(&mut receive).await?;
     let (response, mut tail) = match request {
-        Request::Snapshot { vote } => (Box::pin(take_snapshot(&mut receive, vote, shared)).await, Vec::new()),
+        Request::Snapshot { vote, last } => (
+            Box::pin(take_snapshot(&mut receive, vote, last, shared)).await,
+            Vec::new(),
+        ),
         request => {
             let tail = Bytes::from(receive.read_to_end(limits::MAX_FRAME_BYTES).await?);
             answer(request, tail, caller, shared).await
@@ -138,7 +141,7 @@ async fn answer_one(
 pub async fn answer_frame(shared: &Arc<Shared>, caller: Caller, frame: &Bytes) -> Result<Vec<Bytes>, BadFrame> {
     let (request, tail) = wire::decode(frame)?;
     let (response, mut tail) = match request {
-        Request::Snapshot { vote } => (take_whole_snapshot(&tail, vote, shared).await, Vec::new()),
+        Request::Snapshot { vote, last } => (take_whole_snapshot(&tail, vote, last, shared).await, Vec::new()),
         request => answer(request, tail, caller, shared).await,
     };
     Ok(wire::frame(&response, &mut tail))
@@ -178,7 +181,7 @@ async fn answer_rare(request: Request, tail: Bytes, caller: Caller, shared: &Arc
             Response::Successor(replacement::grant(shared, peer, &csr_der, &node).await)
         }
         Request::Probe if callers::is_clone(shared, caller) => Response::Cloned,
-        Request::Probe => return probe::answer(shared, peer),
+        Request::Probe => return probe::answer(shared),
         Request::Absences => return absence::tell(shared),
         Request::Acknowledged => {
             let known = shared.ledger.of(peer);
@@ -246,8 +249,8 @@ async fn ask(shared: &Shared, peer: u64, request: Bytes) -> (Response, Vec<Bytes
     }
 }
 
-async fn take_snapshot(receive: &mut RecvStream, vote: Vote, shared: &Shared) -> Response {
-    if let Err(why) = shared.gate.may_follow(vote) {
+async fn take_snapshot(receive: &mut RecvStream, vote: Vote, last: Option<LogId>, shared: &Shared) -> Response {
+    if let Err(why) = history::check_leader(shared, vote, last.into_iter(), None) {
         return Response::Failed(why.to_owned());
     }
     match write_snapshot(receive, shared).await {
@@ -269,8 +272,8 @@ async fn write_snapshot(receive: &mut RecvStream, shared: &Shared) -> Result<quo
     Ok(incoming)
 }
 
-async fn take_whole_snapshot(bytes: &[u8], vote: Vote, shared: &Shared) -> Response {
-    if let Err(why) = shared.gate.may_follow(vote) {
+async fn take_whole_snapshot(bytes: &[u8], vote: Vote, last: Option<LogId>, shared: &Shared) -> Response {
+    if let Err(why) = history::check_leader(shared, vote, last.into_iter(), None) {
         return Response::Failed(why.to_owned());
     }
     let written = shared.snapshots.receive().and_then(|mut incoming| {

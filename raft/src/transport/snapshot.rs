@@ -24,7 +24,7 @@ use crate::types::{EngineLogId, engine_vote, stored_vote};
 /// A description; the engine tries again.
 pub async fn send(peers: &Peers, node: u64, vote: Vote, file: &SnapshotFile) -> Result<Vote, String> {
     let response = match peers.of(node, Heard::relay) {
-        None => peers.send_file(node, &Request::Snapshot { vote }, file).await?,
+        None => send_directly(peers, node, vote, file).await?,
         Some(relay) => ask_relay(peers, relay, node, vote, file.last().map_or(0, |last| last.index)).await?,
     };
     match response {
@@ -32,6 +32,15 @@ pub async fn send(peers: &Peers, node: u64, vote: Vote, file: &SnapshotFile) -> 
         Response::Failed(problem) => Err(problem),
         other => Err(format!("unexpected answer {other:?}")),
     }
+}
+
+async fn send_directly(peers: &Peers, node: u64, vote: Vote, file: &SnapshotFile) -> Result<Response, String> {
+    let last = file.last();
+    // Only a relay can have such a snapshot. The receiver's engine would take it for a bug, and stop.
+    if last.is_some_and(|last| (last.term, last.node) > (vote.term, vote.node)) {
+        return Err("the snapshot has entries of a later leader".to_owned());
+    }
+    peers.send_file(node, &Request::Snapshot { vote, last }, file).await
 }
 
 /// Has a relay send its own snapshot: a snapshot holds only committed entries, so any node's will do.
@@ -59,7 +68,7 @@ pub async fn send_for_leader(shared: &Shared, to: u64, vote: Vote, index: u64) -
         let patience = Duration::from_millis(limits::SNAPSHOT_ANSWER_MS);
         let file = timeout(patience, snapshot_reaching(shared, index)).await.ok().flatten();
         let file = file.ok_or("the relay has no snapshot that is new enough")?;
-        shared.peers.send_file(to, &Request::Snapshot { vote }, &file).await
+        send_directly(&shared.peers, to, vote, &file).await
     };
     sending.await.unwrap_or_else(Response::Failed)
 }

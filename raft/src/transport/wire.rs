@@ -44,7 +44,12 @@ pub enum Request {
     /// A request between applications, in the tail.
     Ask,
     /// A snapshot file in the tail.
-    Snapshot { vote: Vote },
+    Snapshot {
+        vote: Vote,
+        /// The last entry that it covers. Since 0.4.
+        #[serde(deserialize_with = "if_told")]
+        last: Option<LogId>,
+    },
     /// How long the receiver has missed the members that are down. Release 0.1 does not answer.
     Absences,
     /// The leader is about to fall silent, and has another node campaign. Release 0.1 does not answer.
@@ -90,6 +95,9 @@ pub struct Append {
     pub commit: Option<LogId>,
     /// The id of each entry, and the length of its payload.
     pub entries: Vec<(LogId, u32)>,
+    /// When `prev` was proposed; see [`crate::history`]. Since 0.4.
+    #[serde(deserialize_with = "if_told")]
+    pub prev_stamp_ms: Option<u64>,
 }
 
 impl Append {

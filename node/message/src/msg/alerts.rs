@@ -28,7 +28,7 @@ messages! {
         "the node {name} from before the recovery is running again; stop it and empty its data directory";
     alert_node_cloned(name) = "a copy of the node {name} was started and told to stop; find that machine and delete it";
     alert_node_contradicted(name) =
-        "the node {name} has data that the leader contradicts; other nodes were probably reverted to a snapshot";
+        "the node {name} has data that the leader contradicts; some nodes were probably reverted to a snapshot";
     alert_ongoing(seconds, alert: Message) = "ongoing for {seconds} s: {alert}";
     alert_repeated_once(alert: Message) = "repeated once since the last message: {alert}";
     alert_repeated(count, alert: Message) = "repeated {count} times since the last message: {alert}";

@@ -51,7 +51,7 @@ pub(super) fn alarms(status: &ClusterStatus) -> Html {
     let alarm = |tone, what: Text, remedy: Text| Notice::new(tone, what).part(remedy.within("muted"));
     let contradicted = network.in_conflict.iter().map(|id| {
         let what = t("Node {node} has data that the leader contradicts").with("node", name(status, *id));
-        let remedy = t("Other nodes were probably reverted to a snapshot. Keep all data, and run “quorate doctor”.");
+        let remedy = t("Some nodes were probably reverted to a snapshot. Keep all data, and run “quorate doctor”.");
         alarm(Tone::Bad, what, remedy)
     });
     let cloned = network.cloned.iter().map(|id| {
