@@ -10,9 +10,9 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
-use crate::limits;
 use crate::shared::Shared;
 use crate::transport::wire::{self, Request, Response};
+use crate::{limits, membership};
 
 /// Why the connection of a node is closed that [`has_left`]. That node stops when it reads this.
 pub const REMOVED: &str = "removed from this cluster";
@@ -57,12 +57,14 @@ pub async fn recall(shared: &Shared) {
     }
 }
 
-/// Whether a node is fenced, and a committed membership does without it. Being fenced is not enough: of two voters,
-/// the removed one has to acknowledge its own removal, and the other would be left without a quorum if it stopped.
+/// Whether a node's requests are refused. A removed node is heard for as long as it has a vote: the change that takes
+/// its vote away may need it, and after a restart it does not vote until its peers have answered it.
+pub fn is_fenced(shared: &Shared, node: u64) -> bool {
+    shared.admission.is_removed(node) && shared.membership().voter_ids().all(|voter| voter != node)
+}
+
+/// Whether a node is removed, and a committed membership does without it. Only then may it stop: of two voters, the
+/// removed one has to acknowledge its own removal.
 pub fn has_left(shared: &Shared, node: u64) -> bool {
-    let membership = shared.membership();
-    let committed = shared.committed().map(|at| at.index);
-    shared.admission.is_removed(node)
-        && membership.nodes().all(|(id, _)| *id != node)
-        && membership.log_id().is_some_and(|at| Some(at.index) <= committed)
+    shared.admission.is_removed(node) && !shared.nodes().contains_key(&node) && membership::is_committed(shared)
 }

@@ -19,6 +19,7 @@
 //! | `fence` | whether this node's clock can be trusted, and the cluster's time |
 //! | `standing`, `ledger` | who may vote (not a node that lost acknowledged data), and when a leader must keep silent |
 //! | `membership` | learner, voter, removal |
+//! | `reconcile` | the leader completes changes that were interrupted |
 //! | `barrier` | reads that a quorum has confirmed |
 //! | `history` | a leader that contradicts what this node has applied is not followed |
 //! | `hand_over` | how a leader passes its role on |
@@ -57,6 +58,7 @@ pub mod previous_cluster;
 mod proposer;
 mod raft;
 mod rank;
+mod reconcile;
 pub mod recovery;
 pub mod replacement;
 mod service;

@@ -209,6 +209,11 @@ pub const ASK_PAUSE_MS: u64 = 50;
 
 /// Longest time that a forwarded batch may ask us to wait, in milliseconds: no login lasts longer than ten seconds.
 pub const MAX_PATIENCE_MS: u64 = 30_000;
+/// How often the leader looks for an incomplete membership change, in milliseconds: seldom compared to what one takes,
+/// often compared to what an operator will wait.
+pub const RECONCILE_CHECK_MS: u64 = 500;
+/// Pause after it could not complete one, in milliseconds: a failed hand-over delays logins.
+pub const RECONCILE_RETRY_MS: u64 = 3_000;
 /// Pause before retrying a membership change, in milliseconds.
 pub const CHANGE_RETRY_MS: u64 = 50;
 /// Time limit for one attempt at a membership change, in milliseconds: ample for two commits.

@@ -1,8 +1,8 @@
 //! Membership changes: what only the leader can do, requested from any node.
 //!
 //! Every change is idempotent, so a lost answer is resolved by asking again. openraft makes a change in two steps
-//! (joint, then uniform). If the leader dies in between, the cluster stays in the joint configuration until the next
-//! change, or the same one again, completes it.
+//! (joint, then uniform). If the leader dies in between, the next leader completes the change
+//! ([`crate::reconcile`]).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use openraft::ChangeMembers;
 use openraft::errors::{ClientWriteError, RaftError};
+use tokio::sync::MutexGuard;
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::errors::ChangeError;
@@ -30,6 +31,10 @@ pub async fn change(shared: &Arc<Shared>, change: Change, deadline: Instant) -> 
     let mut at_deadline = ChangeError::NoLeader;
     let mut turn = 0;
     while Instant::now() < deadline {
+        // A node whose removal is committed gets no more answers, only the order to stop.
+        if matches!(change, Change::Remove(id) if id == shared.id) && shared.peers.farewell().is_some() {
+            return Ok(());
+        }
         match change_once(shared, &change, choose_target(shared, turn), deadline).await {
             Ok(()) => return Ok(()),
             Err(AttemptError::Refused(reason)) => return Err(ChangeError::Refused(reason)),
@@ -110,10 +115,51 @@ pub async fn change_here(shared: &Arc<Shared>, change: Change) -> Result<(), Cha
     if !shared.leads() {
         return Err(not_leader(shared));
     }
+    let _alone = one_at_a_time(shared).await?;
     match change {
-        Change::AddLearner(id, info) => add_learner(shared, id, info).await,
+        Change::AddLearner(id, info) => {
+            check_name(shared, id, &info.name).map_err(ChangeDeclined::Refused)?;
+            add_learner(shared, id, info).await
+        }
         Change::Promote(id) => promote(shared, id).await,
         Change::Remove(id) => remove(shared, id).await,
+    }
+}
+
+/// On the leader: takes the second step of a change that was interrupted after the first.
+///
+/// # Errors
+/// See [`ChangeDeclined`].
+pub async fn leave_joint(shared: &Shared) -> Result<(), ChangeDeclined> {
+    let _alone = one_at_a_time(shared).await?;
+    match is_joint(&shared.membership()) {
+        // Changes apply to the newer set of voters, so the empty change makes that set the only one.
+        true => submit(shared, Changes::AddVoterIds(BTreeSet::new())).await,
+        false => Ok(()),
+    }
+}
+
+async fn one_at_a_time(shared: &Shared) -> Result<MutexGuard<'_, ()>, ChangeDeclined> {
+    let locked = timeout(
+        Duration::from_millis(limits::CHANGE_PATIENCE_MS),
+        shared.changing.lock(),
+    )
+    .await;
+    locked.map_err(|_| ChangeDeclined::Busy("another change of the membership is in progress".into()))
+}
+
+/// Refuses a new name that another node has. A successor shares its name with the node that it replaces.
+fn check_name(shared: &Shared, id: u64, name: &str) -> Result<(), String> {
+    let (nodes, admission) = (shared.nodes(), &shared.admission);
+    if nodes.get(&id).is_some_and(|known| known.name == name) || admission.takes_place_of(id).is_some() {
+        return Ok(());
+    }
+    let is_in_use = |(other, info): (&u64, &NodeInfo)| info.name == name && !admission.is_removed(*other);
+    match nodes.iter().any(is_in_use) || admission.is_name_of_another(id, name) {
+        true => Err(format!(
+            "another node is named {name}; change node.name in this node's configuration, and restart it"
+        )),
+        false => Ok(()),
     }
 }
 
@@ -142,7 +188,7 @@ async fn add_learner(shared: &Shared, id: u64, info: NodeInfo) -> Result<(), Cha
 
 async fn promote(shared: &Shared, id: u64) -> Result<(), ChangeDeclined> {
     let membership = shared.membership();
-    if membership.membership().get_node(&id).is_none() {
+    if membership.membership().get_node(&id).is_none() || shared.admission.is_removed(id) {
         return Err(ChangeDeclined::Refused(format!("node {id} is not a member")));
     }
     let settled = !is_joint(&membership);
@@ -178,11 +224,16 @@ pub fn lag_of(shared: &Shared, id: u64) -> Option<u64> {
     Some(last.saturating_sub(matched))
 }
 
+/// Succeeds only when a membership without the node is committed.
 async fn remove(shared: &Arc<Shared>, id: u64) -> Result<(), ChangeDeclined> {
-    let membership = shared.membership();
-    let voters: BTreeSet<u64> = membership.voter_ids().collect();
-    if voters == BTreeSet::from([id]) {
+    let configurations = configurations(shared);
+    let mut rest = configurations.last().cloned().unwrap_or_default();
+    let is_voter = rest.remove(&id);
+    if rest.is_empty() {
         return Err(ChangeDeclined::Refused("the last voter cannot be removed".into()));
+    }
+    if is_voter && !can_continue(shared, &rest) {
+        return Err(ChangeDeclined::Busy("too few of the remaining voters answer".into()));
     }
     if id == shared.id {
         // Hand over first instead of leaving halfway: the successor then makes the change.
@@ -190,13 +241,38 @@ async fn remove(shared: &Arc<Shared>, id: u64) -> Result<(), ChangeDeclined> {
         let _ = hand_over(shared, deadline).await;
         return Err(not_leader(shared));
     }
-    if voters.contains(&id) || is_joint(&membership) {
-        submit(shared, Changes::RemoveVoters(BTreeSet::from([id]))).await?;
+    if configurations.iter().any(|voters| voters.contains(&id)) {
+        submit(shared, Changes::RemoveVoters(BTreeSet::from([id]))).await
+    } else if shared.nodes().contains_key(&id) {
+        submit(shared, Changes::RemoveNodes(BTreeSet::from([id]))).await
+    } else if is_committed(shared) {
+        Ok(())
+    } else {
+        Err(ChangeDeclined::Busy("the change is not committed yet".into()))
     }
-    if shared.membership().membership().get_node(&id).is_some() {
-        submit(shared, Changes::RemoveNodes(BTreeSet::from([id]))).await?;
-    }
-    Ok(())
+}
+
+/// A membership takes effect as soon as it is in the log, and cannot be taken back without its own majority. The
+/// application checks a removal before it records it, but a node may have failed or been removed since.
+fn can_continue(shared: &Shared, rest: &BTreeSet<u64>) -> bool {
+    let seen = shared.peers.answering();
+    let answering = || rest.iter().filter(|id| **id == shared.id || seen.contains_key(id));
+    let stays_and_serves = |id: &u64| !shared.admission.is_removed(*id) && !shared.admission.is_witness(*id);
+    answering().count() * 2 > rest.len() && answering().any(stays_and_serves)
+}
+
+/// The sets of voters that each need a majority: one, or during a change the old and the new.
+pub fn configurations(shared: &Shared) -> Vec<BTreeSet<u64>> {
+    shared.membership().membership().get_joint_config().clone()
+}
+
+/// Whether the membership in force is known here to be committed.
+pub fn is_committed(shared: &Shared) -> bool {
+    let committed = shared.committed().map(|at| at.index);
+    shared
+        .membership()
+        .log_id()
+        .is_some_and(|at| Some(at.index) <= committed)
 }
 
 /// Commits one change. A deposed leader may never learn its result, hence the time limit.

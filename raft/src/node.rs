@@ -8,7 +8,7 @@ use crate::Trust;
 /// What every node knows of every other node: part of the replicated membership.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeInfo {
-    /// The operator's name for the node, unique by convention only.
+    /// The operator's name for the node. The leader refuses one that another node has.
     pub name: String,
     /// The site where the node is; nodes of one site may fail together.
     pub site: String,

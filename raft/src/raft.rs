@@ -269,7 +269,8 @@ impl Raft {
         self.change(Change::Promote(id), deadline).await
     }
 
-    /// Removes a node from the membership. A leader that is removed hands over first.
+    /// Removes a node from the membership, and returns when that is committed. A leader that is removed hands over
+    /// first.
     ///
     /// # Errors
     /// See [`ChangeError`].
@@ -462,6 +463,7 @@ impl Raft {
             snapshot: metrics.snapshot.as_ref().map(stored_log_id),
             purged: metrics.purged.as_ref().map(stored_log_id),
             voters: membership.voter_ids().collect(),
+            configurations: membership.get_joint_config().clone(),
             learners: membership.non_write_voter_ids().collect(),
             nodes: membership.nodes().map(|(id, info)| (*id, info.clone())).collect(),
             lag: lag

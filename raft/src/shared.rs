@@ -53,6 +53,8 @@ pub struct Shared {
     pub standing_back: Arc<AtomicUsize>,
     /// Held during a hand-over: the end of one would release the proposals and heartbeats that another holds.
     pub handing_over: Mutex<()>,
+    /// Held on the leader from the checks of a membership change until its result.
+    pub changing: Mutex<()>,
     /// Held from the decision to vote, for this node or another, until the [`Gate`] knows of the vote.
     pub voting: Mutex<()>,
     pub machine: Driver,

@@ -148,6 +148,7 @@ pub async fn start_on(
         proposer: Arc::new(proposer),
         standing_back: Arc::default(),
         handing_over: Default::default(),
+        changing: Default::default(),
         voting: Default::default(),
         machine,
         log: deps.log,
@@ -237,6 +238,7 @@ fn spawn_tasks(shared: &Arc<Shared>) {
     tokio::spawn(step_aside(shared.clone()));
     tokio::spawn(rank::give_way(shared.clone()));
     tokio::spawn(campaign::run(shared.clone()));
+    tokio::spawn(crate::reconcile::run(shared.clone()));
     tokio::spawn(compare_states(shared.clone()));
     tokio::spawn(relay::look_for_relays(shared.peers.clone()));
     tokio::spawn(standing::watch(shared.clone()));

@@ -1,6 +1,6 @@
 //! What a node knows of itself and the cluster, for `status`, `/readyz` and the metrics.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
@@ -54,6 +54,8 @@ pub struct RaftStatus {
     pub purged: Option<LogId>,
     /// Nodes that vote (during a change: of both configurations).
     pub voters: Vec<u64>,
+    /// The sets of voters that each need a majority: one, or during a change the old and the new.
+    pub configurations: Vec<BTreeSet<u64>>,
     /// Nodes that receive the log but have no vote.
     pub learners: Vec<u64>,
     /// Every member's description.

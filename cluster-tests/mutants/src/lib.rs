@@ -36,6 +36,8 @@ pub enum Mutant {
     SuccessorOfTheNode,
     IntrospectionWithoutQuorum,
     UnavailableIsInvalid,
+    ChangeStaysHalfMade,
+    DeadVotersCount,
     TrustWaivesAnyCode,
     PortalIgnoresPolicy,
     GeneralRuleReplaces,
@@ -46,7 +48,7 @@ pub enum Mutant {
 
 impl Mutant {
     /// The mutants that the simulator of clusters has to find.
-    pub const ALL: [Mutant; 26] = [
+    pub const ALL: [Mutant; 27] = [
         Mutant::ReplyBeforeCommit,
         Mutant::AcknowledgeBeforeFlush,
         Mutant::CommitBeforeOwnFlush,
@@ -73,6 +75,8 @@ impl Mutant {
         Mutant::SuccessorOfTheNode,
         Mutant::IntrospectionWithoutQuorum,
         Mutant::UnavailableIsInvalid,
+        Mutant::ChangeStaysHalfMade,
+        Mutant::DeadVotersCount,
     ];
 
     /// The mutants that the intruder in the tests of the core has to find.
@@ -131,6 +135,8 @@ impl Mutant {
             Mutant::SuccessorOfTheNode => "each node derives its own successor of a refresh token",
             Mutant::IntrospectionWithoutQuorum => "an access token is checked against the node's own state",
             Mutant::UnavailableIsInvalid => "a refresh without a quorum is answered with invalid_grant",
+            Mutant::ChangeStaysHalfMade => "a new leader does not complete an interrupted membership change",
+            Mutant::DeadVotersCount => "a voter that does not answer counts as healthy",
             Mutant::TrustWaivesAnyCode => "a trusted browser replaces any code, whatever was proven in it",
             Mutant::PortalIgnoresPolicy => "a portal enrols by password although the policy forbids it",
             Mutant::GeneralRuleReplaces => "a rule that names no client replaces the application of a portal",

@@ -80,6 +80,11 @@ pub trait Admission: Send + Sync + 'static {
     /// Whether this node is a witness, or may be one as far as is known here. Must not block.
     fn is_witness(&self, node_id: u64) -> bool;
 
+    /// Whether another node was admitted under this name, and this one was not. Must not block.
+    fn is_name_of_another(&self, _node_id: u64, _name: &str) -> bool {
+        false
+    }
+
     /// Whether this id was removed permanently. Checked on each connection and request; must not block.
     fn is_removed(&self, node_id: u64) -> bool;
 }

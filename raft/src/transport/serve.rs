@@ -69,7 +69,7 @@ async fn identify(incoming: Incoming, network: Arc<Quic>, shared: Arc<Shared>) {
     }
     // No other node may have this node's id.
     let peer = quic::shown_id(&connection, &shared.identity.cluster_id).filter(|id| *id != shared.id);
-    match peer.filter(|id| !shared.admission.is_removed(*id)) {
+    match peer.filter(|id| !absence::is_fenced(&shared, *id)) {
         Some(peer) => {
             tls::widen(&connection);
             tokio::spawn(network.credentials.clone().guard(connection.clone()));
@@ -96,7 +96,7 @@ async fn answer_all(connection: Connection, peer: u64, shared: Arc<Shared>) {
     };
     let mut fenced_at = None;
     while let Ok((send, receive)) = connection.accept_bi().await {
-        if shared.admission.is_removed(peer) {
+        if absence::is_fenced(&shared, peer) {
             // Refused request by request instead of by closing the connection: the answer that tells the node of its
             // own removal may still be on its way.
             let waited = fenced_at.get_or_insert_with(Instant::now).elapsed();

@@ -245,6 +245,33 @@ async fn a_node_whose_state_is_another_is_found_and_stops() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_removal_is_completed_although_both_voters_restart() {
+    let book = Book::new();
+    let mut stopped = Vec::new();
+    for node in cluster(&book, 2, config()).await {
+        stopped.push(node.stop().await);
+    }
+    book.removed.lock().insert(2);
+    let nodes = Vec::from_iter(stopped.into_iter().map(|node| node.start()));
+    eventually("it is told to stop", || nodes[1].status().removed).await;
+    assert_eq!(nodes[0].status().voters, [1]);
+    nodes[0].propose_until_known("alone").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn two_voters_that_are_removed_at_once_both_stay() {
+    let book = Book::new();
+    let nodes = cluster(&book, 2, config()).await;
+    book.removed.lock().extend([1, 2]);
+    for node in &nodes {
+        let deadline = Instant::now() + Duration::from_secs(1);
+        assert!(node.raft.remove(node.id, deadline).await.is_err());
+        node.propose_until_known("still here").await;
+        assert_eq!(node.status().voters, [1, 2]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_last_voter_cannot_be_removed_and_strangers_cannot_be_promoted() {
     let book = Book::new();
     let nodes = cluster(&book, 1, config()).await;

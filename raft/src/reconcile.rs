@@ -1,0 +1,92 @@
+//! The leader completes every membership change, whichever node started it and whichever has failed since.
+//!
+//! The wanted membership is replicated: the newest set of voters in the log, without the nodes that the application has
+//! recorded as removed. The leader takes one step towards it at a time.
+//!
+//! Caveat: a learner is promoted only at its own request, because only a running node should get a vote.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::time::sleep;
+
+use crate::shared::Shared;
+use crate::transport::wire::{Change, ChangeDeclined};
+use crate::{limits, membership};
+
+/// Takes the steps while this node leads. Never returns.
+pub async fn run(shared: Arc<Shared>) {
+    let mut logged = None;
+    loop {
+        sleep(Duration::from_millis(limits::RECONCILE_CHECK_MS)).await;
+        if !shared.leads() {
+            continue;
+        }
+        let removed = shared.nodes().into_keys().filter(|id| shared.admission.is_removed(*id));
+        let Some(step) = next_step(shared.id, &membership::configurations(&shared), &removed.collect()) else {
+            continue;
+        };
+        let taken = match step {
+            Step::Remove(id) => membership::change_here(&shared, Change::Remove(id)).await,
+            #[cfg(feature = "mutants")]
+            Step::LeaveJoint if quorate_mutants::is_planted(quorate_mutants::Mutant::ChangeStaysHalfMade) => continue,
+            Step::LeaveJoint => membership::leave_joint(&shared).await,
+        };
+        let why = match taken {
+            Ok(()) => {
+                tracing::info!(?step, "completed a membership change");
+                logged = None;
+                continue;
+            }
+            Err(ChangeDeclined::NotLeader(_)) if !shared.leads() => continue,
+            Err(ChangeDeclined::NotLeader(_)) => "no other voter took over as leader".to_owned(),
+            Err(ChangeDeclined::Busy(why) | ChangeDeclined::Refused(why)) => why,
+        };
+        if logged.as_ref() != Some(&why) {
+            tracing::warn!(?step, why, "cannot complete a membership change yet; retrying");
+        }
+        logged = Some(why);
+        sleep(Duration::from_millis(limits::RECONCILE_RETRY_MS)).await;
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Step {
+    /// For the leader itself, this is a hand-over.
+    Remove(u64),
+    LeaveJoint,
+}
+
+/// `removed` are members that should not be. The leader goes last, so that it never hands over to one of them.
+fn next_step(leader: u64, configurations: &[BTreeSet<u64>], removed: &BTreeSet<u64>) -> Option<Step> {
+    let stays = configurations.last()?.contains(&leader);
+    if !stays {
+        Some(Step::Remove(leader))
+    } else if configurations.len() > 1 {
+        Some(Step::LeaveJoint)
+    } else {
+        let next = removed.iter().min_by_key(|id| **id == leader);
+        next.map(|id| Step::Remove(*id))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn step(configurations: &[&[u64]], removed: &[u64]) -> Option<Step> {
+        let set = |ids: &[u64]| BTreeSet::from_iter(ids.iter().copied());
+        let configurations = Vec::from_iter(configurations.iter().map(|ids| set(ids)));
+        next_step(1, &configurations, &set(removed))
+    }
+
+    #[test]
+    fn a_started_change_comes_first_and_the_leader_goes_last() {
+        assert_eq!(step(&[&[1, 2, 3]], &[]), None);
+        assert_eq!(step(&[&[1, 2], &[1, 2, 3]], &[2]), Some(Step::LeaveJoint));
+        assert_eq!(step(&[&[1, 2, 3]], &[1, 3]), Some(Step::Remove(3)));
+        assert_eq!(step(&[&[1, 2]], &[1]), Some(Step::Remove(1)));
+        assert_eq!(step(&[&[1, 2, 3], &[2, 3, 4]], &[]), Some(Step::Remove(1)));
+    }
+}
