@@ -208,6 +208,7 @@ impl Replica for Still {
             applied: 0,
             snapshot: None,
             members: Vec::new(),
+            transition: Vec::new(),
             has_quorum: true,
             network: Default::default(),
             proposals: ProposalCounts::default(),
@@ -228,8 +229,8 @@ impl Replica for Still {
         self.0.applied()
     }
 
-    async fn remove_member(&self, _: NodeId, _: tokio::time::Instant) -> Result<(), ProposeError> {
-        Err(ProposeError::NoLeader)
+    async fn remove_member(&self, _: NodeId, _: tokio::time::Instant) -> Result<(), DeadlineExceeded> {
+        Err(DeadlineExceeded)
     }
 
     async fn hand_over(&self, _: tokio::time::Instant) -> Result<(), DeadlineExceeded> {

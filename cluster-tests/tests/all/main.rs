@@ -80,6 +80,7 @@ mod recover;
 mod reminders;
 mod repairs;
 mod replies;
+mod resilience;
 mod restart_turn;
 mod runbook;
 mod sent_codes;

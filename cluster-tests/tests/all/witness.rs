@@ -20,6 +20,7 @@ fn a_witness_gets_no_key_and_serves_no_one() {
         ensure!(full.status()?["nodes"][1]["witness"] == true);
         let remove = &["remove", "n1", "--yes"];
         refused(full, remove, "the last voter with the application key")?;
+        refused(witness, remove, "the last voter with the application key")?;
         refused(witness, &["join-token", "create"], SENTENCE)?;
         ensure!(witness.metric("quorate_sealed")? == 0.0, "it would raise an alert");
 

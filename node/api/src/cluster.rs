@@ -79,6 +79,12 @@ pub struct ClusterStatus {
     /// Nodes that have applied entries that the leader's log contradicts. They take no part in the cluster.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub nodes_in_conflict: Vec<u64>,
+    /// Whether a change of the voters is incomplete. The leader completes it as soon as enough voters answer.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub membership_changing: bool,
+    /// Nodes that have joined, but have never started. They are not members yet, but their names are taken.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub not_started: Vec<AdmittedNode>,
 }
 
 /// The link between two nodes.
@@ -111,6 +117,15 @@ pub enum LinkCondition {
     Lossy,
     /// Both nodes are running, but they reach each other only through a third one.
     Broken,
+}
+
+/// A node that has used a join token.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct AdmittedNode {
+    pub id: u64,
+    pub name: String,
+    /// When it joined, in milliseconds since 1970.
+    pub admitted_ms: u64,
 }
 
 /// How far the log's time is ahead of the clocks.

@@ -103,7 +103,8 @@ pub use client_options::{
 };
 pub use clients::{Client, ClientSettings, DeviceProblem, Modes, RotateSecret, ShownClient, TrustedNetwork, Waives};
 pub use cluster::{
-    AuditExtent, ClusterStatus, LinkCondition, LinkStatus, NodeRole, NodeStatus, TimeAhead, UNCONFIRMED_HEADER,
+    AdmittedNode, AuditExtent, ClusterStatus, LinkCondition, LinkStatus, NodeRole, NodeStatus, TimeAhead,
+    UNCONFIRMED_HEADER,
 };
 pub use cluster_settings::{
     AcmeSettings, BackupDirectory, BackupSchedule, BackupStorage, CertificateSummary, ChangeBackupSchedule,
@@ -180,7 +181,7 @@ pub use tokens::{
 pub use upgrade::{EndRestartTurn, NodeRelease, RestartTurn, UpgradeStatus};
 pub use upstreams::{Upstream, UpstreamSettings};
 pub use users::{ChangeOwnPassword, ChangeUser, CreateUser, SetPassword, SetPin, User, UserQuery};
-pub use vitals::{CertificateExpiry, NodeVitals, RecentFailure, Vitals};
+pub use vitals::{CertificateExpiry, NodeTolerance, NodeVitals, RecentFailure, Resilience, Tolerance, Vitals};
 pub use weakest::{WEAKENED_HEADER, WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing, WaysIn, WaysInQuery};
 
 /// Passes the endpoints of every kind of configured object to `visitor`.

@@ -14,6 +14,34 @@ pub struct Vitals {
     pub rejected_per_second: f64,
     /// The most frequent causes among the newest 1,000 rejected logins of the last five minutes.
     pub failures: Vec<RecentFailure>,
+    /// Absent before release 0.4.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resilience: Option<Resilience>,
+}
+
+/// How many failures the cluster survives, now and without each of its members.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Resilience {
+    pub now: Tolerance,
+    pub nodes: Vec<NodeTolerance>,
+}
+
+/// What the cluster would survive without one member.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct NodeTolerance {
+    pub id: u64,
+    pub if_stopped: Tolerance,
+    pub if_removed: Tolerance,
+}
+
+/// Either a number of failures, or the reason why logins stop.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Tolerance {
+    /// Logins continue if this many more nodes fail, whichever they are. A drained node counts as failed.
+    Failures(usize),
+    /// Logins stop, for this reason.
+    Outage(String),
 }
 
 /// What one node reports.

@@ -604,6 +604,9 @@ pub const LOSSY_LINK_PERMILLE: u16 = 50;
 
 /// How long a member waits for the entries that the asking node has applied: about one heartbeat.
 pub const REPORT_CATCH_UP: Duration = Duration::from_millis(150);
+/// How long a removal waits until the new membership is committed: a hand-over, or the three seconds after which a
+/// removed node is told to stop. It is shorter than a request may take, so that the answer can say what was recorded.
+pub const REMOVAL_DEADLINE: Duration = Duration::from_secs(6);
 /// How long a leader tries to hand over at an administrator's request: several elections.
 pub const HAND_OVER_DEADLINE: Duration = Duration::from_secs(5);
 

@@ -132,6 +132,12 @@ impl Admission for Admissions {
         !self.published.state().is_full_node(NodeId(node_id))
     }
 
+    fn is_name_of_another(&self, node_id: u64, name: &str) -> bool {
+        let state = self.published.state();
+        let named = || state.nodes().filter(|node| *node.name == *name);
+        named().next().is_some() && named().all(|node| node.id.0 != node_id)
+    }
+
     fn is_removed(&self, node_id: u64) -> bool {
         let state = self.published.state();
         state.cluster().is_some_and(|it| it.removed.contains(&NodeId(node_id)))
@@ -185,6 +191,10 @@ fn turned_away(error: AdminError) -> AdmissionError {
         AdminError::Refused(Refusal::Expired | Refusal::NotFound) => AdmissionError::Expired,
         AdminError::Refused(Refusal::Spent) => AdmissionError::Spent,
         AdminError::Refused(Refusal::NotYet) => AdmissionError::Unavailable(Refusal::NotYet.to_string()),
+        AdminError::NameTaken => AdmissionError::Refused(
+            "another node has this name; choose a different one, or free it on a member with `quorate remove NAME`"
+                .to_owned(),
+        ),
         AdminError::Refused(other) => AdmissionError::Refused(other.to_string()),
         other => AdmissionError::Unavailable(other.to_string()),
     }

@@ -7,7 +7,7 @@
 //! | [`keys`], [`key_store`] | reads and stores the application key |
 //! | [`join_key`], [`key_check`] | let a joining machine check itself first, and repeat a join that has failed |
 //! | [`admission`] | admits joining nodes |
-//! | [`membership`], [`drain`] | becomes a voter, completes removals, and takes this node out of service |
+//! | [`membership`], [`drain`] | becomes a voter, completes replacements, and takes this node out of service |
 
 #![forbid(unsafe_code)]
 #![cfg_attr(test, allow(clippy::unwrap_used, reason = "a panic is a failing test"))]

@@ -1,5 +1,5 @@
 //! Background tasks for the cluster's membership: a joined node becomes a learner and then a voter by itself, and the
-//! leader completes removals and replacements.
+//! leader completes replacements.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -20,15 +20,12 @@ const ENTER_WITHIN: Duration = Duration::from_secs(600);
 /// Pause between attempts: the cluster may be without a quorum.
 const ENTER_AGAIN: Duration = Duration::from_secs(2);
 
-/// How often the leader looks for incomplete removals: seldom compared to what one takes, often compared to what an
+/// How often the leader looks for incomplete replacements: seldom compared to what one takes, often compared to what an
 /// operator will wait.
-const REMOVALS_INTERVAL: Duration = Duration::from_secs(1);
+const REPLACEMENTS_INTERVAL: Duration = Duration::from_secs(1);
 
 /// How often the list of members is compared with the one on disk.
 const KEEP_PEERS_INTERVAL: Duration = Duration::from_secs(1);
-
-/// Time limit for one removal: two membership changes, each a log entry.
-const REMOVE_WITHIN: Duration = Duration::from_secs(10);
 
 /// Makes this node a voter unless it is one already, however long that takes. Then deletes the files that damaged
 /// predecessors left here, except those of the last one. A `spare` first waits until that state calls for it.
@@ -90,7 +87,7 @@ async fn become_voter(raft: Raft, peers: BTreeMap<u64, NodeInfo>) {
 /// While this node leads: fences a damaged node once its successor votes in its place.
 pub async fn complete_replacements(raft: Raft, administrator: Arc<Administrator>) {
     loop {
-        sleep(REMOVALS_INTERVAL).await;
+        sleep(REPLACEMENTS_INTERVAL).await;
         let status = raft.status();
         let replacement = administrator.state().cluster().and_then(|cluster| cluster.replacement);
         let votes = |node: NodeId| status.voters.contains(&node.0);
@@ -122,27 +119,5 @@ pub async fn keep_peers(raft: Raft, data_dir: Arc<DataDir>) {
         }
         raft.recall_absences().await;
         sleep(KEEP_PEERS_INTERVAL).await;
-    }
-}
-
-/// While this node leads: removes nodes from the membership that the state has already fenced. Whoever removed them may
-/// have been interrupted half way, and a fenced node can no longer ask for it itself.
-pub async fn complete_removals(raft: Raft, published: Arc<Published>) {
-    loop {
-        sleep(REMOVALS_INTERVAL).await;
-        let status = raft.status();
-        let state = published.state();
-        let Some(cluster) = state.cluster().filter(|_| status.leader == Some(status.id)) else {
-            continue;
-        };
-        let is_other_member = |node: &&NodeId| node.0 != status.id && status.nodes.contains_key(&node.0);
-        for node in cluster.removed.iter().filter(is_other_member) {
-            match raft.remove(node.0, Instant::now() + REMOVE_WITHIN).await {
-                Ok(()) => tracing::info!(node = node.0, "removed node is no longer a member of the cluster"),
-                Err(error) => {
-                    tracing::warn!(node = node.0, %error, "removed node is still a member of the cluster; retrying")
-                }
-            }
-        }
     }
 }

@@ -5,6 +5,7 @@
 //! | [`alerting`] | evaluates the alert rules, and sends the alerts |
 //! | [`syslog`] | exports the audit log to syslog servers |
 //! | [`metrics`] | Prometheus metrics of consensus, state and process |
+//! | [`resilience`] | the metrics of how many failures the cluster survives |
 //! | [`external`] | the health of directories and message gateways |
 //! | [`onsets`] | when each problem started |
 //! | [`report`] | the summary that the console and other nodes receive |
@@ -19,6 +20,7 @@ pub mod external;
 pub mod metrics;
 pub mod onsets;
 pub mod report;
+pub mod resilience;
 pub mod syslog;
 
 /// Why monitoring cannot start, or cannot apply new settings.

@@ -1,6 +1,6 @@
 //! The replica as the use cases see it: core's commands and state on top of consensus, which carries bytes.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use quorate_app::{
     ProposalCounts, ProposeError, Proposed, Replica, Role,
 };
 use quorate_core::{Command, Level, NodeId, Outcome, Refusal, Release, State};
-use quorate_raft::{BarrierError, ChangeError, Raft, RaftStatus};
+use quorate_raft::{BarrierError, Raft, RaftStatus};
 use tokio::sync::watch;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -160,18 +160,10 @@ impl Replica for ClusterReplica {
         self.published.applied()
     }
 
-    async fn remove_member(&self, node: NodeId, deadline: Instant) -> Result<(), ProposeError> {
-        self.raft.remove(node.0, deadline).await.map_err(|error| match error {
-            ChangeError::NoLeader => ProposeError::NoLeader,
-            ChangeError::Unknown => ProposeError::Unknown,
-            ChangeError::Refused(why) => {
-                tracing::warn!(
-                    node = node.0,
-                    why,
-                    "the leader did not remove the node from the membership"
-                );
-                ProposeError::Overloaded
-            }
+    async fn remove_member(&self, node: NodeId, deadline: Instant) -> Result<(), DeadlineExceeded> {
+        self.raft.remove(node.0, deadline).await.map_err(|error| {
+            tracing::warn!(node = node.0, %error, "a removed node may still be a member of the cluster");
+            DeadlineExceeded
         })
     }
 
@@ -242,6 +234,7 @@ fn seen_by_use_cases(status: RaftStatus, state: &State, own: &Release) -> Cluste
         applied: status.applied.map_or(0, |at| at.index),
         snapshot: status.snapshot.map(|at| at.index),
         members: members.collect(),
+        transition: transition(&status.configurations, state),
         has_quorum: status.has_quorum,
         proposals: ProposalCounts {
             queued: status.queued_commands as u64,
@@ -279,6 +272,22 @@ fn network_of(status: &RaftStatus) -> NetworkStatus {
         cloned: status.cloned.iter().copied().map(NodeId).collect(),
         in_conflict: status.in_conflict.iter().copied().map(NodeId).collect(),
     }
+}
+
+/// The sets of voters in force, then the one without removed nodes; empty if those are all the same.
+fn transition(configurations: &[BTreeSet<u64>], state: &State) -> Vec<BTreeSet<NodeId>> {
+    let is_removed = |id: &NodeId| state.cluster().is_some_and(|cluster| cluster.removed.contains(id));
+    let ids = |voters: &BTreeSet<u64>| BTreeSet::from_iter(voters.iter().copied().map(NodeId));
+    let mut sets = Vec::from_iter(configurations.iter().map(ids));
+    let wanted = sets.last().into_iter().flatten().copied().filter(|id| !is_removed(id));
+    let wanted = BTreeSet::from_iter(wanted);
+    // If all voters were removed at the same time, they stay until another node has joined.
+    sets.extend(Some(wanted).filter(|wanted| !wanted.is_empty()));
+    sets.dedup();
+    if sets.len() == 1 {
+        sets.clear();
+    }
+    sets
 }
 
 fn clock_of(standing: quorate_raft::ClockStatus) -> ClockStatus {

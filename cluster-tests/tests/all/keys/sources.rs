@@ -69,6 +69,7 @@ fn a_sealed_node_votes_and_accepts_no_login_until_it_has_its_passphrase() {
         );
         sealed.exits_with(4, &["join-token", "create"], "is sealed")?;
         open.exits_with(3, &ROTATE, "n2 is sealed")?;
+        open.exits_with(3, &["leave", "--yes"], "no other voter serves logins")?;
         says(&typing(sealed, NEXT, &["unseal"])?, 3, "passphrase is wrong")?;
         ensure!(sealed.metric("quorate_sealed")? == 1.0 && open.metric("quorate_sealed")? == 0.0);
 

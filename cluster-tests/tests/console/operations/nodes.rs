@@ -155,7 +155,7 @@ pub fn a_dead_node_is_named_and_takes_the_green_mark(browser: &Browser, company:
     browser.open("/outages?site=Zurich")?;
     browser.see("users would be unable to log in.")?;
     restart(browser, "mfa-2")?;
-    browser.see("Another node is down, so a restart would stop all logins.")
+    browser.see("logins would stop: too few voters are available (down, or disk failing: mfa-3)")
 }
 
 pub fn a_node_is_removed_and_another_joins(browser: &Browser, company: &mut Company) -> Result<()> {

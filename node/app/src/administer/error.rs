@@ -106,6 +106,12 @@ pub enum AdminError {
     /// Some members prevent a higher level. Nothing was changed.
     #[error("the cluster level was not raised: {0}")]
     HeldBack(UpgradeBlockers),
+    /// Logins would stop, for this reason. Nothing was changed.
+    #[error("{}", msg::would_stop_logins(.0.clone()))]
+    WouldStopLogins(Message),
+    /// The removal of a node is recorded, and the leader completes it, but the node may still be needed.
+    #[error("{}", msg::removal_not_complete())]
+    RemovalNotComplete,
     /// The change needs a higher level than the one in force. Nothing was changed.
     #[error("this needs a newer cluster level: upgrade every node, then run `quorate upgrade finalize`")]
     LevelTooLow,

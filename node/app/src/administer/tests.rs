@@ -289,9 +289,12 @@ async fn a_join_token_admits_one_key_until_it_expires() {
     let refused = admit(late.id, "three", 3).await.err();
     assert!(matches!(refused, Some(AdminError::Refused(_))), "{refused:?}");
 
-    world.admin.cluster.remove_node(ROOT, node).await.unwrap();
+    world.replica.run_releases(&[Some(quorate_core::Level::CURRENT)]);
+    let status = crate::Replica::status(&*world.replica);
+    let resilience = crate::nodes::Resilience::new(&status, |_| crate::nodes::Condition::HEALTHY);
+    world.admin.cluster.remove_node(ROOT, node, &resilience).await.unwrap();
     assert!(world.admin.cluster.find_node("two").is_err());
-    world.admin.cluster.remove_node(ROOT, node).await.unwrap();
+    world.admin.cluster.remove_node(ROOT, node, &resilience).await.unwrap();
 }
 
 #[tokio::test]

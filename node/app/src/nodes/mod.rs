@@ -7,9 +7,11 @@
 //! out, not in the audit.
 
 mod address_data;
+mod conditions;
 mod held_pages;
 mod readiness;
 mod report;
+mod resilience;
 mod restart_turn;
 mod test_alerts;
 #[cfg(test)]
@@ -30,12 +32,11 @@ use self::address_data::AddressRequest;
 pub use self::address_data::{AddressSurvey, CopyState, SourceState};
 pub use self::held_pages::{HeldPages, PageAudience, PageKey};
 pub use self::report::*;
+pub use self::resilience::{Condition, NodeAction, Resilience, Shortfall};
 pub use self::restart_turn::TurnError;
 pub use self::test_alerts::{AlertSender, AlertTarget};
 pub use self::upgrades::{Installer, NotSent, Piece};
-use crate::{
-    AddressStore, AdminError, AuditReader, ClusterStatus, Drain, Member, MemberKind, Observations, Replica, limits,
-};
+use crate::{AddressStore, AdminError, AuditReader, ClusterStatus, Drain, Member, Observations, Replica, limits};
 
 /// Port for the channel between the members.
 #[async_trait]
@@ -156,15 +157,6 @@ impl Survey {
     }
 }
 
-impl ClusterStatus {
-    /// Whether the voters that answer now would still be a majority without those that fail, and not only witnesses.
-    pub fn survives(&self, fails: impl Fn(&Member) -> bool) -> bool {
-        let voters = || self.members.iter().filter(|member| member.kind == MemberKind::Voter);
-        let left = voters().filter(|member| member.release.is_some() && !fails(member));
-        left.clone().any(|member| !member.witness) && left.count() * 2 > voters().count()
-    }
-}
-
 /// Why an order was not carried out.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode, thiserror::Error)]
 pub enum OrderError {
@@ -177,9 +169,10 @@ pub enum OrderError {
     #[n(2)]
     #[error("no other voter took over in time")]
     NoSuccessor,
+    /// With the reason; earlier releases send none.
     #[n(3)]
-    #[error("another node is down, and the cluster would lose its quorum")]
-    Needed,
+    #[error("logins would stop without this node")]
+    Needed(#[n(0)] Option<Message>),
     #[n(4)]
     #[error("the node would not start again: {0}")]
     WouldNotStart(#[n(0)] String, #[n(1)] Option<Message>),
@@ -326,7 +319,7 @@ impl Nodes {
 
     async fn order(&self, actor: Actor, node: NodeId, order: NodeRequest) -> Result<(), OrderError> {
         self.permit(actor)?;
-        let deadline = Instant::now() + limits::HAND_OVER_DEADLINE + limits::REPORT_DEADLINE;
+        let deadline = Instant::now() + limits::HAND_OVER_DEADLINE + self.report_patience();
         let answer = self.ask(node, order, deadline).await;
         answer.unwrap_or(Err(OrderError::NoAnswer))
     }
@@ -337,12 +330,21 @@ impl Nodes {
         question: NodeRequest,
         deadline: Instant,
     ) -> Option<T> {
+        if node != self.replica.status().node {
+            return self.ask_peer(node, question, deadline).await;
+        }
         let question = minicbor::to_vec(question).ok()?;
-        let answer = match node == self.replica.status().node {
-            true => self.answer(&question).await,
-            false => self.peers.ask(node, &question, deadline).await?,
-        };
-        minicbor::decode(&answer).ok()
+        minicbor::decode(&self.answer(&question).await).ok()
+    }
+
+    async fn ask_peer<T: for<'a> Decode<'a, ()>>(
+        &self,
+        node: NodeId,
+        question: NodeRequest,
+        deadline: Instant,
+    ) -> Option<T> {
+        let question = minicbor::to_vec(question).ok()?;
+        minicbor::decode(&self.peers.ask(node, &question, deadline).await?).ok()
     }
 
     async fn report(&self, index: u64, records: u64) -> Option<Reported> {
@@ -375,12 +377,9 @@ impl Nodes {
 
     async fn restart_here(&self, actor: Actor) -> Result<(), OrderError> {
         self.permit(actor)?;
-        let status = self.replica.status();
-        // With one or two nodes every restart interrupts logins, so waiting for a better moment would not help.
-        let is_complete = status.members.iter().all(|member| member.release.is_some());
-        if !is_complete && !status.survives(|member| member.id == status.node) {
-            return Err(OrderError::Needed);
-        }
+        let resilience = self.resilience(limits::HEALTH_DEADLINE).await;
+        let allowed = resilience.allows_restart(self.replica.status().node);
+        allowed.map_err(|shortfall| OrderError::Needed(Some(shortfall.message())))?;
         let host = self.host.clone();
         let begun = tokio::task::spawn_blocking(move || host.restart()).await;
         begun

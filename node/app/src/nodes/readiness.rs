@@ -1,10 +1,9 @@
 //! Whether another member tells balancers that it is ready. A drained node asks this, and stands in if none does.
 
-use quorate_core::Level;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
-use super::{NodeReport, NodeRequest, Nodes, Reported};
+use super::{Condition, Nodes};
 use crate::{Member, MemberKind};
 
 impl Nodes {
@@ -27,19 +26,10 @@ impl Nodes {
     }
 
     async fn is_ready(&self, member: Member) -> bool {
-        match member.release {
-            None => false,
-            // Release 0.1 gives no reports, and a drain leaves it ready.
-            Some(release) if release.level == Level::FIRST => true,
-            Some(_) => {
-                let deadline = Instant::now() + self.report_patience();
-                let reported: Option<Reported> = self.ask(member.id, NodeRequest::Report(0, 0), deadline).await;
-                reported.is_some_and(|it| is_in_service(&it.report))
-            }
+        if member.release.is_none() {
+            return false;
         }
+        let deadline = Instant::now() + self.report_patience();
+        self.condition_by_report(&member, deadline).await == Condition::HEALTHY
     }
-}
-
-fn is_in_service(report: &NodeReport) -> bool {
-    report.serves && report.clock_in_time && !report.disk_failing && !report.draining
 }

@@ -10,6 +10,10 @@ use super::{NodeRequest, Nodes};
 use crate::propose::propose_until_known;
 use crate::{AdminError, limits};
 
+// Witnesses recognise these two answers by their text, also across releases. Any other counts as a node that is down.
+pub(super) const IS_DRAINED: &str = "is drained; restart it, or run `quorate drain --undo` there";
+pub(super) const IS_NOT_SERVING: &str = "answers no logins; run `quorate doctor` there";
+
 /// Why the turn was not taken or ended.
 #[derive(Debug, thiserror::Error)]
 pub enum TurnError {
@@ -39,6 +43,8 @@ impl Nodes {
             }
         };
         self.require_health(|node| node != own).await?;
+        let allowed = self.resilience(limits::HEALTH_DEADLINE).await.allows_restart(own);
+        allowed.map_err(|shortfall| AdminError::WouldStopLogins(shortfall.message()))?;
         Ok(self.maintain(actor, own, Maintenance::TakeTurn(number)).await?)
     }
 
@@ -101,15 +107,9 @@ impl Nodes {
         let troubles = [
             (report.disk_failing, "has a full or stalled disk"),
             (!report.clock_in_time, "has a wrong clock"),
-            (
-                report.draining,
-                "is drained; restart it, or run `quorate drain --undo` there",
-            ),
+            (report.draining, IS_DRAINED),
             (caught_up.is_err(), "is still catching up"),
-            (
-                should_serve && !report.serves,
-                "answers no logins; run `quorate doctor` there",
-            ),
+            (should_serve && !report.serves, IS_NOT_SERVING),
         ];
         let trouble = troubles.into_iter().find(|(applies, _)| *applies);
         trouble.map_or(Ok(()), |(_, what)| Err(what))

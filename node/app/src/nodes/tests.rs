@@ -10,7 +10,11 @@ struct Idle;
 
 impl Host for Idle {
     fn report(&self) -> NodeReport {
-        NodeReport::default()
+        NodeReport {
+            serves: true,
+            clock_in_time: true,
+            ..NodeReport::default()
+        }
     }
 
     fn restart(&self) -> Result<(), Message> {
@@ -69,11 +73,25 @@ async fn dead_members_are_not_asked_and_former_releases_have_no_report() {
 #[tokio::test]
 async fn a_restart_needs_the_permission_and_spares_the_quorum() {
     let world = World::founded();
-    let (nodes, stranger) = (nodes(&world, None), Actor::Directory { id: DirectoryId(1) });
+    let (nodes, stranger) = (nodes(&world, Some(&world)), Actor::Directory { id: DirectoryId(1) });
     world.replica.run_releases(&[UP, UP, UP]);
     assert_eq!(nodes.restart(ROOT, NodeId(1)).await, Ok(()));
     assert_eq!(nodes.restart_here(stranger).await, Err(OrderError::NotAllowed));
     assert!(nodes.survey(stranger).await.is_err());
     world.replica.run_releases(&[UP, UP, None]);
-    assert_eq!(nodes.restart(ROOT, NodeId(1)).await, Err(OrderError::Needed));
+    let why = quorate_message::msg::too_few_voters_available("n3");
+    assert_eq!(nodes.restart(ROOT, NodeId(1)).await, Err(OrderError::Needed(Some(why))));
+}
+
+#[test]
+fn a_refused_restart_is_understood_across_releases() {
+    #[derive(Debug, PartialEq, Encode, Decode)]
+    enum Released {
+        #[n(3)]
+        Needed,
+    }
+    let released = minicbor::to_vec(Released::Needed).unwrap();
+    assert_eq!(minicbor::decode(&released).ok(), Some(OrderError::Needed(None)));
+    let current = minicbor::to_vec(OrderError::Needed(Some(Message::verbatim("why")))).unwrap();
+    assert_eq!(minicbor::decode(&current).ok(), Some(Released::Needed));
 }

@@ -92,11 +92,12 @@ pub trait Replica: Send + Sync + 'static {
     /// The locally applied log index, to be notified of changes.
     fn applied(&self) -> watch::Receiver<u64>;
 
-    /// Removes a node from the membership. The caller must fence it off with a replicated command.
+    /// Removes a node from the membership, and waits until that is committed. The caller must first record the removal
+    /// with a replicated command.
     ///
     /// # Errors
-    /// [`ProposeError`].
-    async fn remove_member(&self, node: NodeId, deadline: Instant) -> Result<(), ProposeError>;
+    /// [`DeadlineExceeded`] if it is not known to be committed. The leader keeps trying.
+    async fn remove_member(&self, node: NodeId, deadline: Instant) -> Result<(), DeadlineExceeded>;
 
     /// Hands leadership, if this node has it, to an up-to-date voter: the first half of a drain.
     ///

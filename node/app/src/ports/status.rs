@@ -1,5 +1,7 @@
 //! The consensus status as one node sees it, for `status`, `/readyz` and the metrics.
 
+use std::collections::BTreeSet;
+
 use quorate_core::{NodeId, Release};
 
 /// A snapshot of the status. Values that only a leader knows are `None` on other nodes.
@@ -23,6 +25,8 @@ pub struct ClusterStatus {
     pub snapshot: Option<u64>,
     /// All members, by ID.
     pub members: Vec<Member>,
+    /// While the voters change: every set of them that needs a majority on the way, the wanted one last. Else empty.
+    pub transition: Vec<BTreeSet<NodeId>>,
     /// Whether this node reaches a quorum, as far as it can tell without a round trip.
     pub has_quorum: bool,
     pub network: super::NetworkStatus,

@@ -83,7 +83,7 @@ impl TestReplica {
             cluster: String::new(),
             radius: String::new(),
             https: String::new(),
-            down_since_ms: None,
+            down_since_ms: level.is_none().then_some(0),
             datagram_bytes: None,
             lag: None,
             release: level.map(|level| Release {
@@ -246,6 +246,7 @@ impl Replica for TestReplica {
             applied: index,
             snapshot: None,
             members: self.members.lock().clone(),
+            transition: Vec::new(),
             has_quorum: true,
             network: Default::default(),
             proposals: ProposalCounts::default(),
@@ -276,7 +277,7 @@ impl Replica for TestReplica {
         self.applied.subscribe()
     }
 
-    async fn remove_member(&self, _node: NodeId, _deadline: Instant) -> Result<(), ProposeError> {
+    async fn remove_member(&self, _node: NodeId, _deadline: Instant) -> Result<(), DeadlineExceeded> {
         Ok(())
     }
 

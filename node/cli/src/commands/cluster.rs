@@ -1,19 +1,23 @@
 //! `quorate leave` and `remove`: the cluster and its nodes.
 
 use clap::Args;
-use quorate_api::{ClusterStatus, NodeRole, NodeStatus, endpoints};
+use quorate_api::{ClusterStatus, DrainStage, Tolerance, endpoints};
 
+use super::drain;
+use super::status::View;
 use crate::{
     Context,
-    api::Connection,
+    api::{Api, Connection},
     confirm::confirm,
     exit::{Done, Exit, Failure},
+    output::counted,
 };
 
 /// Permanently remove this node from the cluster
 ///
-/// If this node is the leader, it hands over leadership first. Its data directory cannot be used again. To add the
-/// machine back, join it with an empty data directory; it gets a new node ID.
+/// The node is drained first. The command is refused if logins would stop, and returns when the cluster no longer needs
+/// the node. Its data directory cannot be used again. To add the machine back, join it with an empty data directory; it
+/// gets a new node ID.
 #[derive(Debug, Args)]
 pub struct Leave {
     #[command(flatten)]
@@ -26,24 +30,48 @@ pub struct Leave {
 impl Leave {
     pub async fn perform(self, context: &Context) -> Done {
         let api = self.at.api(context)?;
-        let status = api.ask(endpoints::SHOW_CLUSTER, &[]).await?;
-        let (id, rest) = (status.node, what_is_left(&status, status.node));
-        let warning = format!("Node {id} will leave the cluster permanently.{rest}");
+        let view = View::of(&api).await?;
+        let id = view.status.node;
+        let after = view.without(id).map(|without| &without.if_removed);
+        let warning = format!("Node {id} will leave the cluster permanently.{}", what_is_left(after));
         confirm(self.yes, &warning)?;
-        if status.leader == Some(id) && status.nodes.len() > 1 {
-            api.ask(endpoints::HAND_OVER, &[]).await?;
+        let is_alone = view.status.nodes.len() < 2;
+        match after {
+            // There is no point in draining. The node decides all the same, and gives its reason.
+            Some(Tolerance::Outage(_)) => remove(&api, id).await?,
+            None if is_alone => return Err(Failure::refused("the last node cannot leave; nothing was changed")),
+            _ => drain_and_remove(&api, id).await?,
         }
-        api.order(endpoints::REMOVE_NODE, &[&id.to_string()]).await?;
-        let sentence = format!("Node {id} has left the cluster and will stop. Delete its data directory.");
-        context.done(sentence);
+        context.done(match after {
+            Some(_) => format!("Node {id} has left the cluster and will stop. Delete its data directory."),
+            // Earlier releases answer before the new membership is committed.
+            None => format!("Node {id} is leaving. Keep it running until the other nodes no longer list it."),
+        });
         Ok(())
     }
 }
 
+/// If the node stays, it returns to service, unless it was drained before.
+async fn drain_and_remove(api: &Api, id: u64) -> Done {
+    let before = api.ask(endpoints::SHOW_DRAIN, &[]).await;
+    let was_in_service = before.is_ok_and(|it| matches!(it.stage, DrainStage::Serving | DrainStage::NoSuccessor));
+    drain::drain(api).await?;
+    let removed = remove(api, id).await;
+    let stays = |failure: &Failure| failure.exit != Exit::OutcomeUnknown;
+    if was_in_service && removed.as_ref().is_err_and(stays) && api.ask(endpoints::UNDO_DRAIN, &[]).await.is_err() {
+        return removed.map_err(|failure| failure.advise("the node is still drained: quorate drain --undo"));
+    }
+    removed
+}
+
+async fn remove(api: &Api, id: u64) -> Done {
+    api.order(endpoints::REMOVE_NODE, &[&id.to_string()]).await
+}
+
 /// Permanently remove another node from the cluster
 ///
-/// Use this for a node that has failed, for example. The other nodes reject it from then on, and its ID is never
-/// reused.
+/// Use this for a node that has failed, or that joined but never started. The other nodes reject it from then on, and
+/// its ID is never reused. The command is refused if logins would stop. If it is interrupted, you can repeat it.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Example, if a node has lost its disk:
@@ -62,21 +90,21 @@ pub struct Remove {
 impl Remove {
     pub async fn perform(self, context: &Context) -> Done {
         let api = self.at.api(context)?;
-        let status = api.ask(endpoints::SHOW_CLUSTER, &[]).await?;
-        // A node that has joined but never started is no member yet, and only has a number.
-        let id = find(&status, &self.node).or_else(|unknown| self.node.parse::<u64>().map_err(|_| unknown))?;
-        let rest = what_is_left(&status, id);
+        let view = View::of(&api).await?;
+        // The ID of a removed node is not listed, but repeating its removal succeeds.
+        let id = find(&view.status, &self.node).or_else(|unknown| self.node.parse::<u64>().map_err(|_| unknown))?;
+        let rest = what_is_left(view.without(id).map(|without| &without.if_removed));
         confirm(self.yes, &format!("Node {id} will be removed permanently.{rest}"))?;
-        api.order(endpoints::REMOVE_NODE, &[&id.to_string()]).await?;
+        remove(&api, id).await?;
         context.done(format!("Removed node {id}."));
         Ok(())
     }
 }
 
 fn find(status: &ClusterStatus, wanted: &str) -> Done<u64> {
-    let is_wanted = |node: &&NodeStatus| node.name == wanted || node.id.to_string() == wanted;
-    match Vec::from_iter(status.nodes.iter().filter(is_wanted))[..] {
-        [node] => Ok(node.id),
+    let found = admitted(status).filter(|(id, name)| *name == wanted || id.to_string() == wanted);
+    match Vec::from_iter(found)[..] {
+        [(id, _)] => Ok(id),
         [] => Err(Failure::new(Exit::NotFound, format!("no node is named {wanted}"))
             .advise(format!("the nodes are: {}", names(status)))),
         _ => Err(Failure::refused(format!("several nodes are named {wanted}"))
@@ -84,18 +112,23 @@ fn find(status: &ClusterStatus, wanted: &str) -> Done<u64> {
     }
 }
 
-fn names(status: &ClusterStatus) -> String {
-    let names = status.nodes.iter().map(|node| format!("{} ({})", node.name, node.id));
-    names.collect::<Vec<_>>().join(", ")
+/// The IDs and names of the members, and of the nodes that have not started.
+fn admitted(status: &ClusterStatus) -> impl Iterator<Item = (u64, &str)> {
+    let members = status.nodes.iter().map(|node| (node.id, node.name.as_str()));
+    members.chain(status.not_started.iter().map(|node| (node.id, node.name.as_str())))
 }
 
-/// How many node failures the cluster tolerates after a removal.
-fn what_is_left(status: &ClusterStatus, without: u64) -> String {
-    let others = status.nodes.iter().filter(|node| node.id != without);
-    match others.filter(|node| node.role != NodeRole::Learner).count() {
-        0 => "\nIt is the last voter: no login will be answered.".to_owned(),
-        1 => "\nOne voter remains, and no login will be answered if it fails.".to_owned(),
-        n => format!("\n{n} voters remain, which tolerate the loss of {}.", (n - 1) / 2),
+fn names(status: &ClusterStatus) -> String {
+    Vec::from_iter(admitted(status).map(|(id, name)| format!("{name} ({id})"))).join(", ")
+}
+
+/// What the cluster survives after a removal, as a line of the warning.
+fn what_is_left(after: Option<&Tolerance>) -> String {
+    match after {
+        None => String::new(),
+        Some(Tolerance::Outage(why)) => format!("\nThe cluster will refuse, because logins would stop: {why}."),
+        Some(Tolerance::Failures(0)) => "\nAfter that, one more failure will stop logins.".to_owned(),
+        Some(Tolerance::Failures(n)) => format!("\nAfter that, the cluster survives {}.", counted(*n, "failure")),
     }
 }
 
@@ -103,15 +136,6 @@ fn what_is_left(status: &ClusterStatus, without: u64) -> String {
 mod tests {
     use super::*;
     use crate::commands::status::tests::status;
-
-    #[test]
-    fn a_removal_says_what_the_rest_survives() {
-        let left = |voters| what_is_left(&status(voters), voters);
-        assert_eq!(left(4), "\n3 voters remain, which tolerate the loss of 1.");
-        assert_eq!(left(3), "\n2 voters remain, which tolerate the loss of 0.");
-        assert!(left(2).contains("One voter remains"));
-        assert!(left(1).contains("last voter"));
-    }
 
     #[test]
     fn a_node_is_found_by_name_and_by_number() {

@@ -1,8 +1,9 @@
 //! `quorate drain`: takes a node out of service, and back.
 
 use clap::Args;
-use quorate_api::{DrainStage, DrainStatus, endpoints};
+use quorate_api::{DrainStage, DrainStatus, Tolerance, endpoints};
 
+use super::status::View;
 use crate::{
     Context,
     api::{Api, Connection},
@@ -46,7 +47,7 @@ impl Drain {
     }
 }
 
-async fn drain(api: &Api) -> Done<String> {
+pub(super) async fn drain(api: &Api) -> Done<String> {
     let DrainStatus { node, mut stage } = match api.ask(endpoints::BEGIN_DRAIN, &[]).await {
         // During an upgrade, the new program talks to a node of release 0.1.
         Err(failure) if failure.exit == Exit::NotFound => return hand_over(api).await,
@@ -54,7 +55,7 @@ async fn drain(api: &Api) -> Done<String> {
     };
     loop {
         match stage {
-            DrainStage::Drained => return Ok(format!("Node {node} is drained. You can stop it now.")),
+            DrainStage::Drained => return Ok(format!("Node {node} is drained.{}", advice(api, node).await)),
             DrainStage::Stopping => return Ok(format!("Node {node} is already stopping.")),
             DrainStage::NoSuccessor => return Err(no_successor().advise("this node stays in service")),
             DrainStage::Serving => {
@@ -71,6 +72,20 @@ async fn drain(api: &Api) -> Done<String> {
                 .advise("connect to the node directly, not through a load balancer"));
         }
         stage = status.stage;
+    }
+}
+
+/// A drain stops no login, but stopping the node afterwards may.
+async fn advice(api: &Api, node: u64) -> String {
+    let view = View::of(api).await.ok();
+    match view
+        .as_ref()
+        .and_then(|view| view.without(node))
+        .map(|it| &it.if_stopped)
+    {
+        Some(Tolerance::Failures(_)) => " You can stop it now.".to_owned(),
+        Some(Tolerance::Outage(why)) => format!(" Logins will stop if you stop it now: {why}."),
+        None => String::new(),
     }
 }
 

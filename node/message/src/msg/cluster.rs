@@ -26,6 +26,16 @@ messages! {
     remove_unknown_node() = "if that node is not yours, remove it and treat the application key as stolen";
     is_last_full_voter() = "is the last voter with the application key";
     add_full_node_first() = "add a full node first, or remove the witness";
+    would_stop_logins(reason: Message) = "Nothing was changed, because logins would stop: {reason}.";
+    no_other_voter() = "there is no other voter";
+    no_other_full_voter() = "no other voter has the application key";
+    other_voters_are_no_majority() = "the other voters are not a majority";
+    too_few_voters_available(nodes) = "too few voters are available (down, or disk failing: {nodes})";
+    no_other_voter_serves(nodes) = "no other voter serves logins (sealed, down or not ready: {nodes})";
+    drained_nodes_are_needed(nodes) = "the cluster would depend on nodes that may stop at any time (drained: {nodes})";
+    membership_change_in_progress() = "a membership change is in progress";
+    removal_not_complete() =
+        "The removal is recorded, but not confirmed yet. Keep the node running, and check the cluster status.";
     is_not_host_and_port() = "is not in the form HOST:PORT";
     use_cluster_address() = "use an address such as node1.example.org:7443 or [2001:db8::1]:7443";
     needs_last() = "requires `last`";

@@ -9,3 +9,6 @@ pub const SUMMARIES_AT_STOP: Duration = Duration::from_secs(3);
 /// For all that follows the wait for balancers. The steps' own limits add up to 33 s, and the rest is for the disk.
 /// With the longest wait, this stays below the 90 s after which systemd kills a service.
 pub const STOP: Duration = Duration::from_secs(45);
+
+/// How long a removed node continues the requests in progress: enough to answer the `quorate leave` that removed it.
+pub const ANSWERS_AFTER_REMOVAL: Duration = Duration::from_secs(1);

@@ -9,7 +9,7 @@ use quorate_adapters::directories::sync::synchronise;
 use quorate_adapters::geo_file;
 use quorate_app::nodes::Job;
 use quorate_app::{AuditKeeper, LevelKeeper, PendingKeeper, TimeKeeper, limits};
-use quorate_member::membership::{complete_removals, complete_replacements, keep_peers, take_part};
+use quorate_member::membership::{complete_replacements, keep_peers, take_part};
 use quorate_member::{SystemClock, key_store};
 use quorate_raft::{Raft, Role};
 use quorate_replica::ArchiveMaintenance;
@@ -50,7 +50,6 @@ pub(super) fn start(
     let is_leader = move || raft.status().role == Role::Leader;
     let synchronising = synchronise(is_leader, administrator, parts.sync_failures.clone());
     let mut jobs = vec![(Job::Synchronisation, background.spawn(synchronising))];
-    background.spawn(complete_removals(stack.raft.clone(), stack.published.clone()));
     let peers = Arc::new(stack.raft.clone());
     let maintenance = ArchiveMaintenance::new(stack.archive.clone(), stack.published.clone(), peers);
     let maintaining = async move { maintenance.run().await };

@@ -18,6 +18,7 @@ use quorate_member::{SystemClock, drain, former, key_store};
 use quorate_monitoring::alerting::Alerting;
 use quorate_monitoring::metrics::Metrics;
 use quorate_monitoring::report::Restart;
+use quorate_monitoring::resilience;
 use quorate_monitoring::syslog::Reporting;
 use quorate_net::RadiusServer;
 use quorate_storage::DataDir;
@@ -185,6 +186,7 @@ impl Node {
         let drain = drain::Steps::new(parts.drain.clone(), drain_wait, &metrics.registry)?;
         background.spawn(drain.clone().follow(stack.raft.clone()));
         background.spawn(drain::stand_in_when_needed(nodes.clone()));
+        background.spawn(resilience::watch(nodes.clone(), &metrics.registry)?);
         if let Some(store) = parts.address_store.clone() {
             background.spawn(nodes.clone().keep_address_data(store));
         }
@@ -239,6 +241,11 @@ impl Node {
         let status = self.stack.raft.status();
         if status.fatal.is_some() {
             drop((self.radius, self.ldap));
+            if status.removed {
+                self.http_stop.send_replace(true);
+                let answered = async { while self.http.tasks.join_next().await.is_some() {} };
+                let _ = timeout(life::limits::ANSWERS_AFTER_REMOVAL, answered).await;
+            }
             self.http.tasks.shutdown().await;
         } else {
             tokio::join!(self.radius.stop(), self.ldap.stop());

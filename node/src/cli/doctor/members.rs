@@ -1,11 +1,11 @@
 //! Checks of the cluster, from what the node knows: quorum, members, certificates, backups.
 
-use quorate_api::{BackupStatus, CertificateExpiry, ClusterStatus, NodeRole, NodeStatus, NodeVitals};
+use quorate_api::{BackupStatus, CertificateExpiry, ClusterStatus, NodeRole, NodeStatus, NodeVitals, Tolerance};
 use quorate_app::counted;
 use quorate_cli::{
     limits::DAY_MS,
     output::utc,
-    status::{View, down_since, hindrance},
+    status::{View, down_since, hindrance, not_started},
 };
 
 use super::finding::{Finding, bad, good, warning};
@@ -13,6 +13,8 @@ use crate::cli::limits;
 
 pub fn check(view: &View, now_ms: u64) -> Vec<Finding> {
     let mut findings = vec![cluster(&view.status)];
+    findings.extend(resilience(view));
+    findings.extend(incomplete_changes(&view.status));
     findings.extend(super::links::check(&view.status));
     findings.extend(audit_growth(&view.status));
     for (node, report) in view.nodes().filter(|(node, _)| node.id != view.status.node) {
@@ -43,6 +45,31 @@ fn cluster(status: &ClusterStatus) -> Finding {
     }
     let leader = status.leader.map_or("unknown".into(), |id| id.to_string());
     good("cluster", format!("{nodes}, leader {leader}"))
+}
+
+/// Without a quorum, or with fewer than three nodes, [`cluster`] has said it all.
+fn resilience(view: &View) -> Option<Finding> {
+    let is_redundant = view.status.quorum && view.status.nodes.len() >= 3;
+    let remedy = "do not stop a node until all voters are running, unsealed and in service";
+    Some(match view.resilience().filter(|_| is_redundant)?.now {
+        Tolerance::Failures(failures @ 1..) => good("resilience", format!("survives {}", counted(failures, "failure"))),
+        _ => warning("resilience", "survives no failure", remedy),
+    })
+}
+
+fn incomplete_changes(status: &ClusterStatus) -> Vec<Finding> {
+    let remedy = "keep all voters running, also one that is leaving, until the leader has completed it";
+    let changing = status.membership_changing;
+    let mut findings = Vec::from_iter(changing.then(|| warning("membership", "a change is in progress", remedy)));
+    for node in &status.not_started {
+        let remedy = format!("start {}, or free its name: quorate remove {}", node.name, node.id);
+        findings.push(warning(
+            "membership",
+            format!("{}: {}", node.name, not_started(node)),
+            remedy,
+        ));
+    }
+    findings
 }
 
 fn audit_growth(status: &ClusterStatus) -> Option<Finding> {

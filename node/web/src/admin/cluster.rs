@@ -1,8 +1,10 @@
 //! The cluster and its nodes.
 
-use quorate_api::{ClusterStatus, LinkCondition, LinkStatus, NodeRole, NodeStatus, Nothing, ProblemKind, TimeAhead};
+use quorate_api::{
+    AdmittedNode, ClusterStatus, LinkCondition, LinkStatus, NodeRole, NodeStatus, Nothing, ProblemKind, TimeAhead,
+};
 use quorate_app::{AuditGrowth, LinkState, LinkTrouble, Member, MemberKind, NodeLink, ProposeError};
-use quorate_core::NodeId;
+use quorate_core::{Node, NodeId};
 use quorate_message::msg;
 use tokio::time::Instant;
 
@@ -18,17 +20,20 @@ pub(crate) async fn show(call: Call<Nothing>) -> Answer<ClusterStatus> {
 }
 
 pub(crate) async fn remove_node(call: Call<Nothing>) -> Answer<Nothing> {
-    let node = node(&call.site, call.name())?;
-    call.site.administrator.cluster.remove_node(call.actor, node).await?;
+    let (node, cluster) = (node(&call.site, call.name())?, &call.site.administrator.cluster);
+    let resilience = call.site.nodes.confirmed_resilience().await?;
+    cluster.remove_node(call.actor, node, &resilience).await?;
     Ok(Reply::plain(Nothing))
 }
 
-/// A node by number or name. The number also works without a record, so that a removal that was interrupted half way
-/// can be repeated.
+/// A node by number or name. A removed node has no record, but is still found so that its removal can be repeated.
 fn node(site: &Site, text: &str) -> Result<NodeId, Failure> {
-    match text.parse() {
-        Ok(number) if site.replica.status().members.iter().any(|member| member.id.0 == number) => Ok(NodeId(number)),
-        _ => Ok(site.administrator.cluster.find_node(text)?.id),
+    let (cluster, members) = (&site.administrator.cluster, site.replica.status().members);
+    let is_leaving = |member: &&Member| member.name == text && cluster.is_removed(member.id);
+    let removed = text.parse().ok().map(NodeId).filter(|id| cluster.is_removed(*id));
+    match removed.or_else(|| Some(members.iter().find(is_leaving)?.id)) {
+        Some(id) => Ok(id),
+        None => Ok(cluster.find_node(text)?.id),
     }
 }
 
@@ -84,6 +89,22 @@ async fn status(site: &Site) -> ClusterStatus {
         cloned_nodes: seen.network.cloned.iter().map(|id| id.0).collect(),
         nodes_in_conflict: seen.network.in_conflict.iter().map(|id| id.0).collect(),
         nodes: seen.members.iter().map(|member| shape(member, seen.leader)).collect(),
+        membership_changing: !seen.transition.is_empty(),
+        not_started: site
+            .administrator
+            .cluster
+            .not_started()
+            .iter()
+            .map(|node| admitted(node))
+            .collect(),
+    }
+}
+
+fn admitted(node: &Node) -> AdmittedNode {
+    AdmittedNode {
+        id: node.id.0,
+        name: node.name.to_string(),
+        admitted_ms: node.admitted_ms,
     }
 }
 

@@ -90,6 +90,10 @@ impl From<AdminError> for Failure {
             AdminError::Previewed(..) => Failure::internal(said),
             AdminError::LastSuperAdmin => Failure::conflict(msg::last_super_admin()),
             AdminError::HeldBack(holdouts) => Failure::conflict(msg::level_not_raised(holdouts)),
+            AdminError::WouldStopLogins(why) => Failure::conflict(msg::would_stop_logins(why)),
+            AdminError::RemovalNotComplete => {
+                Failure::new(ProblemKind::OutcomeUnknown).detail(msg::removal_not_complete())
+            }
             AdminError::LevelTooLow => Failure::conflict(msg::level_too_low()),
             AdminError::Waits(id) => Failure::conflict(msg::change_pending(id)),
             AdminError::Refused(refusal) => Failure::conflict(msg::request_refused(refusal.message())),

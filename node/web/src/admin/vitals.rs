@@ -3,9 +3,9 @@
 use std::cmp::Reverse;
 use std::collections::HashMap;
 
-use quorate_api::{CertificateExpiry, NodeVitals, Nothing, RecentFailure, Vitals};
-use quorate_app::limits::{AUDIT_LOOK, AUDIT_PAGE_MAX};
-use quorate_app::nodes::NodeReport;
+use quorate_api::{CertificateExpiry, NodeTolerance, NodeVitals, Nothing, RecentFailure, Tolerance, Vitals};
+use quorate_app::limits::{AUDIT_LOOK, AUDIT_PAGE_MAX, REPORT_DEADLINE};
+use quorate_app::nodes::{NodeAction, NodeReport, Resilience, Shortfall};
 use quorate_app::{AuditFilter, AuditQuery, LoginResult, Member, Order};
 use quorate_core::Verdict;
 use quorate_core::audit::Entry;
@@ -19,7 +19,8 @@ use crate::site::Site;
 
 pub(crate) async fn show(call: Call<Nothing>) -> Answer<Vitals> {
     let site = &call.site;
-    let survey = site.nodes.survey(call.actor).await?;
+    let (survey, resilience) = tokio::join!(site.nodes.survey(call.actor), site.nodes.resilience(REPORT_DEADLINE));
+    let survey = survey?;
     let since_ms = site.clock.now_ms().saturating_sub(limits::RECENT_FAILURES_MS);
     let nodes = survey.reports().map(|(member, report)| node(member, report, since_ms));
     let nodes = nodes.collect();
@@ -28,7 +29,24 @@ pub(crate) async fn show(call: Call<Nothing>) -> Answer<Vitals> {
         accepted_per_second: rate(site, LoginResult::Accepted).await?,
         rejected_per_second: rate(site, LoginResult::Rejected).await?,
         failures: failures(site, since_ms).await?,
+        resilience: Some(tolerances(&resilience, &survey.status.members)),
     }))
+}
+
+fn tolerances(resilience: &Resilience, members: &[Member]) -> quorate_api::Resilience {
+    let shape = |tolerated: Result<usize, Shortfall>| match tolerated {
+        Ok(failures) => Tolerance::Failures(failures),
+        Err(shortfall) => Tolerance::Outage(shortfall.message().to_string()),
+    };
+    let nodes = members.iter().map(|member| NodeTolerance {
+        id: member.id.0,
+        if_stopped: shape(resilience.after(NodeAction::Stop, member.id)),
+        if_removed: shape(resilience.after(NodeAction::Remove, member.id)),
+    });
+    quorate_api::Resilience {
+        now: shape(resilience.tolerated_failures()),
+        nodes: nodes.collect(),
+    }
 }
 
 fn node(member: &Member, report: &NodeReport, since_ms: u64) -> NodeVitals {

@@ -6,7 +6,7 @@ use std::time::Duration;
 use quorate_core::command::{
     AdmitSuccessor, CompleteReplacement, DeleteJoinToken, Genesis, IssueJoinToken, RemoveNode, SpendJoinToken,
 };
-use quorate_core::{Actor, Command, JoinTokenId, Node, NodeId, Outcome, Refusal, Sealed, State};
+use quorate_core::{Actor, Command, JoinTokenId, Node, NodeId, Outcome, Permission, Refusal, Sealed, State};
 use quorate_message::msg;
 use quorate_seal::{Aad, Field, KeyRing, NONCE_LEN};
 use tokio::time::Instant;
@@ -17,7 +17,8 @@ use crate::administer::AdminError;
 use crate::administer::error::unexpected;
 use crate::fields::FieldErrors;
 use crate::limits;
-use crate::ports::{Entropy, MemberKind, random};
+use crate::nodes::{NodeAction, Resilience, Shortfall};
+use crate::ports::{Entropy, random};
 
 /// Permission for one machine to join. The secret is shown only this once.
 pub struct IssuedJoinToken {
@@ -149,6 +150,9 @@ impl ClusterOperations {
         errors.check_label("name", name, false);
         errors.check_label("site", site, true);
         errors.finish()?;
+        if self.is_name_of_other_member(name, key_digest) {
+            return Err(AdminError::NameTaken);
+        }
         let command = Command::SpendJoinToken(SpendJoinToken {
             token,
             by: self.submitter.node,
@@ -186,33 +190,48 @@ impl ClusterOperations {
         self.submit_for_node(&command).await.map(drop)
     }
 
-    /// Fences a node off permanently, then removes it from the membership. The order matters: a fenced node that is
-    /// still a member cannot come back, but a removed node that is not fenced could.
+    /// Removes a node permanently, unless that would stop logins; see [`crate::nodes::Nodes::confirmed_resilience`].
+    /// Returns when a membership without the node is committed. The removal is recorded first, so that the leader
+    /// completes it if this call is interrupted.
     ///
     /// # Errors
-    /// [`AdminError`]. After [`AdminError::Unknown`] the call can be repeated.
-    pub async fn remove_node(&self, actor: Actor, node: NodeId) -> Result<(), AdminError> {
-        let command = Command::RemoveNode(RemoveNode {
-            request: self.submitter.request(),
-            actor,
-            node: self.submitter.node,
-            removed: node,
-        });
-        let fenced = self.is_removed(node);
-        if !fenced {
-            self.keep_a_full_voter(node)?;
+    /// [`AdminError`]. The call can be repeated.
+    pub async fn remove_node(&self, actor: Actor, node: NodeId, resilience: &Resilience) -> Result<(), AdminError> {
+        actor.permit(&self.submitter.state(), Permission::ManageCluster)?;
+        if !self.is_removed(node) {
+            resilience.after(NodeAction::Remove, node).map_err(removal_refused)?;
+            let command = Command::RemoveNode(RemoveNode {
+                request: self.submitter.request(),
+                actor,
+                node: self.submitter.node,
+                removed: node,
+            });
             match self.submitter.execute(&command).await {
-                // A node that has fenced itself off may never be told that the entry is committed.
+                // A node that has removed itself may be refused by its peers before it applies the entry.
                 Ok(()) | Err(AdminError::NotApplied) => {}
                 Err(error) => return Err(error),
             }
         }
-        if node == self.submitter.node {
-            // This node is fenced now, so no other node listens to it: the leader removes it from the membership.
-            return Ok(());
-        }
-        let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
-        Ok(self.submitter.replica.remove_member(node, deadline).await?)
+        let deadline = Instant::now() + limits::REMOVAL_DEADLINE;
+        let removed = self.submitter.replica.remove_member(node, deadline).await;
+        removed.map_err(|_| AdminError::RemovalNotComplete)
+    }
+
+    /// The nodes that were admitted, but have never started. Each still has its name.
+    #[must_use]
+    pub fn not_started(&self) -> Vec<Arc<Node>> {
+        let (state, members) = (self.submitter.state(), self.submitter.replica.status().members);
+        // A replaced node leaves the membership a moment before its record is deleted.
+        let replaced = state.cluster().and_then(|cluster| Some(cluster.replacement?.damaged));
+        let is_absent = |node: &&Arc<Node>| Some(node.id) != replaced && members.iter().all(|it| it.id != node.id);
+        state.nodes().filter(is_absent).cloned().collect()
+    }
+
+    /// Whether the removal of this node is recorded.
+    #[must_use]
+    pub fn is_removed(&self, node: NodeId) -> bool {
+        let state = self.submitter.state();
+        state.cluster().is_some_and(|cluster| cluster.removed.contains(&node))
     }
 
     /// The private key of the cluster's CA (DER), for signing the certificate of a joining node.
@@ -247,26 +266,24 @@ impl ClusterOperations {
         }
     }
 
-    /// Witnesses alone could neither answer a login nor admit a node.
-    fn keep_a_full_voter(&self, without: NodeId) -> Result<(), AdminError> {
-        let mut left = self.submitter.replica.status().members;
-        left.retain(|member| member.id != without && member.kind == MemberKind::Voter);
-        if !left.is_empty() && left.iter().all(|member| member.witness) {
-            let hint = msg::add_full_node_first();
-            return Err(AdminError::field("node", msg::is_last_full_voter(), hint));
-        }
-        Ok(())
-    }
-
-    fn is_removed(&self, node: NodeId) -> bool {
-        let state = self.submitter.state();
-        state.cluster().is_some_and(|cluster| cluster.removed.contains(&node))
+    /// The state has only the names under which nodes were admitted, and a member may have changed its name since.
+    fn is_name_of_other_member(&self, name: &str, key_digest: [u8; 32]) -> bool {
+        let (state, members) = (self.submitter.state(), self.submitter.replica.status().members);
+        let mut named = members.iter().filter(|member| member.name == name);
+        named.any(|member| state.node(member.id).is_some_and(|node| node.key_digest != key_digest))
     }
 
     fn ca_fingerprint(&self) -> Result<[u8; 32], AdminError> {
         let state = self.submitter.state();
         let cluster = state.cluster().ok_or(AdminError::NotFound { what: "cluster" })?;
         Ok(super::authority::certificate_fingerprint(&cluster.ca_cert))
+    }
+}
+
+fn removal_refused(shortfall: Shortfall) -> AdminError {
+    match shortfall {
+        Shortfall::LastFullVoter => AdminError::field("node", msg::is_last_full_voter(), msg::add_full_node_first()),
+        other => AdminError::WouldStopLogins(other.message()),
     }
 }
 

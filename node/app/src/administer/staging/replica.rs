@@ -75,8 +75,8 @@ impl Replica for StagingReplica {
         self.real.applied()
     }
 
-    async fn remove_member(&self, _: NodeId, _: Instant) -> Result<(), ProposeError> {
-        Err(ProposeError::NoLeader)
+    async fn remove_member(&self, _: NodeId, _: Instant) -> Result<(), DeadlineExceeded> {
+        Err(DeadlineExceeded)
     }
 
     async fn hand_over(&self, _: Instant) -> Result<(), DeadlineExceeded> {

@@ -9,7 +9,7 @@ pub(super) mod tests;
 use std::io::{IsTerminal, stdout};
 
 use clap::Args;
-use quorate_api::{ClusterStatus, NodeStatus, NodeVitals, Vitals, endpoints};
+use quorate_api::{ClusterStatus, NodeStatus, NodeTolerance, NodeVitals, Resilience, Vitals, endpoints};
 use serde::Serialize;
 
 use crate::{
@@ -22,7 +22,7 @@ use crate::{
 };
 
 pub use self::network::{conflicts, describe_link};
-pub use self::overview::hindrance;
+pub use self::overview::{hindrance, not_started};
 
 /// Show the cluster as seen from one node
 ///
@@ -92,6 +92,16 @@ impl View {
         let status = api.ask(endpoints::SHOW_CLUSTER, &[]).await?;
         let vitals = api.ask(endpoints::SHOW_VITALS, &[]).await.ok();
         Ok(View { status, vitals })
+    }
+
+    /// None if the node cannot tell, as one of a release before 0.4.
+    pub fn resilience(&self) -> Option<&Resilience> {
+        self.vitals.as_ref()?.resilience.as_ref()
+    }
+
+    /// What the cluster would survive without this member.
+    pub fn without(&self, id: u64) -> Option<&NodeTolerance> {
+        self.resilience()?.nodes.iter().find(|node| node.id == id)
     }
 
     /// Every member, with its report if it has sent one.

@@ -1,17 +1,18 @@
 //! The part of the status that changes by the second: what is wrong, the nodes, and the logins.
 
-use quorate_api::{NodeRole, NodeStatus, NodeVitals, RecentFailure};
+use quorate_api::{AdmittedNode, NodeRole, NodeStatus, NodeVitals, RecentFailure, Tolerance};
 
 use super::{View, details, down_since, network};
 use crate::{
     limits::DAY_MS,
-    output::{Table, duration, facts, shown_or},
+    output::{Table, counted, duration, facts, shown_or, utc},
 };
 
 pub fn text(view: &View, now_ms: u64) -> String {
     let status = &view.status;
     let mut head = details::log_time(status.time_ahead.as_ref());
     head.push(("quorum", if status.quorum { "yes" } else { "NO" }.to_owned()));
+    head.extend(view.resilience().map(|it| ("survives", survives(&it.now))));
     head.push(("leader", shown_or(status.leader, "unknown")));
     if let Some(vitals) = &view.vitals {
         let (accepted, rejected) = (vitals.accepted_per_second, vitals.rejected_per_second);
@@ -22,6 +23,12 @@ pub fn text(view: &View, now_ms: u64) -> String {
         let trouble = down_since(node, now_ms).or_else(|| hindrance(node, report?).map(str::to_owned));
         head.extend(trouble.map(|trouble| ("WARNING", format!("{}: {trouble}", node.name))));
     }
+    if status.membership_changing {
+        head.push(("WARNING", "a membership change is in progress".to_owned()));
+    }
+    for node in &status.not_started {
+        head.push(("WARNING", format!("{}: {}", node.name, not_started(node))));
+    }
     head.extend(network::warnings(status).map(|warning| ("WARNING", warning)));
     let parts = [
         facts(&head),
@@ -31,6 +38,21 @@ pub fn text(view: &View, now_ms: u64) -> String {
     ];
     let parts = parts.iter().map(|part| part.trim_end()).filter(|part| !part.is_empty());
     Vec::from_iter(parts).join("\n\n")
+}
+
+fn survives(now: &Tolerance) -> String {
+    match now {
+        Tolerance::Failures(0) => "no failure".to_owned(),
+        Tolerance::Failures(failures) => counted(*failures, "failure"),
+        Tolerance::Outage(_) => "no failure: logins have stopped".to_owned(),
+    }
+}
+
+/// `joined on 2026-12-25 as node 4, but has not started`
+pub fn not_started(node: &AdmittedNode) -> String {
+    let joined = utc(node.admitted_ms);
+    let day = joined.split(' ').next().unwrap_or_default();
+    format!("joined on {day} as node {}, but has not started", node.id)
 }
 
 /// What keeps a node that runs from its work.

@@ -51,6 +51,8 @@ pub fn status(voters: u64) -> ClusterStatus {
         pending_changes: Vec::new(),
         gateways: Vec::new(),
         nodes: (1..=voters).map(node).collect(),
+        membership_changing: false,
+        not_started: Vec::new(),
     }
 }
 

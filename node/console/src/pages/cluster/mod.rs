@@ -15,7 +15,7 @@ use quorate_api::{JoinToken, UpgradeStatus};
 use quorate_app::common_level;
 use quorate_app::nodes::{OrderError, Survey};
 use quorate_core::{Node, NodeId};
-use quorate_message::Message;
+use quorate_message::{Message, msg};
 
 use crate::prelude::*;
 
@@ -87,7 +87,8 @@ fn not_carried_out(visit: &Visit, error: OrderError) -> Outcome {
         OrderError::NotAllowed => return Err(ProblemKind::Forbidden.into()),
         OrderError::NoAnswer => t("The node did not respond in time. Check the cluster status before you try again."),
         OrderError::NoSuccessor => t("No other node could take over. Check their clocks, disks and lag."),
-        OrderError::Needed => {
+        OrderError::Needed(Some(why)) => msg::would_stop_logins(why).text(),
+        OrderError::Needed(None) => {
             t("Another node is down, so a restart would stop all logins. Bring that node back first.")
         }
         OrderError::WouldNotStart(english, message) => {

@@ -1,6 +1,6 @@
 //! One node: its services and jobs, its restart, and its removal.
 
-use quorate_app::nodes::{NodeReport, Survey, Surveyed};
+use quorate_app::nodes::{NodeAction, NodeReport, Survey, Surveyed};
 use quorate_core::Node;
 
 use super::{appliance, live, named, words};
@@ -42,7 +42,7 @@ fn jobs(report: &NodeReport) -> Card {
 }
 
 pub(crate) fn restart_button(visit: &Visit, survey: &Survey, node: &Surveyed) -> Option<Action> {
-    let question = match survey.status.survives(|member| member.id == node.member.id) {
+    let question = match survey.resilience().after(NodeAction::Stop, node.member.id).is_ok() {
         true => t("Restart {node}? It completes its current logins first, and the other nodes keep running."),
         false => t("Restart {node}? No logins will be answered until it is back."),
     };
@@ -58,8 +58,8 @@ fn drain_button(visit: &Visit, survey: &Survey, node: &Surveyed) -> Option<Actio
     if report.draining {
         return Some(Action::new(t("Return to service"), address + "/undo-drain"));
     }
-    let in_service = survey.reports().filter(|(_, it)| it.serves && !it.draining).count();
-    (report.serves && in_service > 1).then(|| Action::new(t("Drain"), address + "/drain"))
+    let is_offered = report.serves && survey.resilience().has_another_in_service(node.member.id);
+    is_offered.then(|| Action::new(t("Drain"), address + "/drain"))
 }
 
 pub(super) async fn drain(visit: Visit) -> Outcome {
@@ -79,11 +79,11 @@ async fn set_draining(visit: Visit, draining: bool, sentence: Text) -> Outcome {
     }
 }
 
-/// A removed node is fenced off at once, so the others must be a majority without it.
 fn remove_button(visit: &Visit, survey: &Survey, node: &Surveyed) -> Option<Action> {
     let question = t("Permanently remove {node}? It can rejoin only as a new node with an empty data directory.");
     let button = Action::new(t("Remove from the cluster"), words::address(&node.member) + "/remove").class("danger");
-    let is_offered = visit.may(Permission::ManageCluster) && survey.status.survives(|it| it.id == node.member.id);
+    let after = survey.resilience().after(NodeAction::Remove, node.member.id);
+    let is_offered = visit.may(Permission::ManageCluster) && after.is_ok();
     is_offered.then(|| button.confirmed(question.with("node", &node.member.name)))
 }
 

@@ -91,10 +91,7 @@ pub(crate) fn since(at_ms: Option<u64>) -> Text {
 
 /// How many more nodes may fail.
 pub(crate) fn spare_nodes(survey: &Survey) -> usize {
-    let members = survey.status.members.iter();
-    let voters = Vec::from_iter(members.filter(|member| member.kind == MemberKind::Voter));
-    let answering = voters.iter().filter(|member| member.release.is_some()).count();
-    answering.saturating_sub(voters.len() / 2 + 1)
+    survey.resilience().tolerated_failures().unwrap_or(0)
 }
 
 /// The same as a sentence; empty if [`margin_warning`] applies.

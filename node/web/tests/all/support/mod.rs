@@ -448,6 +448,7 @@ impl Replica for OneState {
             committed: applied,
             applied,
             snapshot: None,
+            transition: Vec::new(),
             has_quorum: !self.alone.load(Ordering::SeqCst),
             network: Default::default(),
             proposals: ProposalCounts::default(),
@@ -468,7 +469,7 @@ impl Replica for OneState {
         self.applied.subscribe()
     }
 
-    async fn remove_member(&self, _node: NodeId, _deadline: Instant) -> Result<(), ProposeError> {
+    async fn remove_member(&self, _node: NodeId, _deadline: Instant) -> Result<(), DeadlineExceeded> {
         Ok(())
     }
 
