@@ -11,6 +11,7 @@ use bytes::Bytes;
 use quorate_app::agents::Agents;
 use quorate_app::federation::{IdentityProvider, PeerHttp};
 use quorate_app::keys::Keys;
+use quorate_app::nodes::Nodes;
 use quorate_app::{
     Accounting, Administrator, AuditReader, Authenticator, Deps, HashQueue, HeadSigner, INDEX_VERSION, PendingKeeper,
     Sessions, TimeKeeper,
@@ -34,6 +35,7 @@ use crate::dice::Dice;
 use crate::disk::{Content, Disk, Lost};
 use crate::keys::KeyFile;
 use crate::network::{Net, address_of};
+use crate::operator::Process;
 
 /// The cluster that all hosts belong to.
 pub const CLUSTER: [u8; 16] = [7; 16];
@@ -53,6 +55,7 @@ pub struct Parts {
     pub agents: Arc<Agents>,
     pub accounting: Arc<Accounting>,
     pub admin: Arc<Administrator>,
+    pub nodes: Arc<Nodes>,
     pub keys: Arc<Keys>,
     pub clock: NodeClock,
     pub archive: Arc<Archive>,
@@ -117,7 +120,7 @@ impl Parts {
                 platform.halt,
             )),
             clock: Arc::new(platform.clock.clone()),
-            admission: Arc::new(NoAdmission),
+            admission: Arc::new(NoAdmission(published.clone())),
             introduction,
             service: Some(answers.clone()),
         };
@@ -161,7 +164,17 @@ impl Parts {
         tokio::spawn(async move { pending.run().await });
         let sessions = Arc::new(Sessions::new(&deps, logins.clone()));
         let provider = IdentityProvider::new(&deps, sessions.clone(), Arc::new(NoHttp), None);
+        let nodes = Arc::new(Nodes {
+            replica: replica.clone(),
+            audit: AuditReader::new(replica.clone(), archive.clone(), Arc::new(NoKey), NodeId(id)),
+            peers: replica.clone(),
+            host: Arc::new(Process(replica.clone())),
+            drain: Arc::default(),
+            pages: Arc::default(),
+        });
+        answers.report_with(nodes.clone());
         Ok(Parts {
+            nodes,
             raft,
             published,
             replica,
@@ -488,7 +501,7 @@ impl PeerHttp for NoHttp {
 }
 
 /// Refuses everyone: joining by token needs certificates, so simulated nodes are added directly.
-struct NoAdmission;
+struct NoAdmission(Arc<Published>);
 
 #[async_trait::async_trait]
 impl Admission for NoAdmission {
@@ -519,7 +532,8 @@ impl Admission for NoAdmission {
         false
     }
 
-    fn is_removed(&self, _node_id: u64) -> bool {
-        false
+    fn is_removed(&self, node_id: u64) -> bool {
+        let state = self.0.state();
+        state.cluster().is_some_and(|it| it.removed.contains(&NodeId(node_id)))
     }
 }

@@ -25,6 +25,7 @@ pub mod journeys;
 pub mod keys;
 pub mod network;
 pub mod oidc;
+pub mod operator;
 mod recovery;
 pub mod run;
 pub mod trace;

@@ -20,10 +20,10 @@ use crate::invariants::{self, Evidence, Watch};
 use crate::journeys::Journeys;
 use crate::network::Counts;
 use crate::oidc::RelyingParty;
-use crate::recovery;
 use crate::trace::{self, Trace};
 use crate::upgrade::Upgrade;
 use crate::world::World;
+use crate::{operator, recovery};
 
 /// How long faults occur, in simulated ms.
 const STORM_MS: u64 = 12_000;
@@ -135,6 +135,10 @@ pub fn run(seed: u64, folder: &Path, traced: bool) -> Result<Report> {
     // One of each half.
     if matches!(seed % 8, 3 | 6) {
         found = found.and_then(|()| run.recover(&mut faults, &mut clients, &users, dice.fork(4)));
+    }
+    if seed % 4 == 3 {
+        let own_cluster = || operator::run(seed, &folder.join("operator"));
+        found = found.and_then(|()| own_cluster().map_err(|found| format!("{found:#}")));
     }
     Ok(run.report(seed, nodes, &faults, found.err()))
 }

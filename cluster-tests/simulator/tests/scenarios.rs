@@ -672,3 +672,13 @@ fn a_new_leader_survives_getting_its_own_commands_back_from_its_predecessor() {
     assert_eq!(scenario.leader().0, successor);
     assert!(scenario.can_write(successor));
 }
+
+#[test]
+fn an_operator_changes_the_membership_while_nodes_crash() {
+    for seed in 1..=10 {
+        let folder = tempfile::tempdir().unwrap();
+        if let Err(found) = quorate_simulator::operator::run(seed, folder.path()) {
+            panic!("seed {seed}: {found:#}");
+        }
+    }
+}
