@@ -263,12 +263,16 @@ pub async fn ask_acknowledged(shared: Arc<Shared>) {
     loop {
         let membership = shared.membership();
         let voters: BTreeSet<u64> = membership.voter_ids().collect();
-        let asking = join_all(voters.difference(&answered).copied().map(ask));
+        // The log of a node that is still joining may name no voters, or only former ones. It asks the leader.
+        let is_joining = !voters.contains(id);
+        let mut asked = voters.clone();
+        asked.extend(peers.known().into_iter().filter(|_| is_joining));
+        let asking = join_all(asked.difference(&answered).copied().map(ask));
         answered.extend(asking.await.into_iter().flatten());
         let grace = Duration::from_millis(limits::ASK_GRACE_MS) + 4 * peers.farthest();
         let are_enough = voters.is_subset(&answered) || (begun.elapsed() >= grace && is_quorum(&membership, &answered));
-        // The engine publishes its membership a moment after it starts.
-        if are_enough && !voters.is_empty() {
+        let leads = |(peer, probe): (u64, ProbeResult)| probe.leader == Some(peer) && answered.contains(&peer);
+        if (are_enough && !voters.is_empty()) || (is_joining && peers.answering().into_iter().any(leads)) {
             break;
         }
         sleep(Duration::from_millis(limits::ASK_PAUSE_MS)).await;

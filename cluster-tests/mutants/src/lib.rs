@@ -48,7 +48,7 @@ pub enum Mutant {
 
 impl Mutant {
     /// The mutants that the simulator of clusters has to find.
-    pub const ALL: [Mutant; 27] = [
+    pub const ALL: [Mutant; 28] = [
         Mutant::ReplyBeforeCommit,
         Mutant::AcknowledgeBeforeFlush,
         Mutant::CommitBeforeOwnFlush,

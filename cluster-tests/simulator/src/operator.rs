@@ -4,7 +4,6 @@
 //! started (*change_completes*). And the cluster survives as many failures as it claims (*survives_as_claimed*).
 //!
 //! Caveats: this cluster has no logins, witnesses or sealed nodes, and the simulated network refuses no removed node.
-//! A new node does not crash before its own log lists it: it would not know which voters to ask at its next start.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -125,11 +124,7 @@ impl Operator {
         self.until("the change did not start", |this| this.parts().any(&has_started))?;
         (0..self.dice.of(0..CRASH_WITHIN_MS)).for_each(|_| self.world.tick());
         let all = self.dice.once_in(3);
-        let members = self
-            .world
-            .statuses()
-            .filter(|status| status.nodes.contains_key(&status.id));
-        for id in Vec::from_iter(members.map(|status| status.id)) {
+        for id in self.running() {
             if all || self.dice.once_in(2) {
                 self.crash(id);
             }
