@@ -9,7 +9,6 @@ use crate::{Cluster, Node, Person, otp};
 /// An enrolled machine. It talks to the first node.
 pub struct Machine<'a> {
     pub id: String,
-    credential: String,
     sender: Application,
     node: &'a Node,
 }
@@ -25,18 +24,8 @@ impl<'a> Machine<'a> {
         let text = |field: &str| enrolled[field].as_str().context("a field is missing");
         Ok(Self {
             id: text("machine")?.to_owned(),
-            credential: text("credential")?.to_owned(),
             sender: Application::with_token(cluster, name, text("credential")?)?,
             node,
-        })
-    }
-
-    /// The same machine, once it has the address and the CA of another cluster.
-    pub fn moved_to(self, cluster: &'a Cluster) -> Result<Self> {
-        Ok(Self {
-            sender: Application::with_token(cluster, &self.id, &self.credential)?,
-            node: &cluster.nodes[0],
-            ..self
         })
     }
 

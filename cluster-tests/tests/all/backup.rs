@@ -6,7 +6,7 @@ use std::{fs, path::Path, time::Duration};
 use anyhow::{Context, Result, ensure};
 use cluster_tests::cluster::{Sources, audit_of};
 use cluster_tests::users::{self, Person};
-use cluster_tests::{Cluster, Expect, api::Api, machine::Machine, node::Node, otp, wait, with_cluster};
+use cluster_tests::{Cluster, Expect, api::Api, node::Node, otp, wait, with_cluster};
 use quorate_directories::{PASSWORD, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
 use serde_json::{Value, json};
 
@@ -115,7 +115,7 @@ fn a_damaged_backup_or_another_key_restores_nothing() {
 }
 
 #[test]
-fn a_newer_audit_shows_which_users_to_disable_again() {
+fn a_newer_audit_shows_whom_to_disable_and_what_to_create_again() {
     with_cluster(1, |former| {
         let api = former.api()?;
         let people = users::import(&api, "person", 3)?;
@@ -127,6 +127,8 @@ fn a_newer_audit_shows_which_users_to_disable_again() {
         node.quorate(&["user", "delete", &people[1].name])?;
         node.quorate(&["user", "disable", &people[2].name])?;
         node.quorate(&["user", "enable", &people[2].name])?;
+        users::import(&api, "newcomer", 1)?;
+        node.cli("rule create blocked --user mallory --refuse")?;
         node.quorate(&["audit", "export", path(&audit)?])?;
 
         let mut restored = Cluster::empty(Sources::LOOPBACK)?;
@@ -134,6 +136,13 @@ fn a_newer_audit_shows_which_users_to_disable_again() {
         let report = node.json(&["restore", path(&file)?, "--audit", path(&audit)?, "--json"])?;
         let again = report["disabled_again"].as_array().context("not a list")?;
         ensure!(again.len() == 2, "{report}");
+        ensure!(
+            kinds(&report["lost"]) == ["create_rule", "create_token", "create_user"],
+            "{report}"
+        );
+        fs::remove_dir_all(node.data_dir())?;
+        let printed = node.quorate(&["restore", path(&file)?, "--audit", path(&audit)?])?;
+        printed.must_have(["3 missing: created after the backup", "blocked", "newcomer"])?;
         start(&mut restored, node)?;
         let api = restored.api()?;
         for (person, enabled) in people.iter().zip([false, false, true]) {
@@ -147,28 +156,6 @@ fn a_newer_audit_shows_which_users_to_disable_again() {
         restored.nodes[0].quorate(&["audit", "export", path(&later)?])?;
         restored.nodes[0].quorate(&["audit", "verify", "--dir", path(&later)?])?;
         Ok(())
-    });
-}
-
-#[test]
-fn after_a_restore_machines_need_only_the_new_ca() {
-    with_cluster(1, |former| {
-        let (node, file) = (&former.nodes[0], former.folder().join("backup"));
-        node.cli("application create windows --factor password --factor code")?;
-        node.cli("client create laptops --machines --application windows")?;
-        let made = node.cli_json("machine token create --client laptops")?;
-        let laptop = Machine::enrol(former, made["token"].as_str().context("no token")?, "laptop")?;
-        node.quorate(&["backup", "create", path(&file)?])?;
-
-        let mut restored = Cluster::empty(Sources::LOOPBACK)?;
-        let node = new_machine(&restored, node, None)?;
-        let printed = node.quorate(&["restore", path(&file)?])?;
-        ensure!(
-            printed.contains("(1 enrolled) refuse logons") && printed.contains("CaFile"),
-            "{printed}"
-        );
-        start(&mut restored, node)?;
-        laptop.moved_to(&restored)?.check_in("alice")
     });
 }
 

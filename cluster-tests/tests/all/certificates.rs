@@ -93,15 +93,18 @@ fn the_authority_is_rotated_without_losing_a_login() {
         let host = cluster.nodes[0].cluster.to_string();
         is_refused(&another, &["join", &host, "--token", &token], "the CA was rotated")?;
 
-        // A backup from the middle of a rotation restores, as a cluster with a CA of its own.
+        // A backup from the middle of a rotation restores with both CAs, and the rotation can be finished.
         let backup = cluster.folder().join("backup").display().to_string();
         cluster.nodes[0].quorate(&["authority", "rotate"])?;
         cluster.nodes[0].quorate(&["backup", "create", &backup])?;
         fs::copy(cluster.nodes[0].key_file(), another.key_file())?;
         another.quorate(&["restore", &backup])?;
         another.start_and_wait()?;
-        another.quorate(&["authority", "rotate"])?;
+        fs::write(&both, cluster.nodes[0].quorate(&["authority", "show", "--pem"])?)?;
+        ensure!(fs::read(another.ca_file())? == fs::read(&both)?, "the CAs differ");
+        serves_https(&another, &both)?;
         another.quorate(&["authority", "finish"])?;
+        serves_https(&another, &both)?;
         another.stop()
     });
 }

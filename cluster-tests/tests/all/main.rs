@@ -77,6 +77,7 @@ mod plans;
 mod presets;
 mod prometheus;
 mod recover;
+mod recover_clients;
 mod reminders;
 mod repairs;
 mod replies;

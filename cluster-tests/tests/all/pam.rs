@@ -116,14 +116,14 @@ const ENTER: &str = r#"set -e
 const ASKPASS: &str = "#!/bin/sh\necho \"$1\" >> prompts; head -n 1 answers; sed -i 1d answers\n";
 
 /// A machine that is set up by the guide.
-struct Linux {
+pub struct Linux {
     folder: PathBuf,
     address: SocketAddr,
     sshd: Option<Background>,
 }
 
 impl Linux {
-    fn start(cluster: &Cluster) -> Result<Linux> {
+    pub fn start(cluster: &Cluster) -> Result<Linux> {
         let mut linux = Linux {
             folder: cluster.folder().join("linux"),
             address: ports::free(),
@@ -198,7 +198,7 @@ impl Linux {
         )))
     }
 
-    fn sudo(&self, user: &str, answers: &[&str]) -> Result<String> {
+    pub fn sudo(&self, user: &str, answers: &[&str]) -> Result<String> {
         let sudo = format!("setpriv --reuid {user} sudo --stdin /usr/bin/id -un < answers");
         self.answering(&sudo, answers)
     }

@@ -135,13 +135,13 @@ fn promtool_finds_nothing(node: &Node) -> Result<()> {
     Ok(())
 }
 
-struct Prometheus {
+pub struct Prometheus {
     address: SocketAddr,
     _process: Background,
 }
 
 impl Prometheus {
-    fn start(cluster: &Cluster, token: &str) -> Result<Self> {
+    pub fn start(cluster: &Cluster, token: &str) -> Result<Self> {
         let (folder, address) = (cluster.folder(), ports::free());
         let example = fs::read_to_string(shipped("prometheus.yml"))?.replace(": 5s", ": 1s");
         let (settings, _) = example.split_once("targets:").context("no targets")?;
@@ -158,7 +158,7 @@ impl Prometheus {
         Ok(Self { address, _process })
     }
 
-    fn finds(&self, query: &str) -> Result<()> {
+    pub fn finds(&self, query: &str) -> Result<()> {
         let url = format!("http://{}/api/v1/query", self.address);
         let answer: Value = serde_json::from_str(&curl(&[&url, "--data-urlencode", &format!("query={query}")])?)?;
         let mut series = answer["data"]["result"].as_array().into_iter().flatten();

@@ -1,10 +1,11 @@
 //! Two nodes of three are lost after they have gone on without the third, which is then recovered by the runbook.
+//! So is a cluster whose nodes were all reverted to snapshots.
 
-use std::fs;
+use std::{fs, path::Path, process::Command};
 
 use anyhow::{Result, ensure};
 use cluster_tests::cluster::{audit_of, user_names};
-use cluster_tests::{Cluster, Environment, Expect, Node, released, users, with_cluster};
+use cluster_tests::{Cluster, Environment, Expect, Node, process, released, users, with_cluster};
 
 use crate::backup::{create_users, refuse, use_codes, verify_the_device};
 use crate::repairs::{invite_and_join, serves};
@@ -55,6 +56,50 @@ fn a_survivor_founds_a_new_cluster_in_which_used_codes_stay_used() {
         a_witness_cannot_be_recovered(cluster)?;
         book.finish()
     });
+}
+
+#[test]
+fn used_codes_stay_used_after_all_nodes_were_reverted() {
+    with_cluster(3, |cluster| {
+        let (mut alice, written) = create_users(cluster)?;
+        cluster.converged()?;
+        for node in &mut cluster.nodes {
+            node.stop()?;
+            copy(&node.data_dir(), &node.home.join("snapshot"))?;
+        }
+        cluster.nodes.iter_mut().try_for_each(Node::start)?;
+        cluster.nodes.iter().try_for_each(Node::ready)?;
+        let used = use_codes(cluster, &mut alice, &written)?;
+
+        // After kill -9, a new node's check of its statistics could still write to the data directory.
+        cluster.nodes.iter_mut().try_for_each(Node::stop)?;
+        for node in &mut cluster.nodes {
+            fs::remove_dir_all(node.data_dir())?;
+            copy(&node.home.join("snapshot"), &node.data_dir())?;
+            node.start()?;
+        }
+        cluster.nodes.iter().try_for_each(Node::ready)?;
+
+        let mut book = Runbook::open("all-reverted")?;
+        book.fill_in("mfa-2,mfa-3", "n2,n3");
+        book.step(&mut cluster.nodes[0])?;
+        let too_early = ["recover", "--reverted", "--gone", "n2,n3"];
+        cluster.nodes[0].exits_with(3, &too_early, "n2 is still running")?;
+        cluster.nodes[1..].iter_mut().try_for_each(Node::stop)?;
+        book.step(&mut cluster.nodes[0])?;
+        book.step(&mut cluster.nodes[0])?;
+        invite_and_join(&mut book, cluster, 0, 1)?;
+        refuse(cluster, &used)?;
+        verify_the_device(cluster, &used)?;
+        serves(cluster, 1, "reverted")?;
+        book.finish()
+    });
+}
+
+fn copy(from: &Path, to: &Path) -> Result<()> {
+    let mut cp = Command::new("cp");
+    cp.arg("-a").args([from, to]);
+    process::succeed(cp).map(drop)
 }
 
 /// Leaves the first node with a closed segment in a file, a snapshot, and a log that goes beyond it.

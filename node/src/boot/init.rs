@@ -14,13 +14,14 @@ use quorate_member::admission::certificate_names;
 use quorate_member::certificates::validity;
 use quorate_member::{SystemClock, SystemEntropy, identity, keys, random};
 use quorate_monitoring::metrics::Observers;
-use quorate_raft::pki::{ClusterCa, NodeKey};
+use quorate_raft::pki::NodeKey;
 use quorate_raft::{Identity, NodeInfo, Trust, WallClock};
 use quorate_seal::KeyRing;
 use quorate_setup::{SampleHistory, mark_new_cluster};
 use quorate_storage::DataDir;
 use tokio::time::Instant;
 
+use super::authority::FoundingAuthority;
 use super::stack::{Stack, require_room};
 use super::{BootError, node_info, ports};
 use crate::config::Config;
@@ -46,7 +47,7 @@ pub struct Initialised {
 /// The CA of a new cluster, and the identity of its first node. The setup generates them early and serves its pages
 /// with that certificate, so that a browser does not show a second warning.
 pub(super) struct Seed {
-    pub authority: ClusterCa,
+    pub authority: FoundingAuthority,
     pub who: Identity,
     key_digest: [u8; 32],
     pub info: NodeInfo,
@@ -55,21 +56,32 @@ pub(super) struct Seed {
 impl Seed {
     /// For a cluster that starts empty.
     pub fn draw(config: &Config) -> Result<Seed, BootError> {
-        Seed::generate(config, random(), FIRST, Level::CURRENT)
+        let cluster_id = random();
+        let authority = FoundingAuthority::generate(cluster_id)?;
+        Seed::generate(config, authority, cluster_id, FIRST, Level::CURRENT)
     }
 
-    pub fn generate(config: &Config, cluster_id: [u8; 16], node_id: u64, level: Level) -> Result<Seed, BootError> {
+    pub fn generate(
+        config: &Config,
+        authority: FoundingAuthority,
+        cluster_id: [u8; 16],
+        node_id: u64,
+        level: Level,
+    ) -> Result<Seed, BootError> {
         let info = node_info(config)?;
-        let authority = ClusterCa::generate(cluster_id)?;
+        let signing = &authority.signing;
         let key = NodeKey::generate()?;
         let validity = validity(level, Clock::now_ms(&SystemClock));
         let who = Identity {
             cluster_id,
             node_id,
-            certificate_der: authority.issue(node_id, &key.csr_der()?, &certificate_names(&info), validity)?,
+            certificate_der: signing.issue(node_id, &key.csr_der()?, &certificate_names(&info), validity)?,
             private_key_der: key.private_key_der(),
-            ca_der: authority.certificate_der().to_vec(),
-            trust: Trust::default(),
+            ca_der: signing.certificate_der().to_vec(),
+            trust: Trust {
+                other_ca_der: authority.next_der.clone(),
+                ..Trust::default()
+            },
         };
         Ok(Seed {
             authority,
@@ -89,8 +101,8 @@ impl Seed {
     pub fn genesis(&self, keys: &KeyRing) -> Command {
         let founding = FoundingNode {
             cluster_id: self.who.cluster_id,
-            ca_certificate_der: self.authority.certificate_der(),
-            ca_key_der: &self.authority.key_der(),
+            ca_certificate_der: self.authority.signing.certificate_der(),
+            ca_key_der: &self.authority.keys,
             node: NodeId(self.who.node_id),
             name: &self.info.name,
             site: &self.info.site,
@@ -142,7 +154,7 @@ async fn found(
     key_file: &mut Option<std::path::PathBuf>,
 ) -> Result<Initialised, BootError> {
     require_room(config, data_dir.root())?;
-    let (authority, cluster_id, info) = (&seed.authority, seed.who.cluster_id, seed.info.clone());
+    let (authority, cluster_id, info) = (&seed.authority.signing, seed.who.cluster_id, seed.info.clone());
     seed.store(&data_dir)?;
     let (ring, made) = keys::create(&config.key, data_dir.root())?;
     *key_file = made;

@@ -1,6 +1,7 @@
 //! The composition root: the only module that knows every part. It founds (`init`), joins (`join`), restores and runs
 //! (`run`) a node by giving each library its settings and its ports. Features belong in the libraries.
 
+mod authority;
 mod chores;
 mod compared;
 mod error;
@@ -26,6 +27,7 @@ use std::net::SocketAddr;
 use quorate_outbound::{authority, host_and_port};
 use quorate_raft::NodeInfo;
 
+pub use self::authority::CaChoice;
 pub use self::error::BootError;
 pub use self::init::{init, init_with_sample_history};
 pub use self::join::{JoinOptions, join};

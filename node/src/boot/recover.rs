@@ -1,4 +1,5 @@
-//! `quorate recover`: founds a new cluster on what a stopped node has, after its cluster has lost the majority.
+//! `quorate recover`: founds a new cluster on what a stopped node has, after its cluster has lost the majority or
+//! all its nodes were reverted to snapshots.
 //!
 //! A survivor is a very recent backup: the others may have gone on without it. So its state takes the way of a
 //! restore. The new node is built beside the old one, and takes its place in one step that survives a power cut.
@@ -16,11 +17,11 @@ use quorate_raft::recovery::{Presence, call_roll};
 use quorate_replica::SurvivingData;
 use quorate_storage::{DataDir, DurableLog, LogOptions, SegmentStore, SnapshotStore};
 
-use super::BootError;
 use super::restore::{self, RestoreOrder, RestoredNode};
+use super::{BootError, CaChoice};
 use crate::config::Config;
 
-/// A stopped node that does not reach a majority of its cluster.
+/// A stopped node that does not reach a majority of its cluster, or that was reverted.
 pub struct Survivor {
     /// Locked, so that the node cannot start meanwhile.
     data_dir: DataDir,
@@ -33,8 +34,9 @@ impl Survivor {
     /// Reads the node's files, and tries to reach the other members. Changes nothing.
     ///
     /// # Errors
-    /// [`BootError::Refused`] if the node runs, is damaged, or would have a majority if it ran.
-    pub async fn examine(config: &Config) -> Result<Survivor, BootError> {
+    /// [`BootError::Refused`] if the node runs, is damaged, or would have a majority if it ran and `was_reverted` is
+    /// not set.
+    pub async fn examine(config: &Config, was_reverted: bool) -> Result<Survivor, BootError> {
         let data_dir = DataDir::open(&config.node.data_dir).map_err(|error| match error {
             quorate_storage::DataDirError::Locked { .. } => BootError::Refused(
                 "this node is running. If `quorate status` shows no quorum, stop the node and run this \
@@ -52,7 +54,7 @@ impl Survivor {
         let found = call_roll(&who, config.cluster.listen, &remains.end.members).await?;
         let running = found.iter().filter(|(_, presence)| **presence == Presence::Running);
         let reachable: BTreeSet<u64> = running.map(|(id, _)| *id).chain([who.node_id]).collect();
-        if remains.end.is_majority(&reachable) {
+        if remains.end.is_majority(&reachable) && !was_reverted {
             return Err(BootError::Refused(
                 "there is nothing to recover: the cluster has a majority with this node, so start this node again"
                     .to_owned(),
@@ -83,6 +85,7 @@ impl Survivor {
         gone: &[String],
         strict: bool,
         since: LaterAudit,
+        ca: CaChoice,
     ) -> Result<RestoredNode, BootError> {
         if let Some(why) = self.objection(gone) {
             return Err(BootError::Refused(why));
@@ -108,6 +111,7 @@ impl Survivor {
                 state,
                 keys: &keys,
                 since,
+                ca,
             };
             let made = restore::found(config, &successor, order, now_ms, &mut None)?;
             former::store(successor.root(), &who, &end.members)?;

@@ -1,6 +1,6 @@
 //! `quorate restore`: founds a new cluster from a backup, then exits. It either completes or leaves nothing behind.
 //!
-//! [`quorate_core::restore`] decides what becomes of the state. This module adds a CA and a first node, and writes the
+//! [`quorate_core::restore`] decides what becomes of the state. This module adds the CA and a first node, and writes the
 //! state as the newest snapshot of a data directory, so that the node starts like any other.
 
 use std::path::PathBuf;
@@ -17,6 +17,7 @@ use quorate_seal::KeyRing;
 use quorate_storage::{DataDir, SegmentStore, SnapshotStore};
 
 use super::BootError;
+use super::authority::{CaChoice, FoundingAuthority};
 use super::init::{Seed, remove_partial_node};
 use super::stack::require_room;
 use crate::config::Config;
@@ -27,6 +28,7 @@ pub struct RestoreOrder<'a> {
     pub keys: &'a KeyRing,
     /// What is known about the time after the backup.
     pub since: &'a LaterAudit,
+    pub ca: CaChoice,
 }
 
 /// The result of `restore`.
@@ -34,7 +36,7 @@ pub struct RestoredNode {
     /// In hexadecimal.
     pub cluster_id: String,
     pub node_id: u64,
-    /// SHA-256 of the new CA certificate, in hexadecimal.
+    /// SHA-256 of the CA certificate, in hexadecimal.
     pub ca_fingerprint: String,
     pub restored: Restored,
 }
@@ -84,7 +86,11 @@ pub(super) fn found(
 ) -> Result<RestoredNode, BootError> {
     require_room(config, data_dir.root())?;
     let quorate_storage::Identity { cluster_id, node_id } = data_dir.identity();
-    let seed = Seed::generate(config, cluster_id, node_id, order.state.level())?;
+    let authority = match order.ca {
+        CaChoice::Keep => FoundingAuthority::inherit(cluster_id, &order.state, order.keys)?,
+        CaChoice::Replace => FoundingAuthority::generate(cluster_id)?,
+    };
+    let seed = Seed::generate(config, authority, cluster_id, node_id, order.state.level())?;
     seed.store(data_dir)?;
     *key_file = keys::keep(&config.key, data_dir.root(), order.keys)?;
     quorate_app::keys::select_for_restore(order.keys);
@@ -98,7 +104,7 @@ pub(super) fn found(
     Ok(RestoredNode {
         cluster_id: HEXLOWER.encode(&cluster_id),
         node_id,
-        ca_fingerprint: HEXLOWER.encode(&seed.authority.fingerprint()),
+        ca_fingerprint: HEXLOWER.encode(&seed.authority.signing.fingerprint()),
         restored,
     })
 }

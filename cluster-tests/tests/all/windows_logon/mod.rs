@@ -4,7 +4,7 @@
 
 mod enforcement;
 mod failures;
-mod machine;
+pub mod machine;
 mod methods;
 mod offline;
 mod outages;

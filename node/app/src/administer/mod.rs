@@ -56,7 +56,7 @@ pub use self::bulk::{
 pub(crate) use self::cluster::ca_key_aad;
 pub use self::cluster::{
     CertificateReport, Certifier, ClusterOperations, FoundingNode, IssuedJoinToken, LevelKeeper, UpgradeBlockers,
-    certificate_fingerprint, common_level, found_cluster, is_key_of, trusted_pem,
+    certificate_fingerprint, common_level, found_cluster, is_key_of, trusted_pem, unseal_ca_keys,
 };
 pub(crate) use self::configured::secret_aad;
 pub use self::configured::{

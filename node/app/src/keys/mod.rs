@@ -91,9 +91,7 @@ impl Keys {
     /// The number of the key that seals, as far as this node has applied the log.
     #[must_use]
     pub fn current(&self) -> u32 {
-        let state = self.deps.state();
-        let founded_with = state.cluster().map_or(0, |cluster| cluster.ca_key.key());
-        state.keys().map_or(founded_with, |keys| keys.current)
+        self.deps.state().cluster().map_or(0, |cluster| cluster.current_key())
     }
 
     /// Whether a previous key is still accepted.

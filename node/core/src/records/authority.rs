@@ -65,6 +65,13 @@ impl Cluster {
         self.authorities.as_ref()?.next.as_ref()
     }
 
+    /// Splits the unsealed [`Cluster::ca_key`] into the key that signs, and that of the next authority, which is empty
+    /// if there is none.
+    pub fn split_ca_keys<'a>(&self, both: &'a [u8]) -> [&'a [u8]; 2] {
+        let at = self.next_authority().map_or(usize::MAX, |next| next.key_at.into());
+        both.split_at(at.min(both.len())).into()
+    }
+
     /// The authority that is trusted besides the one that signs; there is one exactly during a rotation.
     pub fn other_authority(&self) -> Option<&[u8]> {
         self.all_authorities()

@@ -36,6 +36,11 @@ pub struct Cluster {
 }
 
 impl Cluster {
+    /// The number of the application key that seals.
+    pub fn current_key(&self) -> u32 {
+        self.keys.as_ref().map_or(self.ca_key.key(), |keys| keys.current)
+    }
+
     /// Adds a node to the removed ones.
     pub(crate) fn mark_removed(&mut self, node: NodeId) {
         let mut removed = self.removed.to_vec();

@@ -1,5 +1,5 @@
 //! What a newer audit says about the time after a backup: which users and objects were withdrawn, so that they are
-//! withdrawn again, and what was changed, so that someone checks it.
+//! withdrawn again, and what was changed or created, so that someone checks it.
 //!
 //! For each object, the last record counts. Deleted objects are only disabled, and the operator can delete them: the
 //! backup may have been restored to get them back.
@@ -12,7 +12,11 @@ use crate::{
     configured::configured_object,
     event::evolve,
     ids::{TokenId, UserId},
-    restore::meaning::Meaning,
+    restore::{
+        later_objects::{LaterObjects, LostObject},
+        later_risk::LaterRisk,
+        meaning::Meaning,
+    },
     state::State,
 };
 
@@ -29,6 +33,8 @@ pub struct LaterAudit {
     reassigned: BTreeMap<TokenId, ChangeEntry>,
     /// Keyed by object and kind, so that a password that was set twice is reported once.
     changed: BTreeMap<(Object, &'static str), ChangeEntry>,
+    objects: LaterObjects,
+    risk: LaterRisk,
     resynced: BTreeSet<TokenId>,
     /// Whether a window for time-based codes may have been wider for a while than the backup knows.
     may_widen: bool,
@@ -65,6 +71,8 @@ impl LaterAudit {
     pub fn take(&mut self, record: &AuditRecord) {
         *self.records.get_or_insert(0) += 1;
         self.until_ms = self.until_ms.max(record.at_ms);
+        self.objects.take(&record.entry);
+        self.risk.take(record);
         let Entry::Changed(change) = &record.entry else { return };
         if let (ChangeKind::ResyncToken, Object::Token(token)) = (change.kind, change.object) {
             self.resynced.insert(token);
@@ -83,7 +91,7 @@ impl LaterAudit {
                 let key = (change.object, change.kind.into_str());
                 self.changed.insert(key, change.clone());
             }
-            Meaning::Nothing => {}
+            Meaning::Creates | Meaning::Nothing => {}
         }
     }
 
@@ -123,8 +131,19 @@ impl LaterAudit {
         }
         state.spend(revision);
         let known = self.changed.values().filter(|change| is_there(state, change.object));
-        let undone = known.cloned().collect();
+        let back_in_stock = self.reassigned.iter().filter(|(token, _)| is_in_stock(state, **token));
+        let undone = known.chain(back_in_stock.map(|(_, change)| change)).cloned().collect();
         (by_name(withdrawn), by_name(undone))
+    }
+
+    /// Adds the reports and logins since the backup to the risk histories.
+    pub(super) fn update_risk(&self, state: &mut State) {
+        self.risk.repeat(state);
+    }
+
+    /// What was created since the backup.
+    pub(super) fn lost(&self, state: &State) -> Vec<LostObject> {
+        self.objects.lost(|object| is_there(state, object))
     }
 }
 

@@ -14,6 +14,8 @@ pub(super) enum Meaning {
     GivesBack,
     /// The backup has the object as it was before.
     Changes,
+    /// The backup lacks the object.
+    Creates,
     /// Nothing is done about it.
     Nothing,
 }
@@ -23,23 +25,23 @@ impl ChangeKind {
     #[rustfmt::skip]
     pub(super) fn meaning(self) -> Meaning {
         use ChangeKind as Kind;
-        use Meaning::{Changes, GivesBack, Nothing, Withdraws};
+        use Meaning::{Changes, Creates, GivesBack, Nothing, Withdraws};
         match self {
             configured_change!()           => self.configured().map_or(Nothing, of_configured),
-            Kind::CreateUser               => Nothing,
+            Kind::CreateUser               => Creates,
             Kind::ChangeUser               => Changes,
             Kind::SetPassword              => Changes,
             Kind::DisableUser              => Withdraws,
             Kind::EnableUser               => GivesBack,
             Kind::UnlockUser               => Nothing,
             Kind::DeleteUser               => Withdraws,
-            Kind::CreateToken              => Nothing,
+            Kind::CreateToken              => Creates,
             Kind::ChangeToken              => Changes,
             Kind::DisableToken             => Withdraws,
             Kind::EnableToken              => GivesBack,
             Kind::DeleteToken              => Withdraws,
             Kind::SetPolicy                => Changes,
-            Kind::CreateApiToken           => Nothing,
+            Kind::CreateApiToken           => Creates,
             Kind::DeleteApiToken           => Withdraws,
             Kind::CreateMachineToken       => Nothing,
             Kind::RevokeMachineToken       => Nothing,
@@ -49,7 +51,7 @@ impl ChangeKind {
             Kind::VerifyToken              => Nothing,
             Kind::ResyncToken              => Nothing,
             Kind::LoseToken                => Withdraws,
-            Kind::ReplaceToken             => Nothing,
+            Kind::ReplaceToken             => Creates,
             Kind::CallerIdentified         => Nothing,
             Kind::SendReminder             => Nothing,
             Kind::AllowEnrolment           => Nothing,
@@ -82,7 +84,7 @@ impl ChangeKind {
             Kind::ResetDone                => Changes,
             Kind::SetView                  => Nothing,
             Kind::SetLocal                 => Changes,
-            Kind::EnrolToken               => Nothing,
+            Kind::EnrolToken               => Creates,
             Kind::DisownLogin              => Nothing,
             Kind::ChooseLanguage           => Nothing,
             Kind::SetPin                   => Changes,
@@ -104,10 +106,10 @@ impl ChangeKind {
             Kind::DirectoryContactUnknown  => Nothing,
             Kind::ForgetPasswords          => Nothing,
             Kind::RelinkUser               => Changes,
-            Kind::SetText                  => Nothing,
-            Kind::RemoveText               => Nothing,
-            Kind::SetDefaultLanguage       => Nothing,
-            Kind::SetAppearance            => Nothing,
+            Kind::SetText                  => Changes,
+            Kind::RemoveText               => Changes,
+            Kind::SetDefaultLanguage       => Changes,
+            Kind::SetAppearance            => Changes,
             Kind::TrustDevice              => Nothing,
             Kind::EvictDevice              => Nothing,
             Kind::RevokeDevice             => Nothing,
@@ -125,11 +127,20 @@ impl ChangeKind {
             Kind::EnrolPhone               => Nothing,
         }
     }
+
+    /// Whether the object no longer exists afterwards.
+    pub(super) fn deletes(self) -> bool {
+        matches!(self.configured(), Some((_, ConfiguredAction::Delete)))
+            || matches!(
+                self,
+                Self::DeleteUser | Self::DeleteToken | Self::DeleteApiToken | Self::DeleteMachine
+            )
+    }
 }
 
 fn of_configured((kind, action): (ConfiguredKind, ConfiguredAction)) -> Meaning {
     match action {
-        ConfiguredAction::Create => Meaning::Nothing,
+        ConfiguredAction::Create => Meaning::Creates,
         ConfiguredAction::Configure => Meaning::Changes,
         _ if !kind.disabling_restricts() => Meaning::Changes,
         ConfiguredAction::Disable | ConfiguredAction::Delete => Meaning::Withdraws,

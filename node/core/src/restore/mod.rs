@@ -4,17 +4,17 @@
 //! more, whether it was used or not (`tokens.rs`): time-based codes are valid only from now on, counter-based tokens
 //! are suspended until they show a code, and written codes are used up. Everything in progress is void: remembered
 //! requests, conversations, sent codes, sessions, trusted devices, remembered passwords, join tokens and machine
-//! tokens. Pending changes are taken back. The risk history starts again, because it may include logins that were
-//! reported later.
+//! tokens. Pending changes are taken back. The risk histories stay, because without them an enforced policy would
+//! reject every user who cannot be stepped up.
 //!
 //! A user who enrolled a first token after the backup has none again. So that no one can take such a user's place with
 //! only the password, applications no longer let users without a token through, and first tokens require a registration
 //! code, at portals too. Nor does a mailbox alone reset a password any more.
 //!
-//! The new cluster has a new ID and a new CA, so that remains of the previous one can neither talk to it nor be
-//! mistaken for it. The numbers of the previous nodes are removed and never reused. The audit continues from the
-//! backup's head. Segments that were closed earlier stay with the previous cluster: the chain begins at the open one,
-//! as if a retention rule had dropped them.
+//! The new cluster has a new ID, so that remains of the previous one can neither talk to it nor be mistaken for it. The
+//! founder decides whether it keeps the CA. The numbers of the previous nodes are removed and never reused. The audit
+//! continues from the backup's head. Segments that were closed earlier stay with the previous cluster: the chain begins
+//! at the open one, as if a retention rule had dropped them.
 //!
 //! If the previous cluster's audit of the time after the backup is available, it is taken into account too ([`LaterAudit`]).
 //!
@@ -23,16 +23,21 @@
 //!
 //! Caveats
 //! - A password, permission, API token or machine that was withdrawn after the backup is valid again, unless the newer
-//!   audit is available and says so.
+//!   audit is available and says so. Likewise, a device that a user has reported since is familiar again.
 //! - A static code is always the same, so no used code of it needs to be refused.
 
 mod later_audit;
+mod later_objects;
+mod later_risk;
 mod meaning;
 mod tokens;
 
 use std::sync::Arc;
 
-pub use self::later_audit::{LaterAudit, RecoveryDetails};
+pub use self::{
+    later_audit::{LaterAudit, RecoveryDetails},
+    later_objects::LostObject,
+};
 use crate::{
     audit::{ChangeEntry, Entry, RestoreEntry},
     command::Genesis,
@@ -42,7 +47,7 @@ use crate::{
     level::Level,
     limits,
     outcome::Refusal,
-    records::{ClientKind, Cluster, KeysInUse},
+    records::{Authorities, ClientKind, Cluster, KeysInUse},
     state::State,
 };
 
@@ -64,6 +69,10 @@ pub struct Restored {
     pub withdrawn: Vec<ChangeEntry>,
     /// What was changed according to the newer audit, but is as it was in the backup.
     pub undone: Vec<ChangeEntry>,
+    /// What was created according to the newer audit, and is missing.
+    pub lost: Vec<LostObject>,
+    /// Whether the CA is that of the previous cluster.
+    pub keeps_ca: bool,
 }
 
 /// The number of the first node of a cluster that is founded again from this state.
@@ -71,7 +80,8 @@ pub fn first_node(backup: &State) -> NodeId {
     backup.cluster().map_or(NodeId(1), |cluster| cluster.next_node_id)
 }
 
-/// Founds a cluster on the content of a backup. `now_ms` is the time of the machine that does it.
+/// Founds a cluster on the content of a backup. `now_ms` is the time of the machine that does it. If `founding`
+/// has the backup's CA, it must also have the key of the next one, if a rotation has started.
 ///
 /// # Errors
 /// [`Refusal::NotFounded`] if the backup contains no cluster; [`Refusal::AlreadyFounded`] if the new cluster has the
@@ -88,7 +98,8 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &LaterAudi
     let survival = since.survival();
     let first_segment = survival.map_or(state.audit().open_segment(), |it| it.first_segment);
     state.audit_mut().begin_at(first_segment);
-    found_cluster(&mut state, &former, founding);
+    let keeps_ca = founding.ca_cert == former.ca_cert;
+    found_cluster(&mut state, &former, founding, keeps_ca);
     // The new cluster has one node, and this is its release.
     state.set_level(Level::CURRENT);
     state.append_audit(Entry::Restored(RestoreEntry {
@@ -110,7 +121,10 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &LaterAudi
     };
     let (suspended, used_up) = tokens::invalidate_used_codes(&mut state, since, window);
     let (withdrawn, undone) = since.repeat(&mut state);
+    since.update_risk(&mut state);
     Ok(Restored {
+        lost: since.lost(&state),
+        keeps_ca,
         state,
         suspended,
         used_up,
@@ -121,12 +135,17 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &LaterAudi
     })
 }
 
-fn found_cluster(state: &mut State, former: &Cluster, founding: &Genesis) {
+fn found_cluster(state: &mut State, former: &Cluster, founding: &Genesis, keeps_ca: bool) {
     let mut cluster = founding.cluster();
     cluster.next_node_id = NodeId(founding.node.0.max(former.next_node_id.0).saturating_add(1));
     cluster.removed = former.removed.clone();
     state.nodes().for_each(|node| cluster.mark_removed(node.id));
     cluster.keys = keys_after(former, founding);
+    // Clients may trust the next CA already, so its rotation continues. Earlier CAs have signed nothing that is kept.
+    cluster.authorities = former.next_authority().filter(|_| keeps_ca).map(|next| Authorities {
+        former: Vec::new(),
+        next: Some(next.clone()),
+    });
     cluster.restored_ms = Some(state.stamp().ms);
     state.forget_nodes();
     state.put_cluster(cluster);
@@ -137,7 +156,7 @@ fn found_cluster(state: &mut State, former: &Cluster, founding: &Genesis) {
 /// is repeated.
 fn keys_after(former: &Cluster, founding: &Genesis) -> Option<KeysInUse> {
     let (keys, founders) = (former.keys.as_ref(), founding.ca_key.key());
-    match founders > keys.map_or(former.ca_key.key(), |keys| keys.current) {
+    match founders > former.current_key() {
         true => Some(KeysInUse::switched(keys, founders, 0)),
         false => keys.cloned(),
     }

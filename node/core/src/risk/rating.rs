@@ -45,6 +45,21 @@ impl Rating {
         self.has(|it| matches!(it, Signal::NewCountry(_) | Signal::NewPlace { .. }))
     }
 
+    /// Whether the login is learned if it is accepted. An unfamiliar login that got around its step-up must not make
+    /// the next one Safe.
+    pub(crate) fn teaches(&self, action: RiskAction, has_code: bool) -> bool {
+        match action {
+            RiskAction::SteppedUp => true,
+            RiskAction::Observed => self.level != RiskLevel::High,
+            RiskAction::Unchanged => has_code || self.level == RiskLevel::Safe,
+            RiskAction::AllowedWithoutToken
+            | RiskAction::AllowedWithoutPrompt
+            | RiskAction::Refused
+            | RiskAction::RefusedWithoutToken
+            | RiskAction::RefusedWithoutPrompt => false,
+        }
+    }
+
     pub fn has(&self, is_wanted: impl Fn(Signal) -> bool) -> bool {
         self.signals.iter().any(|it| is_wanted(it.signal))
     }

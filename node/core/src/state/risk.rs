@@ -8,7 +8,7 @@ use crate::{
     outcome::{Reason, Verdict},
     plan::LoginContext,
     records::{CodeKinds, Standing, Token},
-    risk::{Incident, Rating, RiskAction, RiskLevel, RiskModel, Site},
+    risk::{Incident, RiskAction, RiskModel, Site},
     state::State,
 };
 
@@ -45,16 +45,18 @@ impl State {
         if rating.sighting.address.is_none() {
             self.memory.risk.note_missing_address(judged.client, now_ms);
         }
-        if verdict == Verdict::Accept && teaches(rating, action, !tokens.is_empty()) {
-            let is_held = |id: &TokenId| {
-                self.token(*id)
-                    .is_some_and(|it| CodeKinds::HELD.contains(it.kind.code_kind()))
-            };
-            let has_token = tokens.iter().any(is_held);
+        if verdict == Verdict::Accept && rating.teaches(action, !tokens.is_empty()) {
+            let has_token = self.has_held_token(tokens);
             self.memory
                 .risk
                 .learn(user, &rating.sighting, rating.policy, has_token, now_ms);
         }
+    }
+
+    /// Whether one of these tokens is of a kind that only its user holds.
+    pub(crate) fn has_held_token(&self, tokens: &[TokenId]) -> bool {
+        let mut tokens = tokens.iter().filter_map(|id| self.token(*id));
+        tokens.any(|token| CodeKinds::HELD.contains(token.kind.code_kind()))
     }
 
     /// Failures count at every application, because passwords can be guessed at any of them.
@@ -107,19 +109,5 @@ impl State {
 
     pub(crate) fn note_incident(&mut self, user: UserId, incident: Incident) {
         self.memory.risk.note_incident(user, incident, self.stamp.ms);
-    }
-}
-
-/// An unfamiliar login that got around its step-up must not make the next one Safe.
-fn teaches(rating: &Rating, action: RiskAction, has_code: bool) -> bool {
-    match action {
-        RiskAction::SteppedUp => true,
-        RiskAction::Observed => rating.level != RiskLevel::High,
-        RiskAction::Unchanged => has_code || rating.level == RiskLevel::Safe,
-        RiskAction::AllowedWithoutToken
-        | RiskAction::AllowedWithoutPrompt
-        | RiskAction::Refused
-        | RiskAction::RefusedWithoutToken
-        | RiskAction::RefusedWithoutPrompt => false,
     }
 }

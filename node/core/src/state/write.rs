@@ -54,7 +54,7 @@ impl State {
     }
 
     /// Forgets every remembered request and every sent code. Counts of wrong passwords and of the day's messages stay,
-    /// and so do recent passwords, because they only restrict logins.
+    /// and so do recent passwords, because they only restrict logins. The risk model stays too.
     pub(crate) fn forget_requests(&mut self) {
         let former = std::mem::take(&mut self.memory);
         self.memory = Memory {
@@ -62,6 +62,7 @@ impl State {
             name_delays: former.name_delays,
             send_counts: former.send_counts,
             recent_passwords: former.recent_passwords,
+            risk: former.risk,
             ..Memory::default()
         };
     }

@@ -8,7 +8,7 @@ use quorate_raft::join::JoinError;
 use quorate_seal::KeyRing;
 
 use crate::boot::init::{Seed, init_from};
-use crate::boot::{self, BootError, JoinOptions, RestoreOrder};
+use crate::boot::{self, BootError, CaChoice, JoinOptions, RestoreOrder};
 use crate::config::Config;
 
 pub async fn carry_out(config: &Config, seed: &Seed, order: Order) -> Result<Founded, NotFounded> {
@@ -41,6 +41,7 @@ fn restore(config: &Config, backup: &[u8], key: Option<&str>) -> Result<Founded,
     })?;
     let backup_ms = about.at_ms;
     let order = RestoreOrder {
+        ca: CaChoice::for_backup(&state, &keys),
         state,
         keys: &keys,
         since: &LaterAudit::default(),

@@ -12,9 +12,9 @@ use quorate_core::restore::LaterAudit;
 use quorate_raft::recovery::Presence;
 use serde::Serialize;
 
-use super::restore::{NewCluster, NewerAudit, machine_count, machine_warning};
+use super::restore::{CA_IS_KEPT, NewCluster, NewerAudit};
 use crate::{
-    boot::Survivor,
+    boot::{CaChoice, Survivor},
     cli::{audit_export, block_on, load_config},
     config::Config,
 };
@@ -28,8 +28,8 @@ use crate::{
 /// authenticator apps are rejected for a minute or two, and counter-based tokens (HOTP, YubiKey) are suspended until
 /// they are verified with a valid code. Recovery, temporary and registration codes must be replaced.
 ///
-/// The new cluster has a new CA. Windows machines and AD FS farms that rely on the previous CA refuse logons until you
-/// give them the new one in their CaFile setting.
+/// The new cluster keeps the CA, so load balancers, Prometheus, scripts, PAM and Windows machines need no change. If a
+/// node or its disk was stolen, see --new-ca.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples:
@@ -42,7 +42,7 @@ pub struct Recover {
     #[arg(long, value_name = "NAMES", value_delimiter = ',')]
     gone: Vec<String>,
     /// Show how recent this node's data is and what may be lost, without changing anything
-    #[arg(long, conflicts_with_all = ["gone", "strict", "audit"])]
+    #[arg(long, conflicts_with_all = ["gone", "strict", "audit", "new_ca", "reverted"])]
     dry_run: bool,
     /// Reject time-based codes for about an hour. Use this if a token may have been resynchronised, or the TOTP window
     /// widened, while this node was out of contact
@@ -52,6 +52,13 @@ pub struct Recover {
     /// entry is disabled again
     #[arg(long, value_name = "DIR")]
     audit: Option<PathBuf>,
+    /// Replace the CA. Use this if a node or its disk was stolen. All clients that trust the previous CA fail until
+    /// they have the new one
+    #[arg(long)]
+    new_ca: bool,
+    /// Recover even if this node is a majority on its own. Use this if all nodes were reverted to snapshots
+    #[arg(long)]
+    reverted: bool,
 }
 
 /// What `--dry-run --json` prints.
@@ -90,14 +97,11 @@ impl Recover {
     }
 
     async fn recover(self, context: &Context, config: &Config) -> Done {
-        let survivor = Survivor::examine(config).await?;
+        let survivor = Survivor::examine(config, self.reverted).await?;
         let findings = Findings::of(&survivor);
         if self.dry_run {
             let gone = survivor.other_names().join(",");
-            let machines = machine_count(&survivor.remains.state);
-            context
-                .format
-                .show(&findings, |findings| findings.text(&gone, machines));
+            context.format.show(&findings, |findings| findings.text(&gone));
             return Ok(());
         }
         let since = match &self.audit {
@@ -105,7 +109,8 @@ impl Recover {
             None => LaterAudit::default(),
         };
         let audit_records = since.records();
-        let made = survivor.recover(config, &self.gone, self.strict, since)?;
+        let ca = if self.new_ca { CaChoice::Replace } else { CaChoice::Keep };
+        let made = survivor.recover(config, &self.gone, self.strict, since, ca)?;
         let cluster = NewCluster::of(&made, config);
         let newer = NewerAudit::of(&made, audit_records);
         let report = Report {
@@ -133,8 +138,7 @@ impl Findings {
         }
     }
 
-    fn text(&self, gone: &str, machines: usize) -> String {
-        let warning = machine_warning(machines).map(|it| format!(" It also replaces the CA.\n\n{it}"));
+    fn text(&self, gone: &str) -> String {
         let age = duration(now_ms().saturating_sub(self.state_ms));
         let head = facts(&[
             ("state of", format!("{} UTC, {age} ago", utc(self.state_ms))),
@@ -147,11 +151,12 @@ impl Findings {
         format!(
             "This node cannot reach a majority. Nothing was changed.\n\n{head}\n\n{}\n\n{}\n\n\
              A recovery suspends all counter-based tokens (HOTP, YubiKey), and invalidates all\n\
-             recovery, temporary and registration codes.{}\n\n\
+             recovery, temporary and registration codes.\n\n\
+             {CA_IS_KEPT}\n\
+             If a node or its disk was stolen, add --new-ca to replace the CA.\n\n\
              If the other nodes are off and will stay off, run:\n  quorate recover --gone {gone}",
             others.render(""),
             self.loss(false),
-            warning.unwrap_or_default()
         )
     }
 

@@ -8,12 +8,16 @@ use quorate_cli::{
     exit::Done,
     output::{Table, facts, shown_or, utc},
 };
-use quorate_core::{State, TokenId, UserId, audit::ChangeEntry, restore::LaterAudit};
+use quorate_core::{
+    State, TokenId, UserId,
+    audit::ChangeEntry,
+    restore::{LaterAudit, LostObject},
+};
 use quorate_member::identity;
 use serde::Serialize;
 
 use crate::{
-    boot::{self, RestoreOrder, RestoredNode},
+    boot::{self, CaChoice, RestoreOrder, RestoredNode},
     cli::{
         audit_export,
         backup::{self, KeyOption},
@@ -30,8 +34,9 @@ use crate::{
 /// and counter-based tokens (HOTP, YubiKey) are suspended until they are verified with a valid code (quorate token
 /// verify, or quorate token resync). Recovery, temporary and registration codes must be replaced.
 ///
-/// The new cluster has a new CA. Windows machines and AD FS farms that rely on the previous CA refuse logons until you
-/// give them the new one in their CaFile setting.
+/// The new cluster keeps the backup's CA, so load balancers, Prometheus, scripts, PAM and Windows machines need no
+/// change. If the application key was rotated after the backup, the CA is replaced instead, because the previous key
+/// may have been stolen.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples:
@@ -47,9 +52,17 @@ pub struct Restore {
     #[command(flatten)]
     key: KeyOption,
     /// A newer export of the previous cluster's audit log. Anything that it shows as disabled, lost or deleted after
-    /// the backup is disabled again
+    /// the backup is disabled again, and anything that was created or changed is listed
     #[arg(long, value_name = "DIR")]
     audit: Option<PathBuf>,
+    /// Replace the CA. Use this if a node or its disk was stolen, or for a test copy. All clients that trust the
+    /// previous CA fail until they have the new one
+    #[arg(long)]
+    new_ca: bool,
+    /// Keep the CA even if the application key was rotated after the backup. Use this only if the previous key was not
+    /// stolen
+    #[arg(long, conflicts_with = "new_ca")]
+    keep_ca: bool,
 }
 
 /// What `--json` prints.
@@ -71,6 +84,8 @@ pub(super) struct NewerAudit {
     disabled_again: Vec<Change>,
     /// Changes made since, which are lost.
     undone: Vec<Change>,
+    /// Objects created since, which are lost.
+    lost: Vec<Lost>,
 }
 
 /// What both a restore and a recovery have to report.
@@ -80,6 +95,8 @@ pub(super) struct NewCluster {
     node_id: u64,
     ca_file: String,
     ca_fingerprint: String,
+    /// Whether the CA is that of the previous cluster.
+    ca_kept: bool,
     /// Tokens that need a valid code before they work again.
     suspended: Vec<AffectedToken>,
     /// Tokens that have to be replaced.
@@ -87,7 +104,7 @@ pub(super) struct NewCluster {
     changes_taken_back: usize,
     /// Applications that no longer accept the password alone, nor give out a first token for it.
     applications_narrowed: Vec<String>,
-    /// How many machines may need the new CA.
+    /// How many machines are enrolled. They may need the CA if it was replaced.
     machines: usize,
 }
 
@@ -106,6 +123,14 @@ struct Change {
     name: String,
 }
 
+#[derive(Serialize)]
+struct Lost {
+    kind: &'static str,
+    object: String,
+    name: String,
+    user: Option<String>,
+}
+
 impl Restore {
     pub fn perform(self, context: &Context) -> Done {
         let (config, _) = super::prepare_new_node(context)?;
@@ -115,7 +140,13 @@ impl Restore {
             Some(dir) => audit_export::since(dir, &state, audit_export::Source::Backup)?,
             None => LaterAudit::default(),
         };
+        let ca = match (self.new_ca, self.keep_ca) {
+            (true, _) => CaChoice::Replace,
+            (_, true) => CaChoice::Keep,
+            _ => CaChoice::for_backup(&state, &keys),
+        };
         let order = RestoreOrder {
+            ca,
             state,
             keys: &keys,
             since: &since,
@@ -127,7 +158,7 @@ impl Restore {
             former_cluster_id: data_encoding::HEXLOWER.encode(&about.cluster),
             newer: NewerAudit::of(&made, since.records()),
         };
-        context.format.show(&report, text);
+        context.format.show(&report, |report| text(report, self.new_ca));
         Ok(())
     }
 }
@@ -154,14 +185,34 @@ fn changes(entries: &[ChangeEntry]) -> Vec<Change> {
     entries.iter().map(change).collect()
 }
 
+fn lost(it: &LostObject) -> Lost {
+    Lost {
+        kind: it.kind,
+        object: it.object.to_string(),
+        name: it.name.to_string(),
+        user: it.owner.as_deref().map(str::to_owned),
+    }
+}
+
 /// How many entries of each list are shown; `--json` has them all.
 const SHOWN: usize = 20;
 
-fn text(report: &Report) -> String {
-    let mut parts = report.newer.paragraphs("the backup");
+fn text(report: &Report, asked_for_new_ca: bool) -> String {
+    let ca_note = match (report.cluster.ca_kept, asked_for_new_ca) {
+        (true, _) => Some("If the CA was rotated after the backup, give those clients this ca.pem."),
+        (false, true) => None,
+        (false, false) => Some(
+            "The CA was not kept because the application key was rotated after the backup.\n\
+             If the previous key was not stolen, you can empty the data directory and\n\
+             restore again with --keep-ca.",
+        ),
+    };
+    let mut parts = Vec::from_iter(ca_note.map(str::to_owned));
+    parts.extend(report.newer.paragraphs("the backup"));
     if !report.newer.has_records() {
         parts.push(
-            "Anything disabled, lost or deleted after the backup is active again.\n\
+            "Anything disabled, lost or deleted after the backup is active again, and\n\
+             anything created after it is missing.\n\
              Review these objects, or restore again with --audit."
                 .to_owned(),
         );
@@ -175,6 +226,7 @@ impl NewerAudit {
             audit_records,
             disabled_again: changes(&made.restored.withdrawn),
             undone: changes(&made.restored.undone),
+            lost: made.restored.lost.iter().map(lost).collect(),
         }
     }
 
@@ -182,7 +234,7 @@ impl NewerAudit {
         self.audit_records.is_some()
     }
 
-    /// What was disabled again, and which changes made after `source` are lost.
+    /// What was disabled again, and which objects and changes made after `source` are lost.
     pub(super) fn paragraphs(&self, source: &str) -> Vec<String> {
         let of_changes = |changes: &[Change], what: &str| {
             let table = Table::of(changes.iter().take(SHOWN))
@@ -191,9 +243,19 @@ impl NewerAudit {
                 .column("NAME", |it| &it.name);
             list(changes.len(), what, &table.render(""))
         };
-        let lost = format!("changes lost: they were made after {source}; make them again");
+        let objects = Table::of(self.lost.iter().take(SHOWN))
+            .column("CHANGE", |it| it.kind)
+            .column("OBJECT", |it| &it.object)
+            .column("NAME", |it| &it.name)
+            .column("USER", |it| shown_or(it.user.as_ref(), "-"));
+        let missing = format!("missing: created after {source}; create them again");
+        let missing = list(self.lost.len(), &missing, &objects.render(""));
+        let undone = format!("changes lost: they were made after {source}; make them again");
         let disabled = of_changes(&self.disabled_again, "disabled again, based on the newer audit export");
-        disabled.into_iter().chain(of_changes(&self.undone, &lost)).collect()
+        [disabled, missing, of_changes(&self.undone, &undone)]
+            .into_iter()
+            .flatten()
+            .collect()
     }
 }
 
@@ -206,11 +268,12 @@ impl NewCluster {
             node_id: made.node_id,
             ca_file: identity::ca_file(&config.node.data_dir).display().to_string(),
             ca_fingerprint: made.ca_fingerprint.clone(),
+            ca_kept: restored.keeps_ca,
             suspended: tokens(&restored.state, &restored.suspended),
             used_up: tokens(&restored.state, &restored.used_up),
             changes_taken_back: restored.taken_back,
             applications_narrowed: restored.narrowed.iter().filter_map(name).collect(),
-            machines: machine_count(&restored.state),
+            machines: restored.state.machines().filter(|machine| !machine.revoked).count(),
         }
     }
 
@@ -246,7 +309,10 @@ impl NewCluster {
              alone, or enrol with it (to allow this again: quorate application change)",
             &narrowed.column("APPLICATION", |name| name).render(""),
         ));
-        parts.extend(machine_warning(self.machines));
+        parts.push(match self.ca_kept {
+            true => CA_IS_KEPT.to_owned(),
+            false => ca_is_replaced(self.machines),
+        });
         parts.extend(remarks);
         parts.push(
             "Next:\n  systemctl start quorate      (or: quorate run)\n  \
@@ -257,21 +323,19 @@ impl NewCluster {
     }
 }
 
-pub(super) fn machine_count(state: &State) -> usize {
-    state.machines().filter(|machine| !machine.revoked).count()
-}
+pub(super) const CA_IS_KEPT: &str = "\
+The new cluster keeps the CA. Load balancers, Prometheus, scripts, PAM and\n\
+Windows machines that trust it need no change.";
 
-/// What a new CA means for this many machines. `None` if there are none.
-pub(super) fn machine_warning(count: usize) -> Option<String> {
-    (count > 0).then(|| {
-        format!(
-            "Windows machines and AD FS farms ({count} enrolled) refuse logons until they trust\n\
-             the new CA, unless the nodes have HTTPS certificates from another CA.\n\
-             Give them the new ca.pem; they do not need to enrol again:\n  \
-             Windows: copy it to each machine and set CaFile, for example by Group Policy\n  \
-             AD FS:   Set-QuorateAdfs.ps1 -CaFile ca.pem"
-        )
-    })
+/// What a new CA means for a cluster with this many machines.
+fn ca_is_replaced(machines: usize) -> String {
+    format!(
+        "The CA was replaced. Unless the nodes have HTTPS certificates from another CA,\n\
+         these clients fail until you give them the new ca.pem:\n  \
+         load balancers, reverse proxies, Prometheus, scripts and LDAP clients\n  \
+         Linux machines with the PAM module, including SSH logins to them\n  \
+         Windows machines and AD FS farms ({machines} enrolled): set CaFile"
+    )
 }
 
 /// A heading for `count` items, and the table of the first ones. `None` if there are no items.

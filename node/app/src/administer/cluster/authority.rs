@@ -145,9 +145,7 @@ impl ClusterOperations {
     pub(super) fn ca_keys(&self, cluster: &Cluster) -> Result<[Zeroizing<Vec<u8>>; 2], AdminError> {
         let aad = ca_key_aad(&cluster.id);
         let both = self.submitter.open(aad.field, aad.record, &cluster.ca_key)?;
-        let at = cluster.next_authority().map_or(usize::MAX, |next| next.key_at.into());
-        let (signing, next) = both.split_at(at.min(both.len()));
-        Ok([signing, next].map(|key| Zeroizing::new(key.to_vec())))
+        Ok(cluster.split_ca_keys(&both).map(|key| Zeroizing::new(key.to_vec())))
     }
 
     async fn until_all_hold(

@@ -6,7 +6,7 @@ use std::time::Duration;
 use quorate_core::command::{
     AdmitSuccessor, CompleteReplacement, DeleteJoinToken, Genesis, IssueJoinToken, RemoveNode, SpendJoinToken,
 };
-use quorate_core::{Actor, Command, JoinTokenId, Node, NodeId, Outcome, Permission, Refusal, Sealed, State};
+use quorate_core::{Actor, Cluster, Command, JoinTokenId, Node, NodeId, Outcome, Permission, Refusal, Sealed, State};
 use quorate_message::msg;
 use quorate_seal::{Aad, Field, KeyRing, NONCE_LEN};
 use tokio::time::Instant;
@@ -65,9 +65,13 @@ pub fn is_key_of(keys: &KeyRing, state: &State) -> bool {
     if state.keys().is_some_and(|in_use| lacks(in_use.current)) {
         return false;
     }
-    state
-        .cluster()
-        .is_some_and(|cluster| keys.open(ca_key_aad(&cluster.id), cluster.ca_key.as_bytes()).is_ok())
+    state.cluster().is_some_and(|it| unseal_ca_keys(keys, it).is_some())
+}
+
+/// The content of [`Cluster::ca_key`]; none if these keys cannot decrypt it.
+#[must_use]
+pub fn unseal_ca_keys(keys: &KeyRing, cluster: &Cluster) -> Option<Zeroizing<Vec<u8>>> {
+    keys.open(ca_key_aad(&cluster.id), cluster.ca_key.as_bytes()).ok()
 }
 
 impl ClusterOperations {

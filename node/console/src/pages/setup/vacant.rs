@@ -239,10 +239,11 @@ fn report(backup_ms: u64, restored: &Restored) -> Page {
     let lead = t("The data is as of {time}. Authenticator apps will work again in a minute or two.");
     let page = with_way_on(Page::new(t("The backup was restored")).lead(lead.with("time", Text::Time(backup_ms))));
     let review = t("Anything that was disabled, lost or deleted after the backup is active again. Review these items.");
-    let new_ca =
-        t("Machines that rely on the previous CA refuse logons. Give them the new CA in their CaFile setting.");
+    let new_ca = t(
+        "The CA was replaced, because the application key was rotated after the backup. Give the new CA to all HTTPS clients.",
+    );
     page.part(Notice::warning(review))
-        .part(Notice::warning(new_ca).only_if(state.machines().any(|it| !it.revoked)))
+        .part(Notice::warning(new_ca).only_if(!restored.keeps_ca))
         .part(list(suspended, owners(&restored.suspended)))
         .part(list(used_up, owners(&restored.used_up)))
         .part(list(stricter, narrowed.map(|it| it.name.text()).collect()))

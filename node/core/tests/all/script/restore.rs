@@ -62,6 +62,10 @@ impl World {
         self.say(format_args!("suspended: {suspended}; used up: {used_up}"));
         let (again, undone) = (changes(&restored.withdrawn), changes(&restored.undone));
         self.say(format_args!("again: {again}; undone: {undone}"));
+        let lost = restored.lost.iter().map(|it| format!("{} {}", it.kind, it.name));
+        if let Some(lost) = show::joined(lost, ", ") {
+            self.say(format_args!("lost: {lost}"));
+        }
         let narrowed = restored.narrowed.iter();
         let narrowed = narrowed.map(|id| restored.state.application(*id).unwrap().name.to_string());
         if let Some(names) = show::joined(narrowed, " ") {
