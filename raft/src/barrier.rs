@@ -113,9 +113,14 @@ async fn ask_leader(shared: &Shared) -> Option<u64> {
     }
     // The leader needs a round trip of its own. A dead leader must not use up the caller's whole deadline.
     let patience = shared.timers().reach(shared.peers.farthest());
-    match shared.peers.call(leader, &Request::Barrier, &mut [], patience).await {
-        Ok((Response::Barrier(index), _)) => index,
-        _ => None,
+    let (term, mut tail) = (shared.metrics(|it| it.current_term), []);
+    tokio::select! {
+        biased;
+        answer = shared.peers.call(leader, &Request::Barrier, &mut tail, patience) => match answer {
+            Ok((Response::Barrier(index), _)) => index,
+            _ => None,
+        },
+        () = shared.proposer.until_deposed(leader, term) => None,
     }
 }
 

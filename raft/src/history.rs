@@ -7,7 +7,8 @@
 //! election, and then it is the reverted nodes that stop.
 //!
 //! A reverted majority may elect the same leader in the same term as before, and use the same log ids for other entries.
-//! So the first request of each stream also carries the time stamp of the entry that it continues from.
+//! So the time stamps are compared too: of each entry that arrives for an id that this node has, and of the entry from
+//! which a stream of requests continues.
 //!
 //! Caveat: the comparison needs a leader that still has the entries in question. A snapshot that reaches beyond this
 //! node's log seldom shows a contradiction.
@@ -19,8 +20,8 @@ use crate::batch;
 use crate::ports::Log;
 use crate::shared::Shared;
 
-/// Checks that a leader with this vote, whose log has these entries, may be followed. `stamped` is an entry of that log
-/// with its [`stamp_of`].
+/// Checks that a leader with this vote, whose log has these entries, may be followed. `stamped` are entries of that log
+/// with their [`stamp_of`].
 ///
 /// # Errors
 /// Why it may not.
@@ -28,7 +29,7 @@ pub fn check_leader(
     shared: &Shared,
     vote: Vote,
     mut entries: impl Iterator<Item = LogId>,
-    stamped: Option<(LogId, u64)>,
+    mut stamped: impl Iterator<Item = (LogId, u64)>,
 ) -> Result<(), &'static str> {
     shared.gate.may_follow(vote)?;
     #[cfg(feature = "mutants")]
@@ -44,7 +45,7 @@ pub fn check_leader(
         return Ok(());
     };
     let own_at = |index| Some(entry_at(&*shared.log, index)?.0);
-    let reused = stamped.filter(|(id, stamp)| stamp_of(&*shared.log, *id).is_some_and(|own| own != *stamp));
+    let reused = stamped.find(|(id, stamp)| stamp_of(&*shared.log, *id).is_some_and(|own| own != *stamp));
     let foreign = entries.find(|entry| contradicts(*entry, committed, own_at));
     if let Some(entry) = foreign.or(reused.map(|(id, _)| id)) {
         tracing::error!(

@@ -125,7 +125,7 @@ impl Replica for ClusterReplica {
 
     async fn recent_barrier(&self, deadline: Instant) -> Result<u64, ProposeError> {
         if !self.can_write() {
-            return self.barrier(deadline).await;
+            self.barrier(deadline).await?;
         }
         self.with_disk_space(deadline, |deadline| self.raft.recent_barrier(deadline))
             .await

@@ -340,7 +340,7 @@ impl Proposer {
     }
 
     /// Completes when `leader` has stopped leading in `term`, and no answer from it can be expected any more.
-    async fn until_deposed(&self, leader: u64, term: u64) {
+    pub async fn until_deposed(&self, leader: u64, term: u64) {
         let mut routes = self.route.subscribe();
         let changed =
             routes.wait_for(|route| route.leader.is_some() && (route.leader != Some(leader) || route.term != term));

@@ -33,13 +33,20 @@ async fn until_appended(shared: &Shared, entry: Option<LogId>) {
 }
 
 pub async fn answer(shared: &Shared, append: Append, tail: &Bytes) -> (Response, Vec<Bytes>) {
-    let ids = append.prev.into_iter().chain(append.entries.iter().map(|(id, _)| *id));
-    if let Err(why) = history::check_leader(shared, append.vote, ids, append.prev.zip(append.prev_stamp_ms)) {
+    let Ok(payloads) = wire::split(tail, append.entries.iter().map(|(_, length)| *length)) else {
+        return failed("the lengths of the entries are wrong");
+    };
+    let received = || append.entries.iter().map(|(id, _)| *id).zip(&payloads);
+    let (ids, own_last) = (received().map(|(id, _)| id), shared.log.last());
+    let repeated = received().take_while(|(id, _)| Some(*id) <= own_last);
+    let stamped = repeated.filter_map(|(id, payload)| Some((id, batch::stamp_ms(payload)?)));
+    let stamped = stamped.chain(append.prev.zip(append.prev_stamp_ms));
+    if let Err(why) = history::check_leader(shared, append.vote, append.prev.into_iter().chain(ids), stamped) {
         return failed(why);
     }
     // Without its entries, the request still counts as a heartbeat. Otherwise this node would think it had no leader.
     let is_refused = !append.entries.is_empty() && !shared.disk.admit(tail.len());
-    let entries = match decode_entries(&append.entries, tail) {
+    let entries = match decode_entries(&append.entries, payloads) {
         Ok(_) if is_refused => Vec::new(),
         Ok(entries) => entries,
         Err(problem) => return failed(&problem),
@@ -81,8 +88,7 @@ fn failed(why: &str) -> (Response, Vec<Bytes>) {
     (Response::Failed(why.to_owned()), Vec::new())
 }
 
-fn decode_entries(heads: &[(LogId, u32)], tail: &Bytes) -> Result<Vec<EngineEntry>, String> {
-    let payloads = wire::split(tail, heads.iter().map(|(_, length)| *length)).map_err(|e| e.to_string())?;
+fn decode_entries(heads: &[(LogId, u32)], payloads: Vec<Bytes>) -> Result<Vec<EngineEntry>, String> {
     let entries = heads.iter().zip(payloads).map(|((id, _), bytes)| {
         let payload = batch::decode_payload(bytes).map_err(|e| e.to_string())?;
         Ok(EngineEntry {

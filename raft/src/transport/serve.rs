@@ -4,6 +4,7 @@
 //! been removed. A joining node needs no certificate, and gets no further than [`crate::join::server`]. Removal is
 //! checked again at each request, so that it also ends connections that were open when it was committed.
 
+use std::iter;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -148,7 +149,11 @@ pub async fn answer_frame(shared: &Arc<Shared>, caller: Caller, frame: &Bytes) -
 }
 
 async fn answer(request: Request, tail: Bytes, caller: Caller, shared: &Arc<Shared>) -> (Response, Vec<Bytes>) {
+    // Such a probe may be the only way to learn whose seat it is.
+    let is_relayed_probe =
+        matches!(request, Request::Relay { .. }) && matches!(wire::decode(&tail), Ok((Request::Probe, _)));
     if request.uses_seat()
+        && !is_relayed_probe
         && let Err(why) = callers::check_seat(shared, caller)
     {
         let refusal = match request {
@@ -258,7 +263,7 @@ async fn ask(shared: &Shared, peer: u64, request: Bytes) -> (Response, Vec<Bytes
 }
 
 async fn take_snapshot(receive: &mut RecvStream, vote: Vote, last: Option<LogId>, shared: &Shared) -> Response {
-    if let Err(why) = history::check_leader(shared, vote, last.into_iter(), None) {
+    if let Err(why) = history::check_leader(shared, vote, last.into_iter(), iter::empty()) {
         return Response::Failed(why.to_owned());
     }
     match write_snapshot(receive, shared).await {
@@ -281,7 +286,7 @@ async fn write_snapshot(receive: &mut RecvStream, shared: &Shared) -> Result<quo
 }
 
 async fn take_whole_snapshot(bytes: &[u8], vote: Vote, last: Option<LogId>, shared: &Shared) -> Response {
-    if let Err(why) = history::check_leader(shared, vote, last.into_iter(), None) {
+    if let Err(why) = history::check_leader(shared, vote, last.into_iter(), iter::empty()) {
         return Response::Failed(why.to_owned());
     }
     let written = shared.snapshots.receive().and_then(|mut incoming| {
