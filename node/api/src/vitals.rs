@@ -65,6 +65,9 @@ pub struct NodeVitals {
     pub certificates: Vec<CertificateExpiry>,
     /// RADIUS requests that it left unanswered, by sender and cause, if the last one came within five minutes.
     pub drops: Vec<RecentFailure>,
+    /// Its hash over as many audit records as the responding node has, in hexadecimal. Absent if it has fewer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub audit_head: Option<String>,
 }
 
 /// When a certificate expires.

@@ -1,5 +1,7 @@
 //! Checks of the cluster, from what the node knows: quorum, members, certificates, backups.
 
+use std::collections::BTreeMap;
+
 use quorate_api::{BackupStatus, CertificateExpiry, ClusterStatus, NodeRole, NodeStatus, NodeVitals, Tolerance};
 use quorate_app::counted;
 use quorate_cli::{
@@ -16,6 +18,10 @@ pub fn check(view: &View, now_ms: u64) -> Vec<Finding> {
     findings.extend(resilience(view));
     findings.extend(incomplete_changes(&view.status));
     findings.extend(super::links::check(&view.status));
+    let heads = view
+        .nodes()
+        .filter_map(|(node, report)| Some((&node.name[..], report?.audit_head.as_deref()?)));
+    findings.extend(audit_heads(heads));
     findings.extend(audit_growth(&view.status));
     for (node, report) in view.nodes().filter(|(node, _)| node.id != view.status.node) {
         findings.push(member(node, report, now_ms));
@@ -70,6 +76,22 @@ fn incomplete_changes(status: &ClusterStatus) -> Vec<Finding> {
         ));
     }
     findings
+}
+
+/// Takes the name and the head of each node that has reported one.
+fn audit_heads<'a>(heads: impl Iterator<Item = (&'a str, &'a str)>) -> Option<Finding> {
+    let mut groups = BTreeMap::<_, Vec<_>>::new();
+    heads.for_each(|(name, head)| groups.entry(head).or_default().push(name));
+    let names = Vec::from_iter(groups.values().map(|names| names.join(", ")));
+    if names.len() > 1 {
+        let remedy = "keep all data, and see docs/guide/runbooks/reverted-or-cloned.md";
+        return Some(bad("audit", format!("differs between {}", names.join(" and ")), remedy));
+    }
+    let agreeing = groups.into_values().find(|names| names.len() > 1)?;
+    Some(good(
+        "audit",
+        format!("the same on {}", counted(agreeing.len(), "node")),
+    ))
 }
 
 fn audit_growth(status: &ClusterStatus) -> Option<Finding> {
@@ -133,6 +155,14 @@ fn backups(status: Option<&BackupStatus>) -> Finding {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn different_audit_heads_are_a_failure() {
+        let is_ok = |heads: &[_]| audit_heads(heads.iter().copied()).map(|finding| finding.ok);
+        assert_eq!(is_ok(&[("n1", "aa")]), None);
+        assert_eq!(is_ok(&[("n1", "aa"), ("n2", "aa")]), Some(true));
+        assert_eq!(is_ok(&[("n1", "aa"), ("n2", "aa"), ("n3", "bb")]), Some(false));
+    }
 
     #[test]
     fn a_certificate_is_a_warning_for_two_weeks_and_then_a_failure() {

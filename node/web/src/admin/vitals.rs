@@ -3,9 +3,10 @@
 use std::cmp::Reverse;
 use std::collections::HashMap;
 
+use data_encoding::HEXLOWER;
 use quorate_api::{CertificateExpiry, NodeTolerance, NodeVitals, Nothing, RecentFailure, Tolerance, Vitals};
 use quorate_app::limits::{AUDIT_LOOK, AUDIT_PAGE_MAX, REPORT_DEADLINE};
-use quorate_app::nodes::{NodeAction, NodeReport, Resilience, Shortfall};
+use quorate_app::nodes::{NodeAction, Resilience, Shortfall, Surveyed};
 use quorate_app::{AuditFilter, AuditQuery, LoginResult, Member, Order};
 use quorate_core::Verdict;
 use quorate_core::audit::Entry;
@@ -22,7 +23,7 @@ pub(crate) async fn show(call: Call<Nothing>) -> Answer<Vitals> {
     let (survey, resilience) = tokio::join!(site.nodes.survey(call.actor), site.nodes.resilience(REPORT_DEADLINE));
     let survey = survey?;
     let since_ms = site.clock.now_ms().saturating_sub(limits::RECENT_FAILURES_MS);
-    let nodes = survey.reports().map(|(member, report)| node(member, report, since_ms));
+    let nodes = survey.nodes.iter().filter_map(|surveyed| node(surveyed, since_ms));
     let nodes = nodes.collect();
     Ok(Reply::plain(Vitals {
         nodes,
@@ -49,7 +50,8 @@ fn tolerances(resilience: &Resilience, members: &[Member]) -> quorate_api::Resil
     }
 }
 
-fn node(member: &Member, report: &NodeReport, since_ms: u64) -> NodeVitals {
+fn node(surveyed: &Surveyed, since_ms: u64) -> Option<NodeVitals> {
+    let (member, report) = (&surveyed.member, surveyed.report.as_ref()?);
     let certificates = report.certificates.iter().map(|(purpose, at_ms)| CertificateExpiry {
         certificate: purpose.into_str().to_owned(),
         expires_ms: *at_ms,
@@ -61,7 +63,7 @@ fn node(member: &Member, report: &NodeReport, since_ms: u64) -> NodeVitals {
         count: dropped.count,
         last_ms: dropped.at_ms,
     });
-    NodeVitals {
+    Some(NodeVitals {
         id: member.id.0,
         serves: report.serves,
         sealed: report.sealed && !member.witness,
@@ -73,7 +75,8 @@ fn node(member: &Member, report: &NodeReport, since_ms: u64) -> NodeVitals {
         disk_free_bytes: report.disk_free_bytes,
         certificates: certificates.collect(),
         drops: drops.collect(),
-    }
+        audit_head: surveyed.head.map(|head| HEXLOWER.encode(&head)),
+    })
 }
 
 async fn rate(site: &Site, result: LoginResult) -> Result<f64, Failure> {
