@@ -3,6 +3,7 @@
 use std::{fs, net::Ipv4Addr, path::Path, process::Command};
 
 use anyhow::{Result, ensure};
+use cluster_tests::cluster::audit_of;
 use cluster_tests::{Cluster, Expect, Node, limits, process, wait, wire::Request, with_cluster};
 
 #[test]
@@ -106,6 +107,9 @@ fn a_reverted_majority_that_repeats_its_last_term_is_noticed() {
 #[test]
 fn a_cluster_whose_nodes_all_have_new_addresses_comes_back() {
     with_cluster(3, |cluster| {
+        wait::until_true("the first addresses to be recorded", limits::READY, || {
+            Ok(cluster.has_logged("recorded a node's address name=\"n3\""))
+        })?;
         cluster.nodes.iter_mut().try_for_each(Node::stop)?;
         for node in &mut cluster.nodes {
             let moved = Ipv4Addr::new(127, 0, 9, 1).into();
@@ -138,6 +142,9 @@ fn a_cluster_whose_nodes_all_have_new_addresses_comes_back() {
                 },
             )?;
         }
+        wait::until_true("the moves to be audited", limits::READY, || {
+            Ok(audit_of(&cluster.api()?, "kind=node_moved")?.len() == 3)
+        })?;
         // The setting is needed only once.
         cluster.converged()?;
         cluster.nodes.iter_mut().try_for_each(Node::stop)?;

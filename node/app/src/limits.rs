@@ -610,6 +610,9 @@ pub const REMOVAL_DEADLINE: Duration = Duration::from_secs(6);
 /// How long a leader tries to hand over at an administrator's request: several elections.
 pub const HAND_OVER_DEADLINE: Duration = Duration::from_secs(5);
 
+/// How often the leader compares the members' addresses with those in the state: more often than a node can restart.
+pub const ADDRESS_CHECK: Duration = Duration::from_millis(500);
+
 /// How often the leader looks for dead voters and their spares: seldom enough to cost nothing.
 pub const SPARE_CHECK: Duration = Duration::from_millis(500);
 /// How long a learner must have kept up to count as a spare. Any other learner has become a voter by then.

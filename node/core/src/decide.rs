@@ -89,6 +89,7 @@ fn dispatch(state: &State, stamp: Stamp, now_ms: u64, command: &Command) -> Resu
         Command::PruneAudit(prune) => prune.decide(state, now_ms),
         Command::AdmitSuccessor(admit) => admit.decide(state, now_ms),
         Command::CompleteReplacement(complete) => complete.decide(state),
+        Command::NoteAddress(note) => note.decide(state),
         Command::ReplaceDeadNode(replace) => replace.decide(state, now_ms),
         Command::QueueCode(queue) => queue.decide(state, now_ms),
         Command::ReportMessage(report) => report.decide(state),

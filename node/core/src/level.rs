@@ -27,7 +27,7 @@ impl Level {
     pub const SECOND: Level = Level(2);
     /// Release 0.3: logins leave a proof, and a weak way in opens no strong one.
     pub const THIRD: Level = Level(3);
-    /// Release 0.4.
+    /// Release 0.4: a change of a node's address is audited.
     pub const FOURTH: Level = Level(4);
 
     /// The highest level that this build knows.

@@ -173,6 +173,7 @@ pub(super) fn subjects_of(entry: &Entry) -> (NodeId, Option<ClientId>, Option<Us
         Entry::Machine(entry) => (entry.node, Some(entry.client), entry.user()),
         Entry::Restored(restored) => (restored.node, None, None),
         Entry::NodeAdmitted { by: node, .. }
+        | Entry::NodeMoved { by: node, .. }
         | Entry::SuccessorAdmitted { by: node, .. }
         | Entry::ReplacementCompleted { by: node, .. }
         | Entry::Founded { node }

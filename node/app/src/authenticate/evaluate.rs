@@ -460,6 +460,7 @@ fn evaluation_of(command: &Command) -> Option<&Evaluation> {
         | Command::HoldTurn(_)
         | Command::FoldGroups(_)
         | Command::RecordAccounting(_)
+        | Command::NoteAddress(_)
         | Command::NoteSync(_)
         | Command::EnrolMachine(_)
         | Command::CheckInMachine(_)

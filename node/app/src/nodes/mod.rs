@@ -9,6 +9,7 @@
 mod address_data;
 mod conditions;
 mod held_pages;
+mod moves;
 mod readiness;
 mod report;
 mod resilience;
@@ -31,6 +32,7 @@ use tokio::time::Instant;
 use self::address_data::AddressRequest;
 pub use self::address_data::{AddressSurvey, CopyState, SourceState};
 pub use self::held_pages::{HeldPages, PageAudience, PageKey};
+pub use self::moves::audit_moves;
 pub use self::report::*;
 pub use self::resilience::{Condition, NodeAction, Resilience, Shortfall};
 pub use self::restart_turn::TurnError;

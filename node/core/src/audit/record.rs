@@ -102,6 +102,19 @@ pub enum Entry {
         #[n(3)]
         by: NodeId,
     },
+    /// A node has a new cluster address.
+    #[n(82)]
+    NodeMoved {
+        #[n(0)]
+        node: NodeId,
+        #[n(1)]
+        from: Box<str>,
+        #[n(2)]
+        to: Box<str>,
+        /// The leader.
+        #[n(3)]
+        by: NodeId,
+    },
     /// A node was removed permanently.
     #[n(6)]
     NodeRemoved {
@@ -257,6 +270,7 @@ impl Entry {
             Entry::JoinTokenIssued { .. } => "join_token_issued",
             Entry::JoinTokenDeleted { .. } => "join_token_deleted",
             Entry::NodeAdmitted { .. } => "node_admitted",
+            Entry::NodeMoved { .. } => "node_moved",
             Entry::NodeRemoved { .. } => "node_removed",
             Entry::AuditPruned { .. } => "audit_pruned",
             Entry::Authority { act, .. } => match act {

@@ -72,6 +72,7 @@ impl Genesis {
             site: self.site.clone(),
             admitted_ms: now_ms,
             key_digest: self.key_digest,
+            address: None,
             witness: false,
         }
     }

@@ -40,6 +40,7 @@ mod issue_join_token;
 mod keep_key;
 mod machine;
 mod maintain;
+mod note_address;
 mod note_password_change;
 mod note_sync;
 mod offers;
@@ -102,6 +103,7 @@ pub use self::{
     keep_key::{KeepKey, KeyStep, Resealed},
     machine::{CheckInMachine, EnrolMachine, MachineContact},
     maintain::{Maintain, Maintenance, RestartTurn},
+    note_address::NoteAddress,
     note_password_change::{NotePasswordChange, RecentPassword},
     note_sync::NoteSync,
     own::{ChangeOwn, NewFactor, NewPasskey, OwnAction, Owner},
@@ -309,6 +311,9 @@ pub enum Command {
     /// Records what a machine reports about itself.
     #[n(122)]
     CheckInMachine(#[n(0)] CheckInMachine),
+    /// Records a node's address, and audits a change.
+    #[n(123)]
+    NoteAddress(#[n(0)] NoteAddress),
 }
 
 impl Command {
@@ -333,6 +338,7 @@ Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::Replace
             Command::AcceptSingleFactor(accept) => accept.judged.required_level(),
             Command::RecordFailure(record) => record.required_level(),
             Command::KeepKey(_) => Level::SECOND,
+            Command::NoteAddress(_) => Level::FOURTH,
             Command::RecordAccounting(_) | Command::EnrolMachine(_) | Command::CheckInMachine(_) => Level::THIRD,
             Command::FoldGroups(_) | Command::NoteSync(_) | Command::CompleteEap(_) => Level::THIRD,
             Command::NotePasswordChange(_) | Command::GrantAccess(_) | Command::Federate(_) => Level::THIRD,

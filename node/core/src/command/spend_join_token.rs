@@ -55,6 +55,7 @@ impl SpendJoinToken {
             site: self.site.clone(),
             admitted_ms: now_ms,
             key_digest: self.key_digest,
+            address: None,
             witness: self.witness,
         };
         let (mut token, mut cluster) = (JoinToken::clone(token), Cluster::clone(cluster));

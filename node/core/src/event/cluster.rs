@@ -43,6 +43,15 @@ pub enum ClusterEvent {
         /// The node that it contacted.
         by: NodeId,
     },
+    /// The leader has seen a node's address.
+    AddressNoted {
+        /// The node, with that address.
+        node: Node,
+        /// The previous address, if it was a different one.
+        moved_from: Option<Box<str>>,
+        /// The leader.
+        by: NodeId,
+    },
     /// A node was removed permanently.
     NodeRemoved {
         actor: Actor,
@@ -175,6 +184,13 @@ impl ClusterEvent {
                 state.put_node(node.clone());
                 let (node, name, token) = (node.id, node.name, token.id);
                 state.append_audit(Entry::NodeAdmitted { node, name, token, by });
+            }
+            Self::AddressNoted { node, moved_from, by } => {
+                state.put_node(node.clone());
+                if let Some((from, to)) = moved_from.zip(node.address) {
+                    let node = node.id;
+                    state.append_audit(Entry::NodeMoved { node, from, to, by });
+                }
             }
             Self::NodeRemoved {
                 actor,

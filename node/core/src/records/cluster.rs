@@ -86,6 +86,9 @@ pub struct Node {
     /// SHA-256 of the public key that it was admitted with: the same joiner asking again gets the same number.
     #[cbor(n(4), with = "minicbor::bytes")]
     pub key_digest: [u8; 32],
+    /// Its cluster address when the leader last looked, only for the audit of changes. Since level 4.
+    #[n(5)]
+    pub address: Option<Box<str>>,
     /// Whether it only votes and keeps the log. It has no application key, and must be sent no secret.
     #[cbor(n(14), skip_if = "crate::codec::is_false")]
     pub witness: bool,

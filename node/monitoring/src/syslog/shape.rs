@@ -134,6 +134,7 @@ fn kind(entry: &Entry) -> Kind {
         | Entry::JoinTokenDeleted { .. }
         | Entry::JoinTokenIssued { .. }
         | Entry::NodeAdmitted { .. }
+        | Entry::NodeMoved { .. }
         | Entry::NodeRemoved { .. }
         | Entry::SuccessorAdmitted { .. }
         | Entry::Authority { .. }

@@ -64,6 +64,7 @@ pub(super) fn start(
     background.spawn(parts.radius_accounting.clone().send_disconnects());
     let time = TimeKeeper::new(replica.clone(), parts.audit.clone(), clock, node, limits::TIME_PATIENCE);
     background.spawn(async move { time.run().await });
+    background.spawn(quorate_app::nodes::audit_moves(replica.clone()));
     if config.cluster.replace_dead_after_s > 0 {
         let patience = Duration::from_secs(config.cluster.replace_dead_after_s);
         background.spawn(quorate_app::spares::replace_dead_nodes(replica.clone(), patience));

@@ -112,6 +112,7 @@ fn subject(state: &State, entry: &Entry) -> Option<Text> {
         Entry::Machine(entry) if !matches!(entry.act, MachineAct::Reported(_)) => Some(entry.name.text()),
         Entry::NodeAdmitted { name, .. } => Some(name.text()),
         Entry::NodeRemoved { removed: id, .. }
+        | Entry::NodeMoved { node: id, .. }
         | Entry::SuccessorAdmitted { node: id, .. }
         | Entry::Authority {
             act: AuthorityAct::Certified(id),
@@ -163,6 +164,7 @@ fn origin(state: &State, entry: &Entry, actor_name: Option<String>) -> Option<Te
 
 fn note(visit: &Visit, state: &State, entry: &Entry) -> Option<Text> {
     Some(match entry {
+        Entry::NodeMoved { from, to, .. } => format!("{from} → {to}").text(),
         Entry::Login(login) => {
             let outcome = match login.verdict {
                 Verdict::Accept => words::method(login.facts.method),

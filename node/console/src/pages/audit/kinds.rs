@@ -20,6 +20,7 @@ static OTHERS: &[(&str, Text)] = &[
     ("join_token_deleted", t("Join token deleted")),
     ("join_token_issued", t("Join token issued")),
     ("node_admitted", t("Node admitted")),
+    ("node_moved", t("Node moved to another address")),
     ("node_removed", t("Node removed")),
     ("successor_admitted", t("Successor to failed node admitted")),
     ("replacement_completed", t("Failed node replaced")),

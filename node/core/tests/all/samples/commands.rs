@@ -83,6 +83,11 @@ pub fn commands() -> Vec<Command> {
             by: node,
             key_digest: [12; 32],
         }),
+        Command::NoteAddress(NoteAddress {
+            node: NodeId(3),
+            address: "mfa-3:7443".into(),
+            by: node,
+        }),
         Command::ReplaceDeadNode(ReplaceDeadNode {
             dead: NodeId(3),
             spare: NodeId(4),

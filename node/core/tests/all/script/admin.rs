@@ -65,6 +65,11 @@ impl World {
                 by: node,
                 key_digest: [words.number("key", 2) as u8; 32],
             }),
+            "address" => Command::NoteAddress(NoteAddress {
+                node: NodeId(name.parse().unwrap()),
+                address: words.or("at", "").into(),
+                by: node,
+            }),
             "replace-dead" => Command::ReplaceDeadNode(ReplaceDeadNode {
                 dead: NodeId(name.parse().unwrap()),
                 spare: NodeId(words.number("spare", 0)),

@@ -200,6 +200,7 @@ impl World {
                 Entry::JoinTokenIssued { .. } => "join token issued".into(),
                 Entry::JoinTokenDeleted { .. } => "join token deleted".into(),
                 Entry::NodeAdmitted { node, name, .. } => format!("node {node} {name} admitted"),
+                Entry::NodeMoved { node, from, to, .. } => format!("node {node} moved from {from} to {to}"),
                 Entry::NodeRemoved { removed, .. } => format!("node {removed} removed"),
                 Entry::SuccessorAdmitted { node, damaged, .. } => format!("node {node} admitted for damaged {damaged}"),
                 Entry::Authority { actor, .. } => format!("{} by {actor:?}", record.entry.label()),

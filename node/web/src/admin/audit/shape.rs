@@ -54,6 +54,10 @@ impl Builder<'_> {
                 self.at(*by).with("admitted", node);
                 self.with("name", name).with("join_token", token)
             }
+            Entry::NodeMoved { node, from, to, by } => {
+                self.at(*by).with("moved", node);
+                self.with("old.address", from).with("new.address", to)
+            }
             Entry::NodeRemoved { actor, node, removed } => self.at(*node).by(actor).with("removed", removed),
             Entry::Authority { actor, node, act } => {
                 self.at(*node).by(actor);
