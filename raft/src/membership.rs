@@ -1,8 +1,8 @@
 //! Membership changes: what only the leader can do, requested from any node.
 //!
-//! Every change is idempotent, so a lost answer is resolved by asking again. openraft makes a change in two steps
-//! (joint, then uniform). If the leader dies in between, the next leader completes the change
-//! ([`crate::reconcile`]).
+//! Every change is idempotent, so a lost answer is resolved by asking again. One voter is added or removed in a single
+//! entry. An exchange of voters takes two (joint, then uniform), as every change does before release 0.4. If the leader
+//! dies in between, the next leader completes the change ([`crate::reconcile`]).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

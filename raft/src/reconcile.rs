@@ -27,10 +27,12 @@ pub async fn run(shared: Arc<Shared>) {
         let Some(step) = next_step(shared.id, &membership::configurations(&shared), &removed.collect()) else {
             continue;
         };
+        #[cfg(feature = "mutants")]
+        if quorate_mutants::is_planted(quorate_mutants::Mutant::ChangeStaysHalfMade) {
+            continue;
+        }
         let taken = match step {
             Step::Remove(id) => membership::change_here(&shared, Change::Remove(id)).await,
-            #[cfg(feature = "mutants")]
-            Step::LeaveJoint if quorate_mutants::is_planted(quorate_mutants::Mutant::ChangeStaysHalfMade) => continue,
             Step::LeaveJoint => membership::leave_joint(&shared).await,
         };
         let why = match taken {

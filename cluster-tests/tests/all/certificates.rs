@@ -130,6 +130,10 @@ fn a_node_that_was_frozen_during_a_rotation_names_its_certificate_and_not_its_cl
                 let has_one = |pem: String| pem.matches("BEGIN").count() == 1;
                 Ok(others.all(|node| fs::read_to_string(node.ca_file()).is_ok_and(has_one)))
             })?;
+            // On a connection that is still open, the node could renew its certificate.
+            for node in cluster.nodes.iter().filter(|node| node.name != frozen.name) {
+                node.wait_for_log("cannot connect peer=")?;
+            }
             // To the node, this is a pause of a minute.
             frozen.clock()?.ahead(Duration::from_secs(60))?;
             frozen.resume()?;

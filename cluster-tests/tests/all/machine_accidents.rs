@@ -87,14 +87,14 @@ fn a_reverted_majority_that_repeats_its_last_term_is_noticed() {
         cluster.nodes[0].ready()?;
         cluster.restart(2)?;
         for name in ["later", "last"] {
-            cluster.nodes[0].cli(&format!("user create {name}"))?;
+            cluster.nodes[0].cli(&format!("user create {name} --no-password"))?;
             cluster.converged()?;
         }
         cluster.nodes[2].kill()?;
         revert_two(cluster)?;
         cluster.nodes[0].ready()?;
         for number in 0..20 {
-            cluster.nodes[0].cli(&format!("user create other{number}"))?;
+            cluster.nodes[0].cli(&format!("user create other{number} --no-password"))?;
         }
         cluster.nodes[2].start()?;
         wait::until_true("a conflict", limits::READY, || {

@@ -56,11 +56,7 @@ fn a_node_can_be_killed_as_soon_as_it_has_left_and_the_last_one_stays() {
 
 #[test]
 fn nodes_leave_and_are_removed_during_an_upgrade() {
-    let Some(program) = V0_3.program() else { return };
-    let ground = Environment {
-        program: Some(program),
-        ..Environment::default()
-    };
+    let Some(ground) = released() else { return };
     with_cluster_on(ground, 3, |cluster| {
         let mut users = cluster.add_users("u", 1)?;
         // The released leader refuses the node as soon as its removal is recorded.
@@ -79,7 +75,9 @@ fn nodes_leave_and_are_removed_during_an_upgrade() {
 
 #[test]
 fn the_next_leader_completes_an_interrupted_promotion() {
-    with_cluster(2, |cluster| {
+    // Release 0.3 promotes a node in two steps, and leaves the second to that node.
+    let Some(ground) = released() else { return };
+    with_cluster_on(ground, 2, |cluster| {
         let mut users = cluster.add_users("u", 1)?;
         // As a spare, the third node stays a learner until it is restarted.
         let mut third = joined(cluster)?;
@@ -97,13 +95,17 @@ fn the_next_leader_completes_an_interrupted_promotion() {
         cluster.nodes[1 - leader].kill()?;
         cluster.nodes[2].write_config()?;
         cluster.nodes[2].start()?;
-        wait::until_true("the first step", limits::VOTER, || is_changing(&cluster.nodes[leader]))?;
+        wait::until_true("the first step", limits::VOTER, || {
+            Ok(role_of(&cluster.nodes[leader].status()?, 3) == Some("voter"))
+        })?;
+        cluster.nodes[2].kill()?;
+        cluster.nodes[leader].stop()?;
+
+        cluster.nodes.iter_mut().for_each(|node| node.program = None);
+        cluster.nodes[leader].start()?;
+        wait::until_true("the warning", limits::VOTER, || is_changing(&cluster.nodes[leader]))?;
         said(&cluster.nodes[leader], "status")?.must_have(["a membership change is in progress"])?;
         said(&cluster.nodes[leader], "doctor")?.must_have(["a change is in progress"])?;
-        cluster.nodes[2].kill()?;
-        cluster.nodes[leader].kill()?;
-
-        cluster.nodes[leader].start()?;
         cluster.restart(1 - leader)?;
         wait::until_true("the second step", limits::VOTER, || {
             let node = &cluster.nodes[leader];
@@ -143,6 +145,14 @@ fn a_name_belongs_to_one_node_and_is_shown_until_it_is_freed() {
         let refused = joined(cluster).err().map(|error| format!("{error:#}"));
         refused.unwrap_or_default().must_have(["quorate remove"])
     });
+}
+
+/// Nodes of release 0.3, if its program is there.
+fn released() -> Option<Environment> {
+    Some(Environment {
+        program: Some(V0_3.program()?),
+        ..Environment::default()
+    })
 }
 
 /// The next node, which has joined but is not started.

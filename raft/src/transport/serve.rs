@@ -163,14 +163,6 @@ async fn answer(request: Request, tail: Bytes, caller: Caller, shared: &Arc<Shar
         };
         return (refusal, Vec::new());
     }
-    // A removed node is heard until it has lost its vote, but only for that.
-    let is_work = matches!(
-        request,
-        Request::Propose { .. } | Request::Ask | Request::Succeed { .. }
-    );
-    if is_work && shared.admission.is_removed(caller.node) {
-        return (Response::Failed(absence::REMOVED.to_owned()), Vec::new());
-    }
     match request {
         Request::Append(head) => append::answer(shared, head, &tail).await,
         Request::AppendNext(head) => append::answer_in_order(shared, head, &tail).await,

@@ -132,16 +132,24 @@ impl Trial<'_> {
         self.revert(&images)?;
         self.heal()?;
 
+        let term = self.run.world.statuses().map(|status| status.term).max();
         self.crash(intact);
         self.revert(&images)?;
-        self.expect_conflict(&reverted, intact)
+        self.expect_conflict(&reverted, intact, term.unwrap_or(0))
     }
 
     /// The invariants are off here: the reverted nodes make a history of their own.
-    fn expect_conflict(&mut self, reverted: &[u64], intact: &[u64]) -> Result<(), String> {
+    fn expect_conflict(&mut self, reverted: &[u64], intact: &[u64], their_term: u64) -> Result<(), String> {
         let world = &mut self.run.world;
-        reverted.iter().for_each(|id| world.start_id(*id));
-        (0..NOTICE_MS).for_each(|_| world.tick());
+        // With a later term, the intact nodes would win the next election, and might simply send a snapshot.
+        loop {
+            reverted.iter().for_each(|id| world.restart_id(*id));
+            (0..NOTICE_MS).for_each(|_| world.tick());
+            let leader = world.leader().ok_or("the reverted nodes elect no leader")?;
+            if world.statuses().any(|it| it.id == leader && it.term > their_term) {
+                break;
+            }
+        }
         intact.iter().for_each(|id| world.start_id(*id));
         let applied = |world: &crate::world::World| {
             let intact = world.applied().filter(|(host, ..)| intact.contains(&host.id));
