@@ -675,7 +675,8 @@ fn a_new_leader_survives_getting_its_own_commands_back_from_its_predecessor() {
 
 #[test]
 fn an_operator_changes_the_membership_while_nodes_crash() {
-    for seed in 1..=10 {
+    // In seed 61, a learner that was down does not know the new leader.
+    for seed in (1..=10).chain([61]) {
         let folder = tempfile::tempdir().unwrap();
         if let Err(found) = quorate_simulator::operator::run(seed, folder.path()) {
             panic!("seed {seed}: {found:#}");

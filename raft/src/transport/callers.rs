@@ -97,11 +97,12 @@ pub fn check_seat(shared: &Shared, caller: Caller) -> Result<(), &'static str> {
     }
 }
 
-/// If so, a probe through that member will tell in a moment whose connection this is.
+/// If so, a probe through that member will tell in a moment whose connection this is. A member that joined while this
+/// node was down is never probed, and has to be believed: it may be the leader that brings the news.
 fn is_reached_by_another(shared: &Shared, member: u64) -> bool {
     let is_working = |link: &LinkStatus| link.to == member && matches!(link.state, LinkState::Working { .. });
     let answering = shared.peers.answering();
-    answering.values().any(|probe| probe.links().iter().any(is_working))
+    shared.peers.path(member).is_some() && answering.values().any(|probe| probe.links().iter().any(is_working))
 }
 
 /// Whether another process in this member's seat could have a quorum without this node knowing.
