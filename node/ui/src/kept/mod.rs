@@ -41,6 +41,13 @@ pub fn forget(response: &mut Response) {
     response.extensions_mut().insert(Forget);
 }
 
+/// Sends the page of this response without the redirect, for a node that is about to stop.
+#[must_use]
+pub fn send_directly(mut response: Response) -> Response {
+    response.extensions_mut().remove::<KeptPage>();
+    response
+}
+
 /// Has the browser delete the page of this response as soon as it is shown.
 pub(crate) fn show_once(response: &mut Response) {
     if let Some(page) = response.extensions_mut().get_mut::<KeptPage>() {

@@ -2,6 +2,7 @@
 
 use quorate_app::nodes::{NodeAction, NodeReport, Survey, Surveyed};
 use quorate_core::Node;
+use quorate_ui::kept;
 
 use super::{appliance, live, named, words};
 use crate::prelude::*;
@@ -107,7 +108,7 @@ fn gone(visit: &Visit, node: &Node, sentence: Text) -> Outcome {
     let sentence = sentence.with("node", &node.name);
     let page = Page::new(&node.name).under(t("Cluster"), "/cluster");
     match node.id == visit.console.node {
-        true => visit.show(page.part(Notice::good(sentence))),
+        true => visit.show(page.part(Notice::good(sentence))).map(kept::send_directly),
         false => visit.done("/cluster", sentence),
     }
 }
