@@ -114,14 +114,19 @@ fn a_node_that_was_frozen_during_a_rotation_names_its_certificate_and_not_its_cl
     for knows_new_ca in [false, true] {
         with_cluster_on(Environment::with_clocks(Clocks::All), 3, |cluster| {
             let (leader, frozen) = (&cluster.nodes[cluster.leader()?], &cluster.nodes[cluster.follower()?]);
+            // What is sent on an open connection waits in the node's socket, and would bring it up to date.
+            let freeze = || {
+                frozen.pause()?;
+                leader.wait_for_log("cannot connect peer=")
+            };
             if knows_new_ca {
                 leader.quorate(&["authority", "rotate"])?;
                 wait::until_true("both CAs", limits::READY, || {
                     Ok(fs::read_to_string(frozen.ca_file())?.matches("BEGIN").count() == 2)
                 })?;
-                frozen.pause()?;
+                freeze()?;
             } else {
-                frozen.pause()?;
+                freeze()?;
                 leader.quorate(&["authority", "rotate"])?;
             }
             leader.quorate(&["authority", "finish", "--force"])?;
@@ -130,10 +135,6 @@ fn a_node_that_was_frozen_during_a_rotation_names_its_certificate_and_not_its_cl
                 let has_one = |pem: String| pem.matches("BEGIN").count() == 1;
                 Ok(others.all(|node| fs::read_to_string(node.ca_file()).is_ok_and(has_one)))
             })?;
-            // On a connection that is still open, the node could renew its certificate.
-            for node in cluster.nodes.iter().filter(|node| node.name != frozen.name) {
-                node.wait_for_log("cannot connect peer=")?;
-            }
             // To the node, this is a pause of a minute.
             frozen.clock()?.ahead(Duration::from_secs(60))?;
             frozen.resume()?;

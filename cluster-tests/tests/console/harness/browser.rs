@@ -96,7 +96,11 @@ impl Browser {
     /// Waits until the page shows `words`.
     pub fn see(&self, words: &str) -> Result<()> {
         wait::until_ok("the page", limits::PAGE, || {
-            ensure!(self.text()?.contains(words), "the page does not show {words:?}");
+            let text = self.text()?;
+            ensure!(
+                text.contains(words),
+                "the page does not show {words:?}, but: {text:.400}"
+            );
             Ok(())
         })
     }
