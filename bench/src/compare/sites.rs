@@ -1,7 +1,7 @@
 //! Three nodes at three sites, with default settings, beside etcd: round trips per login, rate and failover.
 //!
-//! All traffic between the nodes passes a relay in this process, also at 0 ms. The round trips of a login are its median
-//! time, less the median at 0 ms, divided by the round trip.
+//! All traffic between the nodes passes a relay in this process, also at 0 ms. The round trips of a login are the
+//! growth of its median time from one distance to the next, divided by the growth of the round trip.
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
@@ -200,16 +200,13 @@ impl Logins {
         ]);
         for (kind, medians) in &self.0 {
             for (ms, times) in medians {
-                let cells = times.iter().zip(medians[&0]).flat_map(|(time, nearby)| {
-                    let round_trips = time.saturating_sub(nearby).as_secs_f64() * 1_000.0 / *ms as f64;
-                    [
-                        milliseconds(*time),
-                        if *ms == 0 {
-                            "-".to_owned()
-                        } else {
-                            format!("{round_trips:.2}")
-                        },
-                    ]
+                let nearer = medians.range(..ms).next_back();
+                let cells = times.iter().enumerate().flat_map(|(place, time)| {
+                    let round_trips = nearer.map_or("-".to_owned(), |(nearer_ms, nearer_times)| {
+                        let longer = time.saturating_sub(nearer_times[place]);
+                        format!("{:.2}", longer.as_secs_f64() * 1_000.0 / (ms - nearer_ms) as f64)
+                    });
+                    [milliseconds(*time), round_trips]
                 });
                 table.row([kind.clone(), ms.to_string()].into_iter().chain(cells).collect());
             }
