@@ -133,6 +133,7 @@ impl Resilience {
     pub fn allows_restart(&self, node: NodeId) -> Result<(), Shortfall> {
         let mut at_best = self.with(|voter| voter.condition = Condition::HEALTHY);
         at_best.configurations = vec![self.wanted().clone()];
+        at_best.broken_links.clear();
         let is_unavoidable = at_best.after(NodeAction::Stop, node).is_err();
         match self.after(NodeAction::Stop, node) {
             Err(shortfall) if !is_unavoidable || self.is_changing() => Err(shortfall),
@@ -319,6 +320,7 @@ mod tests {
         assert_eq!(three.tolerated_failures(), Ok(0));
         assert!(three.after(Stop, NodeId(2)).is_err() && three.after(Remove, NodeId(2)).is_err());
         assert_eq!(three.after(Stop, FIRST), Ok(0));
+        assert!(three.allows_restart(NodeId(2)).is_err() && three.allows_restart(FIRST).is_ok());
         let mut five = cluster("ooooo");
         five.broken_links = vec![[FIRST, NodeId(5)], [NodeId(2), NodeId(5)]];
         assert_eq!(five.tolerated_failures(), Ok(1));
