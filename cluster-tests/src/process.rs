@@ -71,6 +71,13 @@ pub fn succeed(command: Command) -> Result<String> {
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
 
+/// Copies a folder with its owners and modes, as the image of a machine has them.
+pub fn copy_folder(from: &Path, to: &Path) -> Result<()> {
+    let mut cp = Command::new("cp");
+    cp.arg("-aT").args([from, to]);
+    succeed(cp).map(drop)
+}
+
 /// Everything that a command printed.
 pub fn text(output: &Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr)

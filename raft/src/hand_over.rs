@@ -1,8 +1,8 @@
 //! How a leader passes its role on.
 //!
 //! The leader first finds a successor that answers, while logins continue. Only then does it hold proposals, wait until
-//! the successor has the whole log, and have it campaign. Commands wait in their queues meanwhile; none is lost. If that
-//! successor does not take over, the next one is tried.
+//! the successor has the whole log, and have it campaign. Commands wait in their queues meanwhile; none is lost. If
+//! that successor does not take over, the next one is tried.
 //!
 //! Releases before 0.4 refuse to vote during their lease, and do not know openraft's own transfer. While one of them
 //! votes, the leader therefore pauses its heartbeats for a lease first. The election timers of the other voters would

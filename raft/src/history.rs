@@ -6,19 +6,25 @@
 //! probes. An operator has to decide which history counts. The intact node may also be the one that wins the next
 //! election, and then it is the reverted nodes that stop.
 //!
-//! A reverted majority may elect the same leader in the same term as before, and use the same log ids for other entries.
-//! So the time stamps are compared too: of each entry that arrives for an id that this node has, and of the entry from
-//! which a stream of requests continues.
+//! A reverted majority may elect the same leader in the same term as before, and use the same log ids for other
+//! entries. So the time stamps are compared too: of each entry that arrives for an id that this node has, and of the
+//! entry from which a stream of requests continues.
 //!
-//! Caveat: the comparison needs a leader that still has the entries in question. A snapshot that reaches beyond this
-//! node's log seldom shows a contradiction.
+//! Once the leader has purged the entries in question, it sends a snapshot, whose last log id seldom shows a
+//! contradiction. So the sender first compares the machines' own records of their histories ([`History`]).
+//!
+//! Caveat: releases before 0.4 send and take snapshots without that comparison.
+
+use std::sync::Arc;
 
 use bytes::Bytes;
 use quorate_storage::{LogId, Vote};
 
-use crate::batch;
-use crate::ports::Log;
+use crate::ports::{Log, Waiting};
 use crate::shared::Shared;
+use crate::transport::peers::Peers;
+use crate::transport::wire::{Request, Response};
+use crate::{History, batch};
 
 /// Checks that a leader with this vote, whose log has these entries, may be followed. `stamped` are entries of that log
 /// with their [`stamp_of`].
@@ -36,27 +42,85 @@ pub fn check_leader(
     if quorate_mutants::is_planted(quorate_mutants::Mutant::FollowAnotherHistory) {
         return Ok(());
     }
-    // A deposed leader may well have other entries. The engine turns it away.
-    let is_deposed = |own: Vote| (vote.term, vote.node) < (own.term, own.node);
-    let Some(committed) = shared
-        .committed()
-        .filter(|_| !shared.log.vote().is_some_and(is_deposed))
-    else {
+    let Some(committed) = shared.committed() else {
         return Ok(());
     };
     let own_at = |index| Some(entry_at(&*shared.log, index)?.0);
     let reused = stamped.find(|(id, stamp)| stamp_of(&*shared.log, *id).is_some_and(|own| own != *stamp));
     let foreign = entries.find(|entry| contradicts(*entry, committed, own_at));
-    if let Some(entry) = foreign.or(reused.map(|(id, _)| id)) {
-        tracing::error!(
-            leader = vote.node,
-            index = entry.index,
-            "the leader's log contradicts entries that this node has applied, probably because some nodes were \
-             reverted to a snapshot; this node keeps its data and takes no further part; see `quorate doctor`"
-        );
-        shared.gate.note_conflict();
+    if foreign.is_some() || reused.is_some() {
+        note_contradiction(shared, vote);
     }
     shared.gate.may_follow(vote)
+}
+
+/// Stops this node from taking part, because the history of the leader with this vote contradicts its own.
+pub fn note_contradiction(shared: &Shared, vote: Vote) {
+    // A deposed leader may well have other entries. The engine turns it away.
+    let is_deposed = |own: Vote| (vote.term, vote.node) < (own.term, own.node);
+    if shared.log.vote().is_some_and(is_deposed) {
+        return;
+    }
+    tracing::error!(
+        leader = vote.node,
+        "the leader's log contradicts entries that this node has applied, probably because some nodes were reverted \
+         to a snapshot; this node keeps its data and takes no further part; see `quorate doctor`"
+    );
+    shared.gate.note_conflict();
+}
+
+/// Compares histories before this node sends a snapshot.
+#[derive(Clone)]
+pub struct Comparer {
+    pub history: Option<Arc<dyn History>>,
+    pub waiting: Waiting,
+}
+
+impl Comparer {
+    /// Checks that a snapshot, sent for the leader with this vote, may replace the state of `node`. If it may not, that
+    /// node is told.
+    ///
+    /// # Errors
+    /// Why no snapshot may be sent at present.
+    pub async fn check_receiver(&self, peers: &Peers, node: u64, vote: Vote) -> Result<(), String> {
+        #[cfg(feature = "mutants")]
+        if quorate_mutants::is_planted(quorate_mutants::Mutant::SnapshotReplacesHistory) {
+            return Ok(());
+        }
+        let is_current = peers.of(node, |heard| Some(heard.direct()?.details.is_some()));
+        let is_current = is_current.ok_or("the node has not answered a probe yet")?;
+        let Some(history) = self.history.clone().filter(|_| is_current) else {
+            return Ok(());
+        };
+        let ask = async |request| {
+            let patience = peers.timers.reach(peers.round_trip(node));
+            let answer = peers.call(node, &request, &mut [], patience).await;
+            answer.map_err(|error| error.to_string())
+        };
+        let mark = match ask(Request::Mark { vote }).await? {
+            (Response::Answer, mark) => mark,
+            (other, _) => return Err(format!("unexpected answer {other:?}")),
+        };
+        let compared = self.waiting.run(move || Ok(history.contradicts(&mark))).await;
+        if !compared.map_err(|error| error.to_string())? {
+            return Ok(());
+        }
+        ask(Request::Contradict { vote }).await?;
+        tracing::error!(
+            node,
+            "sent no snapshot, because it would replace another history; see `quorate doctor`"
+        );
+        Err("the node's history contradicts the leader's".to_owned())
+    }
+}
+
+/// Answers [`Request::Mark`].
+pub fn tell_mark(shared: &Shared, vote: Vote) -> (Response, Vec<Bytes>) {
+    let mark = shared.comparer.history.iter().map(|history| history.mark());
+    match shared.gate.may_follow(vote) {
+        Ok(()) => (Response::Answer, mark.collect()),
+        Err(why) => (Response::Failed(why.to_owned()), Vec::new()),
+    }
 }
 
 /// The entry at this index, if the log still has it.

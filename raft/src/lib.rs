@@ -78,7 +78,7 @@ pub use disk::DiskStatus;
 pub use errors::{BarrierError, ChangeError, ProposeError, StartError};
 pub use fence::ClockStatus;
 pub use join::{Admission, AdmissionError, Admitted, JoinError, Joined, Joiner, Successor, Token, TokenError, join};
-pub use machine::{Frozen, Machine, PeerService, Routine, WallClock};
+pub use machine::{Frozen, History, Machine, PeerService, Routine, WallClock};
 pub use node::{Identity, NodeInfo};
 pub use quorate_storage::LogId;
 pub use raft::{Committed, Deps, PromotionProgress, Raft};

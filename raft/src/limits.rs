@@ -222,8 +222,8 @@ pub const CHANGE_PATIENCE_MS: u64 = 5_000;
 pub const PROMOTE_LAG_ENTRIES: u64 = 100;
 /// How long a leader that is being removed tries to hand over first, in milliseconds.
 pub const HAND_OVER_MS: u64 = 3_000;
-/// Entries that a voter may lack to be chosen as the next leader: more than are in flight between distant sites, and few
-/// enough that logins can wait while it gets them.
+/// Entries that a voter may lack to be chosen as the next leader: more than are in flight between distant sites, and
+/// few enough that logins can wait while it gets them.
 pub const SUCCESSOR_LAG_ENTRIES: u64 = 100;
 /// How long a node at a preferred site must have been fit before it is handed leadership, in milliseconds: a node or a
 /// line that comes and goes must not hold up logins each time.

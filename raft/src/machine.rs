@@ -4,6 +4,7 @@
 //! take its time over anything but routine commands. What it publishes to readers, and how, is up to the machine.
 
 use std::io;
+use std::sync::Arc;
 
 use bytes::Bytes;
 use quorate_storage::LogId;
@@ -32,6 +33,11 @@ pub trait Machine: Send + 'static {
     /// How commands that free disk space are recognised. Only these are proposed while disks are full.
     fn frees_space(&self) -> fn(&[u8]) -> bool {
         |_| false
+    }
+
+    /// How its history is compared with that of another node. Without this, a snapshot replaces any state.
+    fn history(&self) -> Option<Arc<dyn History>> {
+        None
     }
 
     /// Records an entry without commands, so that the applied position advances.
@@ -75,6 +81,15 @@ pub trait Frozen: Send {
     /// # Errors
     /// The snapshot is abandoned and tried again later; the node keeps running.
     fn before_publish(&self) -> io::Result<()>;
+}
+
+/// What a machine remembers of the entries that it has applied, also after the log has dropped them.
+pub trait History: Send + Sync + 'static {
+    /// A few bytes that identify everything applied so far. Nodes of different releases exchange them.
+    fn mark(&self) -> Bytes;
+
+    /// Whether another node's mark is certainly not from an earlier or later point of this history. May read a file.
+    fn contradicts(&self, mark: &[u8]) -> bool;
 }
 
 /// Wall clock as a port: milliseconds since 1970.

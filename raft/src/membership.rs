@@ -213,15 +213,10 @@ async fn promote(shared: &Shared, id: u64) -> Result<(), ChangeDeclined> {
 
 /// Entries a peer has not acknowledged; all of them if it has acknowledged nothing.
 pub fn lag_of(shared: &Shared, id: u64) -> Option<u64> {
-    let metrics = shared.metrics(Clone::clone);
-    let last = metrics.last_log_index.unwrap_or(0);
-    let matched = metrics
-        .replication
-        .as_ref()?
-        .get(&id)?
-        .as_ref()
-        .map_or(0, |at| at.index);
-    Some(last.saturating_sub(matched))
+    shared.metrics(|metrics| {
+        let matched = metrics.replication.as_ref()?.get(&id)?.map_or(0, |at| at.index);
+        Some(metrics.last_log_index.unwrap_or(0).saturating_sub(matched))
+    })
 }
 
 /// Succeeds only when a membership without the node is committed.

@@ -7,7 +7,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use openraft::ServerState;
 use openraft::async_runtime::WatchReceiver;
 use openraft::errors::{InitializeError, RaftError};
 use parking_lot::Mutex;
@@ -27,11 +26,9 @@ use crate::rank::{Rank, ReluctanceGuard};
 use crate::service::on_this_runtime;
 use crate::shared::Shared;
 use crate::start::{self, Environment};
-use crate::status::{RaftStatus, Role, Standing};
-use crate::transport::path::Heard;
+use crate::status::{self, RaftStatus};
 use crate::transport::serve;
 use crate::transport::wire::{Change, Request, Response};
-use crate::types::stored_log_id;
 use crate::{Admission, Config, Machine, NodeInfo, PeerService, WallClock, absence, barrier, limits};
 
 /// What consensus is built on.
@@ -238,8 +235,9 @@ impl Raft {
             .unwrap_or(Err(BarrierError::NoQuorum))
     }
 
-    /// Like [`Self::barrier`], but usually without a round trip: the index covers everything that was committed a second
-    /// ago, and everything that was proposed at this node. It also fails while the leader's entries are not committed.
+    /// Like [`Self::barrier`], but usually without a round trip: the index covers everything that was committed a
+    /// second ago, and everything that was proposed at this node. It also fails while the leader's entries are not
+    /// committed.
     ///
     /// # Errors
     /// See [`BarrierError`].
@@ -435,83 +433,7 @@ impl Raft {
     /// This node's current view.
     #[must_use]
     pub fn status(&self) -> RaftStatus {
-        let shared = &self.owner.shared;
-        let metrics = shared.metrics(Clone::clone);
-        let membership = metrics.membership_config.membership();
-        let (farewell, reachable) = (shared.peers.farewell(), shared.peers.reachable());
-        let last = metrics.last_log_index.unwrap_or(0);
-        let replication = metrics.replication.unwrap_or_default();
-        let lag = replication.into_iter().filter(|(id, _)| *id != shared.id);
-        let is_acknowledged = |age| age <= Duration::from_millis(limits::QUORUM_FRESH_MS);
-        let is_led = match metrics.state {
-            ServerState::Leader => {
-                !shared.gate.is_out_of_touch() && shared.acknowledged_ago().is_none_or(is_acknowledged)
-            }
-            ServerState::Follower | ServerState::Learner => shared.leader().is_some(),
-            ServerState::Candidate | ServerState::Shutdown => false,
-        };
-        let distrusted = !is_led && shared.network.meets_another_ca();
-        RaftStatus {
-            id: shared.id,
-            role: role_of(metrics.state),
-            term: metrics.current_term,
-            since_campaign: shared.log_gauges.campaigned.lock().map(|at| at.elapsed()),
-            leader: shared.leader(),
-            last_log: shared.log.last(),
-            committed: shared.committed(),
-            applied: metrics.last_applied.as_ref().map(stored_log_id),
-            snapshot: metrics.snapshot.as_ref().map(stored_log_id),
-            purged: metrics.purged.as_ref().map(stored_log_id),
-            voters: membership.voter_ids().collect(),
-            configurations: membership.get_joint_config().clone(),
-            learners: membership.non_write_voter_ids().collect(),
-            nodes: membership.nodes().map(|(id, info)| (*id, info.clone())).collect(),
-            lag: lag
-                .map(|(id, at)| (id, last.saturating_sub(at.map_or(0, |at| at.index))))
-                .collect(),
-            has_quorum: is_led || self.disk().majority_short,
-            peers_rtt_us: round_trips(shared),
-            links: shared
-                .peers
-                .links()
-                .into_iter()
-                .chain(reachable.values().flat_map(|it| it.links().iter().copied()))
-                .collect(),
-            cloned: shared.callers.recently_cloned(),
-            in_conflict: in_conflict(shared),
-            down_since_ms: absence::down_since_ms(shared),
-            datagram_bytes: shared.peers.each(Heard::datagram_bytes),
-            removed: farewell.is_some(),
-            introductions: reachable
-                .into_iter()
-                .map(|(id, seen)| (id, seen.introduction))
-                .collect(),
-            standing: shared.gate.standing(),
-            distrusted,
-            clock: match shared.fence.standing() {
-                // After a pause, the time that this node remembers is outdated, and no peer will correct it.
-                clock if distrusted && !clock.agreed => ClockStatus::UNKNOWN,
-                clock => clock,
-            },
-            disk: shared.disk.standing(),
-            log_bytes: shared.log.bytes(),
-            counters: shared
-                .tally
-                .counters(shared.log_gauges.elections.load(Ordering::Relaxed)),
-            queued_commands: shared.proposer.queued(),
-            batches_in_flight: shared.proposer.in_flight(),
-            diverged: shared.digests.diverged().is_some(),
-            others_diverged: shared.digests.others_diverged().into_keys().collect(),
-            fatal: match shared.digests.diverged() {
-                Some(why) => Some(why.to_owned()),
-                None if farewell.is_some() => farewell.map(str::to_owned),
-                None => shared
-                    .restart_reason
-                    .get()
-                    .cloned()
-                    .or(metrics.running_state.err().map(|fatal| fatal.to_string())),
-            },
-        }
+        status::collect(&self.owner.shared)
     }
 
     /// This node's clock compared with the cluster's time, now.
@@ -551,28 +473,4 @@ impl Raft {
     {
         self.owner.handle.spawn(work(self.owner.shared.clone())).await.ok()
     }
-}
-
-fn role_of(state: ServerState) -> Role {
-    match state {
-        ServerState::Learner => Role::Learner,
-        ServerState::Follower => Role::Follower,
-        ServerState::Candidate => Role::Candidate,
-        ServerState::Leader => Role::Leader,
-        ServerState::Shutdown => Role::Shutdown,
-    }
-}
-
-fn in_conflict(shared: &Shared) -> Vec<u64> {
-    let others = shared
-        .peers
-        .each(|heard| heard.reachable()?.details.as_ref()?.in_conflict.then_some(()));
-    let own = (shared.gate.standing() == Standing::InConflict).then_some(shared.id);
-    others.into_keys().chain(own).collect()
-}
-
-fn round_trips(shared: &Shared) -> BTreeMap<u64, u64> {
-    let seen = shared.peers.answering().into_iter();
-    seen.map(|(id, seen)| (id, u64::try_from(seen.round_trip.as_micros()).unwrap_or(u64::MAX)))
-        .collect()
 }

@@ -15,6 +15,7 @@ use crate::barrier::Rounds;
 use crate::digest::Digests;
 use crate::disk::Disk;
 use crate::fence::Fence;
+use crate::history::Comparer;
 use crate::ledger::Ledger;
 use crate::node::Identity;
 use crate::ports::{Log, Network, Waiting};
@@ -58,6 +59,7 @@ pub struct Shared {
     /// Held from the decision to vote, for this node or another, until the [`Gate`] knows of the vote.
     pub voting: Mutex<()>,
     pub machine: Driver,
+    pub comparer: Comparer,
     pub log: Arc<dyn Log>,
     pub log_gauges: Arc<LogGauges>,
     /// The index of the last entry whose outcome a caller on this node has received.
@@ -74,10 +76,10 @@ pub struct Shared {
 
 impl Shared {
     /// The leader: this node, or the one it follows. A leader that has not been heard for twice its lease is no longer
-    /// followed.
+    /// followed, and neither is one whose history conflicts with this node's.
     pub fn leader(&self) -> Option<u64> {
         let leader = self.metrics(|metrics| metrics.current_leader)?;
-        let is_heard = || self.gate.heard().elapsed() <= 2 * self.lease_of(Some(leader));
+        let is_heard = || self.gate.follows_within(2 * self.lease_of(Some(leader)));
         (leader == self.id || is_heard()).then_some(leader)
     }
 

@@ -130,6 +130,12 @@ impl Gate {
         self.state.lock().heard
     }
 
+    /// Whether a leader was heard within this time, and may still be followed.
+    pub fn follows_within(&self, time: Duration) -> bool {
+        let state = self.state.lock();
+        !state.in_conflict && state.heard.elapsed() <= time
+    }
+
     /// Records that a leader was heard, now.
     pub fn note_leader(&self) {
         self.state.lock().heard = Instant::now();

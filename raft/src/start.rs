@@ -94,6 +94,10 @@ pub async fn start_on(
             Box::new(move |at, frozen| digests.take(id, at, frozen, waiting, &runtime))
         },
     };
+    let comparer = history::Comparer {
+        history: deps.machine.history(),
+        waiting,
+    };
     let machine = Driver::new(id, deps.machine, state_hook, waiting);
     let snapshots = Arc::new(deps.snapshots);
     let state_store = StateStore::open(machine.clone(), snapshots.clone(), waiting)
@@ -113,6 +117,7 @@ pub async fn start_on(
         log: deps.log.clone(),
         log_gauges: log_gauges.clone(),
         routine: machine.routine,
+        comparer: comparer.clone(),
     };
     let engine_config = Arc::new(engine_config(&config)?);
     let engine = Engine::new(id, engine_config, factory, log_store, state_store)
@@ -151,6 +156,7 @@ pub async fn start_on(
         changing: Default::default(),
         voting: Default::default(),
         machine,
+        comparer,
         log: deps.log,
         log_gauges,
         last_proposed: Default::default(),

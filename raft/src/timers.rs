@@ -1,7 +1,7 @@
 //! How long to wait for other nodes, given the round trip that was measured to them.
 //!
-//! The configured times are lower bounds. They decide on a LAN, and the round trip decides between distant sites. Safety
-//! depends on none of these times.
+//! The configured times are lower bounds. They decide on a LAN, and the round trip decides between distant sites.
+//! Safety depends on none of these times.
 
 use std::time::Duration;
 

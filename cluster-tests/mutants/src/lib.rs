@@ -22,6 +22,7 @@ pub enum Mutant {
     CloneTakesTheSeat,
     RevertedMajorityElects,
     FollowAnotherHistory,
+    SnapshotReplacesHistory,
     FixedTimers,
     ElectedWithAShorterLog,
     StaleLeaderServes,
@@ -48,7 +49,7 @@ pub enum Mutant {
 
 impl Mutant {
     /// The mutants that the simulator of clusters has to find.
-    pub const ALL: [Mutant; 28] = [
+    pub const ALL: [Mutant; 29] = [
         Mutant::ReplyBeforeCommit,
         Mutant::AcknowledgeBeforeFlush,
         Mutant::CommitBeforeOwnFlush,
@@ -61,6 +62,7 @@ impl Mutant {
         Mutant::CloneTakesTheSeat,
         Mutant::RevertedMajorityElects,
         Mutant::FollowAnotherHistory,
+        Mutant::SnapshotReplacesHistory,
         Mutant::FixedTimers,
         Mutant::ElectedWithAShorterLog,
         Mutant::StaleLeaderServes,
@@ -117,6 +119,7 @@ impl Mutant {
             Mutant::CloneTakesTheSeat => "any process with a member's certificate counts as that member",
             Mutant::RevertedMajorityElects => "voters ignore what other nodes know to be committed",
             Mutant::FollowAnotherHistory => "a node follows a leader that contradicts what it has applied",
+            Mutant::SnapshotReplacesHistory => "a snapshot is sent without comparing the histories",
             Mutant::FixedTimers => "deadlines and leases ignore the round trip",
             Mutant::ElectedWithAShorterLog => "a candidate claims a longer log than it has",
             Mutant::StaleLeaderServes => "a leader answers reads without asking its quorum",

@@ -1,17 +1,24 @@
 //! What happens to virtual machines: they are cloned, reverted to a snapshot, and moved to another network.
 
-use std::{fs, net::Ipv4Addr, path::Path, process::Command};
+use std::{fs, net::Ipv4Addr, process::Command};
 
 use anyhow::{Result, ensure};
 use cluster_tests::cluster::audit_of;
-use cluster_tests::{Cluster, Expect, Node, limits, process, wait, wire::Request, with_cluster};
+use cluster_tests::process::{self, copy_folder};
+use cluster_tests::{Cluster, Expect, Node, limits, users, wait, wire::Request, with_cluster};
+use serde_json::json;
+
+/// More entries than a log keeps behind a snapshot.
+const ENTRIES_FOR_A_PURGE: u32 = 2_400;
+/// These users fill a MiB of the log, and a segment of the audit.
+const USERS_FOR_A_SNAPSHOT: usize = 5_000;
 
 #[test]
 fn a_clone_stops_and_is_reported_while_the_original_keeps_its_seat() {
     with_cluster(3, |cluster| {
         cluster.nodes[2].stop()?;
         let mut clone = Node::prepare(&cluster.folder().join("clone"), "n3", Ipv4Addr::LOCALHOST.into(), None)?;
-        copy(&cluster.nodes[2].data_dir(), &clone.data_dir())?;
+        copy_folder(&cluster.nodes[2].data_dir(), &clone.data_dir())?;
         fs::copy(cluster.nodes[2].key_file(), clone.key_file())?;
         cluster.restart(2)?;
         for node in &cluster.nodes {
@@ -76,11 +83,41 @@ fn a_node_that_meets_another_history_keeps_its_own_and_all_nodes_report_it() {
 }
 
 #[test]
+fn a_snapshot_does_not_replace_another_history() {
+    with_cluster(3, |cluster| {
+        use_a_code_after_an_image(cluster)?;
+        cluster.nodes[2].stop()?;
+        for node in &mut cluster.nodes[..2] {
+            node.sections = "\n[limits]\nsnapshot_after_log_mib = 1\n".to_owned();
+            node.write_config()?;
+        }
+        revert_two(cluster)?;
+        cluster.nodes[0].ready()?;
+        let api = cluster.api()?;
+        for number in 0..ENTRIES_FOR_A_PURGE {
+            api.post("/api/v1/users", &json!({"name": format!("other{number}")}))?;
+        }
+        users::import(&api, "many", USERS_FOR_A_SNAPSHOT)?;
+        for node in &cluster.nodes[..2] {
+            wait::until_true("a snapshot", limits::READY, || {
+                Ok(node.metric("quorate_raft_snapshot_index")? > f64::from(ENTRIES_FOR_A_PURGE))
+            })?;
+        }
+        cluster.nodes[2].start()?;
+        for node in &cluster.nodes {
+            node.wait_for_log("rule=\"node_conflict\" phase=\"begun\" subject=\"n3\"")?;
+        }
+        ensure!(cluster.has_logged("sent no snapshot"), "the log was not purged");
+        cluster.nodes[2].cli("user list")?.must_have(["later"])
+    });
+}
+
+#[test]
 fn a_reverted_majority_that_repeats_its_last_term_is_noticed() {
     with_cluster(3, |cluster| {
         cluster.nodes.iter_mut().try_for_each(Node::kill)?;
         for node in &cluster.nodes[..2] {
-            copy(&node.data_dir(), &node.home.join("image"))?;
+            copy_folder(&node.data_dir(), &node.home.join("image"))?;
         }
         // Both times, the two elect the same leader in the same term, unless the votes happen to split.
         revert_two(cluster)?;
@@ -159,7 +196,7 @@ fn use_a_code_after_an_image(cluster: &mut Cluster) -> Result<(String, String)> 
     let mut user = cluster.add_users("u", 1)?.remove(0);
     for at in 0..2 {
         cluster.nodes[at].stop()?;
-        copy(&cluster.nodes[at].data_dir(), &cluster.nodes[at].home.join("image"))?;
+        copy_folder(&cluster.nodes[at].data_dir(), &cluster.nodes[at].home.join("image"))?;
         cluster.restart(at)?;
     }
     let (code, mut client) = (user.code(), cluster.passcode_client());
@@ -180,13 +217,7 @@ fn revert_two(cluster: &mut Cluster) -> Result<()> {
             node.kill()?;
         }
         fs::remove_dir_all(node.data_dir())?;
-        copy(&node.home.join("image"), &node.data_dir())?;
+        copy_folder(&node.home.join("image"), &node.data_dir())?;
     }
     cluster.nodes[..2].iter_mut().try_for_each(Node::start)
-}
-
-fn copy(from: &Path, to: &Path) -> Result<()> {
-    let mut cp = Command::new("cp");
-    cp.arg("-aT").arg(from).arg(to);
-    process::succeed(cp).map(drop)
 }

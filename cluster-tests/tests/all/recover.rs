@@ -1,11 +1,12 @@
 //! Two nodes of three are lost after they have gone on without the third, which is then recovered by the runbook.
 //! So is a cluster whose nodes were all reverted to snapshots.
 
-use std::{fs, path::Path, process::Command};
+use std::fs;
 
 use anyhow::{Result, ensure};
 use cluster_tests::cluster::{audit_of, user_names};
-use cluster_tests::{Cluster, Environment, Expect, Node, process, released, users, with_cluster};
+use cluster_tests::process::copy_folder;
+use cluster_tests::{Cluster, Environment, Expect, Node, released, users, with_cluster};
 
 use crate::backup::{create_users, refuse, use_codes, verify_the_device};
 use crate::repairs::{invite_and_join, serves};
@@ -65,7 +66,7 @@ fn used_codes_stay_used_after_all_nodes_were_reverted() {
         cluster.converged()?;
         for node in &mut cluster.nodes {
             node.stop()?;
-            copy(&node.data_dir(), &node.home.join("snapshot"))?;
+            copy_folder(&node.data_dir(), &node.home.join("snapshot"))?;
         }
         cluster.nodes.iter_mut().try_for_each(Node::start)?;
         cluster.nodes.iter().try_for_each(Node::ready)?;
@@ -75,7 +76,7 @@ fn used_codes_stay_used_after_all_nodes_were_reverted() {
         cluster.nodes.iter_mut().try_for_each(Node::stop)?;
         for node in &mut cluster.nodes {
             fs::remove_dir_all(node.data_dir())?;
-            copy(&node.home.join("snapshot"), &node.data_dir())?;
+            copy_folder(&node.home.join("snapshot"), &node.data_dir())?;
             node.start()?;
         }
         cluster.nodes.iter().try_for_each(Node::ready)?;
@@ -94,12 +95,6 @@ fn used_codes_stay_used_after_all_nodes_were_reverted() {
         serves(cluster, 1, "reverted")?;
         book.finish()
     });
-}
-
-fn copy(from: &Path, to: &Path) -> Result<()> {
-    let mut cp = Command::new("cp");
-    cp.arg("-a").args([from, to]);
-    process::succeed(cp).map(drop)
 }
 
 /// Leaves the first node with a closed segment in a file, a snapshot, and a log that goes beyond it.

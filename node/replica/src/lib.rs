@@ -16,6 +16,7 @@
 
 mod answers;
 mod archive;
+mod history;
 mod keys;
 pub mod limits;
 mod machine;

@@ -8,10 +8,11 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use quorate_core::{Change, Command, DamagedImage, Level, NewerLevel, Stamp, State, apply_decoded};
-use quorate_raft::{Frozen, Machine, Routine};
+use quorate_raft::{Frozen, History, Machine, Routine};
 use quorate_storage::LogId;
 
 use crate::archive::Archive;
+use crate::history::AuditHistory;
 use crate::limits::{IN_PLACE_COMMANDS, PREFETCHED_COMMANDS};
 use crate::published::{Published, View};
 use crate::rows::{read_state, write_record};
@@ -119,6 +120,13 @@ impl Machine for StateMachine {
             Ok(Command::Administer(administer)) => matches!(administer.changes[..], [Change::SetRetention(_)]),
             _ => false,
         }
+    }
+
+    fn history(&self) -> Option<Arc<dyn History>> {
+        Some(Arc::new(AuditHistory {
+            published: self.published.clone(),
+            archive: self.archive.clone(),
+        }))
     }
 
     fn note(&mut self, at: LogId, membership: Option<&[u8]>) {

@@ -2,8 +2,8 @@
 //!
 //! An entry costs nearly the same however much it carries, so commands are gathered for a moment while a batch is in
 //! flight, and go out as one. Every node runs the same loop: it takes the waiting commands and either proposes them (if
-//! this node leads) or forwards them as one batch to the leader, whose own loop merges the batch with others. The longer
-//! the round trip, the more batches may be in flight, so a command never waits for the round trip of another.
+//! this node leads) or forwards them as one batch to the leader, whose own loop merges the batch with others. The
+//! longer the round trip, the more batches may be in flight, so a command never waits for the round trip of another.
 //!
 //! One rule governs what a caller is told: the outcome is *unknown* unless it is certain. A command was certainly not
 //! proposed if it never left this queue, if the leader said so, or if the engine refused a batch that never reached the

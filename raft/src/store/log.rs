@@ -1,8 +1,8 @@
 //! The log adapter: openraft's log on top of a [`Log`].
 //!
-//! An append returns once the entries are queued and readable, and its callback follows the fsync. So a leader writes to
-//! its disk while the followers write to theirs. Truncation and purge wait for the disk themselves, so they run where
-//! they may block.
+//! An append returns once the entries are queued and readable, and its callback follows the fsync. So a leader writes
+//! to its disk while the followers write to theirs. Truncation and purge wait for the disk themselves, so they run
+//! where they may block.
 
 use std::fmt::Debug;
 use std::io;

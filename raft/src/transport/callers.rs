@@ -1,12 +1,13 @@
 //! Tells a member from its clone: a copy of its machine, with the same certificate.
 //!
 //! The member is the process that its address in the membership reaches. In its answers to our probes, that process
-//! names the connection that it has opened to us. Only that connection may use the member's seat: lead, ask for votes or
-//! change the membership. If another connection with the same certificate stays active meanwhile, it belongs to a clone,
-//! which is told to stop.
+//! names the connection that it has opened to us. Only that connection may use the member's seat: lead, ask for votes
+//! or change the membership. If another connection with the same certificate stays active meanwhile, it belongs to a
+//! clone, which is told to stop.
 //!
 //! If no member gets an answer at the address, the caller may be a member that has moved, or a clone whose original is
-//! beyond a partition. It gets the seat only if the original could not form a quorum with the voters that are silent here.
+//! beyond a partition. It gets the seat only if the original could not form a quorum with the voters that are silent
+//! here.
 //!
 //! Caveat: releases before 0.4 name no connection, so their clones are noticed only by that second rule.
 

@@ -1,7 +1,7 @@
 //! Keeps the connection to one member open, and probes it.
 //!
-//! Probes go out at a fixed interval, whether the earlier ones were answered or not. So they measure a round trip of any
-//! length, and a longer round trip makes no gap between the answers.
+//! Probes go out at a fixed interval, whether the earlier ones were answered or not. So they measure a round trip of
+//! any length, and a longer round trip makes no gap between the answers.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;

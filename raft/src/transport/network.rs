@@ -21,6 +21,7 @@ use super::peers::Peers;
 use super::pipeline::{Outgoing, Pipeline};
 use super::snapshot;
 use super::wire::{self, Appended, Request, Response};
+use crate::history::Comparer;
 use crate::ledger::Ledger;
 use crate::ports::{CallError, Log};
 use crate::standing::{self, Gate};
@@ -44,6 +45,7 @@ pub struct ClientFactory {
     pub log: Arc<dyn Log>,
     pub log_gauges: Arc<LogGauges>,
     pub routine: Routine,
+    pub comparer: Comparer,
 }
 
 impl RaftNetworkFactory<Types> for ClientFactory {
@@ -146,8 +148,7 @@ impl RaftNetworkV2<Types> for PeerClient {
     ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
         let Peer { id, node } = &self.peer;
         let file = snapshot.snapshot;
-        tracing::info!(to = id, last = ?file.last(), bytes = file.len_bytes(), "sending a snapshot");
-        let sending = snapshot::send(&node.peers, *id, stored_vote(&vote), &file);
+        let sending = snapshot::send(&node.peers, &node.comparer, *id, stored_vote(&vote), &file);
         let answer = tokio::select! {
             closed = cancel => return Err(closed.into()),
             answer = sending => answer.map_err(Unreachable::<Types>::from_string)?,

@@ -1,8 +1,8 @@
 //! Replication around a broken link: a member that reaches both ends passes their requests on.
 //!
 //! The relay sends the request as its own, and can read it. So only requests that hold no secret and whose answer does
-//! not depend on the sender are relayed ([`Request::may_be_relayed`]), and a witness can be a relay too. A request passes
-//! at most one relay.
+//! not depend on the sender are relayed ([`Request::may_be_relayed`]), and a witness can be a relay too. A request
+//! passes at most one relay.
 //!
 //! Caveat: votes and the requests of the application need a working link.
 

@@ -205,6 +205,11 @@ async fn answer_rare(request: Request, tail: Bytes, caller: Caller, shared: &Arc
         }
         Request::Relay { to, patience_ms } => return relay::pass_on(&shared.peers, to, patience_ms, tail).await,
         Request::RelaySnapshot { to, vote, index } => snapshot::send_for_leader(shared, to, vote, index).await,
+        Request::Mark { vote } => return history::tell_mark(shared, vote),
+        Request::Contradict { vote } => {
+            history::note_contradiction(shared, vote);
+            Response::Done
+        }
         Request::Ask => return ask(shared, peer, tail).await,
         Request::Append(_) | Request::AppendNext(_) | Request::Propose { .. } | Request::Snapshot { .. } => {
             unreachable!("the callers answer these")

@@ -13,6 +13,7 @@ use tokio::time::{sleep, timeout};
 use super::path::Heard;
 use super::peers::Peers;
 use super::wire::{Request, Response};
+use crate::history::Comparer;
 use crate::limits;
 use crate::shared::Shared;
 use crate::store::as_snapshot;
@@ -22,9 +23,15 @@ use crate::types::{EngineLogId, engine_vote, stored_vote};
 ///
 /// # Errors
 /// A description; the engine tries again.
-pub async fn send(peers: &Peers, node: u64, vote: Vote, file: &SnapshotFile) -> Result<Vote, String> {
+pub async fn send(
+    peers: &Peers,
+    comparer: &Comparer,
+    node: u64,
+    vote: Vote,
+    file: &SnapshotFile,
+) -> Result<Vote, String> {
     let response = match peers.of(node, Heard::relay) {
-        None => send_directly(peers, node, vote, file).await?,
+        None => send_directly(peers, comparer, node, vote, file).await?,
         Some(relay) => ask_relay(peers, relay, node, vote, file.last().map_or(0, |last| last.index)).await?,
     };
     match response {
@@ -34,12 +41,20 @@ pub async fn send(peers: &Peers, node: u64, vote: Vote, file: &SnapshotFile) -> 
     }
 }
 
-async fn send_directly(peers: &Peers, node: u64, vote: Vote, file: &SnapshotFile) -> Result<Response, String> {
+async fn send_directly(
+    peers: &Peers,
+    comparer: &Comparer,
+    node: u64,
+    vote: Vote,
+    file: &SnapshotFile,
+) -> Result<Response, String> {
     let last = file.last();
     // Only a relay can have such a snapshot. The receiver's engine would take it for a bug, and stop.
     if last.is_some_and(|last| (last.term, last.node) > (vote.term, vote.node)) {
         return Err("the snapshot has entries of a later leader".to_owned());
     }
+    comparer.check_receiver(peers, node, vote).await?;
+    tracing::info!(to = node, ?last, bytes = file.len_bytes(), "sending a snapshot");
     peers.send_file(node, &Request::Snapshot { vote, last }, file).await
 }
 
@@ -68,7 +83,9 @@ pub async fn send_for_leader(shared: &Shared, to: u64, vote: Vote, index: u64) -
         let patience = Duration::from_millis(limits::SNAPSHOT_ANSWER_MS);
         let file = timeout(patience, snapshot_reaching(shared, index)).await.ok().flatten();
         let file = file.ok_or("the relay has no snapshot that is new enough")?;
-        send_directly(&shared.peers, to, vote, &file).await
+        // A relay that is in conflict with the leader would pass on another history.
+        shared.gate.may_follow(vote)?;
+        send_directly(&shared.peers, &shared.comparer, to, vote, &file).await
     };
     sending.await.unwrap_or_else(Response::Failed)
 }

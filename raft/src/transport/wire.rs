@@ -60,6 +60,10 @@ pub enum Request {
     Relay { to: u64, patience_ms: u64 },
     /// Send another member a snapshot that reaches at least this index, on behalf of the leader. Since 0.4.
     RelaySnapshot { to: u64, vote: Vote, index: u64 },
+    /// Before a snapshot from the leader with this vote: the receiver's [`crate::History::mark`]. Since 0.4.
+    Mark { vote: Vote },
+    /// In place of that snapshot: the sender's history contradicts the mark. Since 0.4.
+    Contradict { vote: Vote },
 }
 
 impl Request {
@@ -83,6 +87,8 @@ impl Request {
                 | Self::Campaign
                 | Self::Relay { .. }
                 | Self::RelaySnapshot { .. }
+                | Self::Mark { .. }
+                | Self::Contradict { .. }
         )
     }
 }

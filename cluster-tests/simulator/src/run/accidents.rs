@@ -1,21 +1,30 @@
-//! What outlasts the faults of a storm: distance, a broken link, and the accidents of virtual machines. Each begins with
-//! a cluster at rest.
+//! What outlasts the faults of a storm: distance, a broken link, and the accidents of virtual machines. Each begins
+//! with a cluster at rest.
+
+use std::collections::BTreeSet;
 
 use quorate_core::UserId;
+use quorate_core::audit::Chain;
 use quorate_raft::RaftStatus;
 
 use super::{Run, SECOND_STORM_MS};
 use crate::clients::Clients;
 use crate::dice::Dice;
 use crate::faults::{BROKEN_LINK, CLONE, DISTANCE, Faults, REVERT};
+use crate::history::Action;
 use crate::host::Image;
 use crate::invariants::Watch;
 use crate::network::address_of;
+use crate::world::World;
 
 /// How long the cluster may take to notice a clone or a conflict, in ms.
 const NOTICE_MS: u64 = 5_000;
 /// How long users log in between two steps, in ms.
 const LOAD_MS: u64 = 1_000;
+/// So many changes outgrow the lost history, and a snapshot after them purges where it began.
+const PURGED_CHANGES: usize = 400;
+/// How long one such change takes, in ms.
+const CHANGE_MS: u64 = 15;
 
 pub struct Trial<'a> {
     pub run: &'a mut Run,
@@ -132,36 +141,47 @@ impl Trial<'_> {
         self.revert(&images)?;
         self.heal()?;
 
-        let term = self.run.world.statuses().map(|status| status.term).max();
         self.crash(intact);
         self.revert(&images)?;
-        self.expect_conflict(&reverted, intact, term.unwrap_or(0))
+        self.expect_conflict(&reverted, intact)
     }
 
-    /// The invariants are off here: the reverted nodes make a history of their own.
-    fn expect_conflict(&mut self, reverted: &[u64], intact: &[u64], their_term: u64) -> Result<(), String> {
+    /// The invariants are off here: the reverted nodes make a history of their own. Either side may lead afterwards,
+    /// and may have purged the entries in which they differ.
+    fn expect_conflict(&mut self, reverted: &[u64], intact: &[u64]) -> Result<(), String> {
         let world = &mut self.run.world;
-        // With a later term, the intact nodes would win the next election, and might simply send a snapshot.
-        loop {
+        // Each round raises their term.
+        for _ in 0..self.dice.of(1..5) {
             reverted.iter().for_each(|id| world.restart_id(*id));
             (0..NOTICE_MS).for_each(|_| world.tick());
-            let leader = world.leader().ok_or("the reverted nodes elect no leader")?;
-            if world.statuses().any(|it| it.id == leader && it.term > their_term) {
-                break;
-            }
         }
+        let host = *world
+            .full_hosts()
+            .iter()
+            .find(|id| reverted.contains(id))
+            .ok_or("no full node")?;
+        for change in 0..*self.dice.pick(&[1, PURGED_CHANGES]) {
+            let action = [Action::Disable, Action::Enable][change % 2];
+            self.clients.act(world, host, 0, action);
+            (0..CHANGE_MS).for_each(|_| world.tick());
+        }
+        (0..world.hosts.len()).for_each(|index| world.snapshot(index));
+        (0..LOAD_MS).for_each(|_| world.tick());
+
+        let audits = |world: &World| Vec::from_iter(world.applied().map(|(_, view, _)| view.state.audit().clone()));
         intact.iter().for_each(|id| world.start_id(*id));
-        let applied = |world: &crate::world::World| {
-            let intact = world.applied().filter(|(host, ..)| intact.contains(&host.id));
-            Vec::from_iter(intact.map(|(.., at)| at))
-        };
-        let before = applied(world);
+        let before = audits(world);
         (0..NOTICE_MS).for_each(|_| world.tick());
-        let reports_all = |mut ids: Vec<u64>| {
-            ids.sort_unstable();
-            ids == intact
-        };
-        if applied(world) != before || !world.statuses().all(|status| reports_all(status.in_conflict)) {
+        if !before
+            .iter()
+            .zip(audits(world))
+            .all(|(before, after)| continues(&after, before))
+        {
+            return Err(format!("a node has lost its history; {}", self.run.describe()));
+        }
+        let set = |ids: &[u64]| BTreeSet::from_iter(ids.iter().copied());
+        let reports = |status: RaftStatus| [set(reverted), set(intact)].contains(&set(&status.in_conflict));
+        if !world.statuses().all(reports) {
             return Err(format!("the conflict was not reported; {}", self.run.describe()));
         }
         Ok(())
@@ -200,4 +220,11 @@ impl Trial<'_> {
     fn heal(&mut self) -> Result<(), String> {
         self.run.heal(self.faults, self.clients, self.users)
     }
+}
+
+/// Whether an audit has all the records that it had before. A run is too short to close a segment.
+fn continues(after: &Chain, before: &Chain) -> bool {
+    before
+        .open_records()
+        .all(|(seq, record)| after.open_record(seq) == Some(record))
 }

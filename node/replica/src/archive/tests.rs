@@ -353,3 +353,37 @@ async fn what_a_rule_gives_up_is_removed_from_disk() {
         "segments that are no longer kept are not sent"
     );
 }
+
+#[test]
+fn histories_contradict_only_if_neither_continues_the_other() {
+    use quorate_raft::History as _;
+
+    let at = |index, history: &History, node: &Node| {
+        let published = history.published();
+        published.change_copy(|view| {
+            view.applied = Some(quorate_storage::LogId {
+                term: 1,
+                node: 1,
+                index,
+            })
+        });
+        let archive = node.archive.clone();
+        crate::history::AuditHistory { published, archive }
+    };
+    let (start, long, mut other) = (History::of(0), History::of(2), History::of(0));
+    other.fill(1, |_| 7);
+    let (node, empty) = (Node::with(&long), Node::empty());
+    let sender = at(50, &long, &node);
+    assert!(!sender.contradicts(&at(1, &start, &empty).mark()));
+    assert!(!sender.contradicts(&at(9, &History::of(1), &empty).mark()));
+    assert!(!sender.contradicts(&sender.mark()));
+    let foreign = at(9, &other, &empty).mark();
+    assert!(sender.contradicts(&foreign));
+    assert!(
+        !at(50, &long, &empty).contradicts(&foreign),
+        "unknown without the segment"
+    );
+    // Fewer records are a contradiction only after at least as many entries.
+    assert!(at(50, &start, &empty).contradicts(&sender.mark()));
+    assert!(!at(49, &start, &empty).contradicts(&sender.mark()));
+}

@@ -1,5 +1,7 @@
 //! What a node knows of itself and the cluster, for `status`, `/readyz` and the metrics.
 
+mod collect;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
@@ -10,6 +12,7 @@ use quorate_storage::LogId;
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
+pub use self::collect::collect;
 use crate::disk::DiskStatus;
 use crate::fence::ClockStatus;
 use crate::{NodeInfo, limits};
@@ -84,7 +87,8 @@ pub struct RaftStatus {
     pub introductions: BTreeMap<u64, Bytes>,
     /// Whether this node may vote and campaign, or why not.
     pub standing: Standing,
-    /// Whether this node has no leader, and a peer has a certificate from another CA: one of them has missed a rotation.
+    /// Whether this node has no leader, and a peer has a certificate from another CA: one of them has missed a
+    /// rotation.
     pub distrusted: bool,
     /// This node's clock compared with the cluster's time.
     pub clock: ClockStatus,
