@@ -5,7 +5,9 @@ use std::time::Duration;
 use anyhow::Result;
 use argon2::{Algorithm, Argon2, Params, Version};
 use data_encoding::BASE64_MIME;
-use quorate_app::{Credentials, Entropy, FoundingNode, Material, NewUser, Replica, TokenSpec, found_cluster};
+use quorate_app::{
+    Credentials, Entropy, FoundingNode, Material, NewUser, Replica, TokenSpec, found_cluster, propose_until_known,
+};
 use quorate_core::change::SetPassword;
 use quorate_core::command::{Administer, Federate, FederationStep, RaiseLevel};
 use quorate_core::{
@@ -206,7 +208,8 @@ pub(crate) async fn set_password(parts: &Parts, user: UserId) -> Result<()> {
         node: NodeId(1),
         changes: vec![Change::SetPassword(change)],
     });
-    parts.replica.propose(&command, deadline()).await?;
+    // On real threads, as in `power-loss`, a change of leader can leave the outcome of one attempt unknown.
+    propose_until_known(&*parts.replica, &command, deadline()).await?;
     Ok(())
 }
 

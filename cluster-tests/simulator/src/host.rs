@@ -21,7 +21,7 @@ use quorate_core::federation::Federation;
 use quorate_core::{Level, NodeId, Release};
 use quorate_raft::ports::{Log, Network, Space, Waiting};
 use quorate_raft::{
-    Admission, AdmissionError, Admitted, Config, Environment, Identity, NodeInfo, Raft, Rank, Successor,
+    Admission, AdmissionError, Admitted, Config, Environment, Identity, NodeInfo, Raft, RaftStatus, Rank, Successor,
 };
 use quorate_replica::{Archive, ClusterReplica, Halt, PeerAnswers, Published, StateMachine, View};
 use quorate_seal::KeyRing;
@@ -243,6 +243,13 @@ impl Host {
         self.running.as_ref().map(|(_, parts)| parts)
     }
 
+    /// The status of a running node, by its own clock. Outside its runtime, ages would be measured in real time.
+    pub fn status(&self) -> Option<RaftStatus> {
+        let (runtime, parts) = self.running.as_ref()?;
+        let _monotonic_clock = runtime.enter();
+        Some(parts.raft.status())
+    }
+
     pub fn is_witness(&self) -> bool {
         self.config.rank == Rank::Witness
     }
@@ -262,12 +269,12 @@ impl Host {
 
     /// Why consensus has stopped, if it has. A real node would exit and be restarted.
     pub fn fatal(&self) -> Option<String> {
-        self.parts()?.raft.status().fatal
+        self.status()?.fatal
     }
 
     /// Whether this node stopped because its state differs from the others'.
     pub fn diverged(&self) -> bool {
-        self.parts().is_some_and(|parts| parts.raft.status().diverged)
+        self.status().is_some_and(|status| status.diverged)
     }
 
     /// How far this node's idea of the cluster's time is ahead of the true time, if it has one.
@@ -282,6 +289,10 @@ impl Host {
         let runtime = tokio::runtime::Builder::new_current_thread()
             .enable_time()
             .start_paused(true)
+            .on_thread_start(|| {
+                eprintln!("a simulated node has started a thread, so its run cannot be repeated; use `run_blocking`");
+                std::process::abort();
+            })
             .build()?;
         self.lives += 1;
         // Reopens the disk: whatever was not durable is lost now.

@@ -17,6 +17,7 @@ use quorate_app::nodes::{Host, NodeReport};
 use quorate_app::{CommitBlocker, Replica};
 use quorate_core::NodeId;
 use quorate_message::Message;
+use quorate_raft::RaftStatus;
 use quorate_replica::ClusterReplica;
 use tokio::time::Instant;
 
@@ -90,7 +91,7 @@ impl Operator {
         self.next_id += 1;
         self.members.insert(id);
         self.start(id);
-        self.crash_on_the_way(|parts| parts.raft.status().learners.contains(&id))
+        self.crash_on_the_way(|_, status| status.learners.contains(&id))
     }
 
     /// A node may remove itself, as `quorate leave` does. It is switched off as soon as the command has succeeded.
@@ -111,7 +112,7 @@ impl Operator {
         let has_ended = || has_ended.load(Ordering::Relaxed);
         match self.dice.once_in(3) {
             true => self.until("the command did not end", |_| has_ended())?,
-            false => self.crash_on_the_way(|parts| has_ended() || parts.admin.cluster.is_removed(NodeId(target)))?,
+            false => self.crash_on_the_way(|parts, _| has_ended() || parts.admin.cluster.is_removed(NodeId(target)))?,
         }
         if is_removed.load(Ordering::Relaxed) {
             self.retire(target);
@@ -120,8 +121,10 @@ impl Operator {
     }
 
     /// Crashes some nodes, or all, shortly after any node has seen the start of a change.
-    fn crash_on_the_way(&mut self, has_started: impl Fn(&Parts) -> bool) -> Result<()> {
-        self.until("the change did not start", |this| this.parts().any(&has_started))?;
+    fn crash_on_the_way(&mut self, has_started: impl Fn(&Parts, RaftStatus) -> bool) -> Result<()> {
+        self.until("the change did not start", |this| {
+            this.nodes().any(|(parts, status)| has_started(parts, status))
+        })?;
         (0..self.dice.of(0..CRASH_WITHIN_MS)).for_each(|_| self.world.tick());
         let all = self.dice.once_in(3);
         for id in self.running() {
@@ -157,16 +160,16 @@ impl Operator {
 
     /// The admitted nodes, if all of them that run have applied the same log, and have exactly these as voters.
     fn agreed(&self) -> Option<BTreeSet<u64>> {
-        let newest = self.parts().max_by_key(|parts| parts.published.view().applied)?;
-        let admitted = BTreeSet::from_iter(newest.published.state().nodes().map(|node| node.id.0));
-        let last_log = newest.raft.status().last_log;
+        let (parts, newest) = self.nodes().max_by_key(|(parts, _)| parts.published.view().applied)?;
+        let admitted = BTreeSet::from_iter(parts.published.state().nodes().map(|node| node.id.0));
+        let last_log = newest.last_log;
         let mut statuses = self.world.statuses().filter(|status| admitted.contains(&status.id));
         let is_settled = statuses.all(|status| {
             let is_current = status.last_log == last_log && status.applied == last_log;
             is_current && status.has_quorum && status.configurations == [admitted.clone()]
         });
         // A node that has just started may not have applied anything yet.
-        (is_settled && admitted.contains(&newest.raft.status().id)).then_some(admitted)
+        (is_settled && admitted.contains(&newest.id)).then_some(admitted)
     }
 
     fn check_claim(&mut self) -> Result<()> {
@@ -234,8 +237,11 @@ impl Operator {
         self.members.remove(&id);
     }
 
-    fn parts(&self) -> impl Iterator<Item = &Parts> {
-        self.world.hosts.iter().filter_map(|host| host.parts())
+    fn nodes(&self) -> impl Iterator<Item = (&Parts, RaftStatus)> {
+        self.world
+            .hosts
+            .iter()
+            .filter_map(|host| host.parts().zip(host.status()))
     }
 
     fn running(&self) -> Vec<u64> {

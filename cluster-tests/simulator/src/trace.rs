@@ -37,10 +37,9 @@ impl Trace {
 
 /// Describes a node in one line.
 pub fn line(host: &Host) -> String {
-    let Some(parts) = host.parts() else {
+    let Some(status) = host.status() else {
         return format!("node {} down", host.id);
     };
-    let status = parts.raft.status();
     let id = |id: quorate_raft::LogId| format!("{}.{}:{}", id.term, id.node, id.index);
     format!(
         "node {} {:?} term {} leader {:?} log {} durable {} applied {:?} vote {:?} voters {:?} {:?}{}{}",

@@ -283,7 +283,7 @@ impl World {
 
     /// The status of each running node.
     pub fn statuses(&self) -> impl Iterator<Item = RaftStatus> {
-        self.hosts.iter().filter_map(|host| Some(host.parts()?.raft.status()))
+        self.hosts.iter().filter_map(Host::status)
     }
 
     /// A node that considers itself the leader.

@@ -23,6 +23,7 @@ pub mod agents;
 mod audit;
 mod authenticate;
 mod barrier;
+mod blocking;
 mod buckets;
 mod client_secrets;
 mod commit_blocker;
@@ -75,6 +76,7 @@ pub use audit::{
     VerifiedAudit, index_keys,
 };
 pub use authenticate::*;
+pub use blocking::run_blocking;
 pub use buckets::{Buckets, Rate};
 pub use client_secrets::{Candidate, ClientSecrets, Secrets};
 pub use commit_blocker::CommitBlocker;
@@ -94,6 +96,7 @@ pub use outages::{Notice, WatchedDirectories};
 pub use passwords::{BrokenRule, broken_rules};
 pub use phones::{PhoneRefused, PhoneToEnrol, Phones, SignedAnswer};
 pub use ports::*;
+pub use propose::propose_until_known;
 pub use quorate_seal::{Argon2idParts, ForeignHash, ForeignScheme, PasswordVerifier};
 pub use quorate_signing::pem;
 pub use realms::ProxyRoute;

@@ -599,7 +599,8 @@ pub const REPORT_DEADLINE: Duration = Duration::from_millis(500);
 /// A link with this round trip is called slow, in microseconds: well above the 300 ms that Quorate is tested with.
 pub const SLOW_LINK_US: u64 = 350_000;
 
-/// A link that loses this many packets in a thousand is called lossy: one login in five then waits for a retransmission.
+/// A link that loses this many packets in a thousand is called lossy: one login in five then waits for a
+/// retransmission.
 pub const LOSSY_LINK_PERMILLE: u16 = 50;
 
 /// How long a member waits for the entries that the asking node has applied: about one heartbeat.

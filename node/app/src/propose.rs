@@ -11,7 +11,7 @@ use crate::ports::{ProposeError, Proposed, Replica};
 ///
 /// # Errors
 /// [`ProposeError::Unknown`] if one of the attempts may have been committed; otherwise the last error.
-pub(crate) async fn propose_until_known(
+pub async fn propose_until_known(
     replica: &dyn Replica,
     command: &Command,
     deadline: Instant,

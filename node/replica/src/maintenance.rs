@@ -209,7 +209,7 @@ impl ArchiveMaintenance {
 }
 
 async fn blocking<T: Send + 'static>(work: impl FnOnce() -> std::io::Result<T> + Send + 'static) -> std::io::Result<T> {
-    match tokio::task::spawn_blocking(work).await {
+    match quorate_app::run_blocking(work).await {
         Ok(result) => result,
         Err(_) => Err(std::io::Error::other("the runtime is shutting down")),
     }

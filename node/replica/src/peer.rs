@@ -64,7 +64,7 @@ impl SegmentService {
             return Bytes::new();
         };
         let archive = self.archive.clone();
-        let read = tokio::task::spawn_blocking(move || SegmentService::piece(&archive, question)).await;
+        let read = quorate_app::run_blocking(move || SegmentService::piece(&archive, question)).await;
         read.ok().flatten().unwrap_or_default()
     }
 

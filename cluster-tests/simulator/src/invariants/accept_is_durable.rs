@@ -30,12 +30,12 @@ impl Watch {
                 purged || newest_first.any(|(_, bytes)| bytes.windows(16).any(|window| window == fingerprint))
             }));
             // The list of voters is in the log too: a node without the entry may not know the latest voters.
-            let mut views = holders.iter().filter_map(|host| host.parts()).peekable();
+            let mut views = holders.iter().filter_map(|host| host.status()).peekable();
             let is_majority = |voters: &[u64]| {
                 let voting = holders.iter().filter(|host| voters.contains(&host.id)).count();
                 voting * 2 > voters.len()
             };
-            if views.peek().is_some() && !views.any(|parts| is_majority(&parts.raft.status().voters)) {
+            if views.peek().is_some() && !views.any(|status| is_majority(&status.voters)) {
                 let holders: Vec<u64> = holders.iter().map(|host| host.id).collect();
                 return Err(format!(
                     "{answer:?} is durable on {holders:?}, which no node considers a majority"

@@ -19,8 +19,7 @@ pub struct Watch {
 impl Watch {
     pub fn check(&mut self, world: &World, ledger: &Ledger) -> Result<(), String> {
         for host in &world.hosts {
-            let Some(parts) = host.parts() else { continue };
-            let status = parts.raft.status();
+            let Some(status) = host.status() else { continue };
             if status.role != Role::Leader {
                 continue;
             }

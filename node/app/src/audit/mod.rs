@@ -305,7 +305,7 @@ fn list(walk: &Walk, query: &AuditQuery) -> Result<AuditPage, AuditError> {
 async fn blocking<T: Send + 'static>(
     read: impl FnOnce() -> Result<T, AuditError> + Send + 'static,
 ) -> Result<T, AuditError> {
-    match tokio::task::spawn_blocking(read).await {
+    match crate::run_blocking(read).await {
         Ok(result) => result,
         Err(_) => Err(io::Error::other("the runtime is shutting down").into()),
     }

@@ -163,8 +163,7 @@ impl IdentityProvider {
         key.active_from_ms = self.now_ms();
         key.expires_ms = (key.active_from_ms + u64::from(valid_days) * DAY_MS) / 1_000 * 1_000;
         let validity_s = key.active_from_ms.saturating_sub(DAY_MS) / 1_000..key.expires_ms / 1_000;
-        let generating =
-            tokio::task::spawn_blocking(move || NewKey::generate(key_type, &format!("Quorate {id}"), validity_s));
+        let generating = crate::run_blocking(move || NewKey::generate(key_type, &format!("Quorate {id}"), validity_s));
         let new = generating.await.ok().and_then(Result::ok).ok_or(NoKey)?;
         key.private_key = self.deps.seal(aad(Field::SigningKey, id.0), &new.pkcs8).into();
         (key.certificate, key.request) = (Der(new.certificate), Der(new.request));

@@ -354,7 +354,7 @@ impl Nodes {
         let deadline = Instant::now() + limits::REPORT_CATCH_UP;
         let _ = self.replica.wait_applied(index, deadline).await;
         let host = self.host.clone();
-        let report = tokio::task::spawn_blocking(move || host.report()).await.ok()?;
+        let report = crate::run_blocking(move || host.report()).await.ok()?;
         let head = self.audit.head_over(records).await;
         let applied = self.replica.status().applied;
         Some(Reported { report, applied, head })
@@ -383,7 +383,7 @@ impl Nodes {
         let allowed = resilience.allows_restart(self.replica.status().node);
         allowed.map_err(|shortfall| OrderError::Needed(Some(shortfall.message())))?;
         let host = self.host.clone();
-        let begun = tokio::task::spawn_blocking(move || host.restart()).await;
+        let begun = crate::run_blocking(move || host.restart()).await;
         begun
             .map_err(|_| OrderError::NoAnswer)?
             .map_err(|why| OrderError::WouldNotStart(why.to_string(), Some(why)))?;

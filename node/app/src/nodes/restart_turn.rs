@@ -101,7 +101,7 @@ impl Nodes {
         let deadline = Instant::now() + limits::HEALTH_CATCH_UP;
         let caught_up = self.replica.wait_applied(index, deadline).await;
         let host = self.host.clone();
-        let report = tokio::task::spawn_blocking(move || host.report()).await;
+        let report = crate::run_blocking(move || host.report()).await;
         let report = report.map_err(|_| "is stopping")?;
         let should_serve = self.replica.state().is_full_node(self.replica.status().node);
         let troubles = [

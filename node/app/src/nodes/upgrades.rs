@@ -83,13 +83,13 @@ impl Nodes {
 
     pub(super) async fn upgrade_progress_here(&self) -> Option<String> {
         let installer = self.host.installer()?;
-        tokio::task::spawn_blocking(move || installer.progress()).await.ok()
+        crate::run_blocking(move || installer.progress()).await.ok()
     }
 
     pub(super) async fn receive_upgrade(&self, actor: Actor, piece: Piece) -> Result<(), String> {
         self.permit(actor).map_err(|error| error.to_string())?;
         let installer = self.host.installer().ok_or("the node is no appliance")?;
-        let stored = tokio::task::spawn_blocking(move || installer.receive(&piece)).await;
+        let stored = crate::run_blocking(move || installer.receive(&piece)).await;
         stored.map_err(|error| error.to_string())?
     }
 }

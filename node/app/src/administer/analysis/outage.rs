@@ -35,7 +35,7 @@ impl Analysis {
         ] {
             actor.permit(&state, permission)?;
         }
-        let found = tokio::task::spawn_blocking(move || match outage {
+        let found = crate::run_blocking(move || match outage {
             Outage::Directory(directory) => this.without_directory(&state, directory),
             Outage::Gateway(gateway) => this.without_gateway(&state, gateway),
             Outage::Site(site) if this.submitter.replica.status().survives(|member| member.site == site) => {

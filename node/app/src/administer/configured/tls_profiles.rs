@@ -88,7 +88,7 @@ impl ConfiguredObjects {
             .own_ca
             .as_ref()
             .map(|ca| open_authority(&self.submitter.keys, id, ca));
-        let generating = tokio::task::spawn_blocking(move || {
+        let generating = crate::run_blocking(move || {
             // Devices confuse CAs that have the same name.
             let ca_name = format!("Quorate CA {:08x} for {name}", id.0 >> 32);
             let ca = stored.unwrap_or_else(|| Authority::generate(&ca_name, now_s))?;

@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
 use quorate_core::{Directory, Group, State, plan};
-use tokio::task::{JoinSet, spawn_blocking};
+use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout_at};
 
 use super::UserDirectories;
@@ -41,7 +41,7 @@ impl UserDirectories {
     /// Searches the groups that users are in, without asking a directory.
     pub async fn search_known_groups(&self, text: &str) -> GroupSearch {
         let (state, folded) = (self.submitter.state(), fold_text(text));
-        let search = spawn_blocking(move || {
+        let search = crate::run_blocking(move || {
             let names: HashSet<&str> = state.users_by_id().flat_map(|user| plan::groups_of(user)).collect();
             let matching = names.into_iter().filter(|name| fold_text(name).contains(&folded));
             let names = matching.map(str::to_owned).collect();
@@ -140,7 +140,7 @@ impl GroupSearch {
 
 /// Reads every user, so it runs outside the threads that answer logins.
 async fn without_members(state: Arc<State>, mut groups: Vec<Group>) -> Vec<Group> {
-    let rest = spawn_blocking(move || {
+    let rest = crate::run_blocking(move || {
         groups.retain(|group| {
             !state
                 .users_by_id()

@@ -87,9 +87,7 @@ impl Helpdesk {
                 clients,
             }
         };
-        Ok(tokio::task::spawn_blocking(scan)
-            .await
-            .map_err(|_| AdminError::Overloaded)?)
+        Ok(crate::run_blocking(scan).await.map_err(|_| AdminError::Overloaded)?)
     }
 
     /// Returns the tokens that are found by their serial number, and notes the owners of all that are found.

@@ -84,7 +84,7 @@ impl Listings {
     ) -> Result<T, AdminError> {
         self.submitter.permit(actor, Permission::ReadUsers)?;
         let (state, now_ms) = (self.submitter.state(), self.submitter.clock.now_ms());
-        let found = tokio::task::spawn_blocking(move || look(&state, now_ms)).await;
+        let found = crate::run_blocking(move || look(&state, now_ms)).await;
         found.map_err(|_| AdminError::Overloaded)
     }
 }

@@ -44,7 +44,7 @@ impl Submitter {
         let state = self.state();
         let command = self.atomic_command(actor, changes.to_vec());
         let look = move || lockouts(&state, &command, limits::LOCKOUTS_NAMED);
-        let found = tokio::task::spawn_blocking(look).await;
+        let found = crate::run_blocking(look).await;
         Ok(found.map_err(|_| AdminError::Overloaded)??)
     }
 }

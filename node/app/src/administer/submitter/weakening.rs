@@ -87,7 +87,7 @@ impl Searches {
                 let _turn = turn;
                 search()
             };
-            tokio::task::spawn_blocking(search).await.ok()
+            crate::run_blocking(search).await.ok()
         };
         timeout(patience, in_turn).await.ok()?
     }
@@ -131,7 +131,7 @@ mod tests {
 
     use super::*;
 
-    #[tokio::test]
+    #[tokio::test(flavor = "multi_thread")]
     async fn a_search_keeps_its_turn_after_its_caller_has_given_up() {
         let (searches, (release, released)) = (Searches::default(), mpsc::channel::<()>());
         assert_eq!(searches.run(Duration::ZERO, move || released.recv()).await, None);

@@ -118,9 +118,7 @@ impl Sessions {
         };
         let _turn = timeout(limits::LOGIN_DEADLINE, SEARCH.acquire()).await.ok()?.ok()?;
         let sessions = self.clone();
-        tokio::task::spawn_blocking(move || sessions.search_mail(&mail))
-            .await
-            .ok()
+        crate::run_blocking(move || sessions.search_mail(&mail)).await.ok()
     }
 
     fn search_mail(&self, mail: &address::SoughtEmail) -> Vec<Arc<User>> {

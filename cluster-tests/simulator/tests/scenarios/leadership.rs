@@ -1,0 +1,218 @@
+//! Elections and hand-overs.
+
+use super::*;
+
+#[test]
+fn a_witness_leads_only_until_a_full_node_is_up_to_date() {
+    let mut scenario = Scenario::ranked(3, &[(3, Rank::Witness)]);
+    let timestep = scenario.timestep(0);
+    scenario.cut_off(2, true);
+    assert_eq!(scenario.login(1, 0, timestep), Some(Decision::Accept));
+    scenario.world.crash(0);
+    scenario.cut_off(2, false);
+    let mut leaders = Vec::new();
+    for _ in 0..400 {
+        scenario.pass(10);
+        leaders.extend(scenario.world.leader());
+    }
+    leaders.dedup();
+    assert_eq!(leaders, [3, 2]);
+    assert!(matches!(scenario.login(2, 0, timestep), Some(Decision::Reject(_))));
+    assert_eq!(scenario.login(2, 1, timestep), Some(Decision::Accept));
+
+    let before = scenario.leader();
+    scenario.world.hand_over();
+    scenario.pass(3_000);
+    assert_eq!(scenario.leader(), before, "a witness is not handed leadership");
+}
+
+#[test]
+fn the_best_node_leads_once_it_is_steady_and_unless_it_stands_back() {
+    let mut scenario = Scenario::ranked(5, &[(4, Rank::Preferred(1)), (5, Rank::Preferred(0))]);
+    scenario.pass(25_000);
+    assert_eq!(scenario.leader().0, 5);
+
+    let standing_back = scenario.world.hosts[4].parts().unwrap().raft.stand_back();
+    scenario.pass(25_000);
+    let second = scenario.leader();
+    assert_eq!(second.0, 4);
+
+    drop(standing_back);
+    for _ in 0..3 {
+        scenario.pass(6_000);
+        scenario.cut_off(5, true);
+        scenario.pass(1_000);
+        scenario.cut_off(5, false);
+    }
+    assert_eq!(scenario.leader(), second, "a node that comes and goes does not lead");
+    scenario.pass(25_000);
+    assert_eq!(scenario.leader().0, 5);
+}
+
+#[test]
+fn no_other_node_competes_with_the_successor_of_a_hand_over() {
+    for nodes in [3, 5] {
+        let mut scenario = Scenario::of(nodes);
+        scenario.slow_down();
+        for round in 0..20 {
+            // Of equal nodes, the leader chooses the first.
+            let (before, successor) = (scenario.leader(), scenario.followers()[0]);
+            scenario.world.hand_over();
+            let leaders: Vec<u64> = scenario.next_leaders(before).iter().map(|(id, _)| *id).collect();
+            assert_eq!(leaders, [successor], "{nodes} nodes, round {round}");
+        }
+    }
+}
+
+#[test]
+fn a_node_does_not_depose_the_leader_that_it_has_just_elected() {
+    let mut scenario = Scenario::of(3);
+    scenario.slow_down();
+    for round in 0..30 {
+        let before = scenario.leader();
+        scenario.world.crash(scenario.index(before.0));
+        let leaders = scenario.next_leaders(before);
+        assert_eq!(leaders.len(), 1, "round {round}: {leaders:?}");
+        scenario.world.start_id(before.0);
+        scenario.pass(2_000);
+    }
+}
+
+#[test]
+fn a_node_that_was_cut_off_does_not_raise_the_term() {
+    for nodes in [3, 5] {
+        let mut scenario = Scenario::of(nodes);
+        let (led, elections) = (scenario.leader(), scenario.elections());
+        let isolated = scenario.followers()[0];
+        scenario.cut_off(isolated, true);
+        scenario.pass(20_000);
+        assert!(!scenario.is_ready(isolated));
+        scenario.cut_off(isolated, false);
+        scenario.pass(5_000);
+        assert!(scenario.is_ready(isolated));
+        assert_eq!((scenario.leader(), scenario.elections()), (led, elections));
+    }
+}
+
+#[test]
+fn a_node_that_hears_all_but_the_leader_does_not_depose_it() {
+    for one_way in [true, false] {
+        let mut scenario = Scenario::of(3);
+        let (led, elections) = (scenario.leader(), scenario.elections());
+        let deaf = scenario.followers()[0];
+        scenario.cut(led.0, deaf, true);
+        scenario.cut(deaf, led.0, !one_way);
+        scenario.pass(20_000);
+        assert_eq!(scenario.leader(), led);
+        scenario.cut(led.0, deaf, false);
+        scenario.cut(deaf, led.0, false);
+        scenario.pass(5_000);
+        assert_eq!((scenario.leader(), scenario.elections()), (led, elections));
+    }
+}
+
+#[test]
+fn a_hand_over_passes_a_frozen_follower_and_holds_no_login_without_a_successor() {
+    let hand_over = |parts: Parts| async move { parts.raft.hand_over(Instant::now() + Duration::from_secs(5)).await };
+    for frozen in 0..2 {
+        let mut scenario = Scenario::of(3);
+        let ((leader, _), followers) = (scenario.leader(), scenario.followers());
+        let successor = followers[1 - frozen];
+        scenario
+            .world
+            .host(followers[frozen], |host| host.pause_until(u64::MAX));
+        assert_eq!(scenario.ask(leader, 500, hand_over), Some(Ok(Some(successor))));
+    }
+    let mut scenario = Scenario::ranked(3, &[(3, Rank::Witness)]);
+    let ((leader, _), follower) = (scenario.leader(), scenario.followers()[0]);
+    scenario.world.host(follower, |host| host.pause_until(u64::MAX));
+    scenario.pass(1_000);
+    assert!(matches!(scenario.ask(leader, 1, hand_over), Some(Err(_))));
+}
+
+#[test]
+fn restarted_followers_do_not_depose_the_leader() {
+    let mut scenario = Scenario::of(5);
+    let led = scenario.leader();
+    for follower in scenario.followers() {
+        let index = scenario.index(follower);
+        scenario.world.crash(index);
+        scenario.pass(200);
+        scenario.world.start(index);
+        scenario.pass(2_000);
+    }
+    assert_eq!(scenario.leader(), led);
+}
+
+#[test]
+fn a_leader_that_receives_nothing_is_replaced() {
+    let mut scenario = Scenario::of(3);
+    let (deaf, term) = scenario.leader();
+    let followers = scenario.followers();
+    for follower in &followers {
+        scenario.cut(*follower, deaf, true);
+    }
+    scenario.pass(3_000);
+    assert!(scenario.is_ready(followers[0]) && scenario.is_ready(followers[1]));
+    assert!(!scenario.is_ready(deaf));
+    for follower in &followers {
+        scenario.cut(*follower, deaf, false);
+    }
+    scenario.pass(3_000);
+    let (leader, later) = scenario.leader();
+    assert!(leader != deaf && later > term);
+    assert!(scenario.is_ready(deaf));
+}
+
+#[test]
+fn a_paused_leader_notices_that_it_was_replaced() {
+    let mut scenario = Scenario::of(3);
+    let (sleeper, term) = scenario.leader();
+    let index = scenario.index(sleeper);
+    let until = scenario.world.now_ms() + 10_000;
+    scenario.world.hosts[index].pause_until(until);
+    scenario.pass(12_000);
+    let (leader, later) = scenario.leader();
+    assert!(leader != sleeper && later > term);
+    assert!(scenario.is_ready(sleeper));
+}
+
+#[test]
+fn a_new_leader_survives_getting_its_own_commands_back_from_its_predecessor() {
+    let mut scenario = Scenario::of(3);
+    let ((leader, _), user) = (scenario.leader(), scenario.users[0]);
+    let [successor, other] = scenario.followers()[..] else {
+        unreachable!()
+    };
+    let write = move |parts: Parts| async move { parts.admin.users.enable_user(ROOT, user, None).await };
+    let log_in = |scenario: &mut Scenario, node, user| {
+        let login = scenario.clients.login(&scenario.world, user, scenario.timestep(0));
+        scenario.clients.send_to(&scenario.world, node, login);
+        scenario.pass(10);
+    };
+
+    // Only the successor has the whole log. Once a hand-over has declined it, it waits even for a deposed leader.
+    scenario.cut(leader, other, true);
+    scenario.ask(leader, 50, write).unwrap().unwrap();
+    let until_ms = scenario.world.now_ms() + 50;
+    scenario.world.host(successor, |host| host.disk.stall_until(until_ms));
+    log_in(&mut scenario, leader, 0);
+    scenario.world.spawn(leader, |parts| async move {
+        let _ = parts.raft.hand_over(Instant::now() + Duration::from_millis(20)).await;
+    });
+    log_in(&mut scenario, successor, 1);
+    scenario.pass(100);
+
+    // The leader's pipeline fills up, so the successor's login is still in its queue after the election.
+    scenario.cut(leader, successor, true);
+    (0..4).for_each(|_| log_in(&mut scenario, leader, 2));
+    log_in(&mut scenario, successor, 3);
+    assert!((0..2_000).any(|_| {
+        scenario.pass(1);
+        scenario.status(successor).role == Role::Leader
+    }));
+    scenario.cut_off(leader, false);
+    scenario.pass(1_000);
+    assert_eq!(scenario.leader().0, successor);
+    assert!(scenario.can_write(successor));
+}
