@@ -17,7 +17,7 @@ use cluster_tests::{load::Load, wire::Request};
 use serde_json::json;
 
 use super::system::{NODES, System};
-use super::{delay::Delay, etcd::Etcd, gap, measure, quorate::Quorate, wire::Verdict};
+use super::{delay::Delay, etcd::Etcd, gap, measure, quorate::Quorate, sample::median, wire::Verdict};
 use crate::table::{Table, milliseconds, whole};
 
 /// Users who log in at the same time, and how often each does.
@@ -26,6 +26,9 @@ const LOGINS_EACH: usize = 8;
 
 /// Logins per second while leaders are killed, or a node joins.
 const PER_SECOND: u32 = 100;
+
+/// How often the rate is measured at each round trip.
+const RATE_ROUNDS: usize = 3;
 
 /// For a login without faults.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -61,29 +64,33 @@ pub fn run(options: &Options) -> Result<()> {
     }
     let mut logins = Logins::default();
     let mut table = Table::new(&["System", "Round trip ms", "Logins/s", "Failover p50 ms", "Longest ms"]);
-    let round_trips = || {
-        [0].into_iter()
-            .chain(options.round_trips.iter().copied().filter(|ms| *ms > 0))
-    };
 
     let mut quorate = Quorate::make(relayed(NODES)?, options.users, PER_SECOND)?;
     quorate.start()?;
     let shop = Application::create(quorate.cluster(), "shop")?;
-    for ms in round_trips() {
+    let move_apart = |quorate: &Quorate, ms| {
         quorate.cluster().relay()?.set_all(Conditions::with_round_trip_ms(ms));
         std::thread::sleep(SETTLING);
+        Ok(())
+    };
+    for (ms, rate) in rates(&mut quorate, move_apart, options)? {
+        move_apart(&quorate, ms)?;
         logins.with_a_password(quorate.cluster(), &shop, ms)?;
-        table.row(measure_system(&mut quorate, &mut logins, ms, options)?);
+        table.row(measure_system(&mut quorate, &mut logins, ms, rate, options)?);
     }
     quorate.stop()?;
 
     let delay = Delay::default();
     let mut etcd = Etcd::make(options.users, Some(&delay))?;
     etcd.start()?;
-    for ms in round_trips() {
+    let move_apart = |_: &Etcd, ms| {
         delay.set_round_trip(Duration::from_millis(ms));
         std::thread::sleep(SETTLING);
-        table.row(measure_system(&mut etcd, &mut logins, ms, options)?);
+        Ok(())
+    };
+    for (ms, rate) in rates(&mut etcd, move_apart, options)? {
+        move_apart(&etcd, ms)?;
+        table.row(measure_system(&mut etcd, &mut logins, ms, rate, options)?);
     }
     etcd.stop()?;
     logins.print();
@@ -98,7 +105,32 @@ fn relayed(nodes: usize) -> Result<Environment> {
     })
 }
 
-fn measure_system(system: &mut dyn System, logins: &mut Logins, ms: u64, options: &Options) -> Result<Vec<String>> {
+/// The median rate at each round trip. They take turns, because the machine's speed changes within a run.
+fn rates<S: System>(
+    system: &mut S,
+    move_apart: impl Fn(&S, u64) -> Result<()>,
+    options: &Options,
+) -> Result<BTreeMap<u64, f64>> {
+    let mut rates = BTreeMap::from_iter(options.round_trips.iter().chain(&[0]).map(|ms| (*ms, Vec::new())));
+    for _ in 0..RATE_ROUNDS {
+        for (ms, rates) in &mut rates {
+            move_apart(system, *ms)?;
+            let sample = measure(system, options.in_flight, Duration::from_secs(options.seconds))?;
+            eprintln!("  … {} at {ms} ms: {}", system.name(), sample.said());
+            rates.push(sample.rate);
+        }
+    }
+    let medians = rates.into_iter().filter_map(|(ms, rates)| Some((ms, median(rates)?)));
+    Ok(medians.collect())
+}
+
+fn measure_system(
+    system: &mut dyn System,
+    logins: &mut Logins,
+    ms: u64,
+    rate: f64,
+    options: &Options,
+) -> Result<Vec<String>> {
     let name = system.name();
     eprintln!("  … {name} at {ms} ms");
     logins.measure(format!("{name}, a code"), ms, system.leader()?, |node| {
@@ -112,17 +144,10 @@ fn measure_system(system: &mut dyn System, logins: &mut Logins, ms: u64, options
             Ok(())
         })
     })?;
-    let sample = measure(system, options.in_flight, Duration::from_secs(options.seconds))?;
     let mut gaps = gap::kill_leaders(system, options.kills, PER_SECOND, Duration::from_millis(ms))?.gaps;
     gaps.sort_unstable();
     let [median, longest] = [0.5, 1.0].map(|share| milliseconds(percentile(&gaps, share)));
-    Ok(vec![
-        name.to_owned(),
-        ms.to_string(),
-        whole(sample.rate),
-        median,
-        longest,
-    ])
+    Ok(vec![name.to_owned(), ms.to_string(), whole(rate), median, longest])
 }
 
 /// The median times at the leader and elsewhere, by the kind of login and the round trip.
