@@ -1,4 +1,5 @@
-//! The private key of a machine that is joining, on disk from before the join token is spent until the node is complete.
+//! The private key of a machine that is joining, on disk from before the join token is spent until the node is
+//! complete.
 //!
 //! The cluster gives the same key the same node number again. A join that has failed or was interrupted at any step
 //! can therefore be repeated with the same join token.

@@ -226,8 +226,8 @@ async fn propose(stack: &Stack, command: &Command) -> Result<(), BootError> {
     }
 }
 
-/// Removes what a failed founding or join left behind. The directory is ours: `DataDir::create` accepts only a new or an empty
-/// one. The notes of a waiting setup were there before.
+/// Removes what a failed founding or join left behind. The directory is ours: `DataDir::create` accepts only a new or
+/// an empty one. The notes of a waiting setup were there before.
 pub(super) fn remove_partial_node(root: &Path, key_file: Option<&Path>) {
     if let Some(key_file) = key_file {
         let _ = std::fs::remove_file(key_file);

@@ -1,7 +1,7 @@
 //! `quorate restore`: founds a new cluster from a backup, then exits. It either completes or leaves nothing behind.
 //!
-//! [`quorate_core::restore`] decides what becomes of the state. This module adds the CA and a first node, and writes the
-//! state as the newest snapshot of a data directory, so that the node starts like any other.
+//! [`quorate_core::restore`] decides what becomes of the state. This module adds the CA and a first node, and writes
+//! the state as the newest snapshot of a data directory, so that the node starts like any other.
 
 use std::path::PathBuf;
 

@@ -1,7 +1,7 @@
 //! `--round-trip`: delays the datagrams between the demo's nodes, as if the nodes were at distant sites.
 //!
-//! Each node gets a second address, which passes datagrams on after half the round trip, and their answers too. The other
-//! nodes are told to use it with `cluster.peer_addresses`, so the next demo can have another round trip, or none.
+//! Each node gets a second address, which passes datagrams on after half the round trip, and their answers too. The
+//! other nodes are told to use it with `cluster.peer_addresses`, so the next demo can have another round trip, or none.
 
 use std::{
     collections::{

@@ -64,7 +64,8 @@ pub(super) trait Section {
         None
     }
 
-    /// A valid value for a missing field or secret that selects a variant, so that the fields next to it can be checked.
+    /// A valid value for a missing field or secret that selects a variant, so that the fields next to it can be
+    /// checked.
     fn stand_in(&self, _path: &str) -> Option<&'static str> {
         None
     }
