@@ -139,6 +139,15 @@ impl Trial<'_> {
         // A leader would simply repair them.
         intact.iter().for_each(|id| self.run.world.restart_id(*id));
         self.revert(&images)?;
+        // While they lack space, they cannot campaign and so give the reverted nodes every chance.
+        for id in intact {
+            self.run.world.host(*id, |host| host.disk.set_short(true));
+        }
+        reverted.iter().for_each(|id| self.run.world.start_id(*id));
+        (0..2 * LOAD_MS).try_for_each(|_| self.run.tick(false))?;
+        if self.run.world.leader().is_some_and(|leader| reverted.contains(&leader)) {
+            return Err(format!("a reverted node leads; {}", self.run.describe()));
+        }
         self.heal()?;
 
         self.crash(intact);
@@ -151,16 +160,16 @@ impl Trial<'_> {
     fn expect_conflict(&mut self, reverted: &[u64], intact: &[u64]) -> Result<(), String> {
         let world = &mut self.run.world;
         // Each round raises their term.
-        for _ in 0..self.dice.of(1..5) {
+        for _ in 0..self.dice.of(1..9) {
             reverted.iter().for_each(|id| world.restart_id(*id));
-            (0..NOTICE_MS).for_each(|_| world.tick());
+            (0..2 * LOAD_MS).for_each(|_| world.tick());
         }
         let host = *world
             .full_hosts()
             .iter()
             .find(|id| reverted.contains(id))
             .ok_or("no full node")?;
-        for change in 0..*self.dice.pick(&[1, PURGED_CHANGES]) {
+        for change in 0..*self.dice.pick(&[1, PURGED_CHANGES, PURGED_CHANGES]) {
             let action = [Action::Disable, Action::Enable][change % 2];
             self.clients.act(world, host, 0, action);
             (0..CHANGE_MS).for_each(|_| world.tick());
