@@ -111,7 +111,10 @@ fn scattered(id: u64, draw: u64) -> u64 {
 fn may_campaign(shared: &Shared) -> bool {
     let votes = shared.membership().voter_ids().any(|voter| voter == shared.id);
     let in_time = shared.fence.is_anchored() && shared.fence.standing().in_time;
-    let is_intact = shared.gate.is_intact() && has_all_committed(shared, shared.log.last());
+    let last = shared.log.last();
+    #[cfg(feature = "mutants")]
+    let last = claimed(last);
+    let is_intact = shared.gate.is_intact() && has_all_committed(shared, last);
     votes && in_time && shared.disk.may_lead() && is_intact && !shared.leads()
 }
 
