@@ -82,7 +82,9 @@ impl Digests {
             let Some(agreed) = agreed(digests, voters) else {
                 continue;
             };
-            for (node, digest) in digests.iter().filter(|(_, digest)| **digest != agreed) {
+            // A state after a different entry is not damaged. It has another history, which `history` reports.
+            let differs = |digest: &StateDigest| digest.at == agreed.at && digest.digest != agreed.digest;
+            for (node, digest) in digests.iter().filter(|(_, digest)| differs(digest)) {
                 if *node == id {
                     let why = format!(
                         "after entry {index}, \
@@ -178,6 +180,17 @@ mod tests {
         digests.compare(1, &[1, 2, 3]);
         assert!(digests.diverged().is_none());
         assert_eq!(digests.others_diverged(), BTreeMap::from([(2, 64)]));
+    }
+
+    #[test]
+    fn a_node_with_another_history_is_not_damaged() {
+        let (digests, mut own) = (Digests::default(), digest(64, 7));
+        own.at.term = 2;
+        digests.note_own(1, own);
+        digests.note(2, digest(64, 8));
+        digests.note(3, digest(64, 8));
+        digests.compare(1, &[1, 2, 3]);
+        assert!(digests.diverged().is_none());
     }
 
     #[test]

@@ -26,7 +26,7 @@ use crate::proposer::Proposer;
 use crate::raft::Deps;
 use crate::shared::Shared;
 use crate::standing::{self, Gate};
-use crate::status::Tally;
+use crate::status::{Standing, Tally};
 use crate::store::{Driver, LogStore, StateHook, StateStore, leave_snapshot};
 use crate::transport::credentials::Credentials;
 use crate::transport::network::ClientFactory;
@@ -303,8 +303,14 @@ async fn step_aside(shared: Arc<Shared>) {
 /// Compares this node's state with the others', and stops consensus here if this state is the one that differs.
 async fn compare_states(shared: Arc<Shared>) {
     let mut ticks = interval(Duration::from_millis(limits::DIGEST_CHECK_MS));
+    let committed_at_start = shared.committed();
     loop {
         ticks.tick().await;
+        // A damaged node is replaced, but one that a reverted majority contradicts must keep its data. Only a new commit
+        // shows that this node shares the leader's history.
+        if shared.committed() == committed_at_start || shared.gate.standing() == Standing::InConflict {
+            continue;
+        }
         for (peer, seen) in shared.peers.seen() {
             if let Some(digest) = seen.digest {
                 shared.digests.note(peer, digest);

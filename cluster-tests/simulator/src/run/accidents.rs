@@ -181,6 +181,9 @@ impl Trial<'_> {
         intact.iter().for_each(|id| world.start_id(*id));
         let before = audits(world);
         (0..NOTICE_MS).for_each(|_| world.tick());
+        if let Some(failure) = world.failure.take() {
+            return Err(failure);
+        }
         if !before
             .iter()
             .zip(audits(world))
