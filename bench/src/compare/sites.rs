@@ -13,7 +13,7 @@ use cluster_tests::application::Application;
 use cluster_tests::relay::{Conditions, Relay};
 use cluster_tests::users::PASSWORD;
 use cluster_tests::{Cluster, Environment, Person, cluster::Sources, crowd::Login, figures::percentile};
-use cluster_tests::{load::Load, wire::Request};
+use cluster_tests::{load::Load, wait, wire::Request};
 use serde_json::json;
 
 use super::system::{NODES, System};
@@ -32,6 +32,9 @@ const RATE_ROUNDS: usize = 3;
 
 /// For a login without faults.
 const PATIENCE: Duration = Duration::from_secs(10);
+
+/// For a node that joins over a slow line.
+const JOIN_PATIENCE: Duration = Duration::from_secs(300);
 
 /// Until both systems have measured a new round trip.
 const SETTLING: Duration = Duration::from_secs(3);
@@ -279,7 +282,15 @@ fn join(users: usize) -> Result<()> {
     let load = Load::start(cluster.servers(), cluster.sources.passcode, people, PER_SECOND);
     load.wait_for_accepts(3 * PER_SECOND)?;
     let (begun, term) = (Instant::now(), cluster.nodes[0].metric("quorate_raft_term")?);
-    cluster.join(Ipv4Addr::LOCALHOST.into(), None)?;
+    let mut node = cluster.prepare(Ipv4Addr::LOCALHOST.into(), None)?;
+    let (member, token) = (cluster.nodes[0].cluster.to_string(), cluster.join_token(0)?);
+    node.quorate(&["join", &member, "--token", &token])?;
+    node.start()?;
+    let joined = wait::until_true("the new node to vote", JOIN_PATIENCE, || {
+        Ok(node.has_logged("this node is a voter"))
+    });
+    cluster.nodes.push(node);
+    joined?;
     let (took, mut account) = (begun.elapsed(), load.stop()?);
     account.latencies.sort_unstable();
     let [median, slow] = [0.5, 0.99].map(|share| milliseconds(percentile(&account.latencies, share)));
