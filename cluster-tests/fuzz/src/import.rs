@@ -19,8 +19,11 @@ use strum::IntoEnumIterator;
 
 const CHARSETS: [&str; 3] = ["windows-1252", "shift_jis", "utf-16le"];
 
-static FIXTURES: LazyLock<BTreeMap<String, Vec<u8>>> =
-    LazyLock::new(|| crate::fixtures("node/import/tests/fixtures").into_iter().collect());
+static FIXTURES: LazyLock<BTreeMap<String, Vec<u8>>> = LazyLock::new(|| {
+    crate::fixtures("node/clients/import/tests/fixtures")
+        .into_iter()
+        .collect()
+});
 
 /// The key files of the fixtures.
 static KEYS: LazyLock<[Vec<u8>; 7]> = LazyLock::new(|| {

@@ -128,7 +128,7 @@ fn push(packet: &mut Vec<u8>, kind: AttributeType, value: &[u8]) {
 /// The packets in the RADIUS dialogues, where each is a block of indented hexadecimal lines.
 pub fn seeds() -> Vec<Vec<u8>> {
     let mut packets = Vec::new();
-    for (_, dialogue) in crate::fixtures("node/radius/tests/dialogues") {
+    for (_, dialogue) in crate::fixtures("node/protocols/radius/tests/dialogues") {
         let lines = dialogue.split(|byte| *byte == b'\n');
         let lines: Vec<_> = lines
             .map(|line| HEXLOWER.decode(line.strip_prefix(b"  ")?).ok())

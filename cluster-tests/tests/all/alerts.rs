@@ -29,7 +29,7 @@ impl Receiver {
         fs::write(folder.path().join("secret"), "a secret of the cluster tests\n")?;
         fs::write(folder.path().join("behaviour"), "fine")?;
         let mut python = Command::new("/usr/bin/python3");
-        python.arg(repository("node/alerts/tests/receiver.py"));
+        python.arg(repository("node/connectors/alerts/tests/receiver.py"));
         python.arg(address.port().to_string()).arg(folder.path());
         let _process = Background::logging_to(&folder.path().join("log"), &mut python)?;
         wait::until("the receiver to listen", limits::READY, || {

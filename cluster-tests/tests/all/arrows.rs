@@ -235,7 +235,15 @@ fn no_crate_depends_on_test_tools_or_on_the_binary() {
 #[test]
 fn pure_crates_name_no_clock_socket_or_file() {
     for name in [
-        "core", "radius", "seal", "import", "address", "message", "oauth", "risk", "saml",
+        "domain/core",
+        "protocols/radius",
+        "base/seal",
+        "clients/import",
+        "base/address",
+        "base/message",
+        "protocols/oauth",
+        "domain/risk",
+        "protocols/saml",
     ] {
         no_source_names(&format!("node/{name}"), &IMPURE);
     }
@@ -243,7 +251,7 @@ fn pure_crates_name_no_clock_socket_or_file() {
 
 #[test]
 fn replicated_state_has_no_hash_order() {
-    no_source_names("node/core", &UNORDERED);
+    no_source_names("node/domain/core", &UNORDERED);
 }
 
 fn no_source_names(folder: &str, forbidden: &[&str]) {

@@ -61,7 +61,7 @@ fn bench_and_quorate_build_their_dependencies_alike() {
             .collect();
         assert!(
             different.is_empty(),
-            "add what enables these features to node/features/Cargo.toml:\n{}",
+            "add what enables these features to node/base/features/Cargo.toml:\n{}",
             different.join("\n")
         );
     }

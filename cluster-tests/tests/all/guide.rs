@@ -360,7 +360,7 @@ fn the_chapter_on_the_api_works_as_it_is_written() {
 #[test]
 fn the_chapter_on_imports_works_as_it_is_written() {
     let fixture = |name: &str| {
-        let folder = repository("node/import/tests/fixtures");
+        let folder = repository("node/clients/import/tests/fixtures");
         fs::read_to_string(folder.join(name)).expect("a fixture")
     };
     let stage = Stage::after(&[

@@ -261,6 +261,6 @@ fn length(listed: &Value) -> usize {
 }
 
 fn fixture(name: &str) -> String {
-    let folder = repository("node/import/tests/fixtures");
+    let folder = repository("node/clients/import/tests/fixtures");
     folder.join(name).display().to_string()
 }

@@ -93,7 +93,7 @@ fn the_reply_tables_of_freeradius_become_rules() {
     with_cluster(1, |cluster| {
         let node = &cluster.nodes[0];
         users::import_all(&node.api(), &["alice", "bob"].map(Person::new))?;
-        let fixture = repository("node/import/tests/fixtures/freeradius-replies.sql");
+        let fixture = repository("node/clients/import/tests/fixtures/freeradius-replies.sql");
         let line = ["import", "--json", "--partial", &fixture.display().to_string()];
         let taken = node.json(&line)?;
         ensure!(taken["reply_rules_created"] == 4, "{taken}");

@@ -25,7 +25,7 @@ fn profiles_are_created_checked_and_watched() {
             node: &cluster.nodes[0],
             folder: tempfile::tempdir()?,
         };
-        operator.shell(&fs::read_to_string(repository("node/tls-profile/tests/pki.sh"))?)?;
+        operator.shell(&fs::read_to_string(repository("node/domain/tls-profile/tests/pki.sh"))?)?;
         let served = operator.folder.path().join("served.crl");
         let url = crate::eap::company_cas::serve_file(served)?;
         operator.shell("cp users.crl.der served.crl")?;

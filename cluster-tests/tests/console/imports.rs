@@ -86,7 +86,7 @@ fn wrong_files(stage: &mut Stage) -> Result<()> {
     dry_run(stage, "workbook.csv", b"PK\x03\x04\x14\0\0\0")?;
     wrong_at(stage, "file", "save the sheet as CSV")?;
 
-    let encrypted = include_bytes!("../../../node/import/tests/fixtures/python-pskc-password.pskc");
+    let encrypted = include_bytes!("../../../node/clients/import/tests/fixtures/python-pskc-password.pskc");
     dry_run(stage, "tokens.pskc", encrypted)?;
     wrong_at(stage, "password", "The file is encrypted.")?;
     stage.fill("File password", "another")?;

@@ -14,7 +14,7 @@ pub const SCENARIOS: &[Scenario] = &[
 
 fn profiles(stage: &mut Stage) -> Result<()> {
     let folder = tempfile::tempdir()?;
-    let made = Command::new(repository("node/tls-profile/tests/pki.sh"))
+    let made = Command::new(repository("node/domain/tls-profile/tests/pki.sh"))
         .current_dir(&folder)
         .output()?;
     ensure!(made.status.success(), "{}", process::text(&made));

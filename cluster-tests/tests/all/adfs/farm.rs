@@ -23,7 +23,9 @@ impl Farm {
         };
         fs::create_dir(&farm.folder)?;
         let mut build = farm.command("bash");
-        build.arg(repository("node/adfs/build")).args(["package", "host"]);
+        build
+            .arg(repository("node/clients/adfs/build"))
+            .args(["package", "host"]);
         process::succeed(build)?;
 
         let (other, namesake) = (Authority::new("Other CA")?, Authority::new("Other CA")?);
@@ -37,7 +39,7 @@ impl Farm {
         let mut scripts = farm.command("pwsh -NoProfile -NonInteractive -File");
         scripts
             .env("POWERSHELL_TELEMETRY_OPTOUT", "1")
-            .arg(repository("node/adfs/tests/Scripts.ps1"));
+            .arg(repository("node/clients/adfs/tests/Scripts.ps1"));
         scripts
             .args(["./package", &servers.join(","), token])
             .arg(&farm.ca_file);

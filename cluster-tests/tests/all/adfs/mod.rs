@@ -16,7 +16,7 @@ const REJECTED: &str = "The code was incorrect";
 const POLLS: &str = "poll.submit()";
 
 #[test]
-#[ignore = "needs Mono and PowerShell: run node/adfs/test"]
+#[ignore = "needs Mono and PowerShell: run node/clients/adfs/test"]
 fn a_farm_signs_in_only_the_users_whom_the_cluster_accepts() {
     with_cluster(3, |cluster| {
         let node = &cluster.nodes[0];

@@ -1,4 +1,4 @@
-//! Drives the stand-in for LogonUI, `node/windows/examples/logonui`.
+//! Drives the stand-in for LogonUI, `node/clients/windows/examples/logonui`.
 
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, Stdio};

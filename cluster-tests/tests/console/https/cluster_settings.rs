@@ -173,7 +173,7 @@ fn other_forms(stage: &Stage) -> Result<()> {
 
 /// `notepad.pem` has a byte order mark, CRLF, the key first and the chain backwards.
 fn make_files(folder: &Path) -> Result<()> {
-    let mut script = Command::new(repository("node/tls-profile/tests/pki.sh"));
+    let mut script = Command::new(repository("node/domain/tls-profile/tests/pki.sh"));
     script.current_dir(folder);
     process::succeed(script)?;
     for line in [
