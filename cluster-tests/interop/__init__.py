@@ -1,4 +1,4 @@
-"""Tests with outside clients that are too heavy for ops/test. ops/interop runs them."""
+"""Tests with outside clients that are too heavy for ops/test. ops/dev/interop runs them."""
 
 from pathlib import Path
 

@@ -15,7 +15,7 @@ from interop.workspace import Workspace
 
 def main() -> int:
     known = scenarios()
-    parser = argparse.ArgumentParser(prog="ops/interop", description="Test Quorate with outside clients.")
+    parser = argparse.ArgumentParser(prog="ops/dev/interop", description="Test Quorate with outside clients.")
     parser.add_argument("--list", action="store_true", help="list the clients")
     parser.add_argument("names", nargs="*", metavar="NAME", help="the clients to test (default: all)")
     arguments = parser.parse_args()

@@ -30,7 +30,7 @@ def unpack(name: str, *packages: str) -> str:
     home = CACHE / name
     marker, wanted = home / "installed", " ".join(packages)
     if not marker.exists() or marker.read_text() != wanted:
-        print(f"ops/interop: unpacking {wanted} into {home}", file=sys.stderr)
+        print(f"ops/dev/interop: unpacking {wanted} into {home}", file=sys.stderr)
         shutil.rmtree(home, ignore_errors=True)
         for directory in ("bin", "sbin", "lib"):
             (home / "usr" / directory).mkdir(parents=True)
@@ -70,7 +70,7 @@ def install_once(home: Path, packages: tuple[str, ...], *commands: list[Word]) -
     marker, wanted = home / "installed", " ".join(packages)
     if marker.exists() and marker.read_text() == wanted:
         return
-    print(f"ops/interop: installing {wanted} into {home}", file=sys.stderr)
+    print(f"ops/dev/interop: installing {wanted} into {home}", file=sys.stderr)
     shutil.rmtree(home, ignore_errors=True)
     CACHE.mkdir(parents=True, exist_ok=True)
     for command in commands:

@@ -51,7 +51,7 @@ class Balancer(socketserver.ThreadingTCPServer):
 
 
 def resolve_to_loopback(work: Workspace, host: str) -> None:
-    """Only for this run, because ops/interop has its own mount namespace."""
+    """Only for this run, because ops/dev/interop has its own mount namespace."""
     hosts = work.write("hosts", f"127.0.0.1 {host}\n{Path('/etc/hosts').read_text()}")
     work.run("mount", "--bind", hosts, "/etc/hosts")
     work.cleanup.callback(work.run, "umount", "--lazy", "/etc/hosts")

@@ -107,7 +107,7 @@ class Workspace:
         kept.mkdir(parents=True)
         for log in self.path.glob("*.log"):
             shutil.copy(log, kept)
-        print(f"ops/interop: the logs of {self.name} are in {kept}", file=sys.stderr)
+        print(f"ops/dev/interop: the logs of {self.name} are in {kept}", file=sys.stderr)
 
 
 def stop(process: subprocess.Popen[bytes]) -> None:

@@ -9,14 +9,17 @@ use crate::repository;
 
 /// The server for the tests of backups to S3.
 pub fn minio() -> Option<PathBuf> {
-    find("minio/bin/minio", "MinIO, which ops/servers installs with micromamba")
+    find(
+        "minio/bin/minio",
+        "MinIO, which ops/dev/servers installs with micromamba",
+    )
 }
 
 /// One of the reverse proxies in the tests of the login page.
 pub fn traefik() -> Option<PathBuf> {
     find(
         "traefik/bin/traefik",
-        "Traefik, which ops/servers installs with micromamba",
+        "Traefik, which ops/dev/servers installs with micromamba",
     )
 }
 
@@ -24,7 +27,7 @@ pub fn traefik() -> Option<PathBuf> {
 pub fn oauth2_proxy() -> Option<PathBuf> {
     find(
         "oauth2-proxy/bin/oauth2-proxy",
-        "oauth2-proxy, which ops/servers installs with micromamba",
+        "oauth2-proxy, which ops/dev/servers installs with micromamba",
     )
 }
 
@@ -32,7 +35,7 @@ pub fn oauth2_proxy() -> Option<PathBuf> {
 pub fn sso_libraries() -> Option<PathBuf> {
     find(
         "tools/node_modules/openid-client/..",
-        "openid-client and node-saml, which ops/tools installs with npm",
+        "openid-client and node-saml, which ops/dev/tools installs with npm",
     )
 }
 
@@ -40,7 +43,7 @@ pub fn sso_libraries() -> Option<PathBuf> {
 pub fn axe() -> Option<PathBuf> {
     find(
         "tools/node_modules/axe-core/axe.min.js",
-        "axe-core, which ops/tools installs with npm",
+        "axe-core, which ops/dev/tools installs with npm",
     )
 }
 

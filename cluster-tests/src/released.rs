@@ -40,10 +40,10 @@ pub const V0_3: Release = Release {
 pub const CURRENT_LEVEL: u64 = 4;
 
 impl Release {
-    /// Its program, which `ops/released` provides. A test that does not get it is [`optional`].
+    /// Its program, which `ops/dev/released` provides. A test that does not get it is [`optional`].
     pub fn program(self) -> Option<PathBuf> {
         let Self { commit, version, .. } = self;
-        let what = format!("the program of release {version}, which ops/released --build builds");
+        let what = format!("the program of release {version}, which ops/dev/released --build builds");
         optional::find(&format!("released/{commit}/quorate"), &what)
     }
 

@@ -64,7 +64,7 @@ pub fn find(program: &str) -> Option<PathBuf> {
 /// The same, or a sentence that says what to install.
 pub fn need(program: &str, peer: &str) -> Result<PathBuf> {
     find(program)
-        .with_context(|| format!("{program} is not installed: run `ops/peers {peer}`, or leave it out with --only"))
+        .with_context(|| format!("{program} is not installed: run `ops/dev/peers {peer}`, or leave it out with --only"))
 }
 
 /// A folder that may be entered by a server under another account, removed at the end.

@@ -66,7 +66,7 @@ impl Galera {
         daemon::need("rsync", "galera")?;
         ensure!(
             Path::new(PROVIDER).is_file(),
-            "galera-4 is not installed: run `ops/peers galera`"
+            "galera-4 is not installed: run `ops/dev/peers galera`"
         );
         let folder = daemon::folder("galera")?;
 

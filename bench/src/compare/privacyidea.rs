@@ -40,13 +40,13 @@ struct Token {
     counter: u64,
 }
 
-/// Where `ops/peers privacyidea` puts it: beside the build.
+/// Where `ops/dev/peers privacyidea` puts it: beside the build.
 pub fn installed() -> Result<PathBuf> {
     let own = std::env::current_exe()?;
     own.ancestors()
         .map(|folder| folder.join("peers/privacyidea/bin"))
         .find(|bin| bin.join("gunicorn").is_file())
-        .context("privacyIDEA is not installed: run `ops/peers privacyidea`, or leave it out with --only")
+        .context("privacyIDEA is not installed: run `ops/dev/peers privacyidea`, or leave it out with --only")
 }
 
 impl PrivacyIdea {

@@ -78,11 +78,11 @@ pub fn start(connections: usize) -> Result<(Process, Provider)> {
     ))
 }
 
-/// Where `ops/peers` puts it: beside the build.
+/// Where `ops/dev/peers` puts it: beside the build.
 fn installed() -> Result<PathBuf> {
     std::env::current_exe()?
         .ancestors()
         .map(|folder| folder.join("peers/oidc-provider/node_modules"))
         .find(|modules| modules.is_dir())
-        .context("oidc-provider is not installed: run `ops/peers oidc-provider`")
+        .context("oidc-provider is not installed: run `ops/dev/peers oidc-provider`")
 }

@@ -1,4 +1,4 @@
-//! Runs one fuzz target under libFuzzer. `ops/fuzz` builds and starts this program.
+//! Runs one fuzz target under libFuzzer. `ops/dev/fuzz` builds and starts this program.
 //!
 //! The command line belongs to libFuzzer, so the target is named by `QUORATE_FUZZ_TARGET`. Without that variable, the
 //! program lists the targets. If `QUORATE_FUZZ_SEEDS` names a directory, the target's seeds are first written there.

@@ -1,4 +1,4 @@
-//! Fuzz targets for the parsers that outsiders can reach. `ops/fuzz` runs them under libFuzzer.
+//! Fuzz targets for the parsers that outsiders can reach. `ops/dev/fuzz` runs them under libFuzzer.
 //!
 //! A target calls its parser in process and panics if a property does not hold. This library is part of the normal
 //! build, and its test runs every seed, so a change that breaks a target fails `ops/test`. Only the entry point in
@@ -37,7 +37,7 @@ use std::path::Path;
 
 /// A parser, with the checks of its results.
 pub struct Target {
-    /// The name on the command line of `ops/fuzz`.
+    /// The name on the command line of `ops/dev/fuzz`.
     pub name: &'static str,
     /// Parses one input and checks the result. Returns whether the parser accepted the input.
     pub run: fn(&[u8]) -> bool,

@@ -48,7 +48,7 @@ def check(work: Workspace) -> None:
 
 
 def overlay_packages(work: Workspace) -> None:
-    """Shows the unpacked packages at their usual paths, in the mount namespace of ops/interop."""
+    """Shows the unpacked packages at their usual paths, in the mount namespace of ops/dev/interop."""
     for top in ("usr", "etc", "var/lib"):
         unpacked = [installers.CACHE / name / top for name in ("roundcube", "dovecot")]
         layers = ":".join([*(str(layer) for layer in unpacked if layer.exists()), f"/{top}"])

@@ -25,7 +25,7 @@ def check(work: Workspace) -> None:
 
 
 def start(work: Workspace, site: Site) -> Session:
-    # Only for this run, because ops/interop has its own mount namespace.
+    # Only for this run, because ops/dev/interop has its own mount namespace.
     work.run("mount", "--bind", site.cluster.ca_file, TRUSTED)
     work.cleanup.callback(work.run, "umount", "--lazy", TRUSTED)
     port = free_port()

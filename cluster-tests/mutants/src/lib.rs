@@ -2,7 +2,7 @@
 //!
 //! A simulator that finds nothing proves little until we know what it would find. Each mutant is a mistake that
 //! somebody could make, in the place where they would make it. Crates hold them behind the feature `mutants`, which
-//! only `ops/mutants` enables, and each process activates one. Without the feature, none of this is compiled.
+//! only `ops/dev/mutants` enables, and each process activates one. Without the feature, none of this is compiled.
 #![forbid(unsafe_code)]
 
 use std::sync::OnceLock;

@@ -1,4 +1,4 @@
-//! Power cuts of one node or of all. `ops/soak` runs many more.
+//! Power cuts of one node or of all. `ops/dev/soak` runs many more.
 
 use std::process::Command;
 

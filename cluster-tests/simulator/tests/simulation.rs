@@ -25,7 +25,7 @@ fn a_seed_is_the_same_run_each_time() {
     assert_ne!(runs[0], runs[1]);
 }
 
-/// Enough seeds to cover every fault and every case of the workloads. `ops/soak` runs more, for as long as you like.
+/// Enough seeds to cover every fault and every case of the workloads. `ops/dev/soak` runs more, for as long as you like.
 #[test]
 fn twelve_seeds_hold_every_invariant_and_cover_every_fault() {
     let output = simulate(&["--seeds", "12", "--covered"]);

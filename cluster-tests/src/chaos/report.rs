@@ -27,7 +27,7 @@ impl fmt::Display for Report {
         )?;
         writeln!(
             f,
-            "`ops/chaos --minutes {minutes} --nodes {nodes} --seed {seed}`: real processes, \
+            "`ops/dev/chaos --minutes {minutes} --nodes {nodes} --seed {seed}`: real processes, \
              each with a machine (network namespace), a disk (FUSE) and a clock (libfaketime) of its own, \
              and a relay on every link. Faults overlap at random; between storms, all faults end, \
              processes that exited are restarted, and the cluster has to recover by itself. \

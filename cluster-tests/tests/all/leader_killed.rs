@@ -4,7 +4,7 @@ use anyhow::ensure;
 use cluster_tests::figures::{milliseconds, percentile};
 use cluster_tests::{failover, load::Load, with_cluster};
 
-/// `ops/soak` asks for more with `QUORATE_KILLS`.
+/// `ops/dev/soak` asks for more with `QUORATE_KILLS`.
 const KILLS: usize = 6;
 const PER_SECOND: u32 = 200;
 

@@ -12,7 +12,7 @@
 //! The test also fails if a kind of client, credential, remembered login or event never occurs (`coverage`).
 //!
 //! `QUORATE_SEEDS=10000` searches longer, and `QUORATE_VIOLATIONS=20` continues after the first violation. The report
-//! of a violation is a golden script. `ops/mutants` plants known faults with `QUORATE_MUTANT`.
+//! of a violation is a golden script. `ops/dev/mutants` plants known faults with `QUORATE_MUTANT`.
 
 mod actions;
 mod admin;
