@@ -1,4 +1,4 @@
-"""Reads an application's setup from docs/guide/recipes.md, so that the scenarios test what the guide says."""
+"""Reads an application's setup from docs/guide/connect/recipes.md, so that the scenarios test what the guide says."""
 
 import re
 import shlex
@@ -18,7 +18,7 @@ class Recipe:
     """
 
     def __init__(self, portal: Portal, heading: str, here: dict[str, str]) -> None:
-        guide = (REPOSITORY / "docs/guide/recipes.md").read_text()
+        guide = (REPOSITORY / "docs/guide/connect/recipes.md").read_text()
         self.text = guide.partition(f"\n## {heading}\n")[2].partition("\n## ")[0]
         self.here = {
             "login.example.org": portal.url.removeprefix("https://"),

@@ -1,4 +1,4 @@
-# Three Quorate nodes on one host. See docs/guide/containers.md.
+# Three Quorate nodes on one host. See docs/guide/install/containers.md.
 x-node: &node
   image: localhost/quorate:0.4.0
   restart: unless-stopped

@@ -1,4 +1,4 @@
-# Three Quorate nodes on three Kubernetes nodes. See docs/guide/kubernetes.md.
+# Three Quorate nodes on three Kubernetes nodes. See docs/guide/install/kubernetes.md.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,5 +1,5 @@
 # A pod with the volumes and settings of quorate-0, for commands that need the node to be stopped.
-# See docs/guide/kubernetes.md.
+# See docs/guide/install/kubernetes.md.
 apiVersion: v1
 kind: Pod
 metadata:

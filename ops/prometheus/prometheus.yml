@@ -1,4 +1,4 @@
-# Scrapes one cluster of Quorate: see docs/guide/monitoring.md. Files are relative to this one.
+# Scrapes one cluster of Quorate: see docs/guide/operate/monitoring.md. Files are relative to this one.
 global:
   evaluation_interval: 5s
 

@@ -17,7 +17,7 @@ tests:
           - exp_labels: {name: c, severity: warning}
             exp_annotations:
               summary: c has been down since 1970-01-01 00:01:40 +0000 UTC
-              description: See docs/guide/runbooks/dead-node.md.
+              description: See docs/guide/operate/runbooks/dead-node.md.
       - {alertname: QuorateMemberDown, eval_time: 5m, exp_alerts: []}
 
   - interval: 1m

@@ -30,7 +30,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has no leader with a quorum and answers no logins"
-          description: See docs/guide/runbooks/lost-majority.md.
+          description: See docs/guide/operate/runbooks/lost-majority.md.
 
       # Nodes before 0.3 lack the gauge, and may be ready.
       - alert: QuorateNoNodeReady
@@ -47,7 +47,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.name }} has been down since {{ $value | humanizeTimestamp }}"
-          description: See docs/guide/runbooks/dead-node.md.
+          description: See docs/guide/operate/runbooks/dead-node.md.
 
       - alert: QuorateTooFewMembers
         expr: max by (job) (quorate_raft_voters_up - floor(quorate_raft_voters / 2)) < 2
@@ -99,7 +99,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of disk left"
-          description: See docs/guide/runbooks/full-disk.md.
+          description: See docs/guide/operate/runbooks/full-disk.md.
 
       - alert: QuorateDiskFailing
         expr: quorate_disk_in_order == 0
@@ -107,7 +107,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} is full or stalled"
-          description: See docs/guide/runbooks/full-disk.md.
+          description: See docs/guide/operate/runbooks/full-disk.md.
 
       - alert: QuorateClockDrifts
         expr: abs(quorate_clock_ahead_seconds) > 1
@@ -123,7 +123,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not verify time-based codes because its clock is wrong"
-          description: See docs/guide/runbooks/wrong-clock.md.
+          description: See docs/guide/operate/runbooks/wrong-clock.md.
 
       - alert: QuorateCertificateExpires
         expr: quorate_certificate_expiry_timestamp_seconds - time() < 14 * 86400
@@ -131,7 +131,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has less than 14 days left"
-          description: See docs/guide/runbooks/certificates.md.
+          description: See docs/guide/operate/runbooks/certificates.md.
 
       - alert: QuorateDigestsDiffer
         expr: quorate_raft_diverged_nodes > 0
@@ -145,14 +145,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A node from before the recovery has called {{ $labels.instance }}"
-          description: Its log names that node. See docs/guide/runbooks/lost-majority.md.
+          description: Its log names that node. See docs/guide/operate/runbooks/lost-majority.md.
 
       - alert: QuorateNodeConflict
         expr: quorate_cloned_nodes > 0 or quorate_raft_nodes_in_conflict > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has seen a node that was cloned, or that contradicts the leader"
-          description: See docs/guide/runbooks/reverted-or-cloned.md.
+          description: See docs/guide/operate/runbooks/reverted-or-cloned.md.
 
       - alert: QuorateBrokenLink
         expr: quorate_raft_peer_link_broken > 0

@@ -1,4 +1,4 @@
--- Forward authentication for HAProxy: /etc/haproxy/quorate.lua. See docs/guide/proxies.
+-- Forward authentication for HAProxy: /etc/haproxy/quorate.lua. See docs/guide/connect/proxies.
 --
 --   http-request lua.quorate ADDRESS CLIENT HOST
 --

@@ -1,4 +1,4 @@
-# Traefik in front of the application "wiki": /etc/traefik/traefik-wiki.yml. See docs/guide/proxies.
+# Traefik in front of the application "wiki": /etc/traefik/traefik-wiki.yml. See docs/guide/connect/proxies.
 
 http:
   routers:

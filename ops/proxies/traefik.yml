@@ -1,4 +1,4 @@
-# Traefik's static configuration: /etc/traefik/traefik.yml. See docs/guide/proxies.
+# Traefik's static configuration: /etc/traefik/traefik.yml. See docs/guide/connect/proxies.
 
 global:
   checkNewVersion: false

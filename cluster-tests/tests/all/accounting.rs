@@ -77,7 +77,11 @@ fn reported_sessions_are_listed_and_disconnected() {
 fn the_guide_works_and_many_reports_need_few_log_entries() {
     with_cluster(1, |cluster| {
         cluster.api()?.add_user("alice")?;
-        perform(cluster, "accounting", &Stage::default().replace(" vpn ", " gateway "))?;
+        perform(
+            cluster,
+            "connect/accounting",
+            &Stage::default().replace(" vpn ", " gateway "),
+        )?;
         let node = &cluster.nodes[0];
         let before = node.applied()?;
         // radclient slows down with the length of its input.

@@ -154,7 +154,7 @@ fn the_chapter_on_address_data_works_as_it_is_written() {
         let file = cluster.folder().join("asn.csv");
         fs::write(&file, "198.51.100.0,198.51.100.255,64500,Example\n")?;
         let stage = Stage::default().replace("/var/lib/GeoIP/asn-ipv4.csv", file.display().to_string());
-        perform(cluster, "address-data", &stage)?;
+        perform(cluster, "operate/address-data", &stage)?;
         for address in ["198.51.100.7", "192.0.2.15"] {
             ensure!(look_up(&cluster.nodes[0], address)?["lists"] == json!(["company_vpn"]));
         }

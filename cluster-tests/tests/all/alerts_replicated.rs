@@ -163,7 +163,7 @@ fn a_syslog_server_with_client_certificates_gets_every_record_up_to_its_removal(
             ("logs.pem", &server.certificate_pem),
             ("logs.key", &server.key_pem),
         ];
-        let written = block("syslog", "rsyslog")?.replace("anon", "x509/certvalid");
+        let written = block("operate/syslog", "rsyslog")?.replace("anon", "x509/certvalid");
         let rsyslog = Rsyslog::configured(&files, |folder, port| {
             crate::guide_notifications::placed(&written, folder, port)
         })?;

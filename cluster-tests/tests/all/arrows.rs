@@ -1,4 +1,4 @@
-//! The permitted dependencies between crates (docs/architecture.md): who may depend on whom, checked in cargo's own
+//! The permitted dependencies between crates (docs/develop/architecture.md): who may depend on whom, checked in cargo's own
 //! graph, and what a pure crate may not even mention, checked in its sources.
 
 use std::collections::{BTreeMap, BTreeSet};

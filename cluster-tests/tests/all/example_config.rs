@@ -29,7 +29,7 @@ fn the_example_explains_exactly_the_settings_that_the_program_knows() -> Result<
     let differing: Vec<_> = known.symmetric_difference(&explained).collect();
     ensure!(
         differing.is_empty(),
-        "update docs/guide/configuration.md: {differing:?}"
+        "update docs/reference/configuration.md: {differing:?}"
     );
     Ok(())
 }
@@ -45,7 +45,7 @@ fn the_example_is_valid_and_is_shown_as_it_was_read() -> Result<()> {
 }
 
 fn example() -> Result<String> {
-    let page = fs::read_to_string(repository("docs/guide/configuration.md"))?;
+    let page = fs::read_to_string(repository("docs/reference/configuration.md"))?;
     Ok(page.split("```").filter_map(|part| part.strip_prefix("toml")).collect())
 }
 

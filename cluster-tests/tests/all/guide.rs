@@ -74,7 +74,7 @@ fn the_chapter_on_installing_works_as_it_is_written() {
                 "$(jq -r .token.id token) $(quorate code - < seed)",
             )
             .replace("quorate radius test --user alice", login);
-        perform(cluster, "install", &stage)
+        perform(cluster, "install/install", &stage)
     });
 }
 
@@ -84,26 +84,26 @@ fn the_chapter_on_radius_methods_works_as_it_is_written() {
         "application create remote --factor password --factor code",
         "client create vpn --network 192.0.2.1 --application remote",
     ]);
-    with_cluster(1, |cluster| perform(cluster, "radius-methods", &stage));
+    with_cluster(1, |cluster| perform(cluster, "connect/radius-methods", &stage));
 }
 
 #[test]
 fn the_chapter_on_configuration_as_code_works_as_it_is_written() {
     let stage = Stage::default().file("vpn.secret", "the-shared-secret-of-the-vpn\n");
-    with_cluster(1, |cluster| perform(cluster, "configuration-as-code", &stage));
+    with_cluster(1, |cluster| perform(cluster, "operate/configuration-as-code", &stage));
 }
 
 #[test]
 fn the_chapter_on_risk_works_as_it_is_written() {
-    with_cluster(1, |cluster| perform(cluster, "risk", &Stage::default()));
+    with_cluster(1, |cluster| perform(cluster, "users/risk", &Stage::default()));
 }
 
 #[test]
 fn the_chapters_on_the_login_page_and_single_sign_on_work_as_they_are_written() {
     with_cluster(1, |cluster| {
-        perform(cluster, "login-page", &Stage::default())?;
+        perform(cluster, "connect/login-page", &Stage::default())?;
         cluster.api()?.add_user("alice")?;
-        perform(cluster, "single-sign-on", &Stage::default())
+        perform(cluster, "connect/single-sign-on", &Stage::default())
     });
 }
 
@@ -115,12 +115,12 @@ fn the_chapters_on_the_identity_provider_work_as_they_are_written() {
             "application create web --factor password --factor code",
             "user create alice --no-password",
         ]);
-        perform(cluster, "openid-connect", &stage)?;
-        for chapter in ["attributes", "oauth", "entra"] {
+        perform(cluster, "connect/openid-connect", &stage)?;
+        for chapter in ["connect/attributes", "connect/oauth", "connect/entra"] {
             perform(cluster, chapter, &Stage::default())?;
         }
-        for file in fs::read_dir(repository("docs/guide/saml"))? {
-            let chapter = format!("saml/{}", file?.file_name().display());
+        for file in fs::read_dir(repository("docs/guide/connect/saml"))? {
+            let chapter = format!("connect/saml/{}", file?.file_name().display());
             perform(cluster, chapter.trim_end_matches(".md"), &Stage::default())?;
         }
         Ok(())
@@ -129,13 +129,13 @@ fn the_chapters_on_the_identity_provider_work_as_they_are_written() {
 
 #[test]
 fn the_chapter_on_the_authenticator_works_as_it_is_written() {
-    with_cluster(1, |cluster| perform(cluster, "authenticator", &Stage::default()));
+    with_cluster(1, |cluster| perform(cluster, "users/authenticator", &Stage::default()));
 }
 
 #[test]
 fn the_chapter_on_wifi_works_as_it_is_written() {
     let stage = Stage::default().replace("staff", "gateway");
-    with_cluster(1, |cluster| perform(cluster, "wifi", &stage));
+    with_cluster(1, |cluster| perform(cluster, "connect/wifi", &stage));
 }
 
 #[test]
@@ -143,13 +143,13 @@ fn the_chapter_on_approvals_works_as_it_is_written() {
     with_cluster(1, |cluster| {
         cluster.api()?.post("/api/v1/users", &json!({"name": "alice"}))?;
         cluster.api()?.post("/api/v1/users", &json!({"name": "bob"}))?;
-        perform(cluster, "approvals", &Stage::default())
+        perform(cluster, "users/approvals", &Stage::default())
     });
 }
 
 #[test]
 fn the_chapter_on_password_resets_works_as_it_is_written() {
-    with_cluster(1, |cluster| perform(cluster, "password-reset", &Stage::default()));
+    with_cluster(1, |cluster| perform(cluster, "users/password-reset", &Stage::default()));
 }
 
 #[test]
@@ -162,7 +162,7 @@ fn the_chapter_on_the_weakest_way_in_works_as_it_is_written() {
         "user create alice --no-password",
     ]);
     with_cluster(1, |cluster| {
-        perform(cluster, "weakest-way-in", &stage)?;
+        perform(cluster, "operate/weakest-way-in", &stage)?;
         let weaken = ["client", "change", "vpn", "--application", "staff"];
         let changed = cluster.nodes[0].try_quorate(&weaken)?;
         let warning = String::from_utf8_lossy(&changed.stderr);
@@ -180,12 +180,12 @@ fn the_chapter_on_the_weakest_way_in_works_as_it_is_written() {
 
 #[test]
 fn the_chapter_on_certificates_works_as_it_is_written() {
-    with_cluster(1, |cluster| perform(cluster, "certificates", &Stage::default()));
+    with_cluster(1, |cluster| perform(cluster, "operate/certificates", &Stage::default()));
 }
 
 #[test]
 fn the_chapter_on_signing_in_works_as_it_is_written() {
-    with_cluster(1, |cluster| perform(cluster, "sign-in", &Stage::default()));
+    with_cluster(1, |cluster| perform(cluster, "users/sign-in", &Stage::default()));
 }
 
 #[test]
@@ -194,7 +194,7 @@ fn the_chapter_on_portals_works_as_it_is_written() {
     let stage = Stage::default()
         .file("logs-ca.pem", &Certificates::new().ca_pem)
         .replace("logs.example.org:6514", nobody.to_string());
-    with_cluster(1, |cluster| perform(cluster, "portals", &stage));
+    with_cluster(1, |cluster| perform(cluster, "users/portals", &stage));
 }
 
 #[test]
@@ -202,15 +202,17 @@ fn the_chapters_on_invitations_and_captchas_work_as_they_are_written() {
     with_cluster(1, |cluster| {
         let stage = Stage::after(&["portal create register --url https://register.example.org"])
             .file("secret-key", "private\n");
-        perform(cluster, "captcha", &stage)?;
+        perform(cluster, "users/captcha", &stage)?;
         cluster.api()?.post("/api/v1/users", &json!({"name": "bob"}))?;
-        perform(cluster, "invitations", &Stage::default())
+        perform(cluster, "users/invitations", &Stage::default())
     });
 }
 
 #[test]
 fn the_chapter_on_the_command_line_works_as_it_is_written() {
-    with_cluster(1, |cluster| perform(cluster, "command-line", &Stage::default()));
+    with_cluster(1, |cluster| {
+        perform(cluster, "../reference/command-line", &Stage::default())
+    });
 }
 
 #[test]
@@ -220,7 +222,7 @@ fn the_chapter_on_gateways_works_as_it_is_written() {
     let provider = http_server(&[], None);
     let centre = smpp_server(&["--system-id", "quorate", "--password", "secret"]);
     let before_the_centre = tls_in_front_of(centre.port("port"), &certificates);
-    let settings = blocks("gateways", "json").expect("the examples of settings");
+    let settings = blocks("users/gateways", "json").expect("the examples of settings");
     // It is only created, but must not lead out of this machine in any case.
     let gmail = settings[1]
         .replace("smtp.gmail.com", "localhost")
@@ -244,7 +246,7 @@ fn the_chapter_on_gateways_works_as_it_is_written() {
             "tls://smsc.example.org:3550",
             format!("tls://localhost:{}", before_the_centre.port("tls")),
         );
-    with_cluster(1, |cluster| perform(cluster, "gateways", &stage));
+    with_cluster(1, |cluster| perform(cluster, "users/gateways", &stage));
     let carried = centre.recorded();
     let submitted = carried.iter().filter(|one| one["command"] == "submit_sm");
     assert_eq!(submitted.count(), 1, "{carried:?}");
@@ -256,7 +258,7 @@ fn the_chapter_on_tokens_works_as_it_is_written() {
         .file("seed.txt", "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ\n")
         .file("pin.txt", "4711\n")
         .file("key.txt", "010203040506 000102030405060708090a0b0c0d0e0f\n");
-    with_cluster(1, |cluster| perform(cluster, "tokens", &stage));
+    with_cluster(1, |cluster| perform(cluster, "users/tokens", &stage));
 }
 
 #[test]
@@ -269,7 +271,7 @@ fn the_chapter_on_backups_works_as_it_is_written() {
         fs::copy(cluster.nodes[0].home.join(key), machine.home.join(key))?;
         let there = format!("quorate --config {} restore", machine.config_file().display());
         let stage = Stage::default().replace("quorate restore", there);
-        perform(cluster, "backup", &stage)?;
+        perform(cluster, "operate/backup", &stage)?;
         ensure!(
             machine.data_dir().join("snapshots").is_dir(),
             "the backup was not restored"
@@ -295,15 +297,15 @@ fn the_chapters_on_rules_replies_roles_and_passwords_work_as_they_are_written() 
     ]);
     let of_roles = Stage::after(&["user create robot --no-password"]);
     with_cluster(1, |cluster| {
-        perform(cluster, "rules", &of_rules)?;
+        perform(cluster, "users/rules", &of_rules)?;
         perform(
             cluster,
-            "risk-thresholds",
+            "users/risk-thresholds",
             &Stage::after(&["application create wiki --factor password"]),
         )?;
-        perform(cluster, "replies", &of_replies)?;
-        perform(cluster, "roles", &of_roles)?;
-        perform(cluster, "passwords", &Stage::default())
+        perform(cluster, "connect/replies", &of_replies)?;
+        perform(cluster, "operate/roles", &of_roles)?;
+        perform(cluster, "users/passwords", &Stage::default())
     });
 }
 
@@ -313,7 +315,7 @@ fn the_chapter_on_lists_works_as_it_is_written() {
         "application create vpn --factor password --factor code",
         "user create bob --no-password",
     ]);
-    with_cluster(1, |cluster| perform(cluster, "lists", &stage));
+    with_cluster(1, |cluster| perform(cluster, "users/lists", &stage));
 }
 
 #[test]
@@ -331,7 +333,7 @@ fn the_chapter_on_directories_works_as_it_is_written() {
             .replace("ldaps://ldap1.example.org", format!("ldaps://{}", first.tls_address()))
             .replace("ldaps://ldap2.example.org", format!("ldaps://{}", second.tls_address()))
             .replace("--user alice", "--user p1");
-        perform(cluster, "directories", &stage)
+        perform(cluster, "users/directories", &stage)
     });
 }
 
@@ -353,7 +355,7 @@ fn the_chapter_on_the_api_works_as_it_is_written() {
             .replace("https://mfa-1.example.org", url(0))
             .replace("https://mfa-2.example.org", url(1))
             .replace("492039", format!("$(quorate code {seed})"));
-        perform(cluster, "api", &stage)
+        perform(cluster, "../reference/api", &stage)
     });
 }
 
@@ -367,7 +369,7 @@ fn the_chapter_on_imports_works_as_it_is_written() {
         "user create alice@example --no-password",
         "user create bob@example --no-password",
     ])
-    .file("users.csv", block("import", "csv").expect("the example of users"))
+    .file("users.csv", block("users/import", "csv").expect("the example of users"))
     .file("tokens.export", fixture("privacyidea.export"))
     .file("tokens.key", fixture("privacyidea.export.key"))
     .file("radius.sql", fixture("freeradius-complete.sql"))
@@ -378,7 +380,7 @@ fn the_chapter_on_imports_works_as_it_is_written() {
         "export.key",
         "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f\n",
     );
-    with_cluster(1, |cluster| perform(cluster, "import", &stage));
+    with_cluster(1, |cluster| perform(cluster, "users/import", &stage));
 }
 
 /// Runs all blocks of a chapter in order, each in a shell that exits at the first failing command.

@@ -20,10 +20,10 @@ fn the_chapter_on_syslog_works_as_it_is_written() {
             ("logs.pem", &certified.certificate_pem),
             ("logs.key", &certified.key_pem),
         ];
-        let written = block("syslog", "rsyslog")?;
+        let written = block("operate/syslog", "rsyslog")?;
         let over_tls = Rsyslog::configured(&files, |folder, port| placed(&written, folder, port))?;
         let over_udp = Rsyslog::started()?;
-        let section = block("syslog", "toml")?
+        let section = block("operate/syslog", "toml")?
             .replace("logs.example.org:6514", &over_tls.address.to_string())
             .replace("192.0.2.7:514", &over_udp.address.to_string())
             .replace("/etc/quorate/syslog-ca.pem", &path(&over_tls.folder().join("ca.pem")));
@@ -31,7 +31,7 @@ fn the_chapter_on_syslog_works_as_it_is_written() {
             ("logs.example.org:6514", over_tls.address.to_string()),
             ("ca.pem", path(&over_tls.folder().join("ca.pem"))),
         ];
-        configured(cluster, "syslog", &section, here)?;
+        configured(cluster, "operate/syslog", &section, here)?;
         cluster.nodes[0].quorate(&["user", "create", "alice", "--no-password"])?;
         wait::until_ok("the record to arrive over TLS and UDP", limits::VOTER, || {
             let log = fs::read_to_string(over_tls.folder().join("quorate.log"))?;
@@ -48,7 +48,7 @@ fn the_chapter_on_syslog_works_as_it_is_written() {
 fn the_chapter_on_alerts_works_as_it_is_written() {
     let receiver = Receiver::started().expect("a receiver");
     with_cluster(1, |cluster| {
-        let sections = blocks("alerts", "toml")?
+        let sections = blocks("operate/alerts", "toml")?
             .join("\n")
             .replace("https://alerts.example.org", &format!("http://{}", receiver.address))
             .replace("/etc/quorate/webhook.secret", &path(&receiver.secret_file()));
@@ -56,7 +56,7 @@ fn the_chapter_on_alerts_works_as_it_is_written() {
             ("https://alerts.example.org", format!("http://{}", receiver.address)),
             ("webhook.secret", path(&receiver.secret_file())),
         ];
-        configured(cluster, "alerts", &sections, here)?;
+        configured(cluster, "operate/alerts", &sections, here)?;
         alerts::lockouts(cluster, &receiver, 10)?;
         the_example_of_a_receiver_verifies_signatures(&receiver)
     });
@@ -81,7 +81,7 @@ fn the_example_of_a_receiver_verifies_signatures(receiver: &Receiver) -> Result<
          assert genuine(header, body, secret), 'a genuine alert was refused'\n\
          assert not genuine(header, body + b' ', secret), 'an altered alert was accepted'\n\
          assert not genuine(header, body, b'another secret'), 'another secret was accepted'\n",
-        block("alerts", "python")?
+        block("operate/alerts", "python")?
     );
     let mut python = Command::new("/usr/bin/python3");
     python.args(["-c", &program]);

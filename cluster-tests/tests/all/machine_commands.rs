@@ -12,7 +12,7 @@ fn the_chapter_on_machines_works_as_it_is_written() {
     let rsyslog = Rsyslog::started().expect("rsyslog");
     let sections = format!("\n[[syslog]]\naddress = \"{}\"\ntransport = \"tcp\"\n", rsyslog.address);
     with_cluster_on(Environment::with_sections(sections), 3, |cluster| {
-        let (node, blocks) = (&cluster.nodes[0], guide::blocks("machines", "sh")?);
+        let (node, blocks) = (&cluster.nodes[0], guide::blocks("connect/machines", "sh")?);
         let run = |block: &str| guide::shell(node, cluster.folder(), block);
         let printed = run(&blocks[0])?;
         for node in &cluster.nodes {

@@ -151,7 +151,7 @@ impl Linux {
     }
 
     fn follow_the_guide(&self, cluster: &Cluster) -> Result<()> {
-        let guide = include_str!("../../../docs/guide/linux.md");
+        let guide = include_str!("../../../docs/guide/connect/linux.md");
         let block = |language| {
             let mut blocks = guide.split("```");
             blocks

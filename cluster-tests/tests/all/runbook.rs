@@ -1,4 +1,4 @@
-//! Follows a page of `docs/guide/runbooks` as an operator would: block by block, each on the machine that the test
+//! Follows a page of `docs/guide/operate/runbooks` as an operator would: block by block, each on the machine that the test
 //! names. Between two blocks, the test can look at the cluster.
 //!
 //! Nodes under test have no service manager, no user of their own and other paths. So the harness carries out lines
@@ -21,7 +21,7 @@ pub struct Runbook {
 impl Runbook {
     pub fn open(page: &str) -> Result<Self> {
         Ok(Self {
-            blocks: blocks(&format!("runbooks/{page}"), "sh")?.into(),
+            blocks: blocks(&format!("operate/runbooks/{page}"), "sh")?.into(),
             examples: Vec::new(),
         })
     }

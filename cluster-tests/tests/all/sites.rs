@@ -10,19 +10,19 @@ use crate::runbook::Runbook;
 
 #[test]
 fn three_sites_survive_any_one() -> Result<()> {
-    survives("three-sites", "three", "bursa")
+    survives("install/three-sites", "three", "bursa")
 }
 
 #[test]
 fn two_sites_and_a_witness_survive_any_one() -> Result<()> {
-    survives("two-sites", "two-and-witness", "witness")
+    survives("install/two-sites", "two-and-witness", "witness")
 }
 
 fn survives(page: &str, layout: &str, third: &str) -> Result<()> {
     let network = Network::build(3)?;
     rolling::with_machines(&network, 1, |cluster| {
         let people = rolling::people(cluster)?;
-        let mut page = Runbook::open(&format!("../{page}"))?;
+        let mut page = Runbook::open(&format!("../../{page}"))?;
         page.fill_in("10.0.1.1", Network::address(0).to_string());
         supply(&mut cluster.nodes[0], layout, "ankara")?;
         page.step(&mut cluster.nodes[0])?;

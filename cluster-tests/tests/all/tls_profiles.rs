@@ -29,7 +29,7 @@ fn profiles_are_created_checked_and_watched() {
         let served = operator.folder.path().join("served.crl");
         let url = crate::eap::company_cas::serve_file(served)?;
         operator.shell("cp users.crl.der served.crl")?;
-        for block in blocks("tls-profiles", "sh")? {
+        for block in blocks("connect/tls-profiles", "sh")? {
             operator.shell(&block.replace("http://pki.example.org/users.crl", &url))?;
         }
         operator.a_failed_download_is_reported(&receiver)?;

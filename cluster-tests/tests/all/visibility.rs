@@ -129,7 +129,7 @@ fn the_chapter_on_monitoring_works_and_its_bundle_has_no_secret() {
         let file = cluster.folder().join("support.txt").display().to_string();
         let log = node.log_file().display().to_string();
         let stage = Stage::default().replace("support.txt", format!("{file} --log {log}"));
-        perform(cluster, "monitoring", &stage)?;
+        perform(cluster, "operate/monitoring", &stage)?;
 
         let (node, bundle) = (&cluster.nodes[0], fs::read_to_string(&file)?);
         bundle.must_have(["[[webhook]]", "flush speed", "wrong_code"])?;

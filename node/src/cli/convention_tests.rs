@@ -1,4 +1,4 @@
-//! Every command and option follows the conventions in `docs/guide/command-line.md`, and released spellings still work.
+//! Every command and option follows the conventions in `docs/reference/command-line.md`, and released spellings still work.
 
 use std::{any::TypeId, collections::BTreeSet};
 

@@ -15,7 +15,7 @@ fn after_the_runbook_a_stolen_key_is_worthless() {
     with_cluster_on(ground(), 2, |cluster| {
         let mut people = users::import(&cluster.api()?, "u", 2)?;
         // The chapter leaves a rotation in its grace, which must not hold up the next one.
-        perform(cluster, "keys", &Stage::default())?;
+        perform(cluster, "operate/keys", &Stage::default())?;
         let node = &mut cluster.nodes[1];
         let [stolen, backup] =
             ["stolen.key", "after-rotation.backup"].map(|name| node.home.join(name).display().to_string());

@@ -290,7 +290,7 @@ fn guide(cluster: &mut Cluster, front: &Front) -> Result<()> {
         )
         .replace("ldaps://mfa-1.example.org", &front.url)
         .replace("alice -W", format!("many3 -w '{typed}'"));
-    perform(cluster, "ldap-front-end", &stage)?;
+    perform(cluster, "connect/ldap-front-end", &stage)?;
     cluster.nodes[0].cli("client delete guide --yes").map(drop)
 }
 

@@ -41,7 +41,10 @@ fn every_preset_is_tested() {
     let mut tested = vec!["openvpn", "rd-gateway"];
     tested.extend(PAP_DEVICES.map(|device| device.preset));
     tested.extend(wifi::CONTROLLERS.map(|controller| controller.preset));
-    for page in cluster_tests::repository("docs/guide/devices").read_dir().unwrap() {
+    for page in cluster_tests::repository("docs/guide/connect/devices")
+        .read_dir()
+        .unwrap()
+    {
         let name = page.unwrap().file_name().into_string().unwrap().replace(".md", "");
         assert!(name == "README" || tested.contains(&&*name), "{name} has no test");
     }
@@ -112,12 +115,12 @@ fn log_in(cluster: &mut Cluster, device: &PapDevice, source: &str) -> Result<()>
 }
 
 fn prepare(cluster: &mut Cluster) -> Result<()> {
-    guide::perform(cluster, "devices/README", &Stage::default())
+    guide::perform(cluster, "connect/devices/README", &Stage::default())
 }
 
 /// Runs the commands on a preset's page for a device at `source`, and returns the client.
 fn create_client(cluster: &mut Cluster, preset: &str, source: &str) -> Result<Value> {
-    let page = format!("devices/{preset}");
+    let page = format!("connect/devices/{preset}");
     let stage = Stage::default().replace("192.0.2.1", format!("{source} --secret-stdin <<< '{SECRET}'"));
     guide::perform(cluster, &page, &stage)?;
     let command = guide::block(&page, "sh")?;

@@ -50,7 +50,7 @@ fn move_to_short_port(node: &mut Node) -> Result<()> {
 
 /// Writes the configuration of a minimal VPN, followed by the lines from the guide.
 fn configure(cluster: &Cluster) -> Result<()> {
-    let [plugin, server, client] = &guide::blocks("devices/openvpn", "text")?[..] else {
+    let [plugin, server, client] = &guide::blocks("connect/devices/openvpn", "text")?[..] else {
         bail!("the page does not show three files");
     };
     let radius = cluster.nodes[0].radius;

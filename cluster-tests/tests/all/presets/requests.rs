@@ -1,6 +1,6 @@
 //! What each device sends besides the user's credentials, in radclient's syntax, and what it needs in return.
 //!
-//! Each comment names the source of the attributes. The full references are on the pages in `docs/guide/devices`.
+//! Each comment names the source of the attributes. The full references are on the pages in `docs/guide/connect/devices`.
 
 pub struct PapDevice {
     pub preset: &'static str,

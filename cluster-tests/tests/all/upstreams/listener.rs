@@ -95,7 +95,7 @@ fn follow_the_guides(cluster: &Cluster) -> Result<DeviceCa> {
             &format!("client create {name} --network {network} --application network"),
         )?;
     }
-    for block in [blocks("radsec", "sh")?, blocks("upstreams", "sh")?].concat() {
+    for block in [blocks("connect/radsec", "sh")?, blocks("connect/upstreams", "sh")?].concat() {
         shell(&cluster.nodes[0], cluster.folder(), &block)?;
     }
     Ok(devices)

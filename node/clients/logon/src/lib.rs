@@ -6,7 +6,7 @@
 //! Windows checks the password first, so no one without it can send a push or guess codes. The password never goes to
 //! the cluster, and the final decision on a logon is still that of Windows.
 //!
-//! Caveat: no real Windows has run this code or read its buffers. See `docs/guide/windows-trial.md`.
+//! Caveat: no real Windows has run this code or read its buffers. See `docs/guide/connect/windows-trial.md`.
 
 #![forbid(unsafe_code)]
 

@@ -2,7 +2,7 @@
 //!
 //! The agent sets each value that is missing, and never changes one that an administrator has set.
 //!
-//! Caveat: Microsoft documents neither value. `docs/guide/windows-trial.md` has the test for them.
+//! Caveat: Microsoft documents neither value. `docs/guide/connect/windows-trial.md` has the test for them.
 
 use crate::Agent;
 use crate::limits::ATTEMPT_LIFETIME_S;

@@ -1,7 +1,7 @@
 //! Presets for network devices: the settings of a RADIUS client, and what to enter on the device.
 //!
 //! Menu paths and field names are those of the device's English interface, and are not translated. Explanations and
-//! sources are in the guide, which has a page for each preset in `docs/guide/devices`.
+//! sources are in the guide, which has a page for each preset in `docs/guide/connect/devices`.
 //!
 //! Clients store the ID of their preset, so an ID must never change.
 

@@ -1,6 +1,6 @@
 //! The only loops that serve client sockets: RADIUS over UDP, and over TLS (`radsec`).
 //!
-//! The path of a datagram (`docs/architecture.md` follows it through the whole system):
+//! The path of a datagram (`docs/develop/architecture.md` follows it through the whole system):
 //!
 //! 1. `socket.rs` reads a batch from the kernel, with the local address at which each datagram arrived, so that the
 //!    reply is sent from that address.

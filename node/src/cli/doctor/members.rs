@@ -88,7 +88,7 @@ fn audit_heads<'a>(heads: impl Iterator<Item = (&'a str, &'a str)>) -> Option<Fi
     heads.for_each(|(name, head)| groups.entry(head).or_default().push(name));
     let names = Vec::from_iter(groups.values().map(|names| names.join(", ")));
     if names.len() > 1 {
-        let remedy = "keep all data, and see docs/guide/runbooks/reverted-or-cloned.md";
+        let remedy = "keep all data, and see docs/guide/operate/runbooks/reverted-or-cloned.md";
         return Some(bad("audit", format!("differs between {}", names.join(" and ")), remedy));
     }
     let agreeing = groups.into_values().find(|names| names.len() > 1)?;

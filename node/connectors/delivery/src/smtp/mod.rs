@@ -2,7 +2,7 @@
 //!
 //! Each message gets its own connection: codes are infrequent, and a connection kept open may have died. The client is
 //! our own instead of a library's because it must know what libraries do not expose: whether the end of the message had
-//! been written when something failed (`docs/adr/0017-sent-codes.md`).
+//! been written when something failed (`docs/develop/adr/0017-sent-codes.md`).
 //!
 //! A server may act on a message once it has seen the line with a single dot (RFC 5321 section 4.1.1.4). Any failure
 //! before that means *certainly not sent*; after it, anything but a reply means *unknown*.

@@ -1,4 +1,4 @@
-//! Starting points for common service providers. Each has a page in `docs/guide/saml`, which names its sources.
+//! Starting points for common service providers. Each has a page in `docs/guide/connect/saml`, which names its sources.
 
 use quorate_core::Level;
 use quorate_core::federation::{

@@ -11,7 +11,7 @@ use strum::IntoEnumIterator;
 
 use crate::{golden, script::World};
 
-const MANUAL: &str = "../../../../docs/guide/remembered-logins.md";
+const MANUAL: &str = "../../../../docs/guide/users/remembered-logins.md";
 
 /// One section of the scripts.
 struct Section(Vec<String>);

@@ -1,4 +1,4 @@
-//! Keeps `docs/guide/devices` in step with the presets. A failure prints the text that a page lacks.
+//! Keeps `docs/guide/connect/devices` in step with the presets. A failure prints the text that a page lacks.
 
 use std::fs;
 
@@ -6,7 +6,7 @@ use quorate_devices::{MessageAuthenticator, PRESETS, Preset, Step};
 
 use crate::steps;
 
-const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/guide/devices");
+const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/guide/connect/devices");
 
 #[test]
 fn the_index_lists_every_preset_and_there_are_no_other_pages() {
