@@ -10,10 +10,11 @@ use aes::Aes128;
 use cbc::cipher::{BlockModeDecrypt, BlockModeEncrypt, KeyIvInit, block_padding::Pkcs7};
 use data_encoding::BASE64URL;
 use hmac::{Hmac, KeyInit, Mac};
-use quorate_import::{
+use quorate_import::formats::{
     Format, Import, ImportedPassword, ImportedToken, ImportedUser, Options, TokenKind, UserName, detect, dry_run,
-    limits, oath_csv, read,
+    oath_csv, read,
 };
+use quorate_import::limits;
 use sha2::Sha256;
 use strum::IntoEnumIterator;
 

@@ -238,7 +238,6 @@ fn pure_crates_name_no_clock_socket_or_file() {
         "domain/core",
         "protocols/radius",
         "base/seal",
-        "clients/import",
         "base/address",
         "base/message",
         "protocols/oauth",

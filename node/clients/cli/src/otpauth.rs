@@ -7,7 +7,7 @@ use data_encoding::BASE32_NOPAD;
 use quorate_address::url::UrlParts;
 use quorate_app::otpauth;
 use quorate_core::{OtpAlgorithm, TokenKind};
-use quorate_import::{Algorithm, ImportedToken};
+use quorate_import::formats::{Algorithm, ImportedToken};
 use totp_rs::{Builder, Secret, TotpError};
 use zeroize::Zeroizing;
 
@@ -102,7 +102,7 @@ pub fn of_token(token: &ImportedToken, is_further: bool) -> Option<Zeroizing<Str
         Algorithm::Sha512 => OtpAlgorithm::Sha512,
     };
     let (kind, counter) = match token.kind {
-        quorate_import::TokenKind::Totp {
+        quorate_import::formats::TokenKind::Totp {
             algorithm,
             digits,
             period_s,
@@ -115,7 +115,7 @@ pub fn of_token(token: &ImportedToken, is_further: bool) -> Option<Zeroizing<Str
             };
             (kind, 0)
         }
-        quorate_import::TokenKind::Hotp {
+        quorate_import::formats::TokenKind::Hotp {
             algorithm,
             digits,
             counter,
@@ -123,7 +123,7 @@ pub fn of_token(token: &ImportedToken, is_further: bool) -> Option<Zeroizing<Str
             let algorithm = convert(algorithm);
             (TokenKind::Hotp { algorithm, digits }, counter)
         }
-        quorate_import::TokenKind::YubikeyOtp { .. } => return None,
+        quorate_import::formats::TokenKind::YubikeyOtp { .. } => return None,
     };
     let id = token.serial.as_deref().and_then(|id| id.parse().ok());
     let further = id.filter(|_| is_further);
@@ -137,7 +137,7 @@ pub fn of_token(token: &ImportedToken, is_further: bool) -> Option<Zeroizing<Str
 
 #[cfg(test)]
 mod tests {
-    use quorate_import::{Options, UserName};
+    use quorate_import::formats::{Options, UserName};
 
     use super::*;
 
@@ -182,7 +182,7 @@ mod tests {
 
     #[test]
     fn what_is_exported_can_be_imported() {
-        let hotp = quorate_import::TokenKind::Hotp {
+        let hotp = quorate_import::formats::TokenKind::Hotp {
             algorithm: Algorithm::Sha512,
             digits: 8,
             counter: 41,
@@ -196,7 +196,7 @@ mod tests {
         token.name = Some("desk".to_owned());
         token.serial = Some("t-0123456789abcdef".to_owned());
         let uri = of_token(&token, true).expect("apps know HOTP");
-        let read = quorate_import::read(uri.as_bytes(), &Options::default()).expect("a URI");
+        let read = quorate_import::formats::read(uri.as_bytes(), &Options::default()).expect("a URI");
         let [read] = &read.tokens[..] else { panic!("one token") };
         assert!(read.kind == token.kind && read.secret == token.secret);
         assert_eq!(

@@ -8,7 +8,7 @@ mod shown;
 
 use std::{error::Error, fs, process::ExitCode};
 
-use quorate_import::{Options, read};
+use quorate_import::formats::{Options, read};
 
 fn main() -> Result<ExitCode, Box<dyn Error>> {
     let mut arguments = std::env::args_os().skip(1);

@@ -1,7 +1,7 @@
 //! Carries out an import, in the same way for the command line and the console.
 //!
 //! ```text
-//! quorate_import::read ─► Plan::new ─► Plan::look ─► Plan::apply
+//! quorate_import::formats::read ─► Plan::new ─► Plan::look ─► Plan::apply
 //!                         rows for     the dry run   users and tokens,
 //!                         the API                    then reply rules
 //! ```
@@ -21,7 +21,7 @@ mod send;
 
 use quorate_api::ReplyRuleSettings;
 use quorate_core::{Channel, PasswordRules};
-use quorate_import::{Import, Report};
+use quorate_import::formats::{Import, Report};
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 

@@ -6,7 +6,7 @@ use quorate_api::{
     ImportedUser, TokenKind,
 };
 use quorate_core::Channel;
-use quorate_import::{Algorithm, Import, ImportedPassword, Outcome, Report, RowReport};
+use quorate_import::formats::{Algorithm, Import, ImportedPassword, Outcome, Report, RowReport};
 use quorate_message::{Message, msg};
 
 /// A row to send, and the row of the file that it comes from.
@@ -48,7 +48,7 @@ pub struct Omitted {
     pub addresses: u64,
 }
 
-fn user_row(user: quorate_import::ImportedUser, channels: &[Channel], left: &mut Omitted) -> ImportedUser {
+fn user_row(user: quorate_import::formats::ImportedUser, channels: &[Channel], left: &mut Omitted) -> ImportedUser {
     let (mut password, mut password_hash, mut foreign_hash) = (None, None, None);
     match &user.password {
         None => (),
@@ -97,8 +97,8 @@ fn first_language(several: &str) -> &str {
     several.split([',', ';']).next().unwrap_or_default().trim()
 }
 
-fn foreign(hash: &quorate_import::ForeignHash) -> ForeignHash {
-    use quorate_import::ForeignScheme as Read;
+fn foreign(hash: &quorate_import::formats::ForeignHash) -> ForeignHash {
+    use quorate_import::formats::ForeignScheme as Read;
     ForeignHash {
         scheme: match hash.scheme {
             Read::Md5 => ForeignScheme::Md5,
@@ -130,7 +130,7 @@ enum InvalidRow {
 }
 
 /// A token as the API creates it. It is active at once, because its secret is already in a device.
-fn token_row(token: quorate_import::ImportedToken, now_ms: u64) -> Result<ImportRow, InvalidRow> {
+fn token_row(token: quorate_import::formats::ImportedToken, now_ms: u64) -> Result<ImportRow, InvalidRow> {
     let expires_ms = token
         .valid_until_s
         .map(|until_s| u64::try_from(until_s).unwrap_or(0).saturating_mul(1_000));
@@ -151,7 +151,7 @@ fn token_row(token: quorate_import::ImportedToken, now_ms: u64) -> Result<Import
         ..CreateToken::default()
     };
     match token.kind {
-        quorate_import::TokenKind::Totp {
+        quorate_import::formats::TokenKind::Totp {
             algorithm,
             digits,
             period_s,
@@ -163,7 +163,7 @@ fn token_row(token: quorate_import::ImportedToken, now_ms: u64) -> Result<Import
             create.drift = Some(token.drift).filter(|drift| *drift != 0);
             create.secret_base32 = Some(Confidential::new(BASE32_NOPAD.encode(&token.secret)));
         }
-        quorate_import::TokenKind::Hotp {
+        quorate_import::formats::TokenKind::Hotp {
             algorithm,
             digits,
             counter,
@@ -174,7 +174,7 @@ fn token_row(token: quorate_import::ImportedToken, now_ms: u64) -> Result<Import
             create.counter = Some(counter);
             create.secret_base32 = Some(Confidential::new(BASE32_NOPAD.encode(&token.secret)));
         }
-        quorate_import::TokenKind::YubikeyOtp {
+        quorate_import::formats::TokenKind::YubikeyOtp {
             public_id,
             private_id,
             counters,
@@ -252,7 +252,8 @@ mod tests {
     use super::*;
 
     fn sent(file: &[u8], channels: &[Channel]) -> (Vec<OutgoingRow>, Report, Omitted) {
-        let import = quorate_import::read(file, &quorate_import::Options::default()).expect("a file of users");
+        let import =
+            quorate_import::formats::read(file, &quorate_import::formats::Options::default()).expect("a file of users");
         rows_of(import, channels, 1_800_000_000_000)
     }
 
@@ -287,15 +288,15 @@ mod tests {
 
     #[test]
     fn the_time_in_which_a_token_is_valid_goes_along() {
-        let kind = quorate_import::TokenKind::Hotp {
+        let kind = quorate_import::formats::TokenKind::Hotp {
             algorithm: Algorithm::Sha1,
             digits: 6,
             counter: 0,
         };
-        let token = |valid_from_s, valid_until_s| quorate_import::ImportedToken {
+        let token = |valid_from_s, valid_until_s| quorate_import::formats::ImportedToken {
             valid_from_s,
             valid_until_s,
-            ..quorate_import::ImportedToken::new(kind.clone(), vec![7; 20].into())
+            ..quorate_import::formats::ImportedToken::new(kind.clone(), vec![7; 20].into())
         };
         let sent = |token| match token_row(token, 1_800_000_000_000) {
             Ok(ImportRow::Token(row)) => Some((row.token.valid_from_ms, row.token.expires_ms)),

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use quorate_api::{CommitImport, GatherRows, Import, ImportRow, endpoints, limits as contract};
-use quorate_import::Report;
+use quorate_import::formats::Report;
 use quorate_message::msg;
 
 use crate::rows::{self, OutgoingRow};

@@ -22,7 +22,7 @@ pub(crate) fn translated_line(into: &mut String, cells: impl IntoIterator<Item =
 pub(crate) fn line(into: &mut String, cells: impl IntoIterator<Item = impl AsRef<str>>) {
     for (place, cell) in cells.into_iter().enumerate() {
         into.push_str(if place == 0 { "\"" } else { ",\"" });
-        into.push_str(&quorate_import::guarded(cell.as_ref()).replace('"', "\"\""));
+        into.push_str(&quorate_import::formats::guarded(cell.as_ref()).replace('"', "\"\""));
         into.push('"');
     }
     into.push_str("\r\n");

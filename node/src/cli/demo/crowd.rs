@@ -16,7 +16,7 @@ use quorate_cli::{
     api::Api,
     exit::{Done, Failure, OrFail},
 };
-use quorate_import::{Format, Report};
+use quorate_import::formats::{Format, Report};
 use quorate_importer::OutgoingRow;
 use quorate_member::random;
 use quorate_seal::{HashMemory, PasswordVerifier};

@@ -13,7 +13,7 @@ use std::{
 
 use clap::{Args, ValueEnum};
 use quorate_api::{ExportTokens, ExportUsers, endpoints};
-use quorate_import::{Hashes, ImportedToken, Protection, ldif, oath_csv, pskc, shared_key, users_csv};
+use quorate_import::formats::{Hashes, ImportedToken, Protection, ldif, oath_csv, pskc, shared_key, users_csv};
 use quorate_importer::exported;
 use zeroize::Zeroizing;
 

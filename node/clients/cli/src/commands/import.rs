@@ -10,7 +10,8 @@ use clap::{Args, ValueEnum};
 use quorate_api::{ConfiguredObject, Endpoint, ReplyRule};
 use quorate_app::limits::IMPORT_ROWS;
 use quorate_core::PasswordRules;
-use quorate_import::{Charset, Format, Import, Options, Outcome, Report, limits::INPUT_BYTES};
+use quorate_import::formats::{Charset, Format, Import, Options, Outcome, Report};
+use quorate_import::limits::INPUT_BYTES;
 use quorate_importer::{Destination, ErrorImpact, ImportResult, Phase, Plan, password_rules, unmarked};
 use quorate_message::Message;
 use serde::{Serialize, de::DeserializeOwned};
@@ -132,7 +133,7 @@ impl ImportCommand {
             ..Options::with_short_keys(self.allow_short_key)
         };
         let unreadable = |error| Failure::refused(format!("{} cannot be read: {error}", self.file.display()));
-        quorate_import::read(&bytes, &options).map_err(unreadable)
+        quorate_import::formats::read(&bytes, &options).map_err(unreadable)
     }
 }
 

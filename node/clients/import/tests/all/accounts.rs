@@ -1,6 +1,6 @@
 //! How directories mark disabled accounts: users who could not log in there are imported as disabled.
 
-use quorate_import::{Options, read};
+use quorate_import::formats::{Options, read};
 
 /// Whether a user with this line in the record is enabled; `None` if the record is invalid.
 fn is_enabled(line: &str) -> Option<bool> {

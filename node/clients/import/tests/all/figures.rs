@@ -1,7 +1,7 @@
 //! The examples of RFC 6030. The documents are written here with the data of the figures, but differ where the RFC
 //! leaves a choice (prefixes, order of attributes, white space).
 
-use quorate_import::{Algorithm, Import, ImportError, Options, Outcome, TokenKind, YubikeyCounters, read};
+use quorate_import::formats::{Algorithm, Import, ImportError, Options, Outcome, TokenKind, YubikeyCounters, read};
 use zeroize::Zeroizing;
 
 const SECRET: &str = "MTIzNDU2Nzg5MDEyMzQ1Njc4OTA=";

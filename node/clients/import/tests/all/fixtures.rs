@@ -4,7 +4,7 @@
 
 use std::{fs, path::PathBuf};
 
-use quorate_import::{Format, Options, detect, dry_run, read};
+use quorate_import::formats::{Format, Options, detect, dry_run, read};
 use zeroize::Zeroizing;
 
 use crate::shown;

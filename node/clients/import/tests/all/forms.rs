@@ -3,7 +3,7 @@
 
 use std::str::from_utf8;
 
-use quorate_import::{Import, ImportError, Options, read};
+use quorate_import::formats::{Import, ImportError, Options, read};
 use strum::IntoEnumIterator;
 
 use crate::{
@@ -209,7 +209,7 @@ fn columns_in_an_unknown_order_are_named_and_no_secret_is_shown() {
         format!("T1,model,totp,{secret}"),
         format!("T1,,totp,6,{secret}"),
     ] {
-        for format in quorate_import::Format::iter() {
+        for format in quorate_import::formats::Format::iter() {
             let options = Options {
                 format: Some(format),
                 ..Options::default()
@@ -222,7 +222,7 @@ fn columns_in_an_unknown_order_are_named_and_no_secret_is_shown() {
         }
     }
     let options = Options {
-        format: Some(quorate_import::Format::OathCsv),
+        format: Some(quorate_import::formats::Format::OathCsv),
         ..Options::default()
     };
     let said = refusals(&read(format!("T1,vendor,,{secret}").as_bytes(), &options).unwrap());

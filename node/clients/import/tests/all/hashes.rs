@@ -4,7 +4,7 @@
 //! of FreeRADIUS 3.2 and passlib 1.7. The PBKDF2 hashes in the formats of FreeRADIUS and 389 Directory Server were made
 //! with Python's hashlib.
 
-use quorate_import::{ForeignScheme, ImportedPassword, Options, PasswordHash};
+use quorate_import::formats::{ForeignScheme, ImportedPassword, Options, PasswordHash};
 use quorate_seal::{ForeignHash, HashMemory, PasswordVerifier};
 
 const PASSWORD: &str = "Grün-7-Tee";
@@ -50,7 +50,7 @@ const HASHES: [&str; 35] = [
 /// The hash in a column of a users' file, as any reader sees it.
 fn read(text: &str) -> Option<PasswordHash> {
     let file = format!("name;password_hash\nalice;{text}\n");
-    let import = quorate_import::read(file.as_bytes(), &Options::default()).expect("a file of users");
+    let import = quorate_import::formats::read(file.as_bytes(), &Options::default()).expect("a file of users");
     match import.users.into_iter().next()?.password? {
         ImportedPassword::Hash(hash) => Some(hash),
         ImportedPassword::Clear(_) => panic!("{text} is not a clear-text password"),

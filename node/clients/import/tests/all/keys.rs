@@ -1,6 +1,6 @@
 //! Files that need a key: without one, with one of the wrong form, and with a wrong one.
 
-use quorate_import::{ImportError, Options, read};
+use quorate_import::formats::{ImportError, Options, read};
 use zeroize::Zeroizing;
 
 use crate::fixtures::{FIXTURES, Key, bytes};

@@ -2,7 +2,8 @@
 
 use std::fmt::Write;
 
-use quorate_import::{Options, Outcome, dry_run, limits, read};
+use quorate_import::formats::{Options, Outcome, dry_run, read};
+use quorate_import::limits;
 
 fn users(rows: usize, wrong: usize) -> String {
     let mut text = String::from("name,display_name,mail,groups,password,token_secret,token_serial\n");

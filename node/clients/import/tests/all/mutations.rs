@@ -2,7 +2,7 @@
 //! format. No reader may panic or loop, and memory stays bounded.
 
 use proptest::prelude::*;
-use quorate_import::{Format, Options, detect, read};
+use quorate_import::formats::{Format, Options, detect, read};
 use strum::IntoEnumIterator;
 use zeroize::Zeroizing;
 

@@ -6,7 +6,7 @@ use quorate_core::{
     OtpAlgorithm,
     otp::{code_text, hotp, timestep},
 };
-use quorate_import::{Algorithm, ImportedToken, TokenKind, read};
+use quorate_import::formats::{Algorithm, ImportedToken, TokenKind, read};
 
 use crate::fixtures::{FIXTURES, Key, bytes, options};
 

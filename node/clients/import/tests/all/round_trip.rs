@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use proptest::prelude::*;
-use quorate_import::{
+use quorate_import::formats::{
     Algorithm, Format, Hashes, Import, ImportedPassword, ImportedToken, ImportedUser, Options, PasswordScheme,
-    Protection, PskcWriteError, TokenKind, UserName, YubikeyCounters, detect, ldif, limits, oath_csv, pskc, read,
-    users_csv,
+    Protection, PskcWriteError, TokenKind, UserName, YubikeyCounters, detect, ldif, oath_csv, pskc, read, users_csv,
 };
+use quorate_import::limits;
 use zeroize::Zeroizing;
 
 use crate::{fixtures, shown};
@@ -226,7 +226,7 @@ proptest! {
         same_tokens(&found.tokens, &tokens)?;
         let other = Options { key_file: Some(Zeroizing::new(vec![1; usize::from(len)])), ..Options::default() };
         let result = read(written.xml.as_bytes(), &other);
-        prop_assert!(result.is_err_and(|error| error == quorate_import::ImportError::WrongKey));
+        prop_assert!(result.is_err_and(|error| error == quorate_import::formats::ImportError::WrongKey));
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Keys of 80 bits, which are imported only on request.
 
-use quorate_import::{Options, read};
+use quorate_import::formats::{Options, read};
 
 #[test]
 fn a_short_key_needs_the_option_in_every_format() {

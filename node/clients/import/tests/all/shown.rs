@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use quorate_import::{Import, ImportedPassword, ImportedToken, ImportedUser, Report, TokenKind};
+use quorate_import::formats::{Import, ImportedPassword, ImportedToken, ImportedUser, Report, TokenKind};
 
 pub fn import(import: &Import) -> String {
     let mut text = report(&import.report);

@@ -2,7 +2,8 @@
 
 use quorate_app::limits::IMPORT_ROWS;
 use quorate_core::{Channel, PasswordRules};
-use quorate_import::{Format, ImportError, Options, limits::KEY_FILE_BYTES};
+use quorate_import::formats::{Format, ImportError, Options};
+use quorate_import::limits::KEY_FILE_BYTES;
 use quorate_importer::{Plan, password_rules, unmarked};
 use quorate_ui::protect;
 use strum::IntoEnumIterator;
@@ -104,7 +105,8 @@ pub(super) fn format_name(format: Format) -> Text {
 fn plan(browser: &Browser, rules: &PasswordRules, now_ms: u64) -> Result<Plan, Mistake> {
     let content = browser.upload("file").and_then(|file| file.content.as_ref());
     let content = content.ok_or_else(|| mistake(browser, ImportError::TooLarge))?;
-    let import = quorate_import::read(content, &options(browser, now_ms)?).map_err(|error| mistake(browser, error))?;
+    let import =
+        quorate_import::formats::read(content, &options(browser, now_ms)?).map_err(|error| mistake(browser, error))?;
     let chosen = channels()
         .into_iter()
         .filter(|one| browser.form.all("channels").any(|name| name == one.0));

@@ -1,0 +1,450 @@
+//! Table columns, recognised by all the names that people and products give them.
+
+use std::{collections::BTreeMap, sync::LazyLock};
+
+use quorate_message::{Message, msg};
+
+use crate::formats::{
+    csv::{Record, Records},
+    error::ImportError,
+    fields,
+    quote::quoted,
+    report::RowError,
+};
+use crate::limits;
+
+/// What a column holds.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Column {
+    Name,
+    Domain,
+    DisplayName,
+    GivenName,
+    Surname,
+    Mail,
+    Mobile,
+    Language,
+    Groups,
+    MemberOf,
+    Enabled,
+    AccountControl,
+    ObjectClass,
+    Password,
+    PasswordHash,
+    Secret,
+    SecretHex,
+    SecretBase32,
+    SecretBase64,
+    TokenType,
+    TokenSerial,
+    TokenName,
+    Issuer,
+    Manufacturer,
+    Digits,
+    Period,
+    Counter,
+    Algorithm,
+}
+
+/// The names of each column. The first is used in written files and in reports. The others are in lower case, without
+/// spaces and punctuation; the better ones come first. For people they are in several languages, because spreadsheets
+/// are. `name` itself comes last: in many tables it is the full name.
+const NAMES: [(Column, &str, &str); 28] = [
+    (
+        Column::Name,
+        "name",
+        "samaccountname username login loginname user account logon uid userid benutzername anmeldename benutzer \
+         benutzerkennung kennung nomdutilisateur utilisateur identifiant nombredeusuario usuario nomeutente utente \
+         gebruikersnaam gebruiker nomedeusuário usuário utilizador nazwaużytkownika użytkownik kullanıcıadı \
+         userprincipalname upn owner",
+    ),
+    (
+        Column::Domain,
+        "domain",
+        "realm domäne domaine dominio domein domínio domena",
+    ),
+    (
+        Column::DisplayName,
+        "display_name",
+        "fullname anzeigename vollständigername nomcomplet nombrecompleto nomecompleto weergavenaam volledigenaam \
+         commonname cn",
+    ),
+    (
+        Column::GivenName,
+        "given_name",
+        "firstname forename vorname prénom nombre nome voornaam imię",
+    ),
+    (
+        Column::Surname,
+        "surname",
+        "sn lastname familyname nachname familienname nomdefamille apellidos apellido cognome achternaam sobrenome \
+         nazwisko",
+    ),
+    (
+        Column::Mail,
+        "mail",
+        "email emailaddress mailaddress mailadresse emailadresse courriel adressemail correo correoelectrónico \
+         emailadres eposta",
+    ),
+    (
+        Column::Mobile,
+        "mobile",
+        "mobilephone mobilenumber cell cellphone handy handynummer mobil mobiltelefon mobilnummer portable móvil \
+         celular cellulare mobiel telemóvel phone phonenumber telefon telefonnummer téléphone teléfono telefono \
+         telefoon telefone telephonenumber",
+    ),
+    (
+        Column::Language,
+        "language",
+        "lang locale preferredlanguage sprache langue idioma lingua taal język",
+    ),
+    (
+        Column::Groups,
+        "groups",
+        "group gruppen gruppe groupes groupe grupos grupo gruppi gruppo groepen groep grupy grupa",
+    ),
+    (Column::MemberOf, "memberOf", ""),
+    (
+        Column::Enabled,
+        "enabled",
+        "active isactive accountenabled aktiv aktiviert actif activé activo habilitado attivo abilitato actief ativo \
+         aktywny",
+    ),
+    (Column::AccountControl, "userAccountControl", ""),
+    (Column::ObjectClass, "objectClass", ""),
+    (
+        Column::Password,
+        "password",
+        "clearpassword cleartextpassword plainpassword passwort kennwort motdepasse contraseña wachtwoord senha hasło \
+         parola",
+    ),
+    (Column::PasswordHash, "password_hash", "hashedpassword userpassword"),
+    (
+        Column::Secret,
+        "token_secret",
+        "secret secretkey seed otpkey otpsecret totpsecret hotpsecret key",
+    ),
+    (Column::SecretHex, "token_secret_hex", "secrethex seedhex keyhex"),
+    (
+        Column::SecretBase32,
+        "token_secret_base32",
+        "secretbase32 seedbase32 keybase32",
+    ),
+    (
+        Column::SecretBase64,
+        "token_secret_base64",
+        "secretbase64 seedbase64 keybase64",
+    ),
+    (Column::TokenType, "token_type", "type otptype"),
+    (
+        Column::TokenSerial,
+        "token_serial",
+        "serial serialnumber serialno seriennummer numérodesérie númerodeserie numerodiserie serienummer",
+    ),
+    (Column::TokenName, "token_name", "tokendescription description"),
+    (Column::Issuer, "issuer", ""),
+    (Column::Manufacturer, "manufacturer", "vendor"),
+    (Column::Digits, "digits", "otplen otplength codelength length"),
+    (Column::Period, "period", "timestep timeinterval interval step"),
+    (Column::Counter, "counter", "count movingfactor"),
+    (Column::Algorithm, "algorithm", "hashlib hashalgorithm otpalgorithm"),
+];
+
+impl Column {
+    /// The name used in written files and in reports.
+    pub(crate) fn name(self) -> &'static str {
+        NAMES
+            .iter()
+            .find(|(column, ..)| *column == self)
+            .map_or("column", |(_, name, _)| name)
+    }
+
+    /// The column that a header cell stands for.
+    pub(crate) fn named(cell: &[u8]) -> Option<Column> {
+        Column::ranked(cell).map(|(column, _)| column)
+    }
+
+    /// The same with the rank of this name: the best is 0.
+    fn ranked(cell: &[u8]) -> Option<(Column, usize)> {
+        static RANKS: LazyLock<BTreeMap<String, (Column, usize)>> = LazyLock::new(|| {
+            let mut ranks = BTreeMap::new();
+            for (column, name, others) in NAMES {
+                let own_rank = if column == Column::Name { usize::MAX } else { 0 };
+                ranks.insert(plain(name), (column, own_rank));
+                for (other, rank) in others.split_whitespace().zip(1..) {
+                    ranks.insert(other.to_owned(), (column, rank));
+                }
+            }
+            ranks
+        });
+        RANKS.get(&plain(&String::from_utf8_lossy(cell))).copied()
+    }
+
+    /// Whether it describes a person. Directories export several names and addresses, of which the best is enough.
+    fn may_repeat(self) -> bool {
+        self < Column::Password
+    }
+}
+
+/// Letters and digits in lower case.
+fn plain(name: &str) -> String {
+    let symbols = name.chars().filter(|symbol| symbol.is_alphanumeric()).take(64);
+    symbols.flat_map(char::to_lowercase).collect()
+}
+
+/// A header cell that is recognised.
+#[derive(Clone, Copy)]
+struct Cell {
+    column: Column,
+    rank: usize,
+    index: usize,
+}
+
+/// The position of each column.
+pub(crate) struct Header {
+    cells: Vec<Cell>,
+    width: usize,
+    /// Whether a space follows every separator. It belongs to no value then.
+    is_padded: bool,
+    /// Notes on cells that are not used. Cells are numbered from 1.
+    pub(crate) unused: Vec<Message>,
+}
+
+impl Header {
+    /// Takes the header from the records, with what stands above it: a title, export details, `#TYPE …`. `None`, and
+    /// nothing is taken, if there is none.
+    pub(crate) fn find(
+        records: &mut Records,
+        is_header: impl Fn(&Record) -> bool,
+    ) -> Result<Option<Header>, ImportError> {
+        let mut ahead = records.clone();
+        for above in 0..limits::TITLE_ROWS {
+            let Some(Ok(record)) = ahead.next() else { break };
+            if is_header(&record) {
+                let mut header = Header::parse(&record)?;
+                match above {
+                    0 => {}
+                    1 => header.unused.insert(0, msg::row_above_header_ignored()),
+                    _ => header.unused.insert(0, msg::rows_above_header_ignored(above)),
+                }
+                ahead.restart_rows();
+                *records = ahead;
+                return Ok(Some(header));
+            }
+            if !record.is_title() {
+                break;
+            }
+        }
+        Ok(None)
+    }
+
+    /// Reads the header from its record.
+    fn parse(record: &Record) -> Result<Self, ImportError> {
+        let is_blank = |cell: &[u8]| cell.trim_ascii().is_empty();
+        let last = record.fields.iter().rposition(|cell| !is_blank(cell));
+        let mut header = Header {
+            cells: Vec::new(),
+            width: last.map_or(0, |last| last + 1),
+            is_padded: record.fields.len() > 1 && record.fields.iter().skip(1).all(|cell| cell.starts_with(b" ")),
+            unused: Vec::new(),
+        };
+        let mut spare = Vec::new();
+        for (index, cell) in record.fields.iter().enumerate().filter(|(_, cell)| !is_blank(cell)) {
+            match Column::ranked(cell) {
+                Some((column, rank)) => spare.extend(header.add(Cell { column, rank, index }, record.place.line)?),
+                None => header
+                    .unused
+                    .push(msg::column_unknown(index + 1, quoted(&record.subject(index)))),
+            }
+        }
+        header.settle_name(&mut spare);
+        for cell in spare {
+            let note = msg::column_duplicate(cell.index + 1, quoted(&record.subject(cell.index)), cell.column.name());
+            header.unused.push(note);
+        }
+        Ok(header)
+    }
+
+    /// Adds a cell. Returns the one that it makes superfluous, or itself.
+    fn add(&mut self, cell: Cell, line: u64) -> Result<Option<Cell>, ImportError> {
+        let Some(other) = self.cells.iter_mut().find(|other| other.column == cell.column) else {
+            self.cells.push(cell);
+            return Ok(None);
+        };
+        if !cell.column.may_repeat() || cell.rank == other.rank {
+            let twice = msg::header_has_duplicate_column(other.index + 1, cell.index + 1, cell.column.name());
+            return Err(ImportError::document(line, twice));
+        }
+        Ok(Some(match cell.rank < other.rank {
+            true => std::mem::replace(other, cell),
+            false => cell,
+        }))
+    }
+
+    /// `name` is the login name only if nothing speaks against it. Beside a better column for that, or beside first and
+    /// last names, it is the full name.
+    fn settle_name(&mut self, spare: &mut Vec<Cell>) {
+        let is_plain = |cell: &Cell| cell.column == Column::Name && cell.rank == usize::MAX;
+        if [Column::GivenName, Column::Surname, Column::ObjectClass]
+            .iter()
+            .any(|column| self.has(*column))
+        {
+            spare.extend(self.cells.extract_if(.., |cell| is_plain(cell)));
+        }
+        if let Some(place) = spare.iter().position(is_plain) {
+            let mut cell = spare.remove(place);
+            cell.column = Column::DisplayName;
+            match self.has(cell.column) {
+                true => spare.push(cell),
+                false => self.cells.push(cell),
+            }
+        }
+    }
+
+    /// The position of a column.
+    pub(crate) fn index(&self, column: Column) -> Option<usize> {
+        Some(self.cells.iter().find(|cell| cell.column == column)?.index)
+    }
+
+    /// Whether the table has this column.
+    pub(crate) fn has(&self, column: Column) -> bool {
+        self.index(column).is_some()
+    }
+
+    /// A field's text, trimmed; `None` when it is empty.
+    pub(crate) fn text<'r>(&self, record: &'r Record, column: Column) -> Result<Option<&'r str>, RowError> {
+        match self.index(column) {
+            Some(index) => record.text(index, column.name()),
+            None => Ok(None),
+        }
+    }
+
+    /// A field's value; `None` when it is empty.
+    pub(crate) fn parsed<T>(
+        &self,
+        record: &Record,
+        column: Column,
+        read: fn(&'static str, &str) -> Result<T, RowError>,
+    ) -> Result<Option<T>, RowError> {
+        fields::optional(column.name(), self.text(record, column)?, read)
+    }
+
+    /// The text of a field, untrimmed; `None` if it is empty.
+    pub(crate) fn verbatim<'r>(&self, record: &'r Record, column: Column) -> Result<Option<&'r str>, RowError> {
+        let Some(index) = self.index(column) else {
+            return Ok(None);
+        };
+        let text = record.verbatim(index, column.name())?;
+        let unpadded = |text: &'r str| {
+            text.strip_prefix(' ')
+                .filter(|_| self.is_padded && index > 0)
+                .unwrap_or(text)
+        };
+        Ok(text.map(unpadded).filter(|text| !text.is_empty()))
+    }
+
+    /// For a report: the first of these columns that is not empty.
+    pub(crate) fn subject(&self, record: &Record, columns: &[Column]) -> String {
+        columns
+            .iter()
+            .filter_map(|column| self.index(*column))
+            .map(|index| record.subject(index))
+            .find(|text| !text.is_empty())
+            .unwrap_or_default()
+    }
+
+    /// Checks that a record has as many fields as the header.
+    pub(crate) fn check_width(&self, record: &Record) -> Result<(), RowError> {
+        let found = record.fields.len();
+        let mut beyond = record.fields.iter().skip(self.width);
+        if found < self.width || beyond.any(|field| !field.trim_ascii().is_empty()) {
+            return Err(wrong_width(found, self.width));
+        }
+        Ok(())
+    }
+
+    /// The error for a required column that is missing.
+    pub(crate) fn missing(record: &Record, missing: Message) -> ImportError {
+        // A file without a header starts with somebody's data, which may include a password. So only recognised column
+        // names are shown.
+        let known = record.fields.iter().filter_map(|cell| Column::named(cell));
+        let known: Vec<&str> = known.map(Column::name).collect();
+        let found = match known.is_empty() {
+            true => msg::no_columns(),
+            false => Message::verbatim(known.join(", ")),
+        };
+        ImportError::document(record.place.line, msg::header_lacks_column(missing, found))
+    }
+}
+
+/// The error for a row that does not match its header.
+pub(crate) fn wrong_width(found: usize, expected: usize) -> RowError {
+    RowError::new("row", msg::has_wrong_number_of_fields(found, expected))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_column_is_recognised_and_no_two_share_a_name() {
+        let mut all = Vec::new();
+        for (column, name, others) in NAMES {
+            assert_eq!(Column::named(name.as_bytes()), Some(column));
+            assert_eq!(column.name(), name);
+            all.push(plain(name));
+            all.extend(others.split_whitespace().map(str::to_owned));
+        }
+        let len = all.len();
+        all.sort();
+        all.dedup();
+        assert_eq!(all.len(), len);
+    }
+
+    #[test]
+    fn header_cells_in_many_spellings() {
+        for (cell, column) in [
+            ("User-Name", Column::Name),
+            ("sAMAccountName", Column::Name),
+            ("Nom d’utilisateur", Column::Name),
+            (" E-Mail ", Column::Mail),
+            ("DISPLAY NAME", Column::DisplayName),
+            ("Secret Key", Column::Secret),
+            ("serial number", Column::TokenSerial),
+        ] {
+            assert_eq!(Column::named(cell.as_bytes()), Some(column), "{cell}");
+        }
+        assert_eq!(Column::named(b"office"), None);
+        assert_eq!(Column::named(b"\xff"), None);
+    }
+
+    /// The cells that hold the login name and the display name, from 1.
+    fn names(header: &str) -> (Option<usize>, Option<usize>) {
+        let record = Records::of(header.as_bytes()).next().unwrap().ok().unwrap();
+        let header = Header::parse(&record).unwrap();
+        let place = |column| header.index(column).map(|index| index + 1);
+        (place(Column::Name), place(Column::DisplayName))
+    }
+
+    #[test]
+    fn the_login_name_is_told_from_the_full_name() {
+        for (header, right) in [
+            ("name,mail", (Some(1), None)),
+            ("name,display_name", (Some(1), Some(2))),
+            ("Name,SamAccountName,UserPrincipalName", (Some(2), Some(1))),
+            ("cn,Name,DisplayName,sAMAccountName", (Some(4), Some(3))),
+            ("UserPrincipalName,Name", (Some(1), Some(2))),
+            ("Benutzername,Name,E-Mail", (Some(1), Some(2))),
+            ("Name,GivenName,Surname,mail", (None, Some(1))),
+        ] {
+            assert_eq!(names(header), right, "{header}");
+        }
+    }
+
+    #[test]
+    fn two_columns_for_one_secret_are_refused() {
+        let record = Records::of(b"name,seed,secret").next().unwrap().ok().unwrap();
+        let twice = ImportError::document(1, msg::header_has_duplicate_column(2, 3, "token_secret"));
+        assert_eq!(Header::parse(&record).err(), Some(twice));
+    }
+}

@@ -1,0 +1,69 @@
+//! Writes users as CSV: without passwords, and with hashes only on request. Tokens are written as encrypted PSKC.
+
+use zeroize::Zeroizing;
+
+use crate::formats::{
+    csv::push_field,
+    model::{ImportedPassword, ImportedUser},
+    spreadsheet::guarded,
+};
+
+/// Whether the file contains password hashes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Hashes {
+    /// It does. Protect the file: weak passwords can be recovered from it.
+    Written,
+    /// It does not.
+    LeftOut,
+}
+
+/// Writes users, with a header, in UTF-8. Clear-text passwords are never written.
+#[must_use]
+pub fn users_csv(users: &[ImportedUser], hashes: Hashes) -> Zeroizing<String> {
+    let mut text = Zeroizing::new(String::with_capacity(64 + users.len() * 160));
+    text.push_str("name,domain,display_name,mail,mobile,language,groups,enabled");
+    text.push_str(if hashes == Hashes::Written {
+        ",password_hash\n"
+    } else {
+        "\n"
+    });
+    for user in users {
+        push_user(&mut text, user, hashes);
+    }
+    text
+}
+
+fn push_user(text: &mut String, user: &ImportedUser, hashes: Hashes) {
+    push_text(text, &user.name.name);
+    for field in [
+        &user.name.domain,
+        &user.display_name,
+        &user.mail,
+        &user.mobile,
+        &user.language,
+    ] {
+        text.push(',');
+        push_text(text, field.as_deref().unwrap_or_default());
+    }
+    text.push(',');
+    let groups: Vec<&str> = user.groups.iter().map(String::as_str).collect();
+    // A single group with a comma must not be read as two: a `;` at the end shows which character separates.
+    let end = if groups.len() == 1 { ";" } else { "" };
+    push_text(text, &(groups.join(";") + end));
+    text.push_str(if user.enabled { ",yes" } else { ",no" });
+    if hashes == Hashes::Written {
+        text.push(',');
+        if let Some(ImportedPassword::Hash(hash)) = &user.password {
+            push_field(text, &hash.text);
+        }
+    }
+    text.push('\n');
+}
+
+/// Writes what a user may have chosen. A phone number computes nothing, and other programs expect it as it is.
+fn push_text(row: &mut String, text: &str) {
+    match text.strip_prefix('+') {
+        Some(number) if number.chars().all(|digit| digit.is_ascii_digit() || digit == ' ') => push_field(row, text),
+        _ => push_field(row, &guarded(text)),
+    }
+}
