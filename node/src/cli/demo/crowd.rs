@@ -16,8 +16,8 @@ use quorate_cli::{
     api::Api,
     exit::{Done, Failure, OrFail},
 };
+use quorate_import::OutgoingRow;
 use quorate_import::formats::{Format, Report};
-use quorate_importer::OutgoingRow;
 use quorate_member::random;
 use quorate_seal::{HashMemory, PasswordVerifier};
 
@@ -43,7 +43,7 @@ pub async fn create(api: &Api, home: &Home, plan: &mut Plan, wanted: u32) -> Don
             notes: Vec::new(),
             rows: Vec::new(),
         };
-        let made = quorate_importer::send(api, &sent, &mut report, false).await?;
+        let made = quorate_import::send(api, &sent, &mut report, false).await?;
         if made.left_out > 0 {
             let why = made.first_left_out.first().map_or("", |row| &row.why);
             return Err(Failure::failed(format!("could not import all users and tokens: {why}")));

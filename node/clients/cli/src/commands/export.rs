@@ -13,8 +13,8 @@ use std::{
 
 use clap::{Args, ValueEnum};
 use quorate_api::{ExportTokens, ExportUsers, endpoints};
+use quorate_import::exported;
 use quorate_import::formats::{Hashes, ImportedToken, Protection, ldif, oath_csv, pskc, shared_key, users_csv};
-use quorate_importer::exported;
 use zeroize::Zeroizing;
 
 use crate::{

@@ -12,7 +12,7 @@ use quorate_app::limits::IMPORT_ROWS;
 use quorate_core::PasswordRules;
 use quorate_import::formats::{Charset, Format, Import, Options, Outcome, Report};
 use quorate_import::limits::INPUT_BYTES;
-use quorate_importer::{Destination, ErrorImpact, ImportResult, Phase, Plan, password_rules, unmarked};
+use quorate_import::{Destination, ErrorImpact, ImportResult, Phase, Plan, password_rules, unmarked};
 use quorate_message::Message;
 use serde::{Serialize, de::DeserializeOwned};
 

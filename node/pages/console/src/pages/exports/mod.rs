@@ -3,8 +3,8 @@
 //! Tokens leave only encrypted, because a download stays in a folder that many programs read.
 
 use quorate_api::{ExportTokens, ExportUsers};
+use quorate_import::exported;
 use quorate_import::formats::{Hashes, Protection, ldif, pskc, shared_key, users_csv};
-use quorate_importer::exported;
 use quorate_ui::protect;
 use zeroize::Zeroizing;
 

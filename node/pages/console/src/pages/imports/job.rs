@@ -5,7 +5,7 @@ use std::sync::Arc;
 use quorate_api::{CodedMessage, Endpoint, Problem, ReplyRule};
 use quorate_app::limits::IMPORT_LIFETIME;
 use quorate_import::formats::{Outcome as RowOutcome, RowReport};
-use quorate_importer::{Destination, ErrorImpact, ImportResult, Phase, Plan};
+use quorate_import::{Destination, ErrorImpact, ImportResult, Phase, Plan};
 use quorate_message::Message;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use tokio::sync::{OwnedSemaphorePermit, watch};

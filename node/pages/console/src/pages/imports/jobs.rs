@@ -80,7 +80,7 @@ impl Imports {
         let job = job.filter(|job| job.number == question.number)?;
         Some(match question.wish {
             Wish::Show { from } => job.show(from).await,
-            Wish::Apply => job.decide(Stage::begins(quorate_importer::Phase::Preparing)),
+            Wish::Apply => job.decide(Stage::begins(quorate_import::Phase::Preparing)),
             Wish::Discard => job.decide(Stage::Discarded),
         })
     }

@@ -4,7 +4,7 @@ use quorate_app::limits::IMPORT_ROWS;
 use quorate_core::{Channel, PasswordRules};
 use quorate_import::formats::{Format, ImportError, Options};
 use quorate_import::limits::KEY_FILE_BYTES;
-use quorate_importer::{Plan, password_rules, unmarked};
+use quorate_import::{Plan, password_rules, unmarked};
 use quorate_ui::protect;
 use strum::IntoEnumIterator;
 

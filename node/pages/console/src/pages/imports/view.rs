@@ -1,6 +1,6 @@
 //! The page of one import, at each of its stages.
 
-use quorate_importer::{ImportResult, Phase};
+use quorate_import::{ImportResult, Phase};
 use quorate_ui::trouble;
 
 use super::job::{Line, Stage, Summary, Verdict};

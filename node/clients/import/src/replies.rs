@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use quorate_api::{
     ConfiguredObject, FieldProblem, ReplyAttribute, ReplyConditions, ReplyRule, ReplyRuleSettings, ReplyTexts,
 };
-use quorate_import::formats::{ImportedAttribute, ImportedReply, ReplyOwner, Report};
 
+use crate::formats::{ImportedAttribute, ImportedReply, ReplyOwner, Report};
 use crate::{Destination, ErrorImpact, Phase, rows};
 
 /// What became of the reply rules.
@@ -127,7 +127,7 @@ mod tests {
     #[test]
     fn replies_become_rules_in_their_order_without_what_no_rule_can_send() {
         let file = include_bytes!("../../import/tests/fixtures/freeradius-replies.sql");
-        let import = quorate_import::formats::read(file, &quorate_import::formats::Options::default()).expect("a dump");
+        let import = crate::formats::read(file, &crate::formats::Options::default()).expect("a dump");
         let mut report = import.report;
         let rules = rules_of(import.replies, &mut report);
         let shown: Vec<_> = rules

@@ -2,8 +2,9 @@
 
 use data_encoding::{BASE32_NOPAD, HEXLOWER};
 use quorate_api::{Algorithm, Argon2idHash, Confidential, ExportedToken, ExportedUser, TokenKind};
-use quorate_import::formats::{Argon2id, ImportedPassword, ImportedToken, ImportedUser, UserName, YubikeyCounters};
 use zeroize::Zeroizing;
+
+use crate::formats::{Argon2id, ImportedPassword, ImportedToken, ImportedUser, UserName, YubikeyCounters};
 
 /// A user in terms of no particular product.
 pub fn user(user: &ExportedUser) -> ImportedUser {
@@ -46,13 +47,13 @@ pub fn token(token: &ExportedToken, issuer: &str) -> Option<ImportedToken> {
     let kind = match token.kind {
         TokenKind::Totp => {
             last_timestep = token.counter.checked_sub(1);
-            quorate_import::formats::TokenKind::Totp {
+            crate::formats::TokenKind::Totp {
                 algorithm,
                 digits,
                 period_s: token.period_s.unwrap_or(30),
             }
         }
-        TokenKind::Hotp => quorate_import::formats::TokenKind::Hotp {
+        TokenKind::Hotp => crate::formats::TokenKind::Hotp {
             algorithm,
             digits,
             counter: token.counter,
@@ -95,7 +96,7 @@ pub fn token(token: &ExportedToken, issuer: &str) -> Option<ImportedToken> {
 }
 
 /// The secret is the AES key followed by the private identity; only the AES key is left in `secret`.
-fn yubikey(token: &ExportedToken, secret: &mut Vec<u8>) -> Option<quorate_import::formats::TokenKind> {
+fn yubikey(token: &ExportedToken, secret: &mut Vec<u8>) -> Option<crate::formats::TokenKind> {
     let (_, private_id) = secret.split_at_checked(16)?;
     let private_id = Zeroizing::new(private_id.try_into().ok()?);
     secret.truncate(16);
@@ -104,17 +105,17 @@ fn yubikey(token: &ExportedToken, secret: &mut Vec<u8>) -> Option<quorate_import
         session: 0x7fff,
         uses: 0xff,
     };
-    Some(quorate_import::formats::TokenKind::YubikeyOtp {
+    Some(crate::formats::TokenKind::YubikeyOtp {
         public_id: quorate_core::method::of_modhex(token.public_id.as_deref()?.as_bytes())?,
         private_id: Some(private_id),
         counters: YubikeyCounters::of_number(token.counter.saturating_sub(1)).unwrap_or(beyond),
     })
 }
 
-const fn algorithm(algorithm: Option<Algorithm>) -> quorate_import::formats::Algorithm {
+const fn algorithm(algorithm: Option<Algorithm>) -> crate::formats::Algorithm {
     match algorithm {
-        None | Some(Algorithm::Sha1) => quorate_import::formats::Algorithm::Sha1,
-        Some(Algorithm::Sha256) => quorate_import::formats::Algorithm::Sha256,
-        Some(Algorithm::Sha512) => quorate_import::formats::Algorithm::Sha512,
+        None | Some(Algorithm::Sha1) => crate::formats::Algorithm::Sha1,
+        Some(Algorithm::Sha256) => crate::formats::Algorithm::Sha256,
+        Some(Algorithm::Sha512) => crate::formats::Algorithm::Sha512,
     }
 }

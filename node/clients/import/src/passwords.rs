@@ -3,9 +3,9 @@
 use quorate_api::endpoints;
 use quorate_app::{BrokenRule, broken_rules, fold_name};
 use quorate_core::PasswordRules;
-use quorate_import::formats::{Import, ImportedPassword, ImportedUser};
 use quorate_message::msg;
 
+use crate::formats::{Import, ImportedPassword, ImportedUser};
 use crate::{Destination, rows};
 
 /// The password rules of the cluster.
@@ -59,15 +59,14 @@ fn broken_by(user: &ImportedUser, rules: &PasswordRules) -> Vec<BrokenRule> {
 
 #[cfg(test)]
 mod tests {
-    use quorate_import::formats::Outcome;
+    use crate::formats::Outcome;
 
     use super::*;
 
     #[test]
     fn a_row_whose_password_breaks_a_rule_is_wrong_and_says_which() {
         let file = b"name,password\nalice,Correct 9 horse\nbob,bob\ncarol,\n";
-        let mut import =
-            quorate_import::formats::read(file, &quorate_import::formats::Options::default()).expect("a CSV of users");
+        let mut import = crate::formats::read(file, &crate::formats::Options::default()).expect("a CSV of users");
         judge(&mut import, &PasswordRules::default());
         let names: Vec<String> = import.users.iter().map(|user| user.name.to_string()).collect();
         assert_eq!(names, ["alice", "carol"]);

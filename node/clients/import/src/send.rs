@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use quorate_api::{CommitImport, GatherRows, Import, ImportRow, endpoints, limits as contract};
-use quorate_import::formats::Report;
 use quorate_message::msg;
 
+use crate::formats::Report;
 use crate::rows::{self, OutgoingRow};
 use crate::{Destination, ErrorImpact, Phase, limits};
 

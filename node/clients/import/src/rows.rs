@@ -6,8 +6,9 @@ use quorate_api::{
     ImportedUser, TokenKind,
 };
 use quorate_core::Channel;
-use quorate_import::formats::{Algorithm, Import, ImportedPassword, Outcome, Report, RowReport};
 use quorate_message::{Message, msg};
+
+use crate::formats::{Algorithm, Import, ImportedPassword, Outcome, Report, RowReport};
 
 /// A row to send, and the row of the file that it comes from.
 pub struct OutgoingRow {
@@ -48,7 +49,7 @@ pub struct Omitted {
     pub addresses: u64,
 }
 
-fn user_row(user: quorate_import::formats::ImportedUser, channels: &[Channel], left: &mut Omitted) -> ImportedUser {
+fn user_row(user: crate::formats::ImportedUser, channels: &[Channel], left: &mut Omitted) -> ImportedUser {
     let (mut password, mut password_hash, mut foreign_hash) = (None, None, None);
     match &user.password {
         None => (),
@@ -97,8 +98,8 @@ fn first_language(several: &str) -> &str {
     several.split([',', ';']).next().unwrap_or_default().trim()
 }
 
-fn foreign(hash: &quorate_import::formats::ForeignHash) -> ForeignHash {
-    use quorate_import::formats::ForeignScheme as Read;
+fn foreign(hash: &crate::formats::ForeignHash) -> ForeignHash {
+    use crate::formats::ForeignScheme as Read;
     ForeignHash {
         scheme: match hash.scheme {
             Read::Md5 => ForeignScheme::Md5,
@@ -130,7 +131,7 @@ enum InvalidRow {
 }
 
 /// A token as the API creates it. It is active at once, because its secret is already in a device.
-fn token_row(token: quorate_import::formats::ImportedToken, now_ms: u64) -> Result<ImportRow, InvalidRow> {
+fn token_row(token: crate::formats::ImportedToken, now_ms: u64) -> Result<ImportRow, InvalidRow> {
     let expires_ms = token
         .valid_until_s
         .map(|until_s| u64::try_from(until_s).unwrap_or(0).saturating_mul(1_000));
@@ -142,7 +143,7 @@ fn token_row(token: quorate_import::formats::ImportedToken, now_ms: u64) -> Resu
         name,
         verified: Some(true),
         // The file's reader has passed a short key only if the administrator allows it.
-        allow_short_key: token.secret.len() < *quorate_import::limits::SECRET_BYTES.start(),
+        allow_short_key: token.secret.len() < *crate::limits::SECRET_BYTES.start(),
         // A time before 1970 means that it is valid at once.
         valid_from_ms: token
             .valid_from_s
@@ -151,7 +152,7 @@ fn token_row(token: quorate_import::formats::ImportedToken, now_ms: u64) -> Resu
         ..CreateToken::default()
     };
     match token.kind {
-        quorate_import::formats::TokenKind::Totp {
+        crate::formats::TokenKind::Totp {
             algorithm,
             digits,
             period_s,
@@ -163,7 +164,7 @@ fn token_row(token: quorate_import::formats::ImportedToken, now_ms: u64) -> Resu
             create.drift = Some(token.drift).filter(|drift| *drift != 0);
             create.secret_base32 = Some(Confidential::new(BASE32_NOPAD.encode(&token.secret)));
         }
-        quorate_import::formats::TokenKind::Hotp {
+        crate::formats::TokenKind::Hotp {
             algorithm,
             digits,
             counter,
@@ -174,7 +175,7 @@ fn token_row(token: quorate_import::formats::ImportedToken, now_ms: u64) -> Resu
             create.counter = Some(counter);
             create.secret_base32 = Some(Confidential::new(BASE32_NOPAD.encode(&token.secret)));
         }
-        quorate_import::formats::TokenKind::YubikeyOtp {
+        crate::formats::TokenKind::YubikeyOtp {
             public_id,
             private_id,
             counters,
@@ -252,8 +253,7 @@ mod tests {
     use super::*;
 
     fn sent(file: &[u8], channels: &[Channel]) -> (Vec<OutgoingRow>, Report, Omitted) {
-        let import =
-            quorate_import::formats::read(file, &quorate_import::formats::Options::default()).expect("a file of users");
+        let import = crate::formats::read(file, &crate::formats::Options::default()).expect("a file of users");
         rows_of(import, channels, 1_800_000_000_000)
     }
 
@@ -288,15 +288,15 @@ mod tests {
 
     #[test]
     fn the_time_in_which_a_token_is_valid_goes_along() {
-        let kind = quorate_import::formats::TokenKind::Hotp {
+        let kind = crate::formats::TokenKind::Hotp {
             algorithm: Algorithm::Sha1,
             digits: 6,
             counter: 0,
         };
-        let token = |valid_from_s, valid_until_s| quorate_import::formats::ImportedToken {
+        let token = |valid_from_s, valid_until_s| crate::formats::ImportedToken {
             valid_from_s,
             valid_until_s,
-            ..quorate_import::formats::ImportedToken::new(kind.clone(), vec![7; 20].into())
+            ..crate::formats::ImportedToken::new(kind.clone(), vec![7; 20].into())
         };
         let sent = |token| match token_row(token, 1_800_000_000_000) {
             Ok(ImportRow::Token(row)) => Some((row.token.valid_from_ms, row.token.expires_ms)),
