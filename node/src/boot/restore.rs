@@ -7,7 +7,7 @@ use std::path::PathBuf;
 
 use data_encoding::HEXLOWER;
 use quorate_app::Clock;
-use quorate_backup::BackupMetadata;
+use quorate_backup::format::BackupMetadata;
 use quorate_core::restore::{self, LaterAudit, Restored};
 use quorate_core::{Command, State};
 use quorate_member::{SystemClock, keys, random};

@@ -9,7 +9,7 @@ use std::{
 use clap::{Args, Subcommand};
 use quorate_api::{StoredBackups, endpoints};
 use quorate_app::{counted, nodes::BackupStore};
-use quorate_backup::{BackupError, BackupMetadata};
+use quorate_backup::format::{BackupError, BackupMetadata};
 use quorate_backup_schedule::BackupPlace;
 use quorate_cli::{
     Context,
@@ -181,7 +181,7 @@ async fn download(api: &Api, address: &str) -> Done<Option<Vec<u8>>> {
 /// # Errors
 /// The file cannot be read, or is not a valid backup for these keys.
 pub fn read(config: &Config, path: &Path, keys: &KeyRing) -> Done<(BackupMetadata, State)> {
-    quorate_backup::read(keys, open(config, path)?).map_err(|error| {
+    quorate_backup::format::read(keys, open(config, path)?).map_err(|error| {
         let exit = match error {
             BackupError::Io(_) => Exit::Failed,
             _ => Exit::Refused,

@@ -54,7 +54,7 @@ impl Source {
     pub fn write(&self, to: impl Write) -> io::Result<()> {
         let view = self.published.view();
         let index = view.applied.map_or(0, |at| at.index);
-        quorate_backup::write(&view.state, index, &self.keys, random(), to)
+        quorate_backup::format::write(&view.state, index, &self.keys, random(), to)
     }
 }
 

@@ -1,6 +1,6 @@
 //! Carries out what the setup's pages order, with the code of `init`, `join` and `restore`.
 
-use quorate_backup::BackupError;
+use quorate_backup::format::BackupError;
 use quorate_console::setup::{Cause, Founded, NotFounded, Order};
 use quorate_core::restore::LaterAudit;
 use quorate_member::keys;
@@ -35,7 +35,7 @@ fn restore(config: &Config, backup: &[u8], key: Option<&str>) -> Result<Founded,
         Some(text) => KeyRing::from_text(text).map_err(|error| because(Cause::Key, &error))?,
         None => keys::load(&config.key, &config.node.data_dir).map_err(|error| because(Cause::Key, &error))?,
     };
-    let (about, state) = quorate_backup::read(&keys, backup).map_err(|error| match error {
+    let (about, state) = quorate_backup::format::read(&keys, backup).map_err(|error| match error {
         BackupError::MissingKey { .. } | BackupError::WrongKey => because(Cause::Key, &error),
         _ => because(Cause::Backup, &error),
     })?;

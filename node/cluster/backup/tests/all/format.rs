@@ -1,7 +1,8 @@
 //! A backup can be read back, and any modified file is rejected.
 
 use proptest::prelude::*;
-use quorate_backup::{BackupError, check, limits::BLOCK_BYTES, read, write};
+use quorate_backup::format::{BackupError, check, read, write};
+use quorate_backup::limits::BLOCK_BYTES;
 use quorate_core::{Command, NodeId, Sealed, Stamp, State, apply, command::Genesis};
 use quorate_seal::{BLOCK_SALT_LEN, KeyId, KeyRing, TAG_LEN};
 use zeroize::Zeroizing;

@@ -5,7 +5,8 @@ use std::io::{self, Read, Write};
 use quorate_seal::{BlockCipher, TAG_LEN};
 use zeroize::Zeroizing;
 
-use crate::{BackupError, limits::BLOCK_BYTES};
+use crate::format::BackupError;
+use crate::limits::BLOCK_BYTES;
 
 /// Seals the bytes written to it, and passes them on.
 pub struct Sealer<'a, W> {

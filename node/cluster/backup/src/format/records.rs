@@ -2,12 +2,12 @@
 
 use std::io::{self, Read, Write};
 
-use crate::{
+use crate::format::{
     BackupError,
     blocks::{Opener, Sealer},
-    limits::PART_BYTES,
     unreadable,
 };
+use crate::limits::PART_BYTES;
 
 pub fn write<W: Write>(to: &mut Sealer<'_, W>, parts: &[&[u8]]) -> io::Result<()> {
     for part in parts {

@@ -5,7 +5,7 @@ use std::io::{self, Read};
 use quorate_seal::{BLOCK_SALT_LEN, BlockCipher, KeyId, KeyRing, SealError, TAG_LEN};
 use sha2::{Digest, Sha256};
 
-use crate::BackupError;
+use crate::format::BackupError;
 
 /// The format that this version writes, and the newest that it reads.
 pub const FORMAT: u32 = 1;
