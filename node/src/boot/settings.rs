@@ -6,7 +6,7 @@ use quorate_adapters::web_push::PushSettings;
 use quorate_alerts::Rule;
 use quorate_app::AdministratorAlerts;
 use quorate_app::setting_syntax::s3_folder;
-use quorate_backup_schedule::{BackupPlace, Bucket, BucketKey, Endpoint};
+use quorate_backup::{BackupPlace, Bucket, BucketKey, Endpoint};
 use quorate_core::Sealed;
 use quorate_core::cluster_settings::{self, BackupSchedule, CertificateSource, S3, Storage};
 use quorate_https::{AccountBinding, Acme, Uploaded, certificate_name, host_names};
@@ -111,12 +111,12 @@ impl Sources {
     }
 
     /// `None` if backups are turned off.
-    pub(super) fn backup(&self) -> Option<quorate_backup_schedule::Settings> {
+    pub(super) fn backup(&self) -> Option<quorate_backup::Settings> {
         let backup = match self.file.overrides.backup {
             true => self.file.backup.clone()?,
             false => self.cluster_backup()?,
         };
-        Some(quorate_backup_schedule::Settings {
+        Some(quorate_backup::Settings {
             place: backup.place,
             every_hours: backup.every_hours,
             keep: backup.keep,

@@ -9,8 +9,8 @@ use std::{
 use clap::{Args, Subcommand};
 use quorate_api::{StoredBackups, endpoints};
 use quorate_app::{counted, nodes::BackupStore};
+use quorate_backup::BackupPlace;
 use quorate_backup::format::{BackupError, BackupMetadata};
-use quorate_backup_schedule::BackupPlace;
 use quorate_cli::{
     Context,
     api::{Api, Connection},

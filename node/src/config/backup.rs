@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use quorate_app::setting_syntax::{is_s3_word, s3_folder};
-use quorate_backup_schedule::{BackupPlace, Bucket, BucketKey, Endpoint};
+use quorate_backup::{BackupPlace, Bucket, BucketKey, Endpoint};
 use quorate_core::{cluster_settings::BackupSchedule, limits};
 use quorate_outbound::{Content, host_and_port};
 

@@ -7,7 +7,7 @@ use std::{
 
 use quorate_adapters::web_push::PushSettings;
 use quorate_alerts::{Rule, syslog::ServerSettings};
-use quorate_backup_schedule::{BackupPlace, BucketKey};
+use quorate_backup::{BackupPlace, BucketKey};
 use quorate_https::Acme;
 use quorate_member::keys::KeySource;
 

@@ -1,4 +1,278 @@
-#![forbid(unsafe_code)]
+//! Backups of the running node: on request, and on a schedule into a directory or an S3 bucket.
+//! [`format`](mod@format) writes and reads their bytes.
+//!
+//! A backup is written from an immutable snapshot of the state, so logins never wait for it. Each node takes backups of
+//! its own, unless they are turned off. Only one that was read back counts: old ones are deleted after that, and after
+//! a start the newest is read again.
+//!
+//! Caveat: without a quorum there is no backup, because it could be neither authorised nor audited.
 
+#![forbid(unsafe_code)]
+#![cfg_attr(test, allow(clippy::unwrap_used, reason = "a panic is a failing test"))]
+
+mod credentials;
+mod files;
 pub mod format;
 pub mod limits;
+mod place;
+mod s3;
+mod settings;
+mod signature;
+
+use std::io::{self, Write};
+use std::sync::Arc;
+
+use parking_lot::Mutex;
+use quorate_alerts::Fact;
+use quorate_api::{BackupStatus, CodedMessage};
+use quorate_app::nodes::Backups;
+use quorate_app::{Administrator, Clock as _, Replica};
+use quorate_member::{SystemClock, random};
+use quorate_message::Message;
+use quorate_replica::Published;
+use quorate_seal::KeyRing;
+use tokio::time::{Instant, sleep};
+
+use self::limits::{CHECK, FIRST_DELAY, QUORUM_POLL, RETRY_DELAY};
+use self::place::Reserve;
+pub use self::settings::{BackupPlace, Bucket, BucketKey, Endpoint, Settings};
+
+/// What backups are made from.
+pub struct Source {
+    published: Arc<Published>,
+    keys: Arc<KeyRing>,
+}
+
+impl Source {
+    pub fn new(published: Arc<Published>, keys: Arc<KeyRing>) -> Arc<Source> {
+        Arc::new(Source { published, keys })
+    }
+
+    /// Writes the current state.
+    ///
+    /// # Errors
+    /// Those of writing to `to`.
+    pub fn write(&self, to: impl Write) -> io::Result<()> {
+        let view = self.published.view();
+        let index = view.applied.map_or(0, |at| at.index);
+        format::write(&view.state, index, &self.keys, random(), to)
+    }
+}
+
+/// The newest verified backup.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct TakenBackup {
+    at_ms: u64,
+    bytes: u64,
+}
+
+/// The newest backup, and how the last attempt ended.
+#[derive(Debug, Clone, Default)]
+struct Standing {
+    /// The place that `last` and `failed` are about.
+    place: Option<BackupPlace>,
+    last: Option<TakenBackup>,
+    failed: Option<Message>,
+    failures: u64,
+    /// When the last attempt ended, in ms since 1970. `None` before the first, unless an older backup was found at
+    /// startup.
+    ended_ms: Option<u64>,
+}
+
+impl Standing {
+    /// What happened at one place says nothing about another.
+    fn move_to(&mut self, place: &BackupPlace) {
+        if self.place.as_ref() != Some(place) {
+            (self.place, self.last, self.failed, self.ended_ms) = (Some(place.clone()), None, None, None);
+        }
+    }
+}
+
+/// Returns the current settings; `None` while backups are turned off.
+pub type CurrentSettings = Arc<dyn Fn() -> Option<Settings> + Send + Sync>;
+
+/// The scheduled backups of a node.
+pub struct Schedule {
+    settings: CurrentSettings,
+    source: Arc<Source>,
+    administrator: Arc<Administrator>,
+    replica: Arc<dyn Replica>,
+    standing: Mutex<Standing>,
+}
+
+impl Schedule {
+    pub fn new(
+        settings: CurrentSettings,
+        source: Arc<Source>,
+        administrator: Arc<Administrator>,
+        replica: Arc<dyn Replica>,
+    ) -> Arc<Schedule> {
+        Arc::new(Schedule {
+            settings,
+            source,
+            administrator,
+            replica,
+            standing: Mutex::default(),
+        })
+    }
+
+    /// Never returns.
+    pub async fn run(self: Arc<Self>) {
+        while self.replica.barrier(Instant::now() + QUORUM_POLL).await.is_err() {
+            sleep(QUORUM_POLL).await;
+        }
+        loop {
+            match (self.settings)() {
+                Some(settings) => self.follow(&settings).await,
+                None => sleep(CHECK).await,
+            }
+        }
+    }
+
+    /// Takes backups until the settings change. A backup that is being written is finished first.
+    async fn follow(self: &Arc<Self>, settings: &Settings) {
+        self.standing.lock().move_to(&settings.place);
+        let mut not_before = Instant::now();
+        if !self.find_newest(settings.clone()).await {
+            tracing::warn!(place = %settings.place, "no backup of this node has been verified yet");
+            if settings.is_default {
+                not_before += FIRST_DELAY;
+            }
+        }
+        while (self.settings)().as_ref() == Some(settings) {
+            if Instant::now() >= not_before
+                && self.is_due(settings)
+                && let Err(why) = self.attempt(settings.clone()).await
+            {
+                self.note_failure(&settings.place, why);
+                not_before = Instant::now() + RETRY_DELAY;
+            }
+            sleep(CHECK).await;
+        }
+    }
+
+    /// Whether a good backup is already there.
+    async fn find_newest(self: &Arc<Self>, settings: Settings) -> bool {
+        let this = self.clone();
+        let found = tokio::task::spawn_blocking(move || {
+            files::newest(&settings.place, &settings.node, &this.source)
+                .inspect_err(|error| tracing::warn!(%error, "cannot verify the newest backup"))
+        });
+        let Ok(Ok(Some(last))) = found.await else { return false };
+        let mut standing = self.standing.lock();
+        (standing.last, standing.ended_ms) = (Some(last), Some(last.at_ms));
+        true
+    }
+
+    fn note_failure(&self, place: &BackupPlace, why: Message) {
+        tracing::error!(why = &*why, %place, "backup failed; retrying in 10 minutes");
+        let mut standing = self.standing.lock();
+        standing.failed = Some(why);
+        standing.failures += 1;
+        standing.ended_ms = Some(SystemClock.now_ms());
+    }
+
+    fn is_due(&self, settings: &Settings) -> bool {
+        let (standing, every_ms) = (self.standing.lock(), u64::from(settings.every_hours) * 3_600_000);
+        let is_old = |last: TakenBackup| left_ms(last.at_ms, every_ms, SystemClock.now_ms()).is_none();
+        standing.failed.is_some() || standing.last.is_none_or(is_old)
+    }
+
+    async fn attempt(self: &Arc<Self>, settings: Settings) -> Result<(), Message> {
+        let permitted = self.administrator.cluster.permit_backup(None).await;
+        permitted.map_err(|error| error.job_failure())?;
+        let this = self.clone();
+        let written = tokio::task::spawn_blocking(move || this.write_and_check(&settings)).await;
+        let taken = written.map_err(Message::verbatim)??;
+        let mut standing = self.standing.lock();
+        standing.last = Some(taken);
+        standing.ended_ms = Some(taken.at_ms);
+        standing.failed = None;
+        Ok(())
+    }
+
+    fn write_and_check(&self, settings: &Settings) -> Result<TakenBackup, Message> {
+        let at_ms = SystemClock.now_ms();
+        let place = &settings.place;
+        let bytes = files::write(place, &settings.node, at_ms, &self.source, &Reserve::of(settings))?;
+        // The new backup is complete and valid, whether or not old ones can be deleted.
+        if let Err(error) = files::remove_old(place, &settings.node, at_ms, settings.keep as usize) {
+            tracing::warn!(%error, %place, "cannot delete old backups");
+        }
+        tracing::info!(bytes, %place, "backup written and verified");
+        Ok(TakenBackup { at_ms, bytes })
+    }
+
+    /// Where backups are stored; `None` while they are turned off, as for the report and the status.
+    pub fn place(&self) -> Option<BackupPlace> {
+        Some((self.settings)()?.place)
+    }
+
+    pub fn is_enabled(&self) -> bool {
+        (self.settings)().is_some()
+    }
+
+    fn current(&self) -> Option<(Settings, Standing)> {
+        let (settings, mut standing) = ((self.settings)()?, self.standing.lock().clone());
+        standing.move_to(&settings.place);
+        Some((settings, standing))
+    }
+
+    /// For the console.
+    pub fn report(&self) -> Option<Backups> {
+        let (settings, standing) = self.current()?;
+        Some(Backups {
+            directory: settings.place.to_string(),
+            every_hours: settings.every_hours,
+            keep: settings.keep,
+            last: standing.last.map(|last| (last.at_ms, last.bytes)),
+            failed: standing.failed.as_deref().map(str::to_owned),
+            failed_message: standing.failed,
+        })
+    }
+
+    /// For `quorate status`.
+    pub fn status(&self) -> Option<BackupStatus> {
+        let (settings, standing) = self.current()?;
+        Some(BackupStatus {
+            directory: settings.place.to_string(),
+            last_ms: standing.last.map(|last| last.at_ms),
+            last_bytes: standing.last.map(|last| last.bytes),
+            failed: standing.failed.as_deref().map(str::to_owned),
+            failed_message: standing.failed.as_ref().and_then(CodedMessage::of),
+        })
+    }
+
+    /// How many scheduled backups have failed since this node started.
+    pub fn failures(&self) -> u64 {
+        self.standing.lock().failures
+    }
+
+    /// The result of the last attempt, and when it ended, in ms since 1970.
+    pub fn fact(&self) -> Option<(u64, Fact)> {
+        let standing = self.standing.lock();
+        // Turning backups off ends an alert about a failed one.
+        let failed = standing.failed.clone().filter(|_| self.is_enabled());
+        // A later time than now comes from a clock that was ahead.
+        Some((standing.ended_ms?.min(SystemClock.now_ms()), Fact::Backup { failed }))
+    }
+}
+
+/// Time until the next backup; `None` if it is due. A backup with a time in the future has an unknown age, so the next
+/// one is due at once.
+fn left_ms(last_ms: u64, every_ms: u64, now_ms: u64) -> Option<u64> {
+    let age_ms = now_ms.checked_sub(last_ms)?;
+    every_ms.checked_sub(age_ms).filter(|left_ms| *left_ms > 0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::left_ms;
+
+    #[test]
+    fn a_backup_from_the_future_holds_up_no_other() {
+        assert_eq!(left_ms(100, 50, 120), Some(30));
+        assert_eq!(left_ms(100, 50, 150), None);
+        assert_eq!(left_ms(100, 50, 99), None);
+    }
+}

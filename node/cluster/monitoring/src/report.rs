@@ -13,7 +13,7 @@ use quorate_app::nodes::{
 use quorate_app::{
     AddressStore, AuditReader, Authenticator, Clock as _, Drain, LoginStatistics, Observations, Replica,
 };
-use quorate_backup_schedule::Schedule;
+use quorate_backup::Schedule;
 use quorate_core::limits::RECORDS_PER_SEGMENT;
 use quorate_member::SystemClock;
 use quorate_message::Message;

@@ -12,7 +12,7 @@ use quorate_app::{
     Accounting, AddressStore, Administrator, AuditReader, Authenticator, ClientSecrets, Deps, Drain, HashQueue, Phones,
     Replica, Sessions, TlsProfiles,
 };
-use quorate_backup_schedule::{Schedule, Source};
+use quorate_backup::{Schedule, Source};
 use quorate_core::NodeId;
 use quorate_member::witness::is_witness;
 use quorate_member::{SystemClock, key_store};

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use quorate_app::{AuditGrowth, Clock as _, HashFigures};
-use quorate_backup_schedule::Schedule;
+use quorate_backup::Schedule;
 use quorate_core::State;
 use quorate_member::{SystemClock, release};
 

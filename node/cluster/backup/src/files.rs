@@ -4,9 +4,9 @@
 use std::io;
 
 use quorate_alerts::rfc3339;
-use quorate_backup::format::{BackupError, BackupMetadata};
 use quorate_message::{Message, msg};
 
+use crate::format::{self, BackupError, BackupMetadata};
 use crate::place::{self, Reserve};
 use crate::settings::BackupPlace;
 use crate::{Source, TakenBackup};
@@ -36,7 +36,7 @@ pub fn write(place: &BackupPlace, node: &str, at_ms: u64, source: &Source, reser
 
 fn verify(place: &BackupPlace, name: &str, source: &Source) -> Result<(BackupMetadata, u64), BackupError> {
     let (content, bytes) = place::open(place, name).map_err(BackupError::Io)?;
-    Ok((quorate_backup::format::check(&source.keys, content)?, bytes))
+    Ok((format::check(&source.keys, content)?, bytes))
 }
 
 /// Deletes all but the newest `keep` backups, and unfinished files left by a crash. The backup of `at_ms`, which was
