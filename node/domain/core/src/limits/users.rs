@@ -1,0 +1,47 @@
+//! Limits of users, their groups, and directories.
+
+use super::HOUR_MS;
+
+/// Saved views of one administrator: more would not fit above a list.
+pub const VIEWS_PER_USER: usize = 20;
+
+/// Bytes of a saved view's query: every filter, with names of the usual length, percent-encoded.
+pub const VIEW_QUERY_BYTES: usize = 1_024;
+
+/// Changes that a user makes to the own account in a day (UTC). Several times what setting up every token takes, and
+/// too few to flood the audit.
+pub const OWN_CHANGES_PER_DAY: u32 = 200;
+
+/// Directories: one per domain, administered by hand.
+pub const DIRECTORIES: usize = 64;
+
+/// Further names of a directory's domain: a NetBIOS name, and a suffix for each acquired company.
+pub const DOMAIN_ALIASES: usize = 16;
+
+/// Bytes of a directory's sealed settings: names, filters, and certificates of its CA.
+pub const SETTINGS_BYTES: usize = 65_536;
+
+/// Local groups of one user.
+pub const GROUPS_PER_USER: usize = 256;
+
+/// Groups that are stored for one user of a directory: twice what Active Directory puts into a ticket.
+pub fn directory_groups(level: crate::Level) -> usize {
+    match level >= crate::Level::THIRD {
+        true => 2_048,
+        false => GROUPS_PER_USER,
+    }
+}
+
+/// Other names of a directory's user: a user principal name, and an address for each domain of the organisation.
+pub const OTHER_NAMES: usize = 32;
+
+/// The values of a user's attributes, from the directory and again locally. Every node keeps them in memory.
+pub const USER_ATTRIBUTES: usize = 32;
+pub const USER_ATTRIBUTE_NAME_BYTES: usize = 40;
+
+/// Users who are named as examples of one cause in a readiness report: enough to recognise who is affected.
+pub(crate) const READINESS_USERS_NAMED: usize = 3;
+
+/// For how long after a directory's new user has appeared a new email address still gets the automatic invitation, in
+/// ms. Mailboxes are often created a few days after their accounts.
+pub(crate) const NEW_USER_ADDRESS_MS: u64 = 7 * 24 * HOUR_MS;
