@@ -1,0 +1,47 @@
+//! Limits of passwords and their hashing.
+
+use std::time::Duration;
+
+/// How long an idle hash thread keeps its 19 MiB: throughout a busy hour, but not overnight.
+pub const HASH_MEMORY_KEPT: Duration = Duration::from_secs(5);
+
+/// Passwords of one user from one source that may wait to be hashed, in addition to the one in progress. A user has
+/// one; a NAS that retries too eagerly has a few.
+pub const HASHES_WAITING_PER_USER: usize = 4;
+
+/// Passwords that may wait per hash thread: at 30 to 40 ms each, the last one is answered shortly before its login's
+/// ten seconds have passed.
+pub const HASHES_WAITING_PER_THREAD: usize = 240;
+
+/// How many of those may come through one client, so that a flooded gateway leaves room for the others.
+pub const HASHES_WAITING_PER_CLIENT_AND_THREAD: usize = 180;
+
+/// How many of a client's may come from one user address: two seconds of work, enough for an office behind one address.
+pub const HASHES_WAITING_PER_ADDRESS_AND_THREAD: usize = 60;
+
+/// Length of a local password in bytes. RFC 2865 section 5.2 carries 128, and in one-step logins a code of up to eight
+/// digits follows in the same field.
+pub const PASSWORD_BYTES: std::ops::RangeInclusive<usize> = 1..=120;
+
+/// User names with fewer characters may be part of a password: one or two letters occur in half of all passwords.
+pub const NAME_CHARS_BARRED: usize = 3;
+
+/// Digits and special characters that can be added to a common password without making it uncommon: a year and two
+/// more.
+pub const COMMON_PASSWORD_EXTRAS: usize = 6;
+
+/// The different characters that a passphrase must have. Any four ordinary words have more.
+pub const PASSPHRASE_DIFFERENT_CHARS: usize = 8;
+
+/// The part of a login's time that is reserved when a directory does not answer but a password is remembered: for a
+/// queued Argon2id and the verdict.
+pub const RECALL_RESERVE: Duration = Duration::from_secs(3);
+
+/// How long a login's background task tries to replace an imported password hash. The next login tries again.
+pub const REHASH_DEADLINE: Duration = Duration::from_secs(10);
+
+/// How long a login waits for its password to be remembered; after that it continues without.
+pub const REMEMBER_PATIENCE: Duration = Duration::from_secs(2);
+
+/// Users whose remembered password a node keeps track of: 16 bytes each. For any others, one more Argon2id per login.
+pub const REMEMBERED_USERS: usize = 100_000;
