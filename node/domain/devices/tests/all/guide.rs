@@ -10,7 +10,6 @@ const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/guide/c
 
 #[test]
 fn the_index_lists_every_preset_and_there_are_no_other_pages() {
-    let row = |Preset { id, title, .. }: &Preset| format!("| [{title}]({id}.md) | `{id}` |\n");
     assert_contains("README", &String::from_iter(PRESETS.iter().map(row)));
     assert_eq!(fs::read_dir(FOLDER).unwrap().count(), PRESETS.len() + 1);
 }
@@ -21,9 +20,8 @@ fn every_page_shows_its_preset_and_its_sources() {
         let id = preset.id;
         assert_contains(id, &format!("# {}\n", preset.title));
         assert_contains(id, &format!("--preset {id} "));
-        assert_contains(id, &settings(preset));
         let instructions = String::from_iter(steps(preset, 1, "<secret>").iter().map(section));
-        assert_contains(id, &format!("cluster.\n\n{instructions}## "));
+        assert_contains(id, &format!("## Device settings\n\n{instructions}## "));
         if let Some(attribute) = preset.group_attribute {
             assert_contains(id, &format!("{}={}", attribute.name, attribute.value));
         }
@@ -37,7 +35,8 @@ fn assert_contains(page: &str, text: &str) {
     assert!(content.contains(text), "{page}.md lacks:\n{text}");
 }
 
-fn settings(preset: &Preset) -> String {
+fn row(preset: &Preset) -> String {
+    let (id, title) = (preset.id, preset.title);
     let modes = match (preset.modes.one_step, preset.modes.two_step) {
         (true, true) => "one-step, two-step",
         (true, false) => "one-step",
@@ -49,12 +48,9 @@ fn settings(preset: &Preset) -> String {
     let signature = match preset.message_authenticator {
         MessageAuthenticator::Sent => "Sent",
         MessageAuthenticator::Since(versions) => &format!("Since {versions}"),
-        MessageAuthenticator::Unconfirmed => "[May be missing](README.md#message-authenticator)",
+        MessageAuthenticator::Unconfirmed => "Uncertain",
     };
-    format!(
-        "| Modes | {modes} |\n| Methods | {methods} |\n| Tries and timeout | {tries} × {timeout_s} seconds |\n\
-         | Message-Authenticator | {signature} |\n"
-    )
+    format!("| [{title}]({id}.md) | {modes} | {methods} | {tries} × {timeout_s} | {signature} |\n")
 }
 
 fn section(Step { path, rows }: &Step) -> String {
