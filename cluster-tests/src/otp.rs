@@ -1,5 +1,5 @@
-//! One-time codes, computed by the library totp-rs and not by the product, because a shared mistake would go unnoticed.
-//! `tests/oathtool.rs` compares them with Debian's oathtool.
+//! One-time codes for tests. They come from totp-rs, as the server's do, so they are no independent check of the
+//! arithmetic. `tests/all/oathtool.rs` is.
 
 use std::process::Command;
 use std::time::{SystemTime, UNIX_EPOCH};

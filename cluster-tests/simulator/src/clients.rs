@@ -52,7 +52,7 @@ pub fn code_of(user: usize, timestep: u64) -> String {
         TokenKind::Hotp { .. } => timestep + FIRST_COUNTER - timestep_at(0),
         _ => timestep,
     };
-    otp::code_text(otp::hotp(OtpAlgorithm::Sha1, &seed_of(user), counter, 6), 6)
+    otp::hotp(OtpAlgorithm::Sha1, &seed_of(user), counter, 6)
 }
 
 /// The timestep at a moment of the simulation.

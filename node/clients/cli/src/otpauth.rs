@@ -1,7 +1,6 @@
 //! Tokens as authenticator apps exchange them: an `otpauth://` URI or a bare base32 seed.
 //!
-//! Reading a URI and computing its codes is left to the library totp-rs, so that `quorate code` and
-//! `quorate radius test` say what an app says, and not what the server expects.
+//! The library totp-rs reads a URI and computes its codes, for `quorate code` and `quorate radius test`.
 
 use data_encoding::BASE32_NOPAD;
 use quorate_address::url::UrlParts;

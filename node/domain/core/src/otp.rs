@@ -1,10 +1,11 @@
 //! One-time codes: HOTP (RFC 4226) and TOTP (RFC 6238).
+//!
+//! The library totp-rs computes the codes. Its own check is not used, because it stops at the first match and does not
+//! know which codes have been used.
 
 use data_encoding::BASE32_NOPAD;
-use hmac::{Hmac, KeyInit, Mac};
-use sha1::Sha1;
-use sha2::{Sha256, Sha512};
 use subtle::{Choice, ConditionallySelectable, ConstantTimeEq, ConstantTimeLess};
+use totp_rs::{Algorithm, Builder};
 use zeroize::Zeroizing;
 
 use crate::{
@@ -14,47 +15,31 @@ use crate::{
 
 /// The code for a counter, with 6 to 8 digits (RFC 4226, section 5.3; other hashes by RFC 6238, section 1.2). Other
 /// numbers of digits are clamped to that range.
-pub fn hotp(algorithm: OtpAlgorithm, seed: &[u8], counter: u64, digits: u8) -> u32 {
+pub fn hotp(algorithm: OtpAlgorithm, seed: &[u8], counter: u64, digits: u8) -> String {
     codes(algorithm, seed, digits)(counter)
 }
 
-/// Computes the codes of a seed as [`hotp`] does, for any number of counters. The key is prepared only once, which is
-/// half of the work.
-pub(crate) fn codes(algorithm: OtpAlgorithm, seed: &[u8], digits: u8) -> Box<dyn Fn(u64) -> u32> {
-    match algorithm {
-        OtpAlgorithm::Sha1 => codes_by::<Hmac<Sha1>>(seed, digits),
-        OtpAlgorithm::Sha256 => codes_by::<Hmac<Sha256>>(seed, digits),
-        OtpAlgorithm::Sha512 => codes_by::<Hmac<Sha512>>(seed, digits),
-    }
-}
-
-fn codes_by<M: Mac + KeyInit + Clone + 'static>(seed: &[u8], digits: u8) -> Box<dyn Fn(u64) -> u32> {
-    let keyed = <M as KeyInit>::new_from_slice(seed).expect("invariant: HMAC takes a key of any length");
-    Box::new(move |counter| {
-        let mut mac = keyed.clone();
-        mac.update(&counter.to_be_bytes());
-        truncated(&mac.finalize().into_bytes(), digits)
-    })
-}
-
-/// RFC 4226, section 5.4.
-fn truncated(mac: &[u8], digits: u8) -> u32 {
-    let offset = usize::from(mac.last().copied().unwrap_or(0) & 0xf);
-    let word = mac
-        .get(offset..offset + 4)
-        .and_then(|bytes| bytes.try_into().ok())
-        .map_or(0, u32::from_be_bytes);
-    (word & 0x7fff_ffff) % 10u32.pow(u32::from(clamp_digits(digits)))
+/// Computes the codes of a seed as [`hotp`] does, for any number of counters. Its copy of the seed is wiped on drop.
+pub(crate) fn codes(algorithm: OtpAlgorithm, seed: &[u8], digits: u8) -> impl Fn(u64) -> String + use<> {
+    let algorithm = match algorithm {
+        OtpAlgorithm::Sha1 => Algorithm::SHA1,
+        OtpAlgorithm::Sha256 => Algorithm::SHA256,
+        OtpAlgorithm::Sha512 => Algorithm::SHA512,
+    };
+    let generator = Builder::new()
+        .with_algorithm(algorithm)
+        .with_digits(digits.clamp(*limits::CODE_DIGITS.start(), *limits::CODE_DIGITS.end()))
+        .with_secret(seed)
+        // With a step of one second, the time is the counter.
+        .with_step_duration(1)
+        // `build` refuses seeds of less than 128 bits, which imported tokens may have.
+        .build_noncompliant();
+    move |counter| generator.generate(counter).to_string()
 }
 
 /// The timestep of a time (RFC 6238, section 4.2): whole periods since 1970.
 pub fn timestep(now_ms: u64, period_s: u32) -> u64 {
     now_ms / 1_000 / u64::from(period_s.max(1))
-}
-
-/// A code as text, with leading zeros.
-pub fn code_text(code: u32, digits: u8) -> String {
-    format!("{code:0width$}", width = usize::from(clamp_digits(digits)))
 }
 
 /// The possible lengths of a token's codes.
@@ -96,7 +81,7 @@ impl TotpWindow {
         let (mut found, mut step, mut fresh) = (Choice::from(0), 0u64, Choice::from(0));
         let code_of = codes(self.algorithm, seed, self.digits);
         for candidate in self.middle.saturating_sub(window)..=self.middle.saturating_add(window) {
-            let equal = code_text(code_of(candidate), self.digits).as_bytes().ct_eq(code);
+            let equal = code_of(candidate).as_bytes().ct_eq(code);
             let unused = !candidate.ct_lt(&first_unused);
             // A used timestep must not hide an unused one: occasionally, two timesteps of a window have the same code.
             let take = equal & (unused | !fresh);
@@ -106,10 +91,6 @@ impl TotpWindow {
         }
         bool::from(found).then_some(step)
     }
-}
-
-fn clamp_digits(digits: u8) -> u8 {
-    digits.clamp(*limits::CODE_DIGITS.start(), *limits::CODE_DIGITS.end())
 }
 
 /// Whether this can be the issuer or the account of an `otpauth://` URI. A colon separates the two.
@@ -133,7 +114,7 @@ mod tests {
         ];
         for (counter, code) in right.into_iter().enumerate() {
             let found = hotp(OtpAlgorithm::Sha1, b"12345678901234567890", counter as u64, 6);
-            assert_eq!(found, code);
+            assert_eq!(found, code.to_string());
         }
     }
 
@@ -156,7 +137,7 @@ mod tests {
         for (seconds, codes) in vectors {
             for ((algorithm, seed), code) in hashes.into_iter().zip(codes) {
                 let found = hotp(algorithm, &digits[..seed], timestep(seconds * 1_000, 30), 8);
-                assert_eq!(found, code, "at {seconds}");
+                assert_eq!(found, format!("{code:08}"), "at {seconds}");
             }
         }
     }
@@ -173,7 +154,7 @@ mod tests {
 
     #[test]
     fn a_code_is_right_one_step_around_and_no_further() {
-        let code = code_text(hotp(OtpAlgorithm::Sha1, b"seed", 100, 6), 6);
+        let code = hotp(OtpAlgorithm::Sha1, b"seed", 100, 6);
         for (step, found) in [
             (98, None),
             (99, Some(100)),
@@ -188,7 +169,7 @@ mod tests {
 
     #[test]
     fn a_used_code_is_found_so_that_it_can_be_told_from_a_wrong_one() {
-        let code = code_text(hotp(OtpAlgorithm::Sha1, b"seed", 100, 6), 6);
+        let code = hotp(OtpAlgorithm::Sha1, b"seed", 100, 6);
         assert_eq!(
             window(100, Some(100)).matching_timestep(b"seed", code.as_bytes()),
             Some(100)
@@ -201,6 +182,7 @@ mod tests {
     fn codes_have_six_to_eight_digits() {
         assert!(is_code(b"123456") && is_code(b"12345678"));
         assert!(!is_code(b"12345") && !is_code(b"123456789") && !is_code(b"12345a") && !is_code(b""));
-        assert_eq!(code_text(42, 6), "000042");
+        let length = |digits| hotp(OtpAlgorithm::Sha1, b"seed", 0, digits).len();
+        assert_eq!([0, 6, 7, 8, u8::MAX].map(length), [6, 6, 7, 8, 8]);
     }
 }

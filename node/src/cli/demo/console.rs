@@ -102,7 +102,7 @@ pub async fn use_a_code_twice(api: &Api, plan: &Plan) -> Done {
     content::person(api, plan, GUEST, "Demo Guest", None).await?;
     let seed = BASE32_NOPAD.decode(plan.seed_base32.as_bytes()).map_err(failed)?;
     let code = otp::hotp(OtpAlgorithm::Sha1, &seed, otp::timestep(now_ms(), 30), 6);
-    let field = format!("{}{}", plan.password, otp::code_text(code, 6));
+    let field = format!("{}{code}", plan.password);
     let request = Request::access(GUEST.as_bytes()).password(field.as_bytes());
     for node in plan.nodes.iter().take(2) {
         let sent = request.encode(0, random(), plan.secret.as_bytes()).map_err(failed)?;

@@ -4,7 +4,7 @@ use std::process::Command;
 
 use quorate_core::{
     OtpAlgorithm,
-    otp::{code_text, hotp, timestep},
+    otp::{hotp, timestep},
 };
 use quorate_import::formats::{Algorithm, ImportedToken, TokenKind, read};
 
@@ -41,13 +41,13 @@ fn code(token: &ImportedToken) -> String {
             period_s,
         } => {
             let step = timestep(AT_S * 1_000, period_s);
-            code_text(hotp(algorithm(hash), &token.secret, step, digits), digits)
+            hotp(algorithm(hash), &token.secret, step, digits)
         }
         TokenKind::Hotp {
             algorithm: hash,
             digits,
             counter,
-        } => code_text(hotp(algorithm(hash), &token.secret, counter, digits), digits),
+        } => hotp(algorithm(hash), &token.secret, counter, digits),
         TokenKind::YubikeyOtp { .. } => panic!("no code of a YubiKey is compared"),
     }
 }

@@ -166,7 +166,7 @@ impl Company {
     /// Whether the login is accepted, apart from its mistake.
     async fn log_in(&self, login: &Login) -> bool {
         let (style, password) = (schedule::style_of(login.user), self.password.as_str());
-        let code_at = |ms| otp::code_text(otp::hotp(OtpAlgorithm::Sha1, &self.seed, otp::timestep(ms, 30), 6), 6);
+        let code_at = |ms| otp::hotp(OtpAlgorithm::Sha1, &self.seed, otp::timestep(ms, 30), 6);
         let code = code_at(login.at_ms);
         let attempt = async |password: &str, code: &str| match style {
             Style::CodeOnly => self.send(login, code, None).await,

@@ -245,7 +245,7 @@ impl World {
     /// The code of a [`totp`] token, this many timesteps from now.
     pub(crate) fn totp_code(&self, seed: &[u8], offset: i64) -> String {
         let step = otp::timestep(self.clock.now_ms(), 30).checked_add_signed(offset);
-        otp::code_text(otp::hotp(OtpAlgorithm::Sha1, seed, step.unwrap(), 6), 6)
+        otp::hotp(OtpAlgorithm::Sha1, seed, step.unwrap(), 6)
     }
 
     /// Advances the clock by one timestep, and returns its code.

@@ -38,7 +38,8 @@ pub fn steps_ahead(token: &Token, secret: &[u8], typed: &Code, at: Moment) -> Op
     for distance in (0..=reach(period_s)).rev() {
         for steps in [-distance, distance] {
             let timestep = now.saturating_add_signed(i64::from(steps));
-            let take = code_of(timestep).ct_eq(&typed) & !timestep.ct_lt(&first_unused);
+            let shown: u32 = code_of(timestep).parse().expect("invariant: a code is a number");
+            let take = shown.ct_eq(&typed) & !timestep.ct_lt(&first_unused);
             ahead.conditional_assign(&steps, take);
             found |= take;
         }
@@ -78,7 +79,7 @@ mod tests {
             used: Used::time(last.map(at), drift, 0),
             ..Token::stand_in()
         };
-        let code = otp::code_text(otp::hotp(crate::OtpAlgorithm::Sha1, b"a seed", at(shown), 6), 6);
+        let code = otp::hotp(crate::OtpAlgorithm::Sha1, b"a seed", at(shown), 6);
         let at = Moment::new(NOW_MS, &Policy::default());
         steps_ahead(&token, b"a seed", &Code::read(code.as_bytes()), at)
     }

@@ -27,21 +27,17 @@ impl Method for Hotp {
         let TokenKind::Hotp { algorithm, digits } = token.kind else {
             return Vec::new();
         };
-        let codes = counters(token, at).map(otp::codes(algorithm, secret, digits));
-        codes.map(|code| otp::code_text(code, digits)).collect()
+        counters(token, at).map(otp::codes(algorithm, secret, digits)).collect()
     }
 
     fn find(&self, token: &Token, secret: &[u8], code: &Code, at: Moment) -> Option<Use> {
         let TokenKind::Hotp { algorithm, digits } = token.kind else {
             return None;
         };
-        let is_right = |counter| {
-            let right = otp::code_text(otp::hotp(algorithm, secret, counter, digits), digits);
-            right.as_bytes().ct_eq(code)
-        };
+        let code_of = otp::codes(algorithm, secret, digits);
         let (mut found, mut counter) = (Choice::from(0), 0u64);
         for candidate in counters(token, at) {
-            let take = is_right(candidate) & !found;
+            let take = code_of(candidate).as_bytes().ct_eq(code) & !found;
             counter.conditional_assign(&candidate, take);
             found |= take;
         }

@@ -59,9 +59,7 @@ fn find(
     secret: &[u8],
     codes: &[Code; 2],
 ) -> Option<u64> {
-    let right = |counter, typed: &Code| {
-        let code = otp::code_text(otp::hotp(algorithm, secret, counter, digits), digits);
-        code.as_bytes().ct_eq(typed)
-    };
+    let code_of = otp::codes(algorithm, secret, digits);
+    let right = |counter, typed: &Code| code_of(counter).as_bytes().ct_eq(typed);
     seconds.find(|second| bool::from(right(second.saturating_sub(1), &codes[0]) & right(*second, &codes[1])))
 }

@@ -29,8 +29,7 @@ impl Method for Totp {
         };
         let (middle, reach) = (middle(token.used, at.now_ms, period_s), u64::from(at.totp_window));
         let timesteps = middle.saturating_sub(reach)..=middle.saturating_add(reach);
-        let codes = timesteps.map(otp::codes(algorithm, secret, digits));
-        codes.map(|code| otp::code_text(code, digits)).collect()
+        timesteps.map(otp::codes(algorithm, secret, digits)).collect()
     }
 
     fn find(&self, token: &Token, secret: &[u8], code: &Code, at: Moment) -> Option<Use> {

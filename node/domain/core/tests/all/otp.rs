@@ -1,32 +1,59 @@
-//! Our arithmetic of one-time codes against the library totp-rs, which shares no code with it.
-//! A TOTP with a period of one second is an HOTP whose counter is the time.
+//! Compares one-time codes with those of oathtool, which shares no code with the server.
 
-use proptest::{prelude::*, test_runner::RngSeed};
+use std::process::Command;
+
+use data_encoding::HEXLOWER;
 use quorate_core::{OtpAlgorithm, otp};
-use totp_rs::{Algorithm, Builder};
 
-const ALGORITHMS: [(OtpAlgorithm, Algorithm); 3] = [
-    (OtpAlgorithm::Sha1, Algorithm::SHA1),
-    (OtpAlgorithm::Sha256, Algorithm::SHA256),
-    (OtpAlgorithm::Sha512, Algorithm::SHA512),
+const ALGORITHMS: [(OtpAlgorithm, &str); 3] = [
+    (OtpAlgorithm::Sha1, "--totp=SHA1"),
+    (OtpAlgorithm::Sha256, "--totp=SHA256"),
+    (OtpAlgorithm::Sha512, "--totp=SHA512"),
 ];
 
-proptest! {
-    #![proptest_config(ProptestConfig { cases: 2_000, rng_seed: RngSeed::Fixed(4226), ..ProptestConfig::default() })]
+/// Shorter than RFC 4226 allows, the usual length, and on both sides of each hash's block size.
+const SEED_BYTES: [u8; 7] = [1, 10, 20, 64, 65, 128, 129];
 
-    #[test]
-    fn codes_are_those_of_another_implementation(
-        seed in proptest::collection::vec(any::<u8>(), 0..=140),
-        (ours, theirs) in proptest::sample::select(&ALGORITHMS[..]),
-        digits in 6..=8u8,
-        period_s in 1..=300u32,
-        time_s in 0..u64::MAX / 1_000,
-    ) {
-        let builder = Builder::new().with_secret(&seed[..]).with_algorithm(theirs).with_digits(digits);
-        let code = |counter| otp::code_text(otp::hotp(ours, &seed, counter, digits), digits);
-        let hotp = builder.clone().with_step_duration(1).build_noncompliant();
-        prop_assert_eq!(code(time_s), hotp.generate(time_s).to_string());
-        let totp = builder.with_step_duration(period_s.into()).build_noncompliant();
-        prop_assert_eq!(code(otp::timestep(time_s * 1_000, period_s)), totp.generate(time_s).to_string());
+/// Enough consecutive codes for some to start with a zero.
+const CODES: u64 = 50;
+
+fn oathtool(options: &[&str], seed: &[u8], digits: u8) -> Vec<String> {
+    let output = Command::new("oathtool")
+        .args(options)
+        .args([format!("--digits={digits}"), format!("--window={}", CODES - 1)])
+        .arg(HEXLOWER.encode(seed))
+        .output()
+        .expect("oathtool runs (ops/test installs it)");
+    assert!(output.status.success(), "{output:?}");
+    Vec::from_iter(String::from_utf8_lossy(&output.stdout).lines().map(str::to_owned))
+}
+
+fn ours(algorithm: OtpAlgorithm, seed: &[u8], first: u64, digits: u8) -> Vec<String> {
+    Vec::from_iter((0..CODES).map(|later| otp::hotp(algorithm, seed, first + later, digits)))
+}
+
+#[test]
+fn every_hash_and_length_gives_the_codes_of_oathtool() {
+    let first = otp::timestep(1_800_000_000_000, 45);
+    for (algorithm, mode) in ALGORITHMS {
+        for seed in SEED_BYTES.map(|length| Vec::from_iter(1..=length)) {
+            for digits in 6..=8 {
+                let theirs = oathtool(&[mode, "--time-step-size=45s", "--now=@1800000000"], &seed, digits);
+                assert_eq!(
+                    ours(algorithm, &seed, first, digits),
+                    theirs,
+                    "{mode}, {} bytes",
+                    seed.len()
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn counters_of_any_size_give_the_codes_of_oathtool() {
+    for first in [0, u64::from(u32::MAX), u64::MAX - (CODES - 1)] {
+        let theirs = oathtool(&["--hotp", &format!("--counter={first}")], b"a seed", 6);
+        assert_eq!(ours(OtpAlgorithm::Sha1, b"a seed", first, 6), theirs, "from {first}");
     }
 }

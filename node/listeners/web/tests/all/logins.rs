@@ -32,7 +32,7 @@ async fn shop() -> (Node, Confidential) {
 
 pub fn code(ahead: u64) -> String {
     let step = otp::timestep(NOW_MS, 30) + ahead;
-    otp::code_text(otp::hotp(OtpAlgorithm::Sha1, SEED, step, 6), 6)
+    otp::hotp(OtpAlgorithm::Sha1, SEED, step, 6)
 }
 
 async fn judge(node: &Node, bearer: &Confidential, login: Value) -> Answer {

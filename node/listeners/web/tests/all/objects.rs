@@ -195,7 +195,7 @@ async fn a_token_that_begins_later_says_so_and_can_be_let_in_at_once() {
 fn code_now(secret_base32: &str) -> String {
     let seed = data_encoding::BASE32_NOPAD.decode(secret_base32.as_bytes()).unwrap();
     let timestep = otp::timestep(crate::support::NOW_MS, 30);
-    otp::code_text(otp::hotp(OtpAlgorithm::Sha1, &seed, timestep, 6), 6)
+    otp::hotp(OtpAlgorithm::Sha1, &seed, timestep, 6)
 }
 
 #[tokio::test]
@@ -259,7 +259,7 @@ async fn a_fob_waits_in_the_drawer_is_handed_out_and_brought_into_step() {
     assert_eq!(node.get("tokens").await["items"], json!([]));
 
     let bytes = data_encoding::BASE32_NOPAD.decode(seed.as_bytes()).unwrap();
-    let code = |counter| otp::code_text(otp::hotp(OtpAlgorithm::Sha1, &bytes, counter, 6), 6);
+    let code = |counter| otp::hotp(OtpAlgorithm::Sha1, &bytes, counter, 6);
     let wrong = node
         .root("POST", &path("/resync"), json!({"codes": [code(501), code(500)]}))
         .await;

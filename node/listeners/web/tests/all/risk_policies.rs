@@ -63,7 +63,7 @@ impl Wiki {
 }
 
 fn code() -> String {
-    otp::code_text(otp::hotp(OtpAlgorithm::Sha1, SEED, otp::timestep(NOW_MS, 30), 6), 6)
+    otp::hotp(OtpAlgorithm::Sha1, SEED, otp::timestep(NOW_MS, 30), 6)
 }
 
 #[tokio::test]

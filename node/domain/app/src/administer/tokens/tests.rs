@@ -27,7 +27,7 @@ async fn phone(world: &World) -> (quorate_core::TokenId, Vec<u8>) {
 fn code(world: &World, seed: &[u8], ahead: i64) -> String {
     let now = otp::timestep(world.clock.now_ms(), 30);
     let shown = now.checked_add_signed(ahead).unwrap();
-    otp::code_text(otp::hotp(OtpAlgorithm::Sha1, seed, shown, 6), 6)
+    otp::hotp(OtpAlgorithm::Sha1, seed, shown, 6)
 }
 
 #[tokio::test]

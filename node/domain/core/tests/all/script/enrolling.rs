@@ -12,8 +12,7 @@ use super::{World, words::id};
 pub const KEY: [u8; 20] = *b"twenty bytes of key!";
 
 pub fn first_code(now_ms: u64) -> String {
-    let code = otp::hotp(OtpAlgorithm::Sha1, &KEY, otp::timestep(now_ms, 30), 6);
-    otp::code_text(code, 6)
+    otp::hotp(OtpAlgorithm::Sha1, &KEY, otp::timestep(now_ms, 30), 6)
 }
 
 impl World {

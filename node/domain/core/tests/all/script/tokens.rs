@@ -148,13 +148,9 @@ pub fn code(world: &World, token: &Token, name: &str, offset: &str) -> String {
     match token.kind {
         TokenKind::Totp { algorithm, digits, .. } => {
             let timestep = world.timestep(&format!("now{offset}"));
-            let code = otp::hotp(algorithm, token.secret.as_bytes(), timestep, digits);
-            otp::code_text(code, digits)
+            otp::hotp(algorithm, token.secret.as_bytes(), timestep, digits)
         }
-        TokenKind::Hotp { algorithm, digits } => {
-            let code = otp::hotp(algorithm, token.secret.as_bytes(), next(), digits);
-            otp::code_text(code, digits)
-        }
+        TokenKind::Hotp { algorithm, digits } => otp::hotp(algorithm, token.secret.as_bytes(), next(), digits),
         TokenKind::Yubikey { public_id } => yubikey_code(public_id, name, next()),
         TokenKind::Recovery { .. } => sheet(name).0[number(offset) as usize].clone(),
         TokenKind::Push => "push".into(),
