@@ -1,41 +1,27 @@
 //! A directory's answers: LDAP messages in BER, and the values inside them.
 //!
-//! The input is what a controller sends while one request of each kind is open.
+//! The input is what a controller sends in response to a request of each kind. ldap3 panics on malformed messages, so
+//! the main property is that it reads every message that the screen passes, and never waits for more.
 
-use futures_util::FutureExt;
-use quorate_directory::frame;
+use quorate_directory::Failure;
 use quorate_directory::fuzzing::{self, Content};
-use quorate_directory::limits::{DIAGNOSTIC_CHARS_MAX, MESSAGE_BYTES_MAX};
-
-/// The open requests. Each one uses its BER identifier as its message ID.
-const BIND: u8 = 0x60;
-const SEARCH: u8 = 0x63;
-const MODIFY: u8 = 0x66;
-const EXTENDED: u8 = 0x77;
+use quorate_directory::limits::DIAGNOSTIC_CHARS_MAX;
 
 const NOW_S: i64 = 1_800_000_000;
 
-pub fn run(mut answers: &[u8]) -> bool {
-    while let Some(Ok(message)) = frame::read(&mut answers, MESSAGE_BYTES_MAX).now_or_never() {
-        let read = |request: u8| fuzzing::read(&message, request.into(), request, NOW_S);
-        match [BIND, SEARCH, MODIFY, EXTENDED].into_iter().find_map(read) {
-            Some(content) => check(content),
-            None => return false,
-        }
-        if answers.is_empty() {
-            return true;
-        }
-    }
-    false
+pub fn run(answers: &[u8]) -> bool {
+    let outcomes = fuzzing::operations(answers, NOW_S);
+    outcomes.iter().for_each(check);
+    outcomes.iter().any(Result::is_ok)
 }
 
-fn check(content: Content) {
-    match content {
-        Content::Users(users) => assert!(users.iter().all(|user| !user.name.is_empty())),
-        Content::References => {}
-        Content::Result(result) => {
+fn check(outcome: &Result<Content, Failure>) {
+    match outcome {
+        Ok(Content::Users(users)) => assert!(users.iter().all(|user| !user.name.is_empty())),
+        Ok(Content::Result(result)) => {
             assert!(result.text.chars().count() <= DIAGNOSTIC_CHARS_MAX && !result.text.contains(char::is_control));
         }
+        Err(failure) => assert!(!matches!(failure, Failure::TimedOut(_)), "ldap3 is stuck"),
     }
 }
 
@@ -70,24 +56,16 @@ pub fn seeds() -> Vec<Vec<u8>> {
         ("accountExpires", b"9223372036854775807"),
         ("pwdLastSet", b"133500000000000000"),
     ]);
+    let done = message(&[&result(0x65, 0, b"", b""), &page]);
+    let found = |response: &[u8]| [message(&[response]), done.clone()].concat();
     vec![
-        message(
-            BIND,
-            &[&result(0x61, 49, b"ung\xfcltig, data 52e, v4563", b""), &policy],
-        ),
-        message(BIND, &[&result(0x61, 10, b"", &element(0xa3, &[&address]))]),
-        message(
-            MODIFY,
-            &[&result(0x67, 19, b"0000052D: the password is too short", b"")],
-        ),
-        message(EXTENDED, &[&result(0x78, 0, b"", b"\x8a\x031.2\x8b\x01v")]),
-        message(SEARCH, &[&element(0x73, &[&address])]),
-        message(SEARCH, &[&active_directory]),
-        [
-            message(SEARCH, &[&openldap]),
-            message(SEARCH, &[&result(0x65, 0, b"", b""), &page]),
-        ]
-        .concat(),
+        message(&[&result(0x61, 49, b"ung\xfcltig, data 52e, v4563", b""), &policy]),
+        message(&[&result(0x61, 10, b"", &element(0xa3, &[&address]))]),
+        message(&[&result(0x67, 19, b"0000052D: the password is too short", b"")]),
+        message(&[&result(0x78, 0, b"", b"\x8a\x031.2\x8b\x01v")]),
+        found(&element(0x73, &[&address])),
+        found(&active_directory),
+        found(&openldap),
     ]
 }
 
@@ -104,8 +82,8 @@ fn entry(attributes: &[(&str, &[u8])]) -> Vec<u8> {
     )
 }
 
-fn message(id: u8, parts: &[&[u8]]) -> Vec<u8> {
-    element(0x30, &[&[0x02, 1, id], &parts.concat()])
+fn message(parts: &[&[u8]]) -> Vec<u8> {
+    element(0x30, &[&[0x02, 1, 1], &parts.concat()])
 }
 
 fn text(content: &[u8]) -> Vec<u8> {

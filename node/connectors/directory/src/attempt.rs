@@ -30,7 +30,7 @@ use crate::{
     limits::{PART_MARGIN, SHARE_MIN},
     referred::ReferredServers,
     settings::{Controller, Kind, ServiceAccount, Timeouts},
-    transport::{self, Opened},
+    transport,
 };
 
 /// An operation on one controller.
@@ -411,22 +411,19 @@ impl Attempt {
 
     /// A new connection on which nobody is logged in.
     pub(crate) async fn fresh(&self) -> Result<Connection, Failure> {
-        self.open().await.map(Connection::over)
+        Connection::over(self.stream().await?).await
     }
 
     /// A new connection on which the caller speaks LDAP by itself.
     pub(crate) async fn stream(&self) -> Result<BoxStream, Failure> {
-        Ok(self.open().await?.stream)
+        let Endpoint { at, resolver, .. } = &*self.endpoint;
+        let opened = transport::open(at, resolver, &self.shared.tls, self.connect_deadline()).await?;
+        Ok(opened.stream)
     }
 
     /// Logs the service account in.
     pub(crate) async fn log_in(&self, connection: &mut Connection) -> Result<(), Failure> {
         log_in(connection, &self.shared.account, self.soon()).await.map(drop)
-    }
-
-    async fn open(&self) -> Result<Opened, Failure> {
-        let Endpoint { at, resolver, .. } = &*self.endpoint;
-        transport::open(at, resolver, &self.shared.tls, self.connect_deadline()).await
     }
 }
 

@@ -1,7 +1,7 @@
 //! LDAP and Active Directory adapter: looks up users, checks their passwords and changes them.
 //!
 //! ```text
-//! Directory ── bulkhead ── endpoints with health, in order ── Attempt ── Connection ── wire ── TLS ── controller
+//! Directory ── bulkhead ── endpoints with health, in order ── Attempt ── ldap3 ── screen ── TLS ── controller
 //!   authenticate, find, identify, people, change_password,
 //!   reset_password, recover_password, write_back, check_mschap
 //! examine: the same steps, one by one, each with a message for the operator
@@ -16,12 +16,14 @@
 //! - **The controller checks the password**: the service account searches for the name, then another connection binds
 //!   as the entry found. An empty password is never sent, because a controller would answer it with success (RFC 4513
 //!   §5.1.2).
-//! - **Controllers are not trusted to send valid LDAP.** `wire` checks the shape, size and depth of every message.
+//! - **Controllers are not trusted to send valid LDAP.** ldap3 panics on malformed messages, so `wire` checks the
+//!   shape, size and depth of every message before ldap3 sees it.
 //!
 //! The crate knows nothing of Quorate's own users. The crate `adapters` connects it to the port of the use cases.
 //!
 //! Caveats
-//! - Messages are wiped after use, but the buffers of a connection are not. An NT hash in a search result is not wiped.
+//! - ldap3 does not wipe its copies of the passwords in a bind or a change, and the buffers of a connection are not
+//!   wiped either. Neither is an NT hash in a search result.
 //! - A bind that was sent but not answered may have been counted by its controller. The next controller is asked
 //!   anyway, so one wrong password can count twice in a domain whose controller died at that moment.
 //! - Active Directory accepts the previous password for an hour after a change, in simple binds too

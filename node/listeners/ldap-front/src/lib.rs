@@ -10,7 +10,7 @@
 //!   service account only resolves names, because it may be able to read more than they can.
 //! - An application must not find another way to check a password, so it gets neither referrals nor password attributes.
 //!
-//! Messages are read with the BER reader that also parses the directories' answers. A full codec would have to
+//! Messages are read with the BER reader that also screens the directories' answers. A full codec would have to
 //! understand every filter and control to pass it on, whereas this crate relays their bytes.
 //!
 //! Caveat: a connection handles one request at a time, so Abandon has no effect and persistent searches time out.

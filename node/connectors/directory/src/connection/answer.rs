@@ -1,5 +1,7 @@
 //! The result of an operation and its controls.
 
+use ldap3::LdapResult;
+
 use crate::{
     failure::{Diagnostic, Failure, Operation},
     ppolicy,
@@ -16,6 +18,19 @@ pub(crate) struct Answer {
     pub(crate) referrals: Vec<String>,
     /// The OID and the value of each.
     pub(crate) controls: Vec<(String, Vec<u8>)>,
+}
+
+impl From<LdapResult> for Answer {
+    fn from(result: LdapResult) -> Self {
+        let controls = result.ctrls.into_iter().map(|control| control.1);
+        Self {
+            code: result.rc,
+            matched: result.matched,
+            text: result.text,
+            referrals: result.refs,
+            controls: Vec::from_iter(controls.map(|control| (control.ctype, control.val.unwrap_or_default()))),
+        }
+    }
 }
 
 impl Answer {
@@ -51,7 +66,8 @@ impl Answer {
     }
 }
 
-/// The cookie for the next page (RFC 2696 §2).
+/// The cookie for the next page (RFC 2696 §2). The screen does not look into the values of controls, and ldap3's
+/// parser of this one panics if it is malformed.
 pub(super) fn cookie(answer: &Answer) -> Option<Vec<u8>> {
     let mut value = Reader::new(answer.control(PAGED_RESULTS)?);
     let mut parts = value.expect(SEQUENCE, "").ok()?.elements();

@@ -1,6 +1,8 @@
 //! A directory entry. Attribute names are compared without regard to case, because controllers answer in their own
 //! spelling.
 
+use ldap3::asn1::StructureTag;
+
 use crate::limits::VALUE_BYTES_MAX;
 
 #[derive(Debug, Default)]
@@ -10,8 +12,11 @@ pub(crate) struct Entry {
 }
 
 impl Entry {
-    pub(crate) fn new(dn: String, attributes: Vec<(String, Vec<Vec<u8>>)>) -> Self {
-        Self { dn, attributes }
+    /// `None` if it does not have the form of an entry. Unlike ldap3's `SearchEntry`, this keeps values in their order.
+    pub(super) fn of(tag: StructureTag) -> Option<Self> {
+        let (dn, attributes) = named_list(tag)?;
+        let attributes = attributes.into_iter().map(attribute).collect::<Option<_>>()?;
+        Some(Self { dn, attributes })
     }
 
     /// All values of an attribute.
@@ -56,6 +61,24 @@ impl Entry {
             attributes: attributes.collect(),
         }
     }
+}
+
+fn attribute(tag: StructureTag) -> Option<(String, Vec<Vec<u8>>)> {
+    let (name, values) = named_list(tag)?;
+    Some((
+        name,
+        values
+            .into_iter()
+            .map(StructureTag::expect_primitive)
+            .collect::<Option<_>>()?,
+    ))
+}
+
+/// An entry and an attribute both consist of a name and a list (RFC 4511 §4.5.2).
+fn named_list(tag: StructureTag) -> Option<(String, Vec<StructureTag>)> {
+    let mut parts = tag.expect_constructed()?.into_iter();
+    let name = String::from_utf8(parts.next()?.expect_primitive()?).ok()?;
+    Some((name, parts.next()?.expect_constructed()?))
 }
 
 fn readable(value: &[u8]) -> Option<&str> {

@@ -1,46 +1,38 @@
-//! LDAP over one connection: one operation at a time, each with its own deadline.
+//! LDAP over one connection, with the client of ldap3: one operation at a time, each with its own deadline.
 //!
-//! The task that needs an answer writes the request and reads the responses itself, so an idle connection is not read.
 //! After an operation failed, timed out or was cancelled, the connection is [no longer usable](Connection::is_fit): the
-//! answer may still arrive.
+//! answer may still arrive, and a bind may or may not have taken effect.
 
 mod answer;
+mod driver;
 mod entry;
 pub mod fuzzing;
+#[cfg(test)]
+mod tests;
 
-use futures_util::FutureExt;
 use ldap3::{
-    Mod, Scope,
+    Ldap, LdapError, Mod, Scope, SearchOptions,
     controls::{MakeCritical, PagedResults, RawControl},
+    exop::PasswordModify,
 };
 use quorate_outbound::BoxStream;
-use tokio::{
-    io::{AsyncBufReadExt, AsyncWriteExt, BufReader},
-    time::{Instant, timeout_at},
-};
+use tokio::time::Instant;
 
+use self::driver::Driver;
 pub(crate) use self::{answer::Answer, entry::Entry};
 use crate::{
     failure::{Failure, Operation},
-    limits::{CONNECTION_AGE_MAX, IDLE_MAX, MESSAGE_BYTES_MAX},
+    limits::{CONNECTION_AGE_MAX, IDLE_MAX},
     ppolicy,
-    transport::Opened,
-    wire::{
-        ber::Malformed,
-        frame::{self, NoFrame},
-        request::Request,
-        response::{MISMATCH, Pending, Response},
-    },
 };
 
 pub(crate) struct Connection {
-    stream: BufReader<BoxStream>,
-    /// The message ID of the last request.
-    last_id: u32,
+    ldap: Ldap,
+    driver: Driver,
     opened: Instant,
     used: Instant,
-    /// An operation is running, or did not complete.
-    is_unfinished: bool,
+    /// A search was left before its result, so the controller may still be sending entries.
+    has_open_search: bool,
 }
 
 /// What to search for.
@@ -90,26 +82,38 @@ pub(crate) struct Found {
 }
 
 impl Connection {
-    pub(crate) fn over(opened: Opened) -> Self {
+    pub(crate) async fn over(stream: BoxStream) -> Result<Self, Failure> {
+        let (driver, ldap) = Driver::over(stream).await?;
         let now = Instant::now();
-        Self {
-            stream: BufReader::new(opened.stream),
-            last_id: 0,
+        Ok(Self {
+            ldap,
+            driver,
             opened: now,
             used: now,
-            is_unfinished: false,
-        }
+            has_open_search: false,
+        })
     }
 
     /// A simple bind (RFC 4513 §5.1). Returns the controller's answer, whatever it is.
     pub(crate) async fn bind(&mut self, name: &str, password: &str, until: Instant) -> Result<Answer, Failure> {
         debug_assert!(!password.is_empty(), "an empty password is never sent");
-        self.ask(Request::bind(name, password), None, until).await
+        self.used = Instant::now();
+        let bind = self.ldap.with_controls(ppolicy::request()).simple_bind(name, password);
+        self.driver.run(bind, 0, until).await.map(Answer::from)
     }
 
     /// Finds matching entries. A size limit is not an error: see [`Found::is_cut`].
     pub(crate) async fn search(&mut self, query: Query<'_>, until: Instant) -> Result<Found, Failure> {
-        within(until, self.collect(query, time_limit_s(until))).await
+        self.used = Instant::now();
+        let (base, most) = (query.base, query.most);
+        let search = collect(&mut self.ldap, query, until);
+        match self.driver.run(search, most, until).await? {
+            (found, Some(answer)) => conclude(found, answer, base),
+            (found, None) => {
+                self.has_open_search = true;
+                Ok(Found { is_cut: true, ..found })
+            }
+        }
     }
 
     /// Modifies one entry.
@@ -130,7 +134,10 @@ impl Connection {
         changes: Vec<Mod<Vec<u8>>>,
         until: Instant,
     ) -> Result<Answer, Failure> {
-        self.ask(Request::modify(dn, changes), control, until).await
+        self.used = Instant::now();
+        let controls = Vec::from_iter(std::iter::once(ppolicy::request()).chain(control));
+        let modify = self.ldap.with_controls(controls).modify(dn, changes);
+        self.driver.run(modify, 0, until).await.map(Answer::from)
     }
 
     /// Sets a new password with the operation of RFC 3062; `old` proves who is asking.
@@ -141,17 +148,24 @@ impl Connection {
         new: &str,
         until: Instant,
     ) -> Result<Answer, Failure> {
-        self.ask(Request::modify_password(dn, old, new), None, until).await
+        self.used = Instant::now();
+        let request = PasswordModify {
+            user_id: Some(dn),
+            old_pass: old,
+            new_pass: Some(new),
+        };
+        let modify = self.ldap.with_controls(ppolicy::request()).extended(request);
+        self.driver.run(modify, 0, until).await.map(|done| Answer::from(done.1))
     }
 
-    /// Whether the last operation has completed, so that another one may follow.
+    /// Whether every operation has completed, so that the connection may be kept.
     pub(crate) fn is_fit(&self) -> bool {
-        !self.is_unfinished
+        !self.driver.is_broken() && !self.has_open_search
     }
 
     /// Whether the controller has neither closed the connection nor sent anything since the last operation.
     pub(crate) fn is_quiet(&mut self) -> bool {
-        self.stream.fill_buf().now_or_never().is_none()
+        self.driver.is_quiet()
     }
 
     /// Whether it may be reused after a pause.
@@ -160,90 +174,41 @@ impl Connection {
         let pause = now.saturating_duration_since(self.used);
         age < CONNECTION_AGE_MAX && pause < IDLE_MAX
     }
-
-    /// Performs an operation whose only response is its result.
-    async fn ask(&mut self, request: Request, control: Option<RawControl>, until: Instant) -> Result<Answer, Failure> {
-        let controls = Vec::from_iter(std::iter::once(ppolicy::request()).chain(control));
-        let exchange = async {
-            let mut pending = self.send(request, &controls).await?;
-            match self.receive(&mut pending).await? {
-                Response::Done(answer) => Ok(answer),
-                _ => Err(MISMATCH.into()),
-            }
-        };
-        within(until, exchange).await
-    }
-
-    /// Collects entries until the result arrives, or until there are more than were requested.
-    async fn collect(&mut self, query: Query<'_>, time_limit_s: u32) -> Result<Found, Failure> {
-        let request = Request::search(&query, time_limit_s)?;
-        let paging = query.cookie.map(|cookie| page(query.most, cookie));
-        let mut pending = self.send(request, paging.as_slice()).await?;
-        let mut found = Found::default();
-        loop {
-            match self.receive(&mut pending).await? {
-                Response::Entry(entry) if found.entries.len() < query.most => found.entries.push(entry),
-                // A controller without limits continues to send, so the operation stays unfinished.
-                Response::Entry(_) => return Ok(Found { is_cut: true, ..found }),
-                Response::References(servers) => found.references.push(servers),
-                Response::Done(answer) => return conclude(found, answer, query.base),
-            }
-        }
-    }
-
-    async fn send(&mut self, request: Request, controls: &[RawControl]) -> Result<Pending, Failure> {
-        self.is_unfinished = true;
-        self.used = Instant::now();
-        self.last_id += 1;
-        let (message, pending) = request.into_message(self.last_id, controls);
-        self.stream.write_all(&message).await.map_err(NoFrame::Io)?;
-        self.stream.flush().await.map_err(NoFrame::Io)?;
-        Ok(pending)
-    }
-
-    async fn receive(&mut self, pending: &mut Pending) -> Result<Response, Failure> {
-        loop {
-            let message = frame::read(&mut self.stream, MESSAGE_BYTES_MAX).await?;
-            if let Some(response) = pending.parse(&message)? {
-                self.is_unfinished = !matches!(response, Response::Done(_));
-                return Ok(response);
-            }
-        }
-    }
 }
 
-impl From<NoFrame> for Failure {
-    fn from(none: NoFrame) -> Self {
-        match none {
-            NoFrame::Closed => Self::Closed("by the controller".to_owned()),
-            NoFrame::Io(error) => Self::Closed(error.to_string()),
-            NoFrame::Malformed(what) => Self::Malformed(what),
+/// Collects entries until the result arrives. There is no result if the controller sends more than were requested.
+async fn collect(ldap: &mut Ldap, query: Query<'_>, until: Instant) -> Result<(Found, Option<Answer>), LdapError> {
+    let options = SearchOptions::new().timelimit(time_limit_s(until));
+    let most = i32::try_from(query.most).unwrap_or(i32::MAX);
+    match query.cookie {
+        Some(cookie) => ldap.with_search_options(options).with_controls(page(most, cookie)),
+        None => ldap.with_search_options(options.sizelimit(most)),
+    };
+    let search = ldap.streaming_search(query.base, query.scope, query.filter, query.attributes);
+    let (mut responses, mut found) = (search.await?, Found::default());
+    while let Some(response) = responses.next().await? {
+        if response.is_ref() {
+            found.references.push(ldap3::parse_refs(response.0));
+        } else if found.entries.len() < query.most {
+            found
+                .entries
+                .push(Entry::of(response.0).expect("invariant: the screen has checked the entry"));
+        } else {
+            return Ok((found, None));
         }
     }
-}
-
-impl From<Malformed> for Failure {
-    fn from(malformed: Malformed) -> Self {
-        Self::Malformed(malformed.0)
-    }
-}
-
-async fn within<T>(until: Instant, operation: impl Future<Output = Result<T, Failure>>) -> Result<T, Failure> {
-    let begun = Instant::now();
-    let done = timeout_at(until, operation).await;
-    done.unwrap_or_else(|_| Err(Failure::TimedOut(begun.elapsed())))
+    Ok((found, Some(responses.finish().await.into())))
 }
 
 /// The server's limit must not end a search before our own deadline does. One second makes up for rounding down, and
 /// another for Samba, which counts from the start of the current second.
-fn time_limit_s(until: Instant) -> u32 {
+fn time_limit_s(until: Instant) -> i32 {
     let left = until.saturating_duration_since(Instant::now());
-    u32::try_from(left.as_secs() + 2).unwrap_or(u32::MAX)
+    i32::try_from(left.as_secs() + 2).unwrap_or(i32::MAX)
 }
 
 /// Critical: a controller without paging would send everything at once.
-fn page(size: usize, cookie: Vec<u8>) -> RawControl {
-    let size = i32::try_from(size).unwrap_or(i32::MAX);
+fn page(size: i32, cookie: Vec<u8>) -> RawControl {
     PagedResults { size, cookie }.critical().into()
 }
 

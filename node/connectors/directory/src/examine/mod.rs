@@ -163,7 +163,7 @@ impl Walk<'_> {
         let begun = Instant::now();
         let account = self.directory.endpoints.account();
         let logged_in = async {
-            let mut connection = Connection::over(opened);
+            let mut connection = Connection::over(opened.stream).await?;
             log_in(&mut connection, account, self.deadline).await?;
             Ok(connection)
         };

@@ -1,4 +1,4 @@
-//! The StartTLS operation (RFC 4511 §4.14).
+//! The StartTLS operation (RFC 4511 §4.14). It runs before ldap3 gets the connection.
 //!
 //! No byte after the answer is read from the connection: anything that was injected behind it in clear text reaches
 //! TLS, which rejects it.
@@ -11,28 +11,30 @@ use crate::{
     failure::Failure,
     limits::MESSAGE_BYTES_MAX,
     wire::{
+        ber::{self, INTEGER, SEQUENCE},
         frame::{self, NoFrame},
-        request::Request,
-        response::{MISMATCH, Response},
+        screen::{EXTENDED, Screen},
     },
 };
 
+const OID: &[u8] = b"1.3.6.1.4.1.1466.20037";
+const REQUEST_NAME: u8 = 0x80;
+
 pub(super) async fn ask(stream: &mut TcpStream) -> Result<(), Failure> {
-    let (request, mut pending) = Request::start_tls().into_message(1, &[]);
+    let operation = ber::encode(EXTENDED, &[&ber::encode(REQUEST_NAME, &[OID])]);
+    let request = ber::encode(SEQUENCE, &[&[INTEGER, 1, 1], &operation]);
     stream.write_all(&request).await.map_err(closed)?;
-    let message = frame::read(stream, MESSAGE_BYTES_MAX)
+    let mut message = frame::read(stream, MESSAGE_BYTES_MAX)
         .await
         .map_err(|none| match none {
             NoFrame::Closed => closed(io::ErrorKind::UnexpectedEof.into()),
             NoFrame::Io(error) => closed(error),
             NoFrame::Malformed(what) => Failure::Malformed(what),
         })?;
-    match pending.parse(&message)? {
-        Some(Response::Done(answer)) if answer.is_success() => Ok(()),
-        Some(Response::Done(answer)) => Err(Failure::StartTls {
-            answer: answer.diagnostic(),
-        }),
-        _ => Err(MISMATCH.into()),
+    let answer = Screen::for_request(&request)?.result(&mut message)?;
+    match answer.code {
+        0 => Ok(()),
+        _ => Err(Failure::StartTls { answer }),
     }
 }
 

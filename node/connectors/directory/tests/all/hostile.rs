@@ -42,7 +42,7 @@ async fn garbage_is_reported_and_survived() {
         .into_iter()
         .chain([0x30, 0x80].into_iter().cycle().take(65_533))
         .collect();
-    let cases: [(&str, Vec<u8>); 8] = [
+    let cases: [(&str, Vec<u8>); 9] = [
         ("no sequence", b"HTTP/1.1 400 Bad Request\r\n\r\n".to_vec()),
         ("a message of four gigabytes", vec![0x30, 0x84, 0xff, 0xff, 0xff, 0xff]),
         ("an empty message", vec![0x30, 0]),
@@ -55,6 +55,10 @@ async fn garbage_is_reported_and_survived() {
         (
             "a control without content",
             vec![0x30, 18, 2, 1, 1, 0x61, 7, 10, 1, 0, 4, 0, 4, 0, 0xa0, 4, 0x30, 2, 1, 0],
+        ),
+        (
+            "a response name that is not text",
+            vec![0x30, 15, 2, 1, 1, 0x61, 10, 10, 1, 0, 4, 0, 4, 0, 0x8a, 1, 0xff],
         ),
         ("endless nesting", nested),
     ];
@@ -122,6 +126,7 @@ fn good_answers() -> [Vec<u8>; 3] {
     [bound.concat(), entry.concat(), done.to_vec()]
 }
 
+/// ldap3 runs in the caller's task, so a panic in it fails this test.
 #[tokio::test]
 async fn no_damaged_byte_causes_a_panic() {
     let mut plain = 0;

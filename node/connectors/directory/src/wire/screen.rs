@@ -1,53 +1,72 @@
-//! Parses what a controller sends: answers to our request, in exactly the form of RFC 4511.
+//! Decides what may pass from a controller to ldap3: responses to the open request, in exactly the form of RFC 4511.
 //!
-//! In texts for users that are not UTF-8 (some controllers use the character set of their installation), the invalid
-//! bytes are replaced. Names and addresses that are not UTF-8 are refused.
+//! Every element is checked, so nothing is nested deeper than expected here. In texts for users that are not UTF-8
+//! (some controllers use the character set of their installation), the invalid bytes are replaced. Names and addresses
+//! that are not UTF-8 are refused.
 
-use super::{
-    ber::{self, CONSTRUCTED, ENUMERATED, Element, Malformed, OCTET_STRING, Reader, SEQUENCE, SET},
-    tag::{
-        BIND, BIND_RESPONSE, CONTROLS, EXTENDED, EXTENDED_RESPONSE, INTERMEDIATE, MODIFY, MODIFY_RESPONSE, SEARCH,
-        SEARCH_DONE, SEARCH_ENTRY, SEARCH_REFERENCE,
-    },
-};
+use std::ops::Range;
+
+use super::ber::{self, CONSTRUCTED, ENUMERATED, Element, Malformed, OCTET_STRING, Reader, SEQUENCE, SET};
 use crate::{
-    connection::{Answer, Entry},
     failure::{Diagnostic, Failure},
     limits::SEARCH_BYTES_MAX,
 };
 
-/// Context-specific tags of what may follow a result.
+/// The identifiers of operations (RFC 4511, appendix B).
+const BIND: u8 = 0x60;
+const BIND_RESPONSE: u8 = 0x61;
+const SEARCH: u8 = 0x63;
+const SEARCH_ENTRY: u8 = 0x64;
+const SEARCH_DONE: u8 = 0x65;
+const MODIFY: u8 = 0x66;
+const MODIFY_RESPONSE: u8 = 0x67;
+const SEARCH_REFERENCE: u8 = 0x73;
+pub(crate) const EXTENDED: u8 = 0x77;
+const EXTENDED_RESPONSE: u8 = 0x78;
+const INTERMEDIATE: u8 = 0x79;
+
+/// Context-specific tags: the controls of a message, and what may follow a result.
+const CONTROLS: u8 = 0xa0;
 const REFERRAL: u8 = 0xa3;
 const SASL_CREDENTIALS: u8 = 0x87;
 const RESPONSE_NAME: u8 = 0x8a;
 const RESPONSE_VALUE: u8 = 0x8b;
 
-pub(crate) const MISMATCH: Malformed = Malformed("an answer does not match its request");
+const MISMATCH: Malformed = Malformed("an answer does not match its request");
 
-/// A request that waits for its result.
-pub(crate) struct Pending {
+/// Checks the responses to one request.
+pub(crate) struct Screen {
     id: u32,
-    /// The identifier of its operation.
+    /// The identifier of the request's operation.
     request: u8,
     /// The size of the responses so far.
     bytes: usize,
 }
 
-/// One message from a controller.
-pub(crate) enum Response {
-    Entry(Entry),
+/// What a message is. All but `Skip` may be forwarded.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Verdict {
+    /// An intermediate response, or a response to another request.
+    Skip,
+    Entry,
     /// Other servers that may have more entries (§4.5.3).
-    References(Vec<String>),
-    Done(Answer),
+    Reference,
+    /// The last response to the request.
+    Result,
 }
 
-impl Pending {
-    pub(crate) fn new(id: u32, request: u8) -> Self {
-        Self { id, request, bytes: 0 }
+impl Screen {
+    pub(crate) fn for_request(request: &[u8]) -> Result<Self, Malformed> {
+        let (id, operation, _) = envelope(request)?;
+        Ok(Self {
+            id,
+            request: operation.identifier,
+            bytes: 0,
+        })
     }
 
-    /// Returns `None` for an intermediate response, and for an answer to another request.
-    pub(crate) fn parse(&mut self, message: &[u8]) -> Result<Option<Response>, Failure> {
+    /// Checks a response. Texts in it may be repaired, which never changes its length.
+    pub(crate) fn admit(&mut self, message: &mut [u8]) -> Result<Verdict, Failure> {
         self.bytes += message.len();
         if self.bytes > SEARCH_BYTES_MAX {
             return Err(Failure::Malformed("the result of a search is too large"));
@@ -59,24 +78,36 @@ impl Pending {
             return Err(Failure::Busy { answer });
         }
         if id != self.id {
-            return Ok(None);
+            return Ok(Verdict::Skip);
         }
-        let controls = match trailer {
-            None => Vec::new(),
-            Some(controls) if controls.identifier == CONTROLS => each(&controls, SEQUENCE, control)?,
+        match trailer {
+            None => {}
+            Some(controls) if controls.identifier == CONTROLS => check_each(&controls, SEQUENCE, check_control)?,
             Some(_) => return Err(Failure::Malformed("the controls have the wrong type")),
-        };
-        let response = match (self.request, operation.identifier) {
-            (SEARCH | EXTENDED, INTERMEDIATE) => return Ok(None),
-            (SEARCH, SEARCH_ENTRY) => entry(&operation).map(Response::Entry),
-            (SEARCH, SEARCH_REFERENCE) => each(&operation, OCTET_STRING, text).map(Response::References),
+        }
+        let verdict = match (self.request, operation.identifier) {
+            (SEARCH | EXTENDED, INTERMEDIATE) => Ok(Verdict::Skip),
+            (SEARCH, SEARCH_ENTRY) => check_entry(&operation).map(|()| Verdict::Entry),
+            (SEARCH, SEARCH_REFERENCE) => check_each(&operation, OCTET_STRING, check_text).map(|()| Verdict::Reference),
             (SEARCH, SEARCH_DONE)
             | (BIND, BIND_RESPONSE)
             | (MODIFY, MODIFY_RESPONSE)
-            | (EXTENDED, EXTENDED_RESPONSE) => answer(&operation, controls).map(Response::Done),
+            | (EXTENDED, EXTENDED_RESPONSE) => {
+                for text in check_result(&operation)? {
+                    repair(&mut message[text]);
+                }
+                Ok(Verdict::Result)
+            }
             _ => Err(MISMATCH),
         };
-        Ok(Some(response?))
+        Ok(verdict?)
+    }
+
+    /// Checks a response that must be the result, and reads its code and text.
+    pub(crate) fn result(mut self, message: &mut [u8]) -> Result<Diagnostic, Failure> {
+        let is_result = self.admit(message)? == Verdict::Result;
+        let (_, operation, _) = envelope(message)?;
+        Ok(diagnostic(&operation).filter(|_| is_result).ok_or(MISMATCH)?)
     }
 }
 
@@ -95,10 +126,10 @@ fn envelope(message: &[u8]) -> Result<(u32, Element<'_>, Option<Element<'_>>), M
     Ok((id, operation, controls))
 }
 
-/// The OID and the value (§4.1.11).
-fn control(control: &Element<'_>) -> Result<(String, Vec<u8>), Malformed> {
+/// The OID, the criticality and the value (§4.1.11).
+fn check_control(control: &Element<'_>) -> Result<(), Malformed> {
     let mut parts = control.elements();
-    let oid = text(&parts.expect(OCTET_STRING, "a control has no type")?)?;
+    check_text(&parts.expect(OCTET_STRING, "a control has no type")?)?;
     let mut next = parts.next()?;
     if let Some(criticality) = next.as_ref().filter(|part| part.identifier == ber::BOOLEAN) {
         if criticality.content().len() != 1 {
@@ -106,49 +137,44 @@ fn control(control: &Element<'_>) -> Result<(String, Vec<u8>), Malformed> {
         }
         next = parts.next()?;
     }
-    parts.end("there is data after the value of a control")?;
     match next {
-        None => Ok((oid, Vec::new())),
-        Some(value) if value.identifier == OCTET_STRING => Ok((oid, value.content().to_vec())),
-        Some(_) => Err(Malformed("the value of a control has the wrong type")),
+        Some(value) if value.identifier != OCTET_STRING => Err(Malformed("the value of a control has the wrong type")),
+        _ => parts.end("there is data after the value of a control"),
     }
 }
 
 /// A name, and attributes with their values (§4.5.2).
-fn entry(entry: &Element<'_>) -> Result<Entry, Malformed> {
+fn check_entry(entry: &Element<'_>) -> Result<(), Malformed> {
     let mut parts = entry.elements();
-    let dn = text(&parts.expect(OCTET_STRING, "an entry has no name")?)?;
+    check_text(&parts.expect(OCTET_STRING, "an entry has no name")?)?;
     let attributes = parts.expect(SEQUENCE, "an entry has no attributes")?;
     parts.end("there is data after the attributes of an entry")?;
-    Ok(Entry::new(dn, each(&attributes, SEQUENCE, attribute)?))
+    check_each(&attributes, SEQUENCE, check_attribute)
 }
 
-fn attribute(attribute: &Element<'_>) -> Result<(String, Vec<Vec<u8>>), Malformed> {
+fn check_attribute(attribute: &Element<'_>) -> Result<(), Malformed> {
     let mut parts = attribute.elements();
-    let name = text(&parts.expect(OCTET_STRING, "an attribute has no name")?)?;
+    check_text(&parts.expect(OCTET_STRING, "an attribute has no name")?)?;
     let values = parts.expect(SET, "an attribute has no set of values")?;
     parts.end("there is data after the values of an attribute")?;
-    Ok((name, each(&values, OCTET_STRING, |value| Ok(value.content().to_vec()))?))
+    check_each(&values, OCTET_STRING, |_| Ok(()))
 }
 
-/// Code, name, text, and what an operation adds (§4.1.9).
-fn answer(result: &Element<'_>, controls: Vec<(String, Vec<u8>)>) -> Result<Answer, Malformed> {
+/// Code, name, text, and what an operation adds (§4.1.9). Returns the positions of the name and the text.
+fn check_result(result: &Element<'_>) -> Result<[Range<usize>; 2], Malformed> {
     let mut parts = result.elements();
-    let mut answer = Answer {
-        code: parts.expect(ENUMERATED, "a result has no code")?.number()?,
-        matched: lossy_text(&parts.expect(OCTET_STRING, "a result has no name")?),
-        text: lossy_text(&parts.expect(OCTET_STRING, "a result has no text")?),
-        referrals: Vec::new(),
-        controls,
-    };
+    parts.expect(ENUMERATED, "a result has no code")?.number()?;
+    let matched = parts.expect(OCTET_STRING, "a result has no name")?.range();
+    let text = parts.expect(OCTET_STRING, "a result has no text")?.range();
     while let Some(part) = parts.next()? {
         match part.identifier {
-            REFERRAL => answer.referrals.extend(each(&part, OCTET_STRING, text)?),
-            SASL_CREDENTIALS | RESPONSE_NAME | RESPONSE_VALUE => {}
+            REFERRAL => check_each(&part, OCTET_STRING, check_text)?,
+            RESPONSE_NAME => check_text(&part)?,
+            SASL_CREDENTIALS | RESPONSE_VALUE => {}
             _ => return Err(Malformed("a result contains an element that is not allowed")),
         }
     }
-    Ok(answer)
+    Ok([matched, text])
 }
 
 fn diagnostic(result: &Element<'_>) -> Option<Diagnostic> {
@@ -159,29 +185,36 @@ fn diagnostic(result: &Element<'_>) -> Option<Diagnostic> {
     let code = parts.next().ok()??.number().ok()?;
     parts.next().ok()??;
     let text = parts.next().ok()??;
-    Some(Diagnostic::new(code, &lossy_text(&text)))
+    let mut text = text.content().to_vec();
+    repair(&mut text);
+    Some(Diagnostic::new(code, std::str::from_utf8(&text).ok()?))
 }
 
-/// Parses the items of a list, which must all have this identifier.
-fn each<T>(
+/// Checks the items of a list, which must all have this identifier.
+fn check_each(
     list: &Element<'_>,
     identifier: u8,
-    parse: impl Fn(&Element<'_>) -> Result<T, Malformed>,
-) -> Result<Vec<T>, Malformed> {
-    let (mut items, mut parsed) = (list.elements(), Vec::new());
+    check: impl Fn(&Element<'_>) -> Result<(), Malformed>,
+) -> Result<(), Malformed> {
+    let mut items = list.elements();
     while !items.is_empty() {
-        let item = items.expect(identifier, "an item of a list has the wrong type")?;
-        parsed.push(parse(&item)?);
+        check(&items.expect(identifier, "an item of a list has the wrong type")?)?;
     }
-    Ok(parsed)
+    Ok(())
 }
 
-fn text(element: &Element<'_>) -> Result<String, Malformed> {
-    String::from_utf8(element.content().to_vec()).map_err(|_| Malformed("a name or an address is not text"))
+fn check_text(element: &Element<'_>) -> Result<(), Malformed> {
+    let text = std::str::from_utf8(element.content());
+    text.map(drop)
+        .map_err(|_| Malformed("a name or an address is not text"))
 }
 
-fn lossy_text(element: &Element<'_>) -> String {
-    String::from_utf8_lossy(element.content()).replace(char::REPLACEMENT_CHARACTER, "?")
+/// Replaces invalid UTF-8 with question marks.
+fn repair(mut text: &mut [u8]) {
+    while let Err(error) = std::str::from_utf8(text) {
+        text = &mut text[error.valid_up_to()..];
+        text[0] = b'?';
+    }
 }
 
 #[cfg(test)]
@@ -209,8 +242,12 @@ mod tests {
         .concat()
     }
 
-    fn parse(request: u8, message: &[u8]) -> Result<Option<Response>, Failure> {
-        Pending::new(7, request).parse(message)
+    fn screen(request: u8) -> Screen {
+        Screen::for_request(&message(7, &[&element(request, b"")])).unwrap()
+    }
+
+    fn admit(request: u8, message: &[u8]) -> Result<Verdict, Failure> {
+        screen(request).admit(&mut message.to_vec())
     }
 
     fn entry() -> Vec<u8> {
@@ -226,10 +263,10 @@ mod tests {
 
     #[test]
     fn only_answers_to_the_open_request_count() {
-        let found = parse(SEARCH, &message(7, &[&entry()]));
-        assert!(matches!(found, Ok(Some(Response::Entry(entry))) if entry.text("UID") == Some("alice")));
+        assert_eq!(admit(SEARCH, &message(7, &[&entry()])).unwrap(), Verdict::Entry);
         let earlier_success = message(6, &[&element(BIND_RESPONSE, &result(0, b""))]);
-        assert!(matches!(parse(BIND, &earlier_success), Ok(None)));
+        assert_eq!(admit(BIND, &earlier_success).unwrap(), Verdict::Skip);
+        assert!(screen(BIND).result(&mut earlier_success.clone()).is_err());
     }
 
     #[test]
@@ -239,7 +276,7 @@ mod tests {
             (SEARCH, element(BIND_RESPONSE, &result(0, b""))),
             (MODIFY, element(EXTENDED_RESPONSE, &result(0, b""))),
         ] {
-            assert!(parse(request, &message(7, &[&answer])).is_err());
+            assert!(admit(request, &message(7, &[&answer])).is_err());
         }
     }
 
@@ -249,7 +286,7 @@ mod tests {
         let oid = element(OCTET_STRING, b"1.2.3");
         let with = |control: &[u8]| {
             let controls = element(CONTROLS, &element(SEQUENCE, control));
-            parse(BIND, &message(7, &[&answer, &controls]))
+            admit(BIND, &message(7, &[&answer, &controls]))
         };
         let value = element(OCTET_STRING, b"v");
         assert!(with(&oid).is_ok());
@@ -262,9 +299,10 @@ mod tests {
 
     #[test]
     fn text_that_is_not_utf8_is_repaired() {
-        let answer = message(7, &[&element(BIND_RESPONSE, &result(49, b"ung\xfcltig, data 52e\xc3"))]);
-        let parsed = parse(BIND, &answer);
-        assert!(matches!(parsed, Ok(Some(Response::Done(answer))) if answer.text == "ung?ltig, data 52e?"));
+        let with = |text: &[u8]| message(7, &[&element(BIND_RESPONSE, &result(49, text))]);
+        let mut answer = with(b"ung\xfcltig, data 52e\xe2\x82");
+        assert_eq!(screen(BIND).admit(&mut answer).unwrap(), Verdict::Result);
+        assert_eq!(answer, with(b"ung?ltig, data 52e??"));
     }
 
     #[test]
@@ -278,16 +316,16 @@ mod tests {
         let active_directory = message(0, &[&element(EXTENDED_RESPONSE, &text), &name]);
         for disconnection in [right, active_directory] {
             let expected = Diagnostic::new(52, "shutting down");
-            assert!(matches!(parse(BIND, &disconnection), Err(Failure::Busy { answer }) if answer == expected));
+            assert!(matches!(admit(BIND, &disconnection), Err(Failure::Busy { answer }) if answer == expected));
         }
     }
 
     #[test]
     fn the_result_of_a_search_is_bounded() {
-        let mut pending = Pending::new(7, SEARCH);
+        let mut screen = screen(SEARCH);
         let entry = entry_with(&vec![0; 1 << 20]);
         let admitted = (0..100)
-            .take_while(|_| pending.parse(&message(7, &[&entry])).is_ok())
+            .take_while(|_| screen.admit(&mut message(7, &[&entry])).is_ok())
             .count();
         assert_eq!(admitted, 15);
     }
@@ -295,7 +333,7 @@ mod tests {
     proptest! {
         #[test]
         fn no_bytes_panic(bytes in prop::collection::vec(any::<u8>(), 0..120)) {
-            let _ = parse(SEARCH, &bytes);
+            let _ = admit(SEARCH, &bytes);
         }
 
         #[test]
@@ -304,7 +342,7 @@ mod tests {
                 let mut bytes = message(7, &[&operation]);
                 let at = at % bytes.len();
                 bytes[at] = byte;
-                let _ = parse(request, &bytes);
+                let _ = admit(request, &bytes);
             }
         }
     }
