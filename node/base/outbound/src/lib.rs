@@ -36,7 +36,7 @@ pub use client::{BoxError, HttpsClient, reach};
 pub use connect::{ConnectError, ConnectTimeout, connect, plain, resolve};
 pub use content::Content;
 pub use host::{ServerUrl, authority, host_and_port};
-pub use tls::{CertificateRequest, ENDORSEMENTS_PROTOCOL, Identity, Tls, TlsError, is_server_name};
+pub use tls::{ACME_PROTOCOL, CertificateRequest, ENDORSEMENTS_PROTOCOL, Identity, Tls, TlsError, is_server_name};
 pub use trust::{Authorities, NoSystemAuthorities, Trust, Unusable, read_pem};
 
 /// A byte stream to and from another system.

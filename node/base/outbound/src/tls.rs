@@ -29,6 +29,9 @@ use crate::{
 /// to the current one. No server selects it.
 pub const ENDORSEMENTS_PROTOCOL: &[u8] = b"quorate-endorsements/1";
 
+/// What an ACME server asks for when it validates a name (RFC 8737). Such a connection ends after the handshake.
+pub const ACME_PROTOCOL: &[u8] = b"acme-tls/1";
+
 /// What connections to a system share: whom to trust, and sessions that can be resumed.
 #[derive(Debug, Clone)]
 pub struct Tls {

@@ -55,9 +55,7 @@ pub use metrics::Refresh;
 pub use oauth::oauth_response;
 pub use observe::REQUEST_ID;
 pub use peer::Peer;
-pub use serve::{
-    ACME_PROTOCOL, Caller, Entrance, ListenError, Proxies, Stop, UnixSocket, bind_tls, changing_tls_config, tls_config,
-};
+pub use serve::{Caller, Entrance, ListenError, Proxies, Stop, UnixSocket, bind_tls, changing_tls_config, tls_config};
 pub use site::{Deps, WriteJoinToken};
 
 /// The HTTP side of one node.

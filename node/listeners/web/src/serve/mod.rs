@@ -14,7 +14,7 @@ use std::io;
 pub use entrance::Entrance;
 pub use proxies::Proxies;
 pub use quorate_app::places::Caller;
-pub use tls::{ACME_PROTOCOL, bind_tls, changing_tls_config, tls_config};
+pub use tls::{bind_tls, changing_tls_config, tls_config};
 pub use unix::UnixSocket;
 pub(crate) use unix::serve as unix;
 

@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use quorate_app::places::{Place, Places};
+use quorate_outbound::ACME_PROTOCOL;
 use rustls::ServerConfig;
 use rustls::crypto::ring::default_provider;
 use rustls::server::ResolvesServerCert;
@@ -17,9 +18,6 @@ use super::proxies::canonical;
 use super::{Caller, Entrance, ListenError, Stop, connection, stopped};
 use crate::limits;
 use crate::peer::Peer;
-
-/// What an ACME server asks for when it validates a name (RFC 8737). Such a connection ends after the handshake.
-pub const ACME_PROTOCOL: &[u8] = b"acme-tls/1";
 
 /// TLS 1.2 and 1.3 with this certificate chain (the node's own certificate first) and its key.
 ///
