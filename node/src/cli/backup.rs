@@ -8,17 +8,18 @@ use std::{
 
 use clap::{Args, Subcommand};
 use quorate_api::{StoredBackups, endpoints};
-use quorate_app::{counted, nodes::BackupStore};
+use quorate_app::nodes::BackupStore;
 use quorate_backup::BackupPlace;
 use quorate_backup::format::{BackupError, BackupMetadata};
 use quorate_cli::{
     Context,
     api::{Api, Connection},
     exit::{Done, Exit, Failure},
-    output::{facts, remark, utc},
+    output::{facts, remark},
 };
 use quorate_core::State;
 use quorate_member::keys;
+use quorate_message::{counted, utc};
 use quorate_seal::KeyRing;
 use quorate_storage::NewFile;
 use serde::Serialize;

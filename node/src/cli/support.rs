@@ -18,10 +18,11 @@ use quorate_cli::{
     api::Api,
     exit::{Done, OrFail},
     limits::LOOK_TIMEOUT,
-    output::{json, now_ms, utc},
+    output::{json, now_ms},
     status::View,
     terminal,
 };
+use quorate_message::utc;
 
 use url::{Position, Url};
 

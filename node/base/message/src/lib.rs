@@ -15,12 +15,14 @@
 pub mod countries;
 mod declare;
 pub mod msg;
+mod numbers;
 
 use std::{borrow::Cow, fmt, ops::Deref};
 
 use minicbor::{Decode, Encode};
 
 pub use crate::declare::Declaration;
+pub use crate::numbers::{clock_off, counted, utc};
 
 /// A text for people, with the code and the arguments from which it can be translated. It dereferences to its English
 /// text.

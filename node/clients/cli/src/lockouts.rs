@@ -2,11 +2,9 @@
 
 use clap::Args;
 use quorate_api::{LockoutQuery, Lockouts};
+use quorate_message::counted;
 
-use crate::{
-    commands::weakest,
-    output::{Table, counted},
-};
+use crate::{commands::weakest, output::Table};
 
 /// How to handle a change that could lock out users.
 #[derive(Debug, Args)]

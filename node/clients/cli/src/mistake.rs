@@ -2,7 +2,7 @@
 
 use std::{fmt, path::Path};
 
-use quorate_app::counted;
+use quorate_message::counted;
 use serde::Serialize;
 use serde_json::json;
 

@@ -8,7 +8,6 @@ use serde::Serialize;
 use crate::wrap::{prose, width_of};
 
 // Shared with the console and with emails, so that counts and times read the same everywhere.
-pub use quorate_app::{clock_off, counted, utc};
 
 pub use crate::table::Table;
 

@@ -27,7 +27,6 @@ mod blocking;
 mod buckets;
 mod client_secrets;
 mod commit_blocker;
-mod counted;
 mod courier;
 mod directory_passwords;
 mod directory_user;
@@ -81,7 +80,6 @@ pub use blocking::run_blocking;
 pub use buckets::{Buckets, Rate};
 pub use client_secrets::{Candidate, ClientSecrets, Secrets};
 pub use commit_blocker::CommitBlocker;
-pub use counted::{clock_off, counted, utc};
 pub use drain::{Drain, DrainStage, LoginInProgress};
 pub use fields::{Draft, FieldError, FieldErrors};
 pub use geography::{

@@ -13,11 +13,11 @@ use std::time::Duration;
 
 use quorate_core::command::TurnBackTime;
 use quorate_core::{Command, Level, NodeId, Outcome, State, limits as core_limits};
+use quorate_message::utc;
 use tokio::time::Instant;
 
 use crate::administer::common_level;
 use crate::audit::AuditReader;
-use crate::counted::utc;
 use crate::limits;
 use crate::ports::{Clock, ClusterStatus, Replica};
 

@@ -11,7 +11,6 @@ use std::{
 
 use data_encoding::{BASE32_NOPAD, HEXLOWER};
 use quorate_api::{Argon2idHash, Confidential, CreateToken, ImportRow, ImportedToken, ImportedUser};
-use quorate_app::counted;
 use quorate_cli::{
     api::Api,
     exit::{Done, Failure, OrFail},
@@ -19,6 +18,7 @@ use quorate_cli::{
 use quorate_import::OutgoingRow;
 use quorate_import::formats::{Format, Report};
 use quorate_member::random;
+use quorate_message::counted;
 use quorate_seal::{HashMemory, PasswordVerifier};
 
 use super::plan::{Home, Plan, private_file};

@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use quorate_api::ClusterStatus;
-use quorate_app::counted;
 use quorate_cli::{otpauth, output::Table, terminal};
+use quorate_message::counted;
 use serde::Serialize;
 
 use super::{

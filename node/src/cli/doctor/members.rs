@@ -3,12 +3,11 @@
 use std::collections::BTreeMap;
 
 use quorate_api::{BackupStatus, CertificateExpiry, ClusterStatus, NodeRole, NodeStatus, NodeVitals, Tolerance};
-use quorate_app::counted;
 use quorate_cli::{
     limits::DAY_MS,
-    output::utc,
     status::{View, down_since, hindrance, not_started},
 };
+use quorate_message::{counted, utc};
 
 use super::finding::{Finding, bad, good, warning};
 use crate::cli::limits;

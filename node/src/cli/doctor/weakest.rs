@@ -1,8 +1,8 @@
 //! Whether a single factor is enough to log in anywhere. This is only a warning, because it may be intended.
 
 use quorate_api::{WaysIn, WaysInQuery, endpoints};
-use quorate_app::counted;
 use quorate_cli::api::Api;
+use quorate_message::counted;
 
 use super::finding::{Finding, good, warning};
 

@@ -6,9 +6,10 @@ use clap::Args;
 use quorate_cli::{
     Context,
     exit::Done,
-    output::{Table, duration, facts, now_ms, utc},
+    output::{Table, duration, facts, now_ms},
 };
 use quorate_core::restore::LaterAudit;
+use quorate_message::utc;
 use quorate_raft::recovery::Presence;
 use serde::Serialize;
 

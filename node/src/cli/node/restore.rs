@@ -6,7 +6,7 @@ use clap::Args;
 use quorate_cli::{
     Context,
     exit::Done,
-    output::{Table, facts, shown_or, utc},
+    output::{Table, facts, shown_or},
 };
 use quorate_core::{
     State, TokenId, UserId,
@@ -14,6 +14,7 @@ use quorate_core::{
     restore::{LaterAudit, LostObject, RemovedCredential},
 };
 use quorate_member::identity;
+use quorate_message::utc;
 use serde::Serialize;
 
 use crate::{

@@ -2,12 +2,13 @@
 
 use clap::{Args, Subcommand};
 use quorate_api::{AuthorityStatus, FinishAuthority, NodeCertificate, endpoints};
+use quorate_message::utc;
 
 use crate::{
     Context,
     api::Connection,
     exit::Done,
-    output::{Table, facts, say, shown_or, utc},
+    output::{Table, facts, say, shown_or},
 };
 
 /// Show or rotate the cluster's certificate authority (CA)

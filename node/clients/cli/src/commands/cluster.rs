@@ -2,6 +2,7 @@
 
 use clap::Args;
 use quorate_api::{ClusterStatus, DrainStage, Tolerance, endpoints};
+use quorate_message::counted;
 
 use super::drain;
 use super::status::View;
@@ -11,7 +12,6 @@ use crate::{
     confirm::confirm,
     exit::{Done, Exit, Failure},
     names::Nodes,
-    output::counted,
 };
 
 /// Permanently remove this node from the cluster

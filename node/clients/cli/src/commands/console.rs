@@ -2,6 +2,7 @@
 
 use clap::{Args, Subcommand};
 use quorate_api::{ChangeConsole, ConsoleSettings, endpoints};
+use quorate_message::utc;
 
 use crate::{
     Context,
@@ -9,7 +10,7 @@ use crate::{
     durations::{DurationArg, Span, Unit::Seconds},
     exit::Done,
     options::{filled, given, seconds_to_ms},
-    output::{duration, facts, or_dash, remark, utc},
+    output::{duration, facts, or_dash, remark},
 };
 
 /// Sign in to the web console, and change its settings

@@ -1,13 +1,14 @@
 //! The trusted browsers of users, listed and revoked by `quorate user`.
 
 use quorate_api::{Device, endpoints};
+use quorate_message::utc;
 
 use crate::{
     Context,
     api::Api,
     exit::Done,
     listing::Listing,
-    output::{Table, or_dash, shown_or, utc},
+    output::{Table, or_dash, shown_or},
 };
 
 /// Lists a user's trusted browsers, oldest first.

@@ -15,13 +15,14 @@ use clap::{Args, ValueEnum};
 use quorate_api::{ExportTokens, ExportUsers, endpoints};
 use quorate_import::exported;
 use quorate_import::formats::{Hashes, ImportedToken, Protection, ldif, oath_csv, pskc, shared_key, users_csv};
+use quorate_message::counted;
 use zeroize::Zeroizing;
 
 use crate::{
     api::Api,
     exit::{Done, Failure, OrFail},
     limits, otpauth,
-    output::{counted, now_ms},
+    output::now_ms,
     terminal,
 };
 

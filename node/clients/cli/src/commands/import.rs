@@ -13,7 +13,7 @@ use quorate_core::PasswordRules;
 use quorate_import::formats::{Charset, Format, Import, Options, Outcome, Report};
 use quorate_import::limits::INPUT_BYTES;
 use quorate_import::{Destination, ErrorImpact, ImportResult, Phase, Plan, password_rules, unmarked};
-use quorate_message::Message;
+use quorate_message::{Message, counted};
 use serde::{Serialize, de::DeserializeOwned};
 
 use crate::{
@@ -21,7 +21,7 @@ use crate::{
     api::{Api, Connection, encode, read},
     exit::{Done, Exit, Failure},
     limits,
-    output::{Table, counted, facts, now_ms},
+    output::{Table, facts, now_ms},
     terminal,
 };
 

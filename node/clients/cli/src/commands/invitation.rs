@@ -2,13 +2,14 @@
 
 use clap::{ArgGroup, Args, Subcommand};
 use quorate_api::{Confidential, EnrolmentLink, Invitation, Invite, Invited, SendEnrolmentLink, endpoints};
+use quorate_message::utc;
 
 use crate::{
     Context,
     api::{Api, Connection},
     exit::Done,
     listing::Listing,
-    output::{Table, facts, or_dash, remark, shown_or, utc},
+    output::{Table, facts, or_dash, remark, shown_or},
 };
 
 /// Invite users without a token to enrol, send reminders, and list open invitations

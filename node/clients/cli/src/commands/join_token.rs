@@ -2,6 +2,7 @@
 
 use clap::{Args, Subcommand};
 use quorate_api::{CreateJoinToken, CreatedJoinToken, JoinToken, endpoints};
+use quorate_message::utc;
 
 use crate::{
     Context,
@@ -10,7 +11,7 @@ use crate::{
     exit::Done,
     listing::Listing,
     names::Nodes,
-    output::{Table, duration, now_ms, utc},
+    output::{Table, duration, now_ms},
 };
 
 /// Manage join tokens, which allow new nodes to join the cluster

@@ -2,10 +2,11 @@
 
 use clap::Args;
 use quorate_api::{ChangePasswordRules, PasswordRules};
+use quorate_message::counted;
 
 use crate::{
     durations::{DurationArg, Span, Unit::Days},
-    output::{counted, joined_or, shown_or, yes_no},
+    output::{joined_or, shown_or, yes_no},
 };
 
 /// Changes to the password rules.

@@ -5,6 +5,7 @@ use std::{collections::BTreeMap, path::PathBuf};
 
 use clap::Args;
 use quorate_api::{Explain, ExplainedReply, Explanation, PlannedFactor, RuleSettings, WhatIf, WhatIfChange, endpoints};
+use quorate_message::counted;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -13,7 +14,7 @@ use crate::{
     exit::{Done, Failure, OrFail},
     objects::{application, reply},
     options::pair,
-    output::{Table, counted, now_ms},
+    output::{Table, now_ms},
     times,
 };
 

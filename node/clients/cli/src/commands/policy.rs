@@ -2,6 +2,7 @@
 
 use clap::{Args, Subcommand, ValueEnum};
 use quorate_api::{ChangePolicy, LocalDomain, Pins, Policy, endpoints};
+use quorate_message::counted;
 
 use crate::{
     Context,
@@ -18,7 +19,7 @@ use crate::{
     exit::Done,
     lockouts::LockoutOptions,
     options::{filled, given, seconds_to_ms},
-    output::{counted, duration, facts, joined_or, remark, shown_or, yes_no},
+    output::{duration, facts, joined_or, remark, shown_or, yes_no},
 };
 
 /// Show, change and test the policy, which applies to all logins

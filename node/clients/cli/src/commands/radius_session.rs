@@ -2,13 +2,14 @@
 
 use clap::{Args, Subcommand};
 use quorate_api::{PageQuery, RadiusSession, RadiusSessionQuery, RadiusSessionStatus, endpoints};
+use quorate_message::utc;
 
 use crate::{
     Context,
     api::Connection,
     exit::Done,
     listing::Listing,
-    output::{Table, or_dash, shown_or, utc},
+    output::{Table, or_dash, shown_or},
 };
 
 /// List and disconnect sessions at VPN gateways and other RADIUS devices

@@ -2,13 +2,13 @@
 
 use clap::{Args, Subcommand};
 use quorate_api::{LoginOrigin, LoginRating, RiskProfile, SetTrip, endpoints};
-use quorate_message::countries;
+use quorate_message::{countries, utc};
 
 use crate::{
     Context,
     api::Api,
     exit::{Done, Failure},
-    output::{Table, facts, shown_or, utc},
+    output::{Table, facts, shown_or},
     times,
 };
 

@@ -1,13 +1,14 @@
 //! The sessions of users, listed and ended by `quorate user`.
 
 use quorate_api::{UserSession, endpoints};
+use quorate_message::utc;
 
 use crate::{
     Context,
     api::Api,
     exit::Done,
     listing::Listing,
-    output::{Table, or_dash, utc, yes_no},
+    output::{Table, or_dash, yes_no},
 };
 
 /// Lists a user's sessions, newest first.

@@ -6,6 +6,7 @@ use clap::{Args, Subcommand};
 use quorate_api::{
     ClientUse, LoginCount, LoginResult, Statistics, StatisticsQuery, TokenUse, TokenUseQuery, endpoints,
 };
+use quorate_message::{counted, utc};
 use serde::Serialize;
 
 use crate::{
@@ -14,7 +15,7 @@ use crate::{
     exit::Done,
     limits::DAY_MS,
     listing::Listing,
-    output::{Table, counted, now_ms, remark, shown_or, utc},
+    output::{Table, now_ms, remark, shown_or},
     times::time_ms,
 };
 

@@ -2,13 +2,14 @@
 
 use clap::Args;
 use quorate_api::{Role, WayFix, WayIn, WaysIn, WaysInQuery, endpoints};
+use quorate_message::counted;
 
 use crate::{
     Context,
     api::Api,
     commands::role::RoleArg,
     exit::Done,
-    output::{Table, counted, shown_or},
+    output::{Table, shown_or},
 };
 
 #[derive(Debug, Args)]

@@ -12,7 +12,7 @@ use clap::Args;
 use quorate_api::FieldProblem;
 use quorate_api::configuration::{AppliedConfiguration, ApplyConfiguration, ConfigurationPlan, PlanConfiguration};
 use quorate_api::endpoints;
-use quorate_app::counted;
+use quorate_message::counted;
 use serde_json::json;
 
 use self::file::File;

@@ -3,7 +3,7 @@
 use quorate_api::configuration::{
     AppliedConfiguration, ConfigurationPlan, PlannedAction, PlannedChange, PlannedSetting, stored_secret,
 };
-use quorate_app::counted;
+use quorate_message::counted;
 use serde_json::Value;
 
 use crate::lockouts;

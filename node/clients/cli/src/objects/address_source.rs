@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use quorate_api::{ConfiguredObject, address_sources::*, endpoints};
+use quorate_message::utc;
 use tokio::time::{Instant, sleep};
 
 use super::{Extras, Help, Kind, Options, Session};
@@ -13,7 +14,7 @@ use crate::{
     exit::{Done, Failure},
     limits::{ADDRESS_REFRESH_POLL, ADDRESS_REFRESH_TIMEOUT},
     options::filled,
-    output::{Table, enabled, facts, joined_or, or_dash, quoted, remark, shown_or, utc, yes_no},
+    output::{Table, enabled, facts, joined_or, or_dash, quoted, remark, shown_or, yes_no},
     terminal,
 };
 

@@ -2,6 +2,7 @@
 
 use clap::{Args, ValueEnum};
 use quorate_api::{Application, ApplicationSettings, Approval, Enrolment, Factor, OwnRules, ReplyTexts, Way};
+use quorate_message::counted;
 
 use super::{Help, Kind, NoExtras, Options};
 use crate::{
@@ -10,7 +11,7 @@ use crate::{
     durations::{DurationArg, Span, Unit::Seconds},
     exit::Done,
     options::{given, seconds_to_ms},
-    output::{Table, counted, duration, enabled, facts, joined_or, now_ms, shown_or, yes_no},
+    output::{Table, duration, enabled, facts, joined_or, now_ms, shown_or, yes_no},
     times,
 };
 

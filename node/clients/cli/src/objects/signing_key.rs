@@ -4,12 +4,13 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use quorate_api::{ConfiguredObject, SigningKey, SigningKeySettings};
+use quorate_message::utc;
 
 use super::{Extras, Help, Kind, Options, Session};
 use crate::{
     durations::{DurationArg, Span, Unit::Days},
     exit::Done,
-    output::{Table, enabled, facts, utc, yes_no},
+    output::{Table, enabled, facts, yes_no},
     terminal, times,
 };
 

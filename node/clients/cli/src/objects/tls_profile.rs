@@ -4,12 +4,13 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use quorate_api::{Confidential, ConfiguredObject, TlsProfile, TlsProfileSettings};
+use quorate_message::utc;
 
 use super::{Extras, Help, Kind, Options, Session};
 use crate::{
     durations::{DurationArg, Span, Unit::Seconds},
     exit::{Done, Failure},
-    output::{Table, enabled, facts, or_dash, utc, yes_no},
+    output::{Table, enabled, facts, or_dash, yes_no},
     terminal,
 };
 

@@ -1,9 +1,10 @@
 //! Turns a message into its text and layout. A preview is a sample message that takes the same path.
 
-use quorate_app::{AccountChange, CustomTemplates, Message, NewPlace, Preview, SendReason, utc};
+use quorate_app::{AccountChange, CustomTemplates, Message, NewPlace, Preview, SendReason};
 use quorate_core::risk::{Country, Site, UserAgent};
 use quorate_core::{Channel, CodeId, CodeKind, ResetProfile, TextPurpose};
 use quorate_delivery::{Layout, Logo, Rendered, SAMPLE, Texts, Values};
+use quorate_message::utc;
 
 use super::labels::Labels;
 use super::{WrittenText, account_notices, built_in_for, codes, mails, new_places, placeholders, template};

@@ -1,8 +1,8 @@
 //! The notice of a login from a new place.
 
-use quorate_app::{Message, NewPlace, utc};
+use quorate_app::{Message, NewPlace};
 use quorate_core::Channel;
-use quorate_message::countries;
+use quorate_message::{countries, utc};
 
 use super::is_language;
 

@@ -1,10 +1,10 @@
 //! What an administrator has to renew or add in a TLS profile. The API, the alerts and `doctor` all use this.
 
 use quorate_core::{CrlHeader, TlsProfileSettings};
-use quorate_message::{Message, msg};
+use quorate_message::{Message, msg, utc};
 use quorate_tls_profile::{Certificate, RevocationList, Unsupported, limits::APPLE_LIFETIME_S, overdue_s, signer_of};
 
-use crate::{limits, utc};
+use crate::limits;
 
 /// The certificates and revocation lists of a profile. Times are in seconds since 1970.
 pub struct TlsStatus {

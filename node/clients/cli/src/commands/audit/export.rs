@@ -11,12 +11,13 @@ use quorate_core::{
     audit::{AuditRecord, Entry, Segment},
     limits::RECORDS_PER_SEGMENT,
 };
+use quorate_message::counted;
 use serde::Serialize;
 
 use crate::{
     api::Api,
     exit::{Done, Failure, OrFail},
-    output::{Format, counted, json},
+    output::{Format, json},
 };
 
 /// The file of an export with the heads that the segments must lead to.

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use quorate_api::{AuditPage, AuditQuery, AuditRecord, endpoints};
+use quorate_message::{clock_off, utc};
 
 use super::filter::cursor;
 use crate::{
@@ -10,7 +11,7 @@ use crate::{
     commands::rating,
     exit::{Done, Exit, Failure},
     names::Nodes,
-    output::{Format, Table, clock_off, or_dash, remark, say, shown_or, utc},
+    output::{Format, Table, or_dash, remark, say, shown_or},
 };
 
 pub async fn list(api: &Api, format: Format, query: &AuditQuery) -> Done {

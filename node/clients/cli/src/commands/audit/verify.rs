@@ -4,13 +4,14 @@ use std::{collections::BTreeMap, path::PathBuf};
 
 use clap::Args;
 use quorate_api::{AuditQuery, AuditVerification, SignedHead, VerifyQuery, endpoints};
+use quorate_message::counted;
 
 use super::export;
 use crate::{
     Context,
     api::Api,
     exit::{Done, Exit, Failure},
-    output::{Format, counted},
+    output::Format,
 };
 
 /// Verify the audit log and its signatures. Exits with 8 if they are not valid

@@ -4,6 +4,7 @@ mod token;
 
 use clap::{Args, Subcommand};
 use quorate_api::{Machine, MachineQuery, PageQuery, endpoints};
+use quorate_message::utc;
 
 use crate::{
     Context,
@@ -11,7 +12,7 @@ use crate::{
     confirm::Confirm,
     exit::Done,
     listing::Listing,
-    output::{Table, facts, or_dash, utc},
+    output::{Table, facts, or_dash},
 };
 
 /// Manage Windows machines and AD FS farms

@@ -2,6 +2,7 @@
 
 use clap::Subcommand;
 use quorate_api::{CreateMachineToken, CreatedMachineToken, MachineToken, endpoints};
+use quorate_message::{counted, utc};
 
 use crate::{
     Context,
@@ -9,7 +10,7 @@ use crate::{
     durations::{DurationArg, Span, Unit::Seconds},
     exit::Done,
     listing::Listing,
-    output::{Table, counted, now_ms, utc},
+    output::{Table, now_ms},
 };
 
 #[derive(Debug, Subcommand)]

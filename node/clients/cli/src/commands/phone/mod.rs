@@ -14,6 +14,7 @@ use quorate_core::{
     TokenId,
     phone::{self, Shown},
 };
+use quorate_message::utc;
 use zeroize::Zeroizing;
 
 use self::key::PhoneKey;
@@ -22,7 +23,7 @@ use crate::{
     api::{Api, Connection},
     exit::{Done, Exit, Failure, OrFail},
     limits,
-    output::{facts, now_ms, utc},
+    output::{facts, now_ms},
     terminal,
 };
 

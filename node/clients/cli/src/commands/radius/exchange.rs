@@ -8,16 +8,14 @@ use std::{
     time::{Duration, Instant},
 };
 
+use quorate_message::counted;
 use quorate_nas::{Answer, ReplyError, Request, Sent};
 use quorate_outbound::host_and_port;
 use quorate_radius::limits::PACKET_MAX_BYTES;
 use tokio::net::UdpSocket;
 use zeroize::Zeroizing;
 
-use crate::{
-    exit::{Done, Failure, OrFail},
-    output::counted,
-};
+use crate::exit::{Done, Failure, OrFail};
 
 /// RFC 2865 section 3.
 const RADIUS_PORT: u16 = 1812;

@@ -4,13 +4,14 @@ use std::path::PathBuf;
 
 use clap::Args;
 use quorate_api::{AcmeSettings, ChangeHttps, HttpsCertificate, HttpsSettings, UploadedCertificate, endpoints};
+use quorate_message::utc;
 
 use super::{RouteOptions, route_facts, secret_in};
 use crate::{
     api::Api,
     exit::Done,
     options::{filled, given},
-    output::{facts, joined_or, shown_or, utc},
+    output::{facts, joined_or, shown_or},
     terminal::{certificates_from, pem_from},
 };
 

@@ -1,10 +1,11 @@
 //! The part of the status that seldom changes, or concerns only the node that answered.
 
 use quorate_api::{AuditExtent, BackupStatus, ClusterStatus, GatewayHealth, GatewayState, NodeStatus, TimeAhead};
+use quorate_message::{counted, utc};
 
 use crate::{
     commands::pending,
-    output::{Table, counted, duration, facts, or_dash, shown_or, utc},
+    output::{Table, duration, facts, or_dash, shown_or},
 };
 
 pub fn text(status: &ClusterStatus) -> String {

@@ -10,6 +10,7 @@ use std::io::{IsTerminal, stdout};
 
 use clap::Args;
 use quorate_api::{ClusterStatus, NodeStatus, NodeTolerance, NodeVitals, Resilience, Vitals, endpoints};
+use quorate_message::utc;
 use serde::Serialize;
 
 use crate::{
@@ -17,7 +18,7 @@ use crate::{
     api::{Api, Connection},
     exit::{Done, Exit, Failure},
     limits,
-    output::{Format, duration, now_ms, say, utc},
+    output::{Format, duration, now_ms, say},
     wrap::{prose, width_of},
 };
 

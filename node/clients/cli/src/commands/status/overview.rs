@@ -1,11 +1,12 @@
 //! The part of the status that changes by the second: what is wrong, the nodes, and the logins.
 
 use quorate_api::{AdmittedNode, NodeRole, NodeStatus, NodeVitals, RecentFailure, Tolerance};
+use quorate_message::{counted, utc};
 
 use super::{View, details, down_since, network};
 use crate::{
     limits::DAY_MS,
-    output::{Table, counted, duration, facts, shown_or, utc},
+    output::{Table, duration, facts, shown_or},
 };
 
 pub fn text(view: &View, now_ms: u64) -> String {

@@ -7,6 +7,7 @@ use quorate_api::{
     Algorithm, AssignToken, ChangeToken, Confidential, ResyncToken, ShortKey, Token, TokenKind, TokenState,
     VerifyToken, endpoints,
 };
+use quorate_message::{clock_off, counted, utc};
 
 use self::create::NewToken;
 use crate::{
@@ -18,7 +19,7 @@ use crate::{
     exit::{Done, Failure},
     listing::Listing,
     names,
-    output::{Table, clock_off, counted, facts, now_ms, shown_or, utc},
+    output::{Table, facts, now_ms, shown_or},
     terminal,
     times::coming_ms,
 };

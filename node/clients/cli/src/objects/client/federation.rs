@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 use quorate_api::{AttributeRule, Client, ClientSettings, EntraSettings, OidcSettings, SamlSettings, endpoints};
 use quorate_core::federation::{ClaimType, NameFormat};
+use quorate_message::counted;
 use serde_json::{Value, json};
 
 use crate::{
@@ -15,7 +16,7 @@ use crate::{
     exit::Done,
     objects::Session,
     options::{filled, given, seconds_to_ms},
-    output::{counted, duration, enabled, facts, joined_or, or_dash, remark, yes_no},
+    output::{duration, enabled, facts, joined_or, or_dash, remark, yes_no},
     terminal::{certificates_from, document_from},
 };
 

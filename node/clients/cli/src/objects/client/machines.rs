@@ -2,11 +2,9 @@
 
 use clap::Args;
 use quorate_api::MachineSettings;
+use quorate_message::counted;
 
-use crate::{
-    durations::{DurationArg, Span, Unit::Days},
-    output::counted,
-};
+use crate::durations::{DurationArg, Span, Unit::Days};
 
 #[derive(Debug, Args)]
 pub(super) struct MachineOptions {

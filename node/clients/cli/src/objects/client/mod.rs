@@ -9,6 +9,7 @@ use clap::{Args, Subcommand, ValueEnum};
 use quorate_api::{
     Client, ClientSettings, DeviceProblem, Modes, RotateSecret, ShownClient, TrustedNetwork, Waives, endpoints,
 };
+use quorate_message::counted;
 
 use super::{Creation, Extras, Help, Kind, Options, Session};
 use crate::{
@@ -18,7 +19,7 @@ use crate::{
     },
     exit::Done,
     options::{filled, given},
-    output::{Table, counted, enabled, facts, joined_or, or_dash, shown_or, yes_no},
+    output::{Table, enabled, facts, joined_or, or_dash, shown_or, yes_no},
     terminal,
 };
 

@@ -2,13 +2,14 @@
 
 use clap::Args;
 use quorate_api::{RelinkUsers, RelinkedUser, RelinkedUsers, endpoints};
+use quorate_message::counted;
 
 use crate::{
     Context,
     api::Api,
     exit::Done,
     limits,
-    output::{Table, counted, joined_or},
+    output::{Table, joined_or},
 };
 
 #[derive(Debug, Args)]

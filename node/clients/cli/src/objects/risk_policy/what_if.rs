@@ -2,11 +2,12 @@
 
 use clap::Args;
 use quorate_api::{RiskWhatIf, RiskWhatIfAnswer, endpoints};
+use quorate_message::counted;
 
 use super::{Draft, Session};
 use crate::{
     exit::Done,
-    output::{Table, counted, now_ms},
+    output::{Table, now_ms},
     times,
 };
 

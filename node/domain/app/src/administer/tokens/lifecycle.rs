@@ -11,13 +11,12 @@ use quorate_core::method::{self, Code, Moment};
 use quorate_core::{
     Actor, Change, CodeRequester, Command, Revision, Standing, Token, TokenId, TokenKind, Used, User, UserId,
 };
-use quorate_message::{Message, msg};
+use quorate_message::{Message, clock_off, msg};
 use quorate_seal::Field;
 use zeroize::Zeroizing;
 
 use super::Tokens;
 use crate::administer::{AdminError, Enrolment, TokenSpec};
-use crate::counted::clock_off;
 use crate::fields::FieldErrors;
 use crate::limits;
 
