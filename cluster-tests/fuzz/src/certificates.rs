@@ -1,6 +1,7 @@
 //! The certificates of peers, and revocation lists as they are downloaded. Each input is read as DER and as PEM.
 
-use quorate_app::pem;
+use quorate_signing::pem;
+
 use quorate_tls_profile::{
     Authority, Certificate, Chain, KeyType, SecurityId, Unsupported, UserField, describe, names_of,
     read_downloaded_lists, security_id, user_name,

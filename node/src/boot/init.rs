@@ -189,7 +189,7 @@ async fn found(
     Ok(Initialised {
         cluster_id: HEXLOWER.encode(&cluster_id),
         node_id: FIRST,
-        ca_pem: quorate_app::pem("CERTIFICATE", authority.certificate_der()),
+        ca_pem: quorate_signing::pem("CERTIFICATE", authority.certificate_der()),
         ca_fingerprint: HEXLOWER.encode(&authority.fingerprint()),
     })
 }

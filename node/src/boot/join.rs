@@ -95,7 +95,7 @@ pub async fn join(
     Ok(Joined {
         cluster_id: data_encoding::HEXLOWER.encode(&who.cluster_id),
         node_id: who.node_id,
-        ca_pem: quorate_app::pem("CERTIFICATE", &who.ca_der),
+        ca_pem: quorate_signing::pem("CERTIFICATE", &who.ca_der),
         peers: joined.peers.values().map(|peer| peer.cluster.clone()).collect(),
     })
 }

@@ -144,7 +144,7 @@ pub fn pem_from(file: &Path, label: &str) -> Done<String> {
     };
     Ok(match &bytes_from(file, max_bytes)?[..] {
         // Only an ECDSA key is short enough for a length of one byte.
-        der @ ([0x30, 0x80..=0x84, ..] | [0x30, _, 0x02, ..]) => quorate_app::pem(label, der),
+        der @ ([0x30, 0x80..=0x84, ..] | [0x30, _, 0x02, ..]) => quorate_signing::pem(label, der),
         text => quorate_saml::decode_text(text),
     })
 }

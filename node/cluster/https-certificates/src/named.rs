@@ -10,10 +10,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use quorate_app::{AdminError, Administrator, pem};
+use quorate_app::{AdminError, Administrator};
 use quorate_member::certificates::Certificates;
 use quorate_member::identity;
 use quorate_raft::pki::{ClusterCa, NodeKey, PkiError, node_name};
+use quorate_signing::pem;
 use tokio::time::sleep;
 use zeroize::Zeroizing;
 

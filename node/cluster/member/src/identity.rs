@@ -10,10 +10,10 @@ use std::io::Write;
 use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
-use quorate_app::pem;
 use quorate_raft::pki::NodeKey;
 use quorate_raft::signing::is_issued_by;
 use quorate_raft::{Identity, NodeInfo, Trust};
+use quorate_signing::pem;
 use quorate_storage::{DataDir, write_whole};
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;

@@ -98,7 +98,6 @@ pub use phones::{PhoneRefused, PhoneToEnrol, Phones, SignedAnswer};
 pub use ports::*;
 pub use propose::propose_until_known;
 pub use quorate_seal::{Argon2idParts, ForeignHash, ForeignScheme, PasswordVerifier};
-pub use quorate_signing::pem;
 pub use realms::ProxyRoute;
 pub use received::received_text;
 pub use sessions::*;

@@ -4,9 +4,10 @@
 use std::path::Path;
 
 use data_encoding::HEXLOWER;
-use quorate_app::{Clock, pem};
+use quorate_app::Clock;
 use quorate_raft::pki::{NodeKey, fingerprint};
 use quorate_raft::signing::is_issued_by;
+use quorate_signing::pem;
 use quorate_storage::DataDir;
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject;

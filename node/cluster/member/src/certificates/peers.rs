@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 
 use async_trait::async_trait;
 use bytes::Bytes;
-use quorate_app::{CertificateReport, Certifier, pem, trusted_pem};
+use quorate_app::{CertificateReport, Certifier, trusted_pem};
 use quorate_core::NodeId;
 use quorate_raft::PeerService;
 use quorate_raft::pki::{ClusterCa, fingerprint};
 use quorate_raft::trust::Dates;
 use quorate_replica::Topic;
+use quorate_signing::pem;
 use rustls_pki_types::CertificateSigningRequestDer;
 use rustls_pki_types::pem::PemObject;
 use serde::{Deserialize, Serialize};

@@ -2,13 +2,13 @@
 
 use quorate_api::{CodedMessage, SamlSettings};
 use quorate_app::federation::{MICROSOFT_MFA, ProviderMetadata, SamlTemplate, default_attributes};
-use quorate_app::{Edit, FieldErrors, pem};
+use quorate_app::{Edit, FieldErrors};
 use quorate_core::federation::{
     self as stored, AttributeRule, ConsumerService, Federation, LogoutService, MfaRating, ServiceProvider,
 };
 use quorate_core::{ClientId, Der, KeyPurpose, SigningAlgorithm, SigningKeyId, State};
 use quorate_message::msg;
-use quorate_signing::Certificate;
+use quorate_signing::{Certificate, pem};
 
 use super::read::{label, referenced, set, set_label, set_or_remove, set_reference, shown_text, trimmed};
 use crate::admin::{name_of, strings};

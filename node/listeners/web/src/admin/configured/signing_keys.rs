@@ -2,9 +2,10 @@
 
 use quorate_api::{SigningKey, SigningKeySettings};
 use quorate_app::federation::{IdentityProvider, limits::CERTIFICATE_DAYS};
-use quorate_app::{Draft, Edit, pem};
+use quorate_app::{Draft, Edit};
 use quorate_core::{KeyPurpose, SigningAlgorithm, SigningKeyId, State};
 use quorate_message::msg;
+use quorate_signing::pem;
 
 use super::Served;
 use super::read::{set, set_label};

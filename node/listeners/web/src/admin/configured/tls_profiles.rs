@@ -1,9 +1,10 @@
 //! TLS profiles.
 
 use quorate_api::{CodedMessage, Confidential, PeerCa, RevocationList, TlsProfile, TlsProfileSettings};
-use quorate_app::{Draft, Edit, LARGE_LISTS, TlsFiles, TlsStatus, pem};
+use quorate_app::{Draft, Edit, LARGE_LISTS, TlsFiles, TlsStatus};
 use quorate_core::{Der, State, TlsProfileId, limits::DEFAULT_CRL_REFRESH_S};
 use quorate_message::msg;
+use quorate_signing::pem;
 use quorate_tls_profile::{Certificate, KeyType};
 
 use super::Served;

@@ -1,7 +1,7 @@
 //! What the pages show about a client that uses OpenID Connect, SAML or Entra ID.
 
 use quorate_api::{Client, Confidential};
-use quorate_app::pem;
+use quorate_signing::pem;
 use serde_json::Value;
 
 use super::{CLIENTS, live, secret_form, warnings};
