@@ -39,7 +39,7 @@ pub const DAY_MS: u64 = 86_400_000;
 /// How often `address-source refresh` asks whether the nodes have finished.
 pub const ADDRESS_REFRESH_POLL: Duration = Duration::from_millis(250);
 /// How long it waits for them: the slowest download that a node accepts, and the slowest copy.
-pub const ADDRESS_REFRESH_TIMEOUT: Duration = quorate_app::limits::ADDRESS_FETCH_DEADLINE.saturating_mul(2);
+pub const ADDRESS_REFRESH_TIMEOUT: Duration = quorate_core::limits::ADDRESS_FETCH_DEADLINE.saturating_mul(2);
 
 /// A node takes up to a minute to plan a configuration, and then examines its effect on users or applies it.
 pub const CONFIGURATION_TIMEOUT: Duration = Duration::from_secs(120);

@@ -113,7 +113,7 @@ pub async fn send<D: Destination>(api: &D, rules: &[ReplyRuleSettings]) -> Resul
             return Err(D::interrupted(error, Phase::ReplyRules));
         };
         made.left_out += 1;
-        if made.first_left_out.len() < quorate_app::limits::IMPORT_LEFT_OUT_SHOWN {
+        if made.first_left_out.len() < quorate_core::limits::IMPORT_LEFT_OUT_SHOWN {
             made.first_left_out.push((name, why));
         }
     }

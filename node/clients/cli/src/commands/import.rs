@@ -8,8 +8,8 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use quorate_api::{ConfiguredObject, Endpoint, ReplyRule};
-use quorate_app::limits::IMPORT_ROWS;
 use quorate_core::PasswordRules;
+use quorate_core::limits::IMPORT_ROWS;
 use quorate_import::formats::{Charset, Format, Import, Options, Outcome, Report};
 use quorate_import::limits::INPUT_BYTES;
 use quorate_import::{Destination, ErrorImpact, ImportResult, Phase, Plan, password_rules, unmarked};

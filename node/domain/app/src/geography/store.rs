@@ -176,7 +176,7 @@ impl AddressStore {
         let (this, turn) = (self.clone(), self.with_progress(source.id, |it| it.turn.clone()));
         self.chores.spawn(async move {
             let _turn = turn.lock().await;
-            let result = match timeout(limits::ADDRESS_FETCH_DEADLINE, obtain).await {
+            let result = match timeout(quorate_core::limits::ADDRESS_FETCH_DEADLINE, obtain).await {
                 Ok(Ok(None)) => return,
                 Ok(Ok(Some((version, bytes)))) => this.adopt(&source, version, bytes).await,
                 Ok(Err(problem)) => Err(problem),

@@ -24,9 +24,6 @@ pub const ADDRESS_HEADINGS: usize = 10;
 /// Bytes of a copy that go to another node at a time: as many as of a snapshot, so that no heartbeat is late.
 pub const ADDRESS_PIECE_BYTES: usize = 256 << 10;
 
-/// How long a download or a copy may take: a city database at about 1 Mbit/s.
-pub const ADDRESS_FETCH_DEADLINE: Duration = Duration::from_secs(20 * 60);
-
 /// How long a server may send nothing before the next node tries.
 pub const ADDRESS_SERVER_SILENCE: Duration = Duration::from_secs(30);
 

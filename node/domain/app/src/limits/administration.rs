@@ -16,10 +16,6 @@ pub const ROWS_PER_COMMAND: usize = 256;
 /// Imports in progress on one node: an operator has one, and an interrupted script leaves another.
 pub const IMPORTS: usize = 4;
 
-/// Users and tokens of one import together: 500,000 users with up to two tokens each. A node keeps them in memory until
-/// they are created. Larger files have to be split.
-pub const IMPORT_ROWS: usize = 1_500_000;
-
 /// How long an import is kept after its last request. Rows arrive every few seconds; an operator who reads a report
 /// takes longer.
 pub const IMPORT_LIFETIME: Duration = Duration::from_secs(1_800);
@@ -32,9 +28,6 @@ pub const COMMIT_SLICE: Duration = Duration::from_secs(3);
 
 /// Tokens that expire within this many ms are no longer imported: the leader's clock checks them a little later.
 pub const IMPORT_END_MS: u64 = 10_000;
-
-/// Rows left out by a commit that are reported by name; the others are only counted.
-pub const IMPORT_LEFT_OUT_SHOWN: usize = 100;
 
 /// Users or tokens in one export command, and in one answer: 500 KB for users with everything that belongs to them.
 pub const EXPORTED_PER_COMMAND: usize = 500;

@@ -1,5 +1,7 @@
 //! Limits of risk ratings and address sources.
 
+use std::time::Duration;
+
 use super::DAY_MS;
 
 /// The highest score of a login. Scores are points, not probabilities.
@@ -49,3 +51,6 @@ pub const ADDRESS_ENTRIES: usize = 200;
 
 /// Up to a year between two refreshes of an address source; 0 turns the schedule off.
 pub const ADDRESS_REFRESH_HOURS: std::ops::RangeInclusive<u32> = 0..=366 * 24;
+
+/// How long a download or a copy may take: a city database at about 1 Mbit/s.
+pub const ADDRESS_FETCH_DEADLINE: Duration = Duration::from_secs(20 * 60);

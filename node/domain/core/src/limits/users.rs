@@ -45,3 +45,10 @@ pub(crate) const READINESS_USERS_NAMED: usize = 3;
 /// For how long after a directory's new user has appeared a new email address still gets the automatic invitation, in
 /// ms. Mailboxes are often created a few days after their accounts.
 pub(crate) const NEW_USER_ADDRESS_MS: u64 = 7 * 24 * HOUR_MS;
+
+/// Users and tokens of one import together: 500,000 users with up to two tokens each. A node keeps them in memory until
+/// they are created. Larger files have to be split.
+pub const IMPORT_ROWS: usize = 1_500_000;
+
+/// Rows left out by a commit that are reported by name; the others are only counted.
+pub const IMPORT_LEFT_OUT_SHOWN: usize = 100;

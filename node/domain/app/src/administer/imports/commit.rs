@@ -201,7 +201,7 @@ impl ImportStatus {
 
     fn leave_out(&mut self, subject: String, why: String) {
         self.left_out += 1;
-        if self.first_left_out.len() < limits::IMPORT_LEFT_OUT_SHOWN {
+        if self.first_left_out.len() < quorate_core::limits::IMPORT_LEFT_OUT_SHOWN {
             self.first_left_out.push((subject, why));
         }
     }

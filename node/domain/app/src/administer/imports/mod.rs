@@ -222,8 +222,8 @@ impl Imports {
         // Rows of a preview count as well: their check results take memory too, and a preview should report the limit
         // that the import will hit.
         staged.seen += rows.len();
-        if staged.seen > limits::IMPORT_ROWS {
-            let most = limits::IMPORT_ROWS;
+        if staged.seen > quorate_core::limits::IMPORT_ROWS {
+            let most = quorate_core::limits::IMPORT_ROWS;
             let hint = msg::split_import(most);
             return Err(AdminError::field("rows", msg::has_too_many_rows(), hint));
         }

@@ -121,7 +121,7 @@ impl Nodes {
 
     /// Waits while a node works on a source, and returns its report afterwards.
     async fn finished(&self, node: NodeId, id: AddressSourceId) -> Option<SourceReport> {
-        let deadline = Instant::now() + limits::ADDRESS_FETCH_DEADLINE;
+        let deadline = Instant::now() + quorate_core::limits::ADDRESS_FETCH_DEADLINE;
         loop {
             let mut report: AddressReport = self.ask_addresses(node, AddressRequest::Report).await?;
             let source = report.sources.remove(&id)?;

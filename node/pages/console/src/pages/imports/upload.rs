@@ -1,6 +1,6 @@
 //! The form for a file, and what can be wrong with the file as a whole.
 
-use quorate_app::limits::IMPORT_ROWS;
+use quorate_core::limits::IMPORT_ROWS;
 use quorate_core::{Channel, PasswordRules};
 use quorate_import::formats::{Format, ImportError, Options};
 use quorate_import::limits::KEY_FILE_BYTES;
