@@ -4,8 +4,8 @@
 
 use data_encoding::BASE32_NOPAD;
 use quorate_address::url::UrlParts;
-use quorate_app::otpauth;
 use quorate_core::{OtpAlgorithm, TokenKind};
+use quorate_credentials::otpauth;
 use quorate_import::formats::{Algorithm, ImportedToken};
 use totp_rs::{Builder, Secret, TotpError};
 use zeroize::Zeroizing;

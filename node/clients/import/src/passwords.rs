@@ -1,8 +1,8 @@
 //! Checks the passwords of an import before anything is sent.
 
 use quorate_api::endpoints;
-use quorate_app::{BrokenRule, broken_rules, fold_name};
 use quorate_core::PasswordRules;
+use quorate_credentials::{BrokenRule, broken_rules, fold_name};
 use quorate_message::msg;
 
 use crate::formats::{Import, ImportedPassword, ImportedUser};

@@ -11,12 +11,12 @@
 use quorate_chap::NtHash;
 use quorate_core::command::{NotePasswordChange, RecentPassword};
 use quorate_core::{Command, Directory, Level, Outcome, User, UserId};
+use quorate_credentials::in_normal_form;
 use quorate_seal::{Field, PasswordVerifier};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use crate::hash_queue::HashLane;
-use crate::passwords::in_normal_form;
 use crate::ports::{ChosenBy, Deps, NotChanged, aad};
 
 /// Sets passwords in directories. The caller orders the change in the log first, and concludes it afterwards.

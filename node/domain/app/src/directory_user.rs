@@ -10,12 +10,12 @@ use quorate_core::{
     Actor, Change, Channel, Command, Directory, Fingerprint, Group, Level, Origin, PasswordStamp, Revision, State,
     TokenId, User, UserId, UserName,
 };
+use quorate_credentials::{fold_name, fold_text};
 use quorate_seal::{Field, KeyRing};
 use tokio::time::Instant;
 
 use crate::groups::listed_group;
 use crate::limits;
-use crate::names::{fold_name, fold_text};
 use crate::ports::{Claim, Deps, Directories, DirectoryRefused, Entropy, Person, aad, random, random_id};
 
 /// The directory's data about a user, as a change. Texts that are not valid for a user are left out.

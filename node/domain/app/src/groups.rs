@@ -6,8 +6,7 @@
 use std::collections::BTreeSet;
 
 use quorate_core::{Group, GroupKeys, Level, State};
-
-use crate::names::fold_text;
+use quorate_credentials::fold_text;
 
 /// A group as an administrator has typed it. It has keys only if the cluster's level can store them.
 #[must_use]

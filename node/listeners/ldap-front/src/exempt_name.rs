@@ -7,8 +7,9 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use quorate_app::{fold_name, user_named_at};
+use quorate_app::user_named_at;
 use quorate_core::{Client, ClientId, Directory, LdapOptions, Level, Revision, UserName};
+use quorate_credentials::fold_name;
 use quorate_directory::{Person, dn};
 use tokio::time::Instant;
 

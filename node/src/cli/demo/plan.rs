@@ -472,6 +472,6 @@ mod tests {
         assert!(password.ends_with(|c: char| c.is_ascii_lowercase()));
         let rules = quorate_core::PasswordRules::default();
         let name = quorate_core::UserName::new("", "alice");
-        assert_eq!(quorate_app::broken_rules(&rules, &name, &password), []);
+        assert_eq!(quorate_credentials::broken_rules(&rules, &name, &password), []);
     }
 }

@@ -3,8 +3,9 @@
 //! It is an outage only for users who were last found through a referral. For any other name the controller's answer is
 //! final, or one broken referral would keep deleted users logged in, and reveal which names exist.
 
-use quorate_app::{fold_name, name_of_entry};
+use quorate_app::name_of_entry;
 use quorate_core::Directory;
+use quorate_credentials::fold_name;
 use quorate_directory::{AuthenticateError, Denied, Failure, FindError, Unavailable};
 
 use super::LdapDirectories;

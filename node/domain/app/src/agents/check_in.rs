@@ -4,11 +4,12 @@ use quorate_core::audit::ReportedLogon;
 use quorate_core::command::{CheckInMachine, MachineContact};
 use quorate_core::machine::OfflineGrant;
 use quorate_core::{Command, limits as core_limits};
+use quorate_credentials::fold_name;
 use tokio::time::{Instant, timeout_at};
 
 use super::{AgentError, Agents, KnownMachine, label};
 use crate::authenticate::AccountStatus;
-use crate::{fold_name, limits};
+use crate::limits;
 
 impl Agents {
     /// Finds the users of these logons, and records the check-in. Returns the highest number of a logon that is in the

@@ -4,10 +4,11 @@ use quorate_core::audit::{AuditRecord, ChangeEntry, Entry, LoginEntry, Object};
 use quorate_core::command::Maintain;
 use quorate_core::risk::RiskLevel;
 use quorate_core::{ClientId, NodeId, UserId, UserName, Verdict};
+use quorate_credentials::fold_name;
 
 use super::RiskClass;
 use super::keys::Key;
-use crate::names::{fold_name, fold_received_name};
+use crate::names::fold_received_name;
 
 /// As a filter's kind: every change to something that decides about the logins of many users.
 pub const CONFIGURATION: &str = "configuration";

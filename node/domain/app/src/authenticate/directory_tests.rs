@@ -97,7 +97,7 @@ impl Office {
     }
 
     pub fn user(&self, name: &str) -> Option<Arc<User>> {
-        let name = crate::fold_name(name).unwrap();
+        let name = quorate_credentials::fold_name(name).unwrap();
         self.world.replica.leader().user_by_name(&name).cloned()
     }
 }

@@ -9,13 +9,14 @@ use quorate_core::login::Credential;
 use quorate_core::plan::LoginContext;
 use quorate_core::reply::{self, Reply, ReplyKind, text_for_strangers};
 use quorate_core::{Client, Failure, MacAddress, Reason, State, Station, User, Verdict};
+use quorate_credentials::fold_text;
 
 use super::evaluate::silence_of;
 use super::reply::Asked;
 use super::{AccessRequest, Answer, Authenticator, Decision, Silence};
 use crate::directory_user::sync_person;
 use crate::limits;
-use crate::names::{fold_text, user_named_at};
+use crate::names::user_named_at;
 use crate::ports::DirectoryRefused;
 use crate::received::received_text;
 

@@ -9,13 +9,13 @@ use quorate_core::{
     CodeRequester, Command, ConversationId, Level, Method, Outcome, Reason, Refusal, Sealed, Stamp, State, TokenId,
     TokenKind, UserId, Verdict,
 };
+use quorate_credentials::in_normal_form;
 use quorate_seal::{Field, NONCE_LEN, PasswordVerifier, SealError, StateBinding};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::{Answer, Authenticator, Decision, Login, Silence, machine_of};
 use crate::hash_queue::HashRefused;
-use crate::passwords::in_normal_form;
 use crate::phones::qr_link;
 use crate::ports::{DeadlineExceeded, ProposeError, Proposed, aad};
 use crate::received::as_received;

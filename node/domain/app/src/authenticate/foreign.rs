@@ -8,13 +8,14 @@
 use quorate_core::command::RehashPassword;
 use quorate_core::login::CheckPassword;
 use quorate_core::{Command, Revision, State, UserId};
+use quorate_credentials::in_normal_form;
 use quorate_seal::PasswordVerifier;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::{Authenticator, Decision, Login};
 use crate::limits;
-use crate::passwords::{in_normal_form, verifier_aad};
+use crate::passwords::verifier_aad;
 
 /// A right password whose verifier wraps another product's hash.
 pub(super) struct ForeignPassword {

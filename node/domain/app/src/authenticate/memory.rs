@@ -13,6 +13,7 @@ use std::hash::BuildHasher;
 use quorate_core::command::RememberPassword;
 use quorate_core::login::{CheckPassword, DirectoryVerdict};
 use quorate_core::{Command, Directory, RememberedPassword, State, User, UserId};
+use quorate_credentials::in_normal_form;
 use quorate_seal::Field;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -21,7 +22,6 @@ use super::evaluate::Performed;
 use super::{Authenticator, Login, Silence};
 use crate::hash_queue::HashLane;
 use crate::limits;
-use crate::passwords::in_normal_form;
 use crate::ports::aad;
 
 /// Passwords that this process knows to be remembered: for each user, a digest of the password and its time.

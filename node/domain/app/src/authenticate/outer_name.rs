@@ -8,11 +8,12 @@ use std::sync::Arc;
 
 use quorate_core::plan::Refused;
 use quorate_core::{Directory, Level, NameOwner, OuterName, State, Station, UserName, login};
+use quorate_credentials::fold_name;
 use tokio::time::Instant;
 
 use super::{Authenticator, Login, Silence, name_of_entry};
 use crate::limits;
-use crate::names::{fold_name, is_address, name_at, user_named_at};
+use crate::names::{is_address, name_at, user_named_at};
 use crate::ports::{Claim, DirectoryRefused};
 
 /// The name that hides a user's identity (RFC 7542 §2.4).

@@ -9,13 +9,13 @@ use quorate_core::command::{NotePasswordChange, RecentPassword};
 use quorate_core::limits::PREVIOUS_PASSWORD_MS;
 use quorate_core::login::{CheckPassword, DirectoryVerdict};
 use quorate_core::{Command, Directory, Level, State, UserId};
+use quorate_credentials::in_normal_form;
 use quorate_seal::Field;
 use tokio::time::Instant;
 
 use super::evaluate::Performed;
 use super::{Authenticator, Login};
 use crate::limits;
-use crate::passwords::in_normal_form;
 
 impl Authenticator {
     /// Continues a login whose password the directory has accepted, unless it is known to be the previous one. `set_ms`

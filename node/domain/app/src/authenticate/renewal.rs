@@ -3,6 +3,7 @@
 use quorate_core::change::AskStage;
 use quorate_core::login::{CheckNewPassword, SetNewPassword};
 use quorate_core::{Command, Fingerprint, Outcome, Refusal, User};
+use quorate_credentials::{broken_rules, in_normal_form, unusable};
 use quorate_message::msg;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -11,7 +12,7 @@ use super::evaluate::{Performed, refused, silence_of, undecryptable_verifier};
 use super::{Authenticator, Login, Silence};
 use crate::directory_passwords::DirectoryPasswords;
 use crate::limits;
-use crate::passwords::{History, broken_rules, in_normal_form, sentences, unusable, verifier_aad};
+use crate::passwords::{History, sentences, verifier_aad};
 use crate::ports::{ChosenBy, Deps, NotChanged, Proposed};
 
 impl Authenticator {

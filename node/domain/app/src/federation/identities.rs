@@ -16,10 +16,11 @@ use parking_lot::Mutex;
 use quorate_address::MailAddress;
 use quorate_core::federation::{AttributeRule, AttributeSource, NameIdFormat, SamlSettings};
 use quorate_core::{Client, Identifier, Revision, State, User, UserId};
+use quorate_credentials::fold_text;
 
 use super::attributes::immutable_id;
 use super::{entra::OBJECT_ID, limits};
-use crate::names::{fold_text, user_by_own_name};
+use crate::names::user_by_own_name;
 use crate::ports::Deps;
 
 /// The local attribute that lists the values which an administrator has given to a user.

@@ -8,10 +8,10 @@ use std::sync::Arc;
 
 use quorate_core::audit::Object;
 use quorate_core::{DirectoryId, Group, State, plan};
+use quorate_credentials::fold_text;
 
 use super::{Listed, Needle, Window};
 use crate::groups::group_with_keys;
-use crate::names::fold_text;
 
 /// Which groups are listed.
 #[derive(Debug, Clone, Default)]

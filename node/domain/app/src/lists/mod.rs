@@ -18,13 +18,13 @@ use std::sync::Arc;
 
 use quorate_address::{straight_apostrophes, trim_pasted};
 use quorate_core::State;
+use quorate_credentials::fold_text;
 
 pub use self::groups::{GroupFilter, ListedGroup};
 pub use self::last_logins::{LastLogin, ListedUser};
 pub use self::tokens::{ListedToken, TokenFilter, TokenOrder, TokenState, has_short_key};
 pub use self::users::{FactorState, Roles, UserFilter, UserOrder, UserState, factors_of, has_passkey, open_invitation};
 use crate::address::{SoughtEmail, SoughtNumber};
-use crate::names::fold_text;
 
 /// Which rows of a list are wanted.
 #[derive(Debug, Clone, Copy)]

@@ -7,11 +7,11 @@
 use std::sync::Arc;
 
 use quorate_core::{PasswordRules, Sealed, User, UserId};
+use quorate_credentials::BrokenRule;
 use quorate_seal::{Aad, Field, KeyRing, PasswordVerifier, SealError};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
-use super::BrokenRule;
 use crate::hash_queue::{HashLane, HashQueue, HashRefused};
 use crate::ports::aad;
 

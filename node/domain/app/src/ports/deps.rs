@@ -5,6 +5,7 @@ use std::sync::Arc;
 use data_encoding::BASE64URL_NOPAD;
 use minicbor::{Decode, Encode};
 use quorate_core::{Command, NodeId, Sealed, State, Token};
+use quorate_credentials::in_normal_form;
 use quorate_seal::{Aad, Field, KeyRing, SealError};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -13,7 +14,7 @@ use super::{Clock, Directories, Entropy, Notifier, ProposeError, Proposed, Repli
 use crate::geography::Geography;
 use crate::hash_queue::{HashLane, HashQueue, HashRefused};
 use crate::limits;
-use crate::passwords::{in_normal_form, nt_hash_to_keep};
+use crate::passwords::nt_hash_to_keep;
 use crate::propose::propose_until_known;
 
 /// The dependencies of a node's use cases, for [`crate::Administrator`] and [`crate::Authenticator`].

@@ -4,9 +4,10 @@
 //! network can then choose another order.
 
 use quorate_core::plan::{LoginContext, plan};
+use quorate_credentials::fold_name;
 
 use super::{Sessions, SignIn};
-use crate::names::{fold_name, user_named_at};
+use crate::names::user_named_at;
 
 impl Sessions {
     /// How many codes this sign-in takes before the password. `None` if it asks for no password.

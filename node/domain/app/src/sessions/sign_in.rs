@@ -8,6 +8,7 @@ use quorate_core::login::{ChallengeKind, Conversation, Credential, MissingToken,
 use quorate_core::{
     Client, ClientId, ClientKind, Command, Fingerprint, Level, Reason, Report, State, Used, limits as core_limits, otp,
 };
+use quorate_credentials::otpauth;
 use quorate_seal::{Aad, Field};
 use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
@@ -16,7 +17,6 @@ use super::{Session, SessionRefused, Sessions};
 use crate::ports::aad;
 use crate::{
     AccessRequest, Answer, Decision, PasskeyProof, PresentedBrowser, Silence, TrustRequest, TrustedDevice, limits,
-    otpauth,
 };
 
 const CHALLENGE: Aad = aad(Field::SignIn, 0);

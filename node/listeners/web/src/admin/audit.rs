@@ -57,7 +57,7 @@ pub(crate) fn filter(state: &State, query: &AuditQuery) -> Result<AuditFilter, F
     match user.parse() {
         Ok(id) => filter.user = Some(id),
         Err(_) => {
-            let name = quorate_app::fold_name(user);
+            let name = quorate_credentials::fold_name(user);
             filter.user_name =
                 Some(name.map_err(|problem| Failure::field("user", problem.message(), msg::use_user_name()))?);
             filter.named_user = quorate_app::user_named(state, user).map(|user| (user.id, user.name.clone()));

@@ -54,7 +54,7 @@ pub(super) fn after_id<Id: FromStr>(after: Option<&str>) -> Result<Option<Id>, F
 /// # Errors
 /// `invalid`, if it is not a user name.
 pub(super) fn after_user(after: Option<&str>) -> Result<Option<UserName>, Failure> {
-    let name = after.map(quorate_app::fold_name).transpose();
+    let name = after.map(quorate_credentials::fold_name).transpose();
     name.map_err(|problem| bad_cursor(problem.message()))
 }
 

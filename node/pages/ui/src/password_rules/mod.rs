@@ -1,6 +1,7 @@
 //! The rules for local passwords, shown wherever one is chosen. A script marks those that the typed password meets.
 
-use quorate_app::limits::PASSPHRASE_DIFFERENT_CHARS;
+use quorate_credentials::limits::PASSPHRASE_DIFFERENT_CHARS;
+
 use quorate_core::PasswordRules;
 
 use crate::prelude::*;

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use quorate_core::{Directory, DirectoryId};
+use quorate_credentials::fold_name;
 use quorate_message::msg;
 use quorate_seal::Field;
 use zeroize::Zeroizing;
@@ -13,7 +14,6 @@ use zeroize::Zeroizing;
 use super::{ConfiguredObjects, Edit};
 use crate::administer::AdminError;
 use crate::fields::FieldErrors;
-use crate::names::fold_name;
 
 impl ConfiguredObjects {
     /// Has the adapter check the connection settings of a directory, and seals them.

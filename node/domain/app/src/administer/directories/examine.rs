@@ -2,6 +2,7 @@
 //! cluster would accept the person as a user.
 
 use quorate_core::{Actor, Change, Command, Directory, Outcome, Refusal, State, User, UserName};
+use quorate_credentials::fold_name;
 use quorate_message::{Message, msg};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -9,7 +10,7 @@ use zeroize::Zeroizing;
 use super::UserDirectories;
 use crate::directory_user::{Identified, identify, is_same_name};
 use crate::limits;
-use crate::names::{fold_name, is_address};
+use crate::names::is_address;
 use crate::ports::ExaminedStep;
 
 /// A step's outcome and its sentence.

@@ -4,13 +4,13 @@ use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 
 use quorate_core::{Directory, Group, State, plan};
+use quorate_credentials::fold_text;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout_at};
 
 use super::UserDirectories;
 use crate::groups::{listed_group, read_group};
 use crate::limits;
-use crate::names::fold_text;
 use crate::ports::{FoundGroups, GroupQuery};
 
 /// The groups whose name contains a text.

@@ -15,6 +15,7 @@ use std::sync::Arc;
 use quorate_core::change::{LeaveDirectory, SyncPerson};
 use quorate_core::command::{FoldGroups, NoteSync};
 use quorate_core::{Actor, Change, Command, Directory, Group, Level, State, User, UserId, UserName};
+use quorate_credentials::fold_name;
 use quorate_message::Message;
 
 use super::UserDirectories;
@@ -22,7 +23,6 @@ use super::batches::{batches, page_of};
 use crate::administer::{AdminError, Submitter};
 use crate::groups::unfolded_groups;
 use crate::limits;
-use crate::names::fold_name;
 
 use crate::ports::{People, Person};
 

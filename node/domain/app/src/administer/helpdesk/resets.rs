@@ -5,12 +5,13 @@
 
 use quorate_core::audit::{AuditRecord, ChangeEntry, ChangeKind, Entry, Object};
 use quorate_core::{Actor, ResetProfileId, State, User};
+use quorate_credentials::fold_name;
 
 use super::{StoryError, newest, of_user};
 use crate::address::SoughtEmail;
 use crate::audit::{AuditFilter, AuditReader};
 use crate::limits;
-use crate::names::{fold_name, user_named};
+use crate::names::user_named;
 
 /// Why a reset has not given the user a new password.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

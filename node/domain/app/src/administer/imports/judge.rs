@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use quorate_core::change::{CreateUser, DisableToken, DisableUser, SetLocal};
 use quorate_core::{Actor, Change, Local, State, Token, TokenKind, UserId, UserName, limits as core_limits};
+use quorate_credentials::in_normal_form;
 use quorate_message::msg;
 use quorate_seal::Field;
 use tokio::time::Instant;
@@ -15,7 +16,7 @@ use crate::administer::users::local_attributes::{check_own_groups, check_own_lan
 use crate::administer::{AdminError, Material, TokenSpec};
 use crate::fields::FieldErrors;
 use crate::hash_queue::HashLane;
-use crate::passwords::{in_normal_form, nt_hash_to_keep};
+use crate::passwords::nt_hash_to_keep;
 
 /// What the rows so far will create.
 #[derive(Default)]

@@ -4,6 +4,7 @@
 use quorate_core::command::{ChangeOwn, NewFactor, OwnAction, Owner};
 use quorate_core::method::{self, Code, Moment};
 use quorate_core::{Channel, CodeRequester, Command, Refusal, State, TokenId, TokenKind, otp};
+use quorate_credentials::otpauth;
 use quorate_message::msg;
 use zeroize::Zeroizing;
 
@@ -14,7 +15,6 @@ use crate::administer::tokens::lifecycle::off_by_s;
 use crate::administer::tokens::spec::phone_uri;
 use crate::administer::{AdminError, Enrolment, Material, TokenSpec};
 use crate::fields::FieldErrors;
-use crate::otpauth;
 
 /// What became of the first code of a factor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -5,6 +5,7 @@ use quorate_core::method::{self, SALT_BYTES, STATIC_DIGITS, TEMPORARY_DIGITS};
 use quorate_core::{
     Channel, Level, OtpAlgorithm, Sealed, TokenId, TokenKind, UserId, UserName, limits as core_limits, otp,
 };
+use quorate_credentials::otpauth;
 use quorate_message::msg;
 use quorate_seal::Field;
 use zeroize::Zeroizing;
@@ -13,7 +14,6 @@ use super::Tokens;
 use crate::address;
 use crate::fields::FieldErrors;
 use crate::limits;
-use crate::otpauth;
 
 /// The settings of a new token.
 pub struct TokenSpec {

@@ -7,6 +7,7 @@ use quorate_core::change::{
     SetPassword, UnlockUser,
 };
 use quorate_core::{Actor, Change, Revision, Sealed, TokenId, User, UserId, UserName};
+use quorate_credentials::{broken_rules, fold_name, in_normal_form};
 use quorate_message::msg;
 use quorate_seal::Field;
 use tokio::time::Instant;
@@ -18,8 +19,8 @@ use crate::administer::{AccessChange, AdminError, Enrolment, TokenSpec};
 use crate::fields::FieldErrors;
 use crate::hash_queue::HashLane;
 use crate::limits;
-use crate::names::{fold_name, user_by_own_name, user_named};
-use crate::passwords::{History, add_broken, broken_rules, in_normal_form, nt_hash_to_keep};
+use crate::names::{user_by_own_name, user_named};
+use crate::passwords::{History, add_broken, nt_hash_to_keep};
 use crate::ports::Contact;
 
 /// A new user, optionally with a first token, created as one atomic change.

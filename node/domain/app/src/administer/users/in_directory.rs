@@ -11,6 +11,7 @@ use std::sync::Arc;
 use quorate_core::change::{AskDirectory, AskStage, DirectoryWrite};
 use quorate_core::command::OwnPassword;
 use quorate_core::{Actor, Change, Directory, Revision, User};
+use quorate_credentials::unusable;
 use quorate_message::{Message, msg};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -20,7 +21,7 @@ use super::own_password::OwnPasswordChange;
 use crate::administer::{AdminError, LockoutPolicy};
 use crate::fields::FieldErrors;
 use crate::limits;
-use crate::passwords::{add_broken, unusable};
+use crate::passwords::add_broken;
 
 use crate::ports::{Allowed, ChosenBy, Contact, DirectoryRefused, NotChanged, Person};
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use quorate_core::command::{ChangeOwnPassword, OwnPassword};
 use quorate_core::{Actor, Command, User, UserId};
+use quorate_credentials::in_normal_form;
 use quorate_seal::{Field, PasswordVerifier};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -13,7 +14,6 @@ use super::Users;
 use crate::administer::AdminError;
 use crate::hash_queue::{HashLane, HashSource};
 use crate::limits;
-use crate::passwords::in_normal_form;
 
 /// A user's request for a new password.
 pub struct OwnPasswordChange {

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use quorate_core::change::AskStage;
 use quorate_core::command::ResetStep;
 use quorate_core::{Origin, ResetStage, User};
+use quorate_credentials::{BrokenRule, broken_rules, in_normal_form};
 use quorate_message::Message;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -16,7 +17,7 @@ use super::{Progress, SessionRefused, Sessions, Ticket};
 use crate::directory_passwords::DirectoryPasswords;
 use crate::hash_queue::{HashLane, HashRefused};
 use crate::limits;
-use crate::passwords::{BrokenRule, History, broken_rules, in_normal_form, sentences, verifier_aad};
+use crate::passwords::{History, sentences, verifier_aad};
 use crate::ports::{ChosenBy, DirectoryRefused, NotChanged};
 
 /// Why a password was not taken. Unless the reset has ended, the user can try again.

@@ -6,13 +6,14 @@ use quorate_core::command::{ResetStep, ResetUnsent};
 use quorate_core::{
     Change, Channel, CodeId, Directory, DirectoryId, Domain, Level, Report, ResetAddress, ResetProfile, Token, User,
 };
+use quorate_credentials::fold_name;
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
 
 use super::{SessionRefused, Sessions, Ticket};
 use crate::directory_user::{directory_command, is_other_entry, sync_person, user_name};
-use crate::names::{fold_name, user_named};
+use crate::names::user_named;
 use crate::ports::{DirectoryRefused, Message, SendReason};
 use crate::{address, limits};
 

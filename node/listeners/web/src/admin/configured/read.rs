@@ -74,7 +74,7 @@ pub(super) fn groups(site: &Site, asked: &[String]) -> Box<[Group]> {
 pub(super) fn domain(site: &Site, text: &str) -> quorate_core::Domain {
     use quorate_core::Domain;
     let state = site.replica.state();
-    let name = quorate_app::fold_name(&format!("user@{}", text.trim().trim_start_matches('@')));
+    let name = quorate_credentials::fold_name(&format!("user@{}", text.trim().trim_start_matches('@')));
     let folded = name.map(|name| name.domain).unwrap_or_default();
     if *folded == *Domain::LOCAL || state.policy().local_domains.contains(&folded) {
         return Domain::Local;

@@ -84,7 +84,7 @@ mod tests {
         assert!(lines.is_sorted_by(|former, next| former < next));
         for line in &lines {
             assert!(is_listed(line), "{line}");
-            assert_eq!(crate::names::fold_text(line), *line);
+            assert_eq!(crate::fold_text(line), *line);
         }
         for absent in [
             "",
