@@ -20,6 +20,7 @@
 mod accounting;
 mod ber;
 mod certificates;
+mod dn;
 mod eap;
 mod import;
 mod ldap;
@@ -110,6 +111,11 @@ pub const TARGETS: &[Target] = &[
         name: "ldap",
         run: ldap::run,
         seeds: ldap::seeds,
+    },
+    Target {
+        name: "dn",
+        run: dn::run,
+        seeds: dn::seeds,
     },
     Target {
         name: "accounting",

@@ -1,5 +1,5 @@
-//! Phone numbers, email addresses and URLs as users type and paste them, converted to one normal form; and the
-//! escaping rules of URLs and of distinguished names.
+//! Phone numbers, email addresses and URLs as users type and paste them, converted to one normal form; the
+//! escaping rules of URLs; and the distinguished names of LDAP.
 //!
 //! Input is repaired only if it has a single reasonable meaning, and never to something less secure: a URL without a
 //! scheme gets `https://`. The crate does no I/O and depends on no other crate of Quorate.

@@ -17,3 +17,9 @@ pub const MAIL_LOCAL_BYTES: usize = 64;
 
 /// Bytes of a domain before it is converted to ASCII: 253 characters of up to four bytes each.
 pub const DOMAIN_INPUT_BYTES: usize = 4 * 253;
+
+/// Bytes of a distinguished name. Active Directory limits each part to 255 characters.
+pub const DN_BYTES: usize = 4_096;
+
+/// Bytes of the name of an LDAP attribute, or of one of its options. Real names have less than half of this.
+pub const ATTRIBUTE_BYTES: usize = 128;

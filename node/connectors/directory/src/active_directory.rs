@@ -4,6 +4,7 @@
 use std::fmt::Write;
 
 use ldap3::controls::RawControl;
+use quorate_address::dn::Dn;
 use zeroize::Zeroizing;
 
 use crate::{
@@ -51,7 +52,7 @@ pub(crate) const STATE_ATTRIBUTES: [&str; 8] = [
 
 /// Whether this is a partition without users. Its host name is often in no certificate, so it must not be asked.
 pub(crate) fn is_system_partition(base: &str) -> bool {
-    let base = crate::dn::key(base);
+    let base = Dn::parse_lossy(base).key();
     SYSTEM_PARTITIONS.iter().any(|start| base.starts_with(start))
 }
 

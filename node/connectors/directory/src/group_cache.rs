@@ -3,10 +3,10 @@
 use std::{collections::HashMap, sync::Arc, time::Duration};
 
 use parking_lot::Mutex;
+use quorate_address::dn;
 use tokio::time::Instant;
 
 use crate::{
-    dn,
     limits::GROUP_CACHE_PEOPLE_MAX,
     person::{Group, Person},
 };
@@ -39,7 +39,7 @@ impl GroupCache {
 
     pub(crate) fn find(&self, person: &str, now: Instant) -> Option<Groups> {
         let known = self.known.lock();
-        let (at, groups) = known.get(&dn::key(person))?;
+        let (at, groups) = known.get(&dn::spelling(person))?;
         (now.saturating_duration_since(*at) < self.age).then(|| groups.clone())
     }
 
@@ -59,7 +59,7 @@ impl GroupCache {
             // All entries are recent. A few extra lookups cost less than a search for the oldest entry at every login.
             known.clear();
         }
-        known.insert(dn::key(person), (now, groups));
+        known.insert(dn::spelling(person), (now, groups));
     }
 }
 

@@ -44,7 +44,6 @@ mod clock;
 mod connection;
 mod controller;
 mod directory;
-pub mod dn;
 mod examine;
 mod failure;
 mod filter;

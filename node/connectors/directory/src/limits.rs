@@ -18,9 +18,6 @@ pub const NAME_BYTES_MAX: usize = 512;
 /// Length of a password, in bytes: four times what Active Directory keeps, and far below what a message can hold.
 pub const PASSWORD_BYTES_MAX: usize = 1_024;
 
-/// Length of a distinguished name, in bytes. Active Directory limits each part to 255 characters.
-pub const DN_BYTES_MAX: usize = 4_096;
-
 /// Length of an attribute value that is copied into a [`Person`](crate::Person), in bytes. Names, numbers and addresses
 /// are shorter; longer values are ignored.
 pub const VALUE_BYTES_MAX: usize = 1_024;

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use quorate_address::dn::Dn;
 use quorate_core::{Group, GroupKeys, Level, State};
 use quorate_credentials::fold_text;
 
@@ -66,34 +67,20 @@ fn folded(name: &str) -> Option<Box<str>> {
 }
 
 /// One spelling for a distinguished name (RFC 4514), whatever its case, escapes and blanks. `None` unless it has at
-/// least two parts: a group may well be called `a=b`.
+/// least two pairs: a group may well be called `a=b`. Digests of the result are stored, so it must never change.
 fn canonical(dn: &str) -> Option<String> {
-    let (mut parts, mut bytes) = (vec![(',', Vec::new())], dn.bytes());
-    let digit = |byte: u8| char::from(byte).to_digit(16);
-    while let Some(byte) = bytes.next() {
-        let byte = match byte {
-            b',' | b'+' => {
-                parts.push((char::from(byte), Vec::new()));
-                continue;
-            }
-            b'\\' => match bytes.next().map(|next| (next, digit(next)))? {
-                (_, Some(high)) => u8::try_from(high * 16 + digit(bytes.next()?)?).ok()?,
-                (escaped, None) => escaped,
-            },
-            plain => plain,
-        };
-        parts.last_mut()?.1.push(byte);
-    }
-    let pairs = parts.iter().map(|(separator, part)| {
-        let (attribute, value) = str::from_utf8(part).ok()?.split_once('=')?;
-        let (attribute, value) = (attribute.trim().to_ascii_lowercase(), fold_text(value.trim()));
-        let is_attribute = attribute
-            .bytes()
-            .all(|byte| byte.is_ascii_alphanumeric() || b"-.".contains(&byte));
+    let (dn, mut text) = (Dn::parse(dn)?, String::new());
+    for (place, pair) in dn.parts().flat_map(|part| part.iter().enumerate()) {
+        let separator = if place == 0 { ',' } else { '+' };
+        let (attribute, value) = (pair.attribute.trim().to_ascii_lowercase(), fold_text(pair.value.trim()));
+        let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-.".contains(&byte);
+        if attribute.is_empty() || !attribute.bytes().all(is_allowed) {
+            return None;
+        }
         // The length keeps a value from passing for several parts.
-        (is_attribute && !attribute.is_empty()).then(|| format!("{separator}{attribute}={}:{value}", value.len()))
-    });
-    pairs.collect::<Option<String>>().filter(|_| parts.len() > 1)
+        text += &format!("{separator}{attribute}={}:{value}", value.len());
+    }
+    (dn.parts().flatten().count() > 1).then_some(text)
 }
 
 #[cfg(test)]
@@ -121,6 +108,23 @@ mod tests {
         let dn = r"cn=\c3\89l\c3\a8ves\2c A,ou=Paris,dc=x";
         assert!(means(r"CN=élèves\, a, OU=paris, DC=X", "Élèves, A", dn));
         assert!(!means(r"cn=élèves\, a,ou=lyon,dc=x", "Élèves, A", dn));
+    }
+
+    #[test]
+    fn the_spellings_behind_stored_keys_do_not_change() {
+        for (dn, stored) in [
+            (r"CN=A\2C B, DC=x", Some(",cn=4:a, b,dc=1:x")),
+            (r"cn=\c3\89\ ,dc=x", Some(",cn=2:é,dc=1:x")),
+            ("uid=b+cn=a", Some(",uid=1:b+cn=1:a")),
+            ("cn=,2.5.4.3=a=b", Some(",cn=0:,2.5.4.3=3:a=b")),
+            (r"cn\=a,dc=x", Some(",cn=1:a,dc=1:x")),
+            ("cn=a", None),
+            ("cn=C++,dc=x", None),
+            ("c_n=a,dc=x", None),
+            (r"cn=a\4,dc=x", None),
+        ] {
+            assert_eq!(canonical(dn).as_deref(), stored, "{dn}");
+        }
     }
 
     #[test]

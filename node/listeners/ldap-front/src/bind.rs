@@ -5,12 +5,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use quorate_address::dn;
 use quorate_app::{AccessRequest, Decision, WaitingNas, received_text, user_named_at};
 use quorate_core::gate::Admission;
 use quorate_core::limits::FACT_BYTES;
 use quorate_core::login::Credential;
 use quorate_core::{Client, ClientId, Fingerprint, LdapOptions, Revision, State, User};
-use quorate_directory::dn;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 

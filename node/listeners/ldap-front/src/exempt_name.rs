@@ -7,10 +7,11 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use quorate_address::dn;
 use quorate_app::user_named_at;
 use quorate_core::{Client, ClientId, Directory, LdapOptions, Level, Revision, UserName};
 use quorate_credentials::fold_name;
-use quorate_directory::{Person, dn};
+use quorate_directory::Person;
 use tokio::time::Instant;
 
 use crate::resolve::Resolved;

@@ -3,11 +3,12 @@
 //! An application that has a directory takes every name for one of that directory's, and grants that entry's rights. So
 //! no local user and no user of another directory can bind there, whatever the name.
 
+use quorate_address::dn;
 use quorate_app::name_of_entry;
 use quorate_core::limits::FACT_BYTES;
 use quorate_core::{Directory, DirectoryId, Failure, User, UserName};
 use quorate_credentials::fold_name;
-use quorate_directory::{FindError, Person, dn};
+use quorate_directory::{FindError, Person};
 use tokio::time::Instant;
 
 use crate::wire::response::LdapResult;

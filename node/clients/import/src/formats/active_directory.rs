@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use quorate_address::dn::{self, Dn};
 use quorate_message::msg;
 
-use crate::formats::{dn, fields, report::RowError};
+use crate::formats::{fields, report::RowError};
 use crate::limits;
 
 /// Bits of userAccountControl: the account is disabled, and it belongs to a machine or to another domain.
@@ -55,14 +56,14 @@ pub(crate) fn add_group(groups: &mut BTreeSet<String>, text: &str) -> Result<(),
         let problem = msg::has_more_entries_than(limits::GROUPS_PER_USER);
         return Err(RowError::new("memberOf", problem));
     }
-    let group = dn::first_value(text).unwrap_or_else(|| text.to_owned());
-    groups.insert(fields::group_name("memberOf", &group)?);
+    let name = Dn::parse_lossy(text);
+    groups.insert(fields::group_name("memberOf", name.first_value().unwrap_or(text))?);
     Ok(())
 }
 
 /// The values of memberOf in one cell, between `;` or `|`, or on lines of their own. Commas belong to the names.
 pub(crate) fn add_groups(groups: &mut BTreeSet<String>, cell: &str) -> Result<(), RowError> {
-    let names = quorate_address::dn::split(cell, &[';', '|', '\n']);
+    let names = dn::split(cell, &[';', '|', '\n']);
     let mut names = names.map(str::trim).filter(|name| !name.is_empty());
     names.try_for_each(|name| add_group(groups, name))
 }

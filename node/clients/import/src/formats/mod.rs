@@ -30,7 +30,6 @@ mod crypto;
 mod csv;
 mod date;
 mod detect;
-mod dn;
 mod drift;
 mod encoding;
 mod error;

@@ -7,6 +7,7 @@ mod forms;
 mod hashes;
 mod keys;
 mod large;
+mod members;
 mod mutations;
 mod oathtool;
 mod round_trip;

@@ -6,7 +6,7 @@ use std::{io::Cursor, time::Duration};
 use tokio::{io, runtime, time::Instant};
 
 use super::{Answer, Connection, Entry, Query};
-use crate::{Attributes, Diagnostic, Failure, Kind, Person, active_directory, dn, person};
+use crate::{Attributes, Diagnostic, Failure, Kind, Person, active_directory, person};
 
 /// The input always ends, so an operation only takes this long if ldap3 is stuck.
 const STUCK_AFTER: Duration = Duration::from_secs(20);
@@ -47,7 +47,6 @@ async fn connect(responses: &[u8]) -> Connection {
 }
 
 fn read_entry(entry: &Entry, now_s: i64) -> Vec<Person> {
-    let _ = (dn::is_valid(&entry.dn), dn::first_value(&entry.dn));
     let _ = active_directory::primary_group(entry);
     let read = |kind| person::person(entry, &Attributes::usual(kind), kind, now_s);
     Vec::from_iter([Kind::Ldap, Kind::ActiveDirectory].into_iter().filter_map(read))

@@ -1,9 +1,10 @@
 //! Finds groups by name, whether or not they have members.
 
+use quorate_address::dn;
 use tokio::time::Instant;
 
 use super::{Directory, Unavailable, groups};
-use crate::{attempt::Attempt, connection::Query, dn, failure::Failure, filter, person::Group};
+use crate::{attempt::Attempt, connection::Query, failure::Failure, filter, person::Group};
 
 /// The groups that a search has found.
 #[derive(Debug, Default)]

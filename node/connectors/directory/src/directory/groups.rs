@@ -13,6 +13,7 @@
 
 use std::{collections::HashSet, sync::Arc};
 
+use quorate_address::dn::{self, Dn};
 use tokio::time::Instant;
 
 use super::{Directory, SearchSettings, find::Hit, referral::Location};
@@ -20,7 +21,6 @@ use crate::{
     active_directory,
     attempt::Attempt,
     connection::{Connection, Entry, Query},
-    dn,
     failure::Failure,
     filter, group_cache,
     limits::{GROUP_DEPTH_MAX, GROUPS_MAX, GROUPS_PER_SEARCH},
@@ -141,7 +141,7 @@ pub(super) fn dn_attribute(kind: Kind) -> &'static str {
 
 pub(super) fn of_entry(entry: &Entry) -> Group {
     let cn = entry.text("cn").map(str::to_owned);
-    let cn = cn.or_else(|| dn::first_value(&entry.dn));
+    let cn = cn.or_else(|| Some(Dn::parse_lossy(&entry.dn).first_value()?.trim().to_owned()));
     Group {
         cn: cn.unwrap_or_else(|| entry.dn.clone()),
         dn: entry.dn.clone(),
@@ -363,7 +363,7 @@ impl<'a> Walk<'a> {
             let found = connection.search(query, attempt.soon()).await?;
             let before = returned.len();
             for entry in found.entries {
-                if returned.insert(dn::key(&entry.dn)) {
+                if returned.insert(dn::spelling(&entry.dn)) {
                     terms.push(format!("(!{})", filter::equals(dn_attribute, entry.dn.as_bytes())));
                     new.extend(self.take(entry));
                 }
@@ -384,7 +384,7 @@ impl<'a> Walk<'a> {
 
     /// Whether the group is new, and there is room for it.
     fn keep(&mut self, group: Group) -> bool {
-        if !self.met.insert(dn::key(&group.dn)) {
+        if !self.met.insert(dn::spelling(&group.dn)) {
             return false;
         }
         if self.found.len() >= GROUPS_MAX {

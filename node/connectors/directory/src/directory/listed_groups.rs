@@ -6,6 +6,7 @@
 use std::{collections::HashMap, sync::Arc};
 
 use parking_lot::Mutex;
+use quorate_address::dn;
 use tokio::time::Instant;
 
 use super::{
@@ -17,7 +18,6 @@ use crate::{
     active_directory,
     attempt::Attempt,
     connection::{Connection, Entry},
-    dn,
     failure::Failure,
     group_cache,
     limits::{LISTED_GROUPS_TIMEOUT, LISTING_GROUPS_KEPT, LISTING_WIDTH},
@@ -111,7 +111,7 @@ impl<'a> ListedGroups<'a> {
         attempt: &Attempt,
     ) -> Result<Arc<group_cache::Groups>, Failure> {
         let (Start::Group(name) | Start::Primary(name)) = &start;
-        let key = dn::key(name);
+        let key = dn::spelling(name);
         if let Some(known) = self.above.lock().get(&key) {
             return Ok(known.clone());
         }

@@ -6,6 +6,8 @@
 //!
 //! Caveat: if the service account cannot read the policies, a lock counts until the server removes it.
 
+use quorate_address::dn;
+
 use super::find::Hit;
 use crate::{
     account::{self, LOCKED_TIME, POLICY},
@@ -22,7 +24,8 @@ pub(super) async fn has_ended(hit: &Hit, connection: &mut Connection, attempt: &
     let Some(locked_ms) = account::time_ms(&hit.entry, LOCKED_TIME) else {
         return false;
     };
-    let base = hit.entry.text(POLICY).unwrap_or_else(|| suffix(&hit.entry.dn));
+    let suffix = dn::suffix(&hit.entry.dn);
+    let base = hit.entry.text(POLICY).unwrap_or(&suffix);
     let query = Query::subtree(base, "(pwdLockout=TRUE)", &[DURATION], PASSWORD_POLICIES_MAX);
     let Ok(found) = connection.search(query, attempt.soon()).await else {
         return false;
@@ -32,10 +35,4 @@ pub(super) async fn has_ended(hit: &Hit, connection: &mut Connection, attempt: &
     let mut durations = found.entries.iter().map(|policy| policy.number(DURATION).unwrap_or(0));
     (1..PASSWORD_POLICIES_MAX).contains(&found.entries.len())
         && durations.all(|duration_s| (1..=locked_for_s).contains(&duration_s))
-}
-
-/// The domain components at the end of a name, or else its last part.
-fn suffix(dn: &str) -> &str {
-    let comma = dn.to_ascii_lowercase().find(",dc=").or_else(|| dn.rfind(','));
-    comma.map_or(dn, |at| &dn[at + 1..])
 }

@@ -9,6 +9,7 @@
 
 use std::collections::{HashSet, VecDeque};
 
+use quorate_address::dn;
 use quorate_address::url::percent_decode;
 use quorate_outbound::ServerUrl;
 
@@ -18,7 +19,6 @@ use crate::{
     attempt::Attempt,
     connection::{Connection, Found, Query},
     controller::Lease,
-    dn,
     failure::Failure,
     limits::REFERRALS_MAX,
     settings::{Controller, Security},
@@ -112,7 +112,7 @@ impl Referrals {
         for urls in &found.references {
             let read = urls.iter().filter_map(|url| Referral::read(url, server.security, base));
             let with_users = read.filter(|it| !active_directory::is_system_partition(&it.base));
-            let new = with_users.filter(|it| self.met.insert((it.server.clone(), dn::key(&it.base))));
+            let new = with_users.filter(|it| self.met.insert((it.server.clone(), dn::spelling(&it.base))));
             let alternatives = Vec::from_iter(new);
             if alternatives.is_empty() {
                 continue;

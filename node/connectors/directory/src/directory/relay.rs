@@ -1,5 +1,6 @@
 //! What the LDAP front end needs: the person with a distinguished name, and connections with someone else's rights.
 
+use quorate_address::dn;
 use quorate_outbound::BoxStream;
 use tokio::{io::AsyncWriteExt, time::Instant};
 use zeroize::Zeroizing;
@@ -9,7 +10,6 @@ use crate::{
     attempt::Attempt,
     clock,
     connection::{Connection, Query},
-    dn,
     failure::Failure,
     limits::MESSAGE_BYTES_MAX,
     person::Person,

@@ -2,11 +2,12 @@
 
 use std::{collections::HashSet, fmt};
 
+use quorate_address::{dn, limits::DN_BYTES};
 use quorate_message::{Message, msg};
 use quorate_outbound::{Authorities, Unusable, is_server_name};
 
 use super::{Controller, Groups, MsChap, Settings, Timeouts, Trust};
-use crate::{dn, filter, limits};
+use crate::{filter, limits};
 
 /// An invalid field.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,7 +36,7 @@ impl Settings {
         self.check_controllers(&mut problems);
         self.check_trust(&mut problems);
         self.check_client_certificate(&mut problems);
-        problems.text("account.name", &self.account.name, limits::DN_BYTES_MAX);
+        problems.text("account.name", &self.account.name, DN_BYTES);
         problems.text("account.password", &self.account.password, limits::PASSWORD_BYTES_MAX);
         problems.dn("base", &self.base);
         self.check_filters(&mut problems);
@@ -191,8 +192,8 @@ impl Problems {
     fn dn(&mut self, field: &str, value: &str) {
         if value.trim().is_empty() {
             self.add(field, msg::is_empty());
-        } else if value.len() > limits::DN_BYTES_MAX {
-            self.add(field, msg::is_longer_than(limits::DN_BYTES_MAX));
+        } else if value.len() > DN_BYTES {
+            self.add(field, msg::is_longer_than(DN_BYTES));
         } else if !dn::is_valid(value) {
             self.add(field, msg::is_not_a_dn());
         }

@@ -3,10 +3,11 @@
 
 use std::collections::BTreeMap;
 
+use quorate_address::dn::Dn;
 use quorate_message::msg;
 
 use super::entry::Entry;
-use crate::formats::{dn, error::ImportError, fields, intake::Intake, quote::quoted, report::RowError, text::utf8};
+use crate::formats::{error::ImportError, fields, intake::Intake, quote::quoted, report::RowError, text::utf8};
 
 const GROUP: [&str; 5] = [
     "groupofnames",
@@ -66,7 +67,7 @@ impl Groups {
         let number = self.users;
         self.users += 1;
         if let Ok(Some(name)) = entry.text("dn") {
-            self.by_dn.insert(dn::key(name), number);
+            self.by_dn.insert(Dn::parse_lossy(name).key(), number);
         }
         if let Ok(Some(uid)) = entry.text("uid") {
             self.by_uid.insert(uid.to_lowercase(), number);
@@ -121,7 +122,7 @@ fn group(entry: &Entry) -> Result<Group, RowError> {
     let name = fields::group_name("cn", name)?;
     let mut members = Vec::new();
     for member in entry.values("member").filter(|member| !member.is_empty()) {
-        members.push(Member::Dn(dn::key(utf8("member", member)?)));
+        members.push(Member::Dn(Dn::parse_lossy(utf8("member", member)?).key()));
     }
     for uid in entry.values("memberuid") {
         members.push(Member::Uid(utf8("memberUid", uid)?.trim().to_lowercase()));

@@ -9,7 +9,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::formats::{dn, encoding::to_base64, model::ImportedUser};
+use quorate_address::dn;
+
+use crate::formats::{encoding::to_base64, model::ImportedUser};
 use crate::limits;
 
 /// Writes users and their groups below a base (`dc=example,dc=org`), in `ou=people` and `ou=groups`, which must exist.
@@ -20,7 +22,7 @@ pub fn ldif(users: &[ImportedUser], base: &str) -> String {
     let mut groups: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for user in users {
         let uid = user.name.to_string();
-        let name = format!("uid={},ou=people,{base}", dn::escaped(&uid));
+        let name = format!("uid={},ou=people,{base}", dn::escape(&uid));
         push_person(&mut text, user, &uid, &name);
         for group in &user.groups {
             groups.entry(group).or_default().push(name.clone());
@@ -28,7 +30,7 @@ pub fn ldif(users: &[ImportedUser], base: &str) -> String {
     }
     for (group, members) in groups {
         text.push('\n');
-        push(&mut text, "dn", &format!("cn={},ou=groups,{base}", dn::escaped(group)));
+        push(&mut text, "dn", &format!("cn={},ou=groups,{base}", dn::escape(group)));
         push(&mut text, "objectClass", "groupOfNames");
         push(&mut text, "cn", group);
         for member in members {

@@ -6,12 +6,13 @@
 //! device. The draft has no counters; we write them to Counter: the session in the upper bits, its uses in the lower
 //! eight.
 
+use quorate_address::dn::Dn;
 use quorate_message::{Message, msg};
 use zeroize::Zeroizing;
 
 use super::policy;
 use crate::formats::{
-    dn, encoding,
+    encoding,
     fields::{self, OathParts},
     intake::RowRefusal,
     model::UserName,
@@ -160,9 +161,9 @@ fn parts(key: &Element) -> Result<OathParts, RowError> {
 }
 
 fn yubikey(key: &Element) -> Result<Device, RowError> {
-    let said = |attribute: &str| dn::value_of(key.text_at(&["userid"]).unwrap_or_default(), &[attribute]);
-    let public_id = said("cn").as_deref().and_then(fields::public_id);
-    let private_id = said("uid").as_deref().and_then(fields::private_id);
+    let owner = Dn::parse_lossy(key.text_at(&["userid"]).unwrap_or_default());
+    let public_id = owner.value_of(&["cn"]).and_then(fields::public_id);
+    let private_id = owner.value_of(&["uid"]).and_then(fields::private_id);
     Ok(Device::Yubikey {
         public_id: public_id.ok_or_else(|| RowError::new("UserId", msg::has_no_public_id()))?,
         private_id: private_id.ok_or_else(|| RowError::new("UserId", msg::has_no_private_id()))?,
@@ -237,8 +238,8 @@ fn owner(package: &Element, key: &Element, device: &Device) -> Result<Option<Use
     if !text.contains('=') {
         return fields::user_name("UserId", text).map(Some);
     }
-    let name = dn::value_of(text, &["uid", "cn"]);
-    fields::optional("UserId", name.as_deref(), fields::user_name)
+    let name = Dn::parse_lossy(text);
+    fields::optional("UserId", name.value_of(&["uid", "cn"]), fields::user_name)
 }
 
 /// A date from the key's policy or from the device, which use the same names.
