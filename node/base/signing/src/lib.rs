@@ -1,4 +1,4 @@
-//! The keys with which Quorate signs for other systems, and the public keys of those systems.
+//! The keys with which Quorate signs for other systems, the public keys of those systems, and the framing of a JWT.
 //!
 //! This crate has no clock and no I/O, but it takes random bytes from the operating system. It never decrypts with a
 //! private key, and never signs with SHA-1.
@@ -7,6 +7,7 @@
 
 mod certificate;
 mod encryption;
+pub mod jws;
 mod private_key;
 mod public_key;
 

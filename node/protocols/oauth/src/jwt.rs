@@ -2,6 +2,7 @@
 //! the token itself provides.
 
 use data_encoding::{BASE64, BASE64URL_NOPAD};
+use quorate_signing::jws::{Unsigned, Unverified};
 use quorate_signing::{Certificate, Hash, PrivateKey, PublicKey};
 use serde_json::{Value, json};
 
@@ -26,21 +27,20 @@ pub enum JwtError {
 pub struct Jwt {
     header: Value,
     claims: Value,
-    signed: String,
+    signed: Vec<u8>,
     signature: Vec<u8>,
 }
 
 impl Jwt {
     pub fn parse(text: &str) -> Result<Self, JwtError> {
-        let object = |part| serde_json::from_slice(&decode(part)?).ok().filter(Value::is_object);
+        let object = |part: &[u8]| serde_json::from_slice(part).ok().filter(Value::is_object);
         let read = || {
-            let (signed, signature) = text.rsplit_once('.')?;
-            let (header, claims) = signed.split_once('.')?;
+            let token = Unverified::parse(text)?;
             Some(Self {
-                header: object(header)?,
-                claims: object(claims)?,
-                signed: signed.to_owned(),
-                signature: decode(signature)?,
+                header: object(&token.header)?,
+                claims: object(&token.claims)?,
+                signed: token.signing_input.to_vec(),
+                signature: token.signature,
             })
         };
         read()
@@ -59,7 +59,7 @@ impl Jwt {
             .as_str()
             .filter(|name| ALGORITHMS.contains(name))
             .ok_or(JwtError::Algorithm)?;
-        let (signed, signature) = (self.signed.as_bytes(), &self.signature);
+        let (signed, signature) = (self.signed.as_slice(), &self.signature);
         let verifies = |key: &PublicKey| match (algorithm, key) {
             ("RS256", PublicKey::Rsa { .. }) | ("ES256", PublicKey::P256(_)) => {
                 key.verifies(Hash::Sha256, signed, signature)
@@ -126,10 +126,8 @@ pub fn sign(key: &PrivateKey, key_id: &str, media_type: &str, claims: &Value) ->
         PrivateKey::P256(_) => "ES256",
     };
     let header = json!({"alg": algorithm, "kid": key_id, "typ": media_type});
-    let signed = [&header, claims]
-        .map(|part| encode(part.to_string().as_bytes()))
-        .join(".");
-    format!("{signed}.{}", encode(&key.sign(signed.as_bytes())))
+    let token = Unsigned::new(&header.to_string(), &claims.to_string());
+    token.with_signature(&key.sign(token.signing_input()))
 }
 
 /// The claim `at_hash` for an access token.

@@ -7,6 +7,7 @@ use data_encoding::BASE64URL_NOPAD;
 use parking_lot::Mutex;
 use quorate_app::Subscription;
 use quorate_outbound::ServerUrl;
+use quorate_signing::jws::Unsigned;
 use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair};
 use serde_json::json;
@@ -69,16 +70,13 @@ impl Tokens {
 
 fn sign(subscription: &Subscription, origin: &str, contact: &str, now_ms: u64) -> Option<String> {
     let claims = json!({"aud": origin, "exp": now_ms / 1000 + VALID_S, "sub": contact});
-    let parts = [json!({"typ": "JWT", "alg": "ES256"}), claims];
-    let text = parts
-        .map(|it| BASE64URL_NOPAD.encode(it.to_string().as_bytes()))
-        .join(".");
+    let token = Unsigned::new(&json!({"typ": "JWT", "alg": "ES256"}).to_string(), &claims.to_string());
     let signature = key_pair(subscription)?
-        .sign(&SystemRandom::new(), text.as_bytes())
+        .sign(&SystemRandom::new(), token.signing_input())
         .ok()?;
-    let signature = BASE64URL_NOPAD.encode(signature.as_ref());
+    let token = token.with_signature(signature.as_ref());
     let key = BASE64URL_NOPAD.encode(&subscription.public_key);
-    Some(format!("vapid t={text}.{signature}, k={key}"))
+    Some(format!("vapid t={token}, k={key}"))
 }
 
 pub fn key_pair(subscription: &Subscription) -> Option<EcdsaKeyPair> {

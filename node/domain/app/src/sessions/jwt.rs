@@ -5,26 +5,24 @@
 
 use data_encoding::BASE64URL_NOPAD;
 use quorate_seal::{KeyId, KeyRing};
+use quorate_signing::jws::{Unsigned, Unverified};
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
 use serde_json::{Value, json};
 
 /// `None` on a sealed node.
 pub(super) fn sign(keys: &KeyRing, claims: &Value) -> Option<String> {
     let id = keys.current_id();
-    let signed = format!("{}.{}", header(id), encoded(claims));
-    let signature = pair(keys, id)?.sign(signed.as_bytes());
-    Some(format!("{signed}.{}", BASE64URL_NOPAD.encode(signature.as_ref())))
+    let token = Unsigned::new(&header(id), &claims.to_string());
+    Some(token.with_signature(pair(keys, id)?.sign(token.signing_input()).as_ref()))
 }
 
 /// The claims, if the cluster has signed them.
 pub(super) fn verify(keys: &KeyRing, token: &str) -> Option<Value> {
-    let (signed, signature) = token.rsplit_once('.')?;
-    let (head, claims) = signed.split_once('.')?;
-    let decoded = |part: &str| BASE64URL_NOPAD.decode(part.as_bytes()).ok();
-    let pair = pair(keys, keys.ids().find(|id| header(*id) == head)?)?;
+    let token = Unverified::parse(token)?;
+    let pair = pair(keys, keys.ids().find(|id| header(*id).as_bytes() == token.header)?)?;
     let key = UnparsedPublicKey::new(&ED25519, pair.public_key());
-    key.verify(signed.as_bytes(), &decoded(signature)?).ok()?;
-    serde_json::from_slice(&decoded(claims)?).ok()
+    key.verify(token.signing_input, &token.signature).ok()?;
+    serde_json::from_slice(&token.claims).ok()
 }
 
 /// The public keys, as a JWK Set (RFC 7517, section 5).
@@ -38,12 +36,7 @@ pub(super) fn published(keys: &KeyRing) -> Value {
 
 /// By its type, no one takes an answer for an ID token (RFC 8725, section 3.11).
 fn header(id: KeyId) -> String {
-    let text = format!(r#"{{"alg":"EdDSA","typ":"quorate-answer+jwt","kid":"{}"}}"#, id.0);
-    BASE64URL_NOPAD.encode(text.as_bytes())
-}
-
-fn encoded(value: &Value) -> String {
-    BASE64URL_NOPAD.encode(value.to_string().as_bytes())
+    format!(r#"{{"alg":"EdDSA","typ":"quorate-answer+jwt","kid":"{}"}}"#, id.0)
 }
 
 fn pair(keys: &KeyRing, id: KeyId) -> Option<Ed25519KeyPair> {
@@ -58,6 +51,17 @@ mod tests {
 
     fn ring(id: u32, byte: u8) -> KeyRing {
         KeyRing::new(KeyId(id), Zeroizing::new([byte; 32]))
+    }
+
+    fn encoded(value: &Value) -> String {
+        BASE64URL_NOPAD.encode(value.to_string().as_bytes())
+    }
+
+    /// Released nodes accept no other header.
+    #[test]
+    fn the_header_does_not_change() {
+        let token = sign(&ring(1, 7), &json!({})).unwrap();
+        assert!(token.starts_with("eyJhbGciOiJFZERTQSIsInR5cCI6InF1b3JhdGUtYW5zd2VyK2p3dCIsImtpZCI6IjEifQ.e30."));
     }
 
     #[test]
