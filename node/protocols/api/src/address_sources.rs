@@ -19,6 +19,7 @@ configured!(AddressSource {
 });
 
 /// An address source, without its URL. `AddressSourceSettings` explains the fields.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct AddressSource {
     /// `source-` and 16 hexadecimal digits.
@@ -35,41 +36,32 @@ pub struct AddressSource {
     pub enabled: bool,
     pub revision: u64,
     /// When the answering node's copy was read from the file or URL. Absent if that node has no copy.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refreshed_ms: Option<u64>,
     /// Present when a single source with a file or URL is shown or refreshed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub status: Option<AddressSourceStatus>,
 }
 
 /// What can be set about an address source. Absent fields keep their value. A new source needs `name`, `kind`, and one
 /// of `url`, `file` and `entries`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AddressSourceSettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// A database (`location`, `asn`) or a list (`tor`, `hosting`, `vpn`, `hostile`, `company_vpn`, `carrier`,
     /// `relay`). It cannot be changed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<String>,
     /// An HTTPS URL, which replaces `file`; empty for none. Only its host is shown, so it can contain a licence key.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub url: Option<Confidential>,
     /// The absolute path of a file on at least one node, which replaces `url`; empty for none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file: Option<String>,
     /// How often the file or URL is read again; 0 for only on demand. Default: 24.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refresh_hours: Option<u32>,
     /// For lists: up to 200 addresses, networks or AS numbers, in addition to those of the file or URL.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub entries: Option<Vec<String>>,
     /// `HOST:PORT` of an HTTP proxy for downloads; empty for none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proxy: Option<String>,
     /// The CAs that the nodes trust for downloads; empty for the system's.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca_pem: Option<String>,
 }
 

@@ -19,25 +19,19 @@ configured!(AlertRule {
 });
 
 /// An alert rule. `AlertRuleSettings` explains the fields.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct AlertRule {
     /// `alert-` and 16 hexadecimal digits.
     pub id: String,
     pub name: String,
     pub rule: String,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub count: Option<u32>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub percent: Option<u32>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub within_s: Option<u32>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub days: Option<u32>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hours: Option<u32>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after_s: Option<u32>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interval_s: Option<u32>,
     pub enabled: bool,
     pub revision: u64,
@@ -45,34 +39,26 @@ pub struct AlertRule {
 
 /// What can be set about an alert rule. Absent fields keep their value.
 /// A new one needs `name` and `rule`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AlertRuleSettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// The condition, such as `quorum_lost`. Changing it resets the numbers to its defaults.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rule: Option<String>,
     /// For `lockouts`, the number of lockouts; for `failure_rate`, the minimum number of logins.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub count: Option<u32>,
     /// For `failure_rate`, the percentage of rejected logins.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub percent: Option<u32>,
     /// For `lockouts` and `failure_rate`, the time window in seconds.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub within_s: Option<u32>,
     /// For `certificate_expires` and `disk_filling`, how many days ahead to warn.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub days: Option<u32>,
     /// For `backup_old`, the hours without a backup.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hours: Option<u32>,
     /// How many seconds an outage must last before it is reported.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after_s: Option<u32>,
     /// The minimum time between two messages about one subject, in seconds.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interval_s: Option<u32>,
 }
 
@@ -105,22 +91,18 @@ pub struct AlertReceiver {
 
 /// What can be set about an alert receiver. Absent fields keep their value.
 /// A new one needs `name` and either `email` or `url`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AlertReceiverSettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// The address of a mailbox; empty for a webhook.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub email: Option<String>,
     /// The URL of a webhook; never shown. `http://` is allowed only for a receiver on the node itself.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub url: Option<Confidential>,
     /// The key that signs a webhook's requests, 16 to 1,024 bytes; never shown. Empty for no signature.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret: Option<Confidential>,
     /// The CAs that nodes trust for a webhook; empty for the system's.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca_pem: Option<String>,
 }
 
@@ -154,30 +136,23 @@ pub struct SyslogServer {
 
 /// What can be set about a syslog server. Absent fields keep their value.
 /// A new one needs `name` and `address`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SyslogServerSettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// `HOST:PORT`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
     /// `tls` (the default), `tcp` or `udp`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub transport: Option<String>,
     /// One facility for all messages, such as `local0`; empty to choose it by the kind of record.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub facility: Option<String>,
     /// Required for TLS: the CA that signed the server's certificate, as PEM.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca: Option<String>,
     /// TLS: the name in the server's certificate; empty for the host in `address`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub server_name: Option<String>,
     /// TLS: the client certificate of all nodes; empty for none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate_pem: Option<String>,
     /// TLS: the private key of the client certificate; never shown.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key_pem: Option<Confidential>,
 }

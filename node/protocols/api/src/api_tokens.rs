@@ -27,15 +27,14 @@ pub struct ApiToken {
 }
 
 /// An API token to create. Set one of `role`, `client` and `metrics`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateApiToken {
     pub name: String,
     /// What requests with this token may do; at most your own role.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub role: Option<Role>,
     /// ID or name of an API client. The token can then only verify logins for that client.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
     /// Whether the token can read `/metrics` and nothing else.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -18,6 +18,7 @@ configured!(Application {
 });
 
 /// An application.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Application {
     /// `a-` and 16 hexadecimal digits.
@@ -28,20 +29,17 @@ pub struct Application {
     pub factors: Vec<Factor>,
     /// Until this time, in milliseconds since 1970, users who never had an active token can log in with only their
     /// password.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub passthru_until_ms: Option<u64>,
     pub enrolment: Enrolment,
     /// Whether codes are required even in a trusted browser.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub refuses_trust: bool,
     /// The name of the risk policy that rates its logins.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub risk_policy: Option<String>,
     /// The factors that Low and Moderate logins must prove.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub risk_factors: Vec<Factor>,
     /// Absent if its logins need no approval.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approval: Option<Approval>,
     /// Settings that replace those of the policy for this application's logins.
     #[serde(default, skip_serializing_if = "OwnRules::is_empty")]
@@ -54,41 +52,34 @@ pub struct Application {
 }
 
 /// Who approves a login after its factors are proven. In a change, absent fields keep their value.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Approval {
     /// Whether the user's manager is asked.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub manager: Option<bool>,
     /// The group whose members are asked; empty for none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
     /// How many different users have to approve: 1, the default, or 2.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub needed: Option<u8>,
     /// How long they have, in milliseconds: 10 seconds to an hour. Default: 10 minutes.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub within_ms: Option<u64>,
 }
 
 /// An application's own settings. Absent fields: the policy applies.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OwnRules {
     /// Number of wrong one-time codes that locks a user's second factor. Counted per user, over all applications.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_code_failures: Option<u32>,
     /// Duration of the lock, in milliseconds.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lock_ms: Option<u64>,
     /// TOTP: how many timesteps before and after the current one are accepted.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub totp_window: Option<u8>,
     /// HOTP: how many counters ahead of the next one are accepted.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hotp_look_ahead: Option<u8>,
     /// Time to answer a challenge, in milliseconds.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub challenge_ms: Option<u64>,
 }
 
@@ -102,17 +93,15 @@ impl OwnRules {
 
 /// Texts that users see through the clients of an application: one line of at most 253 bytes each. An empty text counts
 /// as absent.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReplyTexts {
     /// Shown when a login is accepted.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub accept: Option<String>,
     /// Shown when a login is rejected, whatever the reason.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reject: Option<String>,
     /// Shown when a code is requested, unless the user has to choose between several options.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub challenge: Option<String>,
 }
 
@@ -182,33 +171,26 @@ pub enum Way {
 
 /// What can be set about an application. Absent fields keep their value; those of a new application have a default,
 /// except `name` and `factors`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ApplicationSettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// One to three factors: codes, optionally with one password before or after them.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub factors: Option<Vec<Factor>>,
     /// Until this time, in milliseconds since 1970, users who never had an active token can log in with only their
     /// password. 0: never, which is the default.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub passthru_until_ms: Option<u64>,
     /// Default: `off`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub enrolment: Option<Enrolment>,
     /// Whether codes are required even in a trusted browser. Default: `false`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refuses_trust: Option<bool>,
     /// ID or name of the risk policy that rates its logins. An empty text removes the policy and `risk_factors`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub risk_policy: Option<String>,
     /// The factors that Low and Moderate logins must prove. An entry that equals one of `factors` turns on risk
     /// analysis for that factor; any other entry is requested only in a step-up. Default: the codes among `factors`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub risk_factors: Option<Vec<Factor>>,
     /// With neither a manager nor a group, logins need no approval, which is the default.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approval: Option<Approval>,
     /// Removes all of the application's own settings, so that the policy applies again. Settings in `own` are applied
     /// afterwards.

@@ -6,6 +6,7 @@ use utoipa::{IntoParams, ToSchema};
 use crate::LoginRating;
 
 /// An audit record.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct AuditRecord {
     /// Position in the chain, from 0 and without gaps.
@@ -14,30 +15,22 @@ pub struct AuditRecord {
     /// What happened: `login_accepted`, `login_rejected`, `create_user`, `node_admitted`, …
     pub kind: String,
     /// The user name as typed, or the user that was changed, or whose token was. Absent if no user is involved.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
     /// The name of the client, or its ID if it no longer exists.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
     /// The exact reason why a login was rejected. It is never disclosed to the client.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
     /// The address that the request came from.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub source: Option<String>,
     /// The node that verified the login or received the change.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<u64>,
     /// Who made the change: the local user of the root socket, such as `uid 0`, or the ID of an API token, directory or
     /// user.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actor: Option<String>,
     /// The name of the API token, directory or user that made the change, at that time. Records that do not have it
     /// give the current name, if there is one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub actor_name: Option<String>,
     /// The rating of a login, if its application has a risk policy.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub risk: Option<LoginRating>,
     /// Further details, depending on the kind of record. A change has `old.SETTING` and `new.SETTING` for each setting
     /// that it changed; one is absent if the setting had or has no value.
@@ -46,6 +39,7 @@ pub struct AuditRecord {
 }
 
 /// A page of audit records, in order.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct AuditPage {
     pub items: Vec<AuditRecord>,
@@ -55,14 +49,12 @@ pub struct AuditPage {
     /// Whether more records are available now.
     pub more: bool,
     /// Only with `last`: send it as `before` to get older records. Absent if there are none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earlier: Option<u64>,
     /// Number of records in the searched range that this node does not have at the moment. It is fetching them from
     /// other nodes, which may have them.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub unavailable: u64,
     /// Present while this node's index is being built. Results are complete, but may take seconds.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub index: Option<IndexProgress>,
 }
 
@@ -88,55 +80,42 @@ pub enum LoginResult {
 }
 
 /// Which records to return. A record must match all given filters.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub struct AuditQuery {
     /// Only records after this `seq`. Default: from the oldest one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<u64>,
     /// Return this many of the newest records, instead of the oldest. Cannot be combined with `after`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[param(minimum = 1, maximum = 1000)]
     pub last: Option<u32>,
     /// With `last`: return the newest records before this `seq`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub before: Option<u64>,
     /// Maximum number of records, 1 to 1,000. Default: 100.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[param(minimum = 1, maximum = 1000)]
     pub limit: Option<u32>,
     /// Only records of this user, by ID or name. The name need not belong to an existing user.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
     /// Only records of this client, by name, or by ID if it no longer exists.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
     /// Only logins with this result.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[param(inline)]
     pub result: Option<LoginResult>,
     /// Only logins rejected for this reason, such as `wrong_code`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
     /// Only logins by this method, such as `two_step`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub method: Option<String>,
     /// Only logins with this risk level: `safe`, `low`, `moderate` or `high`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub risk: Option<String>,
     /// Only records of this kind.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<String>,
     /// Only records from this time on, in milliseconds since 1970.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since_ms: Option<u64>,
     /// Only records before this time, in milliseconds since 1970.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until_ms: Option<u64>,
     /// If there is no matching record yet, wait for one for up to this many seconds (at most 30). Use it to follow the
     /// audit.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[param(maximum = 30)]
     pub wait_s: Option<u64>,
 }
@@ -208,26 +187,24 @@ pub struct AuditStatus {
 }
 
 /// How much of the audit is retained. Only whole segments of 8,192 records are deleted, the oldest first.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Retention {
     /// Maximum age of records, in milliseconds. Absent: no limit.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_age_ms: Option<u64>,
     /// Maximum size of the audit, in bytes. Absent: no limit.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_bytes: Option<u64>,
     pub revision: u64,
 }
 
 /// The new retention rule. It replaces the current one completely: absent fields mean no limit.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SetRetention {
     /// At least one day.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_age_ms: Option<u64>,
     /// At least 1 MiB.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_bytes: Option<u64>,
 }
 

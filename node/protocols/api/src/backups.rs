@@ -20,19 +20,16 @@ impl PartialSchema for Binary {
 impl ToSchema for Binary {}
 
 /// The scheduled backups of the responding node.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct BackupStatus {
     /// The directory that contains them.
     pub directory: String,
     /// Time of the newest verified backup, in milliseconds since 1970.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_ms: Option<u64>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_bytes: Option<u64>,
     /// Why the last attempt failed; absent if it succeeded.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failed: Option<String>,
     /// `failed` with its code and arguments.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub failed_message: Option<crate::CodedMessage>,
 }

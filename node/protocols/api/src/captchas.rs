@@ -37,33 +37,25 @@ pub struct Captcha {
 }
 
 /// What can be set about a CAPTCHA profile. Absent fields keep their value; a new profile needs `name`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CaptchaSettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// `built_in` (a proof of work; the default), `recaptcha_v2` or `recaptcha_v3`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<String>,
     /// Built in: how many tries a proof takes on average. Default: 1,000.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub effort: Option<u32>,
     /// reCAPTCHA: the public key.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub site_key: Option<String>,
     /// reCAPTCHA v3: the lowest score that passes. Default: 50.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub min_score_percent: Option<u8>,
     /// reCAPTCHA: who serves the script and verifies answers. Default: `https://www.google.com`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub service_url: Option<String>,
     /// reCAPTCHA: `HOST:PORT` of an HTTP proxy for the nodes; empty for none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proxy: Option<String>,
     /// reCAPTCHA: the CAs that the nodes trust for the service; empty for the system's.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca_pem: Option<String>,
     /// reCAPTCHA: never shown. It must be sent again when `service_url` or `ca_pem` changes.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret_key: Option<Confidential>,
 }

@@ -22,6 +22,7 @@ configured!(Client {
 });
 
 /// A client. Its secrets are never shown.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Client {
     /// `c-` and 16 hexadecimal digits.
@@ -38,18 +39,15 @@ pub struct Client {
     #[schema(example = json!(["192.0.2.1", "2001:db8::/64"]))]
     pub networks: Vec<String>,
     /// The NAS-Identifier that it must send. Needed if several clients share an address.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nas_identifier: Option<String>,
     /// Number of valid secrets: 1, or more during a rotation; 0 for clients that have none.
     pub secrets: u8,
     pub modes: Modes,
     /// The character between password and code, if both are typed in one field. Absent if the length of the code
     /// determines where it starts.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub separator: Option<String>,
     /// Length of the code at the end of such a field, including a PIN. Absent if the user's tokens determine the
     /// length.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub code_length: Option<u8>,
     /// Whether requests without a Message-Authenticator are dropped (CVE-2024-3596).
     pub require_message_authenticator: bool,
@@ -63,7 +61,6 @@ pub struct Client {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub required_groups: Vec<String>,
     /// The domain of names that are typed without one. Absent: that of the default directory.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub default_domain: Option<String>,
     /// Only users of the directories with these domains can log in; `local` stands for local users. Empty: all users.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -78,7 +75,6 @@ pub struct Client {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub return_urls: Vec<String>,
     /// The ID of the portal at which its login page is.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub portal: Option<String>,
     /// Whether its login page shares sign-ins with the other such clients at the portal.
     #[serde(default)]
@@ -87,30 +83,20 @@ pub struct Client {
     #[serde(default)]
     pub max_age_ms: u64,
     /// Present for RADIUS clients.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub radius: Option<RadiusSettings>,
     /// Present for LDAP clients.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ldap: Option<LdapSettings>,
     /// Present for machine clients.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub machines: Option<MachineSettings>,
     /// What to enter on the device of a RADIUS client. Absent in lists.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub device_setup: Option<DeviceSetup>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub oidc: Option<OidcSettings>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub saml: Option<SamlSettings>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub entra: Option<EntraSettings>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub attributes: Vec<AttributeRule>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub home_url: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proxy: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca_pem: Option<String>,
     /// With OpenID Connect or SAML: what to enter in the application, such as `issuer` and `metadata_url`.
     #[serde(default, skip_serializing_if = "std::collections::BTreeMap::is_empty")]
@@ -119,7 +105,6 @@ pub struct Client {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<CodedMessage>,
     /// A note, such as where the device is.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
     pub enabled: bool,
     pub revision: u64,
@@ -176,118 +161,83 @@ pub struct Modes {
 
 /// What can be set about a client. Absent fields keep their value; those of a new client have a default, except `name`
 /// and `application`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ClientSettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// Only for a new client: whether it uses this API, with its own API tokens, instead of RADIUS. Default: `false`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub api: Option<bool>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub device_type: Option<String>,
     /// At least one address or CIDR network. An API client may have none; it can then send requests from anywhere.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub networks: Option<Vec<String>>,
     /// An empty value removes it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nas_identifier: Option<String>,
     /// Only for a new client: the shared secret, in printable ASCII. If absent, one is generated and shown once.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret: Option<Confidential>,
     /// Default: one step and two steps.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub modes: Option<Modes>,
     /// The character between password and code, if both are typed in one field. An empty value removes it, and
     /// `code_length` as well; then the length of the code determines where it starts.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub separator: Option<String>,
     /// Length of the code at the end of such a field, including a PIN. 0 removes it, and `separator` as well; then the
     /// user's tokens determine the length.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub code_length: Option<u8>,
     /// Default: `true`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub require_message_authenticator: Option<bool>,
     /// ID or name of the application.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub application: Option<String>,
     /// Creates the client's application in the same change. Cannot be combined with `application`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub new_application: Option<Box<ApplicationSettings>>,
     /// Creates the client's TLS profile for EAP in the same change. Cannot be combined with `radius.eap_profile`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub new_tls_profile: Option<Box<TlsProfileSettings>>,
     /// Creates the portal of the client's login page in the same change. Cannot be combined with `portal`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub new_portal: Option<Box<PortalSettings>>,
     /// Time after which the client repeats a request, in milliseconds. Default: 3,000.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub retry_timeout_ms: Option<u32>,
     /// Total number of times that the client sends a request. Default: 3.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub retry_tries: Option<u8>,
     /// Only users in at least one of these groups can log in. Replaces the whole list; empty: all users.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub required_groups: Option<Vec<String>>,
     /// The domain of a directory, for names that are typed without one. Empty: that of the default directory.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub default_domain: Option<String>,
     /// Only users of the directories with these domains can log in; `local` stands for local users. Replaces the whole
     /// list; empty: all users.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allowed_domains: Option<Vec<String>>,
     /// Networks from which no one can log in, compared with the user's own address. Replaces the whole list.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub blocked_networks: Option<Vec<String>>,
     /// Networks that require fewer factors. Replaces the whole list.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trusted_networks: Option<Vec<TrustedNetwork>>,
     /// Where the login page may send a browser with its answer, as `https://HOST/PATH`. Replaces the whole list. A new
     /// client that has any is an API client.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub return_urls: Option<Vec<String>>,
     /// With return addresses: ID or name of the portal at which the login page is. Default: the first by name.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub portal: Option<String>,
     /// With return addresses: whether the login page shares sign-ins with the other such clients at the portal.
     /// Default: true, unless an upgrade from release 0.2 has yet to be finalised.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub single_sign_on: Option<bool>,
     /// With a login page: how old the factors of a sign-in may be when the client gets an answer, in milliseconds. 0
     /// removes the limit. Default: 0, except with the SAML templates for VPN gateways.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_age_ms: Option<u64>,
     /// Only for RADIUS clients.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub radius: Option<RadiusSettings>,
     /// Makes a new client an LDAP client, permanently. Its default mode is one step.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ldap: Option<LdapSettings>,
     /// Makes a new client a machine client, permanently: a group of Windows machines, or an AD FS farm.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub machines: Option<MachineSettings>,
     /// Makes a new client an OpenID Connect client. A client has at most one of `oidc`, `saml` and `entra`, permanently.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub oidc: Option<OidcSettings>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub saml: Option<SamlSettings>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub entra: Option<EntraSettings>,
     /// The claims or SAML attributes that it receives. Replaces the whole list.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attributes: Option<Vec<AttributeRule>>,
     /// With OpenID Connect or SAML: where its tile leads. An empty value removes it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub home_url: Option<String>,
     /// `HOST:PORT` of an HTTP proxy through which nodes reach its metadata, keys and logout URI.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proxy: Option<String>,
     /// The CAs that nodes trust for those requests; empty for the system's.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca_pem: Option<String>,
     /// A note, such as where the device is. An empty value removes it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
 }
 

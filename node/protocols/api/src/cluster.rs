@@ -9,6 +9,7 @@ use crate::{BackupStatus, GatewayHealth, PendingChange};
 pub const UNCONFIRMED_HEADER: &str = "quorate-unconfirmed";
 
 /// The current state of the cluster. Compare the responses of several nodes to see where they differ.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct ClusterStatus {
     /// 32 hexadecimal digits.
@@ -16,7 +17,6 @@ pub struct ClusterStatus {
     /// The responding node.
     pub node: u64,
     /// The leader, as far as this node knows.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub leader: Option<u64>,
     /// The Raft term.
     pub term: u64,
@@ -32,16 +32,13 @@ pub struct ClusterStatus {
     /// The highest index applied to this node's state.
     pub applied_index: u64,
     /// The last index in the newest snapshot, if there is one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub snapshot_index: Option<u64>,
     /// Whether this node's clock is close enough to the cluster's time. If not, the node cannot verify time-based codes.
     pub clock_in_time: bool,
     /// How far this node's clock is ahead of the cluster's time, in milliseconds. Absent until it has been measured.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub clock_ahead_ms: Option<i64>,
     /// Present while the log's time is so far ahead of the clocks that no node answers a login: the clocks of most
     /// nodes were wrong before.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time_ahead: Option<TimeAhead>,
     /// Whether this node's disk is too full. The node accepts nothing new until there is enough space again.
     pub disk_short: bool,
@@ -50,10 +47,8 @@ pub struct ClusterStatus {
     pub majority_disk_short: bool,
     /// When the audit will have filled this node's disk at its recent pace, in milliseconds from now. Absent if it does
     /// not grow, or the retention rule stops it before.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub audit_fills_disk_in_ms: Option<u64>,
     /// Free space on this node's disk in bytes, not counting the reserve. Absent until it has been measured.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disk_free_bytes: Option<u64>,
     /// How long the oldest pending write to this node's disk has been waiting, in milliseconds.
     pub disk_waiting_ms: u64,
@@ -65,7 +60,6 @@ pub struct ClusterStatus {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pending_changes: Vec<PendingChange>,
     /// Present if this node has scheduled backups.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backups: Option<BackupStatus>,
     /// Gateways in the order in which they are used, as seen from this node.
     pub gateways: Vec<GatewayHealth>,
@@ -88,6 +82,7 @@ pub struct ClusterStatus {
 }
 
 /// The link between two nodes.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct LinkStatus {
     /// The end with the lower ID.
@@ -96,13 +91,10 @@ pub struct LinkStatus {
     pub to: u64,
     pub condition: LinkCondition,
     /// The median round trip of the last seconds, in milliseconds. Absent if the link is broken.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub round_trip_ms: Option<f64>,
     /// The share of packets that were lost in about the last half minute. Absent if the link is broken.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub loss_percent: Option<f64>,
     /// The node through which the two ends of a broken link replicate.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub relay: Option<u64>,
 }
 
@@ -152,6 +144,7 @@ pub struct AuditExtent {
 }
 
 /// A node of the cluster.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct NodeStatus {
     pub id: u64,
@@ -168,16 +161,12 @@ pub struct NodeStatus {
     /// Address of its API.
     pub https: String,
     /// When it answered last, in milliseconds since 1970. Present once it has been silent for three seconds.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub down_since_ms: Option<u64>,
     /// The largest UDP payload that has got through to it, in bytes. Sizes up to 1,452 are tried.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub datagram_bytes: Option<u16>,
     /// The version that it runs. Absent if it does not answer.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<String>,
     /// How many log entries it is behind the leader. Absent unless the responding node is the leader.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lag: Option<u64>,
 }
 

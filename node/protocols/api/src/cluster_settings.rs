@@ -20,16 +20,13 @@ pub struct BackupSchedule {
 }
 
 /// Changes to the backup schedule. Absent fields keep their value.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChangeBackupSchedule {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub enabled: Option<bool>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub every_hours: Option<u32>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keep: Option<u32>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage: Option<BackupStorage>,
 }
 
@@ -51,6 +48,7 @@ pub struct BackupDirectory {
 }
 
 /// S3-compatible storage.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct S3Storage {
@@ -59,17 +57,13 @@ pub struct S3Storage {
     /// Such as `https://s3.example.org`.
     pub endpoint: String,
     /// Default: `us-east-1`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub region: Option<String>,
     pub key_id: String,
     /// Never shown. Required again when the endpoint, key ID, proxy or CAs change.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret: Option<Confidential>,
     /// `HOST:PORT` of an HTTP proxy.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proxy: Option<String>,
     /// The CAs that verify the server, instead of the system's.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca_pem: Option<String>,
 }
 
@@ -93,12 +87,11 @@ pub struct HttpsSettings {
 }
 
 /// Changes to the HTTPS settings. Absent fields keep their value.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChangeHttps {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub names: Option<Vec<String>>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate: Option<HttpsCertificate>,
 }
 
@@ -132,6 +125,7 @@ pub struct CertificateSummary {
 }
 
 /// A certificate authority that supports ACME.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AcmeSettings {
@@ -141,52 +135,42 @@ pub struct AcmeSettings {
     #[serde(default)]
     pub agree_to_terms: bool,
     /// An email address for the account.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub contact: Option<String>,
     /// For external account binding.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub eab_key_id: Option<String>,
     /// In base64url. Never shown. Required again when the directory, key ID, proxy or CAs change.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub eab_key: Option<Confidential>,
     /// `HOST:PORT` of an HTTP proxy.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proxy: Option<String>,
     /// The CAs that verify the server, instead of the system's.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca_pem: Option<String>,
 }
 
 /// The push services that nodes may contact.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct WebPushSettings {
     /// `HOST` or `*.DOMAIN`, with `:PORT` unless that is 443. If it is empty, no phone is notified.
     pub services: Vec<String>,
     /// An email address for the services.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub contact: Option<String>,
     /// `HOST:PORT` of an HTTP proxy.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proxy: Option<String>,
     /// The CAs that verify the server, instead of the system's.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca_pem: Option<String>,
     pub revision: u64,
 }
 
 /// Changes to the Web Push settings. Absent fields keep their value, and an empty text removes it.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChangeWebPush {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub services: Option<Vec<String>>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub contact: Option<String>,
     /// `HOST:PORT` of an HTTP proxy.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proxy: Option<String>,
     /// The CAs that verify the server, instead of the system's.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca_pem: Option<String>,
 }
 

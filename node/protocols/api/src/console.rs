@@ -23,19 +23,15 @@ pub struct ConsoleSettings {
 }
 
 /// Changes to the console's settings. Absent fields keep their value. Shorter limits also apply to existing sessions.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChangeConsole {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub urls: Option<Vec<String>>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub idle_ms: Option<u64>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub absolute_ms: Option<u64>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub step_up_ms: Option<u64>,
     /// Name or ID of a CAPTCHA profile; empty for none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub captcha: Option<String>,
 }
 

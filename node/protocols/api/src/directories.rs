@@ -66,6 +66,7 @@ pub struct ControllerState {
 }
 
 /// How to reach and search a directory.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DirectoryConnection {
@@ -82,48 +83,38 @@ pub struct DirectoryConnection {
     pub account: String,
     /// Password of the service account. Never shown. If absent in a change, the current password is kept.
     /// An admin must send it again to add a controller, change `ca_pem` or `pins`, or turn on `referrals`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub account_password: Option<Confidential>,
     /// Trusted CA certificates, in PEM. If neither these nor `pins` are set, the CAs of the system are trusted.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca_pem: Option<String>,
     /// SHA-256 digests of the controllers' certificates, in hexadecimal. If set, only these certificates are accepted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub pins: Vec<String>,
     /// A client certificate for servers that require one, in PEM, followed by any intermediate certificates.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client_certificate_pem: Option<String>,
     /// Its private key, in PEM. Never shown. If absent in a change, the current key is kept as long as there is a
     /// certificate. An admin must send it again in the same cases as `account_password`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client_key_pem: Option<Confidential>,
     /// The search filter (RFC 4515) that finds a user; `{name}` is replaced with the user name.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user_filter: Option<String>,
     /// An additional filter that users must match to be able to log in.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub member_filter: Option<String>,
     /// Attribute names. Absent ones have the defaults for the kind of directory.
     #[serde(default)]
     pub attributes: DirectoryAttributes,
     /// How to find groups. If absent, groups are not looked up.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub groups: Option<DirectoryGroups>,
     /// Interval between automatic synchronisations of its users, in seconds, at least 60; 0 turns them off. If it is
     /// absent, a new directory gets 3,600 and keeps that until another value is given; any other directory gets none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sync_every_s: Option<u32>,
     /// For how many seconds a user's entry is relied on while the directory is down, in token refreshes, in single
     /// sign-on and in logins that do not check the password there. If `groups.max_age_s` is set too, the shorter one
     /// applies. Default: 86,400.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_age_s: Option<u32>,
     /// To which addresses of a user codes can be sent without a token being assigned first: `sms` and `voice` use the
     /// mobile number, `email` the email address.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub send_codes_to: Vec<String>,
     /// Country code for phone numbers that the directory stores without one, such as `90`. Absent if all have one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub default_country: Option<String>,
     /// Whether administrators can set the passwords of its users, with the rights of the service account.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -139,20 +130,15 @@ pub struct DirectoryConnection {
     #[serde(default)]
     pub referrals: bool,
     /// Timeout for connecting, in milliseconds. Default: 2,000.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub connect_timeout_ms: Option<u32>,
     /// Timeout for a request, in milliseconds. Default: 4,000.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub operation_timeout_ms: Option<u32>,
     /// Maximum number of concurrent operations per node. Default: 32.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub width: Option<u16>,
     /// Has the controllers check MS-CHAPv2 responses. Only for Active Directory.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub netlogon: Option<DirectoryNetlogon>,
     /// Checks MS-CHAPv2 responses against the NT hash in this attribute, such as `sambaNTPassword` or `ipaNTHash`.
     /// Every controller must use TLS. Cannot be combined with `netlogon`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nt_hash_attribute: Option<String>,
 }
 
@@ -198,31 +184,22 @@ pub enum DirectoryKind {
 }
 
 /// Attribute names. An empty name means that the directory has no such attribute.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DirectoryAttributes {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unique_id: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub display_name: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mail: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mobile: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub phone: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub language: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub manager: Option<String>,
     /// The attribute with a name of the form `name@domain` that users can log in with. Default: `userPrincipalName` in
     /// Active Directory, otherwise none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub principal_name: Option<String>,
     /// The attribute with email addresses that users can log in with. Default: the same as `mail`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub login_mail: Option<String>,
     /// Further attributes of users, for claims and SAML attributes: `{"department": "departmentNumber"}`. `given_name`,
     /// `surname` and `upn` are read by default.
@@ -231,75 +208,62 @@ pub struct DirectoryAttributes {
 }
 
 /// How to find groups. Absent fields have the defaults for the kind of directory.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DirectoryGroups {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub base: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub filter: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub member_attribute: Option<String>,
     /// Whether groups list their members by login name (`memberUid`) instead of distinguished name.
     #[serde(default)]
     pub members_are_names: bool,
     /// Whether nested groups count. Default: yes.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nested: Option<bool>,
     /// How many seconds each node caches a user's groups. 0: no caching.
     #[serde(default)]
     pub remember_s: u32,
     /// How old a user's groups may be, in seconds, in a login that checks no password. If they are older and the
     /// directory does not answer, the login gets no answer. Default: 86,400.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_age_s: Option<u32>,
 }
 
 /// What can be set about a directory. Absent fields keep their value; a new directory needs `name` and `settings`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct DirectorySettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// Only for a new directory: the domain of its users, as they type it. Default: the default domain.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub domain: Option<String>,
     /// Other names of that domain that users may type, such as a NetBIOS name or other suffixes. At most 16. Replaces
     /// the whole list.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub aliases: Option<Vec<String>>,
     /// Whether a name without a domain that belongs to no local user refers to a user of this directory. Only one
     /// directory can be the default.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub is_default: Option<bool>,
     /// How many hours correct passwords are cached, for logins while none of the controllers responds. At most 168. 0:
     /// never, which also deletes all cached ones.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub remember_passwords_h: Option<u16>,
     /// Whether users who appear after the first synchronisation are invited by email, each once. Default: no.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub invite_new_users: Option<bool>,
     /// Only new users in one of these groups are invited. Empty: all new users. Replaces the whole list.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub invited_groups: Option<Vec<String>>,
     /// Replaced as a whole, except for passwords and the private key.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub settings: Option<DirectoryConnection>,
     /// Changes single fields of `settings` and keeps the others, as a JSON merge patch (RFC 7396): `null` restores a
     /// field's default, and a list is replaced as a whole. Cannot be combined with `settings`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Object>, example = json!({"sync_every_s": 600, "member_filter": null}))]
     pub settings_patch: Option<serde_json::Map<String, serde_json::Value>>,
 }
 
 /// The login to test. Without a user, only the controllers, the service account and the search settings are tested.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ExamineDirectory {
     /// The user name as it is typed at a login. A name without a domain is taken to be in this directory.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password: Option<Confidential>,
 }
 

@@ -28,25 +28,21 @@ pub struct ExportedUsers {
 }
 
 /// An exported user.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct ExportedUser {
     /// The canonical name, without domain.
     pub name: String,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub domain: Option<String>,
     pub display_name: String,
     /// From the directory, or the address to which codes are sent.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mail: Option<Confidential>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mobile: Option<Confidential>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub language: Option<String>,
     /// Groups maintained in Quorate, and those from a directory.
     pub groups: Vec<String>,
     /// `false` if the user is disabled in Quorate or in the directory, so that an import gives a leaver no access.
     pub enabled: bool,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password_hash: Option<Argon2idHash>,
     /// Whether the local password is still verified by the hash of another product. That hash is not exported, because
     /// no other product could verify it.
@@ -55,14 +51,13 @@ pub struct ExportedUser {
 }
 
 /// Which tokens to export.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ExportTokens {
     /// Only the tokens of this user. Default: the tokens of all users, and those in stock.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
     /// The `next` of the previous response. Absent for the first request.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
 }
 
@@ -78,35 +73,28 @@ pub struct ExportedTokens {
 }
 
 /// A token with its secret.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct ExportedToken {
     pub id: String,
     /// The name of its owner; absent for a token in stock.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub owner: Option<String>,
     pub name: String,
     pub kind: TokenKind,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub algorithm: Option<Algorithm>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub digits: Option<u8>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub period_s: Option<u32>,
     /// The first unused counter; 0 if none was used. TOTP: a timestep. YubiKey: the usage counter times 256, plus the
     /// session counter.
     pub counter: u64,
     /// TOTP: how many timesteps the device's clock is ahead, as learned from its codes; absent for 0.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub drift: Option<i8>,
     /// YubiKey: the public identity at the start of its codes, in modhex.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub public_id: Option<String>,
     /// The seed in Base32. YubiKey: the AES key, followed by the private identity.
     pub secret_base32: Confidential,
     /// Whether it is active: verified, and neither disabled nor lost.
     pub enabled: bool,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub valid_from_ms: Option<u64>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expires_ms: Option<u64>,
 }

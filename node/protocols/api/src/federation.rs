@@ -9,149 +9,109 @@ use utoipa::ToSchema;
 use crate::CodedMessage;
 
 /// The settings of an OpenID Connect client.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OidcSettings {
     /// Compared exactly, except for the port of a loopback address.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub redirect_uris: Option<Vec<String>>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub post_logout_redirect_uris: Option<Vec<String>>,
     /// Receives a logout token when a session ends.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backchannel_logout_uri: Option<String>,
     /// `secret` (the default), `private_key_jwt`, or `none` for a public client, which must use PKCE.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub authentication: Option<String>,
     /// For `private_key_jwt`: the client's public keys, as the text of a JSON Web Key Set.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub jwks: Option<String>,
     /// For `private_key_jwt`: where the client publishes its keys instead.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub jwks_uri: Option<String>,
     /// For ID tokens: `RS256` (the default) or `ES256`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub algorithm: Option<String>,
     /// The lifetime of access tokens and ID tokens. Default: ten minutes.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token_lifetime_ms: Option<u64>,
     /// How long refresh tokens with the scope `offline_access` last. Default: 0, so that they end with the session.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offline_ms: Option<u64>,
     /// Whether the client may use the device flow. Default: `false`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub device_flow: Option<bool>,
     /// The `client_id`, unique among clients. Default: the ID of the client.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client_id: Option<String>,
     /// Granted to a request without scopes. Their claims are also sent if a request has none of `profile`, `email` and
     /// `phone`. Default: `openid`, `profile` and `email`; none for clients from release 0.3.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub default_scopes: Option<Vec<String>>,
     /// The IDs or names of other clients at the portal that may introspect this client's access tokens.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub introspected_by: Option<Vec<String>>,
     /// Whether the client may use the grant `client_credentials`, whose tokens stand for no user. Default: `false`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client_credentials: Option<bool>,
     /// For `private_key_jwt`: whether an assertion can be used until it expires. Default: `false`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reusable_assertions: Option<bool>,
     /// For claims whose rules name no type: whether a single rule with `if_group` gives a string, and an empty list is
     /// sent. Default: `true`; `false` for clients from release 0.3.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub typed_claims: Option<bool>,
     /// Only in a request: ends a rotation, so that only the newest secret stays valid.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub retire_previous_secrets: Option<bool>,
 }
 
 /// The settings of a SAML service provider. A template is applied first, then the other fields, and the metadata last.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SamlSettings {
     /// Only for a new client: `microsoft_365`, `adfs`, `google_workspace`, `salesforce`, `aws`, `globalprotect`,
     /// `cisco_asa` or `fortigate`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub template: Option<String>,
     /// Only with a template: the host name from which it builds the provider's URLs.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub template_host: Option<String>,
     /// Only in a request: the provider's metadata, as XML.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub metadata: Option<String>,
     /// The metadata is fetched from here when this is set, and then every hour.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub metadata_url: Option<String>,
     /// Only in a request: fetches the metadata now.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refresh_metadata: Option<bool>,
     /// Metadata in the same request must describe this provider.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub entity_id: Option<String>,
     /// The URLs of the assertion consumer service, with the default first.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub acs_urls: Option<Vec<String>>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub logout_url: Option<String>,
     /// Whether logout messages are sent by HTTP-POST instead of HTTP-Redirect.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub logout_by_post: Option<bool>,
     /// The certificates that verify the provider's signatures.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificates_pem: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub encryption_certificate_pem: Option<String>,
     /// `persistent`, `transient`, `email` or `unspecified`. Default: the first one in the metadata, or `persistent`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name_id_format: Option<String>,
     /// The user's field that is sent as the NameID. Default: `email` for the format `email`, `username` for
     /// `unspecified`, and otherwise an opaque value.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name_id_field: Option<String>,
     /// What is signed: `both` (the default), `response` or `assertion`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub signed: Option<String>,
     /// `none` (the default), `aes_gcm` or `aes_cbc`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub encryption: Option<String>,
     /// Whether all messages must be signed. Sign-in requests also must if the metadata says that they are.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub require_signed_requests: Option<bool>,
     /// Whether a sign-in can start at Quorate. Default: `false`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub idp_initiated: Option<bool>,
     /// Default: the provider's entity ID.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub audience: Option<String>,
     /// Quorate's own entity ID for this provider. Default: the URL of the portal's metadata.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub issuer: Option<String>,
     /// The authentication context that states MFA. Default: `https://refeds.org/profile/mfa`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mfa_context: Option<String>,
     /// `microsoft` or `salesforce`: MFA is stated only for the factors that this vendor accepts. Default: for any two.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mfa_rating: Option<String>,
     /// The ID or name of the key that signs. Default: the active SAML key when the client is created.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub signing_key: Option<String>,
     /// A key that is published in addition, before a rotation.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_signing_key: Option<String>,
 }
 
 /// The settings for Microsoft Entra ID, which uses Quorate as an external MFA method.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct EntraSettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tenant_id: Option<String>,
     /// The application ID of the app registration in Entra ID.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub app_id: Option<String>,
     /// Default: `https://login.microsoftonline.com`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub authority: Option<String>,
 }
 

@@ -83,6 +83,7 @@ pub enum GatewayState {
 }
 
 /// Summary of a gateway since the responding node started, as seen from that node.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct GatewayHealth {
     pub name: String,
@@ -92,16 +93,13 @@ pub struct GatewayHealth {
     pub channels: Vec<String>,
     pub state: GatewayState,
     /// How much longer it is used only after all others, in milliseconds.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backing_off_ms: Option<u64>,
     /// The last error, even if messages were accepted since; or why it cannot be used.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub last_error: String,
     /// `last_error` with its code and arguments.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_error_message: Option<crate::CodedMessage>,
     /// When that error occurred, in milliseconds since 1970.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_error_ms: Option<u64>,
 }
 
@@ -110,35 +108,29 @@ pub struct GatewayHealth {
 /// `settings` needs either a `kind` (`{"smtp": {…}}`, `{"smpp": {…}}`, `{"http": {…}}` or `"console"`) or a `preset`
 /// with its `fields`. Optional settings are `country_codes`, `mail_domains`, `rate`, `retries`, `retry_unknown`,
 /// `connect_timeout_ms` and `timeout_ms`. The guide describes every field.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct GatewaySettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// The channels that it delivers. Default: all that it supports.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub channels: Option<Vec<String>>,
     /// Serve only the users of the directories with these domains. `local` stands for all local users.
     /// Default: empty, for all users.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub domains: Option<Vec<String>>,
     /// Gateways with a lower value are used first. Default: 0.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub priority: Option<u16>,
     /// How many messages it may be given at a time by all nodes together, up to 1,000; 0 for no limit. Default: 3 for
     /// Microsoft 365, 4 for Graph, otherwise 0. Refused until every node runs a release that knows this field.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at_once: Option<u16>,
     /// Replaced as a whole, except for secrets that are absent or empty.
     /// An admin must send a secret again if its destination changes: a server, URL, header, TLS mode, CA or proxy.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Object>, example = json!({"kind": {"smtp": {
         "servers": [{"host": "mail.example.org", "port": 587}], "from": "quorate@example.org",
     }}}))]
     pub settings: Option<serde_json::Value>,
     /// Changes single fields of `settings` and keeps the others, as a JSON merge patch (RFC 7396): `null` restores a
     /// field's default, and a list is replaced as a whole. Cannot be combined with `settings`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<Object>, example = json!({"timeout_ms": 5000}))]
     pub settings_patch: Option<serde_json::Map<String, serde_json::Value>>,
 }

@@ -26,14 +26,13 @@ pub struct AskedCaller {
 }
 
 /// The proof of a caller: one of the two fields.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct IdentifyCaller {
     /// The code that the caller reads out, without the PIN. It is used up if it is right, and counted if it is wrong.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub code: Option<Confidential>,
     /// The ID of a question to the caller's phone.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub question: Option<String>,
 }
 

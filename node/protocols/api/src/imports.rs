@@ -58,6 +58,7 @@ pub enum ImportRow {
 }
 
 /// A user to import.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ImportedUser {
@@ -66,10 +67,8 @@ pub struct ImportedUser {
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub display_name: String,
     /// A user with neither a password nor a hash has no local password.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password: Option<Confidential>,
     /// The hash of the password from another product.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password_hash: Option<Argon2idHash>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub groups: Vec<String>,
@@ -77,18 +76,14 @@ pub struct ImportedUser {
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub language: String,
     /// A phone number in international format. Codes can be sent there by text message from the first login on.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sms: Option<Confidential>,
     /// A phone number in international format, for codes by phone call.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub voice: Option<Confidential>,
     /// An email address, for codes by email.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub email: Option<Confidential>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub disabled: bool,
     /// The hash of the password from another product, if it is not Argon2id.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub foreign_hash: Option<ForeignHash>,
 }
 

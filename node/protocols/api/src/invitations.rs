@@ -22,6 +22,7 @@ pub struct Invitation {
 
 /// Whom to invite: exactly one of `users`, `group` and `everybody`. Each request does a part; repeat it with the
 /// response's `next` as `after` until there is none.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Invite {
@@ -29,7 +30,6 @@ pub struct Invite {
     #[serde(default)]
     pub users: Vec<String>,
     /// Its members who have no factor, or only passkeys.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
     /// All users who have no factor, or only passkeys.
     #[serde(default)]
@@ -40,7 +40,6 @@ pub struct Invite {
     /// Only say what would happen.
     #[serde(default)]
     pub dry_run: bool,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
 }
 
@@ -72,6 +71,7 @@ pub struct SendEnrolmentLink {
 }
 
 /// An enrolment link. It works with the user's password until the user has enrolled, and replaces any earlier link.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct EnrolmentLink {
     /// `mailed`, or why you must hand it over: `mail_unconfirmed`, `no_address`, `address_waiting`, `no_gateway`,
@@ -82,12 +82,9 @@ pub struct EnrolmentLink {
     /// In ms since 1970.
     pub expires_ms: u64,
     /// Where the user enrols. Absent if the user enrols during a login.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub portal_url: Option<String>,
     /// The link to hand over, shown only this once.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub link: Option<Confidential>,
     /// The registration code to read out in place of the link, shown only this once.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub code: Option<Confidential>,
 }

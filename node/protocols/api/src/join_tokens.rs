@@ -18,14 +18,13 @@ pub struct JoinToken {
 }
 
 /// A join token to create.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateJoinToken {
     /// How long it is valid, in seconds, at most 604,800 (one week). Default: one hour.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lifetime_s: Option<u64>,
     /// The `HOST:PORT` that the new node should connect to. Default: this node's cluster address.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
     /// Whether it admits only a witness, which does not get the application key.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

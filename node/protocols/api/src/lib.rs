@@ -16,6 +16,9 @@
 //! - Lists are paged: at most [`limits::PAGE_MAX`] items, and `next` to request the following page.
 //! - Errors are `application/problem+json` (RFC 9457), see [`problem`].
 //!
+//! A type that omits all its `None` fields says so once, with `serde_with::apply`. That line must come before `derive`,
+//! so that serde and utoipa see the attributes that it adds.
+//!
 //! Caveat: secrets are in clear in these bodies, as [`Confidential`], but only where they are set or shown once. Such
 //! values have no readable `Debug` and are wiped when dropped.
 #![forbid(unsafe_code)]

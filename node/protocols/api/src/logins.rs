@@ -9,6 +9,7 @@ use utoipa::ToSchema;
 use crate::Confidential;
 
 /// A login to verify. Needs an API token that belongs to a client; the login is verified for that client.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct JudgeLogin {
@@ -19,14 +20,11 @@ pub struct JudgeLogin {
     /// 128 bytes.
     pub typed: Confidential,
     /// The answer of a passkey, in place of `typed`, which is left empty.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub passkey: Option<LoginPasskey>,
     /// The `state` of the challenge that is being answered.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<String>,
     /// The user's own IP address. Rules and networks are compared with it, and after wrong passwords the user is
     /// delayed only from there; without it, from everywhere.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>, example = "198.51.100.7")]
     pub address: Option<IpAddr>,
     /// RADIUS attributes for use in rules, by name, with addresses and numbers in their usual notation.
@@ -34,12 +32,10 @@ pub struct JudgeLogin {
     #[schema(example = json!({"Called-Station-Id": "intranet"}))]
     pub attributes: BTreeMap<String, String>,
     /// Set if the login comes from a browser, which can be remembered.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub browser: Option<LoginBrowser>,
     /// An identifier for this request, 16 to 128 bytes that no one can guess, such as a random UUID. Repeating the same
     /// request with the same key returns the same verdict on every node, and does not use up another code. Without a
     /// key, every request is a new login.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(example = "5bd7b0f6-1d4b-4c36-9d2c-0f7d3a2f6c11")]
     pub idempotency_key: Option<String>,
 }
@@ -77,53 +73,45 @@ pub struct LoginPasskey {
 }
 
 /// The browser that a login comes from.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct LoginBrowser {
     /// The `secret` from an earlier response, if the browser was remembered.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub device: Option<Confidential>,
     /// Remember the browser under this name, which may be empty, if the login succeeds with a code. Set it only if the
     /// user agrees.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(example = "Firefox on Linux")]
     pub remember_as: Option<String>,
     /// The browser's User-Agent header, for the risk rating.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user_agent: Option<String>,
     /// A random value of 16 to 256 bytes that your application keeps in a long-lived cookie, so that the risk rating
     /// recognises the device. If the browser has none, create one and send that.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cookie: Option<Confidential>,
 }
 
 /// The result of a login. The reason for a rejection is recorded only in the audit.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct JudgedLogin {
     pub result: LoginVerdict,
     /// Only for a challenge: send it with the user's answer, to any node.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<String>,
     /// The text to show to the user. For a challenge it says what to enter; otherwise it is the application's text, if
     /// any.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
     /// Only for a challenge: one of the user's passkeys can answer it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub takes_passkey: bool,
     /// Only after a passkey that was right: the name of its user.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
     /// Only for a challenge: a link to show as a QR code. Answer with `qr` every two seconds; the challenge is repeated
     /// until a phone has scanned the code and answered.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub qr: Option<String>,
     /// Only for a challenge without a user name: whose phone has approved. Let the user confirm that name, then answer
     /// with it and `qr`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub scanned_by: Option<String>,
     /// Present if the browser is now remembered.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub device: Option<RememberedBrowser>,
 }
 

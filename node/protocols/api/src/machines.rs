@@ -6,18 +6,16 @@ use utoipa::{IntoParams, ToSchema};
 use crate::Confidential;
 
 /// The settings of a machine client. Absent fields keep their value. Offline logon needs both limits.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct MachineSettings {
     /// For how many days after an online logon a user can log on offline. Default: 0, no offline logon.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offline_days: Option<u32>,
     /// How many times a user can log on offline before an online logon is required. Default: 0, no offline logon.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub offline_logons: Option<u32>,
     /// Whether rules, trusted networks and a migration period can waive the code, so that the password that the machine
     /// has checked is enough. Such a logon earns no offline logons. Default: false.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_without_code: Option<bool>,
 }
 
@@ -41,25 +39,21 @@ pub struct Machine {
 }
 
 /// Which machines to list.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub struct MachineQuery {
     /// Maximum number of items, 1 to 1,000. Default: 100.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[param(minimum = 1, maximum = 1000)]
     pub limit: Option<u32>,
     /// The `next` of the previous page. Absent for the first page.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
     /// The name or ID of a client.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
     /// A part of the name or the version, or the whole ID.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub contains: Option<String>,
     /// Only machines that enforce a second factor, or only those that do not. Either omits revoked machines.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub enforced: Option<bool>,
 }
 
@@ -76,16 +70,15 @@ pub struct MachineToken {
 }
 
 /// A machine token to create.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateMachineToken {
     /// The name or ID of a machine client.
     pub client: String,
     /// How many machines can enrol with it. Default: 1.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub uses: Option<u32>,
     /// How long it is valid, in seconds. Default: one day.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lifetime_s: Option<u64>,
     /// The addresses for the installation command, as `https://HOST:PORT`. Default: every node except witnesses.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -25,6 +25,7 @@ configured!(OauthClient {
 });
 
 /// An OAuth client, without its secrets. `OauthClientSettings` explains the fields.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct OauthClient {
     /// The client ID: `oauth-` and 16 hexadecimal digits.
@@ -32,11 +33,8 @@ pub struct OauthClient {
     pub name: String,
     /// `agent`, which uses the client credentials grant, or `user`, which uses the password grant.
     pub kind: String,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub role: Option<Role>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub portal: Option<String>,
     /// The number of valid secrets.
     pub secrets: usize,
@@ -49,34 +47,26 @@ pub struct OauthClient {
 }
 
 /// What can be set about an OAuth client. It needs exactly one of `role`, `client` and `portal`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OauthClientSettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// Makes it an agent that administers Quorate with this role.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub role: Option<Role>,
     /// Makes it an agent that has logins verified for the API client with this ID or name.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
     /// Makes it a user client. Its users sign in and manage their factors under the rules of this portal.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub portal: Option<String>,
     /// Limits its tokens to these operation IDs, such as `listUsers`. `metrics` stands for `/metrics`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub endpoints: Option<Vec<String>>,
     /// The addresses or networks from which it can get and use tokens. Empty: anywhere.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub networks: Option<Vec<String>>,
     /// Default: ten minutes.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub token_lifetime_ms: Option<u64>,
     /// At each node, including token requests; 0 for no limit. Default: 100.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub requests_per_second: Option<u32>,
     /// Ends a rotation, so that only the newest secret and its tokens stay valid.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub retire_previous_secrets: Option<bool>,
 }
 

@@ -30,27 +30,18 @@ pub struct PasswordRules {
 }
 
 /// Changes to the password rules. Absent fields keep their value. Existing passwords are not checked again.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChangePasswordRules {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub min_chars: Option<u8>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub upper: Option<bool>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lower: Option<bool>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub digit: Option<bool>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub special: Option<bool>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub not_the_name: Option<bool>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub not_common: Option<bool>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub history: Option<u8>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_age_days: Option<u16>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub passphrase_chars: Option<u8>,
 }

@@ -43,21 +43,17 @@ pub struct ListenPhone {
 
 /// A question for the phone, if there is one. The response is sent as soon as there is one, or after some seconds
 /// without.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct HeardPhone {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub question: Option<PhoneQuestion>,
     /// Whether the login comes from the phone's own address; absent if it has none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub is_near: Option<bool>,
     /// The country of the login's address, such as `CH`, if it is known.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub country: Option<String>,
     /// With `at_once`: whose phone it is.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub owner: Option<String>,
     /// With `at_once`: whether the phone has a subscription to Web Push; absent if the node wakes no phones.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub is_woken: Option<bool>,
 }
 

@@ -10,6 +10,7 @@ use crate::replies::ExplainedReply;
 use crate::rules::RuleSettings;
 
 /// A login to explain. No login takes place, and no code is used up.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Explain {
@@ -18,9 +19,7 @@ pub struct Explain {
     /// The user name as typed, or an ID.
     pub user: String,
     /// Calling-Station-Id, as the client sends it. If it contains an IP address, that is the user's own address.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub calling_station_id: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nas_identifier: Option<String>,
     /// Other attributes of the request, by the names used in rules.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -28,6 +27,7 @@ pub struct Explain {
 }
 
 /// The factors that a login would need, and why.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Explanation {
     /// The client's name.
@@ -39,14 +39,12 @@ pub struct Explanation {
     /// The user's groups, from the directory and from Quorate.
     pub groups: Vec<String>,
     /// The user's own address, if the request contains it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
     /// The country, regions and autonomous system of that address, as far as they are known.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub places: Vec<String>,
     /// What Calling-Station-Id contains: `address`, `mac_address`, `telephone_number` or `unreadable`. Absent if the
     /// request has none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub station: Option<String>,
     /// The evaluated rules, in order, up to the one that matched.
     pub rules: Vec<AskedRule>,
@@ -57,7 +55,6 @@ pub struct Explanation {
     /// Whether the user would enrol a first token during this login, and then enter a code from it.
     pub enrols: bool,
     /// Who would have to approve the login after its factors.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approval: Option<crate::Approval>,
     /// Reasons why the login would be rejected in any case: `refused_by_rule`, `user_disabled`, `no_token`, …
     pub refusals: Vec<String>,
@@ -91,6 +88,7 @@ pub struct PlannedFactor {
 }
 
 /// Draft rules to test against past logins.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct WhatIf {
@@ -98,13 +96,10 @@ pub struct WhatIf {
     /// one before.
     pub rules: Vec<RuleSettings>,
     /// Only logins from this time on, in milliseconds since 1970.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since_ms: Option<u64>,
     /// Only logins before this time, in milliseconds since 1970.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until_ms: Option<u64>,
     /// The `next` of the previous response, to continue with the same rules. Absent for the first request.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<u64>,
 }
 

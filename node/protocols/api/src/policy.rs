@@ -6,6 +6,7 @@ use utoipa::ToSchema;
 use crate::{ChangePasswordRules, PasswordRules};
 
 /// The policy.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Policy {
     /// Number of wrong one-time codes that locks a user's second factor.
@@ -34,21 +35,17 @@ pub struct Policy {
     pub issuer: String,
     /// Whether a password alone may enrol a first factor. `false`: an invitation is required everywhere. `true`: each
     /// application decides. Absent: each application decides, and administrators are warned.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password_enrolment: Option<bool>,
     /// How long a phone number or email address that has changed in a directory is not used, in milliseconds. Absent
     /// if it is used at once.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address_wait_ms: Option<u64>,
     /// The country code for phone numbers that are entered without one, such as `49`. Absent if they are rejected.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub default_country: Option<String>,
     /// Whether setting a local password also stores its NT hash, which MS-CHAPv2 needs.
     #[serde(default)]
     pub keep_nt_hashes: bool,
     /// How long an SMS or email code that is sent in advance is valid, in milliseconds. Absent if codes are only sent
     /// on request.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub advance_code_ms: Option<u64>,
     /// Whether users get an email about a password reset, and about a new, replaced or removed factor.
     #[serde(default)]
@@ -83,65 +80,45 @@ pub enum Pins {
 }
 
 /// Changes to the policy. Absent fields keep their value.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChangePolicy {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub max_code_failures: Option<u32>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lock_ms: Option<u64>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub totp_window: Option<u8>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub challenge_ms: Option<u64>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hotp_look_ahead: Option<u8>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sent_code_ms: Option<u64>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sends_per_user: Option<u32>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sends_per_prefix: Option<u32>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pins: Option<Pins>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub local_domain: Option<LocalDomain>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub passwords: Option<ChangePasswordRules>,
     /// The name of the organisation that authenticator apps show above the codes of new tokens, at most 64 bytes,
     /// without a colon. An empty value restores the name of the appearance, or else "Quorate".
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub issuer: Option<String>,
     /// Whether a password alone may enrol a first factor. `false` requires an invitation everywhere.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password_enrolment: Option<bool>,
     /// How long a phone number or email address that has changed in a directory is not used, in milliseconds: one
     /// second to 30 days, or 0 for no waiting period.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address_wait_ms: Option<u64>,
     /// The country code for phone numbers that are entered without one, such as `49` or `+49`; empty for none. For a
     /// directory's users, the directory's own `default_country` comes first.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub default_country: Option<String>,
     /// Whether setting a local password also stores its NT hash, encrypted. MS-CHAPv2 needs it. The hash is as
     /// sensitive as the password.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub keep_nt_hashes: Option<bool>,
     /// After a login with an SMS or email code, the next code is sent at once and is valid for this many milliseconds:
     /// one minute to 30 days, or 0 to send codes only on request.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub advance_code_ms: Option<u64>,
     /// Whether users get an email about a password reset, and about a new, replaced or removed factor.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notify_users: Option<bool>,
     /// Whether admins and super admins get important alerts by email. Default: true.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub alert_administrators: Option<bool>,
     /// How many reminders follow an emailed invitation, from 0 to 5.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reminders: Option<u8>,
     /// The days between an invitation and its reminders, from 1 to 6.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reminder_days: Option<u8>,
 }
 

@@ -18,6 +18,7 @@ configured!(Portal {
 });
 
 /// A public address at which users help themselves.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Portal {
     /// `o-` and 16 hexadecimal digits.
@@ -34,62 +35,47 @@ pub struct Portal {
     /// Which addresses users may add or change: `sms`, `email`, `voice`.
     pub own_addresses: Vec<String>,
     /// From where it may be entered: ID or name in requests, or empty for everywhere; ID in responses.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub geo_profile: Option<String>,
     /// Where its events are sent: ID or name in requests, or empty for none; ID in responses.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub syslog_profile: Option<String>,
     /// How to reach the helpdesk, shown on every page.
     pub help: String,
     /// The name of the CAPTCHA profile that guards its sign-ins.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub captcha: Option<String>,
     /// The idle timeout of single sign-on sessions, in milliseconds; absent for that of the console.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sso_idle_ms: Option<u64>,
     /// The maximum length of single sign-on sessions, in milliseconds; absent for that of the console.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sso_absolute_ms: Option<u64>,
     pub enabled: bool,
     pub revision: u64,
 }
 
 /// What can be set about a portal. Absent fields keep their value; a new one needs `name` and `url`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PortalSettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// Such as `https://register.example.org`. The host name serves nothing else, on any port.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub url: Option<String>,
     /// The registration application: ID or name in requests, ID in responses. Default: a new one that is
     /// no weaker than those of the existing portals, unless the policy has `password_enrolment` set to `true`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub application: Option<String>,
     /// What users may enrol: `totp`, `push`, `passkey`, `recovery`. Default: all.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub methods: Option<Vec<String>>,
     /// Which addresses users may add or change: `sms`, `email`, `voice`. Default: none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub own_addresses: Option<Vec<String>>,
     /// From where it may be entered: ID or name in requests, or empty for everywhere; ID in responses.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub geo_profile: Option<String>,
     /// Where its events are sent: ID or name in requests, or empty for none; ID in responses.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub syslog_profile: Option<String>,
     /// How to reach the helpdesk, shown on every page.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub help: Option<String>,
     /// Name or ID of a CAPTCHA profile; empty for none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub captcha: Option<String>,
     /// The idle timeout of single sign-on sessions, in milliseconds; 0 for that of the console. Default: eight hours.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sso_idle_ms: Option<u64>,
     /// The maximum length of single sign-on sessions, in milliseconds; 0 for that of the console.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sso_absolute_ms: Option<u64>,
 }
 
@@ -122,19 +108,16 @@ pub struct GeoProfile {
 }
 
 /// What can be set about a geographic profile. Absent fields keep their value; a new one needs `name`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct GeoProfileSettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// Countries (`DE`), regions (`US-CA`) and networks (`192.0.2.0/24`) that may enter.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow: Option<Vec<String>>,
     /// Those that may not.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deny: Option<Vec<String>>,
     /// Whether all others may enter. Default: only if `allow` is empty when the profile is created.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_others: Option<bool>,
 }
 
@@ -167,19 +150,16 @@ pub struct SyslogProfile {
 }
 
 /// What can be set about a syslog profile. Absent fields keep their value; a new one needs `name` and `address`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SyslogProfileSettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// `HOST:PORT`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
     /// `tls` (the default), `tcp` or `udp`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub transport: Option<String>,
     /// With TLS: the CA that has signed the server's certificate, as PEM.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca: Option<String>,
 }
 
@@ -192,13 +172,12 @@ pub struct TestGeoProfile {
 }
 
 /// What a geographic profile makes of an address, with the data of the node that answers.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Admission {
     pub allowed: bool,
     /// Its region or country, if that is known.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub place: Option<String>,
     /// The entry of `allow` or `deny` that decides, if one does.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub area: Option<String>,
 }

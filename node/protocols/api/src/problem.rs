@@ -14,6 +14,7 @@ use crate::{CodedMessage, Lockouts};
 pub const CONTENT_TYPE: &str = "application/problem+json";
 
 /// An error response.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Problem {
     #[serde(rename = "type")]
@@ -23,19 +24,15 @@ pub struct Problem {
     /// The HTTP status code.
     pub status: u16,
     /// What is wrong with this request, and how to fix it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub detail: Option<String>,
     /// The code and arguments of `detail`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub detail_message: Option<CodedMessage>,
     /// The invalid fields.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub errors: Vec<FieldProblem>,
     /// The missing permission, if the request was forbidden because of it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub permission: Option<String>,
     /// The users whom the change would lock out, if it was refused for that reason.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lockouts: Option<Lockouts>,
     /// With the type `no-quorum`: the cause is that the disk of this node, or of too many others, is full.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -46,6 +43,7 @@ pub struct Problem {
 }
 
 /// An invalid field.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct FieldProblem {
     /// The path of the field: `name`, `networks[1]`, `users[17].token.secret_base32`.
@@ -56,10 +54,8 @@ pub struct FieldProblem {
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub hint: String,
     /// The code and arguments of `problem`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub problem_message: Option<CodedMessage>,
     /// The code and arguments of `hint`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hint_message: Option<CodedMessage>,
 }
 

@@ -54,27 +54,22 @@ pub enum RadiusSessionStatus {
 }
 
 /// Which sessions to list.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub struct RadiusSessionQuery {
     /// Maximum number of items, 1 to 1,000. Default: 100.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[param(minimum = 1, maximum = 1000)]
     pub limit: Option<u32>,
     /// The `next` of the previous page. Absent for the first page.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
     /// The name or ID of a user.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
     /// The name or ID of a client.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
     /// A part of the user name, the station or the assigned address.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub contains: Option<String>,
     /// Also list sessions that ended in the last ten minutes, or were disconnected in the last day.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub include_ended: Option<bool>,
 }

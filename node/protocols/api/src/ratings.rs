@@ -6,6 +6,7 @@ use utoipa::ToSchema;
 use crate::CodedMessage;
 
 /// How a risk policy rated a login.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct LoginRating {
     /// The name of the policy, or its ID if it no longer exists.
@@ -16,15 +17,12 @@ pub struct LoginRating {
     pub score: u8,
     /// What the policy did: `observed`, `unchanged`, `stepped_up`, `refused`, `refused_without_token`,
     /// `allowed_without_token`, `refused_without_prompt` or `allowed_without_prompt`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub action: Option<String>,
     /// The signal with the most points comes first. Empty if everything was familiar.
     pub signals: Vec<RatingSignal>,
     /// Absent if the client did not report the user's address.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub origin: Option<LoginOrigin>,
     /// The browser and operating system, such as `Firefox, Linux`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub browser: Option<String>,
 }
 
@@ -39,19 +37,19 @@ pub struct RatingSignal {
 }
 
 /// Where a login came from.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct LoginOrigin {
     /// An IPv4 address, or the /64 network of an IPv6 address.
     pub address: String,
     /// The number of the autonomous system.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub asn: Option<u32>,
     /// A code of ISO 3166-1, such as `PT`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub country: Option<String>,
 }
 
 /// What a user's logins are compared with.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct RiskProfile {
     /// The most recent one comes first.
@@ -62,10 +60,8 @@ pub struct RiskProfile {
     /// The number of wrong passwords and codes within an hour.
     pub failures: u16,
     /// A false alarm was cleared, and the user's logins are not rated High until this time.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cleared_until_ms: Option<u64>,
     /// The current or upcoming trip.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trip: Option<Trip>,
 }
 

@@ -81,26 +81,22 @@ pub struct ReplyAttribute {
 
 /// What can be set about a reply rule. Absent fields keep their value; a new rule needs `name`, and `attributes` or
 /// `messages`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ReplyRuleSettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// Default: after the last rule; for a rule with `when.user`, before all others.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub position: Option<u32>,
     /// The conditions, which are replaced as a whole. Default: the rule matches every login.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub when: Option<ReplyConditions>,
     /// The attributes, which are replaced as a whole.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub attributes: Option<Vec<ReplyAttribute>>,
     /// Absent texts stay as they are; an empty text removes the current one. They may have the placeholders of
     /// attributes. Those of a reject or a challenge can only contain `{client}` and `{application}`.
     #[serde(default, skip_serializing_if = "ReplyTexts::is_empty")]
     pub messages: ReplyTexts,
     /// Default: false.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last: Option<bool>,
 }
 

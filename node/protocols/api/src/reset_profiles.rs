@@ -56,53 +56,39 @@ pub struct ResetProfile {
 
 /// What can be set about a reset profile. Absent fields keep their value; a new one needs `name`. Other objects are
 /// given by ID or name.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ResetProfileSettings {
     /// Users choose by it where a portal offers several profiles.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// The portals that offer it; empty for all.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub portals: Option<Vec<String>>,
     /// Whether it is for local users, who are looked for first. Default: only if there is no directory.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub local_users: Option<bool>,
     /// In the order in which a name is looked for. Each must allow `reset_passwords`, which needs TLS.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub directories: Option<Vec<String>>,
     /// If true, the same change turns on `reset_passwords` in those directories that lack it. This also needs the
     /// permission to manage directories.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_resets: Option<bool>,
     /// The CAPTCHA beside the name; empty for none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub captcha: Option<String>,
     /// How the PIN is sent: `sms` or `email`. Default: `email`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub channel: Option<String>,
     /// The only gateway to use; empty for all of the channel.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gateway: Option<String>,
     /// The subject of an email; empty for the built-in one in the user's language.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub subject: Option<String>,
     /// The message, with `<%TOKEN%>`; empty for the built-in one in the user's language.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
     /// How long the PIN is valid: 30 to 900 seconds. Default: 180.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expiry_s: Option<u32>,
     /// The time for the second code: 30 to 900 seconds. Default: 300.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub code_expiry_s: Option<u32>,
     /// Whether users without a factor are refused, instead of being sent a second code. Default: false.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub require_factor: Option<bool>,
     /// Resets per user and day. Default: 5.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub per_user: Option<u32>,
     /// Resets per IP address and day. Default: 100.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub per_address: Option<u32>,
 }

@@ -46,30 +46,23 @@ pub enum RiskMode {
 }
 
 /// What can be set about a risk policy. Absent fields keep their value; a new policy needs `name`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RiskPolicySettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// Default: `observe`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<RiskMode>,
     /// The lowest score that is rated Low: 1 to 100.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub low: Option<u8>,
     /// The lowest score that is rated Moderate: `low` to 100.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub moderate: Option<u8>,
     /// The lowest score that is rated High: `moderate` to 100.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub high: Option<u8>,
     /// What happens if the user has no token for a step-up: `refuse` (the default) or `allow`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub without_token: Option<String>,
     /// What happens if the client cannot ask for a step-up: `refuse` (the default) or `allow`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub without_prompt: Option<String>,
     /// Whether users are notified of a login from a new place while the policy is enforced. Default: `true`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notify: Option<bool>,
 }

@@ -8,6 +8,7 @@ use utoipa::ToSchema;
 use crate::{RatingSignal, RiskPolicySettings};
 
 /// Draft settings to test against the logins that a policy has rated. Nothing is changed.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RiskWhatIf {
@@ -15,13 +16,10 @@ pub struct RiskWhatIf {
     #[serde(default)]
     pub draft: RiskPolicySettings,
     /// Only logins from this time on, in milliseconds since 1970.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub since_ms: Option<u64>,
     /// Only logins before this time, in milliseconds since 1970.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until_ms: Option<u64>,
     /// How many of the latest logins to examine. The default and maximum is 100,000.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub limit: Option<u64>,
 }
 

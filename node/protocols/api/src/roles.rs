@@ -65,31 +65,26 @@ pub struct RoleRule {
 }
 
 /// Changes to the policy settings for a role. Absent fields keep their value.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChangeRole {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mfa_required: Option<bool>,
     /// Whether new users with this role, and users who are promoted to it, get `mfa: required`. Existing users keep
     /// their setting. Default: true for all roles except `user`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mfa_by_default: Option<bool>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub may_trust: Option<bool>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trust_ms: Option<u64>,
 }
 
 /// Changes to a user's role and rules. Absent fields keep their value.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChangeAccess {
     /// At most your own role. A user who gets a higher role then needs more than one factor if that role has
     /// `mfa_by_default`, unless `mfa` says otherwise.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub role: Option<Role>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mfa: Option<MfaRule>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trust: Option<TrustRule>,
 }

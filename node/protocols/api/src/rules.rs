@@ -41,18 +41,17 @@ pub struct Rule {
 }
 
 /// The conditions of a rule, all of which must be met. An absent or empty condition is always met.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RuleConditions {
     /// The client: ID or name in requests, ID in responses.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
     /// The user is in at least one of these groups, from the directory or from Quorate.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub groups: Vec<String>,
     /// A pattern for the user name: `*` matches any characters, `?` one character. A pattern with an `@` is compared
     /// with `name@domain`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(example = "adm-*")]
     pub user: Option<String>,
     /// The user's own address is in one of these networks. It is taken from Calling-Station-Id if that is an address,
@@ -61,7 +60,6 @@ pub struct RuleConditions {
     pub networks: Vec<String>,
     /// The user's own address is in one of these countries, regions or autonomous systems. An unknown location matches
     /// none. If a change has other conditions and omits this one, the rule keeps its places; send `[]` to remove them.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(example = json!(["DE", "US-CA", "AS3320"]))]
     pub places: Option<Vec<String>>,
     /// The request has all of these attributes and values. Addresses and numbers are written in their usual notation;
@@ -73,19 +71,16 @@ pub struct RuleConditions {
 
 /// What can be set about a rule, or a rule of a draft. Absent fields keep their value; a new rule needs `name`, and
 /// either `application` or `refuse`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct RuleSettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// Default: after the last rule.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub position: Option<u32>,
     /// The conditions, which are replaced as a whole, except for `places`. Default: the rule matches every login.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub when: Option<RuleConditions>,
     /// ID or name of the application for matching logins, which are then not refused.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub application: Option<String>,
     /// Reject matching logins. Cannot be combined with `application`.
     #[serde(default)]

@@ -40,24 +40,19 @@ pub struct SigningKey {
 }
 
 /// What can be set about a signing key. The key itself is generated.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SigningKeySettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// Only for a new key: `oidc` (the default) or `saml`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub purpose: Option<String>,
     /// Only for a new key: `RS256` (the default), or for OpenID Connect `ES256`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub algorithm: Option<String>,
     /// Only for a new key: the validity of its self-signed certificate. Default: 3,650.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub valid_days: Option<u32>,
     /// When it replaces the active key, in milliseconds since 1970. Default: in two days.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub active_from_ms: Option<u64>,
     /// A certificate that a CA has issued for this key.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate_pem: Option<String>,
 }

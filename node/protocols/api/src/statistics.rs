@@ -6,23 +6,20 @@ use utoipa::{IntoParams, ToSchema};
 use crate::LoginResult;
 
 /// Which logins to count, and how to group them.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub struct StatisticsQuery {
     /// Only logins from this time on, in milliseconds since 1970, rounded down to a full hour. Default: 30 days before
     /// `until_ms`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub from_ms: Option<u64>,
     /// Only logins before this time, rounded up to a full hour. Default: now.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub until_ms: Option<u64>,
     /// What to group by, separated by commas: `hour` or `day` (UTC), `client`, `method`, `result`, `reason`. Default:
     /// nothing, which returns the total.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub by: Option<String>,
     /// Only logins through this client, by name, or by ID if it no longer exists.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
 }
 
@@ -45,44 +42,37 @@ pub struct Statistics {
 }
 
 /// The number of logins in a group. Only fields that the request groups by are present.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct LoginCount {
     /// The start of the hour or day.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at_ms: Option<u64>,
     /// The name of the client, or its ID if it no longer exists.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
     /// How the factors were transmitted, such as `two_step`. Absent for `rejects_summarized`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub method: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub result: Option<LoginResult>,
     /// Why the logins were rejected, such as `wrong_code`; absent for accepted ones. `rejects_summarized` stands for
     /// all logins that the audit summarises in records of this kind.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
     pub logins: u64,
 }
 
 /// Which tokens to list.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub struct TokenUseQuery {
     /// Only tokens of this user, by ID or name.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
     /// Only tokens that were not used from this time on, in milliseconds since 1970.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unused_since_ms: Option<u64>,
     /// Maximum number of items, 1 to 1,000. Default: 100. If few tokens match, a page can have fewer items and still
     /// not be the last one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[param(minimum = 1, maximum = 1000)]
     pub limit: Option<u32>,
     /// The `next` of the previous page. Absent for the first page.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
 }
 

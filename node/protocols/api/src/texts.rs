@@ -71,6 +71,7 @@ pub struct PreviewText {
 }
 
 /// A message with sample values.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct TextPreview {
     pub channel: String,
@@ -80,13 +81,11 @@ pub struct TextPreview {
     pub subject: String,
     pub text: String,
     /// Only for email: the HTML part. It refers to the logo as `cid:logo@quorate`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub html: Option<String>,
     /// The names of the placeholders that the text may contain.
     #[serde(default)]
     pub placeholders: Vec<String>,
     /// Only for SMS.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub segments: Option<TextSegments>,
     /// Problems that do not prevent the given text from being used.
     pub warnings: Vec<FieldProblem>,

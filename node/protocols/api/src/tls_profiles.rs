@@ -86,48 +86,35 @@ pub struct RevocationList {
 
 /// What can be set about a TLS profile. Absent fields keep their value. A new profile needs `name`, and either
 /// `server_name`, to get its own CA, or `certificate_pem` with its key. That choice cannot be changed later.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct TlsProfileSettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// The DNS name in the certificate, which users enter as the domain. Default: the first in `certificate_pem`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub server_name: Option<String>,
     /// For a generated certificate: `rsa` (2048 bits; the default) or `ecdsa` (P-256).
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key_type: Option<String>,
     /// A certificate and its CAs, in any order.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certificate_pem: Option<String>,
     /// Its private key, without a passphrase, unless `certificate_pem` contains it. Never shown.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key_pem: Option<Confidential>,
     /// The CAs that issue the certificates of EAP-TLS users and RadSec peers; empty for none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub peer_ca_pem: Option<String>,
     /// Revocation lists of those CAs, which replace all uploaded ones; empty for none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub crl_pem: Option<String>,
     /// HTTP or HTTPS URLs of their revocation lists. A new URL is downloaded at once, and refused if that fails.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub crl_urls: Option<Vec<String>>,
     /// The seconds between two downloads, up to 86400. Default: 900.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub crl_refresh_s: Option<u32>,
     /// `HOST:PORT` of the HTTP proxy for these URLs; empty for none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub proxy: Option<String>,
     /// The field of an EAP-TLS certificate that names its user: `upn` (the default), `email` or `common_name`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user_field: Option<String>,
     /// Whether an EAP-TLS certificate must have its user's Active Directory SID. Default: false.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub require_sid: Option<bool>,
     /// Whether EAP may use TLS 1.3. RadSec always may. Default: false.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls13: Option<bool>,
     /// Whether EAP-TLS asks RSA keys for RSA-PSS signatures, which some TPMs get wrong. Default: true.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rsa_pss: Option<bool>,
 }

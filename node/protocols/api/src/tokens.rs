@@ -131,6 +131,7 @@ pub enum Algorithm {
 }
 
 /// A token to create. Absent secrets are generated; other absent fields have the defaults for the kind.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateToken {
@@ -140,108 +141,83 @@ pub struct CreateToken {
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub name: String,
     /// TOTP and HOTP: what an authenticator app calls the account. Default: the user's name.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub label: Option<String>,
     /// TOTP and HOTP: what an authenticator app calls the service. Default: the policy's issuer.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub issuer: Option<String>,
     /// TOTP and HOTP. Default: SHA-1.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub algorithm: Option<Algorithm>,
     /// TOTP and HOTP: number of digits of a code, 6 to 8. Default: 6.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(minimum = 6, maximum = 8)]
     pub digits: Option<u8>,
     /// TOTP: length of a timestep in seconds, 15 to 300. Default: 30.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub period_s: Option<u32>,
     /// TOTP and HOTP: an existing seed of 16 to 64 bytes, in Base32 (RFC 4648).
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret_base32: Option<Confidential>,
     /// TOTP and HOTP: also accept a seed of 10 to 15 bytes, which is weaker than RFC 4226 requires.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub allow_short_key: bool,
     /// The first counter that was not used elsewhere. TOTP: a timestep. YubiKey: the usage counter times 256, plus the
     /// session counter. Default: 0.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub counter: Option<u64>,
     /// TOTP: how many timesteps the device's clock is ahead, -60 to 60, as another product found. Default: 0.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schema(minimum = -60, maximum = 60)]
     pub drift: Option<i8>,
     /// YubiKey: the public identity at the start of its codes, 12 characters in modhex. Required.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub public_id: Option<String>,
     /// YubiKey: the private identity, as 12 hexadecimal digits.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub private_id: Option<Confidential>,
     /// YubiKey: the AES key, as 32 hexadecimal digits.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub aes_key: Option<Confidential>,
     /// Recovery: number of codes, 1 to 32. Default: 10.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub count: Option<u8>,
     /// Static (6 digits) and temporary (8 digits): the code.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub code: Option<Confidential>,
     /// Temporary: how often it can be used. Default: 20.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub uses: Option<u32>,
     /// Temporary: whether the user's other tokens, except recovery codes, are not accepted while this one is valid.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub suspends_others: Option<bool>,
     /// SMS and voice: a phone number (`+49 171 2345667`; a national one gets the default country code). Email: an email
     /// address. Required.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<Confidential>,
     /// Its codes are not accepted before this time, in milliseconds since 1970.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub valid_from_ms: Option<u64>,
     /// When it expires, in milliseconds since 1970. Default: one day for temporary codes and for the enrolment of
     /// phones, one week for registration codes; the maximum for all of these is 14 days.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expires_ms: Option<u64>,
     /// Whether the token is active at once. Default: no if its seed is generated here or its codes are sent, as the
     /// first code must prove that it works; otherwise yes.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub verified: Option<bool>,
 }
 
 /// A new token with everything that its owner needs, shown **only in this response**.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct CreatedToken {
     pub token: Token,
     /// `otpauth://…`: show it as a QR code for an authenticator app.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub otpauth_uri: Option<Confidential>,
     /// The same seed, for typing.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret_base32: Option<Confidential>,
     /// YubiKey: the AES key to program, in hexadecimal.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub aes_key: Option<Confidential>,
     /// YubiKey: the private identity to program, in hexadecimal.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub private_id: Option<Confidential>,
     /// Codes for the user to write down.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub codes: Vec<Confidential>,
     /// `quorate-phone:…`: the link with which a phone enrols, once.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub phone_uri: Option<Confidential>,
 }
 
 /// Changes to a token. Absent fields keep their value.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChangeToken {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// Its codes are not accepted before this time, in milliseconds since 1970. 0: no restriction.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub valid_from_ms: Option<u64>,
     /// When it expires, in milliseconds since 1970. 0: never.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expires_ms: Option<u64>,
 }
 

@@ -4,15 +4,14 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 /// How far an upgrade of the cluster has come.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct UpgradeStatus {
     /// The cluster level in force. Every node must know it. It never falls.
     pub level: u16,
     /// The level that the cluster can be raised to now. Absent if there is none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<u16>,
     /// Which nodes prevent a higher level, and what to do about each. Absent if none does.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub held_back: Option<String>,
     pub nodes: Vec<NodeRelease>,
     /// What the next level makes stricter for this cluster's configuration. Absent if nothing.
@@ -34,24 +33,22 @@ pub struct StricterRule {
 }
 
 /// The release that a node runs.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct NodeRelease {
     pub id: u64,
     pub name: String,
     /// Absent if the node does not answer.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<String>,
     /// The highest cluster level that it knows. Absent if the node does not answer.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub level: Option<u16>,
 }
 
 /// The node that may restart now. Both fields are absent while the turn is free.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct RestartTurn {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<u64>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
 }
 

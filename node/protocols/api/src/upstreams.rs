@@ -40,40 +40,30 @@ pub struct Upstream {
 
 /// What can be set about an upstream. Absent fields keep their value. A new upstream needs `name`, `servers`, and
 /// either `secret` or `radsec_profile`.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct UpstreamSettings {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// `HOST[:PORT]` of each server, in failover order. The default port is 1812, or 2083 with RadSec.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub servers: Option<Vec<String>>,
     /// The shared secret for UDP; never shown. Anyone but a super admin must send it again when adding a server.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret: Option<Confidential>,
     /// The ID or name of the TLS profile for RadSec; empty for UDP.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub radsec_profile: Option<String>,
     /// The name in the servers' certificates; empty for their host names.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub radsec_name: Option<String>,
     /// How long to wait for a server before trying the next one. Default: 3,000.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timeout_ms: Option<u32>,
     /// The realms that are proxied here: `example.org`, `*.example.org`, or `*` for every realm that is not local.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub realms: Option<Vec<String>>,
     /// Whether the realm is removed from the user name in proxied requests. Default: false.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub strip_realm: Option<bool>,
     /// Whether the servers may receive the passwords and codes of super admins. Only a super admin can turn this on, or
     /// change the servers while it is on. Default: false.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub check_super_admins: Option<bool>,
     /// The reply attributes, such as those of a VLAN, that the servers may set in proxied replies. Default: none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allowed_attributes: Option<Vec<String>>,
     /// Whether replies without a Message-Authenticator are dropped. Default: true.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub require_message_authenticator: Option<bool>,
 }

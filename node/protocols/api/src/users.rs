@@ -8,6 +8,7 @@ use utoipa::{IntoParams, ToSchema};
 use crate::{Confidential, MfaRule, Role, TrustRule};
 
 /// A user.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct User {
     /// `u-` and 16 hexadecimal digits; never reused.
@@ -30,11 +31,9 @@ pub struct User {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub foreign_password: bool,
     /// When the local password was set, in milliseconds since 1970.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password_changed_ms: Option<u64>,
     /// When the local password must be changed because of its age, in milliseconds since 1970. Absent if it does not
     /// expire.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password_expires_ms: Option<u64>,
     /// Whether the local password must be changed at the next login.
     pub must_change_password: bool,
@@ -44,27 +43,22 @@ pub struct User {
     pub tokens: u32,
     /// How many of them the user can log in with now: not those that are lost, disabled, unverified, expired or used
     /// up. Absent in answers of release 0.1.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub usable_tokens: Option<u32>,
     /// Number of wrong codes since the last accepted one.
     pub code_failures: u32,
     /// If the second factor is locked: when the lock ends, in milliseconds since 1970.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub locked_until_ms: Option<u64>,
     /// If wrong codes have locked the sign-in pages that ask for no password: when that lock ends, in milliseconds
     /// since 1970. Other logins are not affected.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub passwordless_locked_until_ms: Option<u64>,
     /// If wrong codes have locked the user out of some or all machines: when the last of these locks ends, in
     /// milliseconds since 1970. Other logins are not affected.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub machines_locked_until_ms: Option<u64>,
     /// Whether a directory has removed an address that was one of the user's factors. The user cannot enrol as a
     /// new user until `/users/{user}/allow-enrolment` is called.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub had_factor: bool,
     /// If an address has changed in the directory: when its waiting period ends, in milliseconds since 1970.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address_wait_until_ms: Option<u64>,
     pub role: Role,
     pub mfa: MfaRule,
@@ -77,7 +71,6 @@ pub struct User {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub groups: Vec<String>,
     /// Until this time, in milliseconds since 1970, the user can log in without a token to applications that permit it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub enrol_by_ms: Option<u64>,
     /// The language for messages to the user: from the directory if it has one, else the one set in Quorate. Absent if
     /// neither is set.
@@ -85,7 +78,6 @@ pub struct User {
     pub language: String,
     pub revision: u64,
     /// The name of the manager who was set in Quorate, in place of the directory's.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub manager: Option<String>,
     /// The attributes that were set in Quorate. They take precedence over those from a directory.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -93,24 +85,23 @@ pub struct User {
 }
 
 /// Which users to return.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
 #[serde(deny_unknown_fields)]
 #[into_params(parameter_in = Query)]
 pub struct UserQuery {
     /// Maximum number of items, 1 to 1,000. Default: 100.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[param(minimum = 1, maximum = 1000)]
     pub limit: Option<u32>,
     /// The `next` of the previous page. Absent for the first page.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<String>,
     /// `true`: only users without a token that they can log in with now; `false`: only the others. A page may then have
     /// fewer than `limit` items and still a `next`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub without_token: Option<bool>,
 }
 
 /// A user to create.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CreateUser {
@@ -119,10 +110,8 @@ pub struct CreateUser {
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub display_name: String,
     /// Without it the user has no local password, and cannot log in where one is required.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password: Option<Confidential>,
     /// At most your own role. Default: `user`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub role: Option<Role>,
     /// Whether the password must be changed at the first login. Until then, the user cannot log in through clients that
     /// cannot ask for a new password.
@@ -131,39 +120,31 @@ pub struct CreateUser {
 }
 
 /// Changes to a user. Absent fields keep their value.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChangeUser {
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub display_name: Option<String>,
     /// Whether the local password must be changed at the next login.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub must_change_password: Option<bool>,
     /// Replaces all groups maintained in Quorate; an empty list removes them. Directory users can have such groups,
     /// too.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub groups: Option<Vec<String>>,
     /// Until this time, in milliseconds since 1970, the user can log in without a token to applications that permit it.
     /// 0: as long as the application permits it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub enrol_by_ms: Option<u64>,
     /// The language for messages to the user, such as `de` or `pt-BR`, if the directory has none. An empty value
     /// removes it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub language: Option<String>,
     /// The mobile number of a directory user. It is written to the directory if its settings permit it. An empty value
     /// removes it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mobile: Option<String>,
     /// The email address of a directory user. It is written to the directory if its settings permit it. An empty value
     /// removes it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mail: Option<String>,
     /// The ID or name of the manager, who approves logins where an application says so. An empty value removes it;
     /// the directory's then applies.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub manager: Option<String>,
     /// Sets the attributes with these names, such as `email`, `upn`, `given_name` or `surname`. An empty list removes one.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]

@@ -46,6 +46,7 @@ pub struct WaysIn {
 }
 
 /// A set of things that opens a client for some users of a role. For those users, no part of the set is enough.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct WayIn {
     /// The client's name.
@@ -59,14 +60,12 @@ pub struct WayIn {
     /// For how many users it works. 0 means that it would work for a new user.
     pub users: u64,
     /// The name of one of these users. Absent without the permission `read_users`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub example: Option<String>,
     /// The things and steps in words, such as `mailbox → reset at staff → password → enrolment at staff → vpn`.
     pub chain: String,
     /// What the intruder does, in order.
     pub steps: Vec<WayStep>,
     /// The first setting that breaks the chain. Absent for an ordinary login with two factors.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fix: Option<WayFix>,
 }
 
@@ -105,20 +104,17 @@ pub enum WayThing {
 }
 
 /// One step of a chain.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct WayStep {
     pub action: WayAction,
     /// The name of the client or reset profile. Absent for actions of the helpdesk and of admins.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<String>,
     /// The network that the intruder has to be in.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub network: Option<String>,
     /// The country, region or autonomous system that the intruder has to come from. A VPN or proxy is enough for that.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub place: Option<String>,
     /// The setting that prevents this step.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fix: Option<WayFix>,
 }
 
@@ -142,14 +138,13 @@ pub enum WayAction {
 }
 
 /// A setting that breaks a chain.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct WayFix {
     pub setting: WaySetting,
     /// The ID of the application, client, rule or reset profile that has the setting.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub id: Option<String>,
     /// The name of that object.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     /// What to change, in words.
     pub advice: String,
