@@ -38,6 +38,13 @@ mod tests {
     use super::*;
 
     #[test]
+    fn dates_are_those_of_the_calendar() {
+        assert_eq!(utc(0), "1970-01-01 00:00:00");
+        assert_eq!(utc(951_782_400_000), "2000-02-29 00:00:00");
+        assert_eq!(utc(1_795_356_309_999), "2026-11-22 14:05:09");
+    }
+
+    #[test]
     fn a_clock_is_ahead_or_behind_by_whole_minutes() {
         let expected = [
             (-420, "7 minutes behind"),

@@ -7,8 +7,6 @@ use serde::Serialize;
 
 use crate::wrap::{prose, width_of};
 
-// Shared with the console and with emails, so that counts and times read the same everywhere.
-
 pub use crate::table::Table;
 
 /// How results are printed.
@@ -99,16 +97,4 @@ pub fn duration(ms: u64) -> String {
 pub fn now_ms() -> u64 {
     let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
     since.map_or(0, |d| u64::try_from(d.as_millis()).unwrap_or(u64::MAX))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn dates_are_those_of_the_calendar() {
-        assert_eq!(utc(0), "1970-01-01 00:00:00");
-        assert_eq!(utc(951_782_400_000), "2000-02-29 00:00:00");
-        assert_eq!(utc(1_795_356_309_999), "2026-11-22 14:05:09");
-    }
 }
