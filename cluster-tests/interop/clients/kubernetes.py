@@ -6,7 +6,7 @@ from interop import REPOSITORY, installers
 from interop.cluster import program
 from interop.workspace import Workspace
 
-VALIDATE = REPOSITORY / "ops/container/validate"
+VALIDATE = REPOSITORY / "ops/dev/test-kubernetes"
 
 
 def install() -> str:

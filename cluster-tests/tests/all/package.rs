@@ -1,4 +1,4 @@
-//! What can be said about the Debian package without installing it. `ops/debian/test` installs it.
+//! What can be said about the Debian package without installing it. `ops/dev/test-debian` installs it.
 
 use std::{fs, os::unix::fs::chown, process::Command};
 

@@ -13,7 +13,7 @@ const AGENT: &str = r"C:\Program Files\Quorate\quorate-agent.exe";
 const SETTINGS: &str = r"HKLM\SOFTWARE\Quorate";
 
 #[test]
-#[ignore = "needs wine: run ops/windows/test"]
+#[ignore = "needs wine: run ops/dev/test-windows"]
 fn the_agent_is_installed_upgraded_and_removed() {
     with_cluster(3, |cluster| {
         let (installer, build) = (path("QUORATE_WINDOWS_INSTALLER")?, path("QUORATE_WINDOWS_BUILD")?);
@@ -80,7 +80,7 @@ fn the_agent_is_installed_upgraded_and_removed() {
 
 /// Wine logs hidden properties too, so this checks the tables that Windows obeys.
 #[test]
-#[ignore = "needs the installer: run ops/windows/test"]
+#[ignore = "needs the installer: run ops/dev/test-windows"]
 fn the_token_is_marked_as_hidden() -> Result<()> {
     const HIDE_TARGET: u32 = 0x2000;
     let table = |name| {
@@ -149,5 +149,5 @@ fn wine(arguments: &[&str]) -> Result<String> {
 fn path(variable: &str) -> Result<PathBuf> {
     env::var_os(variable)
         .map(PathBuf::from)
-        .with_context(|| format!("{variable} is not set; run ops/windows/test"))
+        .with_context(|| format!("{variable} is not set; run ops/dev/test-windows"))
 }

@@ -21,7 +21,7 @@ use machine::Machine;
 const ASKS: &str = "Enter your code";
 
 #[test]
-#[ignore = "needs Wine and the Windows build: run ops/windows/test"]
+#[ignore = "needs Wine and the Windows build: run ops/dev/test-windows"]
 fn windows_gets_a_logon_only_after_the_second_factor() {
     with_cluster(3, |cluster| {
         let machine = Machine::register()?;

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# A Kubernetes cluster of one machine, for ops/container/validate. It has almost no authentication, so it must run in
+# A Kubernetes cluster of one machine, for ops/dev/test-kubernetes. It has almost no authentication, so it must run in
 # mount, network and process namespaces of its own.
 : "${tools:?the folder with Kubernetes}"
 

@@ -10,7 +10,7 @@ start_wine() {
     mkdir -p "$WINEPREFIX"
     wine wineboot --init >"$WINEPREFIX/boot.log" 2>&1 || return
     local library=$WINEPREFIX/drive_c/windows/system32/bcryptprimitives.dll
-    [ -e "$library" ] || x86_64-w64-mingw32-gcc -shared -s -O2 -o "$library" ops/windows/prng.c -ladvapi32
+    [ -e "$library" ] || x86_64-w64-mingw32-gcc -shared -s -O2 -o "$library" ops/dev/wine-prng.c -ladvapi32
     stop_wine
     # Wine shuts its services down when the last program ends, so an idle one stays. Its first line says that it runs.
     coproc IDLE { wine cmd 2>>"$WINEPREFIX/boot.log"; }
