@@ -7,7 +7,7 @@ mod adfs;
 mod advance_codes;
 mod alerts;
 mod alerts_replicated;
-mod arrows;
+mod architecture;
 mod audit;
 mod backup;
 mod backup_s3;
