@@ -251,15 +251,14 @@ fn read_syslog(section: &mut Section<'_, '_>, servers: &mut Vec<ServerSettings>)
 fn check_syslog(section: &mut Section<'_, '_>, server: &ServerSettings, others: &[ServerSettings]) {
     for problem in server.check().err().unwrap_or_default() {
         // An invalid path was already reported when it was read.
-        let is_there = section.has(problem.field);
         let both_are = section.has("certificate") && section.has("key");
-        let read_wrong = match problem.field {
-            "ca" => server.ca.is_none() && is_there,
+        let read_wrong = match problem.field.as_str() {
+            "ca" => server.ca.is_none() && section.has("ca"),
             "certificate" | "key" => server.certificate.is_some() != server.key.is_some() && both_are,
             _ => false,
         };
         if !read_wrong {
-            section.complain(problem.field, problem.problem, problem.right);
+            section.report(&problem);
         }
     }
     let is_same = |other: &ServerSettings| (&other.address, other.transport) == (&server.address, server.transport);
@@ -288,7 +287,7 @@ fn read_alert(section: &mut Section<'_, '_>, rules: &mut Vec<Rule>) {
     set(&mut rule.interval_s, rule_number(section, "interval_s", "seconds"));
     if kind.is_some() {
         for problem in rule.check().err().unwrap_or_default() {
-            section.complain(problem.field, problem.problem, problem.right);
+            section.report(&problem);
         }
         if rules.len() == alert_limits::RULES_MAX {
             let right = "merge or remove some rules";
@@ -313,7 +312,7 @@ fn read_webhook(section: &mut Section<'_, '_>, webhooks: &mut Vec<WebhookSetting
         let url = quorate_address::url::web(&url);
         let webhook = WebhookSettings { url, secret_file, ca };
         for problem in webhook.check().err().unwrap_or_default() {
-            section.complain(problem.field, problem.problem, problem.right);
+            section.report(&problem);
         }
         if webhooks.len() == alert_limits::WEBHOOKS_MAX {
             let right = "remove a webhook, or have one receiver forward the alerts";

@@ -10,6 +10,7 @@ use std::{
 };
 
 use quorate_cli::mistake::did_you_mean;
+use quorate_message::FieldError;
 use strum::IntoEnumIterator;
 use toml::{
     Spanned,
@@ -260,6 +261,18 @@ impl<'a, 't> Section<'a, 't> {
     pub(super) fn complain(&mut self, key: &'static str, problem: impl Into<String>, right: impl Into<String>) {
         let span = self.span_of(key);
         self.wrong(key, span, problem, right);
+    }
+
+    /// Reports a mistake that another crate has found in a value of this section.
+    pub(super) fn report(&mut self, error: &FieldError) {
+        let value = self.table.and_then(|table| entry(table, &error.field));
+        let span = value.map_or(self.head.clone(), Spanned::span);
+        self.wrong(
+            &error.field,
+            span,
+            &*error.problem,
+            error.hint.as_deref().unwrap_or_default(),
+        );
     }
 
     /// Reports a mistake if the key is absent.

@@ -14,6 +14,7 @@
 
 pub mod countries;
 mod declare;
+mod field_error;
 pub mod msg;
 mod numbers;
 
@@ -22,6 +23,7 @@ use std::{borrow::Cow, fmt, ops::Deref};
 use minicbor::{Decode, Encode};
 
 pub use crate::declare::Declaration;
+pub use crate::field_error::FieldError;
 pub use crate::numbers::{clock_off, counted, utc};
 
 /// A text for people, with the code and the arguments from which it can be translated. It dereferences to its English

@@ -37,7 +37,6 @@ pub use backoff::{Backoff, Dice};
 pub use delivery::{
     AlertSink, DeliveryError, Outbox, OutboxStatus, Webhook, WebhookError, WebhookSecret, WebhookSettings, sign, verify,
 };
-pub use problem::Problem;
 pub use rules::{Alert, AlertId, Fact, Machine, Phase, Rule, RuleKind, Urgency};
 pub use timestamp::rfc3339;
 pub use tls::{Pem, TlsError};

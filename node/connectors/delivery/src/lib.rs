@@ -60,7 +60,6 @@ pub use gateway::ConsoleWriter;
 pub use health::{Counters, GatewayStatus};
 pub use layout::{Layout, Logo};
 pub use message::{Channel, Message, MessageError, Recipient};
-pub use problem::Problem;
 pub use quorate_address::{MailAddress, Phone};
 pub use routes::{Routes, ServerTest};
 pub use secret::Secret;

@@ -9,12 +9,12 @@
 
 use std::collections::BTreeMap;
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 
 use crate::{
     escape,
     message::Channel,
-    problem::{Checker, Problem},
+    problem::Checker,
     secret::Secret,
     settings::{
         AnswerRule, Body, ClientCredentials, CredentialsLocation, Field, Gateway, Grant, Http, HttpAuthentication,
@@ -273,7 +273,7 @@ impl Preset {
     /// # Errors
     ///
     /// Fields that are missing, unknown or invalid.
-    pub fn fill(&self, name: &str, values: &BTreeMap<String, Secret>) -> Result<Gateway, Vec<Problem>> {
+    pub fn fill(&self, name: &str, values: &BTreeMap<String, Secret>) -> Result<Gateway, Vec<FieldError>> {
         let mut checker = Checker::default();
         for field in self.fields {
             let filled = values.get(field.name).is_some_and(|value| !value.is_empty());

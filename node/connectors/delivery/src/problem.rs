@@ -1,30 +1,13 @@
 //! Validation of settings: all problems at once, each with the path of its field.
 
-use std::fmt;
-
-use quorate_message::{Message, msg};
-
-/// An invalid field or, as a warning, an unwise one.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Problem {
-    /// Path in the settings, such as `smtp.servers[0].port`.
-    pub field: String,
-    /// What is wrong: the rest of a sentence that starts with the field.
-    pub problem: Message,
-}
-
-impl fmt::Display for Problem {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.field, self.problem)
-    }
-}
+use quorate_message::{FieldError, Message, msg};
 
 /// Collects problems and warnings, and keeps track of the current path in the settings.
 #[derive(Default)]
 pub(crate) struct Checker {
     path: String,
-    problems: Vec<Problem>,
-    warnings: Vec<Problem>,
+    problems: Vec<FieldError>,
+    warnings: Vec<FieldError>,
 }
 
 impl Checker {
@@ -39,12 +22,12 @@ impl Checker {
 
     pub(crate) fn wrong(&mut self, field: &str, problem: Message) {
         let field = self.path_of(field);
-        self.problems.push(Problem { field, problem });
+        self.problems.push(FieldError::new(field, problem, None));
     }
 
     pub(crate) fn warn(&mut self, field: &str, problem: Message) {
         let field = self.path_of(field);
-        self.warnings.push(Problem { field, problem });
+        self.warnings.push(FieldError::new(field, problem, None));
     }
 
     /// Adds a problem unless the condition holds.
@@ -74,12 +57,12 @@ impl Checker {
         !self.problems.is_empty()
     }
 
-    pub(crate) fn finish(self) -> (Vec<Problem>, Vec<Problem>) {
+    pub(crate) fn finish(self) -> (Vec<FieldError>, Vec<FieldError>) {
         (self.problems, self.warnings)
     }
 
     /// The warnings, if there are no problems.
-    pub(crate) fn into_result(self) -> Result<Vec<Problem>, Vec<Problem>> {
+    pub(crate) fn into_result(self) -> Result<Vec<FieldError>, Vec<FieldError>> {
         match self.problems.is_empty() {
             true => Ok(self.warnings),
             false => Err(self.problems),

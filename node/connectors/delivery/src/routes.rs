@@ -13,7 +13,7 @@
 
 use std::sync::Arc;
 
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use tokio::time::Instant;
 
 use crate::{
@@ -22,7 +22,7 @@ use crate::{
     health::GatewayStatus,
     limits::GATEWAYS,
     message::Message,
-    problem::{Checker, Problem},
+    problem::Checker,
     settings::Gateway,
     turnstile::Turnstile,
 };
@@ -57,7 +57,7 @@ impl Routes {
         gateways: &[Gateway],
         console: ConsoleWriter,
         turnstile: Option<Arc<dyn Turnstile>>,
-    ) -> Result<Self, Vec<Problem>> {
+    ) -> Result<Self, Vec<FieldError>> {
         let none = Self {
             gateways: Vec::new(),
             console,
@@ -71,7 +71,7 @@ impl Routes {
     /// # Errors
     ///
     /// As for [`new`](Routes::new).
-    pub fn with(&self, gateways: &[Gateway]) -> Result<Self, Vec<Problem>> {
+    pub fn with(&self, gateways: &[Gateway]) -> Result<Self, Vec<FieldError>> {
         check_names(gateways)?;
         let run = |gateway: &Gateway| {
             let (console, turnstile) = (self.console.clone(), self.turnstile.clone());
@@ -189,7 +189,7 @@ impl Routes {
     }
 }
 
-fn check_names(gateways: &[Gateway]) -> Result<(), Vec<Problem>> {
+fn check_names(gateways: &[Gateway]) -> Result<(), Vec<FieldError>> {
     let mut checker = Checker::default();
     checker.entries("gateways", gateways.len(), GATEWAYS);
     for (index, gateway) in gateways.iter().enumerate() {

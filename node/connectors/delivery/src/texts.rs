@@ -9,14 +9,14 @@
 
 use std::{borrow::Cow, collections::BTreeMap, sync::Arc};
 
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use thiserror::Error;
 use zeroize::Zeroizing;
 
 use crate::{
     limits::{CODE_BYTES, SEGMENTS_MAX, SUBJECT_BYTES, TEXT_BYTES, VALUE_CHARS},
     message::Channel,
-    problem::{Checker, Problem},
+    problem::Checker,
     segments::{Alphabet, Segments},
     template::Template,
 };
@@ -136,11 +136,11 @@ impl MessageTemplate {
     /// # Errors
     ///
     /// All invalid fields.
-    pub fn check(&self) -> Result<Vec<Problem>, Vec<Problem>> {
+    pub fn check(&self) -> Result<Vec<FieldError>, Vec<FieldError>> {
         self.compile().map(|(_, warnings)| warnings)
     }
 
-    fn compile(&self) -> Result<(Text, Vec<Problem>), Vec<Problem>> {
+    fn compile(&self) -> Result<(Text, Vec<FieldError>), Vec<FieldError>> {
         let mut checker = Checker::default();
         let text = self.compile_into(&mut checker);
         Ok((text, checker.into_result()?))
@@ -252,7 +252,7 @@ impl Texts {
     /// # Errors
     ///
     /// All invalid fields; nothing is changed then.
-    pub fn put(&mut self, template: &MessageTemplate) -> Result<(), Vec<Problem>> {
+    pub fn put(&mut self, template: &MessageTemplate) -> Result<(), Vec<FieldError>> {
         let (text, _) = template.compile()?;
         let key = (template.channel, language_tag(&template.language));
         self.by_language.insert(key, Arc::new(text));

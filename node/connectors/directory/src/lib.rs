@@ -72,7 +72,7 @@ pub use failure::{Diagnostic, Failure, Operation};
 pub use person::{Group, PasswordWarning, Person};
 pub use quorate_outbound::{CertificateRefused, Leaf};
 pub use settings::{
-    Attributes, ClientCertificate, Controller, Groups, Kind, MemberFormat, MsChap, Problem, Security, ServiceAccount,
-    Settings, Timeouts, Trust,
+    Attributes, ClientCertificate, Controller, Groups, Kind, MemberFormat, MsChap, Security, ServiceAccount, Settings,
+    Timeouts, Trust,
 };
 pub use wire::{ber, frame};

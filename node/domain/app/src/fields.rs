@@ -2,52 +2,12 @@
 //!
 //! The rules for settings are in the core ([`Settings::check`]); what it finds becomes errors here.
 
-use std::fmt;
-
-use quorate_core::{AttributeKind, Cidr, Settings, State, Violation, Violations, names};
-use quorate_message::{Message, msg};
+use quorate_core::{AttributeKind, Cidr, Settings, State, Violations, names};
+use quorate_message::{FieldError, Message, msg};
 use strum::IntoEnumIterator;
 
 use crate::limits;
 use crate::networks::{list_entries, parse_networks};
-
-/// An invalid field.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct FieldError {
-    /// Its path in the request, such as `name` or `networks[2]`.
-    pub field: String,
-    /// What is wrong, as the rest of a sentence that begins with the field.
-    pub problem: Message,
-    /// How to correct it.
-    pub hint: Option<Message>,
-}
-
-impl FieldError {
-    /// Describes an invalid field.
-    pub fn new(field: impl Into<String>, problem: Message, hint: impl Into<Option<Message>>) -> Self {
-        FieldError {
-            field: field.into(),
-            problem,
-            hint: hint.into(),
-        }
-    }
-}
-
-impl fmt::Display for FieldError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.field, self.problem)?;
-        match &self.hint {
-            Some(hint) => write!(f, ": {hint}"),
-            None => Ok(()),
-        }
-    }
-}
-
-impl From<Violation> for FieldError {
-    fn from(violation: Violation) -> Self {
-        FieldError::new(violation.path, violation.problem, violation.hint)
-    }
-}
 
 /// The settings that a request asks for, as far as they could be read, and what could not. A use case reports that
 /// together with every rule that the settings break.
@@ -102,7 +62,7 @@ impl FieldErrors {
     pub(crate) fn add_violations(&mut self, violations: Violations) {
         let whole = |field: &str| field.split('[').next().unwrap_or_default().to_owned();
         let unread: Vec<String> = self.0.iter().map(|error| whole(&error.field)).collect();
-        let found = violations.into_iter().map(FieldError::from);
+        let found = violations.into_iter();
         self.0
             .extend(found.filter(|error| !unread.contains(&whole(&error.field))));
     }

@@ -80,7 +80,7 @@ pub use buckets::{Buckets, Rate};
 pub use client_secrets::{Candidate, ClientSecrets, Secrets};
 pub use commit_blocker::CommitBlocker;
 pub use drain::{Drain, DrainStage, LoginInProgress};
-pub use fields::{Draft, FieldError, FieldErrors};
+pub use fields::{Draft, FieldErrors};
 pub use geography::{
     AddressFiles, AddressReport, AddressStore, CopyVersion, Coverage, GeoFile, Geography, SourceReport, Summary,
     parse_address_entry,

@@ -10,11 +10,11 @@ use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_chap::{MsChapV2, Success};
 use quorate_core::{Directory, DirectoryId};
+use quorate_message::FieldError;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
-use crate::fields::FieldError;
 use crate::limits;
 use crate::ports::{
     Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, FoundGroups,

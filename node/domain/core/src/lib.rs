@@ -107,5 +107,5 @@ pub use self::{
         is_multi_factor, site_of,
     },
     state::{DamagedImage, DecodedRow, Identifier, SealedPlace, State, StateBuilder},
-    violation::{Violation, Violations},
+    violation::Violations,
 };

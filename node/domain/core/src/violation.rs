@@ -6,7 +6,7 @@
 
 use std::{borrow::Cow, fmt::Display, ops::RangeInclusive, str::FromStr};
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 
 use crate::{
     limits, names,
@@ -14,22 +14,14 @@ use crate::{
     records::{Cidr, Group, host_of},
 };
 
-/// A rule that a setting breaks.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Violation {
-    /// The field as the HTTP API names it, such as `name` or `networks[2]`.
-    pub path: String,
-    /// What is wrong, as the rest of a sentence that begins with the field.
-    pub problem: Message,
-    /// How to correct it.
-    pub hint: Option<Message>,
-    /// What `decide` refuses; none if it tolerates this.
-    refused: Option<Field>,
-}
-
 /// The rules that some settings break, in the order in which `decide` looks at them.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Violations(Vec<Violation>);
+pub struct Violations {
+    /// Each has the name of its field in the HTTP API.
+    errors: Vec<FieldError>,
+    /// The first field that `decide` refuses. It tolerates some of the errors.
+    refused: Option<Field>,
+}
 
 /// A field, or a part of it, with its name in the HTTP API.
 #[derive(Debug, Clone)]
@@ -77,28 +69,26 @@ impl Violations {
     }
 
     fn push(&mut self, refused: Option<Field>, path: Cow<'static, str>, problem: Message, hint: Option<Message>) {
-        self.0.push(Violation {
-            path: path.into_owned(),
-            problem,
-            hint,
-            refused,
-        });
+        self.errors.push(FieldError::new(path, problem, hint));
+        self.refused = self.refused.or(refused);
     }
 
     /// Adds what is wrong with a part, whose fields begin with `prefix`.
     pub(crate) fn append(&mut self, prefix: &str, part: Violations) {
-        self.0.extend(part.0.into_iter().map(|violation| Violation {
-            path: format!("{prefix}{}", violation.path),
-            ..violation
+        self.errors.extend(part.errors.into_iter().map(|error| FieldError {
+            field: format!("{prefix}{}", error.field),
+            ..error
         }));
+        self.refused = self.refused.or(part.refused);
     }
 
     /// Adds what is wrong with a part that the API has as a single field.
     pub(crate) fn append_at(&mut self, path: &str, part: Violations) {
-        self.0.extend(part.0.into_iter().map(|violation| Violation {
-            path: path.to_owned(),
-            ..violation
+        self.errors.extend(part.errors.into_iter().map(|error| FieldError {
+            field: path.to_owned(),
+            ..error
         }));
+        self.refused = self.refused.or(part.refused);
     }
 
     /// The name of an object that can also be named by its ID.
@@ -195,7 +185,7 @@ impl Violations {
 
     /// Refuses the first broken rule that `decide` insists on.
     pub(crate) fn refuse(self) -> Result<(), Refusal> {
-        match self.0.into_iter().find_map(|violation| violation.refused) {
+        match self.refused {
             Some(field) => Err(Refusal::Invalid(field)),
             None => Ok(()),
         }
@@ -203,10 +193,10 @@ impl Violations {
 }
 
 impl IntoIterator for Violations {
-    type Item = Violation;
-    type IntoIter = std::vec::IntoIter<Violation>;
+    type Item = FieldError;
+    type IntoIter = std::vec::IntoIter<FieldError>;
 
     fn into_iter(self) -> Self::IntoIter {
-        self.0.into_iter()
+        self.errors.into_iter()
     }
 }

@@ -1,4 +1,4 @@
-//! Alerts, as webhooks, emails, syslog and the console report them.
+//! Alerts, as webhooks, emails, syslog and the console report them, and mistakes in their settings.
 
 use crate::declare::messages;
 
@@ -38,4 +38,28 @@ messages! {
     is_not_for_condition() = "does not apply to this condition";
     test_alert_accepted() = "the test alert was accepted";
     test_syslog_sent() = "a test message was sent; syslog has no confirmation, so check that it has arrived";
+    has_no_effect_with(setting, value) = "has no effect with {setting} = \"{value}\"";
+    remove_line() = "remove the line";
+    number_out_of_range(value) = "{value} is out of range";
+    write_whole_number(min, max) = "write a whole number from {min} to {max}";
+    webhook_url_malformed(url) = "\"{url}\" is not a URL";
+    webhook_url_without_host(url) = "\"{url}\" has no host";
+    webhook_url_with_password() = "contains a user name or password, which would appear in the log";
+    webhook_url_with_other_scheme(url) = "\"{url}\" must start with https:// or http://";
+    webhook_url_with_invalid_host(url) = "\"{url}\" has an invalid host or port";
+    webhook_url_unencrypted(url) = "\"{url}\" would send alerts unencrypted over the network";
+    write_webhook_url() = "write a URL, as in \"https://alerts.example.org/quorate\"";
+    syslog_address_malformed(address) = "\"{address}\" is not HOST:PORT";
+    write_syslog_address() =
+        "write a name or an address and a port, as in \"logs.example.org:6514\" or \"[2001:db8::1]:514\"";
+    write_syslog_queue(min, max, default) =
+        "write a whole number of messages from {min} to {max}; the default is {default}";
+    write_tls_or_remove_line() = "write transport = \"tls\", or remove the line";
+    syslog_ca_missing() = "is missing; without it, any server could receive the messages";
+    write_syslog_ca() = "write ca = \"/etc/quorate/syslog-ca.pem\": the CA that signed the server's certificate";
+    needs_key() = "needs a key";
+    needs_certificate() = "needs a certificate";
+    add_or_remove(missing, present) = "add {missing}, or remove {present}";
+    syslog_server_name_invalid(name) = "\"{name}\" is not a valid name for a certificate";
+    write_name_or_address() = "write a DNS name or an IP address";
 }

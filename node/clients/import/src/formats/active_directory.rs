@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use quorate_address::dn::{self, Dn};
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 
-use crate::formats::{fields, report::RowError};
+use crate::formats::fields;
 use crate::limits;
 
 /// Bits of userAccountControl: the account is disabled, and it belongs to a machine or to another domain.
@@ -31,7 +31,7 @@ pub(crate) struct AccountControl {
     pub(crate) is_machine: bool,
 }
 
-pub(crate) fn account_control(text: &str) -> Result<AccountControl, RowError> {
+pub(crate) fn account_control(text: &str) -> Result<AccountControl, FieldError> {
     let bits = fields::number("userAccountControl", text)?;
     Ok(AccountControl {
         is_disabled: bits & ACCOUNT_DISABLED != 0,
@@ -51,10 +51,10 @@ pub(crate) fn is_person<'c>(classes: impl Iterator<Item = &'c [u8]>) -> bool {
 }
 
 /// Adds the group that a value of memberOf names: the CN of a distinguished name, or the text itself.
-pub(crate) fn add_group(groups: &mut BTreeSet<String>, text: &str) -> Result<(), RowError> {
+pub(crate) fn add_group(groups: &mut BTreeSet<String>, text: &str) -> Result<(), FieldError> {
     if groups.len() >= limits::GROUPS_PER_USER {
         let problem = msg::has_more_entries_than(limits::GROUPS_PER_USER);
-        return Err(RowError::new("memberOf", problem));
+        return Err(FieldError::new("memberOf", problem, None));
     }
     let name = Dn::parse_lossy(text);
     groups.insert(fields::group_name("memberOf", name.first_value().unwrap_or(text))?);
@@ -62,20 +62,20 @@ pub(crate) fn add_group(groups: &mut BTreeSet<String>, text: &str) -> Result<(),
 }
 
 /// The values of memberOf in one cell, between `;` or `|`, or on lines of their own. Commas belong to the names.
-pub(crate) fn add_groups(groups: &mut BTreeSet<String>, cell: &str) -> Result<(), RowError> {
+pub(crate) fn add_groups(groups: &mut BTreeSet<String>, cell: &str) -> Result<(), FieldError> {
     let names = dn::split(cell, &[';', '|', '\n']);
     let mut names = names.map(str::trim).filter(|name| !name.is_empty());
     names.try_for_each(|name| add_group(groups, name))
 }
 
 /// Export-Csv writes the name of a type where a value is a list.
-pub(crate) fn refuse_type_name(field: &'static str, text: &str) -> Result<(), RowError> {
+pub(crate) fn refuse_type_name(field: &'static str, text: &str) -> Result<(), FieldError> {
     let is_type = text.starts_with("Microsoft.ActiveDirectory.") || text.starts_with("System.") && text.ends_with("[]");
     if !is_type {
         return Ok(());
     }
     let command = "Select-Object *,@{n='memberOf';e={$_.memberOf -join ';'}} -ExcludeProperty memberOf";
-    Err(RowError::new(field, msg::has_powershell_type(command)))
+    Err(FieldError::new(field, msg::has_powershell_type(command), None))
 }
 
 #[cfg(test)]

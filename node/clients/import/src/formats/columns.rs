@@ -2,14 +2,13 @@
 
 use std::{collections::BTreeMap, sync::LazyLock};
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 
 use crate::formats::{
     csv::{Record, Records},
     error::ImportError,
     fields,
     quote::quoted,
-    report::RowError,
 };
 use crate::limits;
 
@@ -312,7 +311,7 @@ impl Header {
     }
 
     /// A field's text, trimmed; `None` when it is empty.
-    pub(crate) fn text<'r>(&self, record: &'r Record, column: Column) -> Result<Option<&'r str>, RowError> {
+    pub(crate) fn text<'r>(&self, record: &'r Record, column: Column) -> Result<Option<&'r str>, FieldError> {
         match self.index(column) {
             Some(index) => record.text(index, column.name()),
             None => Ok(None),
@@ -324,13 +323,13 @@ impl Header {
         &self,
         record: &Record,
         column: Column,
-        read: fn(&'static str, &str) -> Result<T, RowError>,
-    ) -> Result<Option<T>, RowError> {
+        read: fn(&'static str, &str) -> Result<T, FieldError>,
+    ) -> Result<Option<T>, FieldError> {
         fields::optional(column.name(), self.text(record, column)?, read)
     }
 
     /// The text of a field, untrimmed; `None` if it is empty.
-    pub(crate) fn verbatim<'r>(&self, record: &'r Record, column: Column) -> Result<Option<&'r str>, RowError> {
+    pub(crate) fn verbatim<'r>(&self, record: &'r Record, column: Column) -> Result<Option<&'r str>, FieldError> {
         let Some(index) = self.index(column) else {
             return Ok(None);
         };
@@ -354,7 +353,7 @@ impl Header {
     }
 
     /// Checks that a record has as many fields as the header.
-    pub(crate) fn check_width(&self, record: &Record) -> Result<(), RowError> {
+    pub(crate) fn check_width(&self, record: &Record) -> Result<(), FieldError> {
         let found = record.fields.len();
         let mut beyond = record.fields.iter().skip(self.width);
         if found < self.width || beyond.any(|field| !field.trim_ascii().is_empty()) {
@@ -378,8 +377,8 @@ impl Header {
 }
 
 /// The error for a row that does not match its header.
-pub(crate) fn wrong_width(found: usize, expected: usize) -> RowError {
-    RowError::new("row", msg::has_wrong_number_of_fields(found, expected))
+pub(crate) fn wrong_width(found: usize, expected: usize) -> FieldError {
+    FieldError::new("row", msg::has_wrong_number_of_fields(found, expected), None)
 }
 
 #[cfg(test)]

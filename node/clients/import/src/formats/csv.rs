@@ -7,11 +7,11 @@
 //! Accepted beyond the RFC is what spreadsheets and people leave: `;`, `|` or a tab instead of the comma, a first line
 //! that names it (`sep=;`), spaces around quotes, and rows without any content.
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 use zeroize::Zeroizing;
 
 use crate::formats::{
-    report::{Place, RowError},
+    report::Place,
     secret::is_secret_like,
     spreadsheet,
     text::{Bytes, newlines},
@@ -26,13 +26,13 @@ pub(crate) struct Record<'a> {
 
 impl Record<'_> {
     /// The text of a field, trimmed; `None` if it is empty or absent.
-    pub(crate) fn text(&self, column: usize, name: &'static str) -> Result<Option<&str>, RowError> {
+    pub(crate) fn text(&self, column: usize, name: &'static str) -> Result<Option<&str>, FieldError> {
         let text = self.verbatim(column, name)?;
         Ok(text.map(str::trim).filter(|text| !text.is_empty()))
     }
 
     /// Like [`text`](Self::text) but not trimmed: spaces may belong to a password.
-    pub(crate) fn verbatim(&self, column: usize, name: &'static str) -> Result<Option<&str>, RowError> {
+    pub(crate) fn verbatim(&self, column: usize, name: &'static str) -> Result<Option<&str>, FieldError> {
         let Some(field) = self.fields.get(column) else {
             return Ok(None);
         };
@@ -189,7 +189,7 @@ impl<'a> Records<'a> {
 }
 
 impl<'a> Iterator for Records<'a> {
-    type Item = Result<Record<'a>, (Place, RowError)>;
+    type Item = Result<Record<'a>, (Place, FieldError)>;
 
     fn next(&mut self) -> Option<Self::Item> {
         loop {
@@ -212,7 +212,7 @@ impl<'a> Iterator for Records<'a> {
                 Err(sentence) => {
                     self.skip_line();
                     self.row += 1;
-                    return Some(Err((place, RowError::new("row", sentence))));
+                    return Some(Err((place, FieldError::new("row", sentence, None))));
                 }
             }
         }
@@ -350,7 +350,7 @@ mod tests {
                     let text = |field: &Bytes| String::from_utf8(field.to_vec()).unwrap();
                     Ok((record.place.line, record.fields.iter().map(text).collect()))
                 }
-                Err((place, wrong)) => Err((place.line, wrong.sentence.to_string())),
+                Err((place, wrong)) => Err((place.line, wrong.problem.to_string())),
             })
             .collect()
     }
@@ -435,7 +435,7 @@ mod tests {
             }
             let records = Records::new(text.as_bytes(), b',');
             let read: Vec<Vec<String>> = records
-                .map(|record| record.map_err(|(_, wrong)| wrong.sentence).unwrap())
+                .map(|record| record.map_err(|(_, wrong)| wrong.problem).unwrap())
                 .map(|record| record.fields.iter().map(|field| String::from_utf8(field.to_vec()).unwrap()).collect())
                 .collect();
             prop_assert_eq!(read, rows);

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 use unicode_normalization::UnicodeNormalization;
 use zeroize::Zeroizing;
 
@@ -11,14 +11,13 @@ use crate::formats::{
     intake::RowRefusal,
     model::{Algorithm, TokenKind, UserName},
     quote::{about_short, quoted},
-    report::RowError,
     secret::{SecretAlphabet, secret},
     spreadsheet,
 };
 use crate::limits;
 
 /// A user's name: `name`, `name@domain` or `DOMAIN\name`.
-pub(crate) fn user_name(field: &'static str, text: &str) -> Result<UserName, RowError> {
+pub(crate) fn user_name(field: &'static str, text: &str) -> Result<UserName, FieldError> {
     let (domain, name) = match (text.split_once('\\'), text.rsplit_once('@')) {
         (Some((domain, name)), _) | (None, Some((name, domain))) => (Some(domain), name),
         (None, None) => (None, text),
@@ -27,13 +26,17 @@ pub(crate) fn user_name(field: &'static str, text: &str) -> Result<UserName, Row
         .iter()
         .any(|part| part.contains(['\\', '@']))
     {
-        return Err(RowError::new(field, msg::value_has_several_domains(quoted(text))));
+        return Err(FieldError::new(
+            field,
+            msg::value_has_several_domains(quoted(text)),
+            None,
+        ));
     }
     name_in(field, domain, name)
 }
 
 /// A name, and its domain from another column.
-pub(crate) fn name_in(field: &'static str, domain: Option<&str>, name: &str) -> Result<UserName, RowError> {
+pub(crate) fn name_in(field: &'static str, domain: Option<&str>, name: &str) -> Result<UserName, FieldError> {
     let domain = domain.filter(|domain| !domain.is_empty());
     let name = spreadsheet::whole_number(name).unwrap_or(name);
     for part in [domain, Some(name)].into_iter().flatten() {
@@ -41,7 +44,11 @@ pub(crate) fn name_in(field: &'static str, domain: Option<&str>, name: &str) -> 
     }
     refuse_spoilt(field, name)?;
     if domain.map_or(0, str::len) + name.len() > limits::NAME_BYTES {
-        return Err(RowError::new(field, msg::is_too_long_with_domain(limits::NAME_BYTES)));
+        return Err(FieldError::new(
+            field,
+            msg::is_too_long_with_domain(limits::NAME_BYTES),
+            None,
+        ));
     }
     Ok(UserName {
         domain: domain.map(str::to_owned),
@@ -50,15 +57,16 @@ pub(crate) fn name_in(field: &'static str, domain: Option<&str>, name: &str) -> 
 }
 
 /// Checks any kind of name: not empty, not too long, no control characters, no spaces at its ends.
-pub(crate) fn checked_name<'t>(field: &'static str, text: &'t str) -> Result<&'t str, RowError> {
+pub(crate) fn checked_name<'t>(field: &'static str, text: &'t str) -> Result<&'t str, FieldError> {
     if text.is_empty() {
-        Err(RowError::new(field, msg::is_empty()))
+        Err(FieldError::new(field, msg::is_empty(), None))
     } else if text.len() > limits::NAME_BYTES {
-        Err(RowError::new(field, msg::is_longer_than(limits::NAME_BYTES)))
+        Err(FieldError::new(field, msg::is_longer_than(limits::NAME_BYTES), None))
     } else if text.trim() != text || text.chars().any(char::is_control) {
-        Err(RowError::new(
+        Err(FieldError::new(
             field,
             msg::value_has_control_character_or_space(quoted(text)),
+            None,
         ))
     } else {
         Ok(text)
@@ -66,7 +74,7 @@ pub(crate) fn checked_name<'t>(field: &'static str, text: &'t str) -> Result<&'t
 }
 
 /// The name of a group as keyboards write it. Rules compare it as it is, and a Mac may save `é` as `e` and an accent.
-pub(crate) fn group_name(field: &'static str, text: &str) -> Result<String, RowError> {
+pub(crate) fn group_name(field: &'static str, text: &str) -> Result<String, FieldError> {
     checked_name(field, text).map(as_typed)
 }
 
@@ -77,35 +85,39 @@ fn as_typed(text: &str) -> String {
 }
 
 /// A descriptive text. Line breaks, which spreadsheets allow in a cell, become spaces.
-pub(crate) fn description(field: &'static str, text: Option<&str>) -> Result<Option<String>, RowError> {
+pub(crate) fn description(field: &'static str, text: Option<&str>) -> Result<Option<String>, FieldError> {
     let Some(text) = text.map(str::trim).filter(|text| !text.is_empty()) else {
         return Ok(None);
     };
     if text.len() > limits::TEXT_BYTES {
-        return Err(RowError::new(field, msg::is_longer_than(limits::TEXT_BYTES)));
+        return Err(FieldError::new(field, msg::is_longer_than(limits::TEXT_BYTES), None));
     }
     let text = text.replace("\r\n", " ").replace(['\n', '\t'], " ");
     if text.chars().any(char::is_control) {
-        return Err(RowError::new(field, msg::value_has_control_character(quoted(&text))));
+        return Err(FieldError::new(
+            field,
+            msg::value_has_control_character(quoted(&text)),
+            None,
+        ));
     }
     Ok(Some(as_typed(&text)))
 }
 
 /// The serial of a token.
-pub(crate) fn serial(field: &'static str, text: Option<&str>) -> Result<Option<String>, RowError> {
+pub(crate) fn serial(field: &'static str, text: Option<&str>) -> Result<Option<String>, FieldError> {
     let text = text.map(spreadsheet::unforced);
     refuse_spoilt(field, text.unwrap_or_default())?;
     description(field, text.map(|text| spreadsheet::whole_number(text).unwrap_or(text)))
 }
 
 /// A phone number.
-pub(crate) fn phone_number(field: &'static str, text: Option<&str>) -> Result<Option<String>, RowError> {
+pub(crate) fn phone_number(field: &'static str, text: Option<&str>) -> Result<Option<String>, FieldError> {
     let text = text.map(spreadsheet::unforced);
     refuse_spoilt(field, text.unwrap_or_default())?;
     description(field, text)
 }
 
-fn refuse_spoilt(field: &'static str, text: &str) -> Result<(), RowError> {
+fn refuse_spoilt(field: &'static str, text: &str) -> Result<(), FieldError> {
     let why = if spreadsheet::is_rounded(text) {
         msg::was_rounded()
     } else if spreadsheet::is_error(text) {
@@ -113,16 +125,20 @@ fn refuse_spoilt(field: &'static str, text: &str) -> Result<(), RowError> {
     } else {
         return Ok(());
     };
-    Err(RowError::new(field, msg::value_has_problem(quoted(text), why)))
+    Err(FieldError::new(field, msg::value_has_problem(quoted(text), why), None))
 }
 
 /// A clear-text password.
-pub(crate) fn clear_password(field: &'static str, text: &str) -> Result<Zeroizing<String>, RowError> {
+pub(crate) fn clear_password(field: &'static str, text: &str) -> Result<Zeroizing<String>, FieldError> {
     if limits::PASSWORD_BYTES.contains(&text.len()) {
         return Ok(Zeroizing::new(text.to_owned()));
     }
     let (least, most) = limits::PASSWORD_BYTES.into_inner();
-    Err(RowError::new(field, msg::has_wrong_byte_count(least, most, text.len())))
+    Err(FieldError::new(
+        field,
+        msg::has_wrong_byte_count(least, most, text.len()),
+        None,
+    ))
 }
 
 /// Decodes a token secret.
@@ -131,8 +147,8 @@ pub(crate) fn token_secret(
     alphabet: SecretAlphabet,
     text: &str,
     bytes: &RangeInclusive<usize>,
-) -> Result<Zeroizing<Vec<u8>>, RowError> {
-    let secret = secret(alphabet, text).map_err(|sentence| RowError::new(field, sentence))?;
+) -> Result<Zeroizing<Vec<u8>>, FieldError> {
+    let secret = secret(alphabet, text).map_err(|sentence| FieldError::new(field, sentence, None))?;
     checked_secret(field, secret, bytes)
 }
 
@@ -141,7 +157,7 @@ pub(crate) fn checked_secret(
     field: &'static str,
     secret: Zeroizing<Vec<u8>>,
     bytes: &RangeInclusive<usize>,
-) -> Result<Zeroizing<Vec<u8>>, RowError> {
+) -> Result<Zeroizing<Vec<u8>>, FieldError> {
     if bytes.contains(&secret.len()) {
         return Ok(secret);
     }
@@ -149,31 +165,31 @@ pub(crate) fn checked_secret(
         true => msg::is_short_key(bytes.start(), secret.len()),
         false => msg::has_wrong_secret_length(bytes.start(), bytes.end(), secret.len()),
     };
-    Err(RowError::new(field, problem))
+    Err(FieldError::new(field, problem, None))
 }
 
 /// A whole number.
-pub(crate) fn number(field: &'static str, text: &str) -> Result<u64, RowError> {
+pub(crate) fn number(field: &'static str, text: &str) -> Result<u64, FieldError> {
     let text = text.trim();
     refuse_spoilt(field, text)?;
     spreadsheet::whole_number(text)
         .unwrap_or(text)
         .parse()
-        .map_err(|_| RowError::new(field, about_short(text, msg::is_not_a_number())))
+        .map_err(|_| FieldError::new(field, about_short(text, msg::is_not_a_number()), None))
 }
 
 /// Reads a field that may be absent.
 pub(crate) fn optional<T, U>(
     field: &'static str,
     value: Option<T>,
-    read: impl FnOnce(&'static str, T) -> Result<U, RowError>,
-) -> Result<Option<U>, RowError> {
+    read: impl FnOnce(&'static str, T) -> Result<U, FieldError>,
+) -> Result<Option<U>, FieldError> {
     value.map(|value| read(field, value)).transpose()
 }
 
 /// A date and time, in seconds since 1970.
-pub(crate) fn time(field: &'static str, text: &str) -> Result<i64, RowError> {
-    date::parse(text).ok_or_else(|| RowError::new(field, msg::is_not_a_date(quoted(text))))
+pub(crate) fn time(field: &'static str, text: &str) -> Result<i64, FieldError> {
+    date::parse(text).ok_or_else(|| FieldError::new(field, msg::is_not_a_date(quoted(text)), None))
 }
 
 /// The public ID of a YubiKey, from modhex.
@@ -188,33 +204,33 @@ pub(crate) fn private_id(text: &str) -> Option<Zeroizing<[u8; 6]>> {
 }
 
 /// The number of digits in a code.
-pub(crate) fn digits(field: &'static str, text: &str) -> Result<u8, RowError> {
+pub(crate) fn digits(field: &'static str, text: &str) -> Result<u8, FieldError> {
     digits_of(field, number(field, text)?)
 }
 
-pub(crate) fn digits_of(field: &'static str, number: u64) -> Result<u8, RowError> {
+pub(crate) fn digits_of(field: &'static str, number: u64) -> Result<u8, FieldError> {
     let digits = u8::try_from(number)
         .ok()
         .filter(|digits| limits::DIGITS.contains(digits));
     let (least, most) = limits::DIGITS.into_inner();
-    digits.ok_or_else(|| RowError::new(field, msg::is_outside_range(least, most, number)))
+    digits.ok_or_else(|| FieldError::new(field, msg::is_outside_range(least, most, number), None))
 }
 
 /// The seconds of a TOTP period.
-pub(crate) fn period(field: &'static str, text: &str) -> Result<u32, RowError> {
+pub(crate) fn period(field: &'static str, text: &str) -> Result<u32, FieldError> {
     period_of(field, number(field, text)?)
 }
 
-pub(crate) fn period_of(field: &'static str, number: u64) -> Result<u32, RowError> {
+pub(crate) fn period_of(field: &'static str, number: u64) -> Result<u32, FieldError> {
     let period = u32::try_from(number)
         .ok()
         .filter(|period| limits::PERIOD_S.contains(period));
     let (least, most) = limits::PERIOD_S.into_inner();
-    period.ok_or_else(|| RowError::new(field, msg::is_outside_range_seconds(least, most, number)))
+    period.ok_or_else(|| FieldError::new(field, msg::is_outside_range_seconds(least, most, number), None))
 }
 
 /// A hash function in any of its spellings: `sha1`, `HMAC-SHA-256`, `hmacWithSHA512`.
-pub(crate) fn algorithm(field: &'static str, text: &str) -> Result<Algorithm, RowError> {
+pub(crate) fn algorithm(field: &'static str, text: &str) -> Result<Algorithm, FieldError> {
     let plain: String = text
         .chars()
         .filter(char::is_ascii_alphanumeric)
@@ -226,12 +242,16 @@ pub(crate) fn algorithm(field: &'static str, text: &str) -> Result<Algorithm, Ro
         "sha1" | "sha" => Ok(Algorithm::Sha1),
         "sha256" | "sha2256" => Ok(Algorithm::Sha256),
         "sha512" | "sha2512" => Ok(Algorithm::Sha512),
-        _ => Err(RowError::new(field, about_short(text, msg::is_not_a_hash_algorithm()))),
+        _ => Err(FieldError::new(
+            field,
+            about_short(text, msg::is_not_a_hash_algorithm()),
+            None,
+        )),
     }
 }
 
 /// A Boolean value as products and people write it. Spreadsheets translate theirs.
-pub(crate) fn boolean(field: &'static str, text: &str) -> Result<bool, RowError> {
+pub(crate) fn boolean(field: &'static str, text: &str) -> Result<bool, FieldError> {
     const YES: &str = "1 true t yes y on enabled active x wahr ja j vrai oui verdadero sí si vero waar verdadeiro sim \
                        prawda tak doğru evet sant sand tosi pravda igaz истина да";
     const NO: &str = "0 false f no n off disabled inactive falsch nein faux non falso falso onwaar nee não fałsz nie \
@@ -243,7 +263,7 @@ pub(crate) fn boolean(field: &'static str, text: &str) -> Result<bool, RowError>
         (false, true) => Ok(false),
         (false, false) => {
             let sentence = about_short(text, msg::is_not_yes_or_no());
-            Err(RowError::new(field, sentence))
+            Err(FieldError::new(field, sentence, None))
         }
     }
 }
@@ -287,7 +307,7 @@ impl OathParts {
             "totp" | "time" | "time-based" | "oath-totp" => Ok(self.totp()),
             "hotp" | "hmac" | "event" | "counter" | "counter-based" | "oath-hotp" => Ok(self.hotp()),
             other if OTHERS.split_whitespace().any(|known| known == other) => Err(no_known_codes(name)),
-            _ => Err(RowError::new(field, about_short(name, msg::is_not_totp_or_hotp())).into()),
+            _ => Err(FieldError::new(field, about_short(name, msg::is_not_totp_or_hotp()), None).into()),
         }
     }
 }
@@ -340,7 +360,7 @@ mod tests {
 
     #[test]
     fn numbers_out_of_bounds_say_the_bounds() {
-        assert_eq!(digits("digits", "5").unwrap_err().sentence, "must be 6 to 8, not 5");
+        assert_eq!(digits("digits", "5").unwrap_err().problem, "must be 6 to 8, not 5");
         assert!(digits("digits", "-6").is_err());
         assert!(digits("digits", "262").is_err());
         assert!(period("period", "0").is_err());
@@ -357,7 +377,7 @@ mod tests {
             user_name("name", "1.2E+07").err(),
             number("counter", "1E+06").err(),
         ] {
-            assert!(wrong.is_some_and(|wrong| wrong.sentence.contains("“") && wrong.sentence.contains("rounded")));
+            assert!(wrong.is_some_and(|wrong| wrong.problem.contains("“") && wrong.problem.contains("rounded")));
         }
         assert_eq!(serial("serial", Some("=\"0012\"")), Ok(Some("0012".to_owned())));
         assert_eq!(serial("serial", Some("4711.0")), Ok(Some("4711".to_owned())));
@@ -386,7 +406,7 @@ mod tests {
             boolean("enabled", secret).unwrap_err(),
             user_name("name", &format!("{secret}@a@b")).unwrap_err(),
         ] {
-            assert!(!wrong.sentence.contains("a1b2"), "{}", wrong.sentence);
+            assert!(!wrong.problem.contains("a1b2"), "{}", wrong.problem);
         }
     }
 }

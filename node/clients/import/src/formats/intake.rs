@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 
 use crate::formats::{
     error::ImportError,
@@ -12,7 +12,7 @@ use crate::formats::{
     model::{ImportedPassword, ImportedToken, ImportedUser, TokenKind, UserName},
     quote::quoted,
     read::{Import, Options},
-    report::{Outcome, Place, Report, RowError, RowReport},
+    report::{Outcome, Place, Report, RowReport},
 };
 use crate::limits;
 
@@ -95,7 +95,7 @@ impl<'o> Intake<'o> {
     }
 
     /// Reports an invalid row.
-    pub(crate) fn refuse(&mut self, place: Place, subject: &str, wrong: RowError) -> Result<(), ImportError> {
+    pub(crate) fn refuse(&mut self, place: Place, subject: &str, wrong: FieldError) -> Result<(), ImportError> {
         self.report(place, subject, wrong.into(), Vec::new())
     }
 
@@ -195,12 +195,13 @@ impl<'o> Intake<'o> {
         Ok(())
     }
 
-    fn refuse_duplicates(&mut self, place: Place, taken: &Content) -> Result<(), RowError> {
+    fn refuse_duplicates(&mut self, place: Place, taken: &Content) -> Result<(), FieldError> {
         if let Some(serial) = taken.token.as_ref().and_then(identity) {
             if let Some(line) = self.serials.get(&serial) {
-                return Err(RowError::new(
+                return Err(FieldError::new(
                     "serial",
                     msg::value_already_in_line(quoted(&serial), line),
+                    None,
                 ));
             }
             self.serials.insert(serial, place.line);
@@ -209,7 +210,7 @@ impl<'o> Intake<'o> {
             let key = user.name.key();
             if let Some(line) = self.users.get(&key) {
                 let problem = msg::value_already_in_line(quoted(&user.name.to_string()), line);
-                return Err(RowError::new("name", problem));
+                return Err(FieldError::new("name", problem, None));
             }
             self.users.insert(key, place.line);
         }
@@ -241,12 +242,12 @@ impl<'o> Intake<'o> {
 /// Why nothing is imported from a row.
 #[derive(Debug)]
 pub(crate) enum RowRefusal {
-    Wrong(RowError),
+    Wrong(FieldError),
     Skipped(Message),
 }
 
-impl From<RowError> for RowRefusal {
-    fn from(wrong: RowError) -> Self {
+impl From<FieldError> for RowRefusal {
+    fn from(wrong: FieldError) -> Self {
         RowRefusal::Wrong(wrong)
     }
 }

@@ -12,7 +12,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use quorate_address::url::percent_decode;
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 use zeroize::Zeroizing;
 
 use crate::formats::{
@@ -23,7 +23,6 @@ use crate::formats::{
     model::{Algorithm, ImportedToken},
     otpauth::label_into,
     protobuf::{Fields, Value},
-    report::RowError,
 };
 use crate::limits;
 
@@ -39,8 +38,9 @@ pub(crate) struct Batches {
 impl Batches {
     /// Reads one URI. Reports a row for each account, or one row for an invalid URI.
     pub(crate) fn read(&mut self, uri: &str, line: u64, intake: &mut Intake) -> Result<(), ImportError> {
-        let refuse =
-            |problem, intake: &mut Intake| intake.refuse(intake.next_place(line), "", RowError::new("data", problem));
+        let refuse = |problem, intake: &mut Intake| {
+            intake.refuse(intake.next_place(line), "", FieldError::new("data", problem, None))
+        };
         let payload = match data(uri) {
             Ok(payload) => payload,
             Err(problem) => return refuse(problem, intake),
@@ -139,7 +139,7 @@ fn account_token(bytes: &[u8], intake: &Intake) -> (String, Result<Content, RowR
     let Some(account) = Account::parse(bytes) else {
         return (
             String::new(),
-            Err(RowError::new("account", msg::has_invalid_format()).into()),
+            Err(FieldError::new("account", msg::has_invalid_format(), None).into()),
         );
     };
     let name = String::from_utf8_lossy(account.name).into_owned();

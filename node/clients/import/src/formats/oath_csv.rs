@@ -9,7 +9,7 @@
 //! plain list   serial secret
 //! ```
 
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 
 use crate::formats::{
     columns::{Column, Header},
@@ -18,7 +18,6 @@ use crate::formats::{
     fields::{self, OathParts},
     intake::{Content, Intake, RowRefusal},
     model::{ImportedToken, UserName},
-    report::RowError,
     secret::{SecretAlphabet, is_secret_like},
     text::Bytes,
     users_csv,
@@ -81,7 +80,7 @@ fn row(header: Option<&Header>, order: Order, record: Record, intake: &mut Intak
 fn named(header: &Header, record: &Record, intake: &Intake) -> Result<Content, RowRefusal> {
     header.check_width(record)?;
     let Some((mut token, note)) = users_csv::token(header, record, intake)? else {
-        return Err(RowError::new(Column::Secret.name(), msg::is_empty()).into());
+        return Err(FieldError::new(Column::Secret.name(), msg::is_empty(), None).into());
     };
     if header.text(record, Column::Name)?.is_some() {
         token.owner = Some(users_csv::name(header, record)?);
@@ -90,14 +89,14 @@ fn named(header: &Header, record: &Record, intake: &Intake) -> Result<Content, R
 }
 
 /// A row in the order of OATH, with the owner and the manufacturer from beside it.
-fn positional(record: &Record, beside: Result<Beside, RowError>, intake: &Intake) -> Result<Content, RowRefusal> {
+fn positional(record: &Record, beside: Result<Beside, FieldError>, intake: &Intake) -> Result<Content, RowRefusal> {
     let serial = fields::serial("serial", record.text(0, "serial")?)?;
-    let serial = serial.ok_or_else(|| RowError::new("serial", msg::is_empty()))?;
+    let serial = serial.ok_or_else(|| FieldError::new("serial", msg::is_empty(), None))?;
     let kind = record.text(2, "type")?.unwrap_or("hotp");
     OathParts::default().of_type("type", kind)?;
     let text = record
         .text(1, "secret")?
-        .ok_or_else(|| RowError::new("secret", msg::is_empty()))?;
+        .ok_or_else(|| FieldError::new("secret", msg::is_empty(), None))?;
     let secret = fields::token_secret("secret", SecretAlphabet::Guessed, text, &intake.options.secret_bytes);
     let secret = secret.map_err(|wrong| misplaced(record).unwrap_or(wrong))?;
     let parts = positional_parts(record, kind)?;
@@ -110,7 +109,7 @@ fn positional(record: &Record, beside: Result<Beside, RowError>, intake: &Intake
 
 /// The digits, and then the moving factor: a period for TOTP, a counter for HOTP. The hash function stands anywhere
 /// among them.
-fn positional_parts(record: &Record, kind: &str) -> Result<OathParts, RowError> {
+fn positional_parts(record: &Record, kind: &str) -> Result<OathParts, FieldError> {
     let mut parts = OathParts::default();
     let mut numbers = Vec::new();
     for index in 3..record.fields.len() {
@@ -139,9 +138,9 @@ fn positional_parts(record: &Record, kind: &str) -> Result<OathParts, RowError> 
 }
 
 /// The error for a row with its secret in another place.
-fn misplaced(record: &Record) -> Option<RowError> {
+fn misplaced(record: &Record) -> Option<FieldError> {
     let place = (0..record.fields.len()).find(|index| *index != 1 && is_secret_like(&record.subject(*index)))?;
-    Some(RowError::new("row", msg::has_misplaced_secret(place + 1)))
+    Some(FieldError::new("row", msg::has_misplaced_secret(place + 1), None))
 }
 
 /// What the columns of a table without a header are.
@@ -180,7 +179,7 @@ impl Order {
     }
 
     /// What other orders have besides the columns of OATH.
-    fn beside(self, record: &Record) -> Result<Beside, RowError> {
+    fn beside(self, record: &Record) -> Result<Beside, FieldError> {
         Ok(match self {
             Order::Oath | Order::List => (None, None),
             Order::Owned => {

@@ -2,7 +2,7 @@
 //! `otpauth-migration://offline?data=…`, one per line. Empty lines and lines that start with `#` are skipped.
 
 use quorate_address::url::percent_decode;
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 
 use crate::formats::{
     error::ImportError,
@@ -11,7 +11,6 @@ use crate::formats::{
     migration::{Batches, MIGRATION},
     model::ImportedToken,
     quote::quoted,
-    report::RowError,
     secret::SecretAlphabet,
     text::lines,
 };
@@ -49,7 +48,7 @@ pub(crate) fn starts_with(text: &str, scheme: &str) -> bool {
 /// Reads one URI. Also returns its label for the report, as far as it can be read.
 fn key_uri(text: &str, intake: &Intake) -> (String, Result<Content, RowRefusal>) {
     if text.len() > limits::ROW_BYTES || !starts_with(text, KEY_URI) {
-        let wrong = RowError::new("URI", msg::does_not_start_with(KEY_URI));
+        let wrong = FieldError::new("URI", msg::does_not_start_with(KEY_URI), None);
         return (String::new(), Err(wrong.into()));
     }
     let rest = &text[KEY_URI.len()..];
@@ -61,16 +60,18 @@ fn key_uri(text: &str, intake: &Intake) -> (String, Result<Content, RowRefusal>)
 }
 
 fn token(kind: &str, label: Option<String>, query: &str, intake: &Intake) -> Result<Content, RowRefusal> {
-    let label = label.ok_or_else(|| RowError::new("label", msg::has_invalid_percent_encoding()))?;
+    let label = label.ok_or_else(|| FieldError::new("label", msg::has_invalid_percent_encoding(), None))?;
     // Apps have types of their own.
     if !["totp", "hotp"].iter().any(|known| kind.eq_ignore_ascii_case(known)) {
         return Err(fields::no_known_codes(kind));
     }
     let query = Query::parse(query)?;
-    let secret = query.secret.ok_or_else(|| RowError::new("secret", msg::is_missing()))?;
+    let secret = query
+        .secret
+        .ok_or_else(|| FieldError::new("secret", msg::is_missing(), None))?;
     let secret = fields::token_secret("secret", SecretAlphabet::Base32, &secret, &intake.options.secret_bytes)?;
     if kind.eq_ignore_ascii_case("hotp") && query.parts.counter.is_none() {
-        return Err(RowError::new("counter", msg::is_missing_in_hotp_uri()).into());
+        return Err(FieldError::new("counter", msg::is_missing_in_hotp_uri(), None).into());
     }
     let mut token = ImportedToken::new(query.parts.of_type("type", kind)?, secret);
     let notes = query.notes;
@@ -79,7 +80,7 @@ fn token(kind: &str, label: Option<String>, query: &str, intake: &Intake) -> Res
 }
 
 /// Reads `Issuer:account`. The issuer may be in the query, too.
-pub(crate) fn label_into(token: &mut ImportedToken, label: &str, issuer: Option<&str>) -> Result<(), RowError> {
+pub(crate) fn label_into(token: &mut ImportedToken, label: &str, issuer: Option<&str>) -> Result<(), FieldError> {
     let (before, account) = match label.split_once(':') {
         Some((issuer, account)) => (Some(issuer.trim()), account.trim()),
         None => (None, label.trim()),
@@ -118,11 +119,11 @@ impl Query {
             let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
             let name = name.to_ascii_lowercase();
             if seen.contains(&name) {
-                return Err(RowError::new("query", msg::has_parameter_twice(quoted(&name))).into());
+                return Err(FieldError::new("query", msg::has_parameter_twice(quoted(&name)), None).into());
             }
             let value = percent_decode(value).map(zeroize::Zeroizing::new);
-            let value =
-                value.ok_or_else(|| RowError::new("query", msg::has_invalid_percent_encoding_in(quoted(&name))))?;
+            let value = value
+                .ok_or_else(|| FieldError::new("query", msg::has_invalid_percent_encoding_in(quoted(&name)), None))?;
             query.take(&name, value)?;
             seen.push(name);
         }

@@ -5,7 +5,7 @@
 
 use std::borrow::Cow;
 
-use quorate_message::Message;
+use quorate_message::{FieldError, Message};
 use serde::{Serialize, Serializer};
 
 use crate::formats::{format::Format, quote::shortened};
@@ -143,22 +143,6 @@ impl Outcome {
     }
 }
 
-/// Why a row is not read: a field, and a message that continues after its name ("digits" "must be 6 to 8, not 9").
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct RowError {
-    pub(crate) field: Cow<'static, str>,
-    pub(crate) sentence: Message,
-}
-
-impl RowError {
-    pub(crate) fn new(field: impl Into<Cow<'static, str>>, sentence: Message) -> Self {
-        Self {
-            field: field.into(),
-            sentence,
-        }
-    }
-}
-
 /// The position of a row.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Place {
@@ -178,11 +162,11 @@ impl RowReport {
     }
 }
 
-impl From<RowError> for Outcome {
-    fn from(wrong: RowError) -> Self {
+impl From<FieldError> for Outcome {
+    fn from(wrong: FieldError) -> Self {
         Outcome::Wrong {
-            field: wrong.field,
-            sentence: wrong.sentence,
+            field: wrong.field.into(),
+            sentence: wrong.problem,
         }
     }
 }

@@ -8,14 +8,14 @@
 //!
 //! The tokens are event-based. A seed of 32 bytes belongs to one with SHA-256; no element says so.
 
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 
 use crate::formats::{
     error::ImportError,
     fields::{self, OathParts},
     intake::{Content, Intake, RowRefusal},
     model::{Algorithm, ImportedToken},
-    report::{Place, RowError},
+    report::Place,
     secret::SecretAlphabet,
     text::whole,
     xml::{Document, Element},
@@ -54,9 +54,9 @@ fn token(element: &Element, intake: &Intake) -> Result<Content, RowRefusal> {
     let applications = element.child("applications");
     let mut applications = applications.into_iter().flat_map(|all| &all.children);
     let application = applications.find(|one| one.child("seed").is_some());
-    let application = application.ok_or_else(|| RowError::new("Seed", msg::is_missing()))?;
+    let application = application.ok_or_else(|| FieldError::new("Seed", msg::is_missing(), None))?;
     let text = |name: &str| application.text_at(&[name]);
-    let seed = text("seed").ok_or_else(|| RowError::new("Seed", msg::is_empty()))?;
+    let seed = text("seed").ok_or_else(|| FieldError::new("Seed", msg::is_empty(), None))?;
     let secret = fields::token_secret("Seed", SecretAlphabet::Hex, seed, &intake.options.secret_bytes)?;
     let is_sha256 = secret.len() == 32;
     let parts = OathParts {
@@ -68,7 +68,7 @@ fn token(element: &Element, intake: &Intake) -> Result<Content, RowRefusal> {
     token.serial = fields::serial("serial", element.attribute("serial"))?;
     token.name = fields::description("ProductName", element.text_at(&["productname"]))?;
     if token.serial.is_none() {
-        return Err(RowError::new("serial", msg::is_missing()).into());
+        return Err(FieldError::new("serial", msg::is_missing(), None).into());
     }
     Ok(Content::token(token, is_sha256.then(msg::sha256_assumed)))
 }

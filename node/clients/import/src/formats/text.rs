@@ -5,10 +5,10 @@
 
 use std::ops::Deref;
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 use zeroize::Zeroizing;
 
-use crate::formats::{charset::Charset, error::ImportError, report::RowError};
+use crate::formats::{charset::Charset, error::ImportError};
 
 /// A value of the input: borrowed if it appears there unchanged, otherwise a copy that is wiped.
 pub(crate) enum Bytes<'a> {
@@ -105,8 +105,8 @@ fn with_line_feeds(text: Bytes<'_>) -> Bytes<'_> {
 }
 
 /// A field's text.
-pub(crate) fn utf8<'a>(field: &'static str, bytes: &'a [u8]) -> Result<&'a str, RowError> {
-    std::str::from_utf8(bytes).map_err(|_| RowError::new(field, msg::is_not_utf8()))
+pub(crate) fn utf8<'a>(field: &'static str, bytes: &'a [u8]) -> Result<&'a str, FieldError> {
+    std::str::from_utf8(bytes).map_err(|_| FieldError::new(field, msg::is_not_utf8(), None))
 }
 
 /// A whole file's text.

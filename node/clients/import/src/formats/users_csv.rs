@@ -5,7 +5,7 @@
 //! Exports of Active Directory are such tables, too (`Get-ADUser | Export-Csv`, `csvde`). They also contain objects
 //! that are not people, which are skipped.
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 
 use crate::formats::{
     active_directory,
@@ -16,7 +16,6 @@ use crate::formats::{
     intake::{Content, Intake, RowRefusal},
     model::{ImportedPassword, ImportedToken, ImportedUser, UserName},
     password,
-    report::RowError,
     secret::SecretAlphabet,
     spreadsheet::unguarded,
 };
@@ -37,7 +36,7 @@ pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError>
         _ => {
             return Err(match Records::of(input).next() {
                 Some(Ok(first)) => Header::missing(&first, msg::login_name_column()),
-                Some(Err((place, wrong))) => ImportError::document(place.line, msg::header_has_problem(wrong.sentence)),
+                Some(Err((place, wrong))) => ImportError::document(place.line, msg::header_has_problem(wrong.problem)),
                 None => ImportError::Unreadable(msg::file_is_empty()),
             });
         }
@@ -93,12 +92,12 @@ fn row(header: &Header, record: &Record, intake: &Intake) -> Result<Content, Row
 }
 
 /// The user's name, with its domain from the same cell or from a column of its own.
-pub(crate) fn name(header: &Header, record: &Record) -> Result<UserName, RowError> {
+pub(crate) fn name(header: &Header, record: &Record) -> Result<UserName, FieldError> {
     let field = Column::Name.name();
     let name = &header
         .text(record, Column::Name)?
         .map(unguarded)
-        .ok_or_else(|| RowError::new(field, msg::is_empty()))?;
+        .ok_or_else(|| FieldError::new(field, msg::is_empty(), None))?;
     match header.text(record, Column::Domain)?.map(unguarded).as_deref() {
         Some(domain) => fields::name_in(field, Some(domain), name),
         None => fields::user_name(field, name),
@@ -125,7 +124,7 @@ fn is_enabled(header: &Header, record: &Record) -> Result<bool, RowRefusal> {
     Ok(is_enabled)
 }
 
-fn user(header: &Header, record: &Record, name: UserName, enabled: bool) -> Result<ImportedUser, RowError> {
+fn user(header: &Header, record: &Record, name: UserName, enabled: bool) -> Result<ImportedUser, FieldError> {
     let text = |column| header.text(record, column).map(|text| text.map(unguarded));
     let description = |column: Column| fields::description(column.name(), text(column)?.as_deref());
     let mut user = ImportedUser::named(name);
@@ -154,14 +153,15 @@ fn user(header: &Header, record: &Record, name: UserName, enabled: bool) -> Resu
 }
 
 /// Group names between `;` or `|`, or between commas if neither occurs.
-fn add_groups(user: &mut ImportedUser, text: &str) -> Result<(), RowError> {
+fn add_groups(user: &mut ImportedUser, text: &str) -> Result<(), FieldError> {
     let field = Column::Groups.name();
     let between: &[char] = if text.contains([';', '|']) { &[';', '|'] } else { &[','] };
     for group in text.split(between).map(str::trim).filter(|group| !group.is_empty()) {
         if user.groups.len() >= limits::GROUPS_PER_USER {
-            return Err(RowError::new(
+            return Err(FieldError::new(
                 field,
                 msg::has_more_entries_than(limits::GROUPS_PER_USER),
+                None,
             ));
         }
         user.groups.insert(fields::group_name(field, group)?);
@@ -169,13 +169,14 @@ fn add_groups(user: &mut ImportedUser, text: &str) -> Result<(), RowError> {
     Ok(())
 }
 
-fn password(header: &Header, record: &Record) -> Result<Option<ImportedPassword>, RowError> {
+fn password(header: &Header, record: &Record) -> Result<Option<ImportedPassword>, FieldError> {
     let clear = header.verbatim(record, Column::Password)?;
     let hash = header.text(record, Column::PasswordHash)?;
     match (clear, hash) {
-        (Some(_), Some(_)) => Err(RowError::new(
+        (Some(_), Some(_)) => Err(FieldError::new(
             Column::Password.name(),
             msg::conflicts_with_password_hash(),
+            None,
         )),
         (Some(clear), None) => password::clear_or_hashed(Column::Password.name(), clear).map(Some),
         (None, Some(hash)) => password::hashed(Column::PasswordHash.name(), hash).map(Some),
@@ -195,7 +196,7 @@ pub(crate) fn token(
             continue;
         };
         if found.is_some() {
-            return Err(RowError::new(column.name(), msg::is_second_secret()).into());
+            return Err(FieldError::new(column.name(), msg::is_second_secret(), None).into());
         }
         let lengths = &intake.options.secret_bytes;
         found = Some(fields::token_secret(column.name(), alphabet, text, lengths)?);
@@ -221,15 +222,19 @@ pub(crate) fn token(
 }
 
 /// A serial without a secret is an error, because the token would be lost.
-fn no_secret(header: &Header, record: &Record) -> Result<(), RowError> {
+fn no_secret(header: &Header, record: &Record) -> Result<(), FieldError> {
     match header.text(record, Column::TokenSerial)? {
-        Some(_) => Err(RowError::new(Column::Secret.name(), msg::is_empty_with_serial())),
+        Some(_) => Err(FieldError::new(
+            Column::Secret.name(),
+            msg::is_empty_with_serial(),
+            None,
+        )),
         None => Ok(()),
     }
 }
 
 /// The parameters of the token, from the other columns.
-pub(crate) fn oath_parts(header: &Header, record: &Record) -> Result<OathParts, RowError> {
+pub(crate) fn oath_parts(header: &Header, record: &Record) -> Result<OathParts, FieldError> {
     Ok(OathParts {
         algorithm: header.parsed(record, Column::Algorithm, fields::algorithm)?,
         digits: header.parsed(record, Column::Digits, fields::digits)?,

@@ -12,7 +12,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 
 use crate::formats::{
     csv::{Record, Records},
@@ -22,7 +22,6 @@ use crate::formats::{
     intake::{Content, Intake, RowRefusal},
     model::{ImportedToken, TokenKind, YubikeyCounters},
     quote::quoted,
-    report::RowError,
 };
 use crate::limits;
 
@@ -89,7 +88,7 @@ fn row(record: &Record, intake: &Intake) -> Result<Content, RowRefusal> {
     }
     let first = &fields::serial("serial", Some(first))?.unwrap_or_default();
     if first.is_empty() || !first.bytes().all(|byte| byte.is_ascii_digit()) {
-        return Err(RowError::new("type or serial", msg::is_not_a_type_or_serial(quoted(first))).into());
+        return Err(FieldError::new("type or serial", msg::is_not_a_type_or_serial(quoted(first)), None).into());
     }
     let mut taken = match (record.text(1, "public id")?, record.text(2, "private id")?) {
         (None, Some("0")) => hotp(record, 3, None, intake)?,
@@ -133,13 +132,13 @@ fn traditional(kind: &str, record: &Record, intake: &Intake) -> Result<Content, 
 fn yubico_otp(public_id: Option<&str>, private_id: &str, key: Option<&str>) -> Result<Content, RowRefusal> {
     let public_id = public_id
         .and_then(fields::public_id)
-        .ok_or_else(|| RowError::new("public id", msg::is_not_a_public_id()))?;
-    let private_id =
-        fields::private_id(private_id).ok_or_else(|| RowError::new("private id", msg::is_not_hexadecimal_bytes(6)))?;
+        .ok_or_else(|| FieldError::new("public id", msg::is_not_a_public_id(), None))?;
+    let private_id = fields::private_id(private_id)
+        .ok_or_else(|| FieldError::new("private id", msg::is_not_hexadecimal_bytes(6), None))?;
     let key = key
         .and_then(encoding::hex)
         .filter(|key| key.len() == limits::YUBIKEY_KEY_BYTES)
-        .ok_or_else(|| RowError::new("key", msg::is_not_hexadecimal_bytes(16)))?;
+        .ok_or_else(|| FieldError::new("key", msg::is_not_hexadecimal_bytes(16), None))?;
     let kind = TokenKind::YubikeyOtp {
         public_id,
         private_id: Some(private_id),
@@ -155,7 +154,7 @@ fn hotp(record: &Record, key: usize, digits: Option<&str>, intake: &Intake) -> R
     let key = record
         .text(key, "key")?
         .and_then(encoding::hex)
-        .ok_or_else(|| RowError::new("key", msg::is_not_hexadecimal()))?;
+        .ok_or_else(|| FieldError::new("key", msg::is_not_hexadecimal(), None))?;
     let secret = fields::checked_secret("key", key, &intake.options.secret_bytes)?;
     let digits = fields::optional("digits", digits.filter(|digits| *digits != "0"), fields::digits)?;
     let parts = OathParts {

@@ -17,13 +17,13 @@ use std::time::Duration;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_app::{
-    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, FieldError,
-    FoundGroups, GroupQuery, ListedGroup, NotChanged, People, Person, Replica,
+    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, FoundGroups,
+    GroupQuery, ListedGroup, NotChanged, People, Person, Replica,
 };
 use quorate_chap::{MsChapV2, Success};
 use quorate_core::{Directory, DirectoryId, Revision};
 use quorate_directory::{AuthenticateError, FindError, Health, Outcome};
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 use quorate_seal::{Aad, Field, KeyRing};
 use tokio::sync::mpsc;
 use tokio::time::Instant;

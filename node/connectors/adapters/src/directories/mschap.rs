@@ -1,10 +1,9 @@
 //! Reads the settings for MS-CHAPv2. The computer accounts of all nodes are checked, but only this node's is kept.
 
 use quorate_api::{ComputerAccount, DirectoryConnection, DirectoryKind, DirectoryNetlogon};
-use quorate_app::FieldError;
 use quorate_chap::NtHash;
 use quorate_directory::MsChap;
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 use quorate_netlogon::{Account, MAPPER_PORT, is_netbios_name};
 
 /// Whether a directory checks MS-CHAPv2.

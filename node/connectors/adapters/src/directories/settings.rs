@@ -4,14 +4,14 @@ use std::time::Duration;
 
 use quorate_address::url::{UrlParts, stored_controller};
 use quorate_api::{DirectoryAttributes, DirectoryConnection, DirectoryGroups, DirectoryKind};
-use quorate_app::{Allowed, FieldError};
+use quorate_app::Allowed;
 use quorate_core::Channel;
 use quorate_delivery::{MailAddress, Phone};
 use quorate_directory::{
     Attributes, ClientCertificate, Controller, Groups, Kind, MemberFormat, Security, ServiceAccount, Settings,
     Timeouts, Trust,
 };
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use zeroize::Zeroizing;
 
 use super::mschap::{self, MsChapSupport};
@@ -121,7 +121,7 @@ pub(super) fn read(bytes: &[u8], name: &str, domain: &str, node: &str) -> Result
         let wrong = wrong
             .into_iter()
             .filter(|wrong| !(unread && wrong.field == "controllers"));
-        problems.extend(wrong.map(|wrong| FieldError::new(field_of(&wrong.field), wrong.complaint, None)));
+        problems.extend(wrong.map(|wrong| FieldError::new(field_of(&wrong.field), wrong.problem, wrong.hint)));
     }
     let addresses = addresses(&said, &mut problems);
     let sync_interval = said.sync_every_s.map(|every_s| Duration::from_secs(u64::from(every_s)));

@@ -14,14 +14,12 @@ use std::time::Duration;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_app::{
-    CustomTemplates, Delivery, ExaminedStep, FieldError, GatewayRequest, GatewayStanding, Message, Notifier, Preview,
-    Reach, ReadGateway, SendReason, ShownGateway, Turns, WrittenText,
+    CustomTemplates, Delivery, ExaminedStep, GatewayRequest, GatewayStanding, Message, Notifier, Preview, Reach,
+    ReadGateway, SendReason, ShownGateway, Turns, WrittenText,
 };
 use quorate_core::{Channel, Gateway, GatewayId, Level, Report, Revision, TextPurpose};
-use quorate_delivery::{
-    ConsoleWriter, Kind, MailAddress, Outcome, Phone, Problem, Recipient, Rendered, Routes, Secret, Sent,
-};
-use quorate_message::msg;
+use quorate_delivery::{ConsoleWriter, Kind, MailAddress, Outcome, Phone, Recipient, Rendered, Routes, Secret, Sent};
+use quorate_message::{FieldError, msg};
 use quorate_seal::{Aad, Field, KeyRing};
 use serde_json::Value;
 use tokio::time::Instant;
@@ -424,7 +422,7 @@ fn name_of<'a>(gateways: &'a [Arc<Gateway>], id: &'a str) -> &'a str {
     found.map_or(id, |gateway| &gateway.name)
 }
 
-pub(crate) fn listed(problems: &[Problem]) -> String {
+pub(crate) fn listed(problems: &[FieldError]) -> String {
     let sentences: Vec<String> = problems.iter().map(ToString::to_string).collect();
     sentences.join("; ")
 }

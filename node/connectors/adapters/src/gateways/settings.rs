@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use quorate_api::Confidential;
-use quorate_app::{Destination, FieldError, GatewayRequest, RedirectedSecret};
+use quorate_app::{Destination, GatewayRequest, RedirectedSecret};
 use quorate_core::Channel;
+use quorate_delivery::Secret;
 use quorate_delivery::presets::Preset;
-use quorate_delivery::{Problem, Secret};
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use strum::IntoEnumIterator;
@@ -83,7 +83,7 @@ fn expand_preset(
     let Some(preset) = preset.as_str().and_then(Preset::find) else {
         return Err(vec![problem("settings.preset", msg::is_unknown_preset())]);
     };
-    let of_field = |one: &Problem| problem(&format!("settings.fields.{}", one.field), one.problem.clone());
+    let of_field = |one: &FieldError| problem(&format!("settings.fields.{}", one.field), one.problem.clone());
     let made = preset.fill(name, &fields);
     made.map(Some)
         .map_err(|problems| problems.iter().map(of_field).collect())
@@ -133,7 +133,7 @@ fn destination(gateway: &quorate_delivery::Gateway, secret: &str) -> Destination
 }
 
 /// A problem that the adapter found, with the API's name for the field.
-pub(super) fn field_error(one: &Problem) -> FieldError {
+pub(super) fn field_error(one: &FieldError) -> FieldError {
     let beside = RECORD_FIELDS.iter().any(|name| one.field.starts_with(name));
     let field = match beside {
         true => one.field.clone(),

@@ -10,10 +10,10 @@ mod links;
 mod new_places;
 mod resets;
 
-use quorate_app::{FieldError, WrittenText};
+use quorate_app::WrittenText;
 use quorate_core::{Channel, TextPurpose};
-use quorate_delivery::{MessageTemplate, PLACEHOLDERS, Problem, Rendered};
-use quorate_message::msg;
+use quorate_delivery::{MessageTemplate, PLACEHOLDERS, Rendered};
+use quorate_message::{FieldError, msg};
 use strum::IntoEnumIterator;
 use zeroize::Zeroizing;
 
@@ -114,11 +114,11 @@ fn template(written: &WrittenText) -> MessageTemplate {
 pub fn check(written: &WrittenText) -> Result<Vec<FieldError>, Vec<FieldError>> {
     let template = template(written);
     let shown =
-        |problems: Vec<Problem>| Vec::from_iter(problems.iter().map(|it| field_error(it, template.placeholders)));
+        |problems: Vec<FieldError>| Vec::from_iter(problems.iter().map(|it| field_error(it, template.placeholders)));
     template.check().map(shown).map_err(shown)
 }
 
-fn field_error(one: &Problem, placeholders: &[&str]) -> FieldError {
+fn field_error(one: &FieldError, placeholders: &[&str]) -> FieldError {
     let names = format!("{{{}}}", placeholders.join("}, {"));
     let mut reasons = one.problem.arguments().filter_map(|(_, reason)| reason.code());
     let is_unknown = reasons.any(|code| code == "unknown_placeholder_at");

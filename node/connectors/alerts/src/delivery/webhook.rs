@@ -21,7 +21,7 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use hyper::header::{CONTENT_TYPE, HOST, USER_AGENT};
 use hyper::{Method, Request, Uri};
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 use quorate_outbound::{BoxStream, ConnectTimeout, host_and_port, http, resolve};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -29,7 +29,7 @@ use zeroize::Zeroizing;
 use super::signature::{WebhookSecret, sign};
 use super::{AlertSink, DeliveryError};
 use crate::limits;
-use crate::problem::{Problem, none_of};
+use crate::problem::{described, none_of};
 use crate::rules::{Alert, Phase, Urgency};
 use crate::tls;
 
@@ -51,8 +51,8 @@ pub struct WebhookSettings {
 #[derive(Debug, thiserror::Error)]
 pub enum WebhookError {
     /// The URL is invalid.
-    #[error("{0}")]
-    Settings(Problem),
+    #[error("{}", described(.0))]
+    Settings(FieldError),
     /// The secret file cannot be read.
     #[error("cannot read the webhook's secret in {}: {source}", file.display())]
     Unreadable { file: PathBuf, source: std::io::Error },
@@ -69,7 +69,7 @@ impl WebhookSettings {
     ///
     /// # Errors
     /// All invalid fields.
-    pub fn check(&self) -> Result<(), Vec<Problem>> {
+    pub fn check(&self) -> Result<(), Vec<FieldError>> {
         none_of(Target::parse(&self.url).err().into_iter().collect())
     }
 }
@@ -85,27 +85,24 @@ struct Target {
 }
 
 impl Target {
-    fn parse(url: &str) -> Result<Target, Problem> {
-        let example = "write a URL, as in \"https://alerts.example.org/quorate\"";
-        let wrong = |problem: String| Problem::new("url", problem, example);
-        let uri: Uri = url.parse().map_err(|_| wrong(format!("\"{url}\" is not a URL")))?;
-        let authority = uri.authority().ok_or_else(|| wrong(format!("\"{url}\" has no host")))?;
+    fn parse(url: &str) -> Result<Target, FieldError> {
+        let wrong = |problem| FieldError::new("url", problem, msg::write_webhook_url());
+        let uri: Uri = url.parse().map_err(|_| wrong(msg::webhook_url_malformed(url)))?;
+        let authority = uri
+            .authority()
+            .ok_or_else(|| wrong(msg::webhook_url_without_host(url)))?;
         if authority.as_str().contains('@') {
-            return Err(wrong(
-                "contains a user name or password, which would appear in the log".to_owned(),
-            ));
+            return Err(wrong(msg::webhook_url_with_password()));
         }
         let secure = match uri.scheme_str() {
             Some("https") => true,
             Some("http") => false,
-            _ => return Err(wrong(format!("\"{url}\" must start with https:// or http://"))),
+            _ => return Err(wrong(msg::webhook_url_with_other_scheme(url))),
         };
         let (host, port) =
-            host_and_port(authority.as_str()).ok_or_else(|| wrong(format!("\"{url}\" has an invalid host or port")))?;
+            host_and_port(authority.as_str()).ok_or_else(|| wrong(msg::webhook_url_with_invalid_host(url)))?;
         if !secure && !is_this_machine(host) {
-            return Err(wrong(format!(
-                "\"{url}\" would send alerts unencrypted over the network"
-            )));
+            return Err(wrong(msg::webhook_url_unencrypted(url)));
         }
         Ok(Target {
             secure,
@@ -151,7 +148,7 @@ impl Webhook {
     ///
     /// # Errors
     /// The URL is invalid. The problem quotes it.
-    pub fn to(url: &str, secret: Option<WebhookSecret>, ca_pem: Option<Box<str>>) -> Result<Webhook, Problem> {
+    pub fn to(url: &str, secret: Option<WebhookSecret>, ca_pem: Option<Box<str>>) -> Result<Webhook, FieldError> {
         Ok(Webhook {
             target: Target::parse(url)?,
             ca: None,

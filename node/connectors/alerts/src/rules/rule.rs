@@ -2,11 +2,12 @@
 
 use std::ops::RangeInclusive;
 
+use quorate_message::{FieldError, msg};
 use serde::Serialize;
 
 use super::Urgency;
 use crate::limits;
-use crate::problem::{Problem, none_of};
+use crate::problem::none_of;
 
 /// One rule. Omitted fields have the defaults of their kind.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -255,17 +256,17 @@ impl Rule {
     ///
     /// # Errors
     /// All invalid fields.
-    pub fn check(&self) -> Result<(), Vec<Problem>> {
+    pub fn check(&self) -> Result<(), Vec<FieldError>> {
         let meant = self.rule.settings();
         let problem = |(field, value): (&'static str, Option<u64>)| {
             let value = value?;
             if field != "interval_s" && !meant.contains(&field) {
-                let problem = format!("has no effect with rule = \"{}\"", self.rule.into_str());
-                return Some(Problem::new(field, problem, "remove the line"));
+                let problem = msg::has_no_effect_with("rule", self.rule.into_str());
+                return Some(FieldError::new(field, problem, msg::remove_line()));
             }
             let bounds = Self::bounds(field);
-            let right = format!("write a whole number from {} to {}", bounds.start(), bounds.end());
-            (!bounds.contains(&value)).then(|| Problem::new(field, format!("{value} is out of range"), right))
+            let hint = msg::write_whole_number(bounds.start(), bounds.end());
+            (!bounds.contains(&value)).then(|| FieldError::new(field, msg::number_out_of_range(value), hint))
         };
         none_of(self.fields().into_iter().filter_map(problem).collect())
     }
@@ -336,7 +337,7 @@ mod tests {
             ..Rule::of(RuleKind::FailureRate)
         };
         let problems = wrong.check().unwrap_err();
-        let fields: Vec<&str> = problems.iter().map(|problem| problem.field).collect();
+        let fields: Vec<&str> = problems.iter().map(|problem| problem.field.as_str()).collect();
         assert_eq!(fields, ["count", "percent", "within_s", "days", "interval_s"]);
         assert_eq!(problems[3].problem, "has no effect with rule = \"failure_rate\"");
     }

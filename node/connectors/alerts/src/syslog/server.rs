@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use quorate_message::Message;
+use quorate_message::{FieldError, Message};
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
@@ -16,15 +16,15 @@ use super::queue::{Entry, Gap, Queue, Source};
 use super::{Kind, Origin, Record, ServerSettings};
 use crate::backoff::{Backoff, Dice};
 use crate::limits;
-use crate::problem::Problem;
+use crate::problem::described;
 use crate::timestamp::rfc3339;
 
 /// The settings of a server are invalid.
 #[derive(Debug, thiserror::Error)]
-#[error("syslog server {address}: {}", problems.iter().map(Problem::to_string).collect::<Vec<_>>().join("; "))]
+#[error("syslog server {address}: {}", problems.iter().map(described).collect::<Vec<_>>().join("; "))]
 pub struct StartError {
     address: String,
-    problems: Vec<Problem>,
+    problems: Vec<FieldError>,
 }
 
 /// The status of a server.

@@ -2,8 +2,10 @@
 
 use std::path::PathBuf;
 
+use quorate_message::{FieldError, Message, msg};
+
 use super::Facility;
-use crate::problem::{Problem, none_of};
+use crate::problem::none_of;
 use crate::{Pem, limits};
 
 /// One syslog server.
@@ -68,24 +70,26 @@ impl ServerSettings {
     ///
     /// # Errors
     /// All invalid fields.
-    pub fn check(&self) -> Result<(), Vec<Problem>> {
+    pub fn check(&self) -> Result<(), Vec<FieldError>> {
         let mut problems = Vec::new();
-        let mut complain = |field, problem: &str, right: &str| problems.push(Problem::new(field, problem, right));
+        let mut complain = |field: &str, problem, hint: Message| problems.push(FieldError::new(field, problem, hint));
         if self.host_and_port().is_none() {
-            let right =
-                "write a name or an address and a port, as in \"logs.example.org:6514\" or \"[2001:db8::1]:514\"";
-            complain("address", &format!("\"{}\" is not HOST:PORT", self.address), right);
+            complain(
+                "address",
+                msg::syslog_address_malformed(&self.address),
+                msg::write_syslog_address(),
+            );
         }
         let (least, most, default) = (limits::QUEUE_MIN, limits::QUEUE_MAX, limits::QUEUE);
         if !(least..=most).contains(&self.queue) {
-            let right = format!("write a whole number of messages from {least} to {most}; the default is {default}");
-            complain("queue", &format!("{} is out of range", self.queue), &right);
+            let hint = msg::write_syslog_queue(least, most, default);
+            complain("queue", msg::number_out_of_range(self.queue), hint);
         }
         self.check_tls(complain);
         none_of(problems)
     }
 
-    fn check_tls(&self, mut complain: impl FnMut(&'static str, &str, &str)) {
+    fn check_tls(&self, mut complain: impl FnMut(&str, Message, Message)) {
         if self.transport != Transport::Tls {
             let used = [
                 ("ca", self.ca.is_some()),
@@ -94,24 +98,33 @@ impl ServerSettings {
                 ("key", self.key.is_some()),
             ];
             for (field, _) in used.into_iter().filter(|(_, used)| *used) {
-                let problem = format!("has no effect with transport = \"{}\"", self.transport.into_str());
-                complain(field, &problem, "write transport = \"tls\", or remove the line");
+                let problem = msg::has_no_effect_with("transport", self.transport.into_str());
+                complain(field, problem, msg::write_tls_or_remove_line());
             }
         } else if self.ca.is_none() && self.pem.is_none() {
-            let problem = "is missing; without it, any server could receive the messages";
-            let right = "write ca = \"/etc/quorate/syslog-ca.pem\": the CA that signed the server's certificate";
-            complain("ca", problem, right);
+            complain("ca", msg::syslog_ca_missing(), msg::write_syslog_ca());
         }
         match (&self.certificate, &self.key) {
-            (Some(_), None) => complain("certificate", "needs a key", "add key, or remove certificate"),
-            (None, Some(_)) => complain("key", "needs a certificate", "add certificate, or remove key"),
+            (Some(_), None) => complain(
+                "certificate",
+                msg::needs_key(),
+                msg::add_or_remove("key", "certificate"),
+            ),
+            (None, Some(_)) => complain(
+                "key",
+                msg::needs_certificate(),
+                msg::add_or_remove("certificate", "key"),
+            ),
             _ => {}
         }
         if let Some(name) = &self.server_name
             && !quorate_outbound::is_server_name(name)
         {
-            let problem = format!("\"{name}\" is not a valid name for a certificate");
-            complain("server_name", &problem, "write a DNS name or an IP address");
+            complain(
+                "server_name",
+                msg::syslog_server_name_invalid(name),
+                msg::write_name_or_address(),
+            );
         }
     }
 
@@ -131,9 +144,9 @@ impl ServerSettings {
 mod tests {
     use super::*;
 
-    fn fields(settings: &ServerSettings) -> Vec<&'static str> {
+    fn fields(settings: &ServerSettings) -> Vec<String> {
         let problems = settings.check().err().unwrap_or_default();
-        problems.iter().map(|problem| problem.field).collect()
+        problems.into_iter().map(|problem| problem.field).collect()
     }
 
     #[test]

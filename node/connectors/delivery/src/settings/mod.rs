@@ -12,7 +12,7 @@ mod smtp;
 use std::time::Duration;
 
 use quorate_address::{ascii_domain, calling_code, is_domain};
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use serde::{Deserialize, Serialize};
 use zeroize::Zeroizing;
 
@@ -28,7 +28,7 @@ use crate::{
     limits::{self, ENTRIES, NAME_BYTES},
     mask::basic,
     message::{Channel, Recipient},
-    problem::{Checker, Problem},
+    problem::Checker,
     secret::{Secret, omit},
 };
 
@@ -172,7 +172,7 @@ impl Gateway {
     /// # Errors
     ///
     /// All invalid fields.
-    pub fn check(&self) -> Result<(), Vec<Problem>> {
+    pub fn check(&self) -> Result<(), Vec<FieldError>> {
         let mut checker = Checker::default();
         self.compile(&mut checker);
         checker.into_result().map(drop)
@@ -180,7 +180,7 @@ impl Gateway {
 
     /// Settings that are allowed but unwise, above all missing TLS.
     #[must_use]
-    pub fn warnings(&self) -> Vec<Problem> {
+    pub fn warnings(&self) -> Vec<FieldError> {
         let mut checker = Checker::default();
         self.compile(&mut checker);
         checker.finish().1

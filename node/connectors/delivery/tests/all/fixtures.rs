@@ -4,9 +4,10 @@ use std::{sync::Arc, time::Duration};
 
 use parking_lot::Mutex;
 use quorate_delivery::{
-    Channel, ConsoleWriter, Gateway, Http, Kind, MailAddress, Message, Outcome, Phone, Problem, Recipient, Routes,
-    Secret, Sent, Smpp, SmppServer, Smtp, SmtpAuthentication, SmtpServer, SmtpTls, Trust,
+    Channel, ConsoleWriter, Gateway, Http, Kind, MailAddress, Message, Outcome, Phone, Recipient, Routes, Secret, Sent,
+    Smpp, SmppServer, Smtp, SmtpAuthentication, SmtpServer, SmtpTls, Trust,
 };
+use quorate_message::FieldError;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -147,6 +148,6 @@ pub fn last(sent: &Sent) -> String {
         .unwrap_or_default()
 }
 
-pub fn texts(problems: &[Problem]) -> Vec<String> {
+pub fn texts(problems: &[FieldError]) -> Vec<String> {
     problems.iter().map(ToString::to_string).collect()
 }

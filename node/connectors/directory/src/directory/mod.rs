@@ -32,7 +32,7 @@ pub use self::{
     passwords::{ChangeError, PasswordRefused, PasswordSet},
     people::People,
 };
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 use quorate_outbound::{Identity, Leaf};
 
 use crate::{
@@ -44,7 +44,7 @@ use crate::{
     filter,
     group_cache::GroupCache,
     person::{self, Person},
-    settings::{Attributes, Groups, Kind, Problem, Settings},
+    settings::{Attributes, Groups, Kind, Settings},
     transport,
 };
 
@@ -75,8 +75,8 @@ pub(crate) struct SearchSettings {
 #[derive(Debug, thiserror::Error)]
 pub enum NotUsable {
     /// Some fields are invalid.
-    #[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "))]
-    Settings(Vec<Problem>),
+    #[error("{}", .0.iter().map(|it| format!("{}: {}", it.field, it.problem)).collect::<Vec<_>>().join("; "))]
+    Settings(Vec<FieldError>),
     /// The CA certificates cannot be read.
     #[error("trust: {0}")]
     Trust(String),

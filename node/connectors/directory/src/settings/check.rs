@@ -3,33 +3,18 @@
 use std::{collections::HashSet, fmt};
 
 use quorate_address::{dn, limits::DN_BYTES};
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 use quorate_outbound::{Authorities, Unusable, is_server_name};
 
 use super::{Controller, Groups, MsChap, Settings, Timeouts, Trust};
 use crate::{filter, limits};
-
-/// An invalid field.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Problem {
-    /// Path of the field: `controllers[1].port`.
-    pub field: String,
-    /// What is wrong with it.
-    pub complaint: Message,
-}
-
-impl fmt::Display for Problem {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.field, self.complaint)
-    }
-}
 
 impl Settings {
     /// Checks whether a directory can be created from these settings.
     ///
     /// # Errors
     /// Every invalid field.
-    pub fn check(&self) -> Result<(), Vec<Problem>> {
+    pub fn check(&self) -> Result<(), Vec<FieldError>> {
         let mut problems = Problems::default();
         problems.text("name", &self.name, 64);
         problems.text("domain", &self.domain, 255);
@@ -165,12 +150,11 @@ fn check_groups(groups: &Groups, problems: &mut Problems) {
 
 /// The problems found so far.
 #[derive(Default)]
-struct Problems(Vec<Problem>);
+struct Problems(Vec<FieldError>);
 
 impl Problems {
-    fn add(&mut self, field: &str, complaint: Message) {
-        let field = field.to_owned();
-        self.0.push(Problem { field, complaint });
+    fn add(&mut self, field: &str, problem: Message) {
+        self.0.push(FieldError::new(field, problem, None));
     }
 
     fn text(&mut self, field: &str, value: &str, most: usize) {

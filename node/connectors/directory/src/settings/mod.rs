@@ -7,8 +7,6 @@ use std::{fmt, time::Duration};
 use quorate_outbound::{Identity, Unusable};
 use zeroize::Zeroizing;
 
-pub use self::check::Problem;
-
 /// One directory. Has no `Debug`, because it holds the service account's password.
 pub struct Settings {
     /// Name that operators see, in logs and reports.

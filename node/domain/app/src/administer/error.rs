@@ -2,10 +2,9 @@
 
 use quorate_core::weakest::Ways;
 use quorate_core::{Field, Lockouts, Outcome, PendingId, Permission, Refusal};
-use quorate_message::{Message, counted, msg};
+use quorate_message::{FieldError, Message, counted, msg};
 
 use super::{Referrers, UpgradeBlockers};
-use crate::fields::FieldError;
 use crate::hash_queue::HashRefused;
 use crate::ports::ProposeError;
 

@@ -5,7 +5,7 @@
 //!
 //! Every use case follows the same steps, so that no change is left half done:
 //!
-//! 1. *Validate* all fields and report all invalid ones at once ([`crate::FieldError`]).
+//! 1. *Validate* all fields and report all invalid ones at once ([`quorate_message::FieldError`]).
 //! 2. *Hash and seal*: passwords go through the hash queue; all secrets and verifiers are sealed with the application
 //!    key.
 //! 3. *Propose* one atomic command with the revisions that the caller expects. If the outcome is unknown, the command

@@ -10,13 +10,13 @@ use quorate_core::command::TrustDevice;
 use quorate_core::{
     Browser, Command, Device, DeviceClaim, DeviceDigest, DeviceId, Fingerprint, Outcome, Refusal, limits as core_limits,
 };
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use sha2::{Digest, Sha256};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::{Authenticator, PresentedBrowser};
-use crate::fields::{FieldError, FieldErrors};
+use crate::fields::FieldErrors;
 use crate::limits;
 use crate::ports::{ProposeError, Proposed};
 use crate::secret_text::{self, SECRET_BYTES};

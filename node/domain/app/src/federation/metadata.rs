@@ -9,7 +9,6 @@ use quorate_saml::{RequestedAttribute, SpMetadata};
 use strum::IntoEnumIterator;
 
 use super::{IdentityProvider, Rejection, detail, entity_id};
-use crate::FieldError;
 
 /// What a service provider's metadata says.
 pub struct ProviderMetadata {
@@ -136,7 +135,7 @@ impl IdentityProvider {
             saml.provider = provider.clone();
         }
         if let Some(violation) = changed.check(&self.deps.state()).into_iter().next() {
-            return Err(FieldError::from(violation).to_string());
+            return Err(violation.to_string());
         }
         let step = FederationStep::RefreshMetadata(client.id, client.revision, provider);
         self.federate(step)

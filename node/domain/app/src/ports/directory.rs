@@ -5,12 +5,10 @@ use std::time::Duration;
 use async_trait::async_trait;
 use quorate_chap::{MsChapV2, Success};
 use quorate_core::{Channel, Directory, Failure};
-use quorate_message::Message;
+use quorate_message::{FieldError, Message};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
-
-use crate::fields::FieldError;
 
 /// Sends requests to directories. Each directory has its own deadlines and connection limit, so that one that hangs
 /// does not delay the others.

@@ -8,12 +8,12 @@ use quorate_core::risk::{Country, Site, UserAgent};
 use quorate_core::{
     Appearance, Channel, CodeId, CodeKind, Domain, Gateway, GatewayId, Level, MessageText, Report, State, TextPurpose,
 };
+use quorate_message::FieldError;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::{ExaminedStep, WebPush};
 use crate::administer::RedirectedSecret;
-use crate::fields::FieldError;
 
 /// Sends messages through gateways. Only the adapter understands their settings.
 #[async_trait]

@@ -7,12 +7,11 @@ use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_chap::{MsChapV2, NtHash, Success};
 use quorate_core::{Directory, Failure};
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
-use crate::fields::FieldError;
 use crate::ports::{
     Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, ListedGroup,
     NotChanged, People, Person,

@@ -12,7 +12,7 @@ use parking_lot::Mutex;
 use quorate_core::audit::{AuditRecord, Chain, Head, HeadSignature, Segment, head_statement};
 use quorate_core::limits::RECORDS_PER_SEGMENT;
 use quorate_core::{Channel, Gateway, GatewayId, NodeId, Report, TokenId};
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use sha2::{Digest, Sha256};
 use strum::IntoEnumIterator;
 use tokio::time::Instant;
@@ -20,7 +20,6 @@ use zeroize::Zeroizing;
 
 use super::TestReplica;
 use crate::audit::index_keys;
-use crate::fields::FieldError;
 use crate::ports::{
     ArchiveStatus, AuditArchive, Clock, CustomTemplates, Delivery, Entropy, ExaminedStep, GatewayRequest,
     GatewayStanding, HeadSigner, LoginCount, LoginStatistics, Message, Notifier, Order, Preview, ReadGateway,

@@ -38,7 +38,7 @@ fn mistake(text: &str) -> String {
     let found = rule(&[text]).check(&state()).into_iter();
     let said = found.map(|one| {
         let hint = one.hint.as_deref().unwrap_or_default();
-        format!("{} {}: {hint}", one.path, one.problem)
+        format!("{} {}: {hint}", one.field, one.problem)
     });
     said.collect::<Vec<_>>().join("\n")
 }
@@ -132,7 +132,7 @@ fn what_is_wrong_is_named_with_what_is_right() {
     let large = format!("Filter-Id={long}");
     let found = rule(&[&*large; 17]).check(&state()).into_iter().next().unwrap();
     assert_eq!(
-        (&*found.path, &*found.problem),
+        (&*found.field, &*found.problem),
         ("attributes", "does not fit into a RADIUS packet")
     );
 }
@@ -144,7 +144,7 @@ fn messages_to_strangers_say_nothing_about_users() {
         settings.messages.accept = accept.map(Into::into);
         settings.messages.reject = reject.map(Into::into);
         let found = settings.check(&state()).into_iter();
-        found.map(|one| one.path).collect::<Vec<_>>()
+        found.map(|one| one.field).collect::<Vec<_>>()
     };
     assert_eq!(
         check(Some("Hello {name} in {groups}"), Some("No entry by {client}")),

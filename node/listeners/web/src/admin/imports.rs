@@ -5,9 +5,9 @@ use quorate_api::{
     Argon2idHash, CommitImport, Confidential, FieldProblem, ForeignHash, GatherRows, GatheredRows, Import, ImportRow,
     ImportedToken, ImportedUser, LeftOut, Nothing, WrongRow, limits,
 };
-use quorate_app::{Argon2idParts, FieldError, ImportStatus, ImportedPassword, PasswordVerifier, RowVerdict};
+use quorate_app::{Argon2idParts, ImportStatus, ImportedPassword, PasswordVerifier, RowVerdict};
 use quorate_core::Channel;
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use zeroize::Zeroizing;
 
 use super::mirror::Mirror;

@@ -49,9 +49,9 @@ pub(crate) mod vitals;
 pub(crate) mod weakest;
 
 use quorate_api::{CodedMessage, Examination, ExaminedStep, FieldProblem, ProblemKind};
-use quorate_app::{AdminError, FieldError};
+use quorate_app::AdminError;
 use quorate_core::{Configured, Settings, State, UserId};
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 
 use crate::failure::Failure;
 

@@ -4,9 +4,9 @@ use quorate_api::{
     DefaultLanguage, MessageText, Nothing, Page, PageQuery, PreviewText, SetDefaultLanguage, SetText, TextPreview,
     TextSegments,
 };
-use quorate_app::{AdminError, FieldError, TextInUse, WrittenText};
+use quorate_app::{AdminError, TextInUse, WrittenText};
 use quorate_core::{Channel, TextPurpose};
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use strum::IntoEnumIterator;
 
 use super::configured::gateways::channel;

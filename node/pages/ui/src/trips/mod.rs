@@ -2,11 +2,11 @@
 //!
 //! A trip covers whole days in the reader's time zone.
 
-use quorate_app::{AdminError, FieldError, NewTrip};
+use quorate_app::{AdminError, NewTrip};
 use quorate_core::UserId;
 use quorate_core::limits::TRIP_COUNTRIES;
 use quorate_core::risk::Trip;
-use quorate_message::{countries, msg};
+use quorate_message::{FieldError, countries, msg};
 use unicode_normalization::UnicodeNormalization;
 
 use crate::geography;

@@ -1,7 +1,7 @@
 //! The meaning of `radcheck` attributes for an import.
 
 use data_encoding::BASE64;
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 use zeroize::Zeroizing;
 
 use crate::formats::{
@@ -11,7 +11,6 @@ use crate::formats::{
     password::{self, PasswordScheme},
     quote::quoted,
     read::Options,
-    report::RowError,
     secret::SecretAlphabet,
 };
 
@@ -55,7 +54,7 @@ pub(super) fn meaning(attribute: &str, op: &str, value: &str, options: &Options)
         return Ok(Meaning::Reject);
     }
     if !matches!(op, ":=" | "==" | "=" | "+=") {
-        return Err(RowError::new("op", msg::must_be_assignment(quoted(op))).into());
+        return Err(FieldError::new("op", msg::must_be_assignment(quoted(op)), None).into());
     }
     if is("Auth-Type") {
         return Err(RowRefusal::Skipped(msg::is_unsupported_except(
@@ -105,7 +104,7 @@ fn is_password(attribute: &str) -> bool {
     digests.chain(OTHERS).any(|name| name.eq_ignore_ascii_case(attribute))
 }
 
-fn password(attribute: &str, value: &str) -> Result<ImportedPassword, RowError> {
+fn password(attribute: &str, value: &str) -> Result<ImportedPassword, FieldError> {
     if let Some((_, scheme, name, len, salted)) = DIGESTS.iter().find(|(name, ..)| name.eq_ignore_ascii_case(attribute))
     {
         return digest(value, *scheme, name, *len, *salted);
@@ -135,7 +134,7 @@ const HEADERS: [(&str, &str); 8] = [
 
 /// A password behind its header in braces, all of which may be in base 64 or hexadecimal. Without a header it is a
 /// clear-text password, as in rlm_pap.
-fn with_any_header(value: &str) -> Result<ImportedPassword, RowError> {
+fn with_any_header(value: &str) -> Result<ImportedPassword, FieldError> {
     let split = |text: &str| {
         let (name, rest) = text.trim_start().strip_prefix('{')?.split_once('}')?;
         Some((name.to_ascii_lowercase(), Zeroizing::new(rest.to_owned())))
@@ -166,24 +165,25 @@ fn with_header(value: &str, name: &str) -> Zeroizing<String> {
 }
 
 /// A hash from crypt(3).
-fn crypt(value: &str) -> Result<ImportedPassword, RowError> {
+fn crypt(value: &str) -> Result<ImportedPassword, FieldError> {
     let value = value.trim();
     let scheme = password::crypt_scheme(value).unwrap_or(PasswordScheme::Other);
     if scheme == PasswordScheme::Other && !value.starts_with('$') {
-        return Err(RowError::new("value", msg::is_not_a_valid_hash("crypt(3)")));
+        return Err(FieldError::new("value", msg::is_not_a_valid_hash("crypt(3)"), None));
     }
     password::checked("value", scheme, value)
 }
 
 /// A digest whose hash function is recognised by its length.
-fn sha2(value: &str, names: [&str; 3], salted: bool) -> Result<ImportedPassword, RowError> {
-    let bytes = digest_bytes(value).ok_or_else(|| RowError::new("value", msg::is_not_hexadecimal_or_base64()))?;
+fn sha2(value: &str, names: [&str; 3], salted: bool) -> Result<ImportedPassword, FieldError> {
+    let bytes =
+        digest_bytes(value).ok_or_else(|| FieldError::new("value", msg::is_not_hexadecimal_or_base64(), None))?;
     let (len, name) = match bytes.len() {
         32..48 => (32, names[0]),
         48..64 => (48, names[1]),
         64.. => (64, names[2]),
         len => {
-            return Err(RowError::new("value", msg::has_short_digest(32, "SHA-2", len)));
+            return Err(FieldError::new("value", msg::has_short_digest(32, "SHA-2", len), None));
         }
     };
     let scheme = password::scheme(&format!("{{{name}}}")).unwrap_or(PasswordScheme::Other);
@@ -197,14 +197,15 @@ fn digest(
     name: &str,
     len: usize,
     salted: bool,
-) -> Result<ImportedPassword, RowError> {
-    let bytes = digest_bytes(value).ok_or_else(|| RowError::new("value", msg::is_not_hexadecimal_or_base64()))?;
+) -> Result<ImportedPassword, FieldError> {
+    let bytes =
+        digest_bytes(value).ok_or_else(|| FieldError::new("value", msg::is_not_hexadecimal_or_base64(), None))?;
     let wrong = match salted {
         true => (bytes.len() <= len).then(|| msg::has_short_digest(len + 1, scheme.name(), bytes.len())),
         false => (bytes.len() != len).then(|| msg::has_wrong_digest_length(len, scheme.name(), bytes.len())),
     };
     if let Some(problem) = wrong {
-        return Err(RowError::new("value", problem));
+        return Err(FieldError::new("value", problem, None));
     }
     let text = match scheme {
         PasswordScheme::NtHash | PasswordScheme::LmHash => data_encoding::HEXUPPER.encode(&bytes),
@@ -228,7 +229,7 @@ fn digest_bytes(value: &str) -> Option<Zeroizing<Vec<u8>>> {
 }
 
 /// The key itself: hexadecimal after `0x`, or else the bytes as they are.
-fn totp_key(value: &str, options: &Options) -> Result<Zeroizing<Vec<u8>>, RowError> {
+fn totp_key(value: &str, options: &Options) -> Result<Zeroizing<Vec<u8>>, FieldError> {
     match value.strip_prefix("0x") {
         Some(digits) => fields::token_secret("value", SecretAlphabet::Hex, digits, &options.secret_bytes),
         None => fields::checked_secret("value", Zeroizing::new(value.into()), &options.secret_bytes),

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 
 use super::{Row, attribute};
-use crate::formats::{fields, intake::RowRefusal, model::ImportedUser, report::RowError};
+use crate::formats::{fields, intake::RowRefusal, model::ImportedUser};
 
 /// The groups with `Auth-Type := Reject`, in lower case, because databases compare them so.
 #[derive(Default)]
@@ -16,11 +16,11 @@ impl RejectedGroups {
     pub(super) fn take(&mut self, row: &Row) -> Result<Message, RowRefusal> {
         let group = row
             .groupname
-            .ok_or_else(|| RowError::new("groupname", msg::is_empty()))?;
+            .ok_or_else(|| FieldError::new("groupname", msg::is_empty(), None))?;
         let group = fields::group_name("groupname", group)?;
         let name = row
             .attribute
-            .ok_or_else(|| RowError::new("attribute", msg::is_empty()))?;
+            .ok_or_else(|| FieldError::new("attribute", msg::is_empty(), None))?;
         if !attribute::is_reject(name, row.value.unwrap_or_default()) {
             let reason = attribute::not_taken_over(name, row.op.unwrap_or(":="));
             return Err(RowRefusal::Skipped(reason));

@@ -11,7 +11,7 @@ mod reply;
 
 use std::collections::BTreeMap;
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 
 pub use self::reply::{ImportedAttribute, ImportedReply, ReplyOwner};
 use self::{
@@ -25,7 +25,7 @@ use crate::formats::{
     fields::{self, OathParts},
     intake::{Intake, RowRefusal, password_note},
     model::{ImportedPassword, ImportedToken, ImportedUser, UserName},
-    report::{Place, RowError},
+    report::Place,
     sql,
 };
 use crate::limits;
@@ -156,7 +156,7 @@ pub(crate) fn is_header(cells: &[String]) -> bool {
 
 impl Users {
     /// Processes and reports one row.
-    fn row(&mut self, place: Place, row: Result<Row, RowError>, intake: &mut Intake) -> Result<(), ImportError> {
+    fn row(&mut self, place: Place, row: Result<Row, FieldError>, intake: &mut Intake) -> Result<(), ImportError> {
         let row = match row {
             Ok(row) => row,
             Err(wrong) => return intake.refuse(place, "", wrong),
@@ -172,7 +172,9 @@ impl Users {
         if row.username.is_none() && row.groupname.is_some() && row.attribute.is_some() {
             return self.rejected.take(row).map(|summary| (summary, Vec::new()));
         }
-        let name = row.username.ok_or_else(|| RowError::new("username", msg::is_empty()))?;
+        let name = row
+            .username
+            .ok_or_else(|| FieldError::new("username", msg::is_empty(), None))?;
         let name = fields::user_name("username", name.trim())?;
         if let Some(group) = row.groupname {
             let group = fields::group_name("groupname", group)?;
@@ -180,7 +182,7 @@ impl Users {
         }
         let attribute = row
             .attribute
-            .ok_or_else(|| RowError::new("attribute", msg::is_empty()))?;
+            .ok_or_else(|| FieldError::new("attribute", msg::is_empty(), None))?;
         let (op, value) = (row.op.unwrap_or(":="), row.value.unwrap_or_default());
         self.apply(number, name, attribute, meaning(attribute, op, value, intake.options)?)
     }
@@ -188,7 +190,7 @@ impl Users {
     fn add_group(&mut self, number: u64, name: UserName, group: String) -> Result<(Message, Vec<Message>), RowRefusal> {
         let user = &mut self.of(name, number).user;
         if user.groups.len() >= limits::GROUPS_PER_USER {
-            return Err(RowError::new("groupname", msg::exceeds_group_limit(limits::GROUPS_PER_USER)).into());
+            return Err(FieldError::new("groupname", msg::exceeds_group_limit(limits::GROUPS_PER_USER), None).into());
         }
         user.groups.insert(group);
         Ok((msg::row_group(), Vec::new()))
@@ -210,7 +212,7 @@ impl Users {
             }
             Meaning::TotpSecret(secret) => {
                 if pending.token.is_some() {
-                    return Err(RowError::new("attribute", msg::is_second_totp_secret()).into());
+                    return Err(FieldError::new("attribute", msg::is_second_totp_secret(), None).into());
                 }
                 let kind = OathParts::default().totp();
                 let summary = kind.summary();

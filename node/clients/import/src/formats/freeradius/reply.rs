@@ -6,11 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 
-use crate::formats::{
-    error::ImportError, fields, intake::Intake, model::UserName, quote::quoted, report::RowError, sql,
-};
+use crate::formats::{error::ImportError, fields, intake::Intake, model::UserName, quote::quoted, sql};
 
 /// Columns in the order of FreeRADIUS's own schema.
 pub(super) const TABLES: [(&str, &[&str]); 2] = [
@@ -98,8 +96,8 @@ impl Replies {
         }
     }
 
-    fn take(&mut self, row: &sql::Row) -> Result<Message, RowError> {
-        let missing = |field: &'static str| move || RowError::new(field, msg::is_empty());
+    fn take(&mut self, row: &sql::Row) -> Result<Message, FieldError> {
+        let missing = |field: &'static str| move || FieldError::new(field, msg::is_empty(), None);
         let whose = match row.table.name.as_str() {
             "radreply" => {
                 let name = row.text("username")?.ok_or_else(missing("username"))?;
@@ -114,10 +112,10 @@ impl Replies {
         let value = row.text("value")?.ok_or_else(missing("value"))?;
         let op = row.text("op")?.unwrap_or_default();
         if !matches!(op, "=" | ":=" | "+=") {
-            return Err(RowError::new("op", msg::must_be_reply_operator(quoted(op))));
+            return Err(FieldError::new("op", msg::must_be_reply_operator(quoted(op)), None));
         }
         if value.contains("%{") || value.starts_with('`') {
-            return Err(RowError::new("value", msg::is_computed_by_freeradius()));
+            return Err(FieldError::new("value", msg::is_computed_by_freeradius(), None));
         }
         let value = unquoted(value);
         if attribute.eq_ignore_ascii_case("Fall-Through") {
@@ -130,7 +128,7 @@ impl Replies {
             Some((name, tag)) => {
                 let tag: u8 = tag
                     .parse()
-                    .map_err(|_| RowError::new("attribute", msg::value_has_invalid_tag(quoted(attribute))))?;
+                    .map_err(|_| FieldError::new("attribute", msg::value_has_invalid_tag(quoted(attribute)), None))?;
                 (name, (tag > 0).then_some(tag))
             }
         };

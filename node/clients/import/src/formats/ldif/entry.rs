@@ -1,12 +1,12 @@
 //! Turns lines into records: folding, comments, base 64.
 
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use zeroize::Zeroizing;
 
 use crate::formats::{
     encoding,
     quote::quoted_bytes,
-    report::{Place, RowError},
+    report::Place,
     text::{Bytes, utf8},
 };
 use crate::limits;
@@ -47,7 +47,7 @@ pub(crate) struct Entry<'a> {
     /// Values of the attributes that are read, in the record's order.
     values: Vec<(&'static str, Bytes<'a>)>,
     /// The first error in its lines.
-    pub(crate) problem: Option<RowError>,
+    pub(crate) problem: Option<FieldError>,
     /// Which of a group's members it has, if Active Directory gave only a part of them: from 0, and up to the last one.
     pub(crate) ranges: Vec<(u64, Option<u64>)>,
     lines: usize,
@@ -63,7 +63,7 @@ impl<'a> Entry<'a> {
     }
 
     /// The first value of an attribute as text, trimmed; `None` if it is absent or empty.
-    pub(crate) fn text(&self, name: &'static str) -> Result<Option<&str>, RowError> {
+    pub(crate) fn text(&self, name: &'static str) -> Result<Option<&str>, FieldError> {
         let Some(value) = self.values(name).next() else {
             return Ok(None);
         };
@@ -102,7 +102,11 @@ impl<'a> Entry<'a> {
             self.ranges.push(range);
         }
         let taken = if self.lines > limits::ENTRY_LINES {
-            Err(RowError::new("entry", msg::has_more_lines_than(limits::ENTRY_LINES)))
+            Err(FieldError::new(
+                "entry",
+                msg::has_more_lines_than(limits::ENTRY_LINES),
+                None,
+            ))
         } else {
             attribute(number, line)
         };
@@ -117,7 +121,7 @@ impl<'a> Entry<'a> {
 }
 
 /// Reads `name: value` or `name:: base 64`; `None` if the attribute is not read.
-fn attribute(number: u64, line: Bytes) -> Result<Option<(&'static str, Bytes)>, RowError> {
+fn attribute(number: u64, line: Bytes) -> Result<Option<(&'static str, Bytes)>, FieldError> {
     // Separates the changes of a record that is refused anyway.
     if &line[..] == b"-" {
         return Ok(None);
@@ -125,23 +129,23 @@ fn attribute(number: u64, line: Bytes) -> Result<Option<(&'static str, Bytes)>, 
     let colon = line
         .iter()
         .position(|byte| *byte == b':')
-        .ok_or_else(|| RowError::new("line", msg::line_has_no_colon(number)))?;
+        .ok_or_else(|| FieldError::new("line", msg::line_has_no_colon(number), None))?;
     let name = name(&line[..colon]);
     let encoded = line.get(colon + 1) == Some(&b':');
     if line.get(colon + 1) == Some(&b'<') {
         let shown = quoted_bytes(&line[..colon]);
-        return Err(RowError::new("line", msg::line_has_url(number, shown)));
+        return Err(FieldError::new("line", msg::line_has_url(number, shown), None));
     }
     let Some(name) = name else { return Ok(None) };
     let start = colon + 1 + usize::from(encoded);
     if line.len() - start > limits::ROW_BYTES {
-        return Err(RowError::new(name, msg::is_longer_than(limits::ROW_BYTES)));
+        return Err(FieldError::new(name, msg::is_longer_than(limits::ROW_BYTES), None));
     }
     if encoded {
         let text = std::str::from_utf8(&line[start..]).ok();
         let value = text.and_then(encoding::base64);
         let problem = || msg::has_problem_in_line(number, msg::is_not_encoded_as("base 64"));
-        let value = value.ok_or_else(|| RowError::new(name, problem()))?;
+        let value = value.ok_or_else(|| FieldError::new(name, problem(), None))?;
         return Ok(Some((name, Bytes::Owned(value))));
     }
     Ok(Some((name, trimmed(line, start))))
@@ -254,7 +258,7 @@ impl<'a> Iterator for Entries<'a> {
         let mut entry = entry?;
         let has_name = entry.values.first().is_some_and(|(name, _)| *name == "dn");
         if entry.problem.is_none() && !has_name && !entry.is_about_search() {
-            entry.problem = Some(RowError::new("dn", msg::is_not_first_line()));
+            entry.problem = Some(FieldError::new("dn", msg::is_not_first_line(), None));
         }
         Some(entry)
     }

@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 
 use quorate_address::dn::Dn;
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 
 use super::entry::Entry;
-use crate::formats::{error::ImportError, fields, intake::Intake, quote::quoted, report::RowError, text::utf8};
+use crate::formats::{error::ImportError, fields, intake::Intake, quote::quoted, text::utf8};
 
 const GROUP: [&str; 5] = [
     "groupofnames",
@@ -115,10 +115,10 @@ fn first_missing(mut ranges: Vec<(u64, Option<u64>)>) -> Option<u64> {
     Some(next)
 }
 
-fn group(entry: &Entry) -> Result<Group, RowError> {
+fn group(entry: &Entry) -> Result<Group, FieldError> {
     let name = entry
         .text("cn")?
-        .ok_or_else(|| RowError::new("cn", msg::is_missing()))?;
+        .ok_or_else(|| FieldError::new("cn", msg::is_missing(), None))?;
     let name = fields::group_name("cn", name)?;
     let mut members = Vec::new();
     for member in entry.values("member").filter(|member| !member.is_empty()) {

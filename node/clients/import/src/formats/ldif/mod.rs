@@ -9,7 +9,7 @@ mod group;
 mod person;
 mod write;
 
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 
 pub use self::write::ldif;
 use self::{entry::Entries, group::Groups};
@@ -17,7 +17,6 @@ use crate::formats::{
     error::ImportError,
     intake::{Intake, RowRefusal},
     quote::quoted,
-    report::RowError,
 };
 
 pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError> {
@@ -37,9 +36,10 @@ pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError>
         let sound = match (&entry.problem, entry.text("changetype")) {
             (Some(wrong), _) => Err(wrong.clone()),
             (None, Err(wrong)) => Err(wrong),
-            (None, Ok(Some(change))) if change != "add" => Err(RowError::new(
+            (None, Ok(Some(change))) if change != "add" => Err(FieldError::new(
                 "changetype",
                 msg::is_unsupported_except(quoted(change), "add"),
+                None,
             )),
             (None, Ok(_)) => Ok(()),
         };

@@ -1,6 +1,6 @@
 //! The record of a person.
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 
 use super::entry::Entry;
 use crate::formats::{
@@ -8,7 +8,6 @@ use crate::formats::{
     intake::{Content, RowRefusal},
     model::{ImportedPassword, ImportedUser, UserName},
     password::{self, PasswordScheme},
-    report::RowError,
     text::utf8,
 };
 
@@ -48,7 +47,7 @@ pub(crate) fn read(entry: &Entry) -> Result<Content, RowRefusal> {
     })
 }
 
-fn notes(entry: &Entry) -> Result<Vec<Message>, RowError> {
+fn notes(entry: &Entry) -> Result<Vec<Message>, FieldError> {
     let mut notes = Vec::new();
     if entry.values("uid").count() > 1 {
         notes.push(msg::first_uid_used());
@@ -62,18 +61,18 @@ fn notes(entry: &Entry) -> Result<Vec<Message>, RowError> {
     Ok(notes)
 }
 
-fn name(entry: &Entry) -> Result<UserName, RowError> {
+fn name(entry: &Entry) -> Result<UserName, FieldError> {
     // Users of Active Directory log in with sAMAccountName, whatever their uid for Unix is.
     for attribute in ["samaccountname", "uid", "userprincipalname"] {
         if let Some(text) = entry.text(attribute)? {
             return fields::user_name(attribute, text);
         }
     }
-    Err(RowError::new("uid", msg::is_missing_like_other_names()))
+    Err(FieldError::new("uid", msg::is_missing_like_other_names(), None))
 }
 
 /// displayName, or the cn if it differs from the name.
-fn display_name(entry: &Entry, name: &UserName) -> Result<Option<String>, RowError> {
+fn display_name(entry: &Entry, name: &UserName) -> Result<Option<String>, FieldError> {
     if let Some(text) = entry.text("displayname")? {
         return fields::description("displayName", Some(text));
     }
@@ -84,7 +83,7 @@ fn display_name(entry: &Entry, name: &UserName) -> Result<Option<String>, RowErr
 }
 
 /// The first verifiable password, or else the first one; the NT hash if there is no other.
-fn password(entry: &Entry) -> Result<Option<ImportedPassword>, RowError> {
+fn password(entry: &Entry) -> Result<Option<ImportedPassword>, FieldError> {
     let mut best: Option<ImportedPassword> = None;
     for value in entry.values("userpassword") {
         let text = utf8("userPassword", value)?;
@@ -108,7 +107,7 @@ fn password(entry: &Entry) -> Result<Option<ImportedPassword>, RowError> {
 }
 
 /// `[UD         ]`: disabled (D) or locked (L), among letters for the type of account.
-fn is_disabled_in_samba(flags: &str) -> Result<bool, RowError> {
+fn is_disabled_in_samba(flags: &str) -> Result<bool, FieldError> {
     let letters = flags.trim().strip_prefix('[').and_then(|flags| flags.strip_suffix(']'));
     let letters = letters.filter(|letters| {
         letters
@@ -117,10 +116,10 @@ fn is_disabled_in_samba(flags: &str) -> Result<bool, RowError> {
     });
     letters
         .map(|letters| letters.contains(['D', 'L']))
-        .ok_or_else(|| RowError::new("sambaAcctFlags", msg::is_not_samba_flags()))
+        .ok_or_else(|| FieldError::new("sambaAcctFlags", msg::is_not_samba_flags(), None))
 }
 
-fn is_enabled(entry: &Entry) -> Result<bool, RowError> {
+fn is_enabled(entry: &Entry) -> Result<bool, FieldError> {
     if let Some(lock) = entry.text("nsaccountlock")?
         && fields::boolean("nsAccountLock", lock)?
     {

@@ -7,11 +7,11 @@
 mod foreign;
 
 use data_encoding::BASE64_NOPAD;
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use zeroize::Zeroizing;
 
 pub use self::foreign::{ForeignHash, ForeignScheme};
-use crate::formats::{encoding, fields::clear_password, model::ImportedPassword, report::RowError};
+use crate::formats::{encoding, fields::clear_password, model::ImportedPassword};
 use crate::limits;
 
 /// Argon2id parameters that Quorate accepts (`quorate-seal` has the same): KiB, passes, bytes of salt and of hash.
@@ -223,19 +223,19 @@ fn argon2_parameters(text: &str) -> Option<[u32; 3]> {
 /// hash, or a clear-text password that is marked as such.
 ///
 /// # Errors
-/// [`RowError`] if the text names no scheme, or does not have the form of the scheme it names.
-pub(crate) fn hashed(field: &'static str, text: &str) -> Result<ImportedPassword, RowError> {
+/// [`FieldError`] if the text names no scheme, or does not have the form of the scheme it names.
+pub(crate) fn hashed(field: &'static str, text: &str) -> Result<ImportedPassword, FieldError> {
     let text = text.trim();
     if let Some(clear) = braced(text, "CLEARTEXT").or_else(|| braced(text, "CLEAR")) {
         return clear_password(field, clear).map(ImportedPassword::Clear);
     }
-    let scheme = scheme(text).ok_or_else(|| RowError::new(field, msg::names_no_hash_scheme("{…}, $…$")))?;
+    let scheme = scheme(text).ok_or_else(|| FieldError::new(field, msg::names_no_hash_scheme("{…}, $…$"), None))?;
     checked(field, scheme, text)
 }
 
 /// Reads what stands where a clear-text password is expected. The form of a hash is taken as one, whatever the column
 /// is called: otherwise its text would log the user in.
-pub(crate) fn clear_or_hashed(field: &'static str, text: &str) -> Result<ImportedPassword, RowError> {
+pub(crate) fn clear_or_hashed(field: &'static str, text: &str) -> Result<ImportedPassword, FieldError> {
     match has_form_of_hash(text.trim()) {
         true => hashed(field, text),
         false => clear_password(field, text).map(ImportedPassword::Clear),
@@ -265,12 +265,12 @@ fn has_form_of_hash(text: &str) -> bool {
 const HASH_SYMBOLS: usize = 22;
 
 /// Checks a hash whose scheme is already known.
-pub(crate) fn checked(field: &'static str, scheme: PasswordScheme, text: &str) -> Result<ImportedPassword, RowError> {
+pub(crate) fn checked(field: &'static str, scheme: PasswordScheme, text: &str) -> Result<ImportedPassword, FieldError> {
     if text.len() > limits::HASH_BYTES {
-        return Err(RowError::new(field, msg::is_longer_than(limits::HASH_BYTES)));
+        return Err(FieldError::new(field, msg::is_longer_than(limits::HASH_BYTES), None));
     }
     if !is_well_formed(scheme, text) {
-        return Err(RowError::new(field, msg::is_not_a_valid_hash(scheme.name())));
+        return Err(FieldError::new(field, msg::is_not_a_valid_hash(scheme.name()), None));
     }
     Ok(ImportedPassword::Hash(PasswordHash {
         scheme,
@@ -412,7 +412,7 @@ mod tests {
         match hashed("password", text) {
             Ok(ImportedPassword::Hash(hash)) => Ok((hash.scheme.name(), hash.is_verifiable())),
             Ok(ImportedPassword::Clear(_)) => Ok(("clear", true)),
-            Err(wrong) => Err(wrong.sentence.to_string()),
+            Err(wrong) => Err(wrong.problem.to_string()),
         }
     }
 
@@ -458,7 +458,7 @@ mod tests {
         let read = |text: &str| match clear_or_hashed("password", text) {
             Ok(ImportedPassword::Clear(clear)) => clear.to_string(),
             Ok(ImportedPassword::Hash(hash)) => hash.scheme.name().to_owned(),
-            Err(wrong) => wrong.sentence.to_string(),
+            Err(wrong) => wrong.problem.to_string(),
         };
         for (text, right) in [
             ("{SSHA}MTIzNDU2Nzg5MDEyMzQ1Njc4OTBzYWx0", "{SSHA}"),

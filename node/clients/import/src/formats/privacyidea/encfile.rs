@@ -5,10 +5,10 @@
 //! wrote that text in hexadecimal once more, followed by 01 02 and zeros. Nothing authenticates it: a wrong key only
 //! shows by invalid padding, or by text that is not hexadecimal.
 
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use zeroize::Zeroizing;
 
-use crate::formats::{crypto, encoding, error::ImportError, report::RowError};
+use crate::formats::{crypto, encoding, error::ImportError};
 
 const KEY: usize = 32;
 
@@ -34,17 +34,17 @@ impl EncFile {
     }
 
     /// Decrypts a token secret. The result is as privacyIDEA stores it, usually hexadecimal text.
-    pub(crate) fn open(&self, key_enc: &str, key_iv: &str) -> Result<Zeroizing<Vec<u8>>, RowError> {
-        let text = encoding::hex(key_enc).ok_or_else(|| RowError::new("key_enc", msg::is_not_hexadecimal()))?;
+    pub(crate) fn open(&self, key_enc: &str, key_iv: &str) -> Result<Zeroizing<Vec<u8>>, FieldError> {
+        let text = encoding::hex(key_enc).ok_or_else(|| FieldError::new("key_enc", msg::is_not_hexadecimal(), None))?;
         let iv = encoding::hex(key_iv)
             .filter(|iv| iv.len() == crypto::BLOCK)
-            .ok_or_else(|| RowError::new("key_iv", msg::is_not_hexadecimal_bytes(16)))?;
+            .ok_or_else(|| FieldError::new("key_iv", msg::is_not_hexadecimal_bytes(16), None))?;
         let padded = crypto::decrypt_cbc(&self.key, &iv, &text)
-            .ok_or_else(|| RowError::new("key_enc", msg::has_partial_aes_block()))?;
+            .ok_or_else(|| FieldError::new("key_enc", msg::has_partial_aes_block(), None))?;
         crypto::without_padding(&padded)
             .map(|plain| Zeroizing::new(plain.to_vec()))
             .or_else(|| without_old_padding(&padded))
-            .ok_or_else(|| RowError::new("key_enc", msg::cannot_be_decrypted()))
+            .ok_or_else(|| FieldError::new("key_enc", msg::cannot_be_decrypted(), None))
     }
 }
 

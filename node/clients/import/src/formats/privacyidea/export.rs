@@ -1,6 +1,6 @@
 //! `--format pi`: a JSON list of tokens in an envelope.
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 use serde::Deserialize;
 use serde_json::Value;
 use zeroize::Zeroizing;
@@ -11,7 +11,7 @@ use crate::formats::{
     fields,
     intake::{Content, Intake, RowRefusal},
     model::{ImportedToken, TokenKind},
-    report::{Place, RowError},
+    report::Place,
     secret::SecretAlphabet,
 };
 use crate::limits;
@@ -37,11 +37,11 @@ impl Text {
         (!text.is_empty() && text != "None").then_some(text)
     }
 
-    fn required(&self, field: &'static str, problem: fn() -> Message) -> Result<&str, RowError> {
-        self.get().ok_or_else(|| RowError::new(field, problem()))
+    fn required(&self, field: &'static str, problem: fn() -> Message) -> Result<&str, FieldError> {
+        self.get().ok_or_else(|| FieldError::new(field, problem(), None))
     }
 
-    fn number(&self, field: &'static str) -> Result<Option<u64>, RowError> {
+    fn number(&self, field: &'static str) -> Result<Option<u64>, FieldError> {
         self.get().map(|text| fields::number(field, text)).transpose()
     }
 }
@@ -137,7 +137,7 @@ fn token(exported: &Exported, intake: &Intake) -> Result<Content, RowRefusal> {
     Ok(Content::token(token, notes))
 }
 
-fn owner(exported: &Exported) -> Result<Option<crate::formats::model::UserName>, RowError> {
+fn owner(exported: &Exported) -> Result<Option<crate::formats::model::UserName>, FieldError> {
     let Some(owner) = &exported.user else { return Ok(None) };
     match owner.login.get() {
         Some(login) => fields::name_in("user", owner.realm.get(), login).map(Some),

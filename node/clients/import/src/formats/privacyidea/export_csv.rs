@@ -3,7 +3,7 @@
 //!
 //! It contains neither the hash function nor the counter of an HOTP token; `--format pi` does.
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 
 use crate::formats::{
     csv::{Record, Records},
@@ -11,7 +11,6 @@ use crate::formats::{
     fields::{self, OathParts},
     intake::{Content, Intake, RowRefusal},
     model::{ImportedToken, TokenKind},
-    report::RowError,
     secret::SecretAlphabet,
 };
 
@@ -34,7 +33,7 @@ fn token(record: &Record, intake: &Intake) -> Result<Content, RowRefusal> {
     let needed = |column: usize, name: &'static str| {
         record
             .text(column, name)?
-            .ok_or_else(|| RowError::new(name, msg::is_empty()))
+            .ok_or_else(|| FieldError::new(name, msg::is_empty(), None))
     };
     let (serial, key, kind) = (needed(1, "serial")?, needed(2, "otpkey")?, needed(3, "type")?);
     OathParts::default().of_type("type", kind)?;

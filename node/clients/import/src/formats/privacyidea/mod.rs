@@ -18,7 +18,7 @@ mod export;
 mod export_csv;
 mod tables;
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 
 pub(crate) use self::{
     envelope::looks_like_envelope as is_export, export::read as read_export, export_csv::read as read_csv,
@@ -31,7 +31,6 @@ use crate::formats::{
     intake::RowRefusal,
     model::{TokenKind, YubikeyCounters},
     quote::quoted,
-    report::RowError,
 };
 
 /// What privacyIDEA stores about a token besides its key, in any of its formats.
@@ -51,7 +50,7 @@ pub(crate) struct Facts {
 pub(crate) const PERIOD: [&str; 2] = ["validity_period_start", "validity_period_end"];
 
 /// One of [`PERIOD`], in seconds since 1970.
-pub(crate) fn period(field: &'static str, text: Option<&str>) -> Result<Option<i64>, RowError> {
+pub(crate) fn period(field: &'static str, text: Option<&str>) -> Result<Option<i64>, FieldError> {
     fields::optional(field, text.filter(|text| !text.is_empty()), fields::time)
 }
 
@@ -73,21 +72,21 @@ impl Facts {
     }
 
     /// How many timesteps the clock of a TOTP token is ahead. Adds a note if that is too much.
-    pub(crate) fn drift(&self, notes: &mut Vec<Message>) -> Result<i8, RowError> {
+    pub(crate) fn drift(&self, notes: &mut Vec<Message>) -> Result<i8, FieldError> {
         let totp = self.kind.eq_ignore_ascii_case("totp");
         let Some(seconds) = self.time_shift.as_ref().filter(|_| totp) else {
             return Ok(0);
         };
         let period_s = u32::try_from(self.period_s.unwrap_or(30)).unwrap_or(30);
         let steps = drift::of_time_shift(seconds, period_s)
-            .ok_or_else(|| RowError::new("timeShift", msg::is_not_a_number()))?;
+            .ok_or_else(|| FieldError::new("timeShift", msg::is_not_a_number(), None))?;
         Ok(drift::bounded(steps).unwrap_or_else(|note| {
             notes.push(note);
             0
         }))
     }
 
-    fn oath(&self) -> Result<OathParts, RowError> {
+    fn oath(&self) -> Result<OathParts, FieldError> {
         Ok(OathParts {
             algorithm: fields::optional("hashlib", self.algorithm.as_deref(), fields::algorithm)?,
             digits: fields::optional("otplen", self.digits, fields::digits_of)?,
@@ -97,11 +96,13 @@ impl Facts {
     }
 
     /// A YubiKey in AES mode. Its counter is the next one: 256 times the session, plus the uses.
-    fn yubikey(&self) -> Result<TokenKind, RowError> {
+    fn yubikey(&self) -> Result<TokenKind, FieldError> {
         let public_id = self.yubikey_prefix.as_deref().and_then(fields::public_id);
-        let public_id = public_id.ok_or_else(|| RowError::new("yubikey.prefix", msg::is_unknown_before_first_use()))?;
+        let public_id =
+            public_id.ok_or_else(|| FieldError::new("yubikey.prefix", msg::is_unknown_before_first_use(), None))?;
         let last = self.counter.unwrap_or(0).saturating_sub(1);
-        let session = u16::try_from(last >> 8).map_err(|_| RowError::new("count", msg::exceeds_yubikey_counter()))?;
+        let session =
+            u16::try_from(last >> 8).map_err(|_| FieldError::new("count", msg::exceeds_yubikey_counter(), None))?;
         Ok(TokenKind::YubikeyOtp {
             public_id,
             private_id: self.yubikey_id.as_deref().and_then(fields::private_id),

@@ -8,7 +8,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 use zeroize::Zeroizing;
 
 use super::{Facts, PERIOD, encfile::EncFile, period};
@@ -20,7 +20,7 @@ use crate::formats::{
     intake::{Content, Intake, RowRefusal},
     model::{ImportedToken, UserName},
     quote::quoted,
-    report::{Place, RowError},
+    report::Place,
     sql,
 };
 use crate::limits;
@@ -60,7 +60,7 @@ const TABLES: [(&str, &[&str]); 4] = [
 ];
 
 /// Reads a column of one row, whatever the format of the row.
-type Get<'r> = dyn Fn(&'static str) -> Result<Option<&'r str>, RowError> + 'r;
+type Get<'r> = dyn Fn(&'static str) -> Result<Option<&'r str>, FieldError> + 'r;
 
 /// The content of the tables.
 #[derive(Default)]
@@ -146,7 +146,7 @@ impl Tables {
     }
 
     /// Adds one row of one table. A valid row is reported later, with its token.
-    fn take(&mut self, table: &str, place: Place, get: &Get) -> Result<(), RowError> {
+    fn take(&mut self, table: &str, place: Place, get: &Get) -> Result<(), FieldError> {
         let number = |column: &'static str| number(column, get);
         match table {
             "token" => self.tokens.push(token_row(place, get)?),
@@ -195,7 +195,7 @@ impl Tables {
     fn token(
         &self,
         stored: &TokenRow,
-        secret: Result<Zeroizing<Vec<u8>>, RowError>,
+        secret: Result<Zeroizing<Vec<u8>>, FieldError>,
         intake: &Intake,
     ) -> Result<Content, RowRefusal> {
         let info = stored.id.and_then(|id| self.info.get(&id));
@@ -234,7 +234,7 @@ impl Tables {
         Ok(Content::token(token, notes))
     }
 
-    fn owner_of(&self, stored: &TokenRow) -> Result<(Option<UserName>, Option<Message>), RowError> {
+    fn owner_of(&self, stored: &TokenRow) -> Result<(Option<UserName>, Option<Message>), FieldError> {
         let owner = stored.owner.as_ref().or_else(|| self.owners.get(&stored.id?));
         let Some(owner) = owner else {
             return Ok((None, Some(msg::token_has_no_owner())));
@@ -253,13 +253,13 @@ impl Tables {
     }
 }
 
-fn number(column: &'static str, get: &Get) -> Result<Option<u64>, RowError> {
+fn number(column: &'static str, get: &Get) -> Result<Option<u64>, FieldError> {
     get(column)?.map(|text| fields::number(column, text)).transpose()
 }
 
-fn token_row(place: Place, get: &Get) -> Result<TokenRow, RowError> {
+fn token_row(place: Place, get: &Get) -> Result<TokenRow, FieldError> {
     let boolean = |column: &'static str| get(column)?.map(|text| fields::boolean(column, text)).transpose();
-    let text = |column: &'static str| Ok::<_, RowError>(get(column)?.unwrap_or_default().to_owned());
+    let text = |column: &'static str| Ok::<_, FieldError>(get(column)?.unwrap_or_default().to_owned());
     let joined = match get("username")?.or(get("login")?) {
         None => get("user_id")?,
         name => name,
@@ -293,7 +293,7 @@ fn token_row(place: Place, get: &Get) -> Result<TokenRow, RowError> {
     })
 }
 
-fn owner(get: &Get) -> Result<Option<Owner>, RowError> {
+fn owner(get: &Get) -> Result<Option<Owner>, FieldError> {
     let Some(user_id) = get("user_id")? else {
         return Ok(None);
     };
@@ -310,12 +310,12 @@ fn has_secret(stored: &TokenRow) -> bool {
 }
 
 /// Decrypts the secret, which was encrypted as hexadecimal text.
-fn open(key: &EncFile, stored: &TokenRow) -> Result<Zeroizing<Vec<u8>>, RowError> {
+fn open(key: &EncFile, stored: &TokenRow) -> Result<Zeroizing<Vec<u8>>, FieldError> {
     let text = key.open(&stored.key_enc, &stored.key_iv)?;
     std::str::from_utf8(&text)
         .ok()
         .and_then(encoding::hex)
-        .ok_or_else(|| RowError::new("key_enc", msg::cannot_be_decrypted()))
+        .ok_or_else(|| FieldError::new("key_enc", msg::cannot_be_decrypted(), None))
 }
 
 /// Whether it is neither a number nor a UUID nor a distinguished name.
@@ -352,7 +352,7 @@ impl Section {
         Some(Section { table, columns })
     }
 
-    fn text<'r>(&self, record: &'r Record, column: &'static str) -> Result<Option<&'r str>, RowError> {
+    fn text<'r>(&self, record: &'r Record, column: &'static str) -> Result<Option<&'r str>, FieldError> {
         if record.fields.len() != self.columns.len() {
             return Err(crate::formats::columns::wrong_width(
                 record.fields.len(),

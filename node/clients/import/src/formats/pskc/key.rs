@@ -1,6 +1,6 @@
 //! The key that encrypts a document's secrets, and the one that authenticates them.
 
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use zeroize::Zeroizing;
 
 use super::package::{Encrypted, algorithm_of, encrypted_value};
@@ -11,7 +11,6 @@ use crate::formats::{
     model::Algorithm,
     quote::quoted,
     read::Options,
-    report::RowError,
     xml::{Element, fragment},
 };
 use crate::limits;
@@ -40,9 +39,9 @@ struct MacKey {
 #[derive(Debug)]
 pub(super) enum Refusal {
     /// Its MAC or its padding is wrong: it was altered, or the key is another one.
-    NotAuthentic(RowError),
+    NotAuthentic(FieldError),
     /// Its encryption is not supported.
-    Other(RowError),
+    Other(FieldError),
 }
 
 impl Keys {
@@ -95,7 +94,7 @@ impl UnlockedKeys {
         let Encrypted { method, text, mac } = encrypted;
         check_method(method, self.key.len()).map_err(Refusal::Other)?;
         if let Some(key) = &self.mac {
-            let wrong = |problem| RowError::new("ValueMAC", problem);
+            let wrong = |problem| FieldError::new("ValueMAC", problem, None);
             let mac = mac
                 .as_ref()
                 .ok_or_else(|| Refusal::Other(wrong(msg::is_missing_despite_mac_method())))?;
@@ -104,11 +103,11 @@ impl UnlockedKeys {
             }
         }
         let plain = decrypt(&self.key, text);
-        plain.ok_or_else(|| Refusal::NotAuthentic(RowError::new("EncryptedValue", msg::cannot_be_decrypted())))
+        plain.ok_or_else(|| Refusal::NotAuthentic(FieldError::new("EncryptedValue", msg::cannot_be_decrypted(), None)))
     }
 }
 
-fn check_method(method: &str, key_len: usize) -> Result<(), RowError> {
+fn check_method(method: &str, key_len: usize) -> Result<(), FieldError> {
     let needed = match method {
         "aes128-cbc" => 16,
         "aes192-cbc" => 24,
@@ -117,15 +116,16 @@ fn check_method(method: &str, key_len: usize) -> Result<(), RowError> {
     };
     match needed == key_len {
         true => Ok(()),
-        false => Err(RowError::new(
+        false => Err(FieldError::new(
             "EncryptionMethod",
             msg::needs_other_key_length(needed, key_len),
+            None,
         )),
     }
 }
 
-pub(super) fn unsupported(method: &str) -> RowError {
-    RowError::new("EncryptionMethod", msg::is_unsupported_encryption(quoted(method)))
+pub(super) fn unsupported(method: &str) -> FieldError {
+    FieldError::new("EncryptionMethod", msg::is_unsupported_encryption(quoted(method)), None)
 }
 
 /// Initialisation vector and ciphertext (XML Encryption section 5.2).
@@ -219,7 +219,7 @@ fn mac_key(method: &Element, key: &Zeroizing<Vec<u8>>) -> Result<MacKey, ImportE
     };
     let invalid = |element: &str, problem| ImportError::element(encrypted.line, element, problem);
     let (cipher, text) = encrypted_value(encrypted).ok_or_else(|| invalid("MACKey", msg::has_no_cipher_value()))?;
-    check_method(&cipher, key.len()).map_err(|wrong| invalid(&wrong.field, wrong.sentence))?;
+    check_method(&cipher, key.len()).map_err(|wrong| invalid(&wrong.field, wrong.problem))?;
     let padded = decrypt_padded(key, &text).ok_or_else(|| invalid("MACKey", msg::has_partial_aes_block()))?;
     let sure = crypto::without_padding(&padded).is_some_and(|plain| padded.len() - plain.len() >= 4);
     let plain = crypto::without_xml_padding(&padded).ok_or(ImportError::WrongKey)?;

@@ -7,7 +7,7 @@
 //! eight.
 
 use quorate_address::dn::Dn;
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 use zeroize::Zeroizing;
 
 use super::policy;
@@ -17,7 +17,6 @@ use crate::formats::{
     intake::RowRefusal,
     model::UserName,
     quote::quoted,
-    report::RowError,
     xml::{Element, fragment},
 };
 use crate::limits;
@@ -103,7 +102,7 @@ pub(super) fn subject(package: &Element) -> String {
 pub(super) fn read(package: &Element) -> Result<Key, RowRefusal> {
     let key = package
         .child("key")
-        .ok_or_else(|| RowError::new("Key", msg::is_missing()))?;
+        .ok_or_else(|| FieldError::new("Key", msg::is_missing(), None))?;
     let algorithm = key.attribute("algorithm").unwrap_or_default();
     let kind_name = fragment(algorithm);
     match kind_name.as_str() {
@@ -141,13 +140,13 @@ pub(super) fn read(package: &Element) -> Result<Key, RowRefusal> {
     })
 }
 
-fn parts(key: &Element) -> Result<OathParts, RowError> {
+fn parts(key: &Element) -> Result<OathParts, FieldError> {
     let mut parts = OathParts::default();
     if let Some(format) = key.at(&["algorithmparameters", "responseformat"]) {
         let encoding = format.attribute("encoding").unwrap_or("DECIMAL");
         if !encoding.eq_ignore_ascii_case("DECIMAL") {
             let problem = msg::is_unsupported_except(quoted(encoding), "DECIMAL");
-            return Err(RowError::new("Encoding", problem));
+            return Err(FieldError::new("Encoding", problem, None));
         }
         parts.digits = fields::optional("Length", format.attribute("length"), fields::digits)?;
     }
@@ -160,18 +159,18 @@ fn parts(key: &Element) -> Result<OathParts, RowError> {
     Ok(parts)
 }
 
-fn yubikey(key: &Element) -> Result<Device, RowError> {
+fn yubikey(key: &Element) -> Result<Device, FieldError> {
     let owner = Dn::parse_lossy(key.text_at(&["userid"]).unwrap_or_default());
     let public_id = owner.value_of(&["cn"]).and_then(fields::public_id);
     let private_id = owner.value_of(&["uid"]).and_then(fields::private_id);
     Ok(Device::Yubikey {
-        public_id: public_id.ok_or_else(|| RowError::new("UserId", msg::has_no_public_id()))?,
-        private_id: private_id.ok_or_else(|| RowError::new("UserId", msg::has_no_private_id()))?,
+        public_id: public_id.ok_or_else(|| FieldError::new("UserId", msg::has_no_public_id(), None))?,
+        private_id: private_id.ok_or_else(|| FieldError::new("UserId", msg::has_no_private_id(), None))?,
     })
 }
 
 /// A number of the key's data. privacyIDEA writes `None` for one that it does not have.
-fn number(key: &Element, name: &str, field: &'static str) -> Result<Option<Value<String>>, RowError> {
+fn number(key: &Element, name: &str, field: &'static str) -> Result<Option<Value<String>>, FieldError> {
     let Some(element) = key.at(&["data", name]) else {
         return Ok(None);
     };
@@ -182,30 +181,30 @@ fn number(key: &Element, name: &str, field: &'static str) -> Result<Option<Value
     Ok(plain.map(|text| Value::Plain(text.to_owned())))
 }
 
-fn secret(key: &Element) -> Result<Value<Zeroizing<Vec<u8>>>, RowError> {
+fn secret(key: &Element) -> Result<Value<Zeroizing<Vec<u8>>>, FieldError> {
     let Some(secret) = key.at(&["data", "secret"]) else {
         let sentence = match key.child("keyreference") {
             Some(_) => msg::is_derived_from_master_key(),
             None => msg::is_missing(),
         };
-        return Err(RowError::new("Secret", sentence));
+        return Err(FieldError::new("Secret", sentence, None));
     };
     if let Some(plain) = secret.child("plainvalue") {
         let bytes = encoding::base64(plain.text()).ok_or_else(|| not_base64("PlainValue"))?;
         return match bytes.len() <= limits::SECRET_BYTES_MAX {
             true => Ok(Value::Plain(bytes)),
-            false => Err(RowError::new("PlainValue", msg::is_too_long_for_secret())),
+            false => Err(FieldError::new("PlainValue", msg::is_too_long_for_secret(), None)),
         };
     }
     encrypted(secret, "Secret").map(Value::Encrypted)
 }
 
 /// The encrypted value of a data element.
-fn encrypted(element: &Element, field: &'static str) -> Result<Encrypted, RowError> {
+fn encrypted(element: &Element, field: &'static str) -> Result<Encrypted, FieldError> {
     let value = element.child("encryptedvalue");
-    let value = value.ok_or_else(|| RowError::new(field, msg::has_no_pskc_value()))?;
+    let value = value.ok_or_else(|| FieldError::new(field, msg::has_no_pskc_value(), None))?;
     let (method, text) =
-        encrypted_value(value).ok_or_else(|| RowError::new("EncryptedValue", msg::has_no_cipher_value()))?;
+        encrypted_value(value).ok_or_else(|| FieldError::new("EncryptedValue", msg::has_no_cipher_value(), None))?;
     let decode = |mac: &Element| encoding::base64(mac.text()).ok_or_else(|| not_base64("ValueMAC"));
     let mac = element.child("valuemac").map(decode).transpose()?;
     Ok(Encrypted { method, text, mac })
@@ -223,12 +222,12 @@ pub(super) fn algorithm_of(element: &Element) -> String {
     fragment(element.attribute("algorithm").unwrap_or_default())
 }
 
-fn not_base64(field: &'static str) -> RowError {
-    RowError::new(field, msg::is_not_encoded_as("base 64"))
+fn not_base64(field: &'static str) -> FieldError {
+    FieldError::new(field, msg::is_not_encoded_as("base 64"), None)
 }
 
 /// The owner of the key: a name, or the uid or cn of a distinguished name.
-fn owner(package: &Element, key: &Element, device: &Device) -> Result<Option<UserName>, RowError> {
+fn owner(package: &Element, key: &Element, device: &Device) -> Result<Option<UserName>, FieldError> {
     let of_device = package.text_at(&["deviceinfo", "userid"]);
     let of_key = key.text_at(&["userid"]);
     let of_key = of_key.filter(|_| !matches!(device, Device::Yubikey { .. }));
@@ -243,7 +242,7 @@ fn owner(package: &Element, key: &Element, device: &Device) -> Result<Option<Use
 }
 
 /// A date from the key's policy or from the device, which use the same names.
-fn date_of(package: &Element, key: &Element, name: &str, field: &'static str) -> Result<Option<i64>, RowError> {
+fn date_of(package: &Element, key: &Element, name: &str, field: &'static str) -> Result<Option<i64>, FieldError> {
     let of_device = package.text_at(&["deviceinfo", name]);
     fields::optional(field, key.text_at(&["policy", name]).or(of_device), fields::time)
 }

@@ -1,11 +1,11 @@
 //! What a document allows to do with a key (RFC 6030 section 5). A key whose policy is not understood must not be used.
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 
-use crate::formats::{quote::quoted, report::RowError, xml::Element};
+use crate::formats::{quote::quoted, xml::Element};
 
 /// Refuses a key whose policy cannot be kept. Returns notes on what an operator has to see to.
-pub(super) fn check(key: &Element) -> Result<Vec<Message>, RowError> {
+pub(super) fn check(key: &Element) -> Result<Vec<Message>, FieldError> {
     let mut notes = Vec::new();
     let mut usages = Vec::new();
     for part in key.child("policy").into_iter().flat_map(|policy| &policy.children) {
@@ -15,7 +15,11 @@ pub(super) fn check(key: &Element) -> Result<Vec<Message>, RowError> {
             "keyusage" => usages.push(part.text()),
             "pinpolicy" => notes.extend(pin(part)?),
             "numberoftransactions" => {
-                return Err(RowError::new("NumberOfTransactions", msg::limits_transactions()));
+                return Err(FieldError::new(
+                    "NumberOfTransactions",
+                    msg::limits_transactions(),
+                    None,
+                ));
             }
             other => return Err(not_understood(other)),
         }
@@ -25,7 +29,7 @@ pub(super) fn check(key: &Element) -> Result<Vec<Message>, RowError> {
     }
     match usages.is_empty() || usages.contains(&"OTP") {
         true => Ok(notes),
-        false => Err(RowError::new("KeyUsage", msg::forbids_one_time_codes())),
+        false => Err(FieldError::new("KeyUsage", msg::forbids_one_time_codes(), None)),
     }
 }
 
@@ -44,7 +48,7 @@ const USAGES: [&str; 11] = [
 ];
 
 /// A PIN that the device checks is none of our business. One that is typed with the code is not imported.
-fn pin(policy: &Element) -> Result<Option<Message>, RowError> {
+fn pin(policy: &Element) -> Result<Option<Message>, FieldError> {
     const ATTRIBUTES: [&str; 6] = [
         "pinkeyid",
         "pinusagemode",
@@ -61,11 +65,11 @@ fn pin(policy: &Element) -> Result<Option<Message>, RowError> {
     match policy.attribute("pinusagemode").unwrap_or("Local") {
         "Local" => Ok(None),
         "Prepend" | "Append" => Ok(Some(msg::pin_not_imported())),
-        "Algorithmic" => Err(RowError::new("PINUsageMode", msg::includes_pin_in_code())),
+        "Algorithmic" => Err(FieldError::new("PINUsageMode", msg::includes_pin_in_code(), None)),
         other => Err(not_understood(other)),
     }
 }
 
-fn not_understood(what: &str) -> RowError {
-    RowError::new("Policy", msg::has_unknown_policy(quoted(what)))
+fn not_understood(what: &str) -> FieldError {
+    FieldError::new("Policy", msg::has_unknown_policy(quoted(what)), None)
 }

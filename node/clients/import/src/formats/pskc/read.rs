@@ -3,7 +3,7 @@
 //! A wrong key is distinguished from an altered value: the key is wrong if no value at all is authentic with it, and
 //! the key for the MAC was not decrypted with valid padding either.
 
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 use zeroize::Zeroizing;
 
 use super::{
@@ -16,7 +16,7 @@ use crate::formats::{
     fields::{self, OathParts},
     intake::{Content, Intake, RowRefusal},
     model::{ImportedToken, TokenKind, YubikeyCounters},
-    report::{Place, RowError},
+    report::Place,
     text::whole,
     xml::{Document, Element},
 };
@@ -109,14 +109,14 @@ fn any_opens(packages: &[Package], opened: &UnlockedKeys) -> bool {
 struct Opener<'k>(Option<&'k UnlockedKeys>);
 
 impl Opener<'_> {
-    fn open(&self, value: &Encrypted) -> Result<Zeroizing<Vec<u8>>, RowError> {
+    fn open(&self, value: &Encrypted) -> Result<Zeroizing<Vec<u8>>, FieldError> {
         let opened = self.0.ok_or_else(|| unsupported(&value.method))?;
         let value = opened.value(value);
         value.map_err(|(Refusal::NotAuthentic(wrong) | Refusal::Other(wrong))| wrong)
     }
 
     /// A number as text. Encrypted ones are four or eight bytes (RFC 6030 section 4.2), and digits in some products.
-    fn number(&self, field: &'static str, value: Option<&Value<String>>) -> Result<Option<String>, RowError> {
+    fn number(&self, field: &'static str, value: Option<&Value<String>>) -> Result<Option<String>, FieldError> {
         let value = match value {
             None => return Ok(None),
             Some(Value::Plain(text)) => return Ok(Some(text.clone())),
@@ -128,7 +128,7 @@ impl Opener<'_> {
             _ => String::from_utf8_lossy(&value).into_owned(),
         };
         let is_number = text.parse::<i64>().is_ok();
-        let wrong = || RowError::new(field, msg::is_not_a_number_when_decrypted());
+        let wrong = || FieldError::new(field, msg::is_not_a_number_when_decrypted(), None);
         is_number.then_some(Some(text)).ok_or_else(wrong)
     }
 }
@@ -142,7 +142,7 @@ fn token(key: Key, opened: Option<&UnlockedKeys>, intake: &Intake) -> Result<Con
     let secret = match key.device {
         Device::Yubikey { .. } if secret.len() == limits::YUBIKEY_KEY_BYTES => secret,
         Device::Yubikey { .. } => {
-            return Err(RowError::new("Secret", msg::is_not_a_yubikey_key()).into());
+            return Err(FieldError::new("Secret", msg::is_not_a_yubikey_key(), None).into());
         }
         Device::Totp | Device::Hotp => fields::checked_secret("Secret", secret, &intake.options.secret_bytes)?,
     };
@@ -173,7 +173,7 @@ fn token(key: Key, opened: Option<&UnlockedKeys>, intake: &Intake) -> Result<Con
             let kind = TokenKind::YubikeyOtp {
                 public_id,
                 private_id: Some(private_id),
-                counters: counters.ok_or_else(|| RowError::new("Counter", msg::exceeds_yubikey_counter()))?,
+                counters: counters.ok_or_else(|| FieldError::new("Counter", msg::exceeds_yubikey_counter(), None))?,
             };
             ImportedToken::new(kind, secret)
         }
@@ -190,13 +190,13 @@ fn token(key: Key, opened: Option<&UnlockedKeys>, intake: &Intake) -> Result<Con
 }
 
 /// TimeDrift is a number of timesteps; only privacyIDEA writes its `timeShift` there, in seconds with a fraction.
-fn steps(said: Option<&str>, period_s: u32) -> Result<i64, RowError> {
+fn steps(said: Option<&str>, period_s: u32) -> Result<i64, FieldError> {
     let steps = match said {
         None => Some(0),
         Some(seconds) if seconds.contains('.') => drift::of_time_shift(seconds, period_s),
         Some(steps) => steps.parse().ok(),
     };
-    steps.ok_or_else(|| RowError::new("TimeDrift", msg::is_not_a_number()))
+    steps.ok_or_else(|| FieldError::new("TimeDrift", msg::is_not_a_number(), None))
 }
 
 /// The device's serial, or else the key's ID. All keys of a device have the same serial, so the later ones get their ID

@@ -9,13 +9,10 @@ mod scanner;
 
 use std::{collections::BTreeMap, rc::Rc};
 
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 
 use self::scanner::Scanner;
-use crate::formats::{
-    report::{Place, RowError},
-    text::Bytes,
-};
+use crate::formats::{report::Place, text::Bytes};
 use crate::limits;
 
 /// A row of a table: its values by column.
@@ -33,7 +30,7 @@ pub(crate) struct Table {
 
 impl Row<'_> {
     /// A column's value as text; `None` if it is NULL or empty, or if there is no such column.
-    pub(crate) fn text(&self, column: &'static str) -> Result<Option<&str>, RowError> {
+    pub(crate) fn text(&self, column: &'static str) -> Result<Option<&str>, FieldError> {
         let index = self.table.columns.iter().position(|name| name == column);
         match index.and_then(|index| self.values.get(index)) {
             Some(Some(value)) => {
@@ -117,7 +114,7 @@ fn target(word: &[u8], scanner: &mut Scanner) -> Option<String> {
 type Open = (Rc<Table>, Form);
 
 /// The line of a row, and its values.
-type Values<'a> = (u64, Result<Vec<Option<Bytes<'a>>>, RowError>);
+type Values<'a> = (u64, Result<Vec<Option<Bytes<'a>>>, FieldError>);
 
 impl<'a> Rows<'a> {
     /// `known` lists the tables to read, with their columns in case the file does not name them.
@@ -136,7 +133,7 @@ impl<'a> Rows<'a> {
 
     /// Reads the start of a statement, from its first word. `None` if it fills none of the tables: then it is skipped,
     /// like one that is refused.
-    fn begin(&mut self, word: &[u8]) -> Option<Result<Open, RowError>> {
+    fn begin(&mut self, word: &[u8]) -> Option<Result<Open, FieldError>> {
         let name = target(word, &mut self.scanner);
         let known = name.and_then(|name| Some((self.columns.get(&name)?.clone(), name)));
         let table = |columns, name| Rc::new(Table { name, columns });
@@ -167,7 +164,7 @@ impl<'a> Rows<'a> {
         }
         self.scanner.skip_statement();
         let sentence = msg::has_unsupported_statement(name);
-        Some(Err(RowError::new("rows", sentence)))
+        Some(Err(FieldError::new("rows", sentence, None)))
     }
 
     /// The next row of a list. It ends its statement if it is invalid or the last one.
@@ -191,21 +188,22 @@ impl<'a> Rows<'a> {
 }
 
 impl Table {
-    fn checked<'a>(&self, values: Vec<Option<Bytes<'a>>>) -> Result<Vec<Option<Bytes<'a>>>, RowError> {
+    fn checked<'a>(&self, values: Vec<Option<Bytes<'a>>>) -> Result<Vec<Option<Bytes<'a>>>, FieldError> {
         let (found, expected) = (values.len(), self.columns.len());
         if found == expected {
             return Ok(values);
         }
         let name = &self.name;
-        Err(RowError::new(
+        Err(FieldError::new(
             "row",
             msg::has_wrong_number_of_values(name, found, expected),
+            None,
         ))
     }
 }
 
 impl<'a> Iterator for Rows<'a> {
-    type Item = Result<Row<'a>, (Place, RowError)>;
+    type Item = Result<Row<'a>, (Place, FieldError)>;
 
     fn next(&mut self) -> Option<Self::Item> {
         loop {
@@ -259,7 +257,7 @@ mod tests {
                         row.values.iter().map(text).collect(),
                     ))
                 }
-                Err((place, wrong)) => Err((place.line, wrong.sentence.to_string())),
+                Err((place, wrong)) => Err((place.line, wrong.problem.to_string())),
             })
             .collect()
     }

@@ -1,11 +1,10 @@
 //! The words, names and texts of SQL.
 
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use zeroize::Zeroizing;
 
 use crate::formats::{
     encoding,
-    report::RowError,
     text::{Bytes, newlines},
 };
 use crate::limits;
@@ -233,8 +232,8 @@ impl<'a> Scanner<'a> {
     }
 
     /// `(value, value, …)`.
-    pub(super) fn tuple(&mut self) -> Result<Vec<Option<Bytes<'a>>>, RowError> {
-        let broken = || RowError::new("row", msg::is_not_a_value_list());
+    pub(super) fn tuple(&mut self) -> Result<Vec<Option<Bytes<'a>>>, FieldError> {
+        let broken = || FieldError::new("row", msg::is_not_a_value_list(), None);
         if !self.takes(b'(') {
             return Err(broken());
         }

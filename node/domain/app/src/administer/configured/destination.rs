@@ -7,11 +7,10 @@
 //! Caveat: this check runs on the node that receives the request, because the log sees only sealed settings.
 
 use quorate_core::{Actor, Configured, DirectoryId, Level, Role};
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 
 use super::{ConfiguredObjects, Edit};
 use crate::administer::AdminError;
-use crate::fields::FieldError;
 
 /// The settings that decide who receives a secret: addresses, TLS modes, trusted CAs and proxies.
 pub struct Destination(Vec<(String, String)>);

@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use quorate_core::{Actor, Change, Command, Configured, Record, Revision, State};
+use quorate_message::FieldError;
 use zeroize::Zeroizing;
 
-use crate::fields::{Draft, FieldError};
+use crate::fields::Draft;
 
 /// A configured object as the state holds it.
 pub type Stored<Id> = Arc<Record<Id, <Id as Configured>::Settings>>;

@@ -3,13 +3,12 @@
 //! A new URL is downloaded before the profile is saved. Otherwise a wrong URL would reject every certificate.
 
 use quorate_core::{Configured, CrlHeader, CrlUrl, TlsProfileId, TlsProfileSettings, limits as core_limits};
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 use quorate_tls_profile::{Certificate, RevocationList, read_authorities, read_revocation_lists, signer_of};
 use tokio::time::Instant;
 
 use super::tls_profiles::invalid;
 use super::{ConfiguredObjects, Edit, TlsFiles};
-use crate::fields::FieldError;
 use crate::limits;
 use crate::tls_profiles::{block_commands, download_lists};
 

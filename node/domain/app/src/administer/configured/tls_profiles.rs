@@ -3,13 +3,12 @@
 //! Only what changes is checked for expiry, so that an expired list does not block a new certificate, or the reverse.
 
 use quorate_core::{OwnCa, Sealed, TlsProfile, TlsProfileId};
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use quorate_seal::Field;
 use quorate_tls_profile::{Authority, Certificate, Chain, KeyType, Unusable, read_key};
 
 use super::{ConfiguredObjects, Edit};
 use crate::administer::AdminError;
-use crate::fields::FieldError;
 use crate::tls_profiles::{ListDownloads, current_chain, open_authority, open_key};
 
 /// The parts of a request that have to be checked or generated. None keeps what is stored.

@@ -4,12 +4,12 @@ use quorate_core::change::{ClearRisk, SetTrip};
 use quorate_core::limits::{TRIP_COUNTRIES, TRIP_MS};
 use quorate_core::risk::{Country, History, Incident, Trip};
 use quorate_core::{Actor, Change, UserId};
-use quorate_message::{countries, msg};
+use quorate_message::{FieldError, countries, msg};
 use strum::IntoEnumIterator;
 
 use super::Helpdesk;
 use crate::administer::AdminError;
-use crate::fields::{FieldError, FieldErrors};
+use crate::fields::FieldErrors;
 
 /// The part of a user's history that still counts.
 #[derive(Debug, Clone)]

@@ -23,14 +23,13 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use quorate_core::{Actor, ApiTokenId, Change, Channel, Permission, TokenId, UserId, UserName};
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use quorate_seal::{ForeignHash, PasswordVerifier};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use self::judge::CheckedRows;
 use super::{AdminError, Submitter, TokenSpec, Tokens, Users};
-use crate::fields::FieldError;
 use crate::hash_queue::HashQueue;
 use crate::limits;
 use crate::ports::Deps;

@@ -8,11 +8,11 @@ use quorate_core::change::{RemoveText, SetDefaultLanguage, SetText};
 use quorate_core::{
     Actor, Change, Channel, DefaultLanguage, MessageText, Revision, TextPurpose, limits as core_limits,
 };
-use quorate_message::{Message, msg};
+use quorate_message::{FieldError, Message, msg};
 
 use super::GlobalSettings;
 use crate::administer::AdminError;
-use crate::fields::{FieldError, FieldErrors};
+use crate::fields::FieldErrors;
 use crate::ports::{CustomTemplates, Preview, WrittenText};
 
 /// A text that is in use.

@@ -5,11 +5,10 @@ use std::sync::Arc;
 use quorate_core::accounting::{RadiusSession, RadiusSessionId};
 use quorate_core::change::DisconnectSession;
 use quorate_core::{Actor, Change, ClientId, UserId};
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 
 use super::Users;
 use crate::administer::AdminError;
-use crate::fields::FieldError;
 use crate::received::received_text;
 
 /// Which sessions to list.

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use quorate_app::*;
 use quorate_core::{Channel, Gateway, GatewayId};
+use quorate_message::FieldError;
 use tokio::time::Instant;
 
 pub struct IdleGateways;

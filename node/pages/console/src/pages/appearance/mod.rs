@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use data_encoding::HEXLOWER_PERMISSIVE;
-use quorate_app::{AdminError, FieldError};
+use quorate_app::AdminError;
 use quorate_core::limits::LOGO_BYTES;
 use quorate_core::{Appearance, Revision};
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use quorate_ui::branding::{self, PRODUCT, colour};
 use quorate_ui::text::Language;
 use serde_json::{Value, json};

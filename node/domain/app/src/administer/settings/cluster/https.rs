@@ -7,13 +7,13 @@ use quorate_address::url::{self, UrlParts};
 use quorate_core::change::SetClusterSetting;
 use quorate_core::cluster_settings::{Acme, CertificateSource, Https, Uploaded};
 use quorate_core::{Actor, State};
-use quorate_message::msg;
+use quorate_message::{FieldError, msg};
 use quorate_seal::Field;
 use quorate_tls_profile::{Chain, Unusable, read_key};
 
 use super::{GlobalSettings, key_id};
 use crate::administer::AdminError;
-use crate::fields::{FieldError, FieldErrors};
+use crate::fields::FieldErrors;
 
 impl GlobalSettings {
     /// Replaces the HTTPS settings. `secret` is the private key in PEM, or the key of the external account for ACME.
