@@ -2,16 +2,13 @@
 
 use std::time::Duration;
 
-use quorate_app::Rate;
+use quorate_pacing::Rate;
 
 /// Random bytes of the code: 80 bits, which are 16 characters to read from a screen.
 pub const CODE_BYTES: usize = 10;
 
 /// Codes that one address may try: enough for typing errors. Nothing locks, so strangers cannot stop a setup.
-pub const GUESSES: Rate = Rate {
-    burst: 5,
-    per_second: 1,
-};
+pub const GUESSES: Rate = Rate::per_second(1).with_burst(5);
 
 /// Addresses whose guesses are counted apart; all others share one limit.
 pub const GUESSING_ADDRESSES: usize = 256;

@@ -10,10 +10,11 @@ use std::sync::Arc;
 
 use data_encoding::{BASE32_NOPAD, HEXLOWER};
 use parking_lot::Mutex;
-use quorate_app::{Buckets, Clock, Entropy};
+use quorate_app::{Clock, Entropy};
 use quorate_console::setup::{CodeRefused, Gate, Step};
 use quorate_core::{UserId, site_of};
 use quorate_member::SystemEntropy;
+use quorate_pacing::Buckets;
 use quorate_seal::constant_time_eq;
 use quorate_storage::{DataDir, write_whole};
 use ring::digest::{SHA256, digest};

@@ -10,6 +10,7 @@ use std::time::Duration;
 use quorate_app::{AuditReader, Replica};
 use quorate_core::audit::Segment;
 use quorate_core::limits::RECORDS_PER_SEGMENT;
+use quorate_pacing::Backoff;
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::examine::{Examiner, verdict};
@@ -43,7 +44,7 @@ impl Follower {
             }
             self.close(is_damaged).await;
             sleep(pause).await;
-            pause = (pause * 2).clamp(GATHER, RETRY_MAX);
+            pause = Backoff::new(GATHER, RETRY_MAX).after(pause);
         }
     }
 

@@ -23,7 +23,6 @@
 #![forbid(unsafe_code)]
 #![cfg_attr(test, allow(clippy::unwrap_used, reason = "a panic is a failing test"))]
 
-mod backoff;
 mod delivery;
 pub mod limits;
 mod problem;
@@ -33,7 +32,6 @@ mod timestamp;
 mod tls;
 mod vital;
 
-pub use backoff::{Backoff, Dice};
 pub use delivery::{
     AlertSink, DeliveryError, Outbox, OutboxStatus, Webhook, WebhookError, WebhookSecret, WebhookSettings, sign, verify,
 };
@@ -41,6 +39,9 @@ pub use rules::{Alert, AlertId, Fact, Machine, Phase, Rule, RuleKind, Urgency};
 pub use timestamp::rfc3339;
 pub use tls::{Pem, TlsError};
 pub use vital::vital;
+
+/// Random numbers for jitter; not suitable for keys.
+pub type Dice = std::sync::Arc<dyn Fn() -> u32 + Send + Sync>;
 
 /// The text of a test message.
 pub const TEST_TEXT: &str = "This is a test alert from Quorate. No action is needed.";

@@ -4,6 +4,7 @@ use std::{io::Write, sync::Arc};
 
 use parking_lot::Mutex;
 use quorate_message::msg;
+use quorate_pacing::{Bucket, Rate};
 use tokio::{
     sync::Semaphore,
     time::{Instant, sleep_until, timeout_at},
@@ -18,7 +19,6 @@ use crate::{
     mask::Mask,
     message::{Message, Recipient},
     problem::Checker,
-    rate::Bucket,
     settings::Gateway,
     smpp::SmppEngine,
     smtp::SmtpEngine,
@@ -69,7 +69,9 @@ pub(crate) struct ActiveGateway {
     pub(crate) engine: Result<Engine, quorate_message::Message>,
     pub(crate) servers: Vec<String>,
     pub(crate) secrets: Vec<Zeroizing<String>>,
-    bucket: Option<Bucket>,
+    bucket: Mutex<Bucket>,
+    /// The origin of the times in `bucket`.
+    started: Instant,
     slots: Semaphore,
     pub(crate) health: Arc<Health>,
     console: ConsoleWriter,
@@ -106,7 +108,8 @@ impl ActiveGateway {
         Self {
             servers: engine.as_ref().map(Engine::servers).unwrap_or_default(),
             secrets: engine.as_ref().map(Engine::secrets).unwrap_or_default(),
-            bucket: settings.rate.map(Bucket::new),
+            bucket: Mutex::new(Bucket::FULL),
+            started: Instant::now(),
             slots: Semaphore::new(IN_FLIGHT),
             settings,
             engine,
@@ -143,9 +146,11 @@ impl ActiveGateway {
             return Err(Outcome::Unreachable { reason });
         }
         let slot = self.slots.try_acquire().map_err(|_| CROWDED)?;
-        if let Some(bucket) = &self.bucket {
-            bucket
-                .take(Instant::now())
+        if let Some(limit) = self.settings.rate {
+            let rate = Rate::per_minute(limit.per_minute).with_burst(limit.burst);
+            self.bucket
+                .lock()
+                .take(rate, self.started.elapsed())
                 .map_err(|retry_after| Outcome::RateLimited { retry_after })?;
         }
         Ok(slot)

@@ -11,6 +11,7 @@ use std::{
 
 use parking_lot::Mutex;
 use quorate_message::Message;
+use quorate_pacing::Backoff;
 use tokio::time::Instant;
 
 use crate::{
@@ -192,7 +193,7 @@ impl HealthState {
         let Some(beyond) = self.consecutive_failures.checked_sub(FAILURES_BEFORE_BACKOFF) else {
             return false;
         };
-        let backoff = BACKOFF.saturating_mul(1 << beyond.min(16)).min(BACKOFF_MAX);
+        let backoff = Backoff::new(BACKOFF, BACKOFF_MAX).nth(beyond);
         self.backing_off_until = Some(now + backoff);
         beyond == 0
     }

@@ -44,7 +44,6 @@ mod mask;
 mod message;
 mod probe;
 mod problem;
-mod rate;
 mod routes;
 mod secret;
 mod segments;

@@ -10,14 +10,15 @@ use std::{
 };
 
 use parking_lot::Mutex;
+use quorate_pacing::Backoff;
 use tokio::time::Instant;
 
 use crate::{
     connection::Connection,
     failure::Failure,
     limits::{
-        BACKOFF_ALONE_MAX, BACKOFF_CREDENTIALS, BACKOFF_FIRST, BACKOFF_MAX, IDLE_CONNECTIONS_MAX, LOGIN_RECHECK_MAX,
-        LOGIN_RECHECK_MIN,
+        BACKOFF_ALONE_MAX, BACKOFF_CREDENTIALS, BACKOFF_CREDENTIALS_MAX, BACKOFF_FIRST, BACKOFF_MAX,
+        IDLE_CONNECTIONS_MAX, LOGIN_RECHECK_MAX, LOGIN_RECHECK_MIN,
     },
     settings::Controller,
     transport::Resolver,
@@ -224,11 +225,11 @@ impl Endpoint {
 impl Down {
     /// When it may be tried again.
     fn again(&self, alone: bool) -> Instant {
-        let doubled = BACKOFF_FIRST * 2_u32.saturating_pow(self.failures.saturating_sub(1).min(16));
+        let doubled = |longest| Backoff::new(BACKOFF_FIRST, longest).nth(self.failures.saturating_sub(1));
         let most = if alone { BACKOFF_ALONE_MAX } else { BACKOFF_MAX };
         let pause = match self.reason {
-            Failure::ServiceAccount { .. } => doubled.max(BACKOFF_CREDENTIALS),
-            _ => doubled.min(most),
+            Failure::ServiceAccount { .. } => doubled(BACKOFF_CREDENTIALS_MAX).max(BACKOFF_CREDENTIALS),
+            _ => doubled(most),
         };
         self.last + pause
     }

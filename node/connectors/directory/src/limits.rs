@@ -69,6 +69,9 @@ pub const BACKOFF_ALONE_MAX: Duration = Duration::from_secs(1);
 /// and directories lock it after a few.
 pub const BACKOFF_CREDENTIALS: Duration = Duration::from_secs(60);
 
+/// Longest such pause, about 18 hours: an account that was repaired in the directory is tried again within a day.
+pub const BACKOFF_CREDENTIALS_MAX: Duration = Duration::from_secs(1 << 16);
+
 /// A controller that has not answered for this long counts as failed. Before that, the caller's deadline may have been
 /// too short. This is several round trips to any controller that is usable for logins.
 pub const BLAMED_AFTER: Duration = Duration::from_millis(500);

@@ -3,6 +3,7 @@
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::time::Duration;
 
+use quorate_pacing::Backoff;
 use quorate_radius::limits::PACKET_MAX_BYTES;
 use quorate_radius::{AttributeType, Code, Packet, ReceivedReply, Request, SharedSecret};
 use tokio::net::UdpSocket;
@@ -55,7 +56,7 @@ pub(crate) async fn exchange(
                 None => SendError::InvalidReply,
             };
         }
-        interval *= 2;
+        interval = Backoff::new(FIRST_RETRANSMISSION, Duration::MAX).after(interval);
     }
     Err(failure)
 }

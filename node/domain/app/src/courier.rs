@@ -23,6 +23,7 @@ use quorate_core::{
     Channel, CodeId, CodeRequester, Command, Domain, Fingerprint, Outcome, Report, SentCode, Token, TokenId,
     limits as core_limits,
 };
+use quorate_pacing::Backoff;
 use quorate_seal::{Aad, Field, SealError};
 use tokio::time::{Instant, sleep_until};
 use zeroize::Zeroizing;
@@ -212,7 +213,7 @@ impl Courier {
             if !self.still_counts(message.id, request, token) {
                 return tried;
             }
-            pause = (pause * 2).min(limits::RESEND_PAUSE_MAX);
+            pause = Backoff::new(limits::RESEND_PAUSE_MIN, limits::RESEND_PAUSE_MAX).after(pause);
             let minutes = (life.saturating_sub(begun.elapsed()).as_secs() / 60).max(1);
             message.lifetime_ms = minutes * 60_000;
         }

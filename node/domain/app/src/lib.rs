@@ -24,7 +24,6 @@ mod audit;
 mod authenticate;
 mod barrier;
 mod blocking;
-mod buckets;
 mod client_secrets;
 mod commit_blocker;
 mod courier;
@@ -76,7 +75,6 @@ pub use audit::{
 };
 pub use authenticate::*;
 pub use blocking::run_blocking;
-pub use buckets::{Buckets, Rate};
 pub use client_secrets::{Candidate, ClientSecrets, Secrets};
 pub use commit_blocker::CommitBlocker;
 pub use drain::{Drain, DrainStage, LoginInProgress};

@@ -1,6 +1,7 @@
 //! Proposing a command until its outcome is known: after a timeout it is unknown, not failed.
 
 use quorate_core::Command;
+use quorate_pacing::Backoff;
 use tokio::time::{Instant, sleep_until};
 
 use crate::limits;
@@ -27,7 +28,7 @@ pub async fn propose_until_known(
         };
         if error == ProposeError::Unknown {
             may_be_committed = true;
-            patience = (patience * 2).min(limits::PROPOSE_LONGEST_TRY);
+            patience = Backoff::new(limits::PROPOSE_FIRST_TRY, limits::PROPOSE_LONGEST_TRY).after(patience);
         }
         let next_try = Instant::now() + pause;
         // Disk space does not return within a deadline.
@@ -35,6 +36,6 @@ pub async fn propose_until_known(
             return Err(if may_be_committed { ProposeError::Unknown } else { error });
         }
         sleep_until(next_try).await;
-        pause = (pause * 2).min(limits::RETRY_PAUSE_MAX);
+        pause = Backoff::new(limits::RETRY_PAUSE_MIN, limits::RETRY_PAUSE_MAX).after(pause);
     }
 }

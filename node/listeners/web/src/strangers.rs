@@ -7,8 +7,8 @@
 use std::net::IpAddr;
 
 use parking_lot::Mutex;
-use quorate_app::{Buckets, Rate};
 use quorate_core::site_of;
+use quorate_pacing::{Buckets, Rate};
 
 use crate::limits::{
     ANONYMOUS_LINES_BURST, ANONYMOUS_LINES_PER_SECOND, UNAUTHORIZED_ADDRESSES, UNAUTHORIZED_BURST,
@@ -20,10 +20,7 @@ pub(crate) struct UnauthorizedLimiter(Mutex<Buckets<IpAddr>>);
 
 impl Default for UnauthorizedLimiter {
     fn default() -> Self {
-        let rate = Rate {
-            burst: UNAUTHORIZED_BURST,
-            per_second: UNAUTHORIZED_PER_SECOND,
-        };
+        let rate = Rate::per_second(UNAUTHORIZED_PER_SECOND).with_burst(UNAUTHORIZED_BURST);
         Self(Mutex::new(Buckets::new(rate, UNAUTHORIZED_ADDRESSES)))
     }
 }
@@ -41,10 +38,7 @@ pub(crate) struct AnonymousLines(Mutex<Buckets<bool>>);
 
 impl Default for AnonymousLines {
     fn default() -> Self {
-        let rate = Rate {
-            burst: ANONYMOUS_LINES_BURST,
-            per_second: ANONYMOUS_LINES_PER_SECOND,
-        };
+        let rate = Rate::per_second(ANONYMOUS_LINES_PER_SECOND).with_burst(ANONYMOUS_LINES_BURST);
         Self(Mutex::new(Buckets::new(rate, 2)))
     }
 }

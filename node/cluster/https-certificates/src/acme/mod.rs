@@ -8,8 +8,8 @@
 //! retry later. None of this needs a quorum.
 
 mod account;
-mod backoff;
 mod client;
+mod failures;
 mod order;
 mod peers;
 mod renewal_info;

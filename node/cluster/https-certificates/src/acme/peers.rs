@@ -20,7 +20,7 @@ use tokio::sync::{Semaphore, SemaphorePermit};
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
-use super::backoff::Backoff;
+use super::failures::Failures;
 use super::{Bundle, CertificateStore, limits};
 
 #[derive(Serialize, Deserialize)]
@@ -53,7 +53,7 @@ pub struct Peers {
     /// The account is here too.
     offered: Mutex<BTreeMap<String, Bundle>>,
     /// The failed orders of each certificate, under the same names.
-    backoffs: Mutex<BTreeMap<String, Backoff>>,
+    backoffs: Mutex<BTreeMap<String, Failures>>,
 }
 
 impl Peers {

@@ -6,17 +6,18 @@
 
 use std::collections::VecDeque;
 use std::sync::Arc;
+use std::time::Duration;
 
 use parking_lot::Mutex;
 use quorate_message::{Message, msg};
+use quorate_pacing::{Backoff, jittered};
 use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::{AlertSink, DeliveryError};
-use crate::backoff::{Backoff, Dice};
-use crate::limits;
 use crate::rules::Alert;
+use crate::{Dice, limits};
 
 /// A queue in front of a sink. Dropping it stops delivery.
 pub struct Outbox {
@@ -154,7 +155,8 @@ async fn until_reachable(sink: &dyn AlertSink) {
 }
 
 async fn deliver(shared: &Shared, dice: &Dice, since: Instant, alert: &Alert) -> Outcome {
-    let mut backoff = Backoff::new(limits::RETRY_FIRST, limits::RETRY_MAX);
+    let backoff = Backoff::new(limits::RETRY_FIRST, limits::RETRY_MAX);
+    let mut pause = Duration::ZERO;
     let mut refusals = 0;
     loop {
         let attempt = timeout(limits::ATTEMPT, shared.sink.deliver(alert)).await;
@@ -169,7 +171,8 @@ async fn deliver(shared: &Shared, dice: &Dice, since: Instant, alert: &Alert) ->
         if give_up {
             return Outcome::GivenUp(error);
         }
-        sleep(backoff.pause(dice())).await;
+        pause = backoff.after(pause);
+        sleep(jittered(pause, dice())).await;
     }
 }
 

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use quorate_message::{FieldError, Message};
+use quorate_pacing::{Backoff, jittered};
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
@@ -14,10 +15,9 @@ use super::link::{Connection, ConnectionError, Reader, Writer, connect};
 use super::message::{encode, frame, visible};
 use super::queue::{Entry, Gap, Queue, Source};
 use super::{Kind, Origin, Record, ServerSettings};
-use crate::backoff::{Backoff, Dice};
-use crate::limits;
 use crate::problem::described;
 use crate::timestamp::rfc3339;
+use crate::{Dice, limits};
 
 /// The settings of a server are invalid.
 #[derive(Debug, thiserror::Error)]
@@ -225,7 +225,8 @@ impl Shared {
 
 /// The task of one server.
 async fn keep_connected(shared: Arc<Shared>, dice: Dice, mut closing: watch::Receiver<bool>) {
-    let mut backoff = Backoff::new(limits::RECONNECT_FIRST, limits::RECONNECT_MAX);
+    let backoff = Backoff::new(limits::RECONNECT_FIRST, limits::RECONNECT_MAX);
+    let mut pause = Duration::ZERO;
     loop {
         let opened = tokio::select! {
             opened = connect(&shared.settings) => opened,
@@ -240,7 +241,7 @@ async fn keep_connected(shared: Arc<Shared>, dice: Dice, mut closing: watch::Rec
                 let ended = serve(&shared, link, &mut closing).await;
                 shared.connected.store(false, Ordering::Relaxed);
                 if since.elapsed() >= limits::STABLE {
-                    backoff.reset();
+                    pause = Duration::ZERO;
                 }
                 match ended {
                     Ok(()) => return,
@@ -250,8 +251,9 @@ async fn keep_connected(shared: Arc<Shared>, dice: Dice, mut closing: watch::Rec
         };
         shared.queue.lock().broken(Instant::now());
         shared.note(&error);
+        pause = backoff.after(pause);
         tokio::select! {
-            () = sleep(backoff.pause(dice())) => {}
+            () = sleep(jittered(pause, dice())) => {}
             () = closed(&mut closing), if shared.queue.lock().is_drained() => return,
         }
     }

@@ -14,6 +14,7 @@ use parking_lot::Mutex;
 use quorate_core::machine::{Machine, MachineId};
 use quorate_core::{Client, ClientId, Command, Outcome, Refusal, Stamp, State};
 use quorate_message::FieldError;
+use quorate_pacing::Buckets;
 use quorate_seal::constant_time_eq;
 use sha2::{Digest, Sha256};
 use tokio::time::Instant;
@@ -21,7 +22,6 @@ use tokio::time::Instant;
 pub use self::enrol::{EnrolledMachine, TokenHolder};
 pub use self::login::{MachineLogin, MachineLoginResult};
 use crate::barrier::SharedBarrier;
-use crate::buckets::Buckets;
 use crate::ports::{Deps, Proposed};
 use crate::{AdminError, Authenticator, limits, secret_text};
 

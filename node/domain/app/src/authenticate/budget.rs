@@ -13,8 +13,8 @@ use std::collections::HashMap;
 use std::net::{IpAddr, Ipv6Addr};
 
 use quorate_core::ClientId;
+use quorate_pacing::{Buckets, Rate};
 
-use crate::buckets::{Buckets, Rate};
 use crate::limits;
 
 /// Client and source address.
@@ -35,10 +35,7 @@ pub(crate) struct Budgets {
     uncommitted: HashMap<BudgetKey, Uncommitted>,
 }
 
-const RATE: Rate = Rate {
-    burst: limits::REJECT_BURST,
-    per_second: limits::REJECTS_PER_SECOND,
-};
+const RATE: Rate = Rate::per_second(limits::REJECTS_PER_SECOND).with_burst(limits::REJECT_BURST);
 
 impl Default for Budgets {
     fn default() -> Self {

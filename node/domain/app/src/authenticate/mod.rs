@@ -97,6 +97,7 @@ use quorate_core::{
     Client, ClientId, ConversationId, Failure, LoginDigest, ProofDigest, RadiusMethod, State, Station, UserName,
     site_of,
 };
+use quorate_pacing::Buckets;
 use quorate_seal::{KeyRing, StateBinding};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -127,7 +128,6 @@ pub use self::request::{AccessRequest, PresentedBrowser, fingerprint};
 use self::stand_in::StandIn;
 use self::unfinished::UnfinishedLogins;
 pub use self::unfinished::{Awaits, Observations, UnfinishedLogin};
-use crate::buckets::Buckets;
 use crate::courier::Courier;
 use crate::hash_queue::{HashLane, HashSource};
 use crate::limits;

@@ -9,6 +9,7 @@ use std::time::Duration;
 use minicbor::{Decode, Encode};
 use quorate_core::command::{Notice, SettleNotice, WithNotices};
 use quorate_core::{Channel, CodeId, Command, Domain, Level, Report, State, TextPurpose, limits as core_limits};
+use quorate_pacing::Backoff;
 use quorate_seal::Field;
 use tokio::time::{Instant, sleep};
 use zeroize::Zeroizing;
@@ -76,8 +77,8 @@ impl Courier {
         let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
         self.deps.replica.barrier(deadline).await.ok()?;
         // Until it has left the queue, it waits like one that has failed.
-        let doubled = retries.get(&id).map(|(_, pause)| *pause * 2);
-        let pause = doubled.map_or(limits::NOTICE_RETRY_MIN, |it| it.min(limits::NOTICE_RETRY_MAX));
+        let previous = retries.get(&id).map_or(Duration::ZERO, |(_, pause)| *pause);
+        let pause = Backoff::new(limits::NOTICE_RETRY_MIN, limits::NOTICE_RETRY_MAX).after(previous);
         retries.insert(id, (Instant::now() + pause, pause));
         let message = self.open_notice(id)?;
         match self.clone().invite(message.clone()).await {

@@ -13,13 +13,14 @@ use minicbor::{Decode, Encode};
 use quorate_core::audit::{FederationAct, FederationEntry, FederationProblem as Problem};
 use quorate_core::{Actor, Fingerprint, OauthClient, OauthClientId, Portal, State, limits::PORTAL_SESSION_MS};
 use quorate_oauth::{ClientCredentials, ClientProof, ErrorCode, Parameters, limits::STATE_BYTES};
+use quorate_pacing::Rate;
 use quorate_seal::{Aad, Field};
 use serde_json::{Value, json};
 
 use super::client_auth::{check_secret, restored_ms};
 use super::{Exchange, IdentityProvider, Rejection, detail, limits};
 use crate::ports::aad;
-use crate::{Challenge, GeoAdmission, Rate, Session, SessionRefused, SignIn, SignInStep, Silence};
+use crate::{Challenge, GeoAdmission, Session, SessionRefused, SignIn, SignInStep, Silence};
 
 const PREFIX: &str = "qoa1.";
 const TOKEN: Aad = aad(Field::ApiAccessToken, 0);
@@ -180,17 +181,15 @@ impl IdentityProvider {
 
     /// Only authenticated requests count towards the rate, so that a stranger cannot use it up.
     fn admit_request(&self, client: &OauthClient, source: IpAddr) -> Result<(), Rejection> {
-        let rate = Rate {
-            burst: client.requests_per_second,
-            per_second: client.requests_per_second,
-        };
+        let rate = Rate::per_second(client.requests_per_second);
         if !client.asks_from(source) {
             return Err(Rejection::new(
                 Problem::NotAllowed,
                 format_args!("{source} is not in its networks"),
             ));
         }
-        let is_within = rate.per_second == 0 || self.api_rates.lock().take_at(rate, client.id, self.deps.now_ms());
+        let is_within =
+            client.requests_per_second == 0 || self.api_rates.lock().take_at(rate, client.id, self.deps.now_ms());
         is_within.then_some(()).ok_or(Problem::RateLimit.into())
     }
 

@@ -3,8 +3,7 @@
 use std::time::Duration;
 
 use quorate_core::limits::DAY_MS;
-
-use crate::Rate;
+use quorate_pacing::Rate;
 
 /// How long a sign-in page can stay open in a tab.
 pub const REQUEST_MS: u64 = DAY_MS;
@@ -34,43 +33,25 @@ pub const LOGOUT_SESSIONS: usize = quorate_core::limits::SESSIONS_PER_USER;
 pub const DEVICE_INTERVAL_S: u64 = 5;
 
 /// Polls of one device beyond this get `slow_down`.
-pub const DEVICE_POLLS: Rate = Rate {
-    burst: 2,
-    per_second: 1,
-};
+pub const DEVICE_POLLS: Rate = Rate::per_second(1).with_burst(2);
 
 /// What one address can cause without signing in, of each of these: records of rejections, waiting devices, guesses at
 /// a device's code, and signed error messages.
-pub const PER_SOURCE: Rate = Rate {
-    burst: 60,
-    per_second: 1,
-};
+pub const PER_SOURCE: Rate = Rate::per_second(1).with_burst(60);
 
 /// Devices that one client can start at a node. A public client's ID is no secret, and must not fill the table.
-pub const DEVICES_PER_CLIENT: Rate = Rate {
-    burst: 1_000,
-    per_second: 5,
-};
+pub const DEVICES_PER_CLIENT: Rate = Rate::per_second(5).with_burst(1_000);
 
 /// Signed client assertions and logout requests at a node. Each is remembered for up to two hours, in a table that
 /// CAPTCHAs also need.
-pub const ASSERTIONS_PER_CLIENT: Rate = Rate {
-    burst: 10_000,
-    per_second: 30,
-};
+pub const ASSERTIONS_PER_CLIENT: Rate = Rate::per_second(30).with_burst(10_000);
 
 /// Tokens and assertions that one user can get for one client at a node. Each costs a log entry and a signature.
 /// The same applies to the tokens that a client gets for itself.
-pub const ISSUES_PER_USER: Rate = Rate {
-    burst: 300,
-    per_second: 5,
-};
+pub const ISSUES_PER_USER: Rate = Rate::per_second(5).with_burst(300);
 
 /// Records of rejections for all addresses together. The metrics count the rest.
-pub const REJECTION_RECORDS: Rate = Rate {
-    burst: 300,
-    per_second: 10,
-};
+pub const REJECTION_RECORDS: Rate = Rate::per_second(10).with_burst(300);
 
 /// Addresses and devices that have a rate limit of their own.
 pub const RATE_KEYS: usize = 50_000;

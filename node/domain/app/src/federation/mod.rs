@@ -46,6 +46,7 @@ use quorate_core::audit::{FederationAct, FederationEntry, FederationProblem};
 use quorate_core::command::{Federate, FederationStep, GrantAccess, GrantStep};
 use quorate_core::federation::Federation;
 use quorate_core::{Client, ClientId, Command, OauthClientId, Outcome, Portal, State, UserId, site_of};
+use quorate_pacing::{Buckets, Rate};
 use tokio::runtime::Handle;
 use tokio::time::Instant;
 
@@ -60,8 +61,8 @@ pub use self::rejection::Rejection;
 pub use self::saml::entity_id;
 pub use self::sign_in::{Denial, SignInRequest, Started};
 pub use self::templates::SamlTemplate;
+use crate::Sessions;
 use crate::ports::Deps;
-use crate::{Buckets, Rate, Sessions};
 
 /// Sends requests to the HTTPS URLs of clients.
 #[async_trait]

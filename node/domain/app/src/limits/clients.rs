@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use quorate_pacing::Rate;
+
 /// Length of a RADIUS shared secret in characters. With fewer than six, one captured packet is enough to find it in
 /// seconds; RFC 2865 section 3 recommends sixteen; no device accepts more than 128.
 pub const SECRET_CHARS: std::ops::RangeInclusive<usize> = 6..=128;
@@ -26,10 +28,7 @@ pub const ACCOUNTING_QUEUE: usize = 4_096;
 pub const ACCOUNTING_PAUSE: Duration = Duration::from_millis(20);
 
 /// Requests of one machine to one node: enough for an AD FS farm at which a hundred users wait for their phones.
-pub const MACHINE_REQUESTS: crate::Rate = crate::Rate {
-    burst: 200,
-    per_second: 50,
-};
+pub const MACHINE_REQUESTS: Rate = Rate::per_second(50).with_burst(200);
 
 /// How long an agent's request waits for a quorum. The agent has three seconds for all nodes.
 pub const AGENT_QUORUM: Duration = Duration::from_millis(1_500);

@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use quorate_pacing::Rate;
+
 /// Latest time for a reply to a login, counted from the arrival of its packet: the core refuses older verdicts
 /// (`quorate_core::limits::JUDGEMENT_MS`), and a NAS has given up by then.
 pub const LOGIN_DEADLINE: Duration = Duration::from_secs(10);
@@ -13,10 +15,7 @@ pub const EVALUATIONS_PER_LOGIN: u32 = 4;
 
 /// Rejected logins that one user address may pass on to directories through one client. Each gets a log entry, so the
 /// rate is the same as for other rejects.
-pub const DIRECTORY_GUESSES: crate::Rate = crate::Rate {
-    burst: REJECT_BURST,
-    per_second: REJECTS_PER_SECOND,
-};
+pub const DIRECTORY_GUESSES: Rate = Rate::per_second(REJECTS_PER_SECOND).with_burst(REJECT_BURST);
 
 /// Longest time for which the reject of a local user imitates the default directory, however slow that is: it occupies
 /// a task.
@@ -39,13 +38,7 @@ pub const REJECTS_PER_SECOND: u32 = 10;
 
 /// Refused codes of one client for which a node looks for a phone with a wrong clock. Each costs as much as several
 /// logins, so in a flood the others are just wrong codes.
-pub const CLOCK_SEARCHES: crate::Rate = crate::Rate {
-    burst: 100,
-    per_second: 10,
-};
-
-/// A full table of rate limits is searched for room at most once in this time, in ms: not for each packet of a flood.
-pub const BUCKET_SWEEP_MS: u64 = 100;
+pub const CLOCK_SEARCHES: Rate = Rate::per_second(10).with_burst(100);
 
 /// Pairs of client and source whose budget is tracked. If there are more, idle ones are removed; if none is idle, all
 /// new pairs share one budget.

@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use quorate_pacing::Rate;
+
 /// Size of a binary header of the PROXY protocol. The addresses take 36 bytes; balancers add some hundred of their own.
 pub const PROXY_HEADER_BYTES: usize = 4_096;
 
@@ -25,10 +27,7 @@ pub const FORM_MS: u64 = 4 * 3_600_000;
 
 /// Logins of one user at a node that need only the single sign-on cookie. Each writes audit records and can displace a
 /// session. The burst allows for a browser that reopens all its tabs.
-pub const SSO_LOGINS: crate::Rate = crate::Rate {
-    burst: 100,
-    per_second: 1,
-};
+pub const SSO_LOGINS: Rate = Rate::per_second(1).with_burst(100);
 
 /// Users who have such a limit of their own at a time.
 pub const SSO_LOGIN_USERS: usize = 100_000;

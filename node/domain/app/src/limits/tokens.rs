@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use quorate_pacing::Rate;
+
 /// The part of a login's time that is reserved for committing the verdict after waiting for a phone, even if the leader
 /// changes.
 pub const PHONE_RESERVE: Duration = Duration::from_millis(1_500);
@@ -29,10 +31,7 @@ pub const PHONE_CLOCK: Duration = Duration::from_secs(60);
 pub const PUSH_ENDPOINT_BYTES: usize = 2_048;
 
 /// Changes of one phone's subscription. Each is a log entry, and a phone needs one in months.
-pub const SUBSCRIBING: crate::Rate = crate::Rate {
-    burst: 5,
-    per_second: 1,
-};
+pub const SUBSCRIBING: Rate = Rate::per_second(1).with_burst(5);
 
 /// Delay for callers that are not known phones, once they have used up a budget like the one for rejects.
 pub const STRANGER_DELAY: Duration = Duration::from_secs(1);

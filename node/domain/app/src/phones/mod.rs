@@ -22,6 +22,7 @@ use quorate_core::{
     ClientId, Command, Fingerprint, Level, Outcome, PhoneAnswer, Refusal, Stamp, Standing, Token, TokenId, TokenKind,
     decide, site_of,
 };
+use quorate_pacing::Buckets;
 use quorate_seal::{Field, constant_time_eq, enrolment_proof};
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, sleep, timeout_at};
@@ -29,7 +30,6 @@ use zeroize::Zeroizing;
 
 pub(crate) use self::{scan::qr_link, wake::wake};
 use crate::authenticate::Budgets;
-use crate::buckets::Buckets;
 use crate::courier::Courier;
 use crate::limits;
 use crate::phone_signature::{PHONE_KEY_BYTES, has_phone_signed};

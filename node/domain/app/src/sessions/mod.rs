@@ -40,6 +40,7 @@ use quorate_core::{
     Actor, ClientId, ClientKind, Command, Fingerprint, Outcome, Permission, SessionId, SsoClaim, State, User, UserId,
     limits as core_limits, plan,
 };
+use quorate_pacing::Buckets;
 use quorate_seal::{Aad, Field};
 use sha2::{Digest, Sha256};
 use tokio::time::{Instant, sleep};
@@ -57,7 +58,7 @@ pub use self::welcome::{Welcome, WelcomeRefused};
 use crate::authenticate::AccountStatus;
 use crate::barrier::SharedBarrier;
 use crate::ports::{Deps, aad};
-use crate::{Authenticator, Buckets, limits, secret_text};
+use crate::{Authenticator, limits, secret_text};
 
 pub(crate) const LINK_PREFIX: &str = "qsl1";
 

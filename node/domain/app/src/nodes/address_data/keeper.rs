@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_core::{AddressSourceId, Revision};
+use quorate_pacing::Backoff;
 use tokio::time::{Instant, sleep};
 
 use crate::nodes::Nodes;
@@ -21,11 +22,12 @@ impl Retries {
     /// Whether to make an attempt now. The pause doubles with each attempt that changes nothing, and is at least
     /// `shortest`.
     fn admit(&mut self, id: AddressSourceId, situation: Situation, shortest: Duration) -> bool {
-        let pause = match self.0.get(&id).filter(|(previous, ..)| *previous == situation) {
+        let previous = match self.0.get(&id).filter(|(tried, ..)| *tried == situation) {
             Some((_, at, pause)) if at.elapsed() < shortest.max(*pause) => return false,
-            Some((_, _, pause)) => (shortest.max(*pause) * 2).min(*limits::ADDRESS_RETRY.end()),
-            None => *limits::ADDRESS_RETRY.start(),
+            Some((_, _, pause)) => shortest.max(*pause),
+            None => Duration::ZERO,
         };
+        let pause = Backoff::new(*limits::ADDRESS_RETRY.start(), *limits::ADDRESS_RETRY.end()).after(previous);
         self.0.insert(id, (situation, Instant::now(), pause));
         true
     }
