@@ -1,14 +1,16 @@
 //! An HTTPS connection that stays open, with one request in flight.
+//!
+//! This is the load generator's own reader of responses: the client of the tests needs a thread for each connection.
 
 use std::net::SocketAddr;
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::limits;
+use cluster_tests::{http::between, limits};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::{net::TcpStream, time};
 use tokio_rustls::{TlsConnector, client::TlsStream};
 
-use crate::visitor::{Site, between};
+use crate::site::Site;
 
 pub struct Connection {
     stream: TlsStream<TcpStream>,
@@ -27,8 +29,8 @@ impl Connection {
     }
 
     /// The body of the response, whose status must be 200.
-    pub async fn exchange(&mut self, request: &str) -> Result<&str> {
-        self.stream.write_all(request.as_bytes()).await?;
+    pub async fn exchange(&mut self, request: &[u8]) -> Result<&str> {
+        self.stream.write_all(request).await?;
         self.stream.flush().await?;
         self.buffer.clear();
         let start = loop {
@@ -42,7 +44,7 @@ impl Connection {
             };
             ensure!(text.starts_with("HTTP/1.1 200 "), "unexpected response: {text}");
             let head = text[..start].to_ascii_lowercase();
-            let length: usize = between(&head, "\ncontent-length: ", '\r')
+            let length: usize = between(&head, "\ncontent-length: ", "\r")
                 .context("no length")?
                 .parse()?;
             if text.len() >= start + length {

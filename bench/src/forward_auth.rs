@@ -6,18 +6,19 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result};
 use clap::{Args, value_parser};
 use cluster_tests::figures::{milliseconds, percentile};
+use cluster_tests::http::{Browser, Request};
 use cluster_tests::{Cluster, Person, limits, users};
 use futures_util::{TryStreamExt, stream::FuturesUnordered};
 use quorate_oauth::code_challenge;
-use serde_json::{Value, json};
+use serde_json::json;
 use tokio::{runtime, time};
 
 use crate::rounds::{self, Figures};
+use crate::site::{HOST, PORTAL, Site, create_portal, sign_in};
 use crate::usage::{Watch, pids};
-use crate::visitor::{HOST, PORTAL, Site, Visitor, create_portal, parameter};
 use crate::{armed::Armed, connection::Connection};
 
-/// Never visited: the answer is read from the link that leads here.
+/// Never visited: the answer is read from the response that leads here.
 const RETURN_URL: &str = "https://wiki.localhost/.quorate/return";
 
 #[derive(Args)]
@@ -52,8 +53,8 @@ fn compare(name: &str, program: Option<&Path>, options: &Options) -> Result<()> 
     let (site, proxy) = (Site::of(&cluster)?, Proxy::create(&cluster)?);
     let checks = people
         .iter_mut()
-        .map(|user| proxy.sign_in(&mut Visitor::new(&site, 0), user));
-    let probe = format!("GET /livez HTTP/1.1\r\nhost: {HOST}\r\n\r\n");
+        .map(|user| Ok(proxy.sign_in(&mut site.browser(0), user)?.to_bytes(HOST)));
+    let probe = Request::get("/livez").to_bytes(HOST);
     let sides = [vec![probe; users], checks.collect::<Result<_>>()?];
     let runtime = runtime::Builder::new_current_thread().enable_all().build()?;
     let lasts = Duration::from_secs(options.seconds);
@@ -68,7 +69,7 @@ fn compare(name: &str, program: Option<&Path>, options: &Options) -> Result<()> 
 }
 
 /// Repeats each request on its own connection, as fast as it is answered.
-async fn measure(cluster: &Cluster, site: &Site, requests: &[String], lasts: Duration) -> Result<Figures> {
+async fn measure(cluster: &Cluster, site: &Site, requests: &[Vec<u8>], lasts: Duration) -> Result<Figures> {
     let (follower, mut connections) = (site.nodes[cluster.follower()?], Vec::new());
     for request in requests {
         connections.push((Connection::open(site, follower).await?, request));
@@ -115,21 +116,22 @@ impl Proxy {
     }
 
     /// Signs a user in, and returns the request that checks the user's pass.
-    pub fn sign_in(&self, visitor: &mut Visitor<'_>, user: &mut Person) -> Result<String> {
+    pub fn sign_in(&self, browser: &mut Browser, user: &mut Person) -> Result<Request> {
         let verifier = "v".repeat(43);
         let challenge = code_challenge(&verifier);
-        let page = visitor.open(&format!(
+        let page = browser.get(&format!(
             "/login/wiki?redirect_uri={RETURN_URL}&code_challenge={challenge}"
         ))?;
-        let page = visitor.sign_in(&page, user)?;
-        let answer = parameter(&page, "answer")?;
+        let sent = sign_in(browser, &page, user)?.sent_to(RETURN_URL)?;
+        let answer = sent["answer"].as_str().context("no answer")?;
         let form = format!("redirect_uri={RETURN_URL}&code_verifier={verifier}&answer={answer}");
-        let redeemed: Value = serde_json::from_str(&visitor.ask("POST", "/login/wiki/redeem", &form)?)?;
-        Ok(format!(
-            "GET /login/wiki/forward HTTP/1.1\r\nhost: {HOST}\r\nx-forwarded-host: wiki.localhost\r\n\
-             x-forwarded-uri: /page\r\ncookie: {}={}\r\n\r\n",
-            self.cookie_name,
-            redeemed["pass"].as_str().context("no pass")?
-        ))
+        let redeemed = browser.visit("POST", "/login/wiki/redeem", &form)?.json(200)?;
+        let cookie = format!("{}={}", self.cookie_name, redeemed["pass"].as_str().context("no pass")?);
+        let headers = [
+            ("x-forwarded-host", "wiki.localhost"),
+            ("x-forwarded-uri", "/page"),
+            ("cookie", &*cookie),
+        ];
+        Ok(Request::get("/login/wiki/forward").headers(&headers))
     }
 }

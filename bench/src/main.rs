@@ -36,11 +36,11 @@ mod path;
 mod radius;
 mod risk;
 mod rounds;
+mod site;
 mod size;
 mod sockets;
 mod table;
 mod usage;
-mod visitor;
 
 use std::process::Command;
 

@@ -1,16 +1,11 @@
-//! A client for the admin socket: plain HTTP/1.1, one connection for each request. Bodies may appear in debug output,
-//! because all secrets in them belong to the test.
+//! A client for the admin socket, with one connection for each request.
 
-use std::fmt;
-use std::{
-    io::{Read, Write},
-    os::unix::net::UnixStream,
-    path::{Path, PathBuf},
-    time::Duration,
-};
+use std::{fmt, path::Path, time::Duration};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Result, bail};
 use serde_json::Value;
+
+use crate::http::{Client, Request, Response};
 
 /// Longer than any request may take, including an import of 500 users while a leader is elected.
 const PATIENCE: Duration = Duration::from_secs(30);
@@ -18,8 +13,7 @@ const PATIENCE: Duration = Duration::from_secs(30);
 /// The API of one node.
 #[derive(Clone, Debug)]
 pub struct Api {
-    socket: PathBuf,
-    patience: Duration,
+    client: Client,
 }
 
 /// The response to a request.
@@ -37,6 +31,14 @@ impl Answer {
     }
 }
 
+impl From<Response> for Answer {
+    /// A body that is not JSON becomes a string.
+    fn from(Response { status, body, .. }: Response) -> Self {
+        let body = serde_json::from_str(&body).unwrap_or(Value::String(body));
+        Self { status, body }
+    }
+}
+
 impl fmt::Display for Answer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {}", self.status, self.body)
@@ -46,14 +48,15 @@ impl fmt::Display for Answer {
 impl Api {
     pub fn at(socket: &Path) -> Self {
         Self {
-            socket: socket.to_owned(),
-            patience: PATIENCE,
+            client: Client::unix(socket).with_timeout(PATIENCE),
         }
     }
 
     /// The same, with another timeout.
     pub fn with_patience(self, patience: Duration) -> Self {
-        Self { patience, ..self }
+        Self {
+            client: self.client.with_timeout(patience),
+        }
     }
 
     pub fn get(&self, path: &str) -> Result<Value> {
@@ -90,51 +93,10 @@ impl Api {
     /// # Errors
     /// If the node cannot be reached or closes the connection early.
     pub fn ask(&self, method: &str, path: &str, body: Option<&Value>) -> Result<Answer> {
-        let socket = &self.socket;
-        let mut stream = UnixStream::connect(socket).with_context(|| format!("nothing listens on {socket:?}"))?;
-        stream.set_read_timeout(Some(self.patience))?;
-        stream.set_write_timeout(Some(self.patience))?;
-        let body = body.map(Value::to_string).unwrap_or_default();
-        let kind = if body.is_empty() {
-            ""
-        } else {
-            "content-type: application/json\r\n"
-        };
-        let length = body.len();
-        let head = format!(
-            "{method} {path} HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n{kind}content-length: {length}\r\n\r\n"
-        );
-        // One write: a node that refuses the head closes the socket, and a body that follows would reset it.
-        stream.write_all((head + &body).as_bytes())?;
-        let mut answer = Vec::new();
-        stream
-            .read_to_end(&mut answer)
-            .with_context(|| format!("{method} {path} was interrupted"))?;
-        parse(&answer).with_context(|| format!("{method} {path} did not return an HTTP response"))
-    }
-}
-
-fn parse(answer: &[u8]) -> Option<Answer> {
-    let split = answer.windows(4).position(|four| four == b"\r\n\r\n")?;
-    let head = std::str::from_utf8(&answer[..split]).ok()?;
-    let status = head.split(' ').nth(1)?.parse().ok()?;
-    let chunked = head.to_ascii_lowercase().contains("transfer-encoding: chunked");
-    let raw = &answer[split + 4..];
-    let raw = if chunked { unchunk(raw)? } else { raw.to_vec() };
-    let text = String::from_utf8(raw).ok()?;
-    let body = serde_json::from_str(&text).unwrap_or(Value::String(text));
-    Some(Answer { status, body })
-}
-
-fn unchunk(mut rest: &[u8]) -> Option<Vec<u8>> {
-    let mut whole = Vec::new();
-    loop {
-        let line = rest.windows(2).position(|two| two == b"\r\n")?;
-        let length = usize::from_str_radix(std::str::from_utf8(&rest[..line]).ok()?.trim(), 16).ok()?;
-        if length == 0 {
-            return Some(whole);
+        let mut request = Request::new(method, path);
+        if let Some(body) = body {
+            request = request.json(body);
         }
-        whole.extend(rest.get(line + 2..line + 2 + length)?);
-        rest = rest.get(line + 2 + length + 2..)?;
+        self.client.send(&request).map(Answer::from)
     }
 }

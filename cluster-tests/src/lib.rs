@@ -3,10 +3,10 @@
 //! [`with_cluster`] builds a cluster exactly as an operator does: `quorate init`, `join-token create`, `join` and
 //! `run`, each in its own process with its own configuration file, data directory and ports. From then on, a test only
 //! talks to it from outside: over RADIUS (`crowd` for many logins, `radclient` for Debian's client), the admin socket
-//! (`api`) and the command line (`node`). Faults are signals ([`Node::kill`], [`Node::pause`]), firewalls between
-//! network namespaces (`namespaces`), a relay on the links (`relay`), a disk that fails on demand (`disk`), and clocks
-//! that jump (`faketime`). [`trial`] runs a load during a fault and then checks the results; `chaos` lets all faults
-//! overlap.
+//! (`api`), HTTPS (`http`) and the command line (`node`). Faults are signals ([`Node::kill`], [`Node::pause`]),
+//! firewalls between network namespaces (`namespaces`), a relay on the links (`relay`), a disk that fails on demand
+//! (`disk`), and clocks that jump (`faketime`). [`trial`] runs a load during a fault and then checks the results;
+//! `chaos` lets all faults overlap.
 //!
 //! Caveats: kill -9 is a crash, not a power loss, because the kernel keeps what was written, unless the node is on a
 //! [`disk::Disk`]. The binary under test must be built first (by `ops/test` or `cargo build -p quorate`). Namespaces
@@ -30,6 +30,7 @@ pub mod failover;
 pub mod faketime;
 pub mod figures;
 pub mod freeradius;
+pub mod http;
 pub mod limits;
 pub mod load;
 mod logins;

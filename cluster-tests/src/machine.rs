@@ -1,4 +1,4 @@
-//! A machine that uses the agent API with curl, for tests of what administrators see.
+//! A machine that uses the agent API, for tests of what administrators see.
 
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
@@ -18,13 +18,13 @@ impl<'a> Machine<'a> {
     pub const VERSION: &'static str = "3.1.4";
 
     pub fn enrol(cluster: &'a Cluster, token: &str, name: &str) -> Result<Self> {
-        let (node, holder) = (&cluster.nodes[0], Application::with_token(cluster, name, token)?);
+        let (node, holder) = (&cluster.nodes[0], Application::with_token(cluster, token));
         let request = json!({"name": name, "version": Self::VERSION, "idempotency_key": "the key of a test"});
         let enrolled = post(&holder, node, "enrol", &request)?;
         let text = |field: &str| enrolled[field].as_str().context("a field is missing");
         Ok(Self {
             id: text("machine")?.to_owned(),
-            sender: Application::with_token(cluster, name, text("credential")?)?,
+            sender: Application::with_token(cluster, text("credential")?),
             node,
         })
     }
@@ -55,7 +55,7 @@ impl<'a> Machine<'a> {
 }
 
 fn post(sender: &Application, node: &Node, path: &str, body: &Value) -> Result<Value> {
-    let response = answer(sender.send_to(node, "POST", &format!("/agent/v1/{path}"), body)?)?;
+    let response = answer(sender.send(node, "POST", &format!("/agent/v1/{path}"), body)?)?;
     ensure!(response.status == 200, "{response}");
     Ok(response.body)
 }

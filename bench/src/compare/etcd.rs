@@ -7,12 +7,11 @@
 use std::{net::SocketAddr, path::PathBuf, process::Command, sync::Arc, time::Duration};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{limits, ports, wait};
+use cluster_tests::{http, limits, ports, wait};
 use tempfile::TempDir;
 
 use super::daemon::{self, Daemon};
 use super::delay::Delay;
-use super::http;
 use super::peer::{Codes, Roamer};
 use super::system::{Client, NODES, System};
 use super::txn::{Txn, USERS_AT_ONCE};
@@ -99,9 +98,14 @@ impl Etcd {
         command
     }
 
+    fn get(&self, node: usize, path: &str) -> Result<String> {
+        let client = http::Client::plain(self.nodes[node].client);
+        client.with_timeout(PATIENCE).get(path)?.text()
+    }
+
     /// A gauge of one node.
     fn metric(&self, node: usize, name: &str) -> Result<f64> {
-        let answer = http::get(self.nodes[node].client, "/metrics", PATIENCE)?;
+        let answer = self.get(node, "/metrics")?;
         let line = answer.lines().find_map(|line| line.strip_prefix(name));
         line.and_then(|value| value.trim().parse().ok())
             .with_context(|| format!("etcd has no metric {name}"))
@@ -114,7 +118,7 @@ impl Etcd {
     /// Waits until `node` has a leader and answers a read through the quorum.
     fn until_member(&self, node: usize) -> Result<()> {
         wait::until_ok("an etcd node to be a member", limits::READY, || {
-            let health = http::get(self.nodes[node].client, "/health", PATIENCE)?;
+            let health = self.get(node, "/health")?;
             ensure!(health.contains("\"true\""), "/health said {health}");
             Ok(())
         })

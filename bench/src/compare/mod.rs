@@ -14,7 +14,6 @@ mod delay;
 mod etcd;
 mod galera;
 mod gap;
-mod http;
 mod http2;
 mod mysql;
 mod peer;

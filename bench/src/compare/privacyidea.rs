@@ -10,12 +10,13 @@ use std::time::{Duration, Instant};
 use std::{fs, net::SocketAddr, process::Command, sync::Mutex};
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Client, Pairs, Request};
 use cluster_tests::{limits, otp, ports, process, wait};
 use serde_json::Value;
 use tempfile::TempDir;
 
 use super::daemon::{self, Daemon};
-use super::{galera::Galera, http};
+use super::galera::Galera;
 use crate::generator::Outcome;
 
 const WORKERS: &str = "4";
@@ -81,19 +82,17 @@ impl PrivacyIdea {
     fn enrol(&mut self, tokens: usize) -> Result<()> {
         let form = format!("username={ADMIN}&password={}", PASSWORD.replace(' ', "+"));
         let answer = wait::until_ok("privacyIDEA to answer", limits::READY, || {
-            http::post(self.address, "/auth", "", &form, PATIENCE)
+            self.post("/auth", &[], &form)
         })?;
-        let answer: Value = serde_json::from_str(&answer)?;
         let token = answer["result"]["value"]["token"]
             .as_str()
             .context("no token for the administrator")?;
-        let authorization = format!("Authorization: {token}\r\n");
+        let authorization = [("authorization", token)];
         let seed: String = SEED.iter().map(|byte| format!("{byte:02x}")).collect();
         for number in 0..tokens {
             let serial = format!("BENCH{number:04}");
             let form = format!("type=hotp&genkey=0&otplen=6&pin=&serial={serial}&otpkey={seed}");
-            let answer = http::post(self.address, "/token/init", &authorization, &form, PATIENCE)?;
-            let answer: Value = serde_json::from_str(&answer)?;
+            let answer = self.post("/token/init", &authorization, &form)?;
             ensure!(answer["result"]["value"] == true, "no token was made: {answer}");
             self.tokens.push(Token { serial, counter: 0 });
         }
@@ -110,9 +109,13 @@ impl PrivacyIdea {
     fn check(&self, token: &mut Token) -> Result<bool> {
         let form = format!("serial={}&pass={}", token.serial, otp::code(SEED, token.counter));
         token.counter += 1;
-        let answer = http::post(self.address, "/validate/check", "", &form, PATIENCE)?;
-        let answer: Value = serde_json::from_str(&answer)?;
+        let answer = self.post("/validate/check", &[], &form)?;
         Ok(answer["result"]["value"] == true)
+    }
+
+    fn post(&self, path: &str, headers: Pairs<'_>, form: &str) -> Result<Value> {
+        let client = Client::plain(self.address).with_timeout(PATIENCE);
+        client.send(&Request::post(path).headers(headers).form(form))?.json(200)
     }
 
     /// Logs in for `lasts`, `in_flight` at a time, each client with a token of its own.

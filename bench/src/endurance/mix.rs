@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
-use cluster_tests::Cluster;
+use cluster_tests::{Cluster, http::Request};
 use serde_json::json;
 
 use super::{accounting, load::Load};
@@ -11,7 +11,7 @@ use crate::federation::quorate::Client;
 use crate::radius::access_point::{AccessPoint, Goal};
 use crate::radius::servers::{Certificate, Key, add_wifi};
 use crate::radius::supplicant::tls_config;
-use crate::visitor::{Site, Visitor, create_portal};
+use crate::site::{Site, create_portal, load_assets, sign_in};
 use crate::{forward_auth::Proxy, pages};
 
 // A user gets a new code every 30 seconds. At the highest scale, it takes longer than that to go through the users.
@@ -91,7 +91,7 @@ fn sign_ins<'a>(cluster: &Cluster, site: &'a Site) -> Result<Load<'a>> {
     let (client, mut users) = (Client::create(cluster, "RS256")?, cluster.add_users("oidc", USERS)?);
     Ok(Load::new("OpenID Connect sign-ins", 0.5, move |number| {
         client
-            .sign_in(&mut Visitor::new(site, number), &mut users[number % USERS])
+            .sign_in(&mut site.browser(number), &mut users[number % USERS])
             .map(drop)
     }))
 }
@@ -102,8 +102,8 @@ fn refreshes<'a>(cluster: &Cluster, site: &'a Site) -> Result<Load<'a>> {
     Ok(Load::with_session(
         "OpenID Connect refreshes",
         2.5,
-        move |number| client.sign_in(&mut Visitor::new(site, number), &mut users[number % USERS]),
-        move |tokens, number| same_client.refresh(&mut Visitor::new(site, number), tokens),
+        move |number| client.sign_in(&mut site.browser(number), &mut users[number % USERS]),
+        move |tokens, number| same_client.refresh(&mut site.browser(number), tokens),
     ))
 }
 
@@ -112,9 +112,9 @@ fn pass_checks<'a>(cluster: &Cluster, site: &'a Site) -> Result<Load<'a>> {
     Ok(Load::with_session(
         "web pass checks",
         3.0,
-        move |number| proxy.sign_in(&mut Visitor::new(site, number), &mut users[number % USERS]),
-        move |check: &mut String, number| {
-            let (head, _) = Visitor::new(site, number).exchange(check)?;
+        move |number| proxy.sign_in(&mut site.browser(number), &mut users[number % USERS]),
+        move |check: &mut Request, number| {
+            let head = site.client(number).send(check)?.head;
             ensure!(
                 head.contains("\nremote-user: wiki"),
                 "the pass was not accepted: {head}"
@@ -126,15 +126,18 @@ fn pass_checks<'a>(cluster: &Cluster, site: &'a Site) -> Result<Load<'a>> {
 
 fn portal_pages<'a>(cluster: &Cluster, site: &'a Site) -> Result<Load<'a>> {
     let mut users = cluster.add_users("portal", USERS)?;
-    let sign_in = move |number: usize| {
-        let mut visitor = Visitor::new(site, number);
-        let page = visitor.open("/")?;
-        visitor.load_assets(&page)?;
-        visitor.sign_in(&page, &mut users[number % USERS])?;
-        anyhow::Ok(visitor)
+    let start = move |number: usize| {
+        let mut browser = site.browser(number);
+        let page = browser.get("/")?;
+        load_assets(&mut browser, &page)?;
+        sign_in(&mut browser, &page, &mut users[number % USERS])?.text()?;
+        anyhow::Ok(browser)
     };
-    Ok(Load::with_session("portal pages", 1.0, sign_in, |visitor, _| {
-        ensure!(visitor.open("/")?.contains("/factors/"), "the page lists no token");
+    Ok(Load::with_session("portal pages", 1.0, start, |browser, _| {
+        ensure!(
+            browser.get("/")?.text()?.contains("/factors/"),
+            "the page lists no token"
+        );
         Ok(())
     }))
 }

@@ -18,9 +18,9 @@ use cluster_tests::{Cluster, Environment, cluster::Sources};
 
 use self::load::Load;
 use self::resources::{History, SNAPSHOT_AFTER_LOG_MIB};
+use crate::site::Site;
 use crate::table::{Table, whole};
 use crate::usage::{Watch, pids};
-use crate::visitor::Site;
 
 /// The first third of a run is a warm-up. It must outlast everything that nodes keep about a request.
 const CONCLUSIVE_MINUTES: u16 = 45;

@@ -8,12 +8,13 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, anyhow, ensure};
 use clap::Args;
+use cluster_tests::http::{Browser, between};
 use cluster_tests::{Cluster, figures::percentile, otp, users};
 use serde_json::json;
 
+use crate::site::{Site, create_portal, load_assets};
 use crate::table::{Table, milliseconds, whole};
 use crate::usage::{Watch, pids};
-use crate::visitor::{Site, Visitor, between, create_portal};
 
 const TARGET_A_MINUTE: f64 = 1_000.0;
 
@@ -77,7 +78,7 @@ fn enrol_all(site: &Site, names: &[String], at_once: usize) -> Result<Vec<Durati
     let work = || -> Result<Vec<_>> {
         let places = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
         places
-            .map_while(|place| Some(enrol(Visitor::new(site, place), names.get(place)?)))
+            .map_while(|place| Some(enrol(site.browser(place), names.get(place)?)))
             .collect()
     };
     thread::scope(|scope| {
@@ -89,16 +90,20 @@ fn enrol_all(site: &Site, names: &[String], at_once: usize) -> Result<Vec<Durati
     })
 }
 
-fn enrol(mut visitor: Visitor<'_>, name: &str) -> Result<Duration> {
+fn enrol(mut browser: Browser, name: &str) -> Result<Duration> {
     let begun = Instant::now();
-    let page = visitor.open("/")?;
-    visitor.load_assets(&page)?;
-    let page = visitor.send(&page, &[("typed", users::PASSWORD), ("user", name)])?;
-    let page = visitor.send(&page, &[("method", "totp")])?;
-    let seed = between(&page, "secret=", '&')
+    let page = browser.get("/")?;
+    load_assets(&mut browser, &page)?;
+    let page = browser.enter(&page, name, users::PASSWORD)?;
+    let page = browser.submit(&page, r#"name="method""#, &[("method", "totp")])?;
+    let seed = between(&page.body, "secret=", "&")
         .and_then(otp::seed_from_base32)
         .with_context(|| format!("no key in {page}"))?;
-    let page = visitor.send(&page, &[("code", &otp::code(&seed, otp::timestep()))])?;
-    ensure!(page.contains(">Setup complete<"), "{name} is not registered: {page}");
+    let code = otp::code(&seed, otp::timestep());
+    let page = browser.submit(&page, r#"name="code""#, &[("code", &code)])?;
+    ensure!(
+        page.body.contains(">Setup complete<"),
+        "{name} is not registered: {page}"
+    );
     Ok(begun.elapsed())
 }

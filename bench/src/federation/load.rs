@@ -17,8 +17,8 @@ use tokio::{runtime, time};
 use super::USERS_PER_CONNECTION;
 use crate::connection::Connection;
 use crate::generator::Outcome;
+use crate::site::Site;
 use crate::usage::{Used, Watch};
-use crate::visitor::Site;
 
 pub struct Provider {
     pub credentials: Workload,
@@ -137,7 +137,7 @@ impl Round<'_> {
                     held.rotate_left(1);
                     let (held, sent) = (&mut held[0], Instant::now());
                     let request = endpoint.request(form, &held.refresh_token);
-                    held.replace_with(connection.exchange(&request).await?)?;
+                    held.replace_with(connection.exchange(request.as_bytes()).await?)?;
                     latencies.push(sent.elapsed());
                 }
                 anyhow::Ok(latencies)

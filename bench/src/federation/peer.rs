@@ -9,7 +9,7 @@ use serde_json::json;
 
 use super::load::{Endpoint, Provider, Tokens, Workload};
 use super::{ALGORITHMS, USERS_PER_CONNECTION};
-use crate::visitor::Site;
+use crate::site::Site;
 
 const SECRET: &str = "the-secret-of-every-client-in-this-benchmark";
 

@@ -1,16 +1,16 @@
 //! Gives a cluster its clients, and gets refresh tokens by signing users in at the portal.
 
 use anyhow::{Context, Result};
-use cluster_tests::{Cluster, Person, users};
+use cluster_tests::{Cluster, Person, http::Browser, users};
 use quorate_oauth::discovery::{AUTHORIZE, KEYS, TOKEN};
 use serde_json::{Value, json};
 
 use super::load::{Endpoint, Provider, Tokens, Workload};
 use super::{ALGORITHMS, USERS_PER_CONNECTION};
+use crate::site::{HOST, Site, create_portal, sign_in};
 use crate::usage::pids;
-use crate::visitor::{HOST, Site, Visitor, create_portal, parameter};
 
-/// Never visited: the code is read from the link that leads here.
+/// Never visited: the code is read from the response that leads here.
 const REDIRECT_URI: &str = "https://app.localhost/callback";
 
 pub fn prepare(cluster: &Cluster, connections: usize) -> Result<Provider> {
@@ -25,15 +25,15 @@ pub fn prepare(cluster: &Cluster, connections: usize) -> Result<Provider> {
     let agent = json!({"name": "agent", "role": "auditor", "requests_per_second": 0});
     let (_, agent) = credentials(&api.post("/api/v1/oauth-clients", &agent)?)?;
     let people = cluster.add_users("web", connections * USERS_PER_CONNECTION)?;
-    let mut people = Vec::from_iter(people.into_iter().map(|person| (Visitor::new(&site, 0), person)));
+    let mut people = Vec::from_iter(people.into_iter().map(|person| (site.browser(0), person)));
     let mut refreshes = Vec::new();
     for algorithm in ALGORITHMS {
         let client = Client::create(cluster, algorithm)?;
         let held = people
             .iter_mut()
-            .map(|(visitor, person)| client.sign_in(visitor, person))
+            .map(|(browser, person)| client.sign_in(browser, person))
             .collect::<Result<_>>()?;
-        let key_set = Visitor::new(&site, 0).open(KEYS)?;
+        let key_set = site.client(0).get(KEYS)?.text()?;
         refreshes.push(Workload::refreshes(
             at_portal.clone(),
             &client.credentials,
@@ -77,23 +77,24 @@ impl Client {
         Ok(Self { id, credentials })
     }
 
-    pub fn sign_in(&self, visitor: &mut Visitor<'_>, person: &mut Person) -> Result<Tokens> {
+    pub fn sign_in(&self, browser: &mut Browser, person: &mut Person) -> Result<Tokens> {
         let Self { id, credentials } = self;
-        let mut page = visitor.open(&format!(
+        let mut page = browser.get(&format!(
             "{AUTHORIZE}?client_id={id}&response_type=code&scope=openid&redirect_uri={REDIRECT_URI}"
         ))?;
         // At the second client, single sign-on answers at once.
-        if !page.starts_with(REDIRECT_URI) {
-            page = visitor.sign_in(&page, person)?;
+        if page.is_question() {
+            page = sign_in(browser, &page, person)?;
         }
-        let code = parameter(&page, "code")?;
+        let callback = page.sent_to(REDIRECT_URI)?;
+        let code = callback["code"].as_str().context("no code")?;
         let form = format!("{credentials}&grant_type=authorization_code&code={code}&redirect_uri={REDIRECT_URI}");
-        Ok(serde_json::from_str(&visitor.ask("POST", TOKEN, &form)?)?)
+        Ok(serde_json::from_str(&browser.visit("POST", TOKEN, &form)?.text()?)?)
     }
 
-    pub fn refresh(&self, visitor: &mut Visitor<'_>, tokens: &mut Tokens) -> Result<()> {
+    pub fn refresh(&self, browser: &mut Browser, tokens: &mut Tokens) -> Result<()> {
         let (credentials, token) = (&self.credentials, &tokens.refresh_token);
         let form = format!("{credentials}&grant_type=refresh_token&refresh_token={token}");
-        tokens.replace_with(&visitor.ask("POST", TOKEN, &form)?)
+        tokens.replace_with(&browser.visit("POST", TOKEN, &form)?.text()?)
     }
 }

@@ -1,6 +1,6 @@
 //! How long the console's pages take with many users and tokens, also while a directory hangs.
 //!
-//! A time is that of the whole HTML over a new TLS connection, as curl reports it. Caveat: no browser draws the page.
+//! A time is that of the whole HTML over a new TLS connection. Caveat: no browser draws the page.
 
 mod population;
 pub mod visitor;
@@ -80,7 +80,7 @@ pub fn run(options: &Options) -> Result<()> {
     );
     let (mut office, cluster) = (Office::open()?, Cluster::on_loopback(options.nodes)?);
     let logins = population::create(&cluster, &mut office, options)?;
-    let visitor = Visitor::sign_in(&cluster, population::ADMINISTRATOR)?;
+    let mut visitor = Visitor::sign_in(&cluster, population::ADMINISTRATOR)?;
     let sizes = [options.users, options.tokens].map(|size| whole(size as f64));
     for ((path, list), size) in [("/people", "users"), ("/tokens", "tokens")].iter().zip(&sizes) {
         let (page, _) = visitor.fetch(path)?;
@@ -93,10 +93,10 @@ pub fn run(options: &Options) -> Result<()> {
         .api()?
         .get(&format!("/api/v1/users/{}", population::OF_DIRECTORY))?;
     let person = person["id"].as_str().context("a user without an ID")?;
-    let all = || -> Result<Vec<_>> {
+    let mut all = || -> Result<Vec<_>> {
         PAGES
             .iter()
-            .map(|page| measure(&visitor, &page.replace("PERSON", person), options.rounds))
+            .map(|page| measure(&mut visitor, &page.replace("PERSON", person), options.rounds))
             .collect()
     };
     let up = all()?;
@@ -127,7 +127,7 @@ pub fn run(options: &Options) -> Result<()> {
 }
 
 /// The median and the worst time, the first request included.
-fn measure(visitor: &Visitor, page: &str, rounds: usize) -> Result<[Duration; 2]> {
+fn measure(visitor: &mut Visitor, page: &str, rounds: usize) -> Result<[Duration; 2]> {
     let mut times = (0..rounds)
         .map(|_| Ok(visitor.fetch(page)?.1))
         .collect::<Result<Vec<_>>>()?;

@@ -1,54 +1,31 @@
-//! An administrator who is signed in, with curl for a browser.
+//! An administrator who is signed in at the console.
 
-use std::{path::PathBuf, process::Command, time::Duration};
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Cluster, process};
+use cluster_tests::{Cluster, http::Browser};
 
-pub struct Visitor {
-    origin: String,
-    ca: PathBuf,
-    cookies: PathBuf,
-}
+pub struct Visitor(Browser);
 
 impl Visitor {
     pub fn sign_in(cluster: &Cluster, user: &str) -> Result<Self> {
         let node = cluster.nodes.last().context("no node")?;
-        let visitor = Self {
-            origin: format!("https://{}", node.https),
-            ca: node.ca_file(),
-            cookies: cluster.folder().join("cookies"),
-        };
         let link = node.json(&["console", "link", user, "--json"])?;
         let (_, code) = link["url"]
             .as_str()
             .and_then(|url| url.split_once('?'))
             .context("no sign-in link")?;
-        let mut curl = visitor.curl("/sign-in/link");
-        curl.args(["--data", code, "--header", &format!("origin: {}", visitor.origin)]);
-        process::succeed(curl)?;
-        Ok(visitor)
+        let mut browser = Browser::new(node, &node.https.to_string());
+        browser.visit("POST", "/sign-in/link", code)?.text()?;
+        Ok(Self(browser))
     }
 
     /// A page, and how long it took.
-    pub fn fetch(&self, path: &str) -> Result<(String, Duration)> {
-        let mut curl = self.curl(path);
-        curl.args(["--write-out", "\n%{time_total}"]);
-        let said = process::succeed(curl)?;
-        let (page, seconds) = said.rsplit_once('\n').with_context(|| format!("{path} is empty"))?;
+    pub fn fetch(&mut self, path: &str) -> Result<(String, Duration)> {
+        let started = Instant::now();
+        let page = self.0.get(path)?.text()?;
+        let elapsed = started.elapsed();
         ensure!(page.contains("/sign-out"), "{path} is not a page of a session");
-        Ok((page.to_owned(), Duration::from_secs_f64(seconds.parse()?)))
-    }
-
-    fn curl(&self, path: &str) -> Command {
-        let mut curl = Command::new("curl");
-        curl.args(["--silent", "--show-error", "--fail", "--location", "--noproxy", "*"]);
-        curl.args(["--max-time", "20", "--cacert"]).arg(&self.ca);
-        curl.arg("--cookie")
-            .arg(&self.cookies)
-            .arg("--cookie-jar")
-            .arg(&self.cookies);
-        curl.arg(format!("{}{path}", self.origin));
-        curl
+        Ok((page, elapsed))
     }
 }

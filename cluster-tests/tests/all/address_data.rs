@@ -1,11 +1,11 @@
 //! Address data reaches every node, survives restarts and damage, and never stops logins.
 
 use std::fs;
-use std::io::{BufRead, BufReader, Write};
 use std::net::{Ipv4Addr, TcpListener};
 use std::sync::mpsc::{Receiver, channel};
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Pairs, Request, respond};
 use cluster_tests::{Cluster, Node, limits::READY, process, wait, with_cluster};
 use quorate_gateways::{Certificates, tls_in_front_of};
 use serde_json::{Value, json};
@@ -96,18 +96,17 @@ fn publisher() -> Result<(u16, Receiver<()>)> {
     let listener = TcpListener::bind("127.0.0.1:0")?;
     let port = listener.local_addr()?.port();
     std::thread::spawn(move || {
-        for mut stream in listener.incoming().flatten() {
-            let lines = BufReader::new(&stream).lines().map_while(Result::ok);
-            let head = String::from_iter(lines.take_while(|line| !line.is_empty()));
-            let status = match head.split(' ').nth(1) {
-                Some("/?key=s3cret-valid") => "302 Found\r\nLocation: /list",
-                Some("/list") => {
+        for stream in listener.incoming().flatten() {
+            let target = Request::read(&stream).map(|request| request.target);
+            let (status, headers): (_, Pairs<'_>) = match target.as_deref() {
+                Ok("/?key=s3cret-valid") => ("302 Found", &[("location", "/list")]),
+                Ok("/list") => {
                     let _ = downloaded.send(());
-                    "200 OK"
+                    ("200 OK", &[])
                 }
-                _ => "401 Unauthorized",
+                _ => ("401 Unauthorized", &[]),
             };
-            let _ = write!(stream, "HTTP/1.1 {status}\r\nContent-Length: 9\r\n\r\n192.0.2.1");
+            let _ = respond(&stream, status, headers, b"192.0.2.1");
         }
     });
     Ok((port, downloads))

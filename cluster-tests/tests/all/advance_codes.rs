@@ -2,6 +2,7 @@
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::crowd::{Crowd, Login};
+use cluster_tests::http::{self, Client};
 use cluster_tests::{
     Cluster, Expect,
     users::{APPLICATION, PASSWORD},
@@ -11,7 +12,7 @@ use cluster_tests::{
 use quorate_gateways::{Server, http_server};
 use serde_json::json;
 
-use crate::prometheus::{bearer, https};
+use crate::prometheus::bearer;
 use crate::sent_codes::{code_to, everything_reported, gateway, name, user};
 
 #[test]
@@ -53,13 +54,11 @@ fn a_code_sent_in_advance_works_once_at_any_node() {
         let login = json!({"user": name, "typed": format!("{PASSWORD}{}", last_of(cluster, &provider, 5)?)});
         let node = &cluster.nodes[0];
         node.cli(&format!("client create shop --api --application {APPLICATION}"))?;
-        let options = [
-            "--oauth2-bearer",
-            &bearer(node, "shop --client shop")?,
-            "--json",
-            &login.to_string(),
-        ];
-        https(node, "/api/v1/logins", &options)?.must_have(["\"accepted\""])?;
+        let request = http::Request::post("/api/v1/logins").bearer(&bearer(node, "shop --client shop")?);
+        Client::of(node)
+            .send(&request.json(&login))?
+            .body
+            .must_have(["\"accepted\""])?;
         last_of(cluster, &provider, 6).map(drop)
     });
 }

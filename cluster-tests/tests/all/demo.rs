@@ -15,7 +15,7 @@ use cluster_tests::{
     api::Api,
     cluster::audit_of,
     crowd::{Crowd, Login},
-    limits, otp, process, wait,
+    http, limits, otp, process, wait,
     wire::Request,
 };
 use rustix::process::Signal;
@@ -179,20 +179,15 @@ impl Demo {
     /// Neither sample application accepts an answer that Quorate has not sent.
     fn sample_apps_reject_forgeries(&self) -> Result<()> {
         // The response is `<Response/>`.
-        let unsigned = ["--data", "SAMLResponse=PFJlc3BvbnNlLz4="];
-        for (app, path, options, reason) in [
-            (
-                "oidc_app",
-                "callback?code=a&state=b",
-                &[][..],
-                "did not start the sign-in",
-            ),
-            ("saml_app", "acs", &unsigned[..], "the message is not signed"),
+        let unsigned = "SAMLResponse=PFJlc3BvbnNlLz4=";
+        let url = |app: &str, path| anyhow::Ok(self.said[app].as_str().context("no URL")?.replace("sign-in", path));
+        let callback = http::Request::get(&url("oidc_app", "callback?code=a&state=b")?);
+        let assertion = http::Request::post(&url("saml_app", "acs")?).form(unsigned);
+        for (request, reason) in [
+            (callback, "did not start the sign-in"),
+            (assertion, "the message is not signed"),
         ] {
-            let url = self.said[app].as_str().context("no URL")?.replace("sign-in", path);
-            let mut curl = Command::new("curl");
-            curl.args(["--silent", "--noproxy", "*", &url]).args(options);
-            let page = process::succeed(curl)?;
+            let page = http::fetch(request)?.body;
             ensure!(page.contains(reason), "{page}");
         }
         Ok(())

@@ -2,6 +2,7 @@
 //! size limit.
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Client, Request};
 use cluster_tests::{Cluster, api::Api, limits, otp, radclient, wait, with_cluster};
 use quorate_directories::{PASSWORD, SUFFIX, Slapd, person};
 use serde_json::{Value, json};
@@ -339,20 +340,17 @@ fn a_preview_does_not_tell_an_admin_whether_a_guessed_password_is_right() {
         office.api.patch(access, &json!({"role": "super_admin"}))?;
         let node = &office.cluster.nodes[0];
         let token = node.json(&["api-token", "create", "guesser", "--role", "admin", "--json"])?;
-        let preview = |patch: Value| -> Result<String> {
-            let output = std::process::Command::new("curl")
-                .args(["--silent", "--insecure", "--noproxy", "*", "--output", "/dev/null"])
-                .args(["--write-out", "%{http_code}", "--request", "PATCH"])
-                .args(["--oauth2-bearer", token["bearer"].as_str().context("no bearer")?])
-                .args(["--json", &json!({"settings_patch": patch}).to_string()])
-                .arg(format!("https://{}/api/v1/directories/office?preview=1", node.https))
-                .output()?;
-            Ok(String::from_utf8(output.stdout)?)
+        let bearer = token["bearer"].as_str().context("no bearer")?;
+        let preview = |patch: Value| -> Result<u16> {
+            let request = Request::new("PATCH", "/api/v1/directories/office?preview=1").bearer(bearer);
+            Ok(Client::of(node)
+                .send(&request.json(&json!({"settings_patch": patch})))?
+                .status)
         };
         for (patch, expected) in [
-            (json!({}), "200"),
-            (json!({"account_password": "wrong"}), "403"),
-            (json!({"account_password": PASSWORD}), "403"),
+            (json!({}), 200),
+            (json!({"account_password": "wrong"}), 403),
+            (json!({"account_password": PASSWORD}), 403),
         ] {
             let status = preview(patch.clone())?;
             ensure!(status == expected, "{patch}: {status}");

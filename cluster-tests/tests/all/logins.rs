@@ -66,9 +66,9 @@ fn the_same_request_to_all_nodes_uses_one_code_while_the_leader_is_killed() {
             if let Some(leader) = killed {
                 cluster.nodes[leader].kill()?;
             }
-            for curl in asked {
+            for connection in asked {
                 // The killed node does not answer; a node that reached no leader returns an error.
-                if let Ok(answer) = application::answer(curl) {
+                if let Ok(answer) = application::answer(connection) {
                     let accepted = answer.body["result"] == "accepted";
                     ensure!(accepted || answer.status == 503, "{answer}");
                 }

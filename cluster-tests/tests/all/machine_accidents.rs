@@ -1,9 +1,10 @@
 //! What happens to virtual machines: they are cloned, reverted to a snapshot, and moved to another network.
 
-use std::{fs, net::Ipv4Addr, process::Command};
+use std::{fs, net::Ipv4Addr};
 
 use anyhow::{Result, ensure};
 use cluster_tests::cluster::audit_of;
+use cluster_tests::http::Client;
 use cluster_tests::process::{self, copy_folder};
 use cluster_tests::{Cluster, Expect, Node, limits, users, wait, wire::Request, with_cluster};
 use serde_json::json;
@@ -165,17 +166,13 @@ fn a_cluster_whose_nodes_all_have_new_addresses_comes_back() {
             node.start()?;
         }
         for (at, node) in cluster.nodes.iter().enumerate() {
-            wait::for_command(
+            wait::until_ok(
                 "the new address to be known, and in the certificate",
                 limits::READY,
                 || {
                     let status = cluster.nodes[0].status()?;
                     ensure!(status["nodes"][at]["cluster"] == node.cluster.to_string(), "{status}");
-                    let mut curl = Command::new("curl");
-                    curl.args(["--silent", "--fail", "--noproxy", "*", "--cacert"])
-                        .arg(node.ca_file());
-                    curl.arg(format!("https://{}/readyz", node.https));
-                    process::succeed(curl).map(drop)
+                    Client::of(node).get("/readyz")?.text().map(drop)
                 },
             )?;
         }

@@ -5,10 +5,11 @@ use std::fs::{self, File};
 use std::{net::SocketAddr, path::PathBuf, process::Command};
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Client, Request, encode};
 use cluster_tests::process::{self, Background};
 use cluster_tests::{Cluster, Node, limits, ports, repository, users, wait, with_cluster};
 use quorate_gateways::ClosedPort;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 #[test]
 fn every_alert_passes_its_unit_test() -> Result<()> {
@@ -64,15 +65,17 @@ fn every_query_finds_data_and_a_dead_member_raises_its_alert() {
 }
 
 fn only_those_read_metrics_who_may(node: &Node, token: &str) -> Result<()> {
-    for (path, options, status) in [
-        ("/metrics", &[][..], "401"),
-        ("/metrics", &["--interface", "127.0.0.9"], "200"),
-        ("/metrics", &["--oauth2-bearer", token], "200"),
-        ("/api/v1/cluster", &["--oauth2-bearer", token], "403"),
-        ("/api/v1/users", &["--oauth2-bearer", token], "403"),
+    let (client, with_token) = (Client::of(node), |path| Request::get(path).bearer(token));
+    let allowed = client.clone().with_source("127.0.0.9".parse()?);
+    for (client, request, status) in [
+        (&client, Request::get("/metrics"), 401),
+        (&allowed, Request::get("/metrics"), 200),
+        (&client, with_token("/metrics"), 200),
+        (&client, with_token("/api/v1/cluster"), 403),
+        (&client, with_token("/api/v1/users"), 403),
     ] {
-        let answer = https(node, path, options)?;
-        ensure!(answer.ends_with(status), "{path} {options:?}: {answer}");
+        let response = client.send(&request)?;
+        ensure!(response.status == status, "{request:?}: {response}");
     }
     Ok(())
 }
@@ -104,8 +107,8 @@ fn log_in(cluster: &Cluster, shop: &str) -> Result<()> {
     let request = cluster_tests::Person::new("alice").login(client.secret());
     cluster.ask(&mut client, 0, request)?;
     std::net::UdpSocket::bind("127.0.0.1:0")?.send_to(b"no RADIUS", node.radius)?;
-    let login = r#"{"user": "alice", "typed": "wrong"}"#;
-    https(node, "/api/v1/logins", &["--oauth2-bearer", shop, "--json", login]).map(drop)
+    let login = Request::post("/api/v1/logins").json(&json!({"user": "alice", "typed": "wrong"}));
+    Client::of(node).send(&login.bearer(shop)).map(drop)
 }
 
 /// Those of the dashboard as Grafana would send them, and the selectors in the rules.
@@ -159,8 +162,8 @@ impl Prometheus {
     }
 
     pub fn finds(&self, query: &str) -> Result<()> {
-        let url = format!("http://{}/api/v1/query", self.address);
-        let answer: Value = serde_json::from_str(&curl(&[&url, "--data-urlencode", &format!("query={query}")])?)?;
+        let request = Request::post("/api/v1/query").form(&encode(&[("query", query)]));
+        let answer = Client::plain(self.address).send(&request)?.json(200)?;
         let mut series = answer["data"]["result"].as_array().into_iter().flatten();
         ensure!(series.any(|one| one["value"][1] != "NaN"), "{answer}");
         Ok(())
@@ -170,20 +173,6 @@ impl Prometheus {
 pub fn bearer(node: &Node, options: &str) -> Result<String> {
     let made = node.cli_json(&format!("api-token create {options}"))?;
     Ok(made["bearer"].as_str().context("no bearer token")?.to_owned())
-}
-
-/// The answer's body, and behind it its status.
-pub fn https(node: &Node, path: &str, options: &[&str]) -> Result<String> {
-    let url = format!("https://{}{path}", node.https);
-    let ca = node.ca_file().display().to_string();
-    curl(&[&[&url[..], "--cacert", &ca, "--write-out", "%{http_code}"], options].concat())
-}
-
-fn curl(arguments: &[&str]) -> Result<String> {
-    let mut curl = Command::new("curl");
-    curl.args(["--silent", "--show-error", "--noproxy", "*"])
-        .args(arguments);
-    process::succeed(curl)
 }
 
 fn shipped(name: &str) -> PathBuf {

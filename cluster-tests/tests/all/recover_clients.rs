@@ -5,7 +5,8 @@ use std::net::{Ipv4Addr, SocketAddr};
 use std::{fs, process::Command};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::process::{self, Background};
+use cluster_tests::http::{self, Client};
+use cluster_tests::process::Background;
 use cluster_tests::users::{self, APPLICATION, PASSWORD};
 use cluster_tests::{
     Cluster, Environment, Expect, Node, Person, limits, otp, ports, released, repository, wait, wire::Request,
@@ -169,11 +170,12 @@ impl Clients {
 
     /// `newcomer` is an account on the Linux machine. A new authenticator app does not have to wait.
     fn work(&self, cluster: &Cluster, newcomer: &str) -> Result<()> {
-        wait::for_command("the API behind the balancer", limits::READY, || {
-            let mut curl = Command::new("curl");
-            curl.args(["-sSf", "--noproxy", "*", "--oauth2-bearer", &self.script_token]);
-            curl.arg(format!("http://{}/api/v1/users", self.balancer));
-            process::succeed(curl)?.must_have(["walter"])
+        wait::until_ok("the API behind the balancer", limits::READY, || {
+            let request = http::Request::get("/api/v1/users").bearer(&self.script_token);
+            Client::plain(self.balancer)
+                .send(&request)?
+                .text()?
+                .must_have(["walter"])
         })?;
         self.sees(&format!("up == 1 and timestamp(up) > {}", otp::now_s()))?;
 

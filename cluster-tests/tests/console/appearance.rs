@@ -3,6 +3,7 @@
 use std::fs;
 
 use anyhow::{Result, ensure};
+use cluster_tests::http::Request;
 use serde_json::json;
 
 use crate::harness::{Scenario, Stage};
@@ -42,7 +43,7 @@ fn branding(stage: &mut Stage) -> Result<()> {
     stage.picture("appearance")?;
 
     // A language that is not offered gives way to the default.
-    let in_turkish = stage.http("/appearance", &["--header", "accept-language: tr"])?;
+    let in_turkish = stage.http(Request::get("/appearance").header("accept-language", "tr"))?;
     ensure!(in_turkish.body.contains("Akzentfarbe"));
     stage.language("de")?;
     stage.open("/appearance")?;

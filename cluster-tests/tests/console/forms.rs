@@ -1,6 +1,7 @@
 //! What holds for every form: nothing typed is lost, nothing is done twice, and no other site can send one.
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Request, Response};
 use cluster_tests::{Expect, users::APPLICATION};
 use quorate_directories::Authority;
 use quorate_gateways::ClosedPort;
@@ -123,17 +124,23 @@ fn two_administrators(stage: &mut Stage) -> Result<()> {
     other.finish()
 }
 
-/// What the browser would send for the page's form.
-fn typed(stage: &Stage) -> Result<String> {
+const SAME_ORIGIN: (&str, &str) = ("Sec-Fetch-Site", "same-origin");
+
+/// Sends what the browser would send for the page's form, with a header that says where it comes from.
+fn send_typed(stage: &Stage, place: &str, origin: (&str, &str)) -> Result<Response> {
     let body = "return String(new URLSearchParams(new FormData(document.querySelector('.form'))))";
-    Ok(stage.script(body, json!([]))?.as_str().context("no form")?.to_owned())
+    let form = stage.script(body, json!([]))?;
+    stage.http(
+        Request::post(place)
+            .headers(&[origin])
+            .form(form.as_str().context("no form")?),
+    )
 }
 
 fn doubled_and_expired(stage: &mut Stage) -> Result<()> {
     stage.open_as("admin", "/applications/new")?;
     stage.fill("Name", "wiki")?;
-    let first = ["-H", "Sec-Fetch-Site: same-origin", "--data", &typed(stage)?];
-    ensure!(stage.http(&(stage.origin_of(1) + "/applications/new"), &first)?.status == 303);
+    ensure!(send_typed(stage, &(stage.origin_of(1) + "/applications/new"), SAME_ORIGIN)?.status == 303);
     stage.click("Add")?;
     stage.see("This form was already submitted.")?;
     stage.inspect("doubled-form")?;
@@ -163,10 +170,7 @@ fn node_dies(stage: &mut Stage) -> Result<()> {
     stage.cluster.nodes[leader].kill()?;
     // What a balancer does with the browser's request.
     let elsewhere = stage.origin_of(stage.cluster.leader()?) + "/applications/new";
-    let sent = stage.http(
-        &elsewhere,
-        &["-H", "Sec-Fetch-Site: same-origin", "--data", &typed(stage)?],
-    )?;
+    let sent = send_typed(stage, &elsewhere, SAME_ORIGIN)?;
     ensure!(sent.status == 303, "{}", sent.body);
     stored(stage, "/applications/workstations").map(drop)
 }
@@ -189,14 +193,14 @@ fn other_sites(stage: &mut Stage) -> Result<()> {
     stage.open_as("admin", "/applications/new")?;
     stage.fill("Name", "planted")?;
     for origin in [
-        "Sec-Fetch-Site: cross-site",
-        "Sec-Fetch-Site: same-site",
-        "Origin: https://elsewhere.test",
+        ("Sec-Fetch-Site", "cross-site"),
+        ("Sec-Fetch-Site", "same-site"),
+        ("Origin", "https://elsewhere.test"),
     ] {
-        let sent = stage.http("/applications/new", &["-H", origin, "--data", &typed(stage)?])?;
+        let sent = send_typed(stage, "/applications/new", origin)?;
         ensure!(
             sent.status == 403 && !sent.body.contains("planted"),
-            "{origin}: {}",
+            "{origin:?}: {}",
             sent.status
         );
     }

@@ -3,10 +3,11 @@
 use std::fs;
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Client, Request};
 use cluster_tests::{Cluster, with_cluster};
 use serde_json::{Value, json};
 
-use crate::harness::servers::{curl, self_signed};
+use crate::harness::servers::self_signed;
 
 const SECRET: &str = "hunter2";
 const GATEWAY: &str = "/api/v1/gateways/provider";
@@ -17,10 +18,6 @@ fn an_admin_enters_a_gateways_secret_again_for_a_new_destination() {
         let api = cluster.api()?;
         let token = api.post("/api/v1/api-tokens", &json!({"name": "script", "role": "admin"}))?;
         let bearer = token["bearer"].as_str().context("no token")?;
-        fs::write(
-            cluster.folder().join("headers"),
-            format!("authorization: Bearer {bearer}"),
-        )?;
         self_signed(cluster.folder(), "other")?;
         let ca = json!({"ca_pem": fs::read_to_string(cluster.folder().join("other.pem"))?});
         api.post(
@@ -38,15 +35,15 @@ fn an_admin_enters_a_gateways_secret_again_for_a_new_destination() {
             let without_secret = |change: &Value| with(change).replace(SECRET, "");
             for change in &redirecting {
                 api.patch(GATEWAY, &with(&Value::Null).parse()?)?;
-                let kept = as_admin(cluster, &without_secret(&harmless))?;
+                let kept = as_admin(cluster, bearer, &without_secret(&harmless))?;
                 ensure!(kept["name"] == "provider", "{harmless}: {kept}");
-                let refused = as_admin(cluster, &without_secret(change))?;
+                let refused = as_admin(cluster, bearer, &without_secret(change))?;
                 let problem = refused["errors"][0]["problem"].as_str().unwrap_or_default();
                 ensure!(
                     problem.starts_with("is required because settings.kind."),
                     "{change}: {refused}"
                 );
-                let entered = as_admin(cluster, &with(change))?;
+                let entered = as_admin(cluster, bearer, &with(change))?;
                 ensure!(entered["name"] == "provider", "{change}: {entered}");
                 // Root changes it back without the secret.
                 api.patch(GATEWAY, &without_secret(&Value::Null).parse()?)?;
@@ -115,9 +112,7 @@ fn cases(ca: &Value) -> [(&'static str, Value, Vec<Value>, Value); 5] {
     ]
 }
 
-fn as_admin(cluster: &Cluster, change: &str) -> Result<Value> {
-    fs::write(cluster.folder().join("change.json"), change)?;
-    let node = cluster.nodes[0].https;
-    let options = format!("--insecure -X PATCH -H @headers --json @change.json https://{node}{GATEWAY}");
-    Ok(curl(cluster.folder(), &options)?.parse()?)
+fn as_admin(cluster: &Cluster, bearer: &str, change: &str) -> Result<Value> {
+    let request = Request::new("PATCH", GATEWAY).bearer(bearer).json(&change.parse()?);
+    Ok(Client::of(&cluster.nodes[0]).send(&request)?.body.parse()?)
 }

@@ -1,6 +1,7 @@
 //! The pages that configure logins: clients, applications, rules, directories, gateways, texts and access.
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::Request;
 use cluster_tests::radclient::{self, Habits, Reply};
 use cluster_tests::{Person, limits, users, wait};
 use quorate_directories::{PASSWORD, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
@@ -378,12 +379,12 @@ fn api_token(stage: &mut Stage) -> Result<()> {
     stage.choose("Permissions", "Auditor")?;
     stage.click("Create")?;
     stage.see("shown only once")?;
-    let header = format!("Authorization: Bearer {}", stage.texts(".shown code")?.concat());
-    ensure!(stage.http("/api/v1/cluster", &["-H", &header])?.status == 200);
+    let request = Request::get("/api/v1/cluster").bearer(&stage.texts(".shown code")?.concat());
+    ensure!(stage.http(request.clone())?.status == 200);
     stage.open("/access")?;
     stage.click_in("monitoring", "Revoke")?;
     stage.click("Yes, continue")?;
     stage.see("was revoked.")?;
-    ensure!(stage.http("/api/v1/cluster", &["-H", &header])?.status == 401);
+    ensure!(stage.http(request)?.status == 401);
     Ok(())
 }

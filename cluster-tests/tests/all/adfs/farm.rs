@@ -1,9 +1,10 @@
 //! Stand-ins for the servers of an AD FS farm, set up by the adapter's own scripts.
 
-use std::net::{SocketAddr, TcpStream};
+use std::net::{Ipv4Addr, SocketAddr, TcpStream};
 use std::{fs, path::PathBuf, process::Command};
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Client, Request, encode};
 use cluster_tests::process::{self, Background};
 use cluster_tests::{Cluster, limits, ports, repository, wait};
 use quorate_directories::{Authority, Certified};
@@ -132,32 +133,29 @@ impl Server {
 
     /// The first page after this user's password.
     pub fn start(&self, user: &str) -> Result<Page> {
-        self.curl(&format!("user={user}"), &[])
+        self.send(&Request::get(&format!("/?user={user}")))
     }
 
     /// Posts the page's context with these URL-encoded fields.
     pub fn post(&self, page: &Page, fields: &str) -> Result<Page> {
-        let context = format!("Context={}", page.between("name='Context' value=\"", "\"")?);
-        self.curl(
-            "",
-            &[
-                "--data-urlencode",
-                &context,
-                "-d",
-                &format!("AuthMethod=Quorate{fields}"),
-            ],
-        )
+        let context = encode(&[("Context", page.between("name='Context' value=\"", "\"")?)]);
+        self.send(&Request::post("/").form(&format!("{context}&AuthMethod=Quorate{fields}")))
     }
 
     pub fn enter(&self, page: &Page, code: &str) -> Result<Page> {
         self.post(page, &format!("&QuorateCode={code}"))
     }
 
-    pub fn curl(&self, query: &str, options: &[&str]) -> Result<Page> {
-        let mut curl = Command::new("curl");
-        curl.args(["-fsS", "--noproxy", "*", &format!("http://{}/?{query}", self.address)])
-            .args(options);
-        process::succeed(curl).map(Page)
+    pub fn send(&self, request: &Request) -> Result<Page> {
+        self.send_from(Ipv4Addr::LOCALHOST, request)
+    }
+
+    pub fn send_from(&self, source: Ipv4Addr, request: &Request) -> Result<Page> {
+        Client::plain(self.address)
+            .with_source(source)
+            .send(request)?
+            .text()
+            .map(Page)
     }
 }
 

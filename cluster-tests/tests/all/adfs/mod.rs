@@ -4,6 +4,7 @@ mod farm;
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::cluster::audit_of;
+use cluster_tests::http::{Request, changed};
 use cluster_tests::{Cluster, Expect, Person, limits, users, wait, with_cluster};
 use quorate_gateways::http_server;
 use serde_json::json;
@@ -52,7 +53,7 @@ fn codes(cluster: &Cluster, [one, two]: &[Server; 2]) -> Result<()> {
         page = two.post(&page, fields)?.has(ASKS)?;
     }
     ensure!(audit_of(&cluster.api()?, "kind=login_rejected")?.is_empty());
-    one.curl("", &["-d", "Context=identity%3Dalice"])?
+    one.send(&Request::post("/").form("Context=identity%3Dalice"))?
         .has("cannot continue")?;
 
     let page = one.enter(&page, &alice.wrong_code(0))?.has(REJECTED)?;
@@ -101,7 +102,7 @@ fn addresses(cluster: &Cluster, [one, two]: &[Server; 2], earlier: &Server) -> R
     let appended = "10.1.2.3, 198.51.100.7";
     let two_balancers = "10.1.2.3, 198.51.100.7:4711, 192.0.2.20";
     let around_proxy = "10.1.2.3, 198.51.100.7, 127.0.0.4";
-    // The server, its peer, the two headers, and the address that counts. curl leaves out an empty header.
+    // The server, its peer, the two headers, and the address that counts. An empty header is left out.
     let cases = [
         (one, "127.0.0.2", two_balancers, "", Some(CLIENT)),
         (one, "127.0.0.2", appended, FORGED, Some(CLIENT)),
@@ -117,10 +118,12 @@ fn addresses(cluster: &Cluster, [one, two]: &[Server; 2], earlier: &Server) -> R
     for (number, (server, peer, forwarded, proxy_client, expected)) in cases.into_iter().enumerate() {
         let name = format!("visitor{number}");
         let code = user(cluster, &name)?.code();
-        let forwarded = format!("X-Forwarded-For: {forwarded}");
-        let proxy_client = format!("X-MS-ADFS-Proxy-Client-IP: {proxy_client}");
-        let options = ["--interface", peer, "-H", &forwarded, "-H", &proxy_client];
-        two.enter(&server.curl(&format!("user={name}"), &options)?, &code)?
+        let headers = [
+            ("X-Forwarded-For", forwarded),
+            ("X-MS-ADFS-Proxy-Client-IP", proxy_client),
+        ];
+        let request = Request::get(&format!("/?user={name}")).headers(&changed(&headers, &[]));
+        two.enter(&server.send_from(peer.parse()?, &request)?, &code)?
             .has("Signed in")?;
         let records = json!(audit_of(&cluster.api()?, &format!("kind=login_accepted&user={name}"))?).to_string();
         let found = [FORGED, CLIENT, peer]
@@ -142,7 +145,9 @@ fn languages(cluster: &Cluster, server: &Server) -> Result<()> {
         (1041, ASKS),
     ] {
         let name = user(cluster, &format!("user{lcid}"))?.name;
-        server.curl(&format!("user={name}&lcid={lcid}"), &[])?.has(text)?;
+        server
+            .send(&Request::get(&format!("/?user={name}&lcid={lcid}")))?
+            .has(text)?;
     }
     Ok(())
 }

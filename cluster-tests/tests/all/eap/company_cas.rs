@@ -1,11 +1,11 @@
 //! Large revocation lists, lists from a URL, and certificates that cannot be verified.
 
 use std::fs;
-use std::io::{BufRead, BufReader, Write};
 use std::net::{Ipv4Addr, TcpListener};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Request, respond};
 use cluster_tests::{
     Cluster, Expect,
     cluster::{Sources, audit_of},
@@ -21,12 +21,10 @@ pub fn serve_file(file: PathBuf) -> Result<String> {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
     let url = format!("http://{}/users.crl", listener.local_addr()?);
     std::thread::spawn(move || {
-        for mut stream in listener.incoming().flatten() {
-            let head = BufReader::new(&stream).lines().map_while(Result::ok);
-            head.take_while(|line| !line.is_empty()).for_each(drop);
+        for stream in listener.incoming().flatten() {
+            let _ = Request::read(&stream);
             let (status, body) = fs::read(&file).map_or(("404 Not Found", Vec::new()), |body| ("200 OK", body));
-            let head = format!("HTTP/1.1 {status}\r\nContent-Length: {}\r\n\r\n", body.len());
-            let _ = stream.write_all(&[head.as_bytes(), &body].concat());
+            let _ = respond(&stream, status, &[], &body);
         }
     });
     Ok(url)

@@ -1,13 +1,13 @@
 //! OAuth clients of Quorate's own API.
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Browser, Pairs, Response, between, changed, encode};
 use cluster_tests::{Environment, Expect, limits, otp, users::PASSWORD, wait, with_cluster_on};
 use serde_json::{Value, json};
 
-use super::browser::{Browser, Message, between};
 use super::relying_party::{RelyingParty, basic, bearer};
 use super::site::{Site, User};
-use super::{Pairs, changed, encode, text};
+use super::text;
 
 pub struct ApiClient {
     id: String,
@@ -83,9 +83,9 @@ fn networks_and_rates(site: &Site<'_>) -> Result<()> {
 
     site.node
         .cli("oauth-client change limited --network= --requests-per-second 1")?;
-    let requests: [&dyn Fn() -> Result<Message>; 2] = [&|| agent.get(&token, "users"), &|| agent.token(&[])];
+    let requests: [&dyn Fn() -> Result<Response>; 2] = [&|| agent.get(&token, "users"), &|| agent.token(&[])];
     for request in requests {
-        let limited = wait::until("429", limits::READY, || request().ok().filter(|it| it.status() == 429))?;
+        let limited = wait::until("429", limits::READY, || request().ok().filter(|it| it.status == 429))?;
         limited.head.must_have(["retry-after: 1\r"])?;
     }
     wait::until_ok("the limit to pass", limits::READY, || {
@@ -238,7 +238,7 @@ impl ApiClient {
         })
     }
 
-    pub fn token(&self, changes: Pairs<'_>) -> Result<Message> {
+    pub fn token(&self, changes: Pairs<'_>) -> Result<Response> {
         let form = encode(&changed(&[("grant_type", "client_credentials")], changes));
         self.http.send(
             "POST",
@@ -248,11 +248,11 @@ impl ApiClient {
         )
     }
 
-    fn password(&self, user: &str, password: &str) -> Result<Message> {
+    fn password(&self, user: &str, password: &str) -> Result<Response> {
         self.token(&[("grant_type", "password"), ("username", user), ("password", password)])
     }
 
-    fn follow_up(&self, challenge: &Value, code: &str) -> Result<Message> {
+    fn follow_up(&self, challenge: &Value, code: &str) -> Result<Response> {
         self.token(&[
             ("grant_type", "password"),
             ("mfa_token", text(&challenge["mfa_token"])),
@@ -265,15 +265,15 @@ impl ApiClient {
             .json(200)
     }
 
-    pub fn get(&self, token: &Value, path: &str) -> Result<Message> {
+    pub fn get(&self, token: &Value, path: &str) -> Result<Response> {
         self.call(token, "GET", &format!("/api/v1/{path}"), "")
     }
 
-    fn post(&self, token: &Value, path: &str, body: &Value) -> Result<Message> {
+    fn post(&self, token: &Value, path: &str, body: &Value) -> Result<Response> {
         self.call(token, "POST", &format!("/api/v1/{path}"), &body.to_string())
     }
 
-    fn call(&self, token: &Value, method: &str, path: &str, body: &str) -> Result<Message> {
+    fn call(&self, token: &Value, method: &str, path: &str, body: &str) -> Result<Response> {
         self.http.send(method, path, &[("authorization", &bearer(token))], body)
     }
 }

@@ -1,6 +1,7 @@
 //! What common applications send and expect with their default settings.
 
 use anyhow::{Result, ensure};
+use cluster_tests::http::Browser;
 use cluster_tests::{Expect, with_cluster};
 use serde_json::{Value, json};
 
@@ -178,11 +179,11 @@ fn an_api_checks_tokens(site: &Site<'_>) -> Result<()> {
 
     let token = &of_client["access_token"];
     app.userinfo(&of_client)?.fails(401, "invalid_token")?;
-    let admin = super::browser::Browser::new(site.node, "localhost");
+    let admin = Browser::new(site.node, "localhost");
     ensure!(
         admin
             .send("GET", "/api/v1/users", &[("authorization", &bearer(&of_client))], "")?
-            .status()
+            .status
             == 401
     );
     app.call("revoke", &[("token", text(token))])?

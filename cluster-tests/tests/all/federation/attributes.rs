@@ -1,13 +1,14 @@
 //! What clients are told about a user, and what administrators are told about those clients.
 
 use anyhow::{Result, ensure};
+use cluster_tests::http::Pairs;
 use cluster_tests::{Expect, with_cluster};
 use quorate_directories::{PASSWORD, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd, person};
 use serde_json::json;
 
+use super::relying_party::RelyingParty;
 use super::service_provider::{ServiceProvider, redirect};
 use super::site::{PASSWORD_ONLY, Site};
-use super::{Pairs, relying_party::RelyingParty};
 
 const ALL_SCOPES: Pairs<'static> = &[("scope", "openid profile email phone")];
 

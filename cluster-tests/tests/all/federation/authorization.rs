@@ -2,6 +2,7 @@
 //! about reused codes and refresh tokens are in `tokens`.
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Browser, encode};
 use cluster_tests::{Expect, limits, otp, users::PASSWORD, wait, with_cluster};
 use data_encoding::BASE64URL_NOPAD;
 use serde_json::json;
@@ -9,7 +10,7 @@ use sha2::{Digest, Sha256};
 
 use super::relying_party::{CALLBACK, CHALLENGE, RelyingParty, VERIFIER, bearer, header};
 use super::site::{ISSUER, PASSWORD_ONLY, Site, User};
-use super::{browser::Browser, encode, text};
+use super::text;
 
 /// A client, and a browser in which its user is signed in.
 struct SignedIn<'a> {

@@ -52,7 +52,7 @@ fn private_key_jwt(site: &Site<'_>) -> Result<()> {
     );
     let (app, browser) = (RelyingParty::create(site, "bank", &options)?, &mut site.browser());
     let page = app.authorize(browser, &[])?;
-    browser.sign_in(&page, &site.user("bob")?)?;
+    site.user("bob")?.sign_in(browser, &page)?;
     let claims = |name: &str, value: Value| {
         let mut claims = json!({"iss": app.id, "sub": app.id, "aud": ISSUER, "exp": otp::now_s() + 60, "jti": "0"});
         claims[name] = value;
@@ -121,7 +121,7 @@ fn public_client(site: &Site<'_>) -> Result<()> {
     ensure!(app.callback(browser, &[])?["error"] == "invalid_request");
     site.explained("malformed", "PKCE")?;
     let page = app.authorize(browser, CHALLENGE)?;
-    let code = browser.sign_in(&page, &site.user("carol")?)?.sent_to(CALLBACK)?;
+    let code = site.user("carol")?.sign_in(browser, &page)?.sent_to(CALLBACK)?;
     let tokens = app.refresh(&app.redeem(&code, VERIFIER)?.json(200)?)?.json(200)?;
     for uri in ["http://127.0.0.1:49152/done", "test.app:/done"] {
         let code = app
@@ -157,7 +157,7 @@ fn device_flow(site: &Site<'_>) -> Result<()> {
         .body
         .must_have(["incorrect or has expired"])?;
     let page = browser.submit(&entry, code, &[("code", &code.to_lowercase())])?;
-    let question = browser.sign_in(&page, &user)?;
+    let question = user.sign_in(browser, &page)?;
     poll(&allowed)?.fails(400, "authorization_pending")?;
     browser
         .submit(&question, "Allow", &[])?
@@ -174,7 +174,7 @@ fn device_flow(site: &Site<'_>) -> Result<()> {
     poll(&denied)?.fails(400, "access_denied")?;
 
     ensure!(
-        (0..500).any(|_| start().is_ok_and(|response| response.status() == 429)),
+        (0..500).any(|_| start().is_ok_and(|response| response.status == 429)),
         "one address can start any number of devices"
     );
     Ok(())

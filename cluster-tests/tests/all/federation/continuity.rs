@@ -3,15 +3,16 @@
 use std::{thread, time::Duration};
 
 use anyhow::{Result, ensure};
+use cluster_tests::http::Browser;
 use cluster_tests::{
     Cluster, Environment, Expect, cluster::Sources, faketime::Clocks, limits, otp, wait, with_cluster, with_cluster_on,
 };
 use quorate_signing::KeyType;
 use serde_json::json;
 
+use super::peer::Key;
 use super::site::{ISSUER, PASSWORD_ONLY, Site};
 use super::{api_clients::ApiClient, relying_party::RelyingParty, service_provider::ServiceProvider, text};
-use super::{browser::Browser, peer::Key};
 use crate::backup::new_machine;
 
 #[test]
@@ -175,7 +176,7 @@ fn refreshing_in_a_loop_is_limited_for_that_user_and_does_not_hold_off_a_revocat
             let Ok(tokens) = response.json(200) else { break };
             latest = tokens;
         }
-        ensure!(response.status() == 429 && response.header("retry-after").is_some());
+        ensure!(response.status == 429 && response.header("retry-after").is_some());
         app.refresh(&first)?.fails(400, "invalid_grant")?;
         app.has_lost(&latest)?;
         app.sign_in(&mut site.browser(), &site.user("bob")?, &[]).map(drop)

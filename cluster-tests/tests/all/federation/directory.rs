@@ -1,11 +1,11 @@
 //! Sessions and grants follow a user's directory, without a synchronisation and without groups.
 
 use anyhow::Result;
+use cluster_tests::http::Browser;
 use cluster_tests::with_cluster;
 use quorate_directories::{PASSWORD, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd, person};
 use serde_json::{Value, json};
 
-use super::browser::Browser;
 use super::relying_party::{CALLBACK, RelyingParty};
 use super::site::{PASSWORD_ONLY, Site};
 

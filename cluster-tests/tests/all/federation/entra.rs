@@ -1,14 +1,14 @@
 //! Quorate as an external MFA method, for a mock of Entra ID on loopback.
 
 use anyhow::{Result, ensure};
+use cluster_tests::http::{Browser, Pairs, Response, changed};
 use cluster_tests::{Expect, otp, users::PASSWORD, with_cluster};
 use quorate_signing::KeyType;
 use serde_json::{Value, json};
 
-use super::browser::{Browser, Message};
 use super::peer::{Key, Peer, unsigned};
 use super::site::Site;
-use super::{Pairs, changed, relying_party::RelyingParty, text};
+use super::{relying_party::RelyingParty, text};
 use crate::backup::refused;
 
 const TENANT: &str = "11111111-1111-1111-1111-111111111111";
@@ -198,8 +198,8 @@ fn no_factor(entra: &Entra<'_>) -> Result<()> {
     )
 }
 
-fn has_no_token(page: &Message) -> Result<()> {
-    ensure!(page.status() < 500 && !page.body.contains("id_token"), "{page}");
+fn has_no_token(page: &Response) -> Result<()> {
+    ensure!(page.status < 500 && !page.body.contains("id_token"), "{page}");
     Ok(())
 }
 
@@ -237,7 +237,7 @@ impl<'a> Entra<'a> {
         })
     }
 
-    fn ask(&self, browser: &mut Browser, user: &str, changes: Pairs<'_>) -> Result<Message> {
+    fn ask(&self, browser: &mut Browser, user: &str, changes: Pairs<'_>) -> Result<Response> {
         let usual = [
             ("scope", "openid"),
             ("response_type", "Id_token"),

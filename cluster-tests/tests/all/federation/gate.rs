@@ -1,11 +1,11 @@
 //! A session gives a new answer only if it is recent enough, and a device is held to the rules for its own address.
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Browser, Response};
 use cluster_tests::users::{APPLICATION, PASSWORD};
 use cluster_tests::{Expect, limits, otp, wait, with_cluster};
 use serde_json::{Value, json};
 
-use super::browser::{Browser, Message};
 use super::relying_party::{CALLBACK, RelyingParty};
 use super::service_provider::{ServiceProvider, redirect};
 use super::site::{ISSUER, PASSWORD_ONLY, Site};
@@ -129,7 +129,7 @@ fn sign_out_ends_a_trusted_browser(site: &Site<'_>) -> Result<()> {
 }
 
 /// Starts a device at this address, and enters its code in the browser. Returns the device and the page that follows.
-fn enter_code(app: &mut RelyingParty, address: &str, browser: &mut Browser) -> Result<(Value, Message)> {
+fn enter_code(app: &mut RelyingParty, address: &str, browser: &mut Browser) -> Result<(Value, Response)> {
     app.http.source = address.parse()?;
     let device = app.call("device", &[("scope", "openid")])?.json(200)?;
     let entry = browser.get(text(&device["verification_uri_complete"]).trim_start_matches(ISSUER))?;
@@ -138,7 +138,7 @@ fn enter_code(app: &mut RelyingParty, address: &str, browser: &mut Browser) -> R
     Ok((device, page))
 }
 
-fn poll(app: &RelyingParty, device: &Value) -> Result<Message> {
+fn poll(app: &RelyingParty, device: &Value) -> Result<Response> {
     let grant = ("grant_type", "urn:ietf:params:oauth:grant-type:device_code");
     app.call("token", &[grant, ("device_code", text(&device["device_code"]))])
 }

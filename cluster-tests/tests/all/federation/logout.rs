@@ -1,6 +1,7 @@
 //! Our own tests for the cases of the OpenID Foundation's logout plans, and a logout across both protocols.
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{changed, decode, encode};
 use cluster_tests::{Expect, limits, otp, wait, with_cluster};
 use data_encoding::BASE64;
 use quorate_saml::{Header, NameId, Signer};
@@ -11,7 +12,7 @@ use super::peer::{Key, Peer, unsigned};
 use super::relying_party::{RelyingParty, header};
 use super::service_provider::{ServiceProvider, Xml, deflated};
 use super::site::{ISSUER, Site};
-use super::{changed, decode, encode, text};
+use super::text;
 
 const BYE: &str = "https://app.test/bye";
 const RETURN: &str = "post_logout_redirect_uri";

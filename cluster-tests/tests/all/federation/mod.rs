@@ -16,7 +16,6 @@ mod api_clients;
 mod applications;
 mod attributes;
 mod authorization;
-pub mod browser;
 mod client_kinds;
 mod continuity;
 mod directory;
@@ -35,31 +34,7 @@ mod web_passes;
 
 use serde_json::Value;
 
-/// The parameters of a query or form, or the headers of a request.
-type Pairs<'a> = &'a [(&'a str, &'a str)];
-
 /// Empty if the value is not a string.
 fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
-}
-
-fn encode(pairs: Pairs<'_>) -> String {
-    form_urlencoded::Serializer::new(String::new())
-        .extend_pairs(pairs)
-        .finish()
-}
-
-fn decode(encoded: &str) -> Value {
-    form_urlencoded::parse(encoded.as_bytes()).collect()
-}
-
-/// The usual parameters with some changes. An empty value removes a parameter.
-fn changed<'a>(usual: Pairs<'a>, changes: Pairs<'a>) -> Vec<(&'a str, &'a str)> {
-    let kept = usual
-        .iter()
-        .filter(|(name, _)| changes.iter().all(|(other, _)| other != name));
-    kept.chain(changes)
-        .filter(|(_, value)| !value.is_empty())
-        .copied()
-        .collect()
 }

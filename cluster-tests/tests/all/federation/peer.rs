@@ -1,20 +1,18 @@
 //! What another system has: an HTTPS server on loopback, and signing keys.
 
 use std::collections::BTreeMap;
-use std::io::{BufReader, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::thread;
 
 use anyhow::Result;
+use cluster_tests::http::{Request, respond};
 use cluster_tests::otp;
 use data_encoding::BASE64URL_NOPAD;
 use quorate_gateways::{Certificates, Server, tls_in_front_of};
 use quorate_oauth::jwt;
 use quorate_signing::{Certificate, KeyType, NewKey, PrivateKey};
 use serde_json::{Value, json};
-
-use super::browser::{Message, between};
 
 pub struct Peer {
     pub url: String,
@@ -42,7 +40,7 @@ impl Peer {
         thread::spawn(move || {
             for stream in accepting.incoming().map_while(Result::ok) {
                 // A node can be stopped in the middle of a request.
-                let _ = respond(&stream, &shared);
+                let _ = serve(&stream, &shared);
             }
         });
         Ok(Self {
@@ -69,17 +67,14 @@ impl Drop for Peer {
     }
 }
 
-fn respond(mut stream: &TcpStream, content: &Mutex<Content>) -> Result<()> {
-    let request = Message::read(BufReader::new(stream))?;
+fn serve(stream: &TcpStream, content: &Mutex<Content>) -> Result<()> {
+    let request = Request::read(stream)?;
     let mut content = content.lock().expect("the test has not panicked");
     content.received.push(request.body);
-    let document = between(&request.head, " ", " ").and_then(|path| content.documents.get(path));
-    let (status, body) = document.map_or(("503 Service Unavailable", ""), |body| ("200 OK", body));
-    Ok(write!(
-        stream,
-        "HTTP/1.1 {status}\r\ncontent-length: {}\r\n\r\n{body}",
-        body.len()
-    )?)
+    match content.documents.get(&request.target) {
+        Some(document) => respond(stream, "200 OK", &[], document.as_bytes()),
+        None => respond(stream, "503 Service Unavailable", &[], &[]),
+    }
 }
 
 pub struct Key {

@@ -2,13 +2,13 @@
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::Expect;
+use cluster_tests::http::{Browser, Pairs, Response, changed, encode};
 use data_encoding::{BASE64, BASE64URL_NOPAD};
 use quorate_oauth::jwt::{self, Jwt};
 use serde_json::{Value, json};
 
-use super::browser::{Browser, Message};
 use super::site::{ISSUER, Site, User};
-use super::{Pairs, changed, encode, text};
+use super::text;
 
 pub const CALLBACK: &str = "https://app.test/callback";
 
@@ -47,7 +47,7 @@ impl RelyingParty {
         ]
     }
 
-    pub fn authorize(&self, browser: &mut Browser, changes: Pairs<'_>) -> Result<Message> {
+    pub fn authorize(&self, browser: &mut Browser, changes: Pairs<'_>) -> Result<Response> {
         browser.get(&format!(
             "/oidc/authorize?{}",
             encode(&changed(&self.parameters(), changes))
@@ -69,11 +69,11 @@ impl RelyingParty {
     /// The tokens for a browser that has to sign in.
     pub fn sign_in(&self, browser: &mut Browser, user: &User, changes: Pairs<'_>) -> Result<Value> {
         let page = self.authorize(browser, changes)?;
-        self.redeem(&browser.sign_in(&page, user)?.sent_to(CALLBACK)?, &[])?
+        self.redeem(&user.sign_in(browser, &page)?.sent_to(CALLBACK)?, &[])?
             .json(200)
     }
 
-    pub fn redeem(&self, callback: &Value, changes: Pairs<'_>) -> Result<Message> {
+    pub fn redeem(&self, callback: &Value, changes: Pairs<'_>) -> Result<Response> {
         let code = callback["code"]
             .as_str()
             .with_context(|| format!("no code in {callback}"))?;
@@ -85,7 +85,7 @@ impl RelyingParty {
         self.call("token", &changed(&usual, changes))
     }
 
-    pub fn refresh(&self, tokens: &Value) -> Result<Message> {
+    pub fn refresh(&self, tokens: &Value) -> Result<Response> {
         self.call(
             "token",
             &[
@@ -99,7 +99,7 @@ impl RelyingParty {
         self.call("introspect", &[("token", text(token))])?.json(200)
     }
 
-    pub fn userinfo(&self, tokens: &Value) -> Result<Message> {
+    pub fn userinfo(&self, tokens: &Value) -> Result<Response> {
         self.http
             .send("GET", "/oidc/userinfo", &[("authorization", &bearer(tokens))], "")
     }
@@ -114,7 +114,7 @@ impl RelyingParty {
     }
 
     /// Posts to an endpoint, with the secret in the header if the client has one.
-    pub fn call(&self, endpoint: &str, form: Pairs<'_>) -> Result<Message> {
+    pub fn call(&self, endpoint: &str, form: Pairs<'_>) -> Result<Response> {
         let (path, basic) = (format!("/oidc/{endpoint}"), basic(&self.id, &self.secret));
         match self.secret.is_empty() {
             true => self

@@ -2,13 +2,12 @@
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::application::Application;
+use cluster_tests::http::{Browser, Response, encode};
 use cluster_tests::radclient::{self, Habits, Reply};
 use cluster_tests::users::{APPLICATION, PASSWORD};
 use cluster_tests::{Expect, Node, cluster, process, wire, with_cluster};
 use serde_json::{Value, json};
 
-use super::browser::{Browser, Message};
-use super::encode;
 use super::relying_party::{CALLBACK, CHALLENGE, RelyingParty};
 use super::site::{Site, User};
 
@@ -43,7 +42,7 @@ fn every_kind_of_client_steps_up_and_refuses_although_a_node_dies() {
         cluster.converged()?;
         let node = &cluster.nodes[follower];
         for browser in [&mut at_page, &mut at_app, &mut app.http] {
-            browser.node = node.https;
+            browser.nodes = vec![node.https];
         }
         ensure!(by_radius(node, "ann", &ann.code(), HOME, Some(radius_asks.state()?))?.code == wire::ACCESS_ACCEPT);
         let mut answer = by_api(&ben.code(), HOME, "laptop");
@@ -79,7 +78,7 @@ fn every_kind_of_client_steps_up_and_refuses_although_a_node_dies() {
         ensure!(by_radius(node, "ann", PASSWORD, HOME, None)?.code == wire::ACCESS_ACCEPT);
         ensure!(shop.judge(node, &by_api(PASSWORD, HOME, "laptop"))?["result"] == "accepted");
         for browser in [&mut at_page, &mut at_app] {
-            browser.node = node.https;
+            browser.nodes = vec![node.https];
             browser.cookies.retain(|name, _| name == "__Host-device");
         }
         let page = login_page(&mut at_page)?;
@@ -177,7 +176,7 @@ fn by_api(typed: &str, address: &str, device: &str) -> Value {
     json!({"user": "ben", "typed": typed, "address": address, "browser": browser})
 }
 
-fn login_page(browser: &mut Browser) -> Result<Message> {
+fn login_page(browser: &mut Browser) -> Result<Response> {
     browser.get(&format!(
         "/login/wiki?{}",
         encode(&[("redirect_uri", BACK), CHALLENGE[0]])

@@ -1,15 +1,16 @@
 //! What a SAML service provider can ask for, and the requests that are rejected.
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{between, encode};
 use cluster_tests::with_cluster;
 use data_encoding::BASE64;
 use quorate_saml::Signer;
 use quorate_signing::KeyType;
 use serde_json::json;
 
+use super::peer::Key;
 use super::service_provider::{ServiceProvider, deflated, post, redirect};
 use super::site::{ISSUER, PASSWORD_ONLY, Site};
-use super::{browser::between, encode, peer::Key};
 
 #[test]
 fn requests_are_answered_as_asked_or_rejected_with_an_explanation() {
@@ -211,7 +212,7 @@ fn signed_requests(site: &Site<'_>) -> Result<()> {
     };
     let signed = sign(&key)?;
     let page = post(browser, &signed)?;
-    ensure!(bank.receive(&browser.sign_in(&page, &site.user("frank")?)?)?.status() == "Success");
+    ensure!(bank.receive(&site.user("frank")?.sign_in(browser, &page)?)?.status() == "Success");
 
     // AD FS percent-encodes in lower case.
     let algorithm = ("SigAlg", "http://www.w3.org/2001/04/xmldsig-more#rsa-sha256");

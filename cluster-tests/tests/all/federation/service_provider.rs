@@ -1,14 +1,14 @@
 //! A SAML service provider.
 
 use anyhow::{Result, ensure};
+use cluster_tests::http::{Browser, Response, encode};
 use data_encoding::BASE64;
 use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec};
 use roxmltree::{Document, Node};
 use serde_json::Value;
 
-use super::browser::{Browser, Message};
 use super::site::{Site, User};
-use super::{encode, text};
+use super::text;
 
 pub struct ServiceProvider {
     pub id: String,
@@ -60,12 +60,12 @@ impl ServiceProvider {
     /// The successful response for a browser that has to sign in.
     pub fn sign_in(&self, browser: &mut Browser, user: &User, attributes: &str) -> Result<Xml> {
         let page = redirect(browser, &self.request(attributes, ""))?;
-        let response = self.receive(&browser.sign_in(&page, user)?)?;
+        let response = self.receive(&user.sign_in(browser, &page)?)?;
         ensure!(response.status() == "Success");
         Ok(response)
     }
 
-    pub fn receive(&self, page: &Message) -> Result<Xml> {
+    pub fn receive(&self, page: &Response) -> Result<Xml> {
         let response = Xml::decode(&page.sent_to(&self.acs)?["SAMLResponse"])?;
         ensure!(response.attribute("Response", "Destination") == self.acs);
         ensure!(response.texts("NameID").len() == usize::from(response.status() == "Success"));
@@ -74,12 +74,12 @@ impl ServiceProvider {
 }
 
 /// Sends a request by the HTTP-Redirect binding.
-pub fn redirect(browser: &mut Browser, request: &str) -> Result<Message> {
+pub fn redirect(browser: &mut Browser, request: &str) -> Result<Response> {
     browser.get(&format!("/saml/sso?{}", encode(&[("SAMLRequest", &deflated(request))])))
 }
 
 /// Sends a request by the HTTP-POST binding.
-pub fn post(browser: &mut Browser, request: &str) -> Result<Message> {
+pub fn post(browser: &mut Browser, request: &str) -> Result<Response> {
     browser.post("/saml/sso", &[("SAMLRequest", &BASE64.encode(request.as_bytes()))])
 }
 

@@ -3,11 +3,12 @@
 use std::{cell::Cell, fs};
 
 use anyhow::{Context, Result};
-use cluster_tests::users::{self, APPLICATION};
+use cluster_tests::http::{Browser, Response};
+use cluster_tests::users::{self, APPLICATION, PASSWORD};
 use cluster_tests::{Expect, Node, Person, cluster::audit_of, limits, otp, wait};
 use serde_json::{Value, json};
 
-use super::{browser::Browser, text};
+use super::text;
 
 pub const HOST: &str = "sso.localhost";
 pub const ISSUER: &str = "https://sso.localhost";
@@ -30,6 +31,15 @@ pub struct User {
 impl User {
     pub fn code(&self) -> String {
         otp::code(&self.seed, self.counter.replace(self.counter.get() + 1))
+    }
+
+    /// Enters the password on a sign-in page, and then a code if one is required.
+    pub fn sign_in(&self, browser: &mut Browser, page: &Response) -> Result<Response> {
+        let next = browser.enter(page, &self.name, PASSWORD)?;
+        match next.is_question() {
+            true => browser.enter(&next, &self.name, &self.code()),
+            false => Ok(next),
+        }
     }
 }
 

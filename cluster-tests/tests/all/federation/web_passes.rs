@@ -4,12 +4,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Browser, encode};
 use cluster_tests::{api::Api, with_cluster};
 use quorate_oauth::code_challenge;
 use serde_json::json;
 
 use super::site::{PASSWORD_ONLY, Site, User};
-use super::{browser::Browser, encode, text};
+use super::text;
 
 const RETURN_URL: &str = "https://wiki.localhost/.quorate/return";
 
@@ -62,7 +63,7 @@ fn sign_in(site: &Site<'_>, client: &str, user: &User) -> Result<String> {
     let (mut browser, verifier, back) = (site.browser(), "v".repeat(43), ("redirect_uri", RETURN_URL));
     let query = encode(&[back, ("code_challenge", &code_challenge(&verifier))]);
     let page = browser.get(&format!("/login/wiki?{query}"))?;
-    let sent = browser.sign_in(&page, user)?.sent_to(RETURN_URL)?;
+    let sent = user.sign_in(&mut browser, &page)?.sent_to(RETURN_URL)?;
     let form = [back, ("answer", text(&sent["answer"])), ("code_verifier", &verifier)];
     let redeemed = browser.post("/login/wiki/redeem", &form)?.json(200)?;
     Ok(format!("__Host-quorate-{client}={}", text(&redeemed["pass"])))
@@ -70,5 +71,5 @@ fn sign_in(site: &Site<'_>, client: &str, user: &User) -> Result<String> {
 
 fn check(proxy: &Browser, cookie: &str) -> Result<u16> {
     let headers = [("x-forwarded-host", "wiki.localhost"), ("cookie", cookie)];
-    Ok(proxy.send("GET", "/login/wiki/check", &headers, "")?.status())
+    Ok(proxy.send("GET", "/login/wiki/check", &headers, "")?.status)
 }

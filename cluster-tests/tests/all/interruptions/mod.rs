@@ -129,8 +129,8 @@ fn interrupt(site: &Site<'_>, user: &mut User, interruption: Interruption, dice:
         }
         Interruption::AnHourLater(resume) => resume,
         Interruption::OtherNode => {
-            let others = Vec::from_iter(nodes.iter().filter(|node| node.https != user.browser.node));
-            user.browser.node = dice.pick(&others).https;
+            let others = Vec::from_iter(nodes.iter().filter(|node| node.https != user.browser.nodes[0]));
+            user.browser.nodes = vec![dice.pick(&others).https];
             *dice.pick(&[Resume::Continue, Resume::Reload])
         }
         Interruption::Revoked => {

@@ -1,6 +1,6 @@
 //! What a user can do on a page: its fields, buttons and links, by their labels.
 
-use crate::federation::browser::{Message, attribute};
+use cluster_tests::http::{Response, attribute};
 
 /// A button or a link.
 pub struct Control {
@@ -42,7 +42,7 @@ impl Tag {
 }
 
 /// The controls that work without scripts, in the order of the page.
-pub fn controls(page: &Message) -> Vec<Control> {
+pub fn controls(page: &Response) -> Vec<Control> {
     let tags = tags(page.main());
     let control = |(place, tag): (usize, &Tag)| {
         let (address, fields) = match &*tag.name {
@@ -66,7 +66,7 @@ pub fn controls(page: &Message) -> Vec<Control> {
 }
 
 /// Whether the page reports an error. Scripts keep some ready in hidden elements.
-pub fn shows_error(page: &Message) -> bool {
+pub fn shows_error(page: &Response) -> bool {
     let is_shown = |pair: &[Tag]| pair[1].get("role") == "alert" && !pair[0].attributes.ends_with(" hidden");
     tags(page.main()).windows(2).any(is_shown)
 }

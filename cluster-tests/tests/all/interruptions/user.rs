@@ -1,12 +1,12 @@
 //! A user who does what each page says, and makes no mistakes.
 
 use anyhow::{Context, Result, bail, ensure};
+use cluster_tests::http::{Browser, Response, between, encode};
 use cluster_tests::{Cluster, Node, limits, otp, users::PASSWORD, wait};
 use quorate_gateways::Server;
 use serde_json::json;
 
 use super::page::{Control, controls};
-use crate::federation::browser::{Browser, Message, between};
 
 pub const HOST: &str = "register.localhost";
 const NEW_PASSWORD: &str = "9 Herons over the quay!";
@@ -49,7 +49,7 @@ pub struct User {
     pub name: String,
     pub job: Job,
     pub browser: Browser,
-    pub page: Message,
+    pub page: Response,
     /// Where the job starts.
     pub entry: String,
     /// The text of every page so far, for the report of a failure.
@@ -121,9 +121,7 @@ impl User {
             form.push((field.name.clone(), value));
         }
         self.resets += usize::from(control.address.split('?').next() == Some("/reset"));
-        let form = form_urlencoded::Serializer::new(String::new())
-            .extend_pairs(form)
-            .finish();
+        let form = encode(&Vec::from_iter(form.iter().map(|(name, value)| (&**name, &**value))));
         self.request("POST", &control.address, &form)
     }
 

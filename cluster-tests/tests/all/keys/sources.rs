@@ -1,10 +1,11 @@
 //! Keys that are typed after the start, and keys that systemd hands over.
 
 use std::os::unix::fs::PermissionsExt;
-use std::{fs, net::Ipv4Addr, process::Command};
+use std::{fs, net::Ipv4Addr};
 
 use anyhow::{Result, ensure};
 use cluster_tests::cluster::{audit_of, with_cluster_on};
+use cluster_tests::http::{Client, Request, Response};
 use cluster_tests::{Node, application::Application, limits, process, users, wait};
 use serde_json::json;
 
@@ -19,12 +20,10 @@ fn configure(node: &Node, source: &str) -> Result<()> {
     node.write_config_with(&file, source)
 }
 
-/// With its headers, for a visitor who reads German.
-fn portal_page(node: &Node) -> Result<String> {
-    let mut curl = Command::new("curl");
-    curl.args(["-ski", "--noproxy", "*", &format!("https://{}/sign-in", node.https)]);
-    curl.args(["-H", "Host: register.example.org", "-H", "Accept-Language: de"]);
-    Ok(process::text(&process::finish(curl)?))
+/// For a visitor who reads German.
+fn portal_page(node: &Node) -> Result<Response> {
+    let client = Client::unverified(node.https).with_host("register.example.org");
+    client.send(&Request::get("/sign-in").header("accept-language", "de"))
 }
 
 #[test]
@@ -64,8 +63,12 @@ fn a_sealed_node_votes_and_accepts_no_login_until_it_has_its_passphrase() {
         cluster.converged()?;
         let page = portal_page(sealed)?;
         ensure!(
-            page.starts_with("HTTP/1.1 503") && page.contains("<html lang=\"de\"") && !page.contains("sealed"),
-            "{page}"
+            page.status == 503 && page.body.contains("<html lang=\"de\""),
+            "{page:?}"
+        );
+        ensure!(
+            !page.head.contains("sealed") && !page.body.contains("sealed"),
+            "{page:?}"
         );
         sealed.exits_with(4, &["join-token", "create"], "is sealed")?;
         open.exits_with(3, &ROTATE, "n2 is sealed")?;
@@ -77,7 +80,7 @@ fn a_sealed_node_votes_and_accepts_no_login_until_it_has_its_passphrase() {
         says(&typing(sealed, NEXT, &["unseal"])?, 3, "not sealed")?;
         sealed.ready()?;
         logs_in(cluster, 1, &mut people[2])?;
-        ensure!(portal_page(sealed)?.starts_with("HTTP/1.1 200"));
+        ensure!(portal_page(sealed)?.status == 200);
         ensure!(audit_of(&open.api(), "kind=node_unsealed")?.len() == 1);
         sealed.quorate(&["key", "rotate", "--no-wait"])?;
 

@@ -9,6 +9,7 @@ use std::{fs, thread};
 
 use anyhow::{Result, ensure};
 use cluster_tests::cluster::audit_of;
+use cluster_tests::http::{Client, Request};
 use cluster_tests::process::{self, Background};
 use cluster_tests::{Cluster, Expect, Person, limits, ports, users, wait, with_cluster};
 use quorate_directories::{PASSWORD, PASSWORD_ADMINISTRATOR, SERVICE_PASSWORD, SUFFIX, Slapd, person};
@@ -384,16 +385,9 @@ fn apache(cluster: &Cluster, front: &Front) -> Result<()> {
         ("p5", &member, "for staff"),
         ("p6", &outsider, "401"),
     ] {
-        let mut curl = Command::new("curl");
-        curl.args([
-            "-s",
-            "--noproxy",
-            "*",
-            "-u",
-            &format!("{name}:{typed}"),
-            &format!("http://{address}/page"),
-        ]);
-        let shown = process::succeed(curl)?;
+        let shown = Client::plain(address)
+            .send(&Request::get("/page").basic(name, typed))?
+            .body;
         ensure!(
             shown.contains(page),
             "{name}: {shown}\n{}",

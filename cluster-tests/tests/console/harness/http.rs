@@ -1,70 +1,51 @@
-//! Requests with the browser's cookies, made by curl: for statuses, headers and downloads, which a browser hides.
+//! Requests with Chromium's cookies: for statuses, headers and downloads, which a browser hides.
+//!
+//! Redirects are not followed, and cookies that a response sets are not kept.
 
-use std::{path::Path, process::Command};
+use std::{fs, path::Path};
 
-use anyhow::{Context, Result};
-use cluster_tests::process;
+use anyhow::Result;
+use cluster_tests::http::{Client, Pairs, Request, Response, encode};
 use serde_json::json;
 
 use super::{Browser, browser::origin, webdriver::string};
 
-#[derive(Debug)]
-pub struct Response {
-    pub status: u16,
-    /// Without `<wbr>`, like [`Browser::html`].
-    pub body: String,
-    head: String,
-}
-
-impl Response {
-    pub fn header(&self, name: &str) -> Option<&str> {
-        header(&self.head, name)
-    }
-}
-
 impl Browser {
     pub fn get(&self, place: &str) -> Result<Response> {
-        self.http(place, &[])
+        self.http(Request::get(place))
     }
 
     pub fn download(&self, place: &str, to: &Path) -> Result<()> {
-        self.http(place, &["--fail", "--output", &to.to_string_lossy()])
-            .map(drop)
+        let (client, request) = self.prepare(Request::get(place))?;
+        Ok(fs::write(to, client.download(&request)?)?)
     }
 
     /// Sends a form, as a page of the same origin would.
-    pub fn post(&self, place: &str, fields: &[(&str, &str)]) -> Result<Response> {
-        let origin = format!("origin: {}", origin(&self.url_of(place)));
-        let fields: Vec<String> = fields.iter().map(|(name, value)| format!("{name}={value}")).collect();
-        let mut options = vec!["-H", &origin, "-H", "sec-fetch-site: same-origin", "--data", ""];
-        options.extend(fields.iter().flat_map(|field| ["--data-urlencode", field.as_str()]));
-        self.http(place, &options)
+    pub fn post(&self, place: &str, fields: Pairs<'_>) -> Result<Response> {
+        let request = Request::post(place).header("origin", &origin(&self.url_of(place)));
+        self.http(request.header("sec-fetch-site", "same-origin").form(&encode(fields)))
     }
 
-    /// A request with further options of curl. Redirects are not followed.
-    pub fn http(&self, place: &str, options: &[&str]) -> Result<Response> {
-        let url = self.url_of(place);
+    /// Sends a request whose target is a path or a URL. The body has no `<wbr>`, like [`Browser::html`].
+    pub fn http(&self, request: Request) -> Result<Response> {
+        let (client, request) = self.prepare(request)?;
+        let mut response = client.send(&request)?;
+        response.body = response.body.replace("<wbr>", "");
+        Ok(response)
+    }
+
+    fn prepare(&self, mut request: Request) -> Result<(Client, Request)> {
+        let url = self.url_of(&request.target);
         let jar = self.devtools("Network.getCookies", json!({"urls": [url]}))?;
         let mut cookies = Vec::new();
         for cookie in jar["cookies"].as_array().into_iter().flatten() {
             cookies.push(format!("{}={}", string(&cookie["name"])?, string(&cookie["value"])?));
         }
-        let mut curl = Command::new("curl");
-        curl.args(["--silent", "--show-error", "--dump-header", "-"]);
-        curl.args(["--insecure", "--globoff", "--noproxy", "*", "-H", "expect:"]);
-        curl.args(["-H", &format!("cookie: {}", cookies.join("; "))]);
-        curl.args(options).arg(url);
-        let said = process::succeed(curl)?;
-        let (head, body) = said.split_once("\r\n\r\n").context("not an HTTP response")?;
-        Ok(Response {
-            status: head.split(' ').nth(1).context("no status")?.parse()?,
-            body: body.replace("<wbr>", ""),
-            head: head.to_owned(),
-        })
+        if !cookies.is_empty() {
+            request = request.header("cookie", &cookies.join("; "));
+        }
+        let (client, target) = Client::for_url(&url)?;
+        // Without `accept`, Apache's modules take the request for a script's and do not redirect it.
+        Ok((client, Request { target, ..request }.header("accept", "*/*")))
     }
-}
-
-pub fn header<'a>(head: &'a str, name: &str) -> Option<&'a str> {
-    let mut headers = head.lines().filter_map(|line| line.split_once(':'));
-    headers.find_map(|(key, value)| key.eq_ignore_ascii_case(name).then_some(value.trim()))
 }

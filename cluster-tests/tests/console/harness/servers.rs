@@ -84,14 +84,10 @@ pub fn self_signed_for(folder: &Path, name: &str, host: &str) -> Result<()> {
     process::succeed(command(folder, &line)).map(drop)
 }
 
-pub fn curl(folder: &Path, options: &str) -> Result<String> {
-    process::succeed(command(folder, &format!("curl -sS --noproxy * {options}")))
-}
-
-/// The certificates that `server` presents for `name`, if the authority in the file `ca` vouches for them.
+/// The certificates that `server` presents for `name`, if curl verifies them with the CA in the file `ca`.
 pub fn certificate(folder: &Path, server: SocketAddr, name: &str, ca: &str) -> Result<String> {
     let options = format!("--fail -w %{{certs}} --cacert {ca} --connect-to ::{server} https://{name}/livez");
-    curl(folder, &options)
+    process::succeed(command(folder, &format!("curl -sS --noproxy * {options}")))
 }
 
 /// The words of a line, which may begin with variables for the environment.

@@ -1,10 +1,9 @@
 //! A process of chromedriver with one session (W3C WebDriver).
 
-use std::io::{BufRead, BufReader, Read, Write};
-use std::net::{SocketAddr, TcpStream};
 use std::process::{Command, Stdio};
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Client, Request};
 use cluster_tests::{limits, ports, process::Background, wait};
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -39,7 +38,7 @@ const SWITCHES: &[&str] = &[
 
 pub struct Driver {
     _process: Background,
-    address: SocketAddr,
+    client: Client,
     session: String,
     _home: TempDir,
 }
@@ -54,7 +53,7 @@ impl Driver {
         command.stdout(Stdio::null()).stderr(Stdio::null());
         let mut driver = Self {
             _process: Background::start(&mut command).context("install the package chromium-driver")?,
-            address,
+            client: Client::plain(address),
             session: String::new(),
             _home: home,
         };
@@ -94,22 +93,10 @@ impl Driver {
     }
 
     fn ask(&self, method: &str, path: &str, body: &str) -> Result<Value> {
-        let mut stream = TcpStream::connect(self.address)?;
-        stream.set_read_timeout(Some(limits::COMMAND))?;
-        let (session, length) = (&self.session, body.len());
-        let head = format!("{method} {session}{path} HTTP/1.1\r\nhost: localhost\r\ncontent-length: {length}\r\n\r\n");
-        stream.write_all((head + body).as_bytes())?;
-
-        // chromedriver leaves the connection open, so only the length says where the response ends.
-        let (mut reader, mut head) = (BufReader::new(stream), String::new());
-        while reader
-            .read_line(&mut head)
-            .with_context(|| format!("no response to {method} {path}"))?
-            > 2
-        {}
-        let length = super::http::header(&head, "content-length").context("the response has no length")?;
-        let mut answer: Value = serde_json::from_reader(reader.take(length.parse()?))?;
-        ensure!(head.starts_with("HTTP/1.1 200"), "{}", answer["value"]["message"]);
+        let request = Request::new(method, &format!("{}{path}", self.session));
+        let response = self.client.send(&request.content("application/json", body))?;
+        let mut answer: Value = serde_json::from_str(&response.body)?;
+        ensure!(response.status == 200, "{}", answer["value"]["message"]);
         Ok(answer["value"].take())
     }
 }

@@ -3,11 +3,12 @@
 use std::{fs, net::SocketAddr, path::Path};
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Client, Request, fetch};
 use cluster_tests::{Node, limits::READY, ports::free, wait, with_cluster};
 use quorate_gateways::{Certificates, acme_directories, tls_in_front_of};
 use serde_json::json;
 
-use crate::harness::servers::{BALANCER, Server, certificate, configure, curl, self_signed};
+use crate::harness::servers::{BALANCER, Server, certificate, configure, self_signed};
 
 pub(super) const CLUSTER_CA: &str = "n1/data/certificates/ca.pem";
 
@@ -61,14 +62,14 @@ fn the_clusters_own_certificate_has_the_names_that_are_set() {
 fn strict_transport_needs_a_trusted_certificate_that_the_browser_sees() {
     with_cluster(1, |cluster| {
         let (folder, server) = (&cluster.folder().to_owned(), cluster.nodes[0].https);
-        ensure!(!is_strict(folder, server, "localhost", "127.0.0.1")?);
+        ensure!(!is_strict(server, "localhost", "127.0.0.1")?);
         self_signed(folder, "own")?;
         let (chain, key) = (folder.join("own.pem"), folder.join("own.pem.key"));
         let settings = format!("certificate = {chain:?}\nkey = {key:?}\nhttp_proxies = '{BALANCER}'");
         configure(&mut cluster.nodes, &settings)?;
-        ensure!(is_strict(folder, server, "own.test", "127.0.0.1")?);
-        ensure!(!is_strict(folder, server, "own.test", BALANCER)?);
-        ensure!(!is_strict(folder, server, "127.0.0.1", "127.0.0.1")?);
+        ensure!(is_strict(server, "own.test", "127.0.0.1")?);
+        ensure!(!is_strict(server, "own.test", BALANCER)?);
+        ensure!(!is_strict(server, "127.0.0.1", "127.0.0.1")?);
         Ok(())
     });
 }
@@ -111,8 +112,8 @@ fn a_certificate_from_acme_is_renewed() {
         let (_authority, settings) = pebble(folder, server, 7)?;
         configure(&mut cluster.nodes, &settings)?;
         let first = awaited(folder, server, "mfa.test", "root.pem")?;
-        ensure!(is_strict(folder, server, "mfa.test", "127.0.0.1")?);
-        ensure!(!is_strict(folder, server, "localhost", "127.0.0.1")?);
+        ensure!(is_strict(server, "mfa.test", "127.0.0.1")?);
+        ensure!(!is_strict(server, "localhost", "127.0.0.1")?);
         wait::for_command("the renewal", READY, || {
             ensure!(certificate(folder, server, "mfa.test", "root.pem")? != first);
             Ok(())
@@ -177,7 +178,7 @@ fn with_directory(folder: &Path, settings: &str, name: &str) -> Result<([quorate
         .split('\'')
         .find(|part| part.ends_with("/dir"))
         .context("no directory")?;
-    let directories = acme_directories(&curl(folder, &format!("--cacert pebble.pem {url}"))?);
+    let directories = acme_directories(&fetch(Request::get(url))?.text()?);
     let certificates = Certificates::new();
     let tls = tls_in_front_of(directories.port("port"), &certificates);
     let both = fs::read_to_string(folder.join("pebble.pem"))? + &certificates.ca_pem;
@@ -216,10 +217,8 @@ pub fn pebble(folder: &Path, target: SocketAddr, lifetime_s: u32) -> Result<([Se
     fs::write(folder.join("pebble.json"), config.to_string())?;
     let line = format!("PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 pebble -config pebble.json -dnsserver {dns}");
     let authority = Server::start(folder, &line, "pebble.log", management)?;
-    curl(
-        folder,
-        &format!("--cacert pebble.pem -o root.pem https://{management}/roots/0"),
-    )?;
+    let root = Client::unverified(management).get("/roots/0")?.text()?;
+    fs::write(folder.join("root.pem"), root)?;
     let (ca, key) = (folder.join("pebble.pem"), folder.join("eab.key"));
     fs::write(&key, format!("{KEY}==\n"))?;
     let settings = format!(
@@ -236,7 +235,7 @@ pub fn awaited(folder: &Path, server: SocketAddr, name: &str, ca: &str) -> Resul
 }
 
 /// Whether a client at the address `from` gets `Strict-Transport-Security` when it asks for `name`.
-pub(super) fn is_strict(folder: &Path, server: SocketAddr, name: &str, from: &str) -> Result<bool> {
-    let options = format!("--insecure --include --interface {from} --connect-to ::{server} https://{name}/livez");
-    Ok(curl(folder, &options)?.contains("strict-transport-security: max-age=15552000\r\n"))
+pub(super) fn is_strict(server: SocketAddr, name: &str, from: &str) -> Result<bool> {
+    let client = Client::unverified(server).with_name(name).with_source(from.parse()?);
+    Ok(client.get("/livez")?.header("strict-transport-security") == Some("max-age=15552000"))
 }

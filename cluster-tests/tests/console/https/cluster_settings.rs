@@ -40,7 +40,7 @@ fn an_upload_is_checked_and_then_served_by_every_node_that_has_the_key() {
         https(first, folder, "--certificate notepad.pem")?.must_have(["uploaded"])?;
         ensure!(!first.cli("settings https --json")?.contains("PRIVATE KEY"));
         let uploaded = awaited(folder, first.https, NAME, "root.crt")?;
-        ensure!(is_strict(folder, first.https, NAME, "127.0.0.1")?);
+        ensure!(is_strict(first.https, NAME, "127.0.0.1")?);
         first.metrics()?.must_have(["certificate=\"https\""])?;
         for node in [first, sealed, witness] {
             awaited(folder, node.https, "127.0.0.1", CLUSTER_CA)?;

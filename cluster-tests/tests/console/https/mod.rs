@@ -7,11 +7,12 @@ mod portals;
 use std::{collections::BTreeSet, fs, mem, net::SocketAddr};
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Client, Request};
 use cluster_tests::{Cluster, cluster::audit_of, ports::free, with_cluster};
 
 use crate::harness::{
     Scenario, Stage,
-    servers::{BALANCER, Server, configure, curl},
+    servers::{BALANCER, Server, configure},
 };
 
 pub const SCENARIOS: &[Scenario] = &[
@@ -58,7 +59,7 @@ fn work_through_a_balancer(stage: &Stage) -> Result<()> {
     let audit = serde_json::to_string(&audit_of(&stage.api()?, "user=berta")?)?;
     ensure!(audit.contains("127.0.0.1") && !audit.contains(BALANCER), "{audit}");
     for server in [balancer.address, stage.cluster.nodes[0].https] {
-        ensure!(status(&stage.cluster, "127.0.0.7", server, "/sign-in")? == 404);
+        ensure!(status("127.0.0.7", server, "/sign-in")? == 404);
     }
     Ok(())
 }
@@ -72,16 +73,16 @@ fn a_tcp_balancer_tells_the_users_address() {
         )?;
         for version in ["send-proxy", "send-proxy-v2"] {
             let balancer = Server::tcp_balancer(cluster, version)?;
-            ensure!(status(cluster, "127.0.0.1", balancer.address, "/assets/console.css")? == 200);
-            ensure!(status(cluster, "127.0.0.7", balancer.address, "/assets/console.css")? == 404);
-            ensure!(status(cluster, "127.0.0.7", balancer.address, "/api/v1/users")? == 401);
+            ensure!(status("127.0.0.1", balancer.address, "/assets/console.css")? == 200);
+            ensure!(status("127.0.0.7", balancer.address, "/assets/console.css")? == 404);
+            ensure!(status("127.0.0.7", balancer.address, "/api/v1/users")? == 401);
         }
         let without_header = Server::tcp_balancer(cluster, "")?;
-        ensure!(status(cluster, "127.0.0.1", without_header.address, "/livez").is_err());
+        ensure!(status("127.0.0.1", without_header.address, "/livez").is_err());
         configure(&mut cluster.nodes, "")?;
-        ensure!(status(cluster, "127.0.0.1", without_header.address, "/livez")? == 200);
+        ensure!(status("127.0.0.1", without_header.address, "/livez")? == 200);
         let undeclared = Server::tcp_balancer(cluster, "send-proxy-v2")?;
-        ensure!(status(cluster, "127.0.0.1", undeclared.address, "/livez").is_err());
+        ensure!(status("127.0.0.1", undeclared.address, "/livez").is_err());
         Ok(())
     });
 }
@@ -97,8 +98,8 @@ fn the_console_can_have_an_address_of_its_own() {
             ("/metrics", 404, 200),
             ("/readyz", 200, 200),
         ] {
-            ensure!(status(cluster, "127.0.0.1", console, path)? == at_console, "{path}");
-            ensure!(status(cluster, "127.0.0.1", api, path)? == at_api, "{path}");
+            ensure!(status("127.0.0.1", console, path)? == at_console, "{path}");
+            ensure!(status("127.0.0.1", api, path)? == at_api, "{path}");
         }
         ensure!(cluster.api()?.status("GET", "/assets/console.css")? == 404);
         Ok(())
@@ -106,11 +107,9 @@ fn the_console_can_have_an_address_of_its_own() {
 }
 
 /// What a user at `from` gets. The request has a forwarding header of its own, which must never count.
-fn status(cluster: &Cluster, from: &str, server: SocketAddr, path: &str) -> Result<u16> {
-    let options = "--insecure -o /dev/null -w %{http_code} -H x-forwarded-for:127.0.0.1";
-    Ok(curl(
-        cluster.folder(),
-        &format!("{options} --interface {from} https://{server}{path}"),
-    )?
-    .parse()?)
+fn status(from: &str, server: SocketAddr, path: &str) -> Result<u16> {
+    let client = Client::unverified(server).with_source(from.parse()?);
+    Ok(client
+        .send(&Request::get(path).header("x-forwarded-for", "127.0.0.1"))?
+        .status)
 }

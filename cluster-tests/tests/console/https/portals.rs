@@ -3,10 +3,11 @@
 use std::{fs, net::SocketAddr};
 
 use anyhow::{Result, ensure};
+use cluster_tests::http::{Client, Request};
 use cluster_tests::{Cluster, cluster::audit_of, limits::READY, ports::free, rsyslog::Rsyslog, wait, with_cluster};
 use quorate_gateways::{Certificates, tls_in_front_of};
 
-use crate::harness::servers::{configure, curl};
+use crate::harness::servers::configure;
 
 /// Addresses in Switzerland and in the United States. They only ever stand in a header.
 const SWISS: &str = "129.132.0.1";
@@ -33,13 +34,13 @@ fn a_portal_serves_neither_console_nor_api() {
                 (public, "staff.test", at_portal),
                 (public, "localhost", at_other_host),
             ] {
-                let found = status(cluster, server, host, path, SWISS)?;
+                let found = status(server, host, path, SWISS)?;
                 ensure!(found == expected, "{host}{path} at {server}: {found}");
             }
         }
         run(cluster, "portal disable staff")?;
         ensure!(visit(cluster, "staff.test", SWISS)? == 503);
-        ensure!(status(cluster, inner, "staff.test", "/api/v1/users", SWISS)? == 404);
+        ensure!(status(inner, "staff.test", "/api/v1/users", SWISS)? == 404);
         Ok(())
     });
 }
@@ -144,11 +145,10 @@ fn run(cluster: &Cluster, line: &str) -> Result<String> {
 }
 
 fn visit(cluster: &Cluster, host: &str, from: &str) -> Result<u16> {
-    status(cluster, cluster.nodes[0].https, host, "/sign-in", from)
+    status(cluster.nodes[0].https, host, "/sign-in", from)
 }
 
-fn status(cluster: &Cluster, server: SocketAddr, host: &str, path: &str, from: &str) -> Result<u16> {
-    let options = "--insecure -o /dev/null -w %{http_code} --interface 127.0.0.1";
-    let line = format!("{options} -H host:{host} -H x-forwarded-for:{from} https://{server}{path}");
-    Ok(curl(cluster.folder(), &line)?.parse()?)
+fn status(server: SocketAddr, host: &str, path: &str, from: &str) -> Result<u16> {
+    let client = Client::unverified(server).with_host(host);
+    Ok(client.send(&Request::get(path).header("x-forwarded-for", from))?.status)
 }

@@ -1,7 +1,7 @@
 //! The authenticator, in a second browser: approvals, push fatigue, Web Push, and codes without a network.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Person, cluster::audit_of, limits, otp, users::PASSWORD, wait, wire::Request};
+use cluster_tests::{Person, cluster::audit_of, http, limits, otp, users::PASSWORD, wait, wire::Request};
 use serde_json::json;
 
 use super::{Portal, Scenario};
@@ -177,13 +177,13 @@ fn is_woken(portal: &mut Portal) -> Result<()> {
         push.address(),
         first["path"].as_str().context("no path")?
     );
-    let mut header = format!("authorization: {}", first["vapid"].as_str().context("no header")?);
+    let mut header = first["vapid"].as_str().context("no header")?.to_owned();
     let signature = header.rfind('.').context("no JWT")? + 1;
     header.replace_range(signature..signature + 8, "AAAAAAAA");
-    phone.http(&endpoint, &["--header", &header, "--header", "ttl: 1", "--data", ""])?;
+    phone.http(http::Request::post(&endpoint).headers(&[("authorization", &header), ("ttl", "1")]))?;
     ensure!(push.server.wait_for(2)[1]["flaws"] == json!(["signature", "body"]));
 
-    phone.http(&endpoint, &["--request", "PUT"])?;
+    phone.http(http::Request::new("PUT", &endpoint))?;
     ask_at_all_nodes(portal, "wanda")?;
     wait::until("the reason for a refusal", limits::PAGE, || {
         let mut nodes = portal.cluster.nodes.iter();
@@ -191,7 +191,7 @@ fn is_woken(portal: &mut Portal) -> Result<()> {
     })?;
 
     // A subscription that has ended is forgotten, and the app makes another when it is next opened.
-    phone.http(&endpoint, &["--request", "DELETE"])?;
+    phone.http(http::Request::new("DELETE", &endpoint))?;
     ask_at_all_nodes(portal, "wanda")?;
     let script = "return Promise.all([import('/assets/app-store.js'), import('/assets/app-api.js')])
         .then(async ([store, api]) => (await api.listen((await store.phones())[0], true)).is_woken)";

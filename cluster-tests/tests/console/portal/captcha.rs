@@ -1,14 +1,13 @@
 //! CAPTCHAs in front of the sign-ins. reCAPTCHA is a stand-in on this machine.
 
-use std::fs;
-
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Client, Request, encode};
 use cluster_tests::{Expect, cluster::audit_of, users::PASSWORD, with_cluster};
 use quorate_gateways::{Certificates, http_server, recaptcha_server, tls_in_front_of};
 use serde_json::json;
 
 use super::{Portal, Scenario};
-use crate::{harness::servers::curl, sign_in::enter};
+use crate::sign_in::enter;
 
 pub const SCENARIOS: &[Scenario] = &[
     ("captcha: work costs no step and counts once", work),
@@ -104,14 +103,13 @@ fn a_made_up_passkey_does_not_skip_the_captcha() {
         // {"type":"a","challenge":"a","origin":"a"}
         let client_data = "eyJ0eXBlIjoiYSIsImNoYWxsZW5nZSI6ImEiLCJvcmlnaW4iOiJhIn0";
         let response = json!({"clientDataJSON": client_data, "authenticatorData": "AA", "signature": "AA"});
-        fs::write(
-            cluster.folder().join("passkey"),
-            json!({"rawId": "AA", "response": response}).to_string(),
-        )?;
+        let passkey = json!({"rawId": "AA", "response": response}).to_string();
+        let form = encode(&[("user", "made-up"), ("passkey", &passkey)]);
+        let request = Request::post("/sign-in")
+            .header("sec-fetch-site", "same-origin")
+            .form(&form);
         let send = |host: &str| {
-            let form = "-H sec-fetch-site:same-origin -d user=made-up --data-urlencode passkey@passkey";
-            let options = format!("--insecure {form} --connect-to ::{} https://{host}/sign-in", node.https);
-            let page = curl(cluster.folder(), &options)?;
+            let page = Client::unverified(node.https).with_name(host).send(&request)?.body;
             ensure!(page.contains("The passkey was not accepted."), "{page}");
             Ok(audit_of(&api, "result=rejected")?.len())
         };

@@ -1,6 +1,7 @@
 //! Passkeys and security keys that were made at a portal: on its pages, and over the API.
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::Request;
 use cluster_tests::users::PASSWORD;
 use serde_json::{Value, json};
 
@@ -41,13 +42,10 @@ fn over_the_api(portal: &Portal, name: &str) -> Result<()> {
     )?;
     let token = api.post("/api/v1/api-tokens", &json!({"name": "till", "client": "till"}))?;
     portal.cluster.converged()?;
-    let bearer = format!(
-        "authorization: Bearer {}",
-        token["bearer"].as_str().context("no token")?
-    );
+    let bearer = token["bearer"].as_str().context("no token")?;
     let ask = |node, path: &str, body: &Value| -> Result<Value> {
         let url = format!("{}/api/v1/logins{path}", portal.origin_of(node));
-        let answer = portal.http(&url, &["--header", &bearer, "--json", &body.to_string()])?;
+        let answer = portal.http(Request::post(&url).bearer(bearer).json(body))?;
         Ok(serde_json::from_str(&answer.body)?)
     };
     let signed = |state: &Value| -> Result<Value> {

@@ -115,8 +115,12 @@ fn all_are_signed_out(portal: &Portal, sites: &[Site]) -> Result<()> {
 fn is_encrypted(portal: &Portal, cipher: &str) -> Result<()> {
     let client = portal.api()?.get("/api/v1/clients/shibboleth")?;
     let launch = client["identity_provider"]["launch_url"].as_str().context("no URL")?;
-    let page = portal.http(launch, &["--location"])?.body;
+    let mut page = portal.get(launch)?;
+    if let Some(next) = page.header("location") {
+        page = portal.get(&format!("{}{next}", portal.url))?;
+    }
     let (_, field) = page
+        .body
         .split_once("name=\"SAMLResponse\" value=\"")
         .context("no response")?;
     let (encoded, _) = field.split_once('"').context("no value")?;

@@ -3,6 +3,7 @@
 use std::{fs, sync::LazyLock};
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::Request;
 use cluster_tests::{limits, users::APPLICATION, wait};
 use quorate_gateways::ClosedPort;
 use serde_json::{Value, json};
@@ -165,15 +166,17 @@ fn oauth_client(portal: &Portal, admin: &Browser) -> Result<()> {
     admin.fill("Name", "reports")?;
     admin.choose("Role", "Auditor")?;
     admin.click("Add")?;
-    let credentials = [
+    let (id, secret) = (
         shown(admin, "Client ID")?,
         shown(admin, "Client secret (shown only once)")?,
-    ]
-    .join(":");
-    let request = ["--user", &credentials, "--data", "grant_type=client_credentials"];
+    );
     let endpoint = shown(admin, "Token endpoint")?;
     ensure!(endpoint.starts_with(&portal.origin_of(0)), "{endpoint}");
-    let response = admin.http(&endpoint, &request)?;
+    let response = admin.http(
+        Request::post(&endpoint)
+            .basic(&id, &secret)
+            .form("grant_type=client_credentials"),
+    )?;
     ensure!(response.status == 200, "{response:?}");
     admin.inspect("oauth-client-connect")
 }

@@ -1,10 +1,11 @@
 //! oauth2-proxy, which by default sends no PKCE challenge and no nonce, and requires a verified email address.
 
-use std::io::{self, BufRead, BufReader, Write};
+use std::io::{self, Write};
 use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
 use std::thread;
 
 use anyhow::Result;
+use cluster_tests::http::Request;
 use cluster_tests::{Expect, optional, ports::free};
 use serde_json::json;
 
@@ -46,15 +47,12 @@ fn tunnel_to(server: SocketAddr) -> Result<SocketAddr> {
     Ok(address)
 }
 
-fn relay(mut client: &TcpStream, server: &TcpStream) -> io::Result<()> {
-    BufReader::new(client)
-        .lines()
-        .map_while(Result::ok)
-        .find(String::is_empty);
+fn relay(mut client: &TcpStream, server: &TcpStream) -> Result<()> {
+    Request::read(client)?;
     client.write_all(b"HTTP/1.1 200 OK\r\n\r\n")?;
     let copy = |mut from: &TcpStream, mut to: &TcpStream| io::copy(&mut from, &mut to).and(to.shutdown(Shutdown::Both));
     thread::scope(|scope| {
         scope.spawn(|| copy(client, server));
-        copy(server, client)
+        Ok(copy(server, client)?)
     })
 }

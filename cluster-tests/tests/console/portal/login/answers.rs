@@ -3,6 +3,7 @@
 use std::{fs, path::Path, process::Command, thread};
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Client, Request};
 use cluster_tests::{process, users::PASSWORD};
 use data_encoding::BASE64URL_NOPAD;
 use serde_json::{Value, json};
@@ -10,7 +11,6 @@ use serde_json::{Value, json};
 use super::proxies::location;
 use super::wiki::{Proxy, Wiki, register};
 use super::{arrives, only_a_password, way_back};
-use crate::harness::servers::curl;
 use crate::portal::Portal;
 use crate::sign_in::enter;
 
@@ -39,17 +39,21 @@ pub fn once(portal: &mut Portal) -> Result<()> {
         .context("no answer")?;
 
     let folder = portal.cluster.folder();
-    let nodes = Vec::from_iter(portal.cluster.nodes.iter().map(|node| node.https));
+    let nodes = Vec::from_iter(portal.cluster.nodes.iter().map(Client::of));
+    // `what` is a path, or a path and a form with a space between them.
     let ask = |node: usize, what: &str| -> Result<Value> {
-        let way = format!("--cacert n1/data/certificates/ca.pem --connect-to ::{}", nodes[node]);
-        let said = curl(folder, &format!("{way} https://register.localhost/login/{what}"))?;
+        let request = match what.split_once(' ') {
+            Some((path, form)) => Request::post(&format!("/login/{path}")).form(form),
+            None => Request::get(&format!("/login/{what}")),
+        };
+        let said = nodes[node].clone().with_name("register.localhost").send(&request)?.body;
         serde_json::from_str(&said).context(said)
     };
     let claims = verified(folder, answer, &ask(2, "shop/keys")?)?;
     ensure!(claims["iss"] == portal.url && claims["nonce"] == "n-1", "{claims}");
     ensure!(claims["aud"] == portal.api()?.get("/api/v1/clients/shop")?["id"]);
 
-    let redeem = format!("shop/redeem -d redirect_uri={BACK}&code_verifier={VERIFIER}&answer={answer}");
+    let redeem = format!("shop/redeem redirect_uri={BACK}&code_verifier={VERIFIER}&answer={answer}");
     for (right, wrong) in [
         ("shop/", "kiosk/"),
         ("/back", "/other"),
@@ -64,7 +68,7 @@ pub fn once(portal: &mut Portal) -> Result<()> {
     let mut results = thread::scope(|scope| {
         let (ask, redeem) = (&ask, &redeem);
         let running = [0, 1, 2].map(|node| scope.spawn(move || ask(node, redeem)));
-        Result::<Vec<_>>::from_iter(running.map(|one| one.join().expect("curl ends")))
+        Result::<Vec<_>>::from_iter(running.map(|one| one.join().expect("no request panics")))
     })?;
     results.retain(|result| result["error"] != "invalid_grant");
     ensure!(
@@ -73,7 +77,7 @@ pub fn once(portal: &mut Portal) -> Result<()> {
     );
 
     let field = |name: &str| results[0][name].as_str().context("a field is missing");
-    let check = format!("shop/session -d redirect_uri={BACK}&pass={}", field("pass")?);
+    let check = format!("shop/session redirect_uri={BACK}&pass={}", field("pass")?);
     ensure!(ask(1, &check)?["sub"] == claims["sub"]);
     for (right, wrong) in [("shop/", "kiosk/"), ("/back", "/other")] {
         ensure!(

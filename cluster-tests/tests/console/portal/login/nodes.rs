@@ -3,6 +3,7 @@
 use std::{fs, path::Path, process::Command};
 
 use anyhow::{Result, ensure};
+use cluster_tests::http::Request;
 use cluster_tests::{limits, process, users::PASSWORD, wait};
 
 use super::wiki::{Proxy, Wiki};
@@ -61,7 +62,11 @@ fn long_chain_and_sealed_node(portal: &mut Portal) -> Result<()> {
     // Each proxy asks the nodes in turn.
     for wiki in &wikis {
         for _ in 0..6 {
-            let page = portal.http(&wiki.at("/edit"), &["-H", "Remote-User: boss", "-d", "text=hello"])?;
+            let page = portal.http(
+                Request::post(&wiki.at("/edit"))
+                    .header("Remote-User", "boss")
+                    .form("text=hello"),
+            )?;
             let parts = ["[post /edit", "[remote-user: wanda]", "[text=hello]"];
             let is_served = parts.iter().all(|part| page.body.contains(part));
             ensure!(is_served && !page.body.contains("boss"), "{}: {page:?}", wiki.url);

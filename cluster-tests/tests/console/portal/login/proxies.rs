@@ -1,6 +1,7 @@
 //! What has to hold behind every proxy.
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::Request;
 use cluster_tests::users::PASSWORD;
 use serde_json::json;
 
@@ -13,11 +14,15 @@ pub fn guards(portal: &mut Portal, proxy: Proxy, name: &str) -> Result<()> {
     let wiki = Wiki::behind(proxy, portal, name, only_a_password())?;
     let user = format!("{name}.reader");
     portal.newcomer(&user)?;
-    // Over HTTP/2, a proxy may reset the stream if it answers before the body arrives. curl 7.88 then fails.
-    let post = ["--http1.1", "-H", "Remote-User: boss", "-d", "a=b"];
-    ensure!(portal.http(&wiki.url, &post)?.status == 303);
-    ensure!(portal.http(&wiki.url, &["-H", "Sec-Fetch-Mode: cors"])?.status == 401);
-    // The verifier of this one stays with curl.
+    let post = Request::post(&wiki.url).header("Remote-User", "boss").form("a=b");
+    ensure!(portal.http(post)?.status == 303);
+    ensure!(
+        portal
+            .http(Request::get(&wiki.url).header("Sec-Fetch-Mode", "cors"))?
+            .status
+            == 401
+    );
+    // Chromium never gets the verifier of this one.
     let foreign = location(portal, &wiki.url)?;
     portal.open(&wiki.at("/a%2Fb?c=d&e=%26"))?;
     enter(portal, &user, PASSWORD)?;
@@ -58,19 +63,22 @@ pub fn guards(portal: &mut Portal, proxy: Proxy, name: &str) -> Result<()> {
 /// The application gets what the cluster says about the user now, and nothing that the visitor says.
 fn headers(portal: &Portal, wiki: &Wiki, user: &str) -> Result<()> {
     for header in [
-        "Remote-User: boss",
-        "remote-groups: boss",
-        "Remote-Name: boss",
-        "Remote-Email: boss@example.org",
-        "Remote_User: boss",
-        "Remote_Email: boss@example.org",
-        "Connection: Remote-User",
-        "X-Forwarded-Host: boss.localhost",
+        ("Remote-User", "boss"),
+        ("remote-groups", "boss"),
+        ("Remote-Name", "boss"),
+        ("Remote-Email", "boss@example.org"),
+        ("Remote_User", "boss"),
+        ("Remote_Email", "boss@example.org"),
+        ("Connection", "Remote-User"),
+        ("X-Forwarded-Host", "boss.localhost"),
     ] {
-        let page = portal.http(&wiki.url, &["--http1.1", "-H", header, "-H", header])?;
+        let page = portal.http(Request::get(&wiki.url).headers(&[header, header]))?;
         let is_true = page.body.contains(&format!("[remote-user: {user}]")) && !page.body.contains("boss");
-        let is_refused = page.status == 403 && header.contains('_');
-        ensure!(is_true && !page.body.contains('{') || is_refused, "{header}: {page:?}");
+        let is_refused = page.status == 403 && header.0.contains('_');
+        ensure!(
+            is_true && !page.body.contains('{') || is_refused,
+            "{header:?}: {page:?}"
+        );
     }
     let mut groups = Vec::from_iter((0..200).map(|number| format!("readers of the wiki of department {number}")));
     groups.push("a,admins".to_owned());
@@ -92,7 +100,7 @@ fn headers(portal: &Portal, wiki: &Wiki, user: &str) -> Result<()> {
 /// The application gets an address only while it is confirmed and in use.
 fn email(portal: &Portal, wiki: &Wiki, user: &str) -> Result<()> {
     let shown = || -> Result<String> {
-        let page = portal.http(&wiki.url, &["-H", "Remote-Email: boss@example.org"])?;
+        let page = portal.http(Request::get(&wiki.url).header("Remote-Email", "boss@example.org"))?;
         ensure!(page.status == 200 && !page.body.contains("boss"), "{page:?}");
         Ok(page.body)
     };

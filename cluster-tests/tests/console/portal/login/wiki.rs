@@ -1,10 +1,11 @@
 //! A web application that shows whom it takes its visitor for, behind a real proxy with the configuration in `ops`.
 
-use std::io::{self, BufRead, BufReader, Write};
+use std::io::Write;
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::{fs, path::Path, thread};
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::http::{Request, respond};
 use cluster_tests::{limits, optional, ports::free, repository, wait};
 use serde_json::{Value, json};
 
@@ -134,42 +135,34 @@ fn application() -> Result<SocketAddr> {
     let address = listener.local_addr()?;
     thread::spawn(move || {
         for stream in listener.incoming().flatten() {
-            thread::spawn(move || respond(&stream));
+            thread::spawn(move || serve(&stream));
         }
     });
     Ok(address)
 }
 
-/// Repeats the request line, the headers about the user, and the body, in lower case and each in brackets. Accepts
-/// WebSockets, and then names the user.
-fn respond(mut stream: &TcpStream) -> io::Result<()> {
-    let mut reader = BufReader::new(stream);
-    let lines = (&mut reader).lines().map_while(Result::ok);
+/// Repeats the method and target, the headers about the user, and the body, in lower case and each in brackets.
+/// Accepts WebSockets, and then names the user.
+fn serve(mut stream: &TcpStream) -> Result<()> {
+    let request = Request::read(stream)?;
     let head = Vec::from_iter(
-        lines
-            .take_while(|line| !line.is_empty())
-            .map(|line| line.to_lowercase()),
+        request
+            .headers
+            .iter()
+            .map(|(name, value)| format!("{name}: {value}").to_lowercase()),
     );
     let has = |line: &str| head.iter().any(|other| other == line);
     if has("upgrade: websocket") && has("connection: upgrade") {
         let user = head.iter().find(|line| line.starts_with("remote-user"));
+        let user = user.map_or("remote-user: none", String::as_str);
         let accepted = "HTTP/1.1 101 Switching Protocols\r\nupgrade: websocket\r\nconnection: upgrade\r\n\
                         sec-websocket-accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=";
-        return write!(
-            stream,
-            "{accepted}\r\n{}\r\n\r\n{FRAME}",
-            user.map_or("remote-user: none", String::as_str)
-        );
+        return Ok(write!(stream, "{accepted}\r\n{user}\r\n\r\n{FRAME}")?);
     }
-    let length = head
-        .iter()
-        .find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
-    let mut body = vec![0; length.unwrap_or(0)];
-    io::Read::read_exact(&mut reader, &mut body)?;
-    let mut shown = Vec::from_iter(head.first().cloned());
+    let mut shown = vec![format!("{} {}", request.method, request.target).to_lowercase()];
     shown.extend(head.into_iter().filter(|line| line.starts_with("remote")));
-    shown.push(String::from_utf8_lossy(&body).to_lowercase());
+    shown.push(request.body.to_lowercase());
     let page = format!("<!doctype html><link rel=icon href=data:,><p>[{}]", shown.join("] ["));
-    let head = "HTTP/1.1 200 OK\r\ncontent-type: text/html\r\ncache-control: no-store\r\nconnection: close";
-    stream.write_all(format!("{head}\r\ncontent-length: {}\r\n\r\n{page}", page.len()).as_bytes())
+    let headers = [("content-type", "text/html"), ("cache-control", "no-store")];
+    respond(stream, "200 OK", &headers, page.as_bytes())
 }
