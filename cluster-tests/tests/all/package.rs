@@ -2,11 +2,12 @@
 
 use std::{fs, os::unix::fs::chown, process::Command};
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use cluster_tests::{Cluster, cluster::Sources, process, repository};
+use serde_json::Value;
 
 #[test]
-fn the_package_has_a_hardened_unit_and_manuals() -> Result<()> {
+fn the_package_has_a_hardened_unit_manuals_and_licence_notices() -> Result<()> {
     let folder = tempfile::tempdir()?;
     let script = r#"
         dpkg-deb --extract "$("$0" --fast --program "$1" --out .)" .
@@ -14,6 +15,11 @@ fn the_package_has_a_hardened_unit_and_manuals() -> Result<()> {
         usr/bin/quorate config check --config usr/share/doc/quorate/examples/quorate.toml
         zgrep -q 'quorate backup verify' usr/share/man/man1/quorate-backup.1.gz
         zgrep -q heartbeat_ms usr/share/man/man5/quorate.toml.5.gz
+        zgrep -q "^## $(usr/bin/quorate --version | cut -d' ' -f2)" usr/share/doc/quorate/changelog.gz
+        for notice in '^openraft .*: MIT OR Apache-2.0$' '^Copyright (c) Tokio Contributors$' '^htmx.org ' 'Daan Leijen'
+        do
+            grep -q "$notice" usr/share/doc/quorate/copyright
+        done
     "#;
     let package = repository("ops/package");
     let output = Command::new("sh")
@@ -22,6 +28,26 @@ fn the_package_has_a_hardened_unit_and_manuals() -> Result<()> {
         .current_dir(&folder)
         .output()?;
     ensure!(output.status.success(), "{}", process::text(&output));
+    Ok(())
+}
+
+#[test]
+fn the_sbom_names_only_what_is_linked() -> Result<()> {
+    let mut command = Command::new(repository("ops/components"));
+    command.args(["sbom", "libpam-quorate"]);
+    let sbom: Value = serde_json::from_str(&process::succeed(command)?)?;
+    let components = sbom["components"].as_array().context("no components")?;
+    let named = |name: &str| components.iter().find(|component| component["name"] == name);
+
+    let rustls = named("rustls").context("rustls is missing")?;
+    let version = rustls["version"].as_str().context("no version")?;
+    ensure!(rustls["purl"] == format!("pkg:cargo/rustls@{version}"), "{rustls}");
+    let hash = &rustls["hashes"][0]["content"];
+    ensure!(fs::read_to_string(repository("Cargo.lock"))?.contains(&format!("checksum = {hash}")));
+    // These are for the server, a macro, a build script, tests and Windows.
+    for absent in ["openraft", "serde_derive", "cc", "proptest", "windows-sys"] {
+        ensure!(named(absent).is_none(), "{absent} is listed");
+    }
     Ok(())
 }
 

@@ -37,6 +37,7 @@ fn the_agent_is_installed_upgraded_and_removed() {
         msiexec("/i", &installer, &enrolling)?;
         classes_load()?;
         ensure_running()?;
+        ensure!(fs::read_to_string(folder.join("NOTICES.txt"))?.contains("\nwindows-core "));
         ensure!(
             !registry()?.contains(&simplified(&token)),
             "the token is in the registry"
