@@ -1,7 +1,7 @@
 //! What each release has stored opens whole, works, and restores from its backup.
 //!
 //! `released/COMMIT.tar.gz` holds the files of a node of that release, a backup, and `expected.json`, which says what
-//! its commands have shown and how its users log in. CONTRIBUTING.md says how a release gets its specimen.
+//! its commands have shown and how its users log in. docs/develop/releasing.md says how to add a specimen.
 
 use std::{
     fs,
