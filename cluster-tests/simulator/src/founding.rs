@@ -5,6 +5,7 @@ use std::time::Duration;
 use anyhow::Result;
 use argon2::{Algorithm, Argon2, Params, Version};
 use data_encoding::BASE64_MIME;
+use quorate_app::keys::secret_aad;
 use quorate_app::{
     Credentials, Entropy, FoundingNode, Material, NewUser, Replica, TokenSpec, found_cluster, propose_until_known,
 };
@@ -154,10 +155,7 @@ pub(crate) async fn store_signing_key(
     encoded: &str,
 ) -> Result<()> {
     let der = BASE64_MIME.decode(encoded.as_bytes())?;
-    let aad = Aad {
-        field: Field::SigningKey,
-        record: id.0,
-    };
+    let aad = secret_aad(id);
     let key = SigningKeySettings {
         name: purpose.into_str().into(),
         private_key: KeyFile::default()

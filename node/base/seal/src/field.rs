@@ -6,155 +6,123 @@ use zeroize::Zeroizing;
 use crate::key_ring::{DerivedKey, KeyId, KeyRing};
 use crate::limits::{KEY_ID_LEN, NONCE_LEN, SEAL_OVERHEAD, TAG_LEN};
 
-/// Which field of which kind of record a value is. The numbers are part of what is stored: never reuse one.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[repr(u8)]
-pub enum Field {
-    /// A user's password verifier.
-    UserPassword = 1,
-    /// A token's seed.
-    TokenSecret = 2,
-    /// A RADIUS client's shared secret.
-    ClientSecret = 3,
-    /// The digest of an API token.
-    ApiTokenVerifier = 4,
-    /// The secret half of a join token.
-    JoinTokenSecret = 5,
-    /// The private key of the cluster's certificate authority.
-    ClusterCaKey = 6,
-    /// The key ring itself, under a passphrase; or a new key on its way to a node.
-    KeyRing = 7,
-    /// Connection settings of a directory, with the password of its service account.
-    DirectorySettings = 8,
-    /// The verifier of a user's PIN.
-    UserPin = 9,
-    /// A passkey ceremony that has begun.
-    PasskeyCeremony = 49,
-    /// The cookie of a session of the console.
-    SessionCookie = 43,
-    /// The token in a form of a session.
-    FormToken = 44,
-    /// What a web application or its proxy holds of a session; the record is its client.
-    ApplicationPass = 106,
-    /// The right to end such a session, and nothing else.
-    SignOutTicket = 107,
-    /// The cookie of a single sign-on session; the record is its portal.
-    SsoCookie = 109,
-    /// A private key that signs ID tokens or SAML messages.
-    SigningKey = 110,
-    /// A client's request for a sign-in, while the user signs in.
-    FederatedRequest = 111,
-    AuthorizationCode = 112,
-    DeviceCode = 113,
-    /// An access token of OpenID Connect.
-    AccessToken = 114,
-    /// An access token for Quorate's own API.
-    ApiAccessToken = 115,
-    SessionIndex = 116,
-    /// A client's request for a logout, and how far it has got.
-    FederatedLogout = 117,
-    /// A bulk action between two of its steps; the record is its administrator.
-    BulkJob = 58,
-    /// The cookie of a password reset.
-    PasswordReset = 80,
-    /// The secret key of a CAPTCHA profile.
-    CaptchaSecret = 74,
-    /// The URL of an address source.
-    AddressSourceUrl = 125,
-    /// The private key of a TLS profile's certificate or CA.
-    TlsProfileKey = 160,
-    /// The shared secret of an upstream RADIUS server.
-    UpstreamSecret = 161,
-    /// The URL or the signing secret of a webhook for alerts.
-    Webhook = 150,
-    /// The key of the client certificate for a syslog server.
-    SyslogKey = 151,
-    /// The secret key for backups to S3. There is only one, and its record is 0, as for the next two.
-    S3Secret = 165,
-    /// The private key of the uploaded HTTPS certificate.
-    HttpsKey = 166,
-    /// The key of the external account for ACME.
-    AcmeKey = 167,
-    /// A secret value of a reply rule.
-    ReplySecret = 169,
-    /// The puzzle of a proof of work; the record is its CAPTCHA profile.
-    CaptchaPuzzle = 75,
-    /// A notice that waits to be sent.
-    Notice = 230,
-    /// A link in a mail that answers a login.
-    Link = 100,
-    /// A sign-in to the console that waits for an answer.
-    SignIn = 45,
-    /// A page that a browser keeps for Back and reload; the record is the client of its console or portal.
-    KeptPage = 185,
-    /// The verifier of a password that the user's directory accepted, for outages of the directory.
-    RememberedPassword = 42,
-    /// The verifier of a password that was recently set in the user's directory.
-    RecentPassword = 108,
-    /// The verifier of a code that was sent, or the number of a question to a phone.
-    SentCode = 40,
-    /// The QR code of a login.
-    QrOffer = 90,
-    /// The settings of a gateway.
-    GatewaySettings = 41,
-    /// The secrets with which a supplicant's TLS session is resumed.
-    TlsSession = 140,
-    /// The User-Name by which a device knows a session, with its code.
-    SessionName = 220,
+/// Declares [`Field`] from its two groups, with the number of each variant.
+macro_rules! fields {
+    (
+        stored { $($(#[$stored_doc:meta])* $stored:ident = $stored_number:literal,)* }
+        presented { $($(#[$presented_doc:meta])* $presented:ident = $presented_number:literal,)* }
+    ) => {
+        /// Which field of which kind of record a value is.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq)]
+        pub enum Field {
+            /// A secret of a configured object, with the number that the core's table of kinds gives its kind.
+            Configured(u8),
+            $($(#[$stored_doc])* $stored,)*
+            $($(#[$presented_doc])* $presented,)*
+        }
+
+        impl Field {
+            /// Whether a variant other than [`Field::Configured`] has this number.
+            #[must_use]
+            #[deny(unreachable_patterns)]
+            pub const fn is_reserved(number: u8) -> bool {
+                match number {
+                    $($stored_number => true,)*
+                    $($presented_number => true,)*
+                    _ => false,
+                }
+            }
+
+            fn number(self) -> u8 {
+                match self {
+                    Self::Configured(number) => number,
+                    $(Self::$stored => $stored_number,)*
+                    $(Self::$presented => $presented_number,)*
+                }
+            }
+
+            /// Whether such a value is presented by a caller, rather than read from the replicated state.
+            fn travels(self) -> bool {
+                matches!(self, $(Self::$presented)|*)
+            }
+        }
+    };
 }
 
-impl Field {
-    /// Whether such a value is presented by a caller, rather than read from the replicated state.
-    fn travels(self) -> bool {
-        match self {
-            Field::KeyRing
-            | Field::PasskeyCeremony
-            | Field::SessionCookie
-            | Field::FormToken
-            | Field::ApplicationPass
-            | Field::SignOutTicket
-            | Field::SsoCookie
-            | Field::FederatedRequest
-            | Field::AuthorizationCode
-            | Field::DeviceCode
-            | Field::AccessToken
-            | Field::ApiAccessToken
-            | Field::SessionIndex
-            | Field::FederatedLogout
-            | Field::QrOffer
-            | Field::Link
-            | Field::PasswordReset
-            | Field::BulkJob
-            | Field::KeptPage
-            | Field::CaptchaPuzzle
-            | Field::TlsSession
-            | Field::SignIn => true,
-            Field::UserPassword
-            | Field::TokenSecret
-            | Field::ClientSecret
-            | Field::ApiTokenVerifier
-            | Field::JoinTokenSecret
-            | Field::ClusterCaKey
-            | Field::DirectorySettings
-            | Field::UserPin
-            | Field::CaptchaSecret
-            | Field::AddressSourceUrl
-            | Field::TlsProfileKey
-            | Field::UpstreamSecret
-            | Field::Webhook
-            | Field::SyslogKey
-            | Field::S3Secret
-            | Field::HttpsKey
-            | Field::AcmeKey
-            | Field::ReplySecret
-            | Field::SigningKey
-            | Field::RememberedPassword
-            | Field::RecentPassword
-            | Field::SessionName
-            | Field::SentCode
-            | Field::Notice
-            | Field::GatewaySettings => false,
-        }
+// The numbers are part of what is stored: never reuse one. Those of configured objects are taken too.
+fields! {
+    stored {
+        /// A user's password verifier.
+        UserPassword = 1,
+        /// A token's seed.
+        TokenSecret = 2,
+        /// The digest of an API token.
+        ApiTokenVerifier = 4,
+        /// The secret half of a join token.
+        JoinTokenSecret = 5,
+        /// The private key of the cluster's certificate authority.
+        ClusterCaKey = 6,
+        /// The verifier of a user's PIN.
+        UserPin = 9,
+        /// The secret key for backups to S3. There is only one, and its record is 0, as for the next two.
+        S3Secret = 165,
+        /// The private key of the uploaded HTTPS certificate.
+        HttpsKey = 166,
+        /// The key of the external account for ACME.
+        AcmeKey = 167,
+        /// A notice that waits to be sent.
+        Notice = 230,
+        /// The verifier of a password that the user's directory accepted, for outages of the directory.
+        RememberedPassword = 42,
+        /// The verifier of a password that was recently set in the user's directory.
+        RecentPassword = 108,
+        /// The verifier of a code that was sent, or the number of a question to a phone.
+        SentCode = 40,
+        /// The User-Name by which a device knows a session, with its code.
+        SessionName = 220,
+    }
+    presented {
+        /// The key ring itself, under a passphrase; or a new key on its way to a node.
+        KeyRing = 7,
+        /// A passkey ceremony that has begun.
+        PasskeyCeremony = 49,
+        /// The cookie of a session of the console.
+        SessionCookie = 43,
+        /// The token in a form of a session.
+        FormToken = 44,
+        /// What a web application or its proxy holds of a session; the record is its client.
+        ApplicationPass = 106,
+        /// The right to end such a session, and nothing else.
+        SignOutTicket = 107,
+        /// The cookie of a single sign-on session; the record is its portal.
+        SsoCookie = 109,
+        /// A client's request for a sign-in, while the user signs in.
+        FederatedRequest = 111,
+        AuthorizationCode = 112,
+        DeviceCode = 113,
+        /// An access token of OpenID Connect.
+        AccessToken = 114,
+        /// An access token for Quorate's own API.
+        ApiAccessToken = 115,
+        SessionIndex = 116,
+        /// A client's request for a logout, and how far it has got.
+        FederatedLogout = 117,
+        /// A bulk action between two of its steps; the record is its administrator.
+        BulkJob = 58,
+        /// The cookie of a password reset.
+        PasswordReset = 80,
+        /// The puzzle of a proof of work; the record is its CAPTCHA profile.
+        CaptchaPuzzle = 75,
+        /// A link in a mail that answers a login.
+        Link = 100,
+        /// A sign-in to the console that waits for an answer.
+        SignIn = 45,
+        /// A page that a browser keeps for Back and reload; the record is the client of its console or portal.
+        KeptPage = 185,
+        /// The QR code of a login.
+        QrOffer = 90,
+        /// The secrets with which a supplicant's TLS session is resumed.
+        TlsSession = 140,
     }
 }
 
@@ -169,7 +137,7 @@ pub struct Aad {
 impl Aad {
     fn bytes(self) -> [u8; 9] {
         let mut bytes = [0; 9];
-        bytes[0] = self.field as u8;
+        bytes[0] = self.field.number();
         bytes[1..].copy_from_slice(&self.record.to_be_bytes());
         bytes
     }

@@ -7,11 +7,12 @@ use quorate_adapters::gateways::Gateways;
 use quorate_alerts::limits::ATTEMPT;
 use quorate_alerts::{AlertSink, TEST_TEXT, Webhook, WebhookSecret};
 use quorate_app::Replica;
+use quorate_app::keys::secret_aad;
 use quorate_app::nodes::{AlertSender, AlertTarget};
 use quorate_core::{AlertReceiver, Sealed};
 use quorate_delivery::MailAddress;
 use quorate_message::{Message, msg};
-use quorate_seal::{Aad, Field, KeyRing};
+use quorate_seal::KeyRing;
 
 use super::mail::Mail;
 use crate::syslog;
@@ -44,10 +45,7 @@ impl Sinks {
     }
 
     fn webhook(&self, receiver: &AlertReceiver) -> Option<Webhook> {
-        let aad = Aad {
-            field: Field::Webhook,
-            record: receiver.id.0,
-        };
+        let aad = secret_aad(receiver.id);
         let open = |sealed: &Sealed| self.keys.open(aad, sealed.as_bytes()).ok();
         let url = open(&receiver.url.as_ref()?.sealed)?;
         let secret = match receiver.secret.as_bytes() {

@@ -8,10 +8,11 @@ use std::time::Duration;
 use quorate_alerts::syslog::{Kind, Record, Server, ServerSettings, StartError, Transport};
 use quorate_alerts::{Pem, TEST_TEXT};
 use quorate_app::Clock as _;
+use quorate_app::keys::secret_aad;
 use quorate_core::{SyslogProfile, SyslogServer, SyslogTransport};
 use quorate_member::SystemClock;
 use quorate_message::{Message, msg};
-use quorate_seal::{Aad, Field, KeyRing};
+use quorate_seal::KeyRing;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::timeout;
@@ -38,10 +39,7 @@ impl Target {
         settings.facility = server.facility.as_ref().and_then(|name| name.parse().ok());
         settings.server_name = server.server_name.as_deref().map(str::to_owned);
         if let Some((pem, chain)) = settings.pem.as_mut().zip(server.certificate_pem.clone()) {
-            let aad = Aad {
-                field: Field::SyslogKey,
-                record: server.id.0,
-            };
+            let aad = secret_aad(server.id);
             pem.identity = Some((chain, keys.open(aad, server.key_pem.as_bytes()).ok()?));
         }
         Some(Self {

@@ -16,6 +16,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use parking_lot::Mutex;
+use quorate_app::keys::secret_aad;
 use quorate_app::{
     Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, FoundGroups,
     GroupQuery, ListedGroup, NotChanged, People, Person, Replica,
@@ -24,7 +25,7 @@ use quorate_chap::{MsChapV2, Success};
 use quorate_core::{Directory, DirectoryId, Revision};
 use quorate_directory::{AuthenticateError, FindError, Health, Outcome};
 use quorate_message::{FieldError, Message, msg};
-use quorate_seal::{Aad, Field, KeyRing};
+use quorate_seal::KeyRing;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -113,10 +114,7 @@ impl LdapDirectories {
             }
             return Ok(adapter.clone());
         }
-        let aad = Aad {
-            field: Field::DirectorySettings,
-            record: directory.id.0,
-        };
+        let aad = secret_aad(directory.id);
         let opened = self.keys.open(aad, directory.adapter.as_bytes());
         let opened = opened.map_err(|error| format!("its settings cannot be decrypted: {error}"))?;
         let domain = match directory.domain.is_empty() {

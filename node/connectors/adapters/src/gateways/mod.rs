@@ -13,6 +13,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use parking_lot::Mutex;
+use quorate_app::keys::secret_aad;
 use quorate_app::{
     CustomTemplates, Delivery, ExaminedStep, GatewayRequest, GatewayStanding, Message, Notifier, Preview, Reach,
     ReadGateway, SendReason, ShownGateway, Turns, WrittenText,
@@ -20,7 +21,7 @@ use quorate_app::{
 use quorate_core::{Channel, Gateway, GatewayId, Level, Report, Revision, TextPurpose};
 use quorate_delivery::{ConsoleWriter, Kind, MailAddress, Outcome, Phone, Recipient, Rendered, Routes, Secret, Sent};
 use quorate_message::{FieldError, msg};
-use quorate_seal::{Aad, Field, KeyRing};
+use quorate_seal::KeyRing;
 use serde_json::Value;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -122,10 +123,7 @@ impl Gateways {
     /// The adapter's settings. They are named by id, because names can be reassigned and health must not move with
     /// them.
     fn opened(&self, gateway: &Gateway) -> Option<quorate_delivery::Gateway> {
-        let aad = Aad {
-            field: Field::GatewaySettings,
-            record: gateway.id.0,
-        };
+        let aad = secret_aad(gateway.id);
         let read = match self.keys.open(aad, gateway.adapter.as_bytes()) {
             Ok(kept) => StoredSettings::read(&kept),
             Err(error) => Err(error.to_string()),

@@ -59,7 +59,6 @@ pub use self::cluster::{
     CertificateReport, Certifier, ClusterOperations, FoundingNode, IssuedJoinToken, LevelKeeper, UpgradeBlockers,
     certificate_fingerprint, common_level, found_cluster, is_key_of, trusted_pem, unseal_ca_keys,
 };
-pub(crate) use self::configured::secret_aad;
 pub use self::configured::{
     AdministratorAlerts, CertificateOwner, ConfiguredObjects, Credentials, Destination, Edit, LARGE_LISTS,
     RedirectedSecret, SecretChange, Stored, StoredCertificate, TlsFiles, upstream_secret,

@@ -12,10 +12,10 @@ use std::sync::Arc;
 use quorate_core::plan::{LoginContext, plan};
 use quorate_core::reply::{Login, Reply, ReplyKind, reply, text_for_strangers};
 use quorate_core::{Attribute, Client, State, User, UserName};
-use quorate_seal::{Aad, Field};
 use tokio::time::Instant;
 
 use super::{AccessRequest, Answer, Authenticator, Decision};
+use crate::keys::secret_aad;
 use crate::ports::DeadlineExceeded;
 
 /// What rules look at, kept while the login is evaluated.
@@ -121,10 +121,7 @@ impl Authenticator {
         };
         let mut reply = rules(state, &login, ReplyKind::Accept);
         if context.client.is_radius() {
-            reply.unmask(|rule, sealed| {
-                let (field, record) = (Field::ReplySecret, rule.0);
-                self.deps.keys.open(Aad { field, record }, sealed.as_bytes()).ok()
-            });
+            reply.unmask(|rule, sealed| self.deps.keys.open(secret_aad(rule), sealed.as_bytes()).ok());
         }
         reply
     }

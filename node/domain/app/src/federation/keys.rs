@@ -10,13 +10,12 @@ use quorate_core::limits::DAY_MS;
 use quorate_core::{Der, KeyPurpose, Level, SigningAlgorithm, SigningKey, SigningKeyId, SigningKeySettings, State};
 use quorate_message::msg;
 use quorate_oauth::jwt;
-use quorate_seal::Field;
 use quorate_signing::{Certificate, KeyType, NewKey, PrivateKey};
 use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
 use super::{IdentityProvider, Rejection, limits};
-use crate::{Edit, ports::aad};
+use crate::{Edit, keys::secret_aad};
 
 pub(super) struct OwnKeys {
     /// Reading an RSA key takes about as long as signing with it.
@@ -123,7 +122,7 @@ impl IdentityProvider {
             let der = self
                 .deps
                 .keys
-                .open(aad(Field::SigningKey, key.id.0), key.private_key.as_bytes())
+                .open(secret_aad(key.id), key.private_key.as_bytes())
                 .ok()?;
             opened.insert(key.id, Arc::new(PrivateKey::from_pkcs8(&der).ok()?));
         }
@@ -165,7 +164,7 @@ impl IdentityProvider {
         let validity_s = key.active_from_ms.saturating_sub(DAY_MS) / 1_000..key.expires_ms / 1_000;
         let generating = crate::run_blocking(move || NewKey::generate(key_type, &format!("Quorate {id}"), validity_s));
         let new = generating.await.ok().and_then(Result::ok).ok_or(NoKey)?;
-        key.private_key = self.deps.seal(aad(Field::SigningKey, id.0), &new.pkcs8).into();
+        key.private_key = self.deps.seal(secret_aad(id), &new.pkcs8).into();
         (key.certificate, key.request) = (Der(new.certificate), Der(new.request));
         Ok(())
     }

@@ -12,14 +12,14 @@ use jiff::Timestamp;
 use parking_lot::Mutex;
 use quorate_core::{AddressSource, AddressSourceId, AddressSourceSettings};
 use quorate_message::{Message, msg};
-use quorate_seal::Field;
 use tokio::runtime::Handle;
 use tokio::time::{Instant, timeout};
 
 use super::copy::{LocalCopy, digest_of, origin_of};
 use super::{AddressReport, CopyVersion, Geography, SourceReport};
+use crate::keys::secret_aad;
 use crate::limits;
-use crate::ports::{Deps, aad};
+use crate::ports::Deps;
 
 /// Port for the files and URLs of address sources, and for the copies in the data directory. All methods except
 /// `download` block.
@@ -193,7 +193,7 @@ impl AddressStore {
 
     async fn fetch(&self, source: &AddressSource, generation: u64) -> Result<(CopyVersion, Bytes), Message> {
         let packed = if let Some(url) = &source.url {
-            let aad = aad(Field::AddressSourceUrl, source.id.0);
+            let aad = secret_aad(source.id);
             let url = self.deps.keys.open(aad, url.sealed.as_bytes());
             let url = url.map_err(msg::address_data_not_downloaded)?;
             let url = with_month(&String::from_utf8_lossy(&url), self.now_ms());

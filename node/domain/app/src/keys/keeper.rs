@@ -4,11 +4,9 @@ use std::time::Duration;
 
 use quorate_core::command::{KeyStep, Resealed};
 use quorate_core::{Sealed, SealedPlace, State};
-use quorate_seal::{Aad, Field};
 use tokio::time::{Instant, sleep};
 
-use super::Keys;
-use crate::administer::ca_key_aad;
+use super::{Keys, aad_of};
 use crate::{AdminError, limits};
 
 impl Keys {
@@ -107,34 +105,4 @@ impl Keys {
             .map(drop)
             .inspect_err(|error| tracing::debug!(%error, "a step of the key rotation failed; retrying"))
     }
-}
-
-pub(crate) fn aad_of(state: &State, place: SealedPlace) -> Option<Aad> {
-    let (field, record) = match place {
-        SealedPlace::Authority => return Some(ca_key_aad(&state.cluster()?.id)),
-        SealedPlace::Password(id) => (Field::UserPassword, id.0),
-        SealedPlace::Pin(id) => (Field::UserPin, id.0),
-        SealedPlace::Remembered(id) => (Field::RememberedPassword, id.0),
-        SealedPlace::RecentPassword(id) => (Field::RecentPassword, id.0),
-        SealedPlace::Token(id) => (Field::TokenSecret, id.0),
-        SealedPlace::SentCode(_, id) => (Field::SentCode, id.0),
-        SealedPlace::Notice(id) => (Field::Notice, id.0),
-        SealedPlace::Client(id) => (Field::ClientSecret, id.0),
-        SealedPlace::Directory(id) => (Field::DirectorySettings, id.0),
-        SealedPlace::Gateway(id) => (Field::GatewaySettings, id.0),
-        SealedPlace::SigningKey(id) => (Field::SigningKey, id.0),
-        SealedPlace::AddressSource(id) => (Field::AddressSourceUrl, id.0),
-        SealedPlace::ReplyRule(id) => (Field::ReplySecret, id.0),
-        SealedPlace::Captcha(id) => (Field::CaptchaSecret, id.0),
-        SealedPlace::TlsProfile(id) => (Field::TlsProfileKey, id.0),
-        SealedPlace::Upstream(id) => (Field::UpstreamSecret, id.0),
-        SealedPlace::AlertReceiver(id) => (Field::Webhook, id.0),
-        SealedPlace::SyslogServer(id) => (Field::SyslogKey, id.0),
-        SealedPlace::S3Secret => (Field::S3Secret, 0),
-        SealedPlace::HttpsKey => (Field::HttpsKey, 0),
-        SealedPlace::AcmeKey => (Field::AcmeKey, 0),
-        SealedPlace::ApiToken(id) => (Field::ApiTokenVerifier, id.0),
-        SealedPlace::JoinToken(id) => (Field::JoinTokenSecret, id.0),
-    };
-    Some(Aad { field, record })
 }

@@ -11,6 +11,7 @@
 //!
 //! Caveat: a rotation that fails while the key is handed out leaves an unused key in some key files.
 
+mod aad;
 mod keeper;
 mod rotate;
 mod talk;
@@ -24,7 +25,8 @@ use quorate_message::{Message, msg};
 use quorate_seal::{AddKeyError, KeyId, KeyRing};
 use tokio::time::Instant;
 
-pub(crate) use self::keeper::aad_of;
+pub(crate) use self::aad::aad_of;
+pub use self::aad::secret_aad;
 use self::talk::KeyRequest;
 pub use self::talk::{Holder, KeyReport};
 use crate::administer::is_key_of;

@@ -14,6 +14,7 @@ use quorate_seal::Field;
 use ring::pbkdf2;
 
 use super::{SessionRefused, Sessions};
+use crate::keys::secret_aad;
 use crate::limits;
 use crate::ports::aad;
 
@@ -107,7 +108,7 @@ impl Sessions {
                 SessionRefused::NoQuorum => CaptchaRefused::Unavailable,
             });
         }
-        let aad = aad(Field::CaptchaSecret, captcha.id.0);
+        let aad = secret_aad(captcha.id);
         let secret_key = self.deps.keys.open(aad, captcha.secret_key.as_bytes());
         let secret_key = secret_key.map_err(|_| CaptchaRefused::Unavailable)?;
         match recaptcha.verify(&captcha.settings, &secret_key, &answer).await {

@@ -13,14 +13,14 @@ use std::sync::Arc;
 use parking_lot::RwLock;
 use quorate_core::{CertificateField, CrlHeader, OwnCa, Sealed, State, TlsProfile, TlsProfileId};
 use quorate_message::msg;
-use quorate_seal::{Field, KeyRing};
+use quorate_seal::KeyRing;
 use quorate_tls_profile::{Authority, RevocationList, Tls, Unusable, UserField};
 use zeroize::Zeroizing;
 
 pub use self::downloads::{ListDownloads, refresh_revocation_lists};
 pub(crate) use self::downloads::{block_commands, download_lists};
 pub use self::status::TlsStatus;
-use crate::ports::aad;
+use crate::keys::secret_aad;
 
 /// The TLS profiles that this node has used.
 pub struct TlsProfiles {
@@ -135,9 +135,7 @@ pub(crate) fn open_authority(keys: &KeyRing, id: TlsProfileId, ca: &OwnCa) -> Re
 }
 
 pub(crate) fn open_key(keys: &KeyRing, id: TlsProfileId, key: &Sealed) -> Result<Zeroizing<Vec<u8>>, Unusable> {
-    Ok(keys
-        .open(aad(Field::TlsProfileKey, id.0), key.as_bytes())
-        .map_err(msg::cannot_be_read)?)
+    Ok(keys.open(secret_aad(id), key.as_bytes()).map_err(msg::cannot_be_read)?)
 }
 
 #[cfg(test)]

@@ -71,15 +71,7 @@ pub use self::{
 };
 use crate::{
     audit::{ChangeKind, Object},
-    configured::{
-        AddressSourceId, AddressSourceSettings, AlertReceiverId, AlertReceiverSettings, AlertRuleId, AlertRuleSettings,
-        ApplicationId, ApplicationSettings, CaptchaId, CaptchaSettings, ClientId, ClientSettings, DirectoryId,
-        DirectorySettings, GatewayId, GatewaySettings, GeoProfileId, GeoProfileSettings, OauthClientId,
-        OauthClientSettings, PortalId, PortalSettings, ReplyRuleId, ReplyRuleSettings, ResetProfileId,
-        ResetProfileSettings, RiskPolicyId, RiskPolicySettings, RuleId, RuleSettings, SigningKeyId, SigningKeySettings,
-        SyslogProfileId, SyslogProfileSettings, SyslogServerId, SyslogServerSettings, TlsProfileId, TlsProfileSettings,
-        UpstreamId, UpstreamSettings,
-    },
+    configured::with_changes,
     event::{AdminEvent, Event},
     ids::{Revision, Sealed, UserId},
     level::Level,
@@ -90,8 +82,11 @@ use crate::{
     state::State,
 };
 
-/// Declares the enum exactly as it is written, and adds the `match` that leads from each variant to its content.
+/// Declares the enum with the variants that follow it, and the `match` that leads from each variant to its content.
 macro_rules! with_dispatch {
+    ({ $(#[$meta:meta])* pub enum $name:ident { $($own:tt)* } } $($added:tt)*) => {
+        with_dispatch! { $(#[$meta])* pub enum $name { $($own)* $($added)* } }
+    };
     ($(#[$meta:meta])* pub enum $name:ident {
         $($(#[$variant_meta:meta])* $variant:ident($(#[$field_meta:meta])* $content:ty $(,)?),)*
     }) => {
@@ -110,8 +105,9 @@ macro_rules! with_dispatch {
     };
 }
 
-with_dispatch! {
-    /// Everything that an administrator can do to an object.
+with_changes!(with_dispatch, {
+    /// Everything that an administrator can do to an object. The table in `configured/mod.rs` adds five variants for
+    /// each kind of configured object, so their numbers are taken too.
     #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode, strum::IntoStaticStr, strum::VariantNames)]
     pub enum Change {
         /// Creates a user.
@@ -150,26 +146,6 @@ with_dispatch! {
         /// Deletes a token.
         #[n(11)]
         DeleteToken(#[n(0)] DeleteToken),
-        #[n(12)]
-        CreateClient(#[n(0)] Create<ClientId, ClientSettings>),
-        #[n(13)]
-        ChangeClient(#[n(0)] Configure<ClientId, ClientSettings>),
-        #[n(14)]
-        DisableClient(#[n(0)] Disable<ClientId>),
-        #[n(15)]
-        EnableClient(#[n(0)] Enable<ClientId>),
-        #[n(16)]
-        DeleteClient(#[n(0)] Delete<ClientId>),
-        #[n(17)]
-        CreateApplication(#[n(0)] Create<ApplicationId, ApplicationSettings>),
-        #[n(18)]
-        ChangeApplication(#[n(0)] Configure<ApplicationId, ApplicationSettings>),
-        #[n(19)]
-        DisableApplication(#[n(0)] Disable<ApplicationId>),
-        #[n(20)]
-        EnableApplication(#[n(0)] Enable<ApplicationId>),
-        #[n(21)]
-        DeleteApplication(#[n(0)] Delete<ApplicationId>),
         /// Changes the policy.
         #[n(22)]
         SetPolicy(#[n(0)] SetPolicy),
@@ -212,56 +188,12 @@ with_dispatch! {
         /// Assigns a token to another user, or returns it to stock.
         #[n(29)]
         AssignToken(#[n(0)] AssignToken),
-        #[n(30)]
-        CreateDirectory(
-            #[cbor(
-                n(0),
-                encode_with = "directory::encode_created",
-                decode_with = "directory::decode_created"
-            )]
-            Create<DirectoryId, DirectorySettings>,
-        ),
-        #[n(31)]
-        ChangeDirectory(
-            #[cbor(
-                n(0),
-                encode_with = "directory::encode_configured",
-                decode_with = "directory::decode_configured"
-            )]
-            Configure<DirectoryId, DirectorySettings>,
-        ),
-        #[n(32)]
-        DisableDirectory(#[n(0)] Disable<DirectoryId>),
-        #[n(33)]
-        EnableDirectory(#[n(0)] Enable<DirectoryId>),
-        #[n(34)]
-        DeleteDirectory(#[n(0)] Delete<DirectoryId>),
         /// Creates or updates a user from a directory.
         #[n(35)]
         SyncPerson(#[n(0)] SyncPerson),
         /// Marks a user whom the directory no longer has.
         #[n(36)]
         LeaveDirectory(#[n(0)] LeaveDirectory),
-        #[n(38)]
-        CreateGateway(#[n(0)] Create<GatewayId, GatewaySettings>),
-        #[n(39)]
-        ChangeGateway(#[n(0)] Configure<GatewayId, GatewaySettings>),
-        #[n(40)]
-        DisableGateway(#[n(0)] Disable<GatewayId>),
-        #[n(41)]
-        EnableGateway(#[n(0)] Enable<GatewayId>),
-        #[n(42)]
-        DeleteGateway(#[n(0)] Delete<GatewayId>),
-        #[n(98)]
-        CreateCaptcha(#[n(0)] Create<CaptchaId, CaptchaSettings>),
-        #[n(99)]
-        ChangeCaptcha(#[n(0)] Configure<CaptchaId, CaptchaSettings>),
-        #[n(100)]
-        DisableCaptcha(#[n(0)] Disable<CaptchaId>),
-        #[n(101)]
-        EnableCaptcha(#[n(0)] Enable<CaptchaId>),
-        #[n(102)]
-        DeleteCaptcha(#[n(0)] Delete<CaptchaId>),
         /// Changes a user's role or the user's exceptions from the policy.
         #[n(44)]
         SetUserAccess(#[n(0)] SetUserAccess),
@@ -271,26 +203,6 @@ with_dispatch! {
         /// Requires a user to change the local password at the next login, or stops requiring it.
         #[n(43)]
         RequirePasswordChange(#[n(0)] RequirePasswordChange),
-        #[n(46)]
-        CreateRule(#[n(0)] Create<RuleId, RuleSettings>),
-        #[n(47)]
-        ChangeRule(#[n(0)] Configure<RuleId, RuleSettings>),
-        #[n(48)]
-        DisableRule(#[n(0)] Disable<RuleId>),
-        #[n(49)]
-        EnableRule(#[n(0)] Enable<RuleId>),
-        #[n(50)]
-        DeleteRule(#[n(0)] Delete<RuleId>),
-        #[n(104)]
-        CreateResetProfile(#[n(0)] Create<ResetProfileId, ResetProfileSettings>),
-        #[n(105)]
-        ChangeResetProfile(#[n(0)] Configure<ResetProfileId, ResetProfileSettings>),
-        #[n(106)]
-        DisableResetProfile(#[n(0)] Disable<ResetProfileId>),
-        #[n(107)]
-        EnableResetProfile(#[n(0)] Enable<ResetProfileId>),
-        #[n(108)]
-        DeleteResetProfile(#[n(0)] Delete<ResetProfileId>),
         /// Sets a user's local groups, enrolment deadline and language.
         #[n(51)]
         SetLocal(#[n(0)] SetLocal),
@@ -344,142 +256,12 @@ with_dispatch! {
         /// Asks a RADIUS device to end a session.
         #[n(280)]
         DisconnectSession(#[n(0)] DisconnectSession),
-        #[n(225)]
-        CreateSigningKey(#[n(0)] Create<SigningKeyId, SigningKeySettings>),
-        #[n(226)]
-        ChangeSigningKey(#[n(0)] Configure<SigningKeyId, SigningKeySettings>),
-        #[n(227)]
-        DisableSigningKey(#[n(0)] Disable<SigningKeyId>),
-        #[n(228)]
-        EnableSigningKey(#[n(0)] Enable<SigningKeyId>),
-        #[n(229)]
-        DeleteSigningKey(#[n(0)] Delete<SigningKeyId>),
-        #[n(230)]
-        CreateOauthClient(#[n(0)] Create<OauthClientId, OauthClientSettings>),
-        #[n(231)]
-        ChangeOauthClient(#[n(0)] Configure<OauthClientId, OauthClientSettings>),
-        #[n(232)]
-        DisableOauthClient(#[n(0)] Disable<OauthClientId>),
-        #[n(233)]
-        EnableOauthClient(#[n(0)] Enable<OauthClientId>),
-        #[n(234)]
-        DeleteOauthClient(#[n(0)] Delete<OauthClientId>),
-        #[n(240)]
-        CreateAddressSource(#[n(0)] Create<AddressSourceId, AddressSourceSettings>),
-        #[n(241)]
-        ChangeAddressSource(#[n(0)] Configure<AddressSourceId, AddressSourceSettings>),
-        #[n(242)]
-        DisableAddressSource(#[n(0)] Disable<AddressSourceId>),
-        #[n(243)]
-        EnableAddressSource(#[n(0)] Enable<AddressSourceId>),
-        #[n(244)]
-        DeleteAddressSource(#[n(0)] Delete<AddressSourceId>),
-        #[n(235)]
-        CreateRiskPolicy(#[n(0)] Create<RiskPolicyId, RiskPolicySettings>),
-        #[n(236)]
-        ChangeRiskPolicy(#[n(0)] Configure<RiskPolicyId, RiskPolicySettings>),
-        #[n(237)]
-        DisableRiskPolicy(#[n(0)] Disable<RiskPolicyId>),
-        #[n(238)]
-        EnableRiskPolicy(#[n(0)] Enable<RiskPolicyId>),
-        #[n(239)]
-        DeleteRiskPolicy(#[n(0)] Delete<RiskPolicyId>),
         /// Clears a false alarm about a user.
         #[n(250)]
         ClearRisk(#[n(0)] ClearRisk),
         /// Announces or cancels a user's trip.
         #[n(251)]
         SetTrip(#[n(0)] SetTrip),
-        #[n(83)]
-        CreatePortal(#[n(0)] Create<PortalId, PortalSettings>),
-        #[n(84)]
-        ChangePortal(#[n(0)] Configure<PortalId, PortalSettings>),
-        #[n(85)]
-        DisablePortal(#[n(0)] Disable<PortalId>),
-        #[n(86)]
-        EnablePortal(#[n(0)] Enable<PortalId>),
-        #[n(87)]
-        DeletePortal(#[n(0)] Delete<PortalId>),
-        #[n(183)]
-        CreateGeoProfile(#[n(0)] Create<GeoProfileId, GeoProfileSettings>),
-        #[n(184)]
-        ChangeGeoProfile(#[n(0)] Configure<GeoProfileId, GeoProfileSettings>),
-        #[n(185)]
-        DisableGeoProfile(#[n(0)] Disable<GeoProfileId>),
-        #[n(186)]
-        EnableGeoProfile(#[n(0)] Enable<GeoProfileId>),
-        #[n(187)]
-        DeleteGeoProfile(#[n(0)] Delete<GeoProfileId>),
-        #[n(188)]
-        CreateSyslogProfile(#[n(0)] Create<SyslogProfileId, SyslogProfileSettings>),
-        #[n(189)]
-        ChangeSyslogProfile(#[n(0)] Configure<SyslogProfileId, SyslogProfileSettings>),
-        #[n(190)]
-        DisableSyslogProfile(#[n(0)] Disable<SyslogProfileId>),
-        #[n(191)]
-        EnableSyslogProfile(#[n(0)] Enable<SyslogProfileId>),
-        #[n(192)]
-        DeleteSyslogProfile(#[n(0)] Delete<SyslogProfileId>),
-        #[n(62)]
-        CreateReplyRule(#[n(0)] Create<ReplyRuleId, ReplyRuleSettings>),
-        #[n(63)]
-        ChangeReplyRule(#[n(0)] Configure<ReplyRuleId, ReplyRuleSettings>),
-        #[n(64)]
-        DisableReplyRule(#[n(0)] Disable<ReplyRuleId>),
-        #[n(65)]
-        EnableReplyRule(#[n(0)] Enable<ReplyRuleId>),
-        #[n(66)]
-        DeleteReplyRule(#[n(0)] Delete<ReplyRuleId>),
-        #[n(260)]
-        CreateTlsProfile(#[n(0)] Create<TlsProfileId, TlsProfileSettings>),
-        #[n(261)]
-        ChangeTlsProfile(#[n(0)] Configure<TlsProfileId, TlsProfileSettings>),
-        #[n(262)]
-        DisableTlsProfile(#[n(0)] Disable<TlsProfileId>),
-        #[n(263)]
-        EnableTlsProfile(#[n(0)] Enable<TlsProfileId>),
-        #[n(264)]
-        DeleteTlsProfile(#[n(0)] Delete<TlsProfileId>),
-        #[n(265)]
-        CreateUpstream(#[n(0)] Create<UpstreamId, UpstreamSettings>),
-        #[n(266)]
-        ChangeUpstream(#[n(0)] Configure<UpstreamId, UpstreamSettings>),
-        #[n(267)]
-        DisableUpstream(#[n(0)] Disable<UpstreamId>),
-        #[n(268)]
-        EnableUpstream(#[n(0)] Enable<UpstreamId>),
-        #[n(269)]
-        DeleteUpstream(#[n(0)] Delete<UpstreamId>),
-        #[n(300)]
-        CreateAlertRule(#[n(0)] Create<AlertRuleId, AlertRuleSettings>),
-        #[n(301)]
-        ChangeAlertRule(#[n(0)] Configure<AlertRuleId, AlertRuleSettings>),
-        #[n(302)]
-        DisableAlertRule(#[n(0)] Disable<AlertRuleId>),
-        #[n(303)]
-        EnableAlertRule(#[n(0)] Enable<AlertRuleId>),
-        #[n(304)]
-        DeleteAlertRule(#[n(0)] Delete<AlertRuleId>),
-        #[n(305)]
-        CreateAlertReceiver(#[n(0)] Create<AlertReceiverId, AlertReceiverSettings>),
-        #[n(306)]
-        ChangeAlertReceiver(#[n(0)] Configure<AlertReceiverId, AlertReceiverSettings>),
-        #[n(307)]
-        DisableAlertReceiver(#[n(0)] Disable<AlertReceiverId>),
-        #[n(308)]
-        EnableAlertReceiver(#[n(0)] Enable<AlertReceiverId>),
-        #[n(309)]
-        DeleteAlertReceiver(#[n(0)] Delete<AlertReceiverId>),
-        #[n(310)]
-        CreateSyslogServer(#[n(0)] Create<SyslogServerId, SyslogServerSettings>),
-        #[n(311)]
-        ChangeSyslogServer(#[n(0)] Configure<SyslogServerId, SyslogServerSettings>),
-        #[n(312)]
-        DisableSyslogServer(#[n(0)] Disable<SyslogServerId>),
-        #[n(313)]
-        EnableSyslogServer(#[n(0)] Enable<SyslogServerId>),
-        #[n(314)]
-        DeleteSyslogServer(#[n(0)] Delete<SyslogServerId>),
         #[n(290)]
         CreateMachineToken(#[n(0)] CreateMachineToken),
         #[n(291)]
@@ -489,7 +271,7 @@ with_dispatch! {
         #[n(293)]
         DeleteMachine(#[n(0)] DeleteMachine),
     }
-}
+});
 
 /// The objects that keep a change from being made.
 pub type Referrers<'a> = Box<dyn Iterator<Item = Object> + 'a>;

@@ -18,7 +18,7 @@ use crate::{
     permissions::Permission,
     records::Cidr,
     risk::ListKind,
-    state::{SealedPlace, State},
+    state::State,
     violation::Violations,
 };
 
@@ -192,7 +192,6 @@ impl Behavior for AddressSourceId {
     /// Most sources name addresses to be wary of, so disabling one allows more logins.
     const DISABLING_RESTRICTS: bool = false;
     const SECRETS: Option<Secrets<Self>> = Some(Secrets {
-        place: SealedPlace::AddressSource,
         read: |settings| settings.url.iter().map(|url| &url.sealed).collect(),
         write: |settings| settings.url.iter_mut().map(|url| &mut url.sealed).collect(),
     });

@@ -11,7 +11,7 @@ use crate::{
     limits,
     outcome::Field,
     permissions::Permission,
-    state::{SealedPlace, State},
+    state::State,
     violation::Violations,
 };
 
@@ -77,7 +77,6 @@ impl Behavior for AlertReceiverId {
     const MAX_COUNT: usize = 32;
     const LEVEL: Level = Level::THIRD;
     const SECRETS: Option<Secrets<Self>> = Some(Secrets {
-        place: SealedPlace::AlertReceiver,
         read: |it| it.url.iter().map(|url| &url.sealed).chain([&it.secret]).collect(),
         write: |it| {
             it.url

@@ -52,8 +52,10 @@ impl<Id: Behavior<Settings = S>, S: Settings> AnyRecord for Record<Id, S> {
     }
 
     fn sealed_values(&self) -> Vec<(SealedPlace, &Sealed)> {
-        let Some(secrets) = Id::SECRETS else { return Vec::new() };
-        let (place, values) = ((secrets.place)(self.id), (secrets.read)(&self.settings));
+        let (Some(place), Some(secrets)) = (Id::PLACE, Id::SECRETS) else {
+            return Vec::new();
+        };
+        let (place, values) = (place(self.id), (secrets.read)(&self.settings));
         values.into_iter().map(|sealed| (place, sealed)).collect()
     }
 

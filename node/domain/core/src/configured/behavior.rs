@@ -51,10 +51,20 @@ pub trait Configured:
     fn delete(self, expected: Option<Revision>) -> Change;
 }
 
+/// The ID of a configured object that has sealed fields. The table of kinds implements this, so only fields that a
+/// rotation of the application key finds can be sealed.
+pub trait WithSecrets: Configured {
+    /// The number that stands for this kind in the associated data of its sealed fields.
+    const FIELD: u8;
+}
+
 pub(crate) type RecordOf<Id> = Record<Id, <Id as Configured>::Settings>;
 
 /// Where the objects of a kind are stored, and how their changes are named. The table of kinds implements this.
 pub(crate) trait Registered: Configured + Encode<()> + for<'b> Decode<'b, ()> {
+    /// Where the sealed fields of an object are, if the kind has any.
+    const PLACE: Option<fn(Self) -> SealedPlace> = None;
+
     fn store(state: &State) -> &Store<Self, Self::Settings>;
     fn store_mut(state: &mut State) -> &mut Store<Self, Self::Settings>;
     fn change_kind(action: ConfiguredAction) -> ChangeKind;
@@ -73,7 +83,8 @@ pub(crate) trait Behavior: Registered {
     const RANK: Option<fn(&Self::Settings) -> Rank> = None;
     /// The configured objects that the settings can refer to. An object cannot be deleted while another refers to it.
     const REFERENCES: &'static [Reference<Self>] = &[];
-    /// The sealed fields. A rotation of the application key misses any field that is not listed here.
+    /// The sealed fields, if the kind has `secrets` in the table of kinds. A rotation of the application key misses any
+    /// field that is not listed here.
     const SECRETS: Option<Secrets<Self>> = None;
     /// Whether disabling an object takes access away. If so, a restore disables the objects that were disabled or
     /// deleted after the backup.
@@ -123,7 +134,6 @@ pub(crate) type Reference<Id> = (ConfiguredKind, fn(&<Id as Configured>::Setting
 
 /// The sealed fields in the settings of one kind.
 pub(crate) struct Secrets<Id: Configured> {
-    pub place: fn(Id) -> SealedPlace,
     pub read: fn(&Id::Settings) -> Vec<&Sealed>,
     pub write: fn(&mut Id::Settings) -> Vec<&mut Sealed>,
 }

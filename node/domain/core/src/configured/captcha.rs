@@ -16,7 +16,7 @@ use crate::{
     outcome::Field,
     permissions::Permission,
     records::host_of,
-    state::{SealedPlace, State},
+    state::State,
     violation::Violations,
 };
 
@@ -135,7 +135,6 @@ impl Behavior for CaptchaId {
     /// A disabled profile asks for nothing, so disabling it allows more logins.
     const DISABLING_RESTRICTS: bool = false;
     const SECRETS: Option<Secrets<Self>> = Some(Secrets {
-        place: SealedPlace::Captcha,
         read: |settings| vec![&settings.secret_key],
         write: |settings| vec![&mut settings.secret_key],
     });

@@ -23,7 +23,7 @@ use crate::{
     outcome::{Field, Refusal},
     permissions::Permission,
     records::{Cidr, ClientKind, Domain, Entrance, FactorKind, Group},
-    state::{SealedPlace, State},
+    state::State,
     violation::Violations,
 };
 
@@ -297,7 +297,6 @@ impl Behavior for ClientId {
         }),
     ];
     const SECRETS: Option<Secrets<Self>> = Some(Secrets {
-        place: SealedPlace::Client,
         read: |settings| settings.secrets.iter().collect(),
         write: |settings| settings.secrets.iter_mut().collect(),
     });

@@ -16,7 +16,7 @@ use crate::{
     outcome::{Field, Refusal},
     permissions::Permission,
     records::{Channel, Group, Outline, Position, User, UserName},
-    state::{SealedPlace, State},
+    state::State,
     violation::Violations,
 };
 
@@ -143,7 +143,6 @@ impl Behavior for DirectoryId {
     /// All have the same rank, so they are listed by ID.
     const RANK: Option<fn(&DirectorySettings) -> Rank> = Some(|_| Rank::default());
     const SECRETS: Option<Secrets<Self>> = Some(Secrets {
-        place: SealedPlace::Directory,
         read: |settings| vec![&settings.adapter],
         write: |settings| vec![&mut settings.adapter],
     });

@@ -3,10 +3,67 @@
 
 macro_rules! kinds {
     ($($kind:ident($id:ident, $settings:ident) {
-        table: $table:literal,
         state: [$find:ident, $by_name:ident, $all:ident],
-        changes: [$create:ident, $configure:ident, $disable:ident, $enable:ident, $delete:ident],
+        changes: [
+            $(#[$create_codec:meta])? $create:ident, $(#[$configure_codec:meta])? $configure:ident,
+            $disable:ident, $enable:ident, $delete:ident
+        ],
+        log: [$log_create:tt, $log_configure:tt, $log_disable:tt, $log_enable:tt, $log_delete:tt],
+        audit: [$audit_create:tt, $audit_configure:tt, $audit_disable:tt, $audit_enable:tt, $audit_delete:tt],
+        table: $table:literal, object: $object:tt, order: $order:tt,
+        $(secrets: { place: $place:ident = $place_number:tt, field: $field:tt },)?
     })*) => {
+        /// Passes the declaration of `Change`, and the variants of all kinds, to the macro `declare`.
+        macro_rules! with_changes {
+            ($declare:ident, $own:tt) => {
+                $declare! { $own $(
+                    #[n($log_create)]
+                    $create(
+                        #[n(0)] $(#[$create_codec])? Create<crate::configured::$id, crate::configured::$settings>
+                    ),
+                    #[n($log_configure)]
+                    $configure(
+                        #[n(0)] $(#[$configure_codec])? Configure<crate::configured::$id, crate::configured::$settings>
+                    ),
+                    #[n($log_disable)] $disable(#[n(0)] Disable<crate::configured::$id>),
+                    #[n($log_enable)] $enable(#[n(0)] Enable<crate::configured::$id>),
+                    #[n($log_delete)] $delete(#[n(0)] Delete<crate::configured::$id>),
+                )* }
+            };
+        }
+
+        /// Declares `ChangeKind` with the variants of all kinds.
+        macro_rules! with_change_kinds {
+            ($own:tt) => {
+                crate::configured::append_variants! { $own $(
+                    #[n($audit_create)] $create,
+                    #[n($audit_configure)] $configure,
+                    #[n($audit_disable)] $disable,
+                    #[n($audit_enable)] $enable,
+                    #[n($audit_delete)] $delete,
+                )* }
+            };
+        }
+
+        /// Declares `Object` with the variants of all kinds.
+        macro_rules! with_objects {
+            ($own:tt) => {
+                crate::configured::append_variants! { $own $(
+                    #[n($object)] $kind(#[n(0)] crate::configured::$id) = $order,
+                )* }
+            };
+        }
+
+        /// Declares `SealedPlace` with the variants of all kinds that have secrets.
+        macro_rules! with_sealed_places {
+            ($own:tt) => {
+                crate::configured::append_variants! { $own $($(
+                    #[n($place_number)] $place(#[n(0)] crate::configured::$id),
+                )?)* }
+            };
+        }
+        pub(crate) use {with_change_kinds, with_changes, with_objects, with_sealed_places};
+
         /// A kind of configured object.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, strum::IntoStaticStr, strum::EnumIter)]
         #[strum(serialize_all = "snake_case", const_into_str)]
@@ -168,6 +225,14 @@ macro_rules! kinds {
                     _ => {}
                 }
             }
+
+            /// Changes the sealed fields at this place, if it is a configured object.
+            pub(crate) fn with_secrets_at(&mut self, place: SealedPlace, change: impl Fn(&mut crate::Sealed)) {
+                match place {
+                    $($(SealedPlace::$place(id) => self.with_secrets(id, change),)?)*
+                    _ => {}
+                }
+            }
         }
 
         impl Object {
@@ -177,7 +242,38 @@ macro_rules! kinds {
                     _ => None,
                 }
             }
+
+            pub(crate) fn configured_id(&self) -> Option<&dyn std::fmt::Display> {
+                match self {
+                    $(Self::$kind(id) => Some(id),)*
+                    _ => None,
+                }
+            }
         }
+
+        /// An enum, so that two kinds cannot have the same number.
+        #[repr(u8)]
+        enum SecretField {
+            $($($place = $field,)?)*
+        }
+
+        impl SealedPlace {
+            /// The [`WithSecrets::FIELD`] and the ID, if this is a configured object.
+            pub fn configured(self) -> Option<(u8, u64)> {
+                match self {
+                    $($(Self::$place(id) => Some(($id::FIELD, id.0)),)?)*
+                    _ => None,
+                }
+            }
+        }
+
+        /// The pattern for every `SealedPlace` of a configured object.
+        #[doc(hidden)]
+        #[macro_export]
+        macro_rules! __configured_place {
+            () => { $($(| $crate::SealedPlace::$place(_))?)* };
+        }
+        pub use __configured_place as configured_place;
 
         impl ChangeKind {
             /// The kind and the action, if this is one of the five changes to a configured object.
@@ -229,7 +325,18 @@ macro_rules! kinds {
                 fn delete(self, expected: Option<Revision>) -> Change { Change::$delete(Delete { id: self, expected }) }
             }
 
+            $(impl WithSecrets for $id {
+                const FIELD: u8 = SecretField::$place as u8;
+            })?
+
+            const _: () = assert!(
+                $id::SECRETS.is_some() == $id::PLACE.is_some(),
+                concat!(stringify!($kind), " needs both `secrets` in the table of kinds and `SECRETS`, or neither"),
+            );
+
             impl Registered for $id {
+                $(const PLACE: Option<fn(Self) -> SealedPlace> = Some(SealedPlace::$place);)?
+
                 fn store(state: &State) -> &Store<Self, $settings> { &state.stores().$all }
                 fn store_mut(state: &mut State) -> &mut Store<Self, $settings> { &mut state.stores_mut().$all }
                 fn saved(record: $kind) -> Event { Event::Saved(ConfiguredRecord::$kind(Arc::new(record))) }
@@ -256,3 +363,12 @@ macro_rules! kinds {
     };
 }
 pub(super) use kinds;
+
+/// Declares the enum in braces, with the variants that follow it.
+macro_rules! append_variants {
+    ({ $(#[$meta:meta])* pub enum $name:ident { $($own:tt)* } } $($added:tt)*) => {
+        $(#[$meta])*
+        pub enum $name { $($own)* $($added)* }
+    };
+}
+pub(crate) use append_variants;

@@ -12,7 +12,7 @@ use crate::{
     outcome::Field,
     permissions::Permission,
     records::{Channel, Domain, Outline, User},
-    state::{SealedPlace, State},
+    state::State,
     violation::Violations,
 };
 
@@ -134,7 +134,6 @@ impl Behavior for GatewayId {
         gateway.domains.contains(&Domain::Directory(DirectoryId(id)))
     })];
     const SECRETS: Option<Secrets<Self>> = Some(Secrets {
-        place: SealedPlace::Gateway,
         read: |settings| vec![&settings.adapter],
         write: |settings| vec![&mut settings.adapter],
     });

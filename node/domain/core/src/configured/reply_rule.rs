@@ -18,7 +18,7 @@ use crate::{
     permissions::Permission,
     records::Group,
     reply,
-    state::{SealedPlace, State},
+    state::State,
     violation::Violations,
 };
 
@@ -150,7 +150,6 @@ impl Behavior for ReplyRuleId {
         }),
     ];
     const SECRETS: Option<Secrets<Self>> = Some(Secrets {
-        place: SealedPlace::ReplyRule,
         read: |rule| rule.secrets().collect(),
         write: |rule| rule.attributes.iter_mut().filter_map(|it| it.secret.as_mut()).collect(),
     });

@@ -16,7 +16,7 @@ use crate::{
     limits,
     outcome::{Field, Refusal},
     permissions::Permission,
-    state::{SealedPlace, State},
+    state::State,
     violation::Violations,
 };
 
@@ -135,7 +135,6 @@ impl Behavior for SigningKeyId {
     const MAX_COUNT: usize = 1_000;
     const LEVEL: Level = Level::THIRD;
     const SECRETS: Option<Secrets<Self>> = Some(Secrets {
-        place: SealedPlace::SigningKey,
         read: |settings| vec![&settings.private_key],
         write: |settings| vec![&mut settings.private_key],
     });

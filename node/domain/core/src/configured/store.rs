@@ -131,7 +131,7 @@ impl State {
     }
 
     /// Changes the sealed fields of an object in place.
-    pub(crate) fn with_secrets<Id: Behavior>(&mut self, id: Id, change: impl Fn(&mut Sealed)) {
+    pub(super) fn with_secrets<Id: Behavior>(&mut self, id: Id, change: impl Fn(&mut Sealed)) {
         if let (Some(record), Some(secrets)) = (Id::store_mut(self).records.get_mut(&id.into()), Id::SECRETS) {
             (secrets.write)(&mut Arc::make_mut(record).settings)
                 .into_iter()

@@ -11,7 +11,7 @@ use crate::{
     limits,
     outcome::Field,
     permissions::Permission,
-    state::{SealedPlace, State},
+    state::State,
     violation::Violations,
 };
 
@@ -85,7 +85,6 @@ impl Behavior for SyslogServerId {
     const MAX_COUNT: usize = 8;
     const LEVEL: Level = Level::THIRD;
     const SECRETS: Option<Secrets<Self>> = Some(Secrets {
-        place: SealedPlace::SyslogServer,
         read: |settings| vec![&settings.key_pem],
         write: |settings| vec![&mut settings.key_pem],
     });

@@ -15,7 +15,7 @@ use crate::{
     outcome::Field,
     permissions::Permission,
     records::host_of,
-    state::{SealedPlace, State},
+    state::State,
     violation::Violations,
 };
 
@@ -161,7 +161,6 @@ impl Behavior for TlsProfileId {
     const MAX_COUNT: usize = 100;
     const LEVEL: Level = Level::THIRD;
     const SECRETS: Option<Secrets<Self>> = Some(Secrets {
-        place: SealedPlace::TlsProfile,
         read: TlsProfileSettings::keys,
         write: |it| Vec::from_iter(iter::once(&mut it.key).chain(it.own_ca.as_mut().map(|ca| &mut ca.key))),
     });

@@ -18,7 +18,7 @@ use crate::{
     permissions::Permission,
     records::host_of,
     reply::dictionary,
-    state::{SealedPlace, State},
+    state::State,
     violation::Violations,
 };
 
@@ -191,7 +191,6 @@ impl Behavior for UpstreamId {
         upstream.radsec_profile == Some(TlsProfileId(id))
     })];
     const SECRETS: Option<Secrets<Self>> = Some(Secrets {
-        place: SealedPlace::Upstream,
         read: |settings| vec![&settings.secret],
         write: |settings| vec![&mut settings.secret],
     });

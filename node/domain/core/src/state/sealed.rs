@@ -10,92 +10,59 @@ use strum::IntoEnumIterator;
 
 use crate::{
     command::Resealed,
-    configured::{
-        AddressSourceId, AlertReceiverId, CaptchaId, ClientId, ConfiguredKind, DirectoryId, GatewayId, ReplyRuleId,
-        SigningKeyId, SyslogServerId, TlsProfileId, UpstreamId,
-    },
+    configured::{ConfiguredKind, configured_place, with_sealed_places},
     event::{AdminEvent, ClusterEvent, Event, MessageEvent, UserEvent},
     ids::{ApiTokenId, CodeId, JoinTokenId, Sealed, TokenId, UserId},
     records::{Cluster, KeysInUse, PreviousObject, User},
     state::{State, expiring::Expiring},
 };
 
-/// Where a sealed value is.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-pub enum SealedPlace {
-    /// The key of the cluster's CA.
-    #[n(0)]
-    Authority,
-    /// A user's password, or a previous one.
-    #[n(1)]
-    Password(#[n(0)] UserId),
-    /// A user's PIN.
-    #[n(2)]
-    Pin(#[n(0)] UserId),
-    /// A password that a user's directory has accepted.
-    #[n(3)]
-    Remembered(#[n(0)] UserId),
-    /// A password that was recently set in a user's directory.
-    #[n(27)]
-    RecentPassword(#[n(0)] UserId),
-    /// A token's secret.
-    #[n(4)]
-    Token(#[n(0)] TokenId),
-    /// The code that was sent to a token.
-    #[n(5)]
-    SentCode(#[n(0)] TokenId, #[n(1)] CodeId),
-    /// A client's secrets, also as a pending change would restore them.
-    #[n(6)]
-    Client(#[n(0)] ClientId),
-    /// A directory's settings, also as a pending change would restore them.
-    #[n(7)]
-    Directory(#[n(0)] DirectoryId),
-    /// A gateway's settings.
-    #[n(8)]
-    Gateway(#[n(0)] GatewayId),
-    /// A CAPTCHA profile's secret key.
-    #[n(26)]
-    Captcha(#[n(0)] CaptchaId),
-    /// A private signing key.
-    #[n(28)]
-    SigningKey(#[n(0)] SigningKeyId),
-    /// The URL of an address source.
-    #[n(29)]
-    AddressSource(#[n(0)] AddressSourceId),
-    /// The private keys of a TLS profile.
-    #[n(60)]
-    TlsProfile(#[n(0)] TlsProfileId),
-    /// An upstream's shared secret.
-    #[n(61)]
-    Upstream(#[n(0)] UpstreamId),
-    /// The URL and the signing secret of a webhook.
-    #[n(161)]
-    AlertReceiver(#[n(0)] AlertReceiverId),
-    /// The key of the client certificate for a syslog server.
-    #[n(162)]
-    SyslogServer(#[n(0)] SyslogServerId),
-    /// The Tunnel-Passwords of a reply rule.
-    #[n(40)]
-    ReplyRule(#[n(0)] ReplyRuleId),
-    /// An API token's verifier.
-    #[n(9)]
-    ApiToken(#[n(0)] ApiTokenId),
-    /// A join token's secret.
-    #[n(10)]
-    JoinToken(#[n(0)] JoinTokenId),
-    /// The secret key for backups to S3.
-    #[n(165)]
-    S3Secret,
-    /// The private key of the uploaded HTTPS certificate.
-    #[n(166)]
-    HttpsKey,
-    /// The key of the external account for ACME.
-    #[n(167)]
-    AcmeKey,
-    /// A notice that waits to be sent.
-    #[n(460)]
-    Notice(#[n(0)] CodeId),
-}
+with_sealed_places!({
+    /// Where a sealed value is. The table in `configured/mod.rs` adds a variant for each kind of configured object
+    /// with secrets, which also covers the copies in pending changes.
+    #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+    pub enum SealedPlace {
+        /// The key of the cluster's CA.
+        #[n(0)]
+        Authority,
+        /// A user's password, or a previous one.
+        #[n(1)]
+        Password(#[n(0)] UserId),
+        /// A user's PIN.
+        #[n(2)]
+        Pin(#[n(0)] UserId),
+        /// A password that a user's directory has accepted.
+        #[n(3)]
+        Remembered(#[n(0)] UserId),
+        /// A password that was recently set in a user's directory.
+        #[n(27)]
+        RecentPassword(#[n(0)] UserId),
+        /// A token's secret.
+        #[n(4)]
+        Token(#[n(0)] TokenId),
+        /// The code that was sent to a token.
+        #[n(5)]
+        SentCode(#[n(0)] TokenId, #[n(1)] CodeId),
+        /// An API token's verifier.
+        #[n(9)]
+        ApiToken(#[n(0)] ApiTokenId),
+        /// A join token's secret.
+        #[n(10)]
+        JoinToken(#[n(0)] JoinTokenId),
+        /// The secret key for backups to S3.
+        #[n(165)]
+        S3Secret,
+        /// The private key of the uploaded HTTPS certificate.
+        #[n(166)]
+        HttpsKey,
+        /// The key of the external account for ACME.
+        #[n(167)]
+        AcmeKey,
+        /// A notice that waits to be sent.
+        #[n(460)]
+        Notice(#[n(0)] CodeId),
+    }
+});
 
 impl State {
     /// The application keys in use; none until the first rotation.
@@ -166,17 +133,7 @@ impl State {
                 edit(self.memory.advance_codes.find_mut(&id), |it| swap(&mut it.verifier));
             }
             SealedPlace::Notice(id) => self.memory.notices.find_mut(&id.0).into_iter().for_each(swap),
-            SealedPlace::Client(id) => self.with_secrets(id, swap),
-            SealedPlace::Directory(id) => self.with_secrets(id, swap),
-            SealedPlace::ReplyRule(id) => self.with_secrets(id, swap),
-            SealedPlace::Gateway(id) => self.with_secrets(id, swap),
-            SealedPlace::Captcha(id) => self.with_secrets(id, swap),
-            SealedPlace::AddressSource(id) => self.with_secrets(id, swap),
-            SealedPlace::SigningKey(id) => self.with_secrets(id, swap),
-            SealedPlace::TlsProfile(id) => self.with_secrets(id, swap),
-            SealedPlace::Upstream(id) => self.with_secrets(id, swap),
-            SealedPlace::AlertReceiver(id) => self.with_secrets(id, swap),
-            SealedPlace::SyslogServer(id) => self.with_secrets(id, swap),
+            configured_place!() => self.with_secrets_at(new.place, swap),
             SealedPlace::S3Secret | SealedPlace::HttpsKey | SealedPlace::AcmeKey => {
                 Arc::make_mut(&mut self.cluster_settings).with_secrets(swap);
             }

@@ -6,8 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use data_encoding::HEXLOWER;
-use quorate_core::{Change, Command, Level, Outcome, Refusal, ReplyAttribute, State, UserId};
-use strum::{EnumCount, VariantNames};
+use quorate_core::audit::{ChangeKind, Object};
+use quorate_core::{Change, Command, Level, Outcome, Refusal, ReplyAttribute, SealedPlace, State, UserId};
+use strum::{EnumCount, IntoEnumIterator, VariantNames};
 
 use crate::{
     golden, samples,
@@ -56,6 +57,45 @@ fn every_command_and_change_keeps_its_bytes() {
     for (name, command) in all {
         assert_eq!(Command::from_bytes(&frozen[&name]).unwrap(), command, "{name}");
     }
+}
+
+#[test]
+fn every_change_kind_keeps_its_own_number() {
+    let row = |kind: ChangeKind| (kind.into_str().to_owned(), minicbor::to_vec(kind).unwrap());
+    let now = Vec::from_iter(BTreeMap::from_iter(ChangeKind::iter().map(row)));
+    for (name, bytes) in thaw("change_kinds.txt", &now) {
+        assert_eq!(minicbor::decode::<ChangeKind>(&bytes).unwrap().into_str(), name);
+    }
+}
+
+/// A restore writes its audit records in the order of their objects.
+#[test]
+fn objects_keep_their_numbers_and_their_order() {
+    let mut objects: Vec<(Object, String, Vec<u8>)> = variants();
+    objects.sort();
+    let now = Vec::from_iter(objects.into_iter().map(|(_, name, bytes)| (name, bytes)));
+    thaw("objects.txt", &now);
+}
+
+#[test]
+fn sealed_places_keep_their_numbers() {
+    let places = variants::<SealedPlace>().into_iter();
+    let now = Vec::from_iter(places.map(|(_, name, bytes)| (name, bytes)));
+    thaw("sealed_places.txt", &now);
+}
+
+/// One value of each variant of an enum whose variants have at most two IDs, with its name and its bytes.
+fn variants<T>() -> Vec<(T, String, Vec<u8>)>
+where
+    T: std::fmt::Debug + minicbor::Encode<()> + for<'b> minicbor::Decode<'b, ()>,
+{
+    let variant = |number: u32| {
+        let value: T = minicbor::decode(&minicbor::to_vec((number, [1u8, 2])).unwrap()).ok()?;
+        let name = format!("{value:?}").split('(').next()?.to_owned();
+        let bytes = minicbor::to_vec(&value).unwrap();
+        Some((value, name, bytes))
+    };
+    (0..1_000).filter_map(variant).collect()
 }
 
 #[test]

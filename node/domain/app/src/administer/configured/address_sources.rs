@@ -3,7 +3,6 @@
 use quorate_address::trim_pasted;
 use quorate_core::{AddressSourceId, AddressSourceSettings, SealedUrl};
 use quorate_message::msg;
-use quorate_seal::Field;
 use url::Url;
 
 use super::{ConfiguredObjects, Destination, Edit, RedirectedSecret};
@@ -20,7 +19,7 @@ impl ConfiguredObjects {
                     let previous = edit.draft.settings.url.take().map(|it| it.sealed).unwrap_or_default();
                     edit.draft.settings.url = Some(SealedUrl {
                         host: url.host_str().unwrap_or_default().into(),
-                        sealed: self.reseal(edit, Field::AddressSourceUrl, &previous, url.as_str().as_bytes()),
+                        sealed: self.reseal(edit, &previous, url.as_str().as_bytes()),
                     });
                 }
                 _ => edit.draft.errors.add("url", msg::is_invalid(), msg::use_web_url()),

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use quorate_address::MailAddress;
-use quorate_core::{AlertReceiverId, Configured, Level, Role, Sealed, SealedUrl, State, SyslogServerId, User};
+use quorate_core::{AlertReceiverId, Level, Role, Sealed, SealedUrl, State, SyslogServerId, User, WithSecrets};
 use quorate_seal::Field;
 use url::Url;
 use zeroize::Zeroizing;
@@ -67,30 +67,27 @@ impl ConfiguredObjects {
         let host = Url::parse(url).ok().and_then(|url| url.host_str().map(Box::from));
         edit.draft.settings.url = (!url.is_empty()).then(|| SealedUrl {
             host: host.unwrap_or_default(),
-            sealed: self.reseal(edit, Field::Webhook, &previous, url.as_bytes()),
+            sealed: self.reseal(edit, &previous, url.as_bytes()),
         });
     }
 
     /// Seals the signing secret of a webhook. An empty one removes it.
     pub fn set_webhook_secret(&self, edit: &mut Edit<AlertReceiverId>, secret: &str) {
-        edit.draft.settings.secret = self.reseal_or_remove(edit, Field::Webhook, &edit.draft.settings.secret, secret);
+        edit.draft.settings.secret = self.reseal_or_remove(edit, &edit.draft.settings.secret, secret);
     }
 
     /// Seals the key of the client certificate, and returns the key that applies. `None` keeps the stored one.
     pub fn set_syslog_key(&self, edit: &mut Edit<SyslogServerId>, key: Option<&str>) -> Option<Zeroizing<Vec<u8>>> {
         if let Some(key) = key {
-            edit.draft.settings.key_pem =
-                self.reseal_or_remove(edit, Field::SyslogKey, &edit.draft.settings.key_pem, key);
+            edit.draft.settings.key_pem = self.reseal_or_remove(edit, &edit.draft.settings.key_pem, key);
         }
-        self.submitter
-            .open(Field::SyslogKey, edit.id.0, &edit.draft.settings.key_pem)
-            .ok()
+        self.open(edit.id, &edit.draft.settings.key_pem).ok()
     }
 
-    fn reseal_or_remove<Id: Configured>(&self, edit: &Edit<Id>, field: Field, previous: &Sealed, text: &str) -> Sealed {
+    fn reseal_or_remove<Id: WithSecrets>(&self, edit: &Edit<Id>, previous: &Sealed, text: &str) -> Sealed {
         match text {
             "" => Sealed::default(),
-            _ => self.reseal(edit, field, previous, text.as_bytes()),
+            _ => self.reseal(edit, previous, text.as_bytes()),
         }
     }
 }

@@ -1,7 +1,6 @@
 //! The secret keys of CAPTCHA profiles.
 
 use quorate_core::{CaptchaId, CaptchaKind, CaptchaSettings, Sealed};
-use quorate_seal::Field;
 
 use super::{ConfiguredObjects, Destination, Edit, RedirectedSecret};
 
@@ -14,9 +13,7 @@ impl ConfiguredObjects {
         });
         let draft = &mut edit.draft;
         if !secret_key.is_empty() {
-            draft.settings.secret_key = self
-                .submitter
-                .seal(Field::CaptchaSecret, edit.id.0, secret_key.as_bytes());
+            draft.settings.secret_key = self.seal(edit.id, secret_key.as_bytes());
         } else if let Some(redirected) = redirected {
             // Only super admins change profiles, and this applies to them at every level.
             draft.settings.secret_key = Sealed::default();

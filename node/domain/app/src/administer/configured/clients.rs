@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use quorate_core::{Actor, Client, ClientId, ClientSettings, Revision, Sealed};
 use quorate_message::msg;
-use quorate_seal::{Aad, Field};
 use zeroize::Zeroizing;
 
 use super::{ConfiguredObjects, Edit};
@@ -96,29 +95,18 @@ impl ConfiguredObjects {
     /// Whether this is a client's newest secret. Only for actors who may export secrets, because it confirms a guess.
     #[must_use]
     pub fn is_newest_secret(&self, client: &Client, secret: &str) -> bool {
-        let newest = client
-            .secrets
-            .last()
-            .map(|it| self.submitter.open(Field::ClientSecret, client.id.0, it));
+        let newest = client.secrets.last().map(|it| self.open(client.id, it));
         matches!(newest, Some(Ok(stored)) if quorate_seal::constant_time_eq(&stored, secret.as_bytes()))
     }
 
     fn seal_secret(&self, client: ClientId, secret: &Zeroizing<String>) -> Sealed {
-        self.submitter.seal(Field::ClientSecret, client.0, secret.as_bytes())
+        self.seal(client, secret.as_bytes())
     }
 
     /// Generates a shared secret, for [`SecretChange::Add`] and [`SecretChange::Replace`].
     #[must_use]
     pub fn draw_secret(&self) -> Zeroizing<String> {
         quorate_core::otp::base32(&self.submitter.random::<{ limits::GENERATED_SECRET_BYTES }>())
-    }
-}
-
-/// The associated data that a client's secret is sealed with.
-pub(crate) const fn secret_aad(client: ClientId) -> Aad {
-    Aad {
-        field: Field::ClientSecret,
-        record: client.0,
     }
 }
 

@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use quorate_core::{Directory, DirectoryId};
 use quorate_credentials::fold_name;
 use quorate_message::msg;
-use quorate_seal::Field;
 use zeroize::Zeroizing;
 
 use super::{ConfiguredObjects, Edit};
@@ -20,7 +19,7 @@ impl ConfiguredObjects {
     pub fn set_directory_connection(&self, edit: &mut Edit<DirectoryId>, connection: &[u8]) {
         edit.draft.errors.extend(self.directories.check(connection));
         let previous = &edit.draft.settings.adapter;
-        edit.draft.settings.adapter = self.reseal(edit, Field::DirectorySettings, previous, connection);
+        edit.draft.settings.adapter = self.reseal(edit, previous, connection);
         edit.draft.settings.outline = self.outline(connection);
     }
 
@@ -29,8 +28,7 @@ impl ConfiguredObjects {
     /// # Errors
     /// [`AdminError::Seal`].
     pub fn directory_settings(&self, directory: &Directory) -> Result<Zeroizing<Vec<u8>>, AdminError> {
-        self.submitter
-            .open(Field::DirectorySettings, directory.id.0, &directory.adapter)
+        self.open(directory.id, &directory.adapter)
     }
 }
 

@@ -5,7 +5,6 @@
 
 use quorate_core::{Channel, Gateway, GatewayId, GatewaySettings, Level};
 use quorate_message::msg;
-use quorate_seal::Field;
 use strum::IntoEnumIterator;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -35,7 +34,7 @@ impl ConfiguredObjects {
         let usual = read
             .at_once
             .filter(|_| previous.is_none() && self.submitter.state().level() >= Level::SECOND);
-        let sealed = self.reseal(edit, Field::GatewaySettings, &edit.draft.settings.adapter, &read.kept);
+        let sealed = self.reseal(edit, &edit.draft.settings.adapter, &read.kept);
         let settings = &mut edit.draft.settings;
         settings.at_once = settings.at_once.or(usual).filter(|messages| *messages > 0);
         settings.channels = read.channels.into();
@@ -46,8 +45,7 @@ impl ConfiguredObjects {
     }
 
     fn open_adapter(&self, gateway: &Gateway) -> Result<Zeroizing<Vec<u8>>, AdminError> {
-        self.submitter
-            .open(Field::GatewaySettings, gateway.id.0, &gateway.adapter)
+        self.open(gateway.id, &gateway.adapter)
     }
 
     fn read_adapter(&self, draft: &mut Draft<GatewaySettings>, adapter: &[u8], previous: Option<&[u8]>) -> ReadGateway {

@@ -31,12 +31,12 @@ use std::sync::Arc;
 
 use quorate_core::ConfiguredAction::{self, Configure, Create, Delete, Disable, Enable};
 use quorate_core::audit::Object;
-use quorate_core::{Actor, Change, Configured, Revision, Sealed, State, configuration};
-use quorate_seal::Field;
+use quorate_core::{Actor, Change, Configured, Revision, Sealed, State, WithSecrets, configuration};
+use quorate_seal::Aad;
+use zeroize::Zeroizing;
 
 pub use self::alerts::AdministratorAlerts;
 pub use self::certificates::{CertificateOwner, StoredCertificate};
-pub(crate) use self::clients::secret_aad;
 pub use self::clients::{Credentials, SecretChange};
 pub use self::destination::{Destination, RedirectedSecret};
 pub use self::edit::{Edit, Stored};
@@ -46,6 +46,7 @@ pub use self::upstreams::upstream_secret;
 use super::submitter::can_weaken;
 use super::{AdminError, ChangeOptions, LockoutPolicy, Submitter};
 use crate::fields::Draft;
+use crate::keys::secret_aad;
 use crate::ports::{Deps, Directories, Notifier};
 
 /// Applications, clients, rules, directories, message gateways, portals and their profiles.
@@ -191,14 +192,25 @@ impl ConfiguredObjects {
         self.submitter.administer_watched(actor, changes, can_weaken).await
     }
 
+    fn seal(&self, id: impl WithSecrets, plain: &[u8]) -> Sealed {
+        let Aad { field, record } = secret_aad(id);
+        self.submitter.seal(field, record, plain)
+    }
+
+    fn open(&self, id: impl WithSecrets, sealed: &Sealed) -> Result<Zeroizing<Vec<u8>>, AdminError> {
+        let Aad { field, record } = secret_aad(id);
+        self.submitter.open(field, record, sealed)
+    }
+
     /// Seals settings that include secrets, and keeps the previous bytes if they are unchanged.
     ///
     /// Previews are not audited, so their result must not reveal whether a secret in the request is the stored one.
     /// A preview therefore always gets new bytes, unless the request is known to contain no secret.
-    fn reseal<Id: Configured>(&self, edit: &Edit<Id>, field: Field, previous: &Sealed, plain: &[u8]) -> Sealed {
+    fn reseal<Id: WithSecrets>(&self, edit: &Edit<Id>, previous: &Sealed, plain: &[u8]) -> Sealed {
         let may_compare = !edit.is_preview || edit.keeps_secrets;
+        let Aad { field, record } = secret_aad(edit.id);
         self.submitter
-            .reseal(field, edit.id.into(), may_compare.then_some(previous), plain)
+            .reseal(field, record, may_compare.then_some(previous), plain)
     }
 }
 

@@ -2,7 +2,6 @@
 
 use quorate_core::reply::{MASK, dictionary};
 use quorate_core::{ReplyAttribute, ReplyRuleId, limits};
-use quorate_seal::Field;
 use zeroize::Zeroizing;
 
 use super::{ConfiguredObjects, Edit};
@@ -22,7 +21,7 @@ impl ConfiguredObjects {
             } else {
                 let fits = (1..=limits::TUNNEL_PASSWORD_BYTES).contains(&typed.len());
                 let is_valid = fits && !typed.contains(char::is_control);
-                is_valid.then(|| self.submitter.seal(Field::ReplySecret, edit.id.0, typed.as_bytes()))
+                is_valid.then(|| self.seal(edit.id, typed.as_bytes()))
             };
             // The rule's own check reports an empty secret as an invalid value.
             attribute.secret = Some(sealed.unwrap_or_default());

@@ -2,9 +2,8 @@
 //!
 //! Only what changes is checked for expiry, so that an expired list does not block a new certificate, or the reverse.
 
-use quorate_core::{OwnCa, Sealed, TlsProfile, TlsProfileId};
+use quorate_core::{OwnCa, TlsProfile, TlsProfileId};
 use quorate_message::{FieldError, msg};
-use quorate_seal::Field;
 use quorate_tls_profile::{Authority, Certificate, Chain, KeyType, Unusable, read_key};
 
 use super::{ConfiguredObjects, Edit};
@@ -96,10 +95,10 @@ impl ConfiguredObjects {
             Ok::<_, Unusable>((ca.issue(&name, &key, now_s)?, key, ca))
         });
         let (chain_pem, key, ca) = generating.await.map_err(msg::cannot_be_read)??;
-        (settings.chain_pem, settings.key) = (chain_pem.into(), self.seal_tls_key(id, &key));
+        (settings.chain_pem, settings.key) = (chain_pem.into(), self.seal(id, &key));
         settings.own_ca.get_or_insert_with(|| OwnCa {
             certificate_pem: ca.certificate_pem.into(),
-            key: self.seal_tls_key(id, &ca.key),
+            key: self.seal(id, &ca.key),
         });
         Ok(())
     }
@@ -115,7 +114,7 @@ impl ConfiguredObjects {
             chain.check(self.now_s()).map_err(invalid("certificate_pem"))?;
         }
         match read_key(files.key_pem.unwrap_or(text)).map_err(invalid("key_pem"))? {
-            Some(key) => settings.key = self.seal_tls_key(id, &key),
+            Some(key) => settings.key = self.seal(id, &key),
             None if files.key_pem.is_some() => return Err(invalid("key_pem")(msg::has_no_private_key().into())),
             None if settings.key.0.is_empty() => return Err(invalid("key_pem")(msg::is_missing().into())),
             None => {}
@@ -127,10 +126,6 @@ impl ConfiguredObjects {
         }
         settings.chain_pem = chain.to_pem().into();
         chain.check_name(&settings.server_name).map_err(invalid("server_name"))
-    }
-
-    fn seal_tls_key(&self, id: TlsProfileId, key: &[u8]) -> Sealed {
-        self.submitter.seal(Field::TlsProfileKey, id.0, key)
     }
 
     pub(super) fn now_s(&self) -> u64 {

@@ -2,11 +2,11 @@
 
 use quorate_core::{Sealed, Upstream, UpstreamId, UpstreamSettings};
 use quorate_message::msg;
-use quorate_seal::{Field, KeyRing, SealError};
+use quorate_seal::{KeyRing, SealError};
 use zeroize::Zeroizing;
 
 use super::{ConfiguredObjects, Destination, Edit, RedirectedSecret};
-use crate::{limits, ports::aad};
+use crate::{keys::secret_aad, limits};
 
 impl ConfiguredObjects {
     /// Seals the shared secret of an upstream. An empty one keeps the stored secret, unless a server was added: one
@@ -22,7 +22,7 @@ impl ConfiguredObjects {
                 msg::has_line_break(),
                 None,
             );
-            edit.draft.settings.secret = self.submitter.seal(Field::UpstreamSecret, edit.id.0, secret.as_bytes());
+            edit.draft.settings.secret = self.seal(edit.id, secret.as_bytes());
         } else if edit.draft.settings.radsec_profile.is_some() {
             edit.draft.settings.secret = Sealed::default();
         } else if let Some(previous) = edit.previous() {
@@ -40,7 +40,7 @@ impl ConfiguredObjects {
 pub fn upstream_secret(keys: &KeyRing, upstream: &Upstream) -> Result<Zeroizing<Vec<u8>>, SealError> {
     match upstream.radsec_profile {
         Some(_) => Ok(b"radsec".to_vec().into()),
-        None => keys.open(aad(Field::UpstreamSecret, upstream.id.0), upstream.secret.as_bytes()),
+        None => keys.open(secret_aad(upstream.id), upstream.secret.as_bytes()),
     }
 }
 
