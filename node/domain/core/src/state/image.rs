@@ -25,7 +25,7 @@ use crate::{
         Channel, Cluster, ConsoleSettings, DefaultLanguage, Policy, Retention, SentCode, Token, User, WaitingLogin,
     },
     state::{
-        SendCount, SourceDigest, State,
+        Memory, SendCount, SourceDigest, State,
         expiring::{Expiring, ExpiringValue},
         table::Digits,
     },
@@ -142,8 +142,41 @@ type Row = (Vec<u8>, Vec<u8>);
 impl State {
     /// Every row. The digest depends on their order, so it never changes, although a few tables are out of key order.
     pub fn rows(&self) -> impl Iterator<Item = Row> + '_ {
+        let Memory {
+            verdicts,
+            conversations,
+            delays,
+            name_delays,
+            wrong_codes,
+            known_stations,
+            outer_names,
+            answers,
+            sent_codes,
+            advance_codes,
+            waiting,
+            // An index of `waiting`, which is rebuilt from its rows.
+            approvers: _,
+            dispatches,
+            send_counts,
+            notices,
+            resets,
+            recent_passwords,
+            tickets,
+            offers,
+            sessions,
+            sso_sessions,
+            grants,
+            logouts,
+            device_requests,
+            session_offers,
+            logins,
+            turns,
+            network_sessions,
+            risk,
+            accounting,
+        } = &self.memory;
         let level = (self.level > Level::FIRST).then(|| (vec![table::LEVEL], codec::to_bytes(&self.level)));
-        let (records, risk) = (self.audit.open_records(), self.risk());
+        let records = self.audit.open_records();
         (level.into_iter())
             .chain(std::iter::once(self.head_row()))
             .chain(self.cluster.iter().map(|cluster| cluster_row(cluster)))
@@ -153,58 +186,55 @@ impl State {
             .chain(shared_rows(table::API_TOKENS, &self.api_tokens))
             .chain(shared_rows(table::JOIN_TOKENS, &self.join_tokens))
             .chain(shared_rows(table::NODES, &self.nodes))
-            .chain(table_rows(table::VERDICTS, self.memory.verdicts.rows()))
-            .chain(table_rows(table::CONVERSATIONS, self.memory.conversations.rows()))
-            .chain(table_rows(table::DELAYS, self.memory.delays.rows()))
-            .chain(table_rows(table::ANSWERS, self.memory.answers.rows()))
+            .chain(table_rows(table::VERDICTS, verdicts.rows()))
+            .chain(table_rows(table::CONVERSATIONS, conversations.rows()))
+            .chain(table_rows(table::DELAYS, delays.rows()))
+            .chain(table_rows(table::ANSWERS, answers.rows()))
             .chain(records.map(|(seq, record)| (row_key(table::AUDIT, &seq), record.to_vec())))
             .chain(table_rows(table::SEALS, self.audit.seal_table()))
             .chain(shared_rows(table::SIGNATURES, self.audit.signature_table()))
             .chain(self.configured_rows(7..=17))
-            .chain(shared_expiring_rows(table::SENT_CODES, &self.memory.sent_codes))
-            .chain(table_rows(table::DISPATCHES, self.memory.dispatches.rows()))
-            .chain(table_rows(table::SEND_COUNTS, self.memory.send_counts.rows()))
+            .chain(shared_expiring_rows(table::SENT_CODES, sent_codes))
+            .chain(table_rows(table::DISPATCHES, dispatches.rows()))
+            .chain(table_rows(table::SEND_COUNTS, send_counts.rows()))
             .chain(self.configured_rows(18..=22))
             .chain(shared_rows(table::PENDING, &self.pending))
             .chain(shared_rows(table::TEXTS, &self.texts))
             .chain(shared_rows(table::DEVICES, self.devices.rows()))
-            .chain(table_rows(table::TRUST_OFFERS, self.memory.offers.rows()))
+            .chain(table_rows(table::TRUST_OFFERS, offers.rows()))
             .chain(self.configured_rows(23..=27))
-            .chain(table_rows(table::LOGINS, self.memory.logins.rows()))
-            .chain(table_rows(table::TURNS, self.memory.turns.rows()))
+            .chain(table_rows(table::LOGINS, logins.rows()))
+            .chain(table_rows(table::TURNS, turns.rows()))
             .chain(self.appearance_row())
-            .chain(table_rows(table::SESSIONS, self.memory.sessions.rows()))
-            .chain(table_rows(table::SESSION_OFFERS, self.memory.session_offers.rows()))
+            .chain(table_rows(table::SESSIONS, sessions.rows()))
+            .chain(table_rows(table::SESSION_OFFERS, session_offers.rows()))
             .chain(console_row(&self.console))
             .chain(self.configured_rows(28..=52))
-            .chain(table_rows(table::TICKETS, self.memory.tickets.rows()))
-            .chain(table_rows(table::WAITING_LOGINS, self.memory.waiting.rows()))
+            .chain(table_rows(table::TICKETS, tickets.rows()))
+            .chain(table_rows(table::WAITING_LOGINS, waiting.rows()))
             .chain(self.configured_rows(53..=95))
-            .chain(table_rows(table::RESETS, self.memory.resets.rows()))
-            .chain(table_rows(table::NAME_DELAYS, self.memory.name_delays.rows()))
-            .chain(table_rows(table::RECENT_PASSWORDS, self.memory.recent_passwords.rows()))
-            .chain(table_rows(table::SSO_SESSIONS, self.memory.sso_sessions.rows()))
-            .chain(table_rows(table::GRANTS, self.memory.grants.rows()))
-            .chain(table_rows(table::LOGOUTS, self.memory.logouts.rows()))
-            .chain(table_rows(table::DEVICE_REQUESTS, self.memory.device_requests.rows()))
+            .chain(table_rows(table::RESETS, resets.rows()))
+            .chain(table_rows(table::NAME_DELAYS, name_delays.rows()))
+            .chain(table_rows(table::RECENT_PASSWORDS, recent_passwords.rows()))
+            .chain(table_rows(table::SSO_SESSIONS, sso_sessions.rows()))
+            .chain(table_rows(table::GRANTS, grants.rows()))
+            .chain(table_rows(table::LOGOUTS, logouts.rows()))
+            .chain(table_rows(table::DEVICE_REQUESTS, device_requests.rows()))
             .chain(self.configured_rows(96..=u8::MAX))
             .chain(shared_expiring_rows(table::RISK_HISTORIES, &risk.histories))
             .chain(table_rows(table::FAILED_NAMES, risk.failed_names.rows()))
             .chain(table_rows(table::CLIENTS_WITHOUT_ADDRESS, risk.without_address.rows()))
-            .chain(shared_expiring_rows(
-                table::NETWORK_SESSIONS,
-                &self.memory.network_sessions.rows,
-            ))
-            .chain(shared_rows(table::RADIUS_SESSIONS, self.memory.accounting.rows()))
-            .chain(table_rows(table::WRONG_CODES, self.memory.wrong_codes.rows()))
-            .chain(table_rows(table::KNOWN_STATIONS, self.memory.known_stations.rows()))
-            .chain(table_rows(table::OUTER_NAMES, self.memory.outer_names.rows()))
+            .chain(shared_expiring_rows(table::NETWORK_SESSIONS, &network_sessions.rows))
+            .chain(shared_rows(table::RADIUS_SESSIONS, accounting.rows()))
+            .chain(table_rows(table::WRONG_CODES, wrong_codes.rows()))
+            .chain(table_rows(table::KNOWN_STATIONS, known_stations.rows()))
+            .chain(table_rows(table::OUTER_NAMES, outer_names.rows()))
             .chain(shared_rows(table::MACHINES, &self.fleet.machines))
             .chain(shared_rows(table::MACHINE_TOKENS, &self.fleet.tokens))
             .chain(self.cluster_settings_row())
-            .chain(shared_expiring_rows(table::ADVANCE_CODES, &self.memory.advance_codes))
+            .chain(shared_expiring_rows(table::ADVANCE_CODES, advance_codes))
             .chain(table_rows(table::ACQUISITIONS, &self.acquisitions.rows))
-            .chain(table_rows(table::NOTICES, self.memory.notices.rows()))
+            .chain(table_rows(table::NOTICES, notices.rows()))
             .chain(self.serial_blocks.iter().map(|(id, (stored_ms, block))| {
                 (
                     row_key(table::SERIAL_BLOCKS, &id.0),

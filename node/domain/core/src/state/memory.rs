@@ -19,7 +19,7 @@ use crate::{
         Dispatch, PhoneAnswer, RadiusMethod, SentCode, SessionOffer, SessionRecord, SsoSession, Station, UserName,
         WaitingLogin, site_of,
     },
-    state::expiring::Expiring,
+    state::{expiring::Expiring, radius_sessions::RadiusSessions},
 };
 
 /// A verdict that was given, and whom it concerned. Kept small, because there are millions of these.
@@ -252,7 +252,8 @@ pub(crate) struct TrustOffer {
     pub proof: Option<crate::Proof>,
 }
 
-/// All tables whose rows expire, except for devices.
+/// All tables whose rows expire, except for devices. Pruning, snapshots and turning the time back destructure it
+/// without `..`, so that a new table does not compile until each of them handles it.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Memory {
     pub verdicts: Expiring<Fingerprint, RememberedVerdict>,
@@ -300,42 +301,74 @@ pub(crate) struct Memory {
     pub network_sessions: super::network_sessions::NetworkSessions,
     pub risk: crate::risk::RiskModel,
     /// Behind one pointer, so that its indexes add nothing to the cost of a clone.
-    pub accounting: Arc<super::radius_sessions::RadiusSessions>,
+    pub accounting: Arc<RadiusSessions>,
 }
 
 impl Memory {
     /// Removes a bounded number of expired rows.
     pub fn prune(&mut self, now_ms: u64) {
-        self.verdicts.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.conversations.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.delays.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.name_delays.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.wrong_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.known_stations.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.outer_names.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.answers.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.sent_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.advance_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.waiting.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.approvers.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.dispatches.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.send_counts.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.notices.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.resets.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.recent_passwords.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.tickets.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.sessions.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.sso_sessions.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.grants.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.logouts.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.device_requests.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.session_offers.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.offers.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.logins.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        self.risk.prune(now_ms);
-        self.network_sessions.prune(now_ms);
-        self.prune_accounting(now_ms);
-        self.turns.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        let Memory {
+            verdicts,
+            conversations,
+            delays,
+            name_delays,
+            wrong_codes,
+            known_stations,
+            outer_names,
+            answers,
+            sent_codes,
+            advance_codes,
+            waiting,
+            approvers,
+            dispatches,
+            send_counts,
+            notices,
+            resets,
+            recent_passwords,
+            tickets,
+            offers,
+            sessions,
+            sso_sessions,
+            grants,
+            logouts,
+            device_requests,
+            session_offers,
+            logins,
+            turns,
+            network_sessions,
+            risk,
+            accounting,
+        } = self;
+        verdicts.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        conversations.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        delays.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        name_delays.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        wrong_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        known_stations.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        outer_names.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        answers.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        sent_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        advance_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        waiting.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        approvers.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        dispatches.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        send_counts.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        notices.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        resets.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        recent_passwords.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        tickets.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        sessions.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        sso_sessions.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        grants.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        logouts.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        device_requests.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        session_offers.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        offers.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        logins.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        risk.prune(now_ms);
+        network_sessions.prune(now_ms);
+        RadiusSessions::prune(accounting, now_ms);
+        turns.prune(now_ms, limits::PRUNED_PER_COMMAND);
     }
 
     /// Whether there is room for another verdict in every table that it may write to.

@@ -13,17 +13,6 @@ use crate::{
     limits,
 };
 
-impl super::Memory {
-    pub(super) fn prune_accounting(&mut self, now_ms: u64) {
-        for _ in 0..limits::PRUNED_PER_COMMAND {
-            match self.accounting.by_expiry.get_min() {
-                Some(&(expires_ms, id)) if expires_ms <= now_ms => Arc::make_mut(&mut self.accounting).remove(id),
-                _ => return,
-            }
-        }
-    }
-}
-
 /// Sessions in the order of one of their times.
 type ByTime = OrdSet<(u64, RadiusSessionId)>;
 
@@ -75,6 +64,16 @@ impl RadiusSessions {
                     *at_ms = now_ms.min(*at_ms);
                 }
             });
+        }
+    }
+
+    /// Removes a bounded number of expired sessions. Shared sessions are copied only if one has expired.
+    pub(super) fn prune(sessions: &mut Arc<Self>, now_ms: u64) {
+        for _ in 0..limits::PRUNED_PER_COMMAND {
+            match sessions.by_expiry.get_min() {
+                Some(&(expires_ms, id)) if expires_ms <= now_ms => Arc::make_mut(sessions).remove(id),
+                _ => return,
+            }
         }
     }
 

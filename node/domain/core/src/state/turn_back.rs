@@ -69,7 +69,6 @@ impl State {
         };
         self.stamp = Stamp { ms: to_ms };
         self.memory.turn_back(turn);
-        self.accounting_mut().turn_back(to_ms);
         self.turn_users(turn);
         self.turn_tokens(turn, leap);
         self.turn_devices(turn);
@@ -202,13 +201,46 @@ impl State {
 impl Memory {
     /// It is always safe to remember something a little longer, but not for years.
     fn turn_back(&mut self, turn: Turn) {
+        let Memory {
+            verdicts,
+            conversations,
+            delays,
+            name_delays,
+            wrong_codes,
+            known_stations,
+            outer_names,
+            answers,
+            sent_codes,
+            advance_codes,
+            waiting,
+            approvers,
+            dispatches,
+            send_counts,
+            notices,
+            resets,
+            recent_passwords,
+            // A ticket carries its own end, which cannot be turned back. Forgotten earlier, it would work again.
+            tickets: _,
+            offers,
+            sessions,
+            sso_sessions,
+            grants,
+            logouts,
+            device_requests,
+            session_offers,
+            logins,
+            turns,
+            network_sessions,
+            risk,
+            accounting,
+        } = self;
         let turn_delay = |delay: &Delay| {
             let until_ms = turn.end(delay.until_ms, limits::PASSWORD_DELAY_MS_MAX);
             (until_ms != delay.until_ms).then_some(Delay { until_ms, ..*delay })
         };
-        self.delays.revise(turn_delay);
-        self.name_delays.revise(turn_delay);
-        self.sent_codes.revise(|sent| {
+        delays.revise(turn_delay);
+        name_delays.revise(turn_delay);
+        sent_codes.revise(|sent| {
             let mut turned = SentCode::clone(sent);
             turned.expires_ms = turn.end(sent.expires_ms, *limits::SENT_CODE_MS.end());
             if let Some(login) = &mut turned.login {
@@ -217,37 +249,38 @@ impl Memory {
             (turned != **sent).then(|| Arc::new(turned))
         });
         let in_ms = |lasts_ms: u64| turn.to_ms.saturating_add(lasts_ms);
-        self.verdicts.expire_by(in_ms(limits::RETENTION_MS_MAX));
-        self.conversations.expire_by(in_ms(limits::CONVERSATION_MEMORY_MS));
-        self.delays.expire_by(in_ms(limits::PASSWORD_MEMORY_MS));
-        self.name_delays.expire_by(in_ms(limits::PASSWORD_MEMORY_MS));
-        self.wrong_codes.expire_by(in_ms(limits::WRONG_CODE_MS));
-        self.known_stations.expire_by(in_ms(limits::KNOWN_STATION_MS));
-        self.outer_names.expire_by(in_ms(limits::OUTER_NAME_MS));
-        self.answers.expire_by(in_ms(limits::CONVERSATION_MEMORY_MS));
+        verdicts.expire_by(in_ms(limits::RETENTION_MS_MAX));
+        conversations.expire_by(in_ms(limits::CONVERSATION_MEMORY_MS));
+        delays.expire_by(in_ms(limits::PASSWORD_MEMORY_MS));
+        name_delays.expire_by(in_ms(limits::PASSWORD_MEMORY_MS));
+        wrong_codes.expire_by(in_ms(limits::WRONG_CODE_MS));
+        known_stations.expire_by(in_ms(limits::KNOWN_STATION_MS));
+        outer_names.expire_by(in_ms(limits::OUTER_NAME_MS));
+        answers.expire_by(in_ms(limits::CONVERSATION_MEMORY_MS));
         let sent_ms = *limits::SENT_CODE_MS.end() + limits::SENT_CODE_MEMORY_MS;
-        self.sent_codes.expire_by(in_ms(sent_ms));
-        self.dispatches.expire_by(in_ms(limits::DISPATCH_MEMORY_MS));
-        self.send_counts.expire_by(in_ms(limits::DAY_MS));
-        self.notices.expire_by(in_ms(limits::NOTICE_MS));
-        self.recent_passwords.expire_by(in_ms(limits::PREVIOUS_PASSWORD_MS));
+        sent_codes.expire_by(in_ms(sent_ms));
+        dispatches.expire_by(in_ms(limits::DISPATCH_MEMORY_MS));
+        send_counts.expire_by(in_ms(limits::DAY_MS));
+        notices.expire_by(in_ms(limits::NOTICE_MS));
+        recent_passwords.expire_by(in_ms(limits::PREVIOUS_PASSWORD_MS));
         // Cookies carry times that cannot be turned back, and signing in again costs little.
-        self.sessions = Expiring::default();
-        self.sso_sessions = Expiring::default();
-        self.grants = Expiring::default();
-        self.network_sessions = Default::default();
-        self.logouts = Expiring::default();
-        self.device_requests = Expiring::default();
-        self.session_offers = Expiring::default();
-        self.waiting = Expiring::default();
-        self.approvers = Expiring::default();
-        self.advance_codes = Expiring::default();
-        self.resets = Expiring::default();
+        *sessions = Expiring::default();
+        *sso_sessions = Expiring::default();
+        *grants = Expiring::default();
+        *network_sessions = Default::default();
+        *logouts = Expiring::default();
+        *device_requests = Expiring::default();
+        *session_offers = Expiring::default();
+        *waiting = Expiring::default();
+        *approvers = Expiring::default();
+        *advance_codes = Expiring::default();
+        *resets = Expiring::default();
         // Logins in the future would look like impossible travel, and never expire.
-        self.risk = crate::risk::RiskModel::default();
-        self.offers.expire_by(in_ms(limits::TRUST_OFFER_MS));
-        self.logins.expire_by(in_ms(limits::SAME_LOGIN_MS_MAX));
-        self.turns.expire_by(in_ms(limits::TURN_MS_MAX));
+        *risk = crate::risk::RiskModel::default();
+        offers.expire_by(in_ms(limits::TRUST_OFFER_MS));
+        logins.expire_by(in_ms(limits::SAME_LOGIN_MS_MAX));
+        turns.expire_by(in_ms(limits::TURN_MS_MAX));
+        Arc::make_mut(accounting).turn_back(turn.to_ms);
     }
 }
 
