@@ -5,8 +5,7 @@ use quorate_core::ConfiguredKind;
 use quorate_core::audit::Object;
 use quorate_core::{AddressSourceId, ClientId, State};
 
-use super::connections;
-use crate::pages::readiness;
+use super::{Reports, connections};
 use crate::prelude::*;
 
 pub(super) struct Condition {
@@ -28,6 +27,7 @@ pub(super) async fn of<K: ConfiguredObject>(
     visit: &Visit,
     kind: ConfiguredKind,
     objects: &[K],
+    readiness: Option<&dyn Reports>,
 ) -> Result<Vec<Condition>, Refused> {
     if kind == ConfiguredKind::Directory {
         let ids = Vec::from_iter(objects.iter().filter_map(|object| object.id().parse().ok()));
@@ -36,10 +36,6 @@ pub(super) async fn of<K: ConfiguredObject>(
     let survey = match is_reported(kind) && !objects.is_empty() {
         true => Some(visit.survey().await?),
         false => None,
-    };
-    let ready = match kind {
-        ConfiguredKind::Client => visit.services.administrator.readiness.of_clients(visit.actor()).await?,
-        _ => None,
     };
     let state = visit.state();
     let counted = Vec::from_iter(objects.iter().map(|object| counted_as(&state, kind, object.id())));
@@ -55,12 +51,8 @@ pub(super) async fn of<K: ConfiguredObject>(
             ConfiguredKind::Client if id.parse().is_ok_and(|it| is_dropped(&state, &reports, it, login_ms)) => {
                 Some(Badge(Tone::Warning, t("Requests dropped")))
             }
-            ConfiguredKind::Client if ready.is_none() => Some(Badge(Tone::Neutral, t("Still counting users"))),
-            ConfiguredKind::Client => {
-                let report = id.parse().ok().and_then(|it| ready.as_ref()?.get(&it));
-                report.map(|report| readiness::status(report))
-            }
-            _ => (!views.is_empty()).then(|| health(&views.concat())),
+            _ if views.is_empty() => readiness.and_then(|reports| reports.status(id)),
+            _ => Some(health(&views.concat())),
         };
         let request_ms = idle.map(|idle| visit.reader.now_ms.saturating_sub(idle.as_secs() * 1000));
         Condition {

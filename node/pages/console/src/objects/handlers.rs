@@ -2,13 +2,11 @@
 
 use quorate_api::{Endpoint, Nothing, Previewed};
 use quorate_app::{PreviewedChange, capture_preview};
-use quorate_core::ConfiguredKind;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use super::change::{self, CONFIRM_WITHIN};
 use super::{Kind, NEW, address, list};
-use crate::pages::readiness;
 use crate::prelude::*;
 
 impl<K: ConfiguredObject> Kind<K> {
@@ -101,8 +99,9 @@ impl<K: ConfiguredObject> Kind<K> {
             return impact(visit, request).await;
         }
         let mut impact = Self::preview_request(visit, request.clone(), exists).await?;
-        if self.stored == ConfiguredKind::Client {
-            impact = impact.and(readiness::after(visit, &self.previewed_change(visit).await?).await?);
+        if let Some(readiness) = &self.hooks.readiness {
+            let change = Self::change_of(visit, request.clone(), exists).await?;
+            impact = impact.and((readiness.after)(visit, &change).await?);
         }
         match &self.hooks.trial {
             Some(trial) => Ok(impact.and((trial.run)(visit, request).await?)),
@@ -121,7 +120,11 @@ impl<K: ConfiguredObject> Kind<K> {
     pub(crate) async fn previewed_change(&self, visit: &Visit) -> Result<PreviewedChange, Refused> {
         let object = self.find_unless_new(visit).await?;
         let request = self.request(visit, &self.form(visit, object.as_ref()))?;
-        let (preview, change) = capture_preview(Self::preview_request(visit, request, object.is_some())).await;
+        Self::change_of(visit, request, object.is_some()).await
+    }
+
+    async fn change_of(visit: &Visit, request: Value, exists: bool) -> Result<PreviewedChange, Refused> {
+        let (preview, change) = capture_preview(Self::preview_request(visit, request, exists)).await;
         preview?;
         change.ok_or_else(|| Refused::internal("a preview has not reached its change"))
     }

@@ -64,7 +64,8 @@ impl Row {
 
 pub(super) async fn show<K: ConfiguredObject>(kind: &Kind<K>, visit: Visit) -> Outcome {
     let objects = visit.api(K::LIST).all().await?;
-    let conditions = condition::of(&visit, kind.stored, &objects).await?;
+    let reports = kind.reports(&visit).await?;
+    let conditions = condition::of(&visit, kind.stored, &objects, reports.as_deref()).await?;
     let mut columns = vec![t("Name")];
     columns.extend(kind.columns.iter().map(|column| column.0.clone()));
     columns.extend(condition::tracks_use(kind.stored).then(|| t("Last used")));

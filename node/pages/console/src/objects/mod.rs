@@ -18,6 +18,7 @@ mod view;
 
 use std::pin::Pin;
 
+use quorate_app::PreviewedChange;
 use quorate_core::audit::Object;
 use quorate_core::{ConfiguredAction, ConfiguredKind};
 use serde_json::Value;
@@ -73,6 +74,24 @@ pub(crate) struct Hooks<K: ConfiguredObject> {
     pub(crate) impact: Option<Evaluate>,
     /// Tests the connection before the form is saved.
     pub(crate) connection: Option<draft::ConnectionTest<K>>,
+    pub(crate) readiness: Option<Readiness>,
+}
+
+/// Says who can log in, for a kind of object at which users log in.
+pub(crate) struct Readiness {
+    /// The reports on all saved objects. They read every user, so a page asks for them only once.
+    pub(crate) reports: for<'a> fn(&'a Visit) -> Pending<'a, Box<dyn Reports>>,
+    /// Who could log in after a change.
+    pub(crate) after: for<'a> fn(&'a Visit, &'a PreviewedChange) -> Pending<'a, Html>,
+    /// The card that follows the changes to the form with this address.
+    pub(crate) draft: fn(String) -> Html,
+}
+
+/// Who can log in at each object, by its ID.
+pub(crate) trait Reports: Send + Sync {
+    fn status(&self, id: &str) -> Option<Badge>;
+    /// The card on the object's page.
+    fn card(&self, visit: &Visit, id: &str) -> Html;
 }
 
 /// Tries a draft on past logins while it is typed.
@@ -101,6 +120,7 @@ impl<K: ConfiguredObject<Created = K>> Hooks<K> {
         trial: None,
         impact: None,
         connection: None,
+        readiness: None,
     };
 }
 
@@ -120,6 +140,14 @@ impl<K: ConfiguredObject> Kind<K> {
         match visit.segment(0) {
             NEW => Ok(None),
             _ => self.find(visit).await.map(Some),
+        }
+    }
+
+    /// The reports on who can log in, if the kind has them.
+    async fn reports(&self, visit: &Visit) -> Result<Option<Box<dyn Reports>>, Refused> {
+        match &self.hooks.readiness {
+            Some(readiness) => (readiness.reports)(visit).await.map(Some),
+            None => Ok(None),
         }
     }
 

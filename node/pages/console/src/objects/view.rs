@@ -4,7 +4,6 @@ use quorate_core::ConfiguredKind;
 
 use super::change::{can_be_undone, undo_field};
 use super::{Kind, NEW, address, condition};
-use crate::pages::readiness;
 use crate::prelude::*;
 use crate::{groups, limits};
 
@@ -44,26 +43,23 @@ impl<K: ConfiguredObject> Kind<K> {
     pub(super) async fn respond(&self, visit: &Visit, object: Option<&K>, mut form: Form) -> Outcome {
         let unknown_groups = groups::complete(visit, &mut form).await;
         let titles = &self.titles;
-        let has_readiness = self.stored == ConfiguredKind::Client;
-        let draft = Html::of(readiness::Draft {
-            form: address::<K>(object.map_or(NEW, K::id)),
-        });
-        let draft = draft.only_if(has_readiness && visit.may(self.permission()));
+        let readiness = self.hooks.readiness.as_ref().filter(|_| visit.may(self.permission()));
+        let draft = Html::all(readiness.map(|it| (it.draft)(address::<K>(object.map_or(NEW, K::id)))));
         let Some(object) = object else {
             let page = Page::new(&titles.add).under(&titles.list, K::LIST.path);
             return visit.show(page.lead(&titles.lead).part(form).part(draft));
         };
-        // First, so that the overview also shows the result of probing a directory.
-        let condition = condition::of(visit, self.stored, std::slice::from_ref(object))
+        let reports = self.reports(visit).await?;
+        // Before the overview, so that it also shows the result of probing a directory.
+        let condition = condition::of(visit, self.stored, std::slice::from_ref(object), reports.as_deref())
             .await?
             .pop();
         // A form that was sent has something to say, which the overview would push out of sight.
         let overview = match form.was_sent() {
             true => Html::default(),
-            false if has_readiness => unknown_groups
-                .and(readiness::client_card(visit, object.id()).await?)
+            false => unknown_groups
+                .and(Html::all(reports.map(|it| it.card(visit, object.id()))))
                 .and((self.hooks.overview)(visit, object).await?),
-            false => unknown_groups.and((self.hooks.overview)(visit, object).await?),
         };
         let page = Page::new(object.name())
             .under(&titles.list, K::LIST.path)

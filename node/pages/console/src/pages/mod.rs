@@ -195,7 +195,7 @@ fn routes(console: &Arc<Console>) -> Routes {
     routes = quorum::routes(routes);
     routes = radius_sessions::routes(routes);
     routes = ratings::routes(routes);
-    routes = readiness::routes(routes);
+    routes = readiness::routes(routes, &clients::CLIENTS);
     routes = reports::routes(routes);
     routes = search::routes(routes);
     routes = setup::routes(routes);

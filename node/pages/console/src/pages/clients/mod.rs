@@ -52,6 +52,7 @@ pub(super) static CLIENTS: Kind<Client> = Kind {
         trial: None,
         impact: None,
         connection: None,
+        readiness: Some(super::readiness::OF_CLIENTS),
     },
 };
 

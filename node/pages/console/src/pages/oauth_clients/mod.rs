@@ -36,6 +36,7 @@ pub(super) static OAUTH_CLIENTS: Kind<OauthClient> = Kind {
         trial: None,
         impact: None,
         connection: None,
+        readiness: None,
         question: |_, _, _| Box::pin(async { Ok(None) }),
     },
 };

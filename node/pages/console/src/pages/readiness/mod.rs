@@ -4,43 +4,79 @@ mod fix;
 mod user;
 mod words;
 
+use std::sync::Arc;
+
+use quorate_api::Client;
 use quorate_app::{BulkAction, PreviewedChange, UserAction};
-use quorate_core::readiness::{Cause, ClientReadiness, Obstacle};
+use quorate_core::readiness::{Cause, ClientReadiness, Obstacle, Reports};
 use quorate_core::{ClientId, State};
 
 use self::fix::Subject;
 pub(crate) use self::user::card as user_card;
-pub(crate) use self::words::{accepted, cause, status};
-use crate::pages::clients::CLIENTS;
+use self::words::status;
+pub(crate) use self::words::{accepted, cause};
+use crate::objects::Kind;
 use crate::prelude::*;
-use crate::{limits, users};
+use crate::{limits, objects, users};
 
-pub(super) fn routes(routes: Routes) -> Routes {
+pub(super) const OF_CLIENTS: objects::Readiness = objects::Readiness {
+    reports: |visit| Box::pin(reports(visit)),
+    after: |visit, change| Box::pin(after(visit, change)),
+    draft: |form| Html::of(Draft { form }),
+};
+
+pub(super) fn routes(routes: Routes, clients: &'static Kind<Client>) -> Routes {
     routes
-        .ask("/clients/{id}/readiness", Permission::ManageClients, update_draft)
-        .page("/clients/{id}/users", Permission::ReadConfiguration, list_users)
+        .ask("/clients/{id}/readiness", Permission::ManageClients, move |visit| {
+            update_draft(visit, clients)
+        })
+        .page("/clients/{id}/users", Permission::ReadConfiguration, move |visit| {
+            list_users(visit, clients)
+        })
         .page("/clients/{id}/invite", Permission::ManageUsers, invite)
 }
 
 /// Stands below a client's form, so that an update moves no field or button.
 #[derive(Template)]
 #[template(path = "pages/readiness/draft.html")]
-pub(crate) struct Draft {
+struct Draft {
     /// The address of the form.
-    pub(crate) form: String,
+    form: String,
 }
 
-/// The card on a client's page. Empty for a client that is disabled or has no logins.
-pub(crate) async fn client_card(visit: &Visit, id: &str) -> Result<Html, Refused> {
-    let (state, id) = (visit.state(), client_id(id)?);
+/// The reports of all clients; `None` while the users are still being counted.
+struct ClientReports(Option<Arc<Reports>>);
+
+async fn reports(visit: &Visit) -> Result<Box<dyn objects::Reports>, Refused> {
     let reports = visit.services.administrator.readiness.of_clients(visit.actor()).await?;
-    let report = reports.as_ref().and_then(|reports| reports.get(&id));
-    let card = |report| Card::new(t("Who can log in")).part(details(visit, &state, Subject::Client(id), report));
-    Ok(Html::all(report.map(|report| card(&**report))))
+    Ok(Box::new(ClientReports(reports)))
+}
+
+impl ClientReports {
+    /// A client that is disabled or has no logins has no report.
+    fn find(&self, id: &str) -> Option<(ClientId, &ClientReadiness)> {
+        let id: ClientId = id.parse().ok()?;
+        Some((id, &**self.0.as_ref()?.get(&id)?))
+    }
+}
+
+impl objects::Reports for ClientReports {
+    fn status(&self, id: &str) -> Option<Badge> {
+        match self.0 {
+            Some(_) => self.find(id).map(|(_, report)| status(report)),
+            None => Some(Badge(Tone::Neutral, t("Still counting users"))),
+        }
+    }
+
+    fn card(&self, visit: &Visit, id: &str) -> Html {
+        Html::all(self.find(id).map(|(id, report)| {
+            Card::new(t("Who can log in")).part(details(visit, &visit.state(), Subject::Client(id), report))
+        }))
+    }
 }
 
 /// Who could log in after this change to a client.
-pub(crate) async fn after(visit: &Visit, change: &PreviewedChange) -> Result<Html, Refused> {
+async fn after(visit: &Visit, change: &PreviewedChange) -> Result<Html, Refused> {
     let reports = visit
         .services
         .administrator
@@ -53,8 +89,8 @@ pub(crate) async fn after(visit: &Visit, change: &PreviewedChange) -> Result<Htm
     ))
 }
 
-async fn update_draft(visit: Visit) -> Outcome {
-    match CLIENTS.previewed_change(&visit).await {
+async fn update_draft(visit: Visit, clients: &'static Kind<Client>) -> Outcome {
+    match clients.previewed_change(&visit).await {
         Ok(change) => visit.fragment(after(&visit, &change).await?),
         Err(_) => visit.fragment(t("Complete the form to see who can log in.").within("muted")),
     }
@@ -114,9 +150,9 @@ async fn users_of_address(visit: &Visit) -> Result<Vec<quorate_core::UserId>, Re
         .await?)
 }
 
-async fn list_users(visit: Visit) -> Outcome {
+async fn list_users(visit: Visit, clients: &'static Kind<Client>) -> Outcome {
     let (client, all, state) = (
-        CLIENTS.find(&visit).await?,
+        clients.find(&visit).await?,
         users_of_address(&visit).await?,
         visit.state(),
     );
@@ -126,7 +162,7 @@ async fn list_users(visit: Visit) -> Outcome {
     let rows = shown.iter().filter_map(|id| state.user(*id));
     let rows = rows.map(|user| cells![users::link(user), users::details(&visit, user)]);
     let turn = |label, page: usize| {
-        let address = visit.query.with("page", page).at(&CLIENTS.action(&client, "users"));
+        let address = visit.query.with("page", page).at(&clients.action(&client, "users"));
         Link::new(label, address).class("button small")
     };
     let pager = Html::all([
@@ -136,7 +172,7 @@ async fn list_users(visit: Visit) -> Outcome {
     let card = Card::new(t("{n} user|{n} users").with("n", all.len()))
         .part(Table::new([t("User"), t("Details")], rows))
         .part(pager.within("row"));
-    visit.show(CLIENTS.subpage(&client, t("Affected users")).part(card))
+    visit.show(clients.subpage(&client, t("Affected users")).part(card))
 }
 
 async fn invite(visit: Visit) -> Outcome {
