@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use quorate_core::readiness::Assessor;
 use quorate_core::{Actor, Channel, DirectoryId, Permission, Standing, State, User};
 use tokio::task::JoinSet;
 
 use super::diagnosis::{Diagnosis, Evidence};
 use super::resets::RecentResets;
-use super::{Helpdesk, LoginStory, StoryError};
+use super::{Helpdesk, LoginStory, ResetProblem, StoryError};
 use crate::administer::directories::probe::probe;
 use crate::nodes::{Health, Nodes};
 use crate::{AdminError, UnfinishedLogin};
@@ -23,6 +24,14 @@ pub struct Situation {
     /// Whether every node has reported its unfinished logins.
     pub is_complete: bool,
 }
+
+/// A user with the `last`, `unfinished` and `reset` of their [`Evidence`].
+type Attempts<'a> = (
+    &'a User,
+    Option<LoginStory>,
+    Option<UnfinishedLogin>,
+    Option<ResetProblem>,
+);
 
 /// How to reach a user.
 #[derive(Debug, Clone, Default)]
@@ -48,10 +57,10 @@ impl Helpdesk {
         let gateways = Vec::from_iter(answers.iter().flatten().flat_map(|it| it.gateways.iter().copied()));
         let logins = Vec::from_iter(answers.iter().flatten().flat_map(|it| it.logins.iter().copied()));
         let resets = RecentResets::read(&state, &nodes.audit, self.submitter.clock.now_ms()).await?;
-        let mut situations = Vec::new();
+        let mut attempts = Vec::new();
         for user in users {
             if actor.may_read_logins(&state, user.id).is_err() {
-                situations.push(None);
+                attempts.push(None);
                 continue;
             }
             let last = self
@@ -65,8 +74,11 @@ impl Helpdesk {
             let reset = resets.problem(user, last.as_ref().map_or(0, |last| last.seq)).await?;
             let reset = reset.filter(|(_, at_ms)| unfinished.is_none_or(|login| login.at_ms < *at_ms));
             let unfinished = unfinished.filter(|_| reset.is_none());
+            attempts.push(Some((*user, last, unfinished, reset.map(|(problem, _)| problem))));
+        }
+        let situation = |assessor: &Assessor<'_>, (user, last, unfinished, reset): Attempts<'_>| {
             let evidence = Evidence {
-                reset: reset.map(|(problem, _)| problem),
+                reset,
                 state: &state,
                 user,
                 now_ms: self.submitter.clock.now_ms(),
@@ -78,14 +90,16 @@ impl Helpdesk {
                     .and_then(|it| directories.get(&it.directory).copied()),
                 gateways: &gateways,
             };
-            situations.push(Some(Situation {
-                diagnosis: self.readiness.with_assessor(&state, |it| evidence.diagnosis(it)),
+            Situation {
+                diagnosis: evidence.diagnosis(assessor),
                 last,
                 unfinished,
                 is_complete: answers.iter().all(Option::is_some),
-            }));
-        }
-        Ok(situations)
+            }
+        };
+        Ok(self.readiness.with_assessor(&state, |assessor| {
+            Vec::from_iter(attempts.into_iter().map(|it| Some(situation(assessor, it?))))
+        }))
     }
 
     /// The addresses from the user's directory and tokens. Agents call these back, so an address is left out if it may
