@@ -134,7 +134,7 @@ impl<K: Kind> Manage<K> {
         };
         match self.action {
             Action::List { listing, search } => session.list::<K>(&listing, search).await,
-            Action::Show(which) => session.show(&mut session.read::<K>(&which.object).await?).await,
+            Action::Show(which) => session.show::<K>(&mut session.read::<K>(&which.object).await?).await,
             Action::Create { name, options } => session.create::<K>(&options.request(Some(name))?).await,
             Action::Set(set) => Update::<K>::apply(set.options, &session, &set.object, set.name).await,
             Action::Extra(extra) => extra.perform(&session).await,
@@ -163,20 +163,15 @@ impl Session<'_> {
         self.api()?.ask(K::SHOW, &[object]).await
     }
 
-    /// Prints an object and its warnings.
-    pub async fn show<K: Kind>(&self, object: &mut K) -> Done {
-        self.show_created::<K>(object).await
-    }
-
     /// Prints an object with its warnings and its appendix.
-    pub async fn show_created<K: Kind>(&self, created: &mut (impl Creation<K> + Serialize)) -> Done {
-        let object = Creation::<K>::object(created);
+    pub async fn show<K: Kind>(&self, shown: &mut (impl Creation<K> + Serialize)) -> Done {
+        let object = Creation::<K>::object(shown);
         names::for_output(&self.api()?, object.references()).await;
         for warning in object.warnings() {
             remark(format!("warning: {warning}"));
         }
-        let text = object.text() + &Creation::<K>::appendix(&*created);
-        self.context.format.show(&*created, |_| text);
+        let text = object.text() + &Creation::<K>::appendix(&*shown);
+        self.context.format.show(&*shown, |_| text);
         Ok(())
     }
 
@@ -203,7 +198,7 @@ impl Session<'_> {
 
     async fn create<K: Kind>(&self, settings: &K::Settings) -> Done {
         if let Some(mut created) = self.send(K::CREATE, &[], settings).await? {
-            self.show_created::<K>(&mut created).await?;
+            self.show::<K>(&mut created).await?;
             let object = Creation::<K>::object(&mut created);
             object.advise(&self.api()?, settings, true).await;
         }
@@ -212,7 +207,7 @@ impl Session<'_> {
 
     async fn switch<K: Kind>(&self, endpoint: Endpoint<Nothing, Previewed<K>>, object: &str) -> Done {
         if let Some(mut switched) = self.send(endpoint, &[object], &Nothing).await? {
-            self.show(&mut switched).await?;
+            self.show::<K>(&mut switched).await?;
         }
         Ok(())
     }

@@ -110,7 +110,7 @@ impl Extras for OauthExtras {
                 &RotateOauthSecret { keep_current },
             )
             .await?;
-        session.show_created::<OauthClient>(&mut shown).await
+        session.show::<OauthClient>(&mut shown).await
     }
 }
 

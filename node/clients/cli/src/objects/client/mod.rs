@@ -151,7 +151,7 @@ impl Extras for ClientExtras {
         let rotate = RotateSecret { secret, keep_current };
         let api = session.api()?;
         let mut shown = api.tell(endpoints::ROTATE_SECRET, &[&client], &rotate).await?;
-        session.show_created::<Client>(&mut shown).await
+        session.show::<Client>(&mut shown).await
     }
 }
 

@@ -92,7 +92,7 @@ impl Extras for DirectoryExtras {
             }
             Self::ForgetPasswords { directory } => {
                 let mut directory = api.ask(endpoints::FORGET_PASSWORDS, &[&directory]).await?;
-                return session.show(&mut directory).await;
+                return session.show::<Directory>(&mut directory).await;
             }
             Self::Test {
                 directory,
