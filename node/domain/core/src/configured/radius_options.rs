@@ -51,7 +51,7 @@ pub struct RadiusOptions {
     /// The upstream that checks passwords, in place of the users' own password store.
     #[n(9)]
     pub password_upstream: Option<UpstreamId>,
-    /// The upstream that checks all factors of users who have never had a token here.
+    /// The upstream that checks all factors of users who have no token here.
     #[n(10)]
     pub migration_upstream: Option<UpstreamId>,
     /// The UDP port on which the device accepts Disconnect-Requests (RFC 5176), if it does.

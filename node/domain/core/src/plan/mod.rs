@@ -491,8 +491,8 @@ fn undecided(state: &State, passed: &[(RuleId, Mismatch)], context: &LoginContex
         .then_some(Refused::TooManyGroups)
 }
 
-/// Whether a user has never had a token with codes in use: only unverified ones, registration codes and passkeys.
-/// A user who had one and lost it does not qualify, or losing a token would be a way around it.
+/// Whether a user has no token with codes: only unverified ones, registration codes and passkeys. A token that is lost,
+/// or that a directory has removed, still counts, or losing it would be a way around it. A deleted one does not.
 pub fn has_never_enrolled(state: &State, user: &User) -> bool {
     !user.had_factor
         && state.tokens_of(user.id).all(|token| {

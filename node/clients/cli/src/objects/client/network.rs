@@ -60,7 +60,7 @@ pub struct RadiusOptions {
     /// Upstream that checks passwords, while Quorate checks the second factor; "" for none
     #[arg(long, value_name = "UPSTREAM")]
     password_upstream: Option<String>,
-    /// Upstream that checks all factors of users who have never had a token in Quorate; "" for none
+    /// Upstream that checks all factors of users who have no token in Quorate; "" for none
     #[arg(long, value_name = "UPSTREAM")]
     migration_upstream: Option<String>,
     /// UDP port on which the device accepts Disconnect-Requests, usually 3799; 0 for none

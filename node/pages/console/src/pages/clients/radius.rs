@@ -188,7 +188,7 @@ fn upstreams(visit: &Visit, proxy_to: &[String]) -> Vec<Field> {
         Field::choice("radius.migration_upstream", t("Migrate users from"), all.clone())
             .or_none("–".text())
             .if_empty("")
-            .hint(t("Checks all factors of users who have never had a token in Quorate.")),
+            .hint(t("Checks all factors of users who have no token in Quorate.")),
         Field::choices("radius.proxy_to", t("Proxy by realm to"), all).if_empty(json!([])),
     ]
 }
