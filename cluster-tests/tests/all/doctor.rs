@@ -4,7 +4,7 @@ use std::fs::{self, Permissions};
 use std::net::UdpSocket;
 use std::os::unix::fs::{PermissionsExt, chown};
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use cluster_tests::{Cluster, Node, Person, limits, namespaces::Network, process, wait};
 use serde_json::Value;
 
@@ -75,6 +75,25 @@ fn a_key_file_that_is_left_behind_after_sealing_is_found() -> Result<()> {
     names(&node, "application key", &warning, "shred -u")?;
     fs::remove_file(&key)?;
     ensure!(!warns()?);
+    Ok(())
+}
+
+#[test]
+fn doctor_says_which_node_it_examined_if_other_commands_use_another() -> Result<()> {
+    let cluster = Cluster::empty(cluster_tests::cluster::Sources::LOOPBACK)?;
+    let node = cluster.prepare([127, 0, 0, 1].into(), None)?;
+    let said = |socket: &str| {
+        let mut command = node.command(&["doctor", "--json"])?;
+        command.env("QUORATE_SOCKET", socket);
+        anyhow::Ok(process::text(&process::finish(command)?))
+    };
+    let other = node.home.join("other.sock").display().to_string();
+    let warned = said(&other)?;
+    let own = warned
+        .split_once("examined the node at ")
+        .and_then(|(_, rest)| rest.split_once(&format!(", but QUORATE_SOCKET is {other}")));
+    let (own, _) = own.with_context(|| warned.clone())?;
+    ensure!(!said(own)?.contains("QUORATE_SOCKET"));
     Ok(())
 }
 

@@ -150,7 +150,8 @@ fn certificate(expiry: &CertificateExpiry, now_ms: u64) -> Finding {
 fn backups(status: Option<&BackupStatus>) -> Finding {
     let check = "backups";
     let Some(status) = status else {
-        let remedy = "turn them on in [backup], unless another node takes them";
+        let remedy = "unless another node takes them: quorate settings backup --enabled true; \
+                      if this node's file has a [backup] section, turn them on there";
         return warning(check, "turned off on this node", remedy);
     };
     let place = &status.directory;

@@ -6,6 +6,7 @@ mod links;
 mod machine;
 mod members;
 mod network;
+mod other_node;
 mod plain_keys;
 mod settings;
 mod tls_profiles;
@@ -43,7 +44,9 @@ pub struct Doctor {}
 
 impl Doctor {
     pub async fn perform(self, context: &Context) -> Done {
-        let findings = examine(&load_config(context)?).await;
+        let config = load_config(context)?;
+        let mut findings = examine(&config).await;
+        findings.extend(other_node::check(&config.api.socket));
         context.format.show(&findings, |findings| text(findings));
         match findings.iter().filter(|finding| !finding.ok).count() {
             0 => Ok(()),
