@@ -15,6 +15,7 @@
 pub mod countries;
 mod declare;
 mod field_error;
+pub mod manual;
 pub mod msg;
 mod numbers;
 

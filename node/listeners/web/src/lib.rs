@@ -89,11 +89,11 @@ impl Web {
     }
 
     /// Also serves these pages, over TLS only. They get every request outside the API, health and metrics, so they
-    /// need a fallback of their own.
+    /// need a fallback of their own. A node without the application key serves only those of the `manual`.
     #[must_use]
-    pub fn with_pages(mut self, pages: Router) -> Self {
+    pub fn with_pages(mut self, pages: Router, manual: Router) -> Self {
         let guarded = pages.layer(from_fn_with_state(self.site.clone(), guard::unsealed));
-        self.pages = Some(self.observed(guarded));
+        self.pages = Some(self.observed(guarded.merge(manual)));
         self
     }
 

@@ -37,7 +37,7 @@ pub fn router(services: &Arc<Services>, nodes: &Arc<Nodes>) -> Router {
     let for_users = admitted.merge(frame_routes().finish(&host));
     // Web applications and their proxies ask these. A geographic profile is about users, so it does not apply.
     let for_servers = login::server_routes(Routes::default()).finish_for_servers(&host);
-    protect::around_servers(for_servers.merge(federation::entry_routes(&host)))
+    protect::around_cookieless(for_servers.merge(federation::entry_routes(&host)))
         .merge(protect::around(services.bundle, for_users))
 }
 
@@ -45,7 +45,7 @@ pub fn router(services: &Arc<Services>, nodes: &Arc<Nodes>) -> Router {
 pub fn sealed_router(services: &Arc<Services>, nodes: &Arc<Nodes>) -> Router {
     let host = host(services, nodes);
     let pages = protect::around(services.bundle, trouble::while_sealed(frame_routes()).finish(&host));
-    protect::around_servers(federation::entry_routes(&host)).merge(pages)
+    protect::around_cookieless(federation::entry_routes(&host)).merge(pages)
 }
 
 fn host(services: &Arc<Services>, nodes: &Arc<Nodes>) -> Host {

@@ -42,8 +42,8 @@ pub fn around(bundle: &'static Bundle, pages: Router) -> Router {
         .layer(from_fn_with_state(bundle, protect))
 }
 
-/// Routes that servers ask. They use no cookie of this host, so it does not matter which site made a request.
-pub fn around_servers(routes: Router) -> Router {
+/// Routes that use no cookie of this host, such as those for servers. It does not matter which site made a request.
+pub fn around_cookieless(routes: Router) -> Router {
     routes.route_layer(map_response(|response: Response| async { with_headers(response) }))
 }
 

@@ -195,7 +195,7 @@ impl Node {
         let setup = setup::resume(config, &stack, keys, &mut background);
         let web = web(config, &parts, &stack, &metrics, nodes.clone())?;
         let console = Arc::new(console(&parts, &stack, &web, nodes, setup));
-        let web = web.with_pages(console.router()).with_portals(
+        let web = web.with_pages(console.router(), quorate_manual::router()).with_portals(
             quorate_portal::router(&console.services, &console.nodes),
             quorate_portal::sealed_router(&console.services, &console.nodes),
         );

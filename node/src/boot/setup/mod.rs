@@ -105,7 +105,7 @@ impl Listeners {
             pages: Default::default(),
             clock: Arc::new(SystemClock),
         };
-        let entrance = Entrance::before_node(vacant.router());
+        let entrance = Entrance::before_node(vacant.router().merge(quorate_manual::router()));
         let (stop, stopping) = watch::channel(false);
         let tls = Tls::new(quorate_https::load(&config.https_settings(), &seed.who)?)?;
         let tasks = listen(config, entrance.clone(), entrance, tls, &stopping).await?;
