@@ -21,6 +21,7 @@ mod invitations;
 mod key;
 mod lists;
 mod machines;
+mod manual;
 mod operations;
 mod overviews;
 mod passkeys;
@@ -65,6 +66,7 @@ fn scenarios() {
         lists::SCENARIOS,
         groups::SCENARIOS,
         search::SCENARIOS,
+        manual::SCENARIOS,
         address_sources::SCENARIOS,
         tls_profiles::SCENARIOS,
         overviews::SCENARIOS,

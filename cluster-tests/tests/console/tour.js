@@ -44,7 +44,8 @@ async function crawl(starts, samples) {
   const seen = new Map();
   const add = (method, target, from) => {
     const url = new URL(target, location.origin + from);
-    if (url.origin !== location.origin || /^\/(sign-|language)/.test(url.pathname)) return;
+    // The manual has tests of its own.
+    if (url.origin !== location.origin || /^\/(sign-|language|manual)/.test(url.pathname)) return;
     const [kind, address] = [kindOf(url), url.pathname + url.search];
     const key = `${method} ${kind} ${[...url.searchParams.keys()].sort()}`;
     const alike = seen.get(key) ?? [];

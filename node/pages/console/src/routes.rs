@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use quorate_ui::routes::{Effect, Gate, Handler, Routes as Shared};
 
-use crate::frame::menu::Menu;
+use crate::frame::{help, menu::Menu};
 use crate::prelude::*;
 
 #[must_use]
@@ -71,6 +71,7 @@ impl Routes {
     where
         Fut: Future<Output = Response> + Send + 'static,
     {
+        require_help(path);
         let console = self.console.clone();
         self.shared(|table| table.open(path, move |_, browser| handler(console.clone(), browser)))
     }
@@ -88,6 +89,7 @@ impl Routes {
     }
 
     fn gated(self, path: &str, effect: Effect, permission: Permission, upload_bytes: usize, handler: Boxed) -> Self {
+        require_help(path);
         let gate = self.gate(effect, permission, upload_bytes, handler);
         self.shared(|table| table.gated(path, gate))
     }
@@ -106,4 +108,12 @@ impl Routes {
             handler,
         }
     }
+}
+
+/// The routes are the same on every node, so a missing row fails every test that starts one.
+fn require_help(path: &str) {
+    assert!(
+        help::of(path).is_some(),
+        "invariant: frame/help.rs has a row for {path}"
+    );
 }

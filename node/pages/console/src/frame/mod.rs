@@ -1,10 +1,12 @@
 //! The frame around every page of the console: search, menu, and the notices that are not the page's own.
 
+pub(crate) mod help;
 pub(crate) mod menu;
 
 use std::sync::Arc;
 
 use askama::FastWritable;
+use quorate_message::manual::Help;
 use quorate_ui::{Content, Frame};
 
 use self::menu::{Menu, Navigation};
@@ -33,6 +35,8 @@ struct Document<'a> {
     browser: &'a Browser,
     visit: Option<&'a quorate_ui::Visit>,
     notice: Option<Notice>,
+    /// The address of the page's section in the manual.
+    help: Option<String>,
     extras: Extras,
 }
 
@@ -75,7 +79,9 @@ impl<'a> Document<'a> {
         if let Some(sentence) = content.warning {
             content.page.parts.insert(0, ways_in::warning(sentence));
         }
+        let help = content.page.help.or_else(|| help::of(content.browser.path()));
         Self {
+            help: help.map(Help::path),
             page: content.page,
             browser: content.browser,
             visit: content.visit,

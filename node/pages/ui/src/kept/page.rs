@@ -131,6 +131,7 @@ impl KeptPage {
             parts: vec![html(&self.parts)],
             head: vec![html(&self.head)],
             status: StatusCode::from_u16(self.status).unwrap_or_default(),
+            help: None,
             allowed: Vec::new(),
             follows_action: false,
         }

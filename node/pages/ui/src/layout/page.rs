@@ -1,6 +1,7 @@
 //! What a handler gives to the frame.
 
 use axum::http::StatusCode;
+use quorate_message::manual::Help;
 
 use crate::prelude::*;
 
@@ -17,6 +18,8 @@ pub struct Page {
     pub head: Vec<Html>,
     pub(crate) allowed: Vec<(&'static str, String)>,
     pub symbol: Option<Html>,
+    /// Replaces the section of the manual that the frame has for the address.
+    pub help: Option<Help>,
     pub(crate) status: StatusCode,
     /// Whether a reload must not repeat its request, even though that was no form.
     pub(crate) follows_action: bool,
@@ -92,6 +95,12 @@ impl Page {
     /// An icon that a portal shows above the title.
     pub fn symbol(mut self, name: &'static str) -> Self {
         self.symbol = Some(Html::of(Symbol(name)));
+        self
+    }
+
+    /// For a page that can appear at any address.
+    pub fn help(mut self, help: Help) -> Self {
+        self.help = Some(help);
         self
     }
 

@@ -40,7 +40,13 @@ fn active(survey: &Survey) -> Card {
         report.alerts.firing.iter().map(move |alert| {
             let text = alert.message.as_ref().map_or_else(|| alert.text.text(), ToText::text);
             let what = words::because(Badge(Tone::Bad, condition(&alert.rule)), text);
-            [what, words::link(member), Text::Time(alert.since_ms).html()]
+            let help = alert.rule.parse::<RuleKind>().map(RuleKind::help);
+            let help = help.ok().map(|it| Link::new(t("What to do"), it.path()));
+            [
+                what.and(Html::all(help)),
+                words::link(member),
+                Text::Time(alert.since_ms).html(),
+            ]
         })
     });
     let table = Table::new([t("Alert"), t("Node"), t("Since")], rows);

@@ -9,6 +9,7 @@ use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use quorate_app::{ClusterStatus, Member, MemberKind};
 use quorate_core::ClientId;
+use quorate_message::manual::Help;
 use quorate_ui::protect;
 
 use crate::pages::cluster::words;
@@ -17,13 +18,17 @@ use crate::prelude::*;
 /// The updates of pages that must not keep saying that all is well. Other pages may have input, so they stay.
 const STATUS_UPDATES: [&str; 2] = ["/home/live", "/cluster/live"];
 
+const RUNBOOK: Help = Help::at("docs/guide/operate/runbooks/lost-majority.md");
+
 pub(super) fn routes(routes: Routes) -> Routes {
     routes.open("/quorum/live", update)
 }
 
 #[derive(Template)]
 #[template(path = "pages/quorum/runbook.html")]
-struct Runbook;
+struct Runbook {
+    address: String,
+}
 
 /// `None` if the cluster has a quorum, and a request failed for another reason.
 pub(super) fn page(console: &Console, browser: &Browser) -> Option<Response> {
@@ -43,9 +48,12 @@ pub(super) fn page(console: &Console, browser: &Browser) -> Option<Response> {
         .had_permission(cookie, browser.source, Permission::ReadCluster);
     let page = Page::new(t("Logins have stopped on this node"))
         .status(StatusCode::SERVICE_UNAVAILABLE)
+        .help(RUNBOOK)
         .part(summary(&status))
         .part(nodes(&status, shows_details))
-        .part(Html::of(Runbook))
+        .part(Html::of(Runbook {
+            address: RUNBOOK.path(),
+        }))
         .part(Link::new(t("Try again"), browser.page_address()).class("button primary"));
     Some(browser.show(page))
 }

@@ -8,6 +8,7 @@ use quorate_app::lists::{GroupFilter, Listed, ListedGroup};
 use quorate_app::{Findings, FoundBy};
 use quorate_core::User;
 use quorate_core::audit::Object;
+use quorate_message::manual;
 use quorate_ui::words;
 
 use crate::pages::{desk::HelpdeskCard, login::Now, token};
@@ -46,7 +47,11 @@ async fn show(visit: Visit) -> Outcome {
         (found.objects_count > 0).then(|| configuration(&visit, &found)),
         settings::card(&visit, text),
     ];
-    let mut page = Page::new(t("Results for “{text}”").with("text", text));
+    let in_manual = Values::default()
+        .with("q", text)
+        .at(&format!("{}/search", manual::ROOT));
+    let in_manual = Link::new(t("Search the manual"), in_manual).class("button small");
+    let mut page = Page::new(t("Results for “{text}”").with("text", text)).action(in_manual);
     if found.people.is_empty() && found.tokens.is_empty() && others.iter().all(Option::is_none) {
         return visit.show(page.part(Notice::new(Tone::Neutral, t("No results found.")).part(advice)));
     }

@@ -1,0 +1,36 @@
+//! The way from the console to the manual, its search, and how its pages look.
+
+use anyhow::{Result, ensure};
+
+use crate::harness::{ENTER, Scenario, Stage};
+
+pub const SCENARIOS: &[Scenario] = &[("manual: help for a page, and the search", help_and_search)];
+
+fn help_and_search(stage: &mut Stage) -> Result<()> {
+    stage.open_as("auditor", "/alerts")?;
+    stage.open(&stage.href("Help")?)?;
+    ensure!(stage.texts("h1")? == ["Alerts"] && stage.texts("#Contents [aria-current=page]")? == ["Alerts"]);
+    stage.inspect("manual-page")?;
+
+    stage.open("/search?q=restore+backup")?;
+    stage.click("Search the manual")?;
+    stage.see("results for “restore backup”")?;
+    stage.inspect("manual-search")?;
+
+    stage.forget_cookies()?;
+    stage.scripts_off()?;
+    stage.as_phone_at(&stage.origin_of(0))?;
+    stage.open("/manual")?;
+    stage.click("Contents")?;
+    ensure!(
+        stage
+            .texts("#Contents:popover-open summary")?
+            .contains(&"Operate".to_owned())
+    );
+    stage.screenshot("manual-contents")?;
+    stage.reload()?;
+    stage.fill("Search the manual", "majority lost")?;
+    stage.press(ENTER)?;
+    stage.click("The majority is lost")?;
+    stage.see("Recover from a surviving node")
+}
