@@ -4,6 +4,7 @@ rule_files:
 
 tests:
   - interval: 1m
+    external_labels: {quorate_console: "https://mfa.example.org"}
     input_series:
       - series: quorate_member_down_since_timestamp_seconds{instance="a", name="c"}
         values: 0 0 100x2 0
@@ -17,7 +18,8 @@ tests:
           - exp_labels: {name: c, severity: warning}
             exp_annotations:
               summary: c has been down since 1970-01-01 00:01:40 +0000 UTC
-              description: See docs/guide/operate/runbooks/dead-node.md.
+              description: Start the node, or replace it if it is permanently lost.
+              manual: https://mfa.example.org/manual/operate/runbooks/dead-node
       - {alertname: QuorateMemberDown, eval_time: 5m, exp_alerts: []}
 
   - interval: 1m

@@ -1,4 +1,7 @@
 # Alerts for Quorate. A job is one cluster. To test them: promtool test rules rules.test.yml
+#
+# The annotation `manual` is a path on any node. To make it a URL, set the external label `quorate_console` to the
+# console's address, such as https://mfa.example.org.
 groups:
   - name: quorate
     rules:
@@ -13,6 +16,7 @@ groups:
         annotations:
           summary: "Prometheus cannot read the metrics of {{ $labels.instance }}"
           description: Check that the node is running, and that the job has the right API token and CA.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/monitoring#prometheus"
 
       # The other critical alerts need a node that answers, so they end when the last one dies.
       - alert: QuorateNoNodeAnswers
@@ -22,6 +26,7 @@ groups:
         annotations:
           summary: "Prometheus cannot read the metrics of any node of {{ $labels.job }}"
           description: All nodes may be down. If they are running, check the job's API token and CA.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/runbooks"
 
       # A leader that has lost its followers still names itself. Nodes before 0.3 have only the first gauge.
       - alert: QuorateNoLeader
@@ -30,7 +35,8 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has no leader with a quorum and answers no logins"
-          description: See docs/guide/operate/runbooks/lost-majority.md.
+          description: Start the nodes that are down, and check the network between them.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/runbooks/lost-majority"
 
       # Nodes before 0.3 lack the gauge, and may be ready.
       - alert: QuorateNoNodeReady
@@ -40,6 +46,7 @@ groups:
         annotations:
           summary: "No node of {{ $labels.job }} is ready for logins"
           description: Run quorate doctor to find the cause.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/monitoring#node-and-readiness"
 
       - alert: QuorateMemberDown
         expr: min by (job, name) (quorate_member_down_since_timestamp_seconds > 0)
@@ -47,7 +54,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.name }} has been down since {{ $value | humanizeTimestamp }}"
-          description: See docs/guide/operate/runbooks/dead-node.md.
+          description: Start the node, or replace it if it is permanently lost.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/runbooks/dead-node"
 
       - alert: QuorateTooFewMembers
         expr: max by (job) (quorate_raft_voters_up - floor(quorate_raft_voters / 2)) < 2
@@ -56,6 +64,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }} cannot afford to lose another voter"
           description: Bring back the voters that are down, or add nodes until there are three.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/cluster#how-many-failures-the-cluster-survives"
 
       - alert: QuorateFlushSlow
         expr: |
@@ -66,6 +75,7 @@ groups:
         annotations:
           summary: "Flushes on {{ $labels.instance }} take {{ $value | humanizeDuration }}"
           description: Move the data directory to a local SSD, or take other load off its disk.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/monitoring#flush-speed"
 
       - alert: QuorateCommitSlow
         expr: |
@@ -76,6 +86,7 @@ groups:
         annotations:
           summary: "Commits of {{ $labels.instance }} take {{ $value | humanizeDuration }}"
           description: Compare flushes and round trips of the nodes on the dashboard.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/monitoring#slow-commits-and-lagging-nodes"
 
       - alert: QuorateMemberLags
         expr: quorate_raft_peer_lag_entries > 1000 and on (job, instance, peer) quorate_member_up == 1
@@ -84,6 +95,7 @@ groups:
         annotations:
           summary: "Node {{ $labels.peer }} is {{ $value }} entries behind the leader"
           description: Run quorate doctor on that node.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/monitoring#slow-commits-and-lagging-nodes"
 
       - alert: QuorateDiskFilling
         expr: quorate_audit_fills_disk_seconds < 30 * 86400
@@ -92,6 +104,7 @@ groups:
         annotations:
           summary: "The audit log will fill the disk of {{ $labels.instance }} in {{ $value | humanizeDuration }}"
           description: Enlarge the disk, or limit the audit log with quorate audit retention.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/runbooks/full-disk#advance-warning"
 
       - alert: QuorateDiskLow
         expr: quorate_disk_free_bytes < 2 ^ 30
@@ -99,7 +112,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B of disk left"
-          description: See docs/guide/operate/runbooks/full-disk.md.
+          description: Enlarge the disk, or limit the audit log with quorate audit retention.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/runbooks/full-disk"
 
       - alert: QuorateDiskFailing
         expr: quorate_disk_in_order == 0
@@ -107,7 +121,8 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} is full or stalled"
-          description: See docs/guide/operate/runbooks/full-disk.md.
+          description: Run quorate doctor there. If the disk is full, free some space.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/runbooks/full-disk"
 
       - alert: QuorateClockDrifts
         expr: abs(quorate_clock_ahead_seconds) > 1
@@ -116,6 +131,7 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.instance }} is {{ $value | humanizeDuration }} off"
           description: Check its time service.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/runbooks/wrong-clock#correct-the-clock"
 
       - alert: QuorateClockWrong
         expr: quorate_clock_in_time == 0
@@ -123,7 +139,8 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not verify time-based codes because its clock is wrong"
-          description: See docs/guide/operate/runbooks/wrong-clock.md.
+          description: Correct its clock, and check its time service.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/runbooks/wrong-clock"
 
       - alert: QuorateCertificateExpires
         expr: quorate_certificate_expiry_timestamp_seconds - time() < 14 * 86400
@@ -131,7 +148,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} has less than 14 days left"
-          description: See docs/guide/operate/runbooks/certificates.md.
+          description: Renew or replace the certificate.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/alerts#a-certificate-expires"
 
       - alert: QuorateDigestsDiffer
         expr: quorate_raft_diverged_nodes > 0
@@ -139,20 +157,23 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has seen a node whose state differs from the majority's"
           description: That node stops by itself. Keep its files, and check its memory and disk.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/monitoring#a-nodes-state-differs"
 
       - alert: QuorateFormerNode
         expr: quorate_former_nodes > 0
         labels: {severity: critical}
         annotations:
           summary: "A node from before the recovery has called {{ $labels.instance }}"
-          description: Its log names that node. See docs/guide/operate/runbooks/lost-majority.md.
+          description: The log names that node. Turn it off.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/runbooks/lost-majority#if-an-old-node-returns"
 
       - alert: QuorateNodeConflict
         expr: quorate_cloned_nodes > 0 or quorate_raft_nodes_in_conflict > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has seen a node that was cloned, or that contradicts the leader"
-          description: See docs/guide/operate/runbooks/reverted-or-cloned.md.
+          description: Keep all data, and run quorate doctor to find that node.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/runbooks/reverted-or-cloned"
 
       - alert: QuorateBrokenLink
         expr: quorate_raft_peer_link_broken > 0
@@ -161,6 +182,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reaches node {{ $labels.peer }} only through a third node"
           description: Both nodes are running. Allow UDP traffic between their cluster ports.
+          manual: "{{ $externalLabels.quorate_console }}/manual/install/sites#a-broken-link"
 
       - alert: QuorateInternalError
         expr: increase(quorate_panics_total[15m]) > 0
@@ -168,6 +190,7 @@ groups:
         annotations:
           summary: "An internal error has ended a request or the statistics on {{ $labels.instance }}"
           description: Search its log for the word panicked, and report what you find.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/monitoring#internal-errors"
 
       - alert: QuorateBackupOld
         expr: |
@@ -178,6 +201,7 @@ groups:
         annotations:
           summary: "No node of {{ $labels.job }} has verified a backup for 26 hours"
           description: Run quorate doctor to find the cause.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/backup#failed-or-overdue-backups"
 
       - alert: QuorateSealed
         expr: quorate_sealed == 1
@@ -186,6 +210,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is sealed and accepts no logins"
           description: Run quorate unseal.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/keys#sealed-nodes"
 
       # Without a quorum the queues fill up too, and more processors would not help.
       - alert: QuorateOverloaded
@@ -201,6 +226,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} drops logins that it cannot answer in time"
           description: Look for a client that floods it, or add processors.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/monitoring#overload"
 
       - alert: QuorateFailureRate
         expr: |
@@ -211,6 +237,7 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the logins at {{ $labels.job }} are rejected"
           description: Run quorate status, which lists the reasons.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/alerts#many-logins-are-failing"
 
       # Every node counts the rated logins of the whole cluster.
       - alert: QuorateHighRiskLogin
@@ -219,6 +246,7 @@ groups:
         annotations:
           summary: "A login at {{ $labels.job }} was rated High risk"
           description: Run quorate audit list --kind risk_rated --risk high.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/alerts#a-login-was-rated-high"
 
       - alert: QuoratePasswordSpraying
         expr: max by (job) (quorate_risk_spraying_addresses) > 0
@@ -226,6 +254,7 @@ groups:
         annotations:
           summary: "Someone is trying passwords for many user names at {{ $labels.job }}"
           description: The console's home page lists the addresses.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/alerts#password-spraying"
 
       - alert: QuorateGatewayDown
         expr: quorate_gateway_up == 0
@@ -234,6 +263,7 @@ groups:
         annotations:
           summary: "The gateway {{ $labels.gateway }} is down for {{ $labels.instance }}"
           description: Run quorate gateway test.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/alerts#a-message-gateway-is-down"
 
       - alert: QuorateDirectoryDown
         expr: max by (job, instance, directory) (quorate_directory_controller_up) == 0
@@ -242,3 +272,4 @@ groups:
         annotations:
           summary: "No controller of {{ $labels.directory }} answers {{ $labels.instance }}"
           description: Run quorate directory test.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/alerts#a-directory-is-down"

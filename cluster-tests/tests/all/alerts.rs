@@ -149,7 +149,14 @@ fn quorum(cluster: &mut Cluster, receiver: &Receiver) -> Result<()> {
         cluster.nodes[*node].kill()?;
     }
     let lost = receiver.until("quorum_lost", "begun", |alert| alert["node"] == name.as_str())?;
-    ensure!(lost["urgency"] == "critical", "{lost}");
+    let runbook = format!(
+        "https://{}/manual/operate/runbooks/lost-majority",
+        cluster.nodes[left].https
+    );
+    ensure!(
+        lost["urgency"] == "critical" && lost["manual"] == runbook.as_str(),
+        "{lost}"
+    );
     for node in &killed {
         cluster.nodes[*node].start()?;
     }
@@ -185,6 +192,7 @@ fn a_gateway_and_a_directory_that_are_down_are_reported_by_mail() {
         radclient::ask(cluster.nodes[0].radius, "alice@example.org", "secret", None)?;
         let letters = String::from_iter(mailbox.wait_for(2).iter().map(|letter| letter["content"].to_string()));
         letters.must_have(["Message gateway provider is down", "Directory office is down"])?;
+        letters.must_have(["Manual: https://", "/manual/operate/alerts#a-directory-is-down"])?;
         let metric = cluster.nodes[0].metric("quorate_gateway_up{gateway=\"provider\"}")?;
         ensure!(metric == 0.0, "{metric}");
         Ok(())

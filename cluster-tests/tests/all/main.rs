@@ -64,6 +64,7 @@ mod log_files;
 mod logins;
 mod machine_accidents;
 mod machine_commands;
+mod manual;
 mod membership;
 mod methods;
 mod namespaces;

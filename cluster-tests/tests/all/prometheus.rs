@@ -123,7 +123,9 @@ fn queries() -> Result<Vec<String>> {
     }
     let rules = fs::read_to_string(shipped("rules.yml"))?;
     let words = rules.split([' ', '\n', '(', ')', '[']);
-    queries.extend(words.filter(|word| word.contains("quorate_")).map(str::to_owned));
+    // `quorate_console` is a label, not a metric.
+    let selectors = words.filter(|word| word.contains("quorate_") && !word.contains("quorate_console"));
+    queries.extend(selectors.map(str::to_owned));
     Ok(queries)
 }
 

@@ -50,6 +50,13 @@ fn node_info(config: &Config) -> Result<NodeInfo, BootError> {
     })
 }
 
+/// The URL of this node's console, without a slash at its end. `None` if the node's address cannot be determined.
+pub(crate) fn own_console(config: &Config) -> Option<String> {
+    let listener = config.console.listen.iter().chain(&config.https.listen).next()?;
+    let address = reachable(Some(listener), &config.advertised().ok()?);
+    Some(format!("https://{}", address.strip_suffix(":443").unwrap_or(&address)))
+}
+
 /// Where other machines reach a listener: at the advertised host, if it listens on all addresses. Empty for none.
 fn reachable(listener: Option<&SocketAddr>, advertised: &str) -> String {
     match (listener, host_and_port(advertised)) {

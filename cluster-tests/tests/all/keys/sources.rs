@@ -70,6 +70,9 @@ fn a_sealed_node_votes_and_accepts_no_login_until_it_has_its_passphrase() {
             !page.head.contains("sealed") && !page.body.contains("sealed"),
             "{page:?}"
         );
+        for path in ["/manual/operate/keys", "/manual/style.css"] {
+            Client::of(sealed).get(path)?.text()?;
+        }
         sealed.exits_with(4, &["join-token", "create"], "is sealed")?;
         open.exits_with(3, &ROTATE, "n2 is sealed")?;
         open.exits_with(3, &["leave", "--yes"], "no other voter serves logins")?;

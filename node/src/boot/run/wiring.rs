@@ -112,6 +112,7 @@ pub(super) fn process(
         alerts: Arc::default(),
         sinks: alerting::Sinks {
             node: file.node.name.clone(),
+            own_console: crate::boot::own_console(&file).unwrap_or_default(),
             gateways: parts.gateways.clone(),
             replica: parts.replica.clone(),
             keys,

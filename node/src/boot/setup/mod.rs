@@ -137,15 +137,13 @@ impl Listeners {
     }
 }
 
-/// All addresses of HTTPS; the first one has the pages.
+/// All addresses of HTTPS.
 fn addresses(config: &Config) -> impl Iterator<Item = &SocketAddr> {
     config.console.listen.iter().chain(&config.https.listen)
 }
 
 fn open_notes(config: &Config) -> Result<Arc<Notes>, BootError> {
-    let advertised = config.advertised().map_err(BootError::Refused)?;
-    let address = crate::boot::reachable(addresses(config).next(), &advertised);
-    let url = format!("https://{}/", address.trim_end_matches(":443"));
+    let url = crate::boot::own_console(config).unwrap_or_default() + "/";
     let data_dir = &config.node.data_dir;
     let folder = DataDir::setup_in(data_dir);
     let notes = Notes::open(data_dir, url, Arc::new(SystemClock));

@@ -4,15 +4,14 @@
 use quorate_api::{address_sources::*, endpoints};
 use quorate_cli::api::Api;
 
+use super::checks;
 use super::finding::{Finding, good, warning};
-
-const CHECK: &str = "addresses";
 
 pub async fn check(api: &Api) -> Vec<Finding> {
     match api.ask(endpoints::SHOW_ADDRESS_DATA, &[]).await {
         Ok(data) => findings(&data),
         Err(failure) => vec![warning(
-            CHECK,
+            checks::ADDRESSES,
             format!("not checked: {}", failure.message),
             "quorate address-source list",
         )],
@@ -27,7 +26,7 @@ fn findings(data: &AddressData) -> Vec<Finding> {
         let advice = "have a RADIUS client send the user's IP address, not a MAC address, in Calling-Station-Id; \
                       if the client cannot, give it an application without a risk policy";
         warning(
-            CHECK,
+            checks::ADDRESSES,
             format!("client {client} sent rated logins without the user's IP address"),
             advice,
         )
@@ -51,7 +50,10 @@ fn source(source: &AddressSource) -> Vec<Finding> {
         problems.extend(copy.problem.iter().map(|it| format!("on {node}: {}", it.text)));
     }
     if problems.is_empty() && status.nodes.iter().any(|it| it.state == AddressCopyState::Current) {
-        return vec![good(CHECK, format!("{name}: the same on all nodes that answer"))];
+        return vec![good(
+            checks::ADDRESSES,
+            format!("{name}: the same on all nodes that answer"),
+        )];
     }
     let advice = match status.state {
         AddressSourceState::Updating => format!("wait for the refresh of {name}, which is running"),
@@ -60,7 +62,7 @@ fn source(source: &AddressSource) -> Vec<Finding> {
     Vec::from_iter(
         problems
             .iter()
-            .map(|it| warning(CHECK, format!("{name}: {it}"), &advice)),
+            .map(|it| warning(checks::ADDRESSES, format!("{name}: {it}"), &advice)),
     )
 }
 
@@ -72,14 +74,18 @@ fn geo_files(nodes: &[NodeAddressData]) -> Vec<Finding> {
     });
     let different = nodes.iter().filter(|it| it.geo_file_sha256 != nodes[0].geo_file_sha256);
     let different = different.map(|it| format!("{} and {} do not use the same geo_file", nodes[0].node, it.node));
-    Vec::from_iter(unreadable.chain(different).map(|text| warning(CHECK, text, advice)))
+    Vec::from_iter(
+        unreadable
+            .chain(different)
+            .map(|text| warning(checks::ADDRESSES, text, advice)),
+    )
 }
 
 fn gaps(data: &AddressData) -> impl Iterator<Item = Finding> {
     let gap = |has: fn(AddressCoverage) -> bool, what: &str, effect: &str, advice: &str| {
         let nodes = Vec::from_iter(data.nodes.iter().filter(|it| !has(it.available)).map(|it| &*it.node));
         let text = format!("no {what} on {}, so {effect}", nodes.join(", "));
-        (has(data.needed) && !nodes.is_empty()).then(|| warning(CHECK, text, advice))
+        (has(data.needed) && !nodes.is_empty()).then(|| warning(checks::ADDRESSES, text, advice))
     };
     let gaps = [
         gap(

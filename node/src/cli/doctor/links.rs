@@ -3,28 +3,29 @@
 use quorate_api::{ClusterStatus, LinkCondition};
 use quorate_cli::status::{conflicts, describe_link};
 
+use super::checks;
 use super::finding::{Finding, bad, good, warning};
 
 pub fn check(status: &ClusterStatus) -> Vec<Finding> {
     let conflicts = conflicts(status)
         .into_iter()
-        .map(|(found, remedy)| bad("conflict", found, remedy));
+        .map(|(found, remedy)| bad(checks::CONFLICT, found, remedy));
     let links = status.links.iter().map(|link| {
         let found = describe_link(status, link);
         match link.condition {
-            LinkCondition::Working => good("link", found),
+            LinkCondition::Working => good(checks::LINK, found),
             LinkCondition::Slow => warning(
-                "link",
+                checks::LINK,
                 found,
                 "logins take up to two round trips; check the route and its load",
             ),
             LinkCondition::Lossy => warning(
-                "link",
+                checks::LINK,
                 found,
                 "logins wait for lost packets; check the line and its load",
             ),
             LinkCondition::Broken => bad(
-                "link",
+                checks::LINK,
                 found,
                 "both nodes are running; allow UDP traffic between their cluster ports (MTU 1280)",
             ),

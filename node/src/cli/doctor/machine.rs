@@ -12,6 +12,7 @@ use quorate_cli::limits::LOOK_TIMEOUT;
 use quorate_member::keys::KeySource;
 use quorate_member::witness::is_witness;
 
+use super::checks;
 use super::finding::{Finding, bad, good, warning};
 use crate::{cli::limits, config::Config};
 
@@ -30,7 +31,7 @@ pub fn check(config: &Config) -> Vec<Finding> {
 }
 
 fn data_directory(config: &Config) -> Finding {
-    let (check, path) = ("data directory", config.node.data_dir.display());
+    let (check, path) = (checks::DATA_DIRECTORY, config.node.data_dir.display());
     match mode_of(&config.node.data_dir) {
         Err(e) => {
             let advice = "run quorate init (new cluster) or quorate join (existing cluster)";
@@ -45,7 +46,7 @@ fn data_directory(config: &Config) -> Finding {
 }
 
 fn application_key(config: &Config) -> Finding {
-    let check = "application key";
+    let check = checks::APPLICATION_KEY;
     let file = match &config.key {
         _ if is_witness(&config.node.data_dir) => {
             return good(check, "not needed, because this node is a witness");
@@ -78,7 +79,7 @@ fn mode_of(path: &Path) -> std::io::Result<u32> {
 }
 
 fn permissions(config: &Config) -> Vec<Finding> {
-    let (check, root) = ("permissions", &config.node.data_dir);
+    let (check, root) = (checks::PERMISSIONS, &config.node.data_dir);
     let mut findings = Vec::new();
     if let Ok(owner) = fs::metadata(root).map(|it| it.uid())
         && let Some(file) = not_owned_by(owner, root)
@@ -135,7 +136,7 @@ fn time_flushes(directory: &Path) -> io::Result<Duration> {
 
 /// A round trip and a flush must fit into one heartbeat, so a flush gets half of it.
 fn flush(measured: io::Result<Duration>, heartbeat_ms: u64) -> Finding {
-    let check = "flush speed";
+    let check = checks::FLUSH_SPEED;
     let took = match measured {
         Ok(took) => took,
         Err(e) => {
@@ -157,8 +158,8 @@ fn time_service(processes: &Path) -> Finding {
     let mut names = entries.filter_map(|entry| fs::read_to_string(entry.path().join("comm")).ok());
     let advice = "apt install chrony (in a container: on its host)";
     match names.find(|name| TIME_SERVICES.contains(&name.trim())) {
-        Some(name) => good("clock", format!("a time service is running ({})", name.trim())),
-        None => warning("clock", "no time service is running", advice),
+        Some(name) => good(checks::CLOCK, format!("a time service is running ({})", name.trim())),
+        None => warning(checks::CLOCK, "no time service is running", advice),
     }
 }
 

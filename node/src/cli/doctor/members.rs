@@ -9,6 +9,7 @@ use quorate_cli::{
 };
 use quorate_message::{counted, utc};
 
+use super::checks;
 use super::finding::{Finding, bad, good, warning};
 use crate::cli::limits;
 
@@ -41,19 +42,23 @@ fn cluster(status: &ClusterStatus) -> Finding {
     let voters = || status.nodes.iter().filter(|node| node.role != NodeRole::Learner);
     if !status.quorum && 2 * voters().filter(|node| node.down_since_ms.is_none()).count() > voters().count() {
         let remedy = "run this check again, and also on the other nodes; look at their links, clocks and disks";
-        return bad("cluster", "no quorum, although a majority of the voters answer", remedy);
+        return bad(
+            checks::QUORUM,
+            "no quorum, although a majority of the voters answer",
+            remedy,
+        );
     }
     if !status.quorum {
         let remedy = "a majority of voters must be running and able to reach each other (cluster port, UDP); \
                       if they are permanently lost: quorate recover --help";
-        return bad("cluster", "no quorum", remedy);
+        return bad(checks::QUORUM, "no quorum", remedy);
     }
     if status.nodes.len() < 3 {
         let remedy = "add nodes, because it takes three to survive a failure: quorate join-token create";
-        return bad("cluster", nodes, remedy);
+        return bad(checks::CLUSTER, nodes, remedy);
     }
     let leader = status.leader.map_or("unknown".into(), |id| id.to_string());
-    good("cluster", format!("{nodes}, leader {leader}"))
+    good(checks::CLUSTER, format!("{nodes}, leader {leader}"))
 }
 
 /// Without a quorum, or with fewer than three nodes, [`cluster`] has said it all.
@@ -61,19 +66,21 @@ fn resilience(view: &View) -> Option<Finding> {
     let is_redundant = view.status.quorum && view.status.nodes.len() >= 3;
     let remedy = "do not stop a node until all voters are running, unsealed and in service";
     Some(match view.resilience().filter(|_| is_redundant)?.now {
-        Tolerance::Failures(failures @ 1..) => good("resilience", format!("survives {}", counted(failures, "failure"))),
-        _ => warning("resilience", "survives no failure", remedy),
+        Tolerance::Failures(failures @ 1..) => {
+            good(checks::RESILIENCE, format!("survives {}", counted(failures, "failure")))
+        }
+        _ => warning(checks::RESILIENCE, "survives no failure", remedy),
     })
 }
 
 fn incomplete_changes(status: &ClusterStatus) -> Vec<Finding> {
     let remedy = "keep all voters running, also one that is leaving, until the leader has completed it";
     let changing = status.membership_changing;
-    let mut findings = Vec::from_iter(changing.then(|| warning("membership", "a change is in progress", remedy)));
+    let mut findings = Vec::from_iter(changing.then(|| warning(checks::MEMBERSHIP, "a change is in progress", remedy)));
     for node in &status.not_started {
         let remedy = format!("start {}, or free its name: quorate remove {}", node.name, node.id);
         findings.push(warning(
-            "membership",
+            checks::MEMBERSHIP,
             format!("{}: {}", node.name, not_started(node)),
             remedy,
         ));
@@ -87,12 +94,16 @@ fn audit_heads<'a>(heads: impl Iterator<Item = (&'a str, &'a str)>) -> Option<Fi
     heads.for_each(|(name, head)| groups.entry(head).or_default().push(name));
     let names = Vec::from_iter(groups.values().map(|names| names.join(", ")));
     if names.len() > 1 {
-        let remedy = "keep all data, and see docs/guide/operate/runbooks/reverted-or-cloned.md";
-        return Some(bad("audit", format!("differs between {}", names.join(" and ")), remedy));
+        let remedy = "keep all data, and follow the runbook";
+        return Some(bad(
+            checks::AUDIT_HEADS,
+            format!("differs between {}", names.join(" and ")),
+            remedy,
+        ));
     }
     let agreeing = groups.into_values().find(|names| names.len() > 1)?;
     Some(good(
-        "audit",
+        checks::AUDIT_HEADS,
         format!("the same on {}", counted(agreeing.len(), "node")),
     ))
 }
@@ -103,8 +114,8 @@ fn audit_growth(status: &ClusterStatus) -> Option<Finding> {
     let found = format!("will fill this disk within {days} at the current rate");
     let remedy = "enlarge the disk, or limit the audit log: quorate audit retention --help";
     Some(match in_ms < limits::DISK_WARNING_MS {
-        true => warning("audit", found, remedy),
-        false => good("audit", found),
+        true => warning(checks::AUDIT_GROWTH, found, remedy),
+        false => good(checks::AUDIT_GROWTH, found),
     })
 }
 
@@ -114,18 +125,18 @@ fn member(node: &NodeStatus, report: Option<&NodeVitals>, now_ms: u64) -> Findin
         let remedy = format!(
             "start {name}, or allow UDP traffic to {cluster} (MTU 1280); if it is permanently lost: quorate remove {id}"
         );
-        return bad("member", format!("{name}: {down}"), remedy);
+        return bad(checks::MEMBER, format!("{name}: {down}"), remedy);
     }
     let silent = node.version.is_none().then_some("did not answer this check");
     let remedy = format!("on {name}, run: quorate doctor");
     match silent.or_else(|| hindrance(node, report?)) {
-        Some(trouble) => warning("member", format!("{name}: {trouble}"), remedy),
-        None => good("member", format!("{name} answers at {cluster}")),
+        Some(trouble) => warning(checks::MEMBER, format!("{name}: {trouble}"), remedy),
+        None => good(checks::MEMBER, format!("{name} answers at {cluster}")),
     }
 }
 
 fn certificate(expiry: &CertificateExpiry, now_ms: u64) -> Finding {
-    let (check, name, at) = ("certificate", &expiry.certificate, utc(expiry.expires_ms));
+    let (check, name, at) = (checks::CERTIFICATE, &expiry.certificate, utc(expiry.expires_ms));
     let owner = name.split_once(':').map(|(owner, _)| owner);
     let warning_ms = owner.map_or(limits::CERTIFICATE_WARNING_MS, |_| {
         limits::STORED_CERTIFICATE_WARNING_MS
@@ -148,7 +159,7 @@ fn certificate(expiry: &CertificateExpiry, now_ms: u64) -> Finding {
 }
 
 fn backups(status: Option<&BackupStatus>) -> Finding {
-    let check = "backups";
+    let check = checks::BACKUPS;
     let Some(status) = status else {
         let remedy = "unless another node takes them: quorate settings backup --enabled true; \
                       if this node's file has a [backup] section, turn them on there";

@@ -1,6 +1,7 @@
 //! `quorate doctor`: checks whether this machine can be a node, and whether its node is healthy.
 
 mod addresses;
+mod checks;
 mod finding;
 mod links;
 mod machine;
@@ -13,7 +14,7 @@ mod tls_profiles;
 mod weakest;
 
 use clap::Args;
-use quorate_api::{Check, Readiness};
+use quorate_api::{Check, Readiness, endpoints};
 use quorate_cli::{
     Context,
     api::Api,
@@ -64,13 +65,13 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
     match &answer {
         Err(failure) => findings.push(absent(config, failure)),
         Ok((_, body)) => {
-            findings.push(good("node", "running"));
+            findings.push(good(checks::NODE, "running"));
             if let Ok(readiness) = serde_json::from_slice::<Readiness>(body) {
                 findings.extend(readiness.checks.iter().map(ready));
             }
             match View::of(&api).await {
                 Ok(seen) => findings.extend(members::check(view.insert(seen), now_ms())),
-                Err(e) => findings.push(bad("cluster", e.message, "quorate status")),
+                Err(e) => findings.push(bad(checks::CLUSTER, e.message, "quorate status")),
             }
             buffer_bytes = receive_buffer_bytes(&api).await;
             findings.extend(settings::check(&api).await);
@@ -84,7 +85,21 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
     findings.extend(network::udp_buffers(config, buffer_bytes));
     findings.extend(network::peers(config, view.as_ref()).await);
     findings.extend(network::balancers(config, view.as_ref()));
+    if is_running && let Some(url) = console_url(config, &api, view.as_ref()).await {
+        findings.iter_mut().for_each(|it| it.manual.insert_str(0, &url));
+    }
     findings
+}
+
+/// The start of links to the manual. Without a quorum, a load balancer at the cluster's address may serve nothing.
+async fn console_url(config: &Config, api: &Api, view: Option<&View>) -> Option<String> {
+    if view.is_some_and(|view| view.status.quorum)
+        && let Ok(console) = api.ask(endpoints::SHOW_CONSOLE, &[]).await
+        && let Some(url) = console.urls.into_iter().next()
+    {
+        return Some(url);
+    }
+    crate::boot::own_console(config)
 }
 
 async fn receive_buffer_bytes(api: &Api) -> Option<usize> {
@@ -95,12 +110,16 @@ async fn receive_buffer_bytes(api: &Api) -> Option<usize> {
 fn absent(config: &Config, failure: &Failure) -> Finding {
     match failure.exit {
         Exit::Unavailable => bad(
-            "node",
+            checks::NODE,
             format!("nothing listens on {}", config.api.socket.display()),
             "systemctl start quorate (or: quorate run); if it stops again: journalctl -u quorate",
         ),
-        Exit::NotAllowed => bad("node", &failure.message, "sudo quorate doctor"),
-        _ => bad("node", "running, but it does not answer", "systemctl restart quorate"),
+        Exit::NotAllowed => bad(checks::NODE, &failure.message, "sudo quorate doctor"),
+        _ => bad(
+            checks::NODE,
+            "running, but it does not answer",
+            "systemctl restart quorate",
+        ),
     }
 }
 
@@ -108,12 +127,12 @@ fn absent(config: &Config, failure: &Failure) -> Finding {
 fn ready(check: &Check) -> Finding {
     let Check { name, detail, .. } = check;
     if check.ok || check.name == "witness" {
-        return good("ready", format!("{name}: {detail}"));
+        return good(checks::ready(name), format!("{name}: {detail}"));
     }
     let (wrong, advice) = detail
         .split_once("; ")
         .unwrap_or((detail, "see quorate status and the node's log"));
-    bad("ready", format!("{name}: {wrong}"), advice)
+    bad(checks::ready(name), format!("{name}: {wrong}"), advice)
 }
 
 #[cfg(test)]
@@ -135,7 +154,8 @@ mod tests {
 FAIL  ready  time: no login is answered until 2026-12-21 05:06:31 UTC
 
 ready  the log's time is 60 min ahead, as the clocks were wrong before
-       to end this now, run: quorate upgrade finalize";
+       to end this now, run: quorate upgrade finalize
+       manual: /manual/operate/runbooks/wrong-clock";
         assert_eq!(text(&[ready(&check)]), wanted);
     }
 }

@@ -13,16 +13,21 @@ use quorate_core::Cidr;
 use quorate_sockets::{bind_tcp, bind_udp, can_send};
 use rustix::net::sockopt;
 
+use super::checks::{self, Check};
 use super::finding::{Finding, bad, good, warning};
 use crate::{cli::limits, config::Config};
 
 /// A running node holds its ports; otherwise they must be free.
 pub fn ports(config: &Config, is_running: bool) -> Vec<Finding> {
     let listeners = [
-        ("RADIUS port", &config.radius.listen[..], "udp"),
-        ("console port", &config.console.listen[..], "tcp"),
-        ("HTTPS port", &config.https.listen[..], "tcp"),
-        ("cluster port", std::slice::from_ref(&config.cluster.listen), "udp"),
+        (checks::RADIUS_PORT, &config.radius.listen[..], "udp"),
+        (checks::CONSOLE_PORT, &config.console.listen[..], "tcp"),
+        (checks::HTTPS_PORT, &config.https.listen[..], "tcp"),
+        (
+            checks::CLUSTER_PORT,
+            std::slice::from_ref(&config.cluster.listen),
+            "udp",
+        ),
     ];
     let mut findings = Vec::new();
     for (check, addresses, protocol) in listeners {
@@ -45,7 +50,7 @@ pub fn ports(config: &Config, is_running: bool) -> Vec<Finding> {
     findings
 }
 
-fn port(check: &'static str, address: &SocketAddr, tried: std::io::Result<()>) -> Finding {
+fn port(check: Check, address: &SocketAddr, tried: std::io::Result<()>) -> Finding {
     match tried {
         Ok(()) => good(check, format!("{address} is free")),
         Err(e) if e.kind() == std::io::ErrorKind::PermissionDenied => bad(
@@ -63,7 +68,7 @@ fn port(check: &'static str, address: &SocketAddr, tried: std::io::Result<()>) -
 
 /// `granted` is what the running node got, in bytes. Without it, the kernel is asked for the same.
 pub fn udp_buffers(config: &Config, granted: Option<usize>) -> Option<Finding> {
-    let (check, wanted) = ("UDP buffers", config.radius.receive_buffer_bytes as usize);
+    let (check, wanted) = (checks::UDP_BUFFERS, config.radius.receive_buffer_bytes as usize);
     let granted = granted.or_else(|| {
         let socket = UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).ok()?;
         sockopt::set_socket_recv_buffer_size(&socket, wanted).ok()?;
@@ -95,7 +100,7 @@ pub async fn peers(config: &Config, view: Option<&View>) -> Vec<Finding> {
         }
     }
     if names.is_empty() {
-        names.push(good("DNS", "no host names to resolve"));
+        names.push(good(checks::DNS, "no host names to resolve"));
     }
     names.into_iter().chain(paths).collect()
 }
@@ -112,12 +117,12 @@ async fn resolve(host_port: &str, listen: SocketAddr, findings: &mut Vec<Finding
         "check /etc/resolv.conf, or list the members in /etc/hosts",
     );
     let Ok(Ok(addresses)) = answer else {
-        findings.push(bad("DNS", format!("{host_port} does not resolve"), remedy));
+        findings.push(bad(checks::DNS, format!("{host_port} does not resolve"), remedy));
         return None;
     };
     if took > limits::SLOW_LOOKUP {
         findings.push(warning(
-            "DNS",
+            checks::DNS,
             format!("{host_port} took {} ms", took.as_millis()),
             remedy,
         ));
@@ -133,10 +138,10 @@ fn routes(host_port: &str, usable: &[SocketAddr], unusable: &[SocketAddr]) -> Fi
     let (working, broken) = (list(usable), list(unusable));
     let remedy = "add a route, set cluster.listen to [::] for both IP versions, or correct the name's DNS records";
     match (usable, unusable) {
-        (_, []) => good("DNS", format!("{host_port} is {working}")),
-        ([], _) => bad("DNS", format!("{host_port} has no route to {broken}"), remedy),
+        (_, []) => good(checks::DNS, format!("{host_port} is {working}")),
+        ([], _) => bad(checks::DNS, format!("{host_port} has no route to {broken}"), remedy),
         _ => warning(
-            "DNS",
+            checks::DNS,
             format!("{host_port} is {working}, but has no route to {broken}"),
             remedy,
         ),
@@ -163,14 +168,14 @@ fn mtu(node: &NodeStatus, ip: IpAddr, route: u32) -> Option<Finding> {
     if route < least {
         let found = format!("{name}: the route's MTU is {route} bytes, but nodes need {least}");
         let remedy = format!("raise the MTU of the narrowest link: tracepath {ip}");
-        return Some(bad("MTU", found, remedy));
+        return Some(bad(checks::MTU, found, remedy));
     }
     let passed = u32::from(node.datagram_bytes.filter(|_| node.down_since_ms.is_none())?) + headers;
     let expected = route.min(limits::DATAGRAM_BYTES.end() + headers);
     Some(match passed + limits::MTU_SLACK_BYTES >= expected {
-        true => good("MTU", format!("{name}: {passed} bytes get through")),
+        true => good(checks::MTU, format!("{name}: {passed} bytes get through")),
         false => warning(
-            "MTU",
+            checks::MTU,
             format!("{name}: only {passed} bytes get through, but the route's MTU is {route}"),
             format!("find the link that drops larger packets: tracepath {ip}; allow ICMP, or lower the route's MTU"),
         ),
@@ -179,7 +184,7 @@ fn mtu(node: &NodeStatus, ip: IpAddr, route: u32) -> Option<Finding> {
 
 /// Which balancers are declared, and the traces of one that is not.
 pub fn balancers(config: &Config, view: Option<&View>) -> Vec<Finding> {
-    let check = "balancers";
+    let check = checks::BALANCERS;
     let declared: [(&str, &[Cidr]); _] = [
         ("https.http_proxies", &config.https.proxies.http),
         ("https.tcp_proxies", &config.https.proxies.tcp),

@@ -13,6 +13,7 @@ use quorate_seal::KeyRing;
 use quorate_storage::DataDir;
 use zeroize::Zeroizing;
 
+use super::checks;
 use super::finding::{Finding, warning};
 use crate::{
     cli::limits,
@@ -31,7 +32,7 @@ pub fn check(config: &Config) -> Vec<Finding> {
     let finding = |file: PathBuf| {
         let file = file.display();
         warning(
-            "application key",
+            checks::APPLICATION_KEY,
             format!("{file} holds an unencrypted key"),
             format!("{advice}; keep a copy on another machine; then: shred -u {file}"),
         )

@@ -3,16 +3,15 @@
 use quorate_api::{ComparedSetting, NodeValue, endpoints};
 use quorate_cli::api::Api;
 
+use super::checks;
 use super::finding::{Finding, good, warning};
-
-const CHECK: &str = "settings";
 
 pub async fn check(api: &Api) -> Vec<Finding> {
     let compared = match api.ask(endpoints::COMPARE_NODE_SETTINGS, &[]).await {
         Ok(compared) => compared,
         Err(failure) => {
             return vec![warning(
-                CHECK,
+                checks::SETTINGS,
                 format!("not checked: {}", failure.message),
                 "quorate settings compare",
             )];
@@ -22,13 +21,13 @@ pub async fn check(api: &Api) -> Vec<Finding> {
     if !compared.unknown.is_empty() {
         let found = format!("unknown on {}", compared.unknown.join(", "));
         findings.push(warning(
-            CHECK,
+            checks::SETTINGS,
             found,
             "these nodes did not answer, or run an earlier release",
         ));
     }
     if findings.is_empty() {
-        findings.push(good(CHECK, "the same on all nodes"));
+        findings.push(good(checks::SETTINGS, "the same on all nodes"));
     }
     findings
 }
@@ -39,7 +38,7 @@ fn difference(setting: &ComparedSetting) -> Finding {
         let on_nodes = |it: &NodeValue| format!("{} on {}", it.value, it.nodes.join(", "));
         let values = Vec::from_iter(setting.values.iter().map(on_nodes)).join("; ");
         return warning(
-            CHECK,
+            checks::SETTINGS,
             format!("{name} is {values}"),
             "use the same timers in every node's file, then restart",
         );
@@ -48,5 +47,9 @@ fn difference(setting: &ComparedSetting) -> Finding {
     let nodes = Vec::from_iter(different.map(|it| it.nodes.join(", "))).join(", ");
     let advice = "see the values: quorate settings compare; \
                   to use the cluster's, remove the setting from the file; then: systemctl reload quorate";
-    warning(CHECK, format!("{name} differs from the cluster's on {nodes}"), advice)
+    warning(
+        checks::SETTINGS,
+        format!("{name} differs from the cluster's on {nodes}"),
+        advice,
+    )
 }

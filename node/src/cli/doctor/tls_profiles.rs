@@ -3,15 +3,14 @@
 use quorate_api::{ConfiguredObject, TlsProfile};
 use quorate_cli::{api::Api, output::now_ms};
 
+use super::checks;
 use super::finding::{Finding, bad, good, warning};
-
-const CHECK: &str = "tls profile";
 
 pub async fn check(api: &Api) -> Vec<Finding> {
     match api.list(TlsProfile::LIST, &[], usize::MAX).await {
         Ok((profiles, _)) => profiles.iter().filter(|it| it.enabled).map(finding).collect(),
         Err(failure) => vec![warning(
-            CHECK,
+            checks::TLS_PROFILE,
             format!("not checked: {}", failure.message),
             "quorate tls-profile list",
         )],
@@ -21,7 +20,7 @@ pub async fn check(api: &Api) -> Vec<Finding> {
 fn finding(profile: &TlsProfile) -> Finding {
     let name = &profile.name;
     if profile.warnings.is_empty() {
-        return good(CHECK, format!("{name}: nothing expires soon"));
+        return good(checks::TLS_PROFILE, format!("{name}: nothing expires soon"));
     }
     let problems = Vec::from_iter(profile.warnings.iter().map(|it| it.text.as_str()));
     let found = format!("{name}: {}", problems.join("; "));
@@ -32,7 +31,7 @@ fn finding(profile: &TlsProfile) -> Finding {
         .map(|it| it.expires_ms)
         .fold(profile.expires_ms, u64::min);
     match first_ms <= now_ms() {
-        true => bad(CHECK, found, advice),
-        false => warning(CHECK, found, advice),
+        true => bad(checks::TLS_PROFILE, found, advice),
+        false => warning(checks::TLS_PROFILE, found, advice),
     }
 }

@@ -4,9 +4,9 @@ use quorate_api::{WaysIn, WaysInQuery, endpoints};
 use quorate_cli::api::Api;
 use quorate_message::counted;
 
+use super::checks;
 use super::finding::{Finding, good, warning};
 
-const CHECK: &str = "ways in";
 const ADVICE: &str = "to list them with their fixes: quorate policy weakest";
 
 pub async fn check(api: &Api) -> Finding {
@@ -16,7 +16,7 @@ pub async fn check(api: &Api) -> Finding {
     };
     match api.ask_with(endpoints::LIST_WEAKEST_WAYS, &[], &query).await {
         Ok(found) => finding(&found),
-        Err(failure) => warning(CHECK, format!("not checked: {}", failure.message), ADVICE),
+        Err(failure) => warning(checks::WAYS_IN, format!("not checked: {}", failure.message), ADVICE),
     }
 }
 
@@ -25,10 +25,14 @@ fn finding(found: &WaysIn) -> Finding {
         (Some(way), _) => {
             let count = counted(found.single_factor, "way");
             let text = format!("a single factor is enough for {count} to log in, such as {}", way.chain);
-            warning(CHECK, text, ADVICE)
+            warning(checks::WAYS_IN, text, ADVICE)
         }
-        (None, 0) => good(CHECK, "no single factor is enough to log in"),
-        (None, users) => warning(CHECK, format!("the search skipped {}", counted(users, "user")), ADVICE),
+        (None, 0) => good(checks::WAYS_IN, "no single factor is enough to log in"),
+        (None, users) => warning(
+            checks::WAYS_IN,
+            format!("the search skipped {}", counted(users, "user")),
+            ADVICE,
+        ),
     }
 }
 

@@ -66,13 +66,14 @@ fn subject(alert: &Alert) -> String {
 
 fn text(alert: &Alert) -> String {
     format!(
-        "{}\n\nNode: {}\nSince: {}\nSent: {}\nCount: {}\nUrgency: {}\nRule: {}\n",
+        "{}\n\nNode: {}\nSince: {}\nSent: {}\nCount: {}\nUrgency: {}\nRule: {}\nManual: {}\n",
         alert.text,
         alert.node,
         rfc3339(alert.since_ms).unwrap_or_default(),
         rfc3339(alert.at_ms).unwrap_or_default(),
         alert.count,
         alert.urgency.into_str(),
-        alert.rule.into_str()
+        alert.rule.into_str(),
+        alert.manual
     )
 }

@@ -372,7 +372,8 @@ impl Watch {
         shown.targets = self.receivers.connections();
     }
 
-    fn send(&mut self, alert: Alert) {
+    fn send(&mut self, mut alert: Alert) {
+        alert.manual.insert_str(0, &self.deps.process.sinks.console_url());
         tracing::warn!(
             alert = %alert.id, rule = alert.rule.into_str(), phase = alert.phase.into_str(),
             subject = alert.subject, text = &*alert.text,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use quorate_adapters::gateways::Gateways;
 use quorate_alerts::limits::ATTEMPT;
-use quorate_alerts::{AlertSink, TEST_TEXT, Webhook, WebhookSecret};
+use quorate_alerts::{AlertSink, TEST_HELP, TEST_TEXT, Webhook, WebhookSecret};
 use quorate_app::Replica;
 use quorate_app::keys::secret_aad;
 use quorate_app::nodes::{AlertSender, AlertTarget};
@@ -21,12 +21,22 @@ use crate::syslog;
 pub struct Sinks {
     /// This node's name.
     pub node: String,
+    /// The URL of this node's own console, or empty if it is not known.
+    pub own_console: String,
     pub gateways: Arc<Gateways>,
     pub replica: Arc<dyn Replica>,
     pub keys: Arc<KeyRing>,
 }
 
 impl Sinks {
+    /// The start of links to the manual. Without a quorum, a load balancer at the cluster's address may serve nothing.
+    pub(super) fn console_url(&self) -> String {
+        match self.replica.state().console().urls.first() {
+            Some(url) if self.replica.status().has_quorum => url.to_string(),
+            _ => self.own_console.clone(),
+        }
+    }
+
     pub(super) fn mail(&self, to: MailAddress) -> Mail {
         Mail {
             gateways: self.gateways.clone(),
@@ -57,16 +67,23 @@ impl Sinks {
 
     async fn test(&self, target: &AlertTarget) -> Result<(), Message> {
         let id = format!("{:032x}", u128::from_ne_bytes(quorate_member::random()));
+        let manual = self.console_url() + &TEST_HELP.path();
         let to = match target {
             AlertTarget::Syslog(server) => return syslog::test(server, &self.keys, &self.node).await,
             AlertTarget::Mailbox(to) => to.clone(),
             AlertTarget::Receiver(receiver) => match self.webhook(receiver) {
-                Some(webhook) => return webhook.test(&id, &self.node).await.map_err(|error| error.message()),
+                Some(webhook) => {
+                    return webhook
+                        .test(&id, &self.node, &manual)
+                        .await
+                        .map_err(|error| error.message());
+                }
                 None => mailbox(receiver).ok_or_else(msg::is_unreadable_here)?,
             },
         };
         let subject = format!("Quorate {}: test alert", self.node);
-        let sent = self.mail(to).send(&id, subject, TEST_TEXT.to_owned()).await;
+        let text = format!("{TEST_TEXT}\n\nManual: {manual}\n");
+        let sent = self.mail(to).send(&id, subject, text).await;
         sent.map_err(|error| error.message())
     }
 }

@@ -6,7 +6,7 @@
 //! Quorate-Signature: t=…,v1=…
 //!
 //! {"id": …, "node": …, "rule": …, "subject": …, "phase": "begun" | "continues" | "over",
-//!  "urgency": …, "count": …, "since_ms": …, "at_ms": …, "text": …}
+//!  "urgency": …, "count": …, "since_ms": …, "at_ms": …, "text": …, "manual": …}
 //! ```
 //!
 //! Any 2xx acknowledges the alert. 408, 425, 429 and 5xx are retried; other responses, including redirects, are
@@ -162,11 +162,11 @@ impl Webhook {
     ///
     /// # Errors
     /// [`DeliveryError`].
-    pub async fn test(&self, id: &str, node: &str) -> Result<(), DeliveryError> {
+    pub async fn test(&self, id: &str, node: &str, manual: &str) -> Result<(), DeliveryError> {
         let now_ms = now_s() * 1_000;
         let alert = serde_json::json!({
             "id": id, "node": node, "rule": "test", "subject": "", "phase": Phase::Begun, "urgency": Urgency::Warning,
-            "count": 1, "since_ms": now_ms, "at_ms": now_ms, "text": crate::TEST_TEXT,
+            "count": 1, "since_ms": now_ms, "at_ms": now_ms, "text": crate::TEST_TEXT, "manual": manual,
         });
         self.post(self.request(id, &alert)?).await
     }

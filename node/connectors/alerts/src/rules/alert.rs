@@ -32,6 +32,8 @@ pub struct Alert {
     /// A sentence for people.
     #[serde(serialize_with = "english")]
     pub text: Message,
+    /// The section of the manual that says what to do: a path, until the sender puts the console's address before it.
+    pub manual: String,
 }
 
 fn english<S: serde::Serializer>(message: &Message, to: S) -> Result<S::Ok, S::Error> {

@@ -75,6 +75,7 @@ impl Machine {
                     since_ms: event.since_ms,
                     at_ms: self.now_ms,
                     text: text(&notification, self.now_ms),
+                    manual: kind.help().path(),
                     subject: notification.subject,
                 });
             }

@@ -11,11 +11,13 @@
 mod alert;
 mod condition;
 mod fact;
+mod help;
 mod machine;
 mod rule;
 mod watch;
 
 pub use alert::{Alert, AlertId, Phase, Urgency};
 pub use fact::Fact;
+pub use help::TEST_HELP;
 pub use machine::Machine;
 pub use rule::{Rule, RuleKind};

@@ -56,8 +56,14 @@ pub fn conflicts(status: &ClusterStatus) -> Vec<(String, &'static str)> {
         )
     });
     let contradicted = status.nodes_in_conflict.iter().map(|id| {
-        let found = format!("{} has data that the leader contradicts, so it takes no part", name(status, *id));
-        (found, "some nodes were probably reverted to a snapshot; keep all data, and see docs/guide/operate/runbooks/reverted-or-cloned.md")
+        let found = format!(
+            "{} has data that the leader contradicts, so it takes no part",
+            name(status, *id)
+        );
+        (
+            found,
+            "some nodes were probably reverted to a snapshot; keep all data, and follow the runbook",
+        )
     });
     contradicted.chain(cloned).collect()
 }
