@@ -49,7 +49,7 @@ impl State {
     pub(crate) fn account(&mut self, report: &AccountingReport) {
         let at_ms = report.at_ms.min(self.stamp.ms);
         // Each report can add a row, so the pruning of the command alone would not keep up.
-        self.memory.prune_accounting(self.stamp.ms);
+        RadiusSessions::prune(&mut self.memory.accounting, self.stamp.ms);
         match &report.status {
             AccountingStatus::Active(facts) => self.update_radius_session(facts, None, at_ms),
             AccountingStatus::Stopped(facts) => self.update_radius_session(facts, Some(SessionEnd::Reported), at_ms),
