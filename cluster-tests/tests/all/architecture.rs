@@ -33,6 +33,7 @@ const MUTANTS: &str = "quorate-mutants";
 const PURE_CRATES: &[&str] = &[
     "node/base/address",
     "node/base/message",
+    "node/base/pacing",
     "node/base/seal",
     "node/protocols/chap",
     "node/protocols/radius",
