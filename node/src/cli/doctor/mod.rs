@@ -45,9 +45,7 @@ pub struct Doctor {}
 
 impl Doctor {
     pub async fn perform(self, context: &Context) -> Done {
-        let config = load_config(context)?;
-        let mut findings = examine(&config).await;
-        findings.extend(other_node::check(&config.api.socket));
+        let findings = examine(&load_config(context)?).await;
         context.format.show(&findings, |findings| text(findings));
         match findings.iter().filter(|finding| !finding.ok).count() {
             0 => Ok(()),
@@ -80,6 +78,7 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
             findings.extend(tls_profiles::check(&api).await);
         }
     }
+    findings.extend(other_node::check(&config.api.socket));
     let is_running = !answer.is_err_and(|failure| failure.exit == Exit::Unavailable);
     findings.extend(network::ports(config, is_running));
     findings.extend(network::udp_buffers(config, buffer_bytes));

@@ -4,6 +4,7 @@
 
 use std::{env, path::Path};
 
+use super::checks;
 use super::finding::{Finding, warning};
 
 /// A warning if the environment selects another node than the one at this socket.
@@ -17,7 +18,7 @@ pub fn check(examined: &Path) -> Option<Finding> {
     }
     let (examined, selected) = (examined.display(), selected.to_string_lossy());
     Some(warning(
-        "node",
+        checks::NODE,
         format!("examined the node at {examined}, but {variable} is {selected}"),
         "to examine another node, run on its machine: quorate doctor --config FILE",
     ))
