@@ -29,7 +29,7 @@ impl Dn {
         let pair = |pair: &str| {
             let decoded = unescape(pair)?;
             let (attribute, value) = decoded.split_once('=')?;
-            Some(Pair::new(attribute, value))
+            Some(Pair::new(attribute, value.trim_matches(' ')))
         };
         let all = parts(text).map(|part| pairs(part).map(pair).collect());
         all.collect::<Option<_>>().map(Self)
@@ -37,12 +37,12 @@ impl Dn {
 
     /// Reads a name from another product, which may not have escaped it properly. An incomplete escape only loses its
     /// backslash, and a part without `=` has an empty value. Plus signs belong to the value unless they separate pairs,
-    /// so `cn=C++` is not cut to `C`.
+    /// so `cn=C++` is not cut to `C`. An escaped space at either end is kept, so `cn=admins\ ` does not name `admins`.
     #[must_use]
     pub fn parse_lossy(text: &str) -> Self {
         let pair = |pair: &str| {
             let (attribute, value) = pair.split_once('=').unwrap_or((pair, ""));
-            Pair::new(attribute, &String::from_utf8_lossy(&decode(value).0))
+            Pair::new(attribute, &String::from_utf8_lossy(&decode(without_padding(value)).0))
         };
         let part = |part: &str| match pairs(part).all(is_pair) {
             true => pairs(part).map(pair).collect(),
@@ -92,7 +92,7 @@ impl Pair {
     fn new(attribute: &str, value: &str) -> Self {
         Self {
             attribute: attribute.trim_ascii().to_owned(),
-            value: value.trim_matches(' ').to_owned(),
+            value: value.to_owned(),
         }
     }
 
@@ -200,6 +200,14 @@ fn pairs(part: &str) -> impl Iterator<Item = &str> {
 fn is_pair(pair: &str) -> bool {
     pair.split_once('=')
         .is_some_and(|(name, value)| is_attribute(name.trim()) && !value.trim().is_empty() && unescape(value).is_some())
+}
+
+/// Removes the spaces around a value that are not escaped.
+fn without_padding(value: &str) -> &str {
+    let value = value.trim_start_matches(' ');
+    let trimmed = value.trim_end_matches(' ');
+    let backslashes = trimmed.len() - trimmed.trim_end_matches('\\').len();
+    value.get(..trimmed.len() + backslashes % 2).unwrap_or(trimmed)
 }
 
 fn is_domain_component(part: &str) -> bool {
