@@ -93,6 +93,10 @@ impl Directory {
         if hit.person.state.is_locked && lockout::has_ended(&hit, &mut connection, &attempt).await {
             hit.person.state.is_locked = false;
         }
+        // The search for the lock's duration is allowed to time out, but its connection cannot be used again.
+        if !connection.is_fit() {
+            connection = attempt.service().await?;
+        }
         self.with_groups(hit, &mut connection, &attempt).await.map(Ok)
     }
 
