@@ -10,7 +10,7 @@ use quorate_cli::{
     Context,
     exit::{Done, Failure, OrFail},
 };
-use rustix::process::{Pid, Signal, getppid, set_parent_process_death_signal};
+use rustix::process::{Pid, Resource, Signal, getppid, getrlimit, set_parent_process_death_signal, setrlimit};
 use tokio::signal::unix::{SignalKind, signal};
 
 use super::{log::Log, reload::Reloader, restart::Restarter, systemd};
@@ -50,6 +50,7 @@ impl Run {
         let config = load_config(context)?;
         let log = Log::start(config.log.level);
         boot::panics::install_hook();
+        raise_file_limit();
         let runtime = tokio::runtime::Builder::new_multi_thread()
             .enable_all()
             .thread_name(boot::panics::SERVING_THREAD)
@@ -115,6 +116,15 @@ fn announce(ready: Ready) {
         "ready to serve"
     );
     systemd::notify("READY=1\nSTATUS=Running");
+}
+
+/// The usual soft limit of 1,024 open files is too low: each connection to a directory alone takes three.
+fn raise_file_limit() {
+    let mut limit = getrlimit(Resource::Nofile);
+    limit.current = limit.maximum;
+    if let Err(error) = setrlimit(Resource::Nofile, limit) {
+        tracing::warn!(%error, "cannot raise the limit on open files");
+    }
 }
 
 /// Stops this node when the demo that started it ends, however it ends. Must be called on the main thread.
