@@ -7,14 +7,16 @@ use crate::harness::{ENTER, Scenario, Stage};
 pub const SCENARIOS: &[Scenario] = &[("manual: help for a page, and the search", help_and_search)];
 
 fn help_and_search(stage: &mut Stage) -> Result<()> {
-    stage.open_as("auditor", "/alerts")?;
+    stage.open_as("auditor", "/key")?;
     stage.open(&stage.href("Help")?)?;
-    ensure!(stage.texts("h1")? == ["Alerts"] && stage.texts("#Contents [aria-current=page]")? == ["Alerts"]);
+    for place in ["h1", "#Contents [aria-current=page]"] {
+        ensure!(stage.texts(place)? == ["The application key"], "{place}");
+    }
     stage.inspect("manual-page")?;
 
-    stage.open("/search?q=restore+backup")?;
+    stage.open("/search?q=unseal+passphrase")?;
     stage.click("Search the manual")?;
-    stage.see("results for “restore backup”")?;
+    stage.see("for “unseal passphrase”")?;
     stage.inspect("manual-search")?;
 
     stage.forget_cookies()?;

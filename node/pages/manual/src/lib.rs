@@ -1,4 +1,4 @@
-//! The manual of this version: `docs/guide`, `docs/reference`, `SECURITY.md` and `CHANGELOG.md`, as pages with a search.
+//! The manual of this version, with a search: `docs/guide`, `docs/reference`, `SECURITY.md` and `CHANGELOG.md`.
 //!
 //! The build script renders the Markdown. Only the program depends on this crate, so an edited page recompiles little.
 //!
@@ -18,6 +18,9 @@ use axum::http::{StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use quorate_message::manual::ROOT;
+use tokio::sync::Semaphore;
+
+static SEARCHES: Semaphore = Semaphore::const_new(limits::SEARCHES);
 
 /// The console's general styles, and then the manual's own.
 const STYLE: &str = concat!(
@@ -74,8 +77,17 @@ async fn search(RawQuery(query): RawQuery) -> Response {
     let query = query.unwrap_or_default();
     let typed = form_urlencoded::parse(query.as_bytes()).find(|(name, _)| name == "q");
     let typed = typed.map(|(_, value)| value).unwrap_or_default();
-    match search::Query::parse(&typed) {
-        Some(query) => view::results(&typed, &search::INDEX.find(&query)),
-        None => (StatusCode::BAD_REQUEST, view::too_long()).into_response(),
+    let Some(query) = search::Query::parse(&typed) else {
+        return (StatusCode::BAD_REQUEST, view::too_long()).into_response();
+    };
+    // Not on the threads that answer logins. The turn lasts until the work ends, even if the browser leaves.
+    let turn = SEARCHES.acquire().await;
+    let found = tokio::task::spawn_blocking(move || {
+        let _turn = turn;
+        search::INDEX.find(&query)
+    });
+    match found.await {
+        Ok(found) => view::results(&typed, &found),
+        Err(_) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
     }
 }

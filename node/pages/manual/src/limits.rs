@@ -6,6 +6,10 @@ pub(crate) const QUERY_CHARS: usize = 200;
 /// Different words in a search, each of which costs one lookup in the index.
 pub(crate) const QUERY_WORDS: usize = 20;
 
+/// Searches at the same time, so that a flood of them takes one processor at most. The others wait, and the
+/// listener's limit on connections bounds their number.
+pub(crate) const SEARCHES: usize = 1;
+
 /// Results that are shown. Readers change their words before they read further.
 pub(crate) const RESULTS: usize = 30;
 

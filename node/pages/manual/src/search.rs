@@ -14,11 +14,11 @@ use crate::limits;
 pub(crate) static INDEX: LazyLock<Index> = LazyLock::new(|| Index::of(PAGES));
 
 const IN_HEADING: u32 = 12;
-const IN_TITLE: u32 = 8;
+const IN_TITLE: u32 = 18;
 /// Each occurrence in the text counts 1, up to this number.
 const IN_TEXT: u32 = 4;
 /// For a section that has several words exactly as they were typed, such as the name of a setting.
-const AS_TYPED: u32 = 20;
+const AS_TYPED: u32 = 100;
 
 /// Words of a question that say nothing about its subject.
 const FILLERS: [&str; 14] = [
@@ -40,7 +40,6 @@ pub(crate) struct Index {
     words: BTreeMap<String, Vec<(usize, u32)>>,
 }
 
-#[derive(Default)]
 pub(crate) struct Found {
     /// The best first.
     pub(crate) hits: Vec<Hit>,
@@ -150,7 +149,7 @@ impl Index {
         let (mut scores, stem) = (vec![0; self.sections.len()], stem(wanted));
         let later = self.words.range::<str, _>((Bound::Included(stem), Bound::Unbounded));
         for (word, places) in later.take_while(|(word, _)| is_form_of(stem, word)) {
-            let factor = if word == wanted { 3 } else { 2 };
+            let factor = if word == wanted { 5 } else { 4 };
             for &(place, weight) in places {
                 scores[place] = u32::max(scores[place], factor * weight);
             }
@@ -160,15 +159,21 @@ impl Index {
 }
 
 fn weights(page: &Page, section: &Section) -> BTreeMap<String, u32> {
-    let mut weights = BTreeMap::new();
+    // The address has other spellings, such as `wifi` for Wi-Fi.
+    let name = page.address.rsplit('/').next().unwrap_or_default();
+    let title = format!("{} {name}", page.title);
+    let mut weights = BTreeMap::<String, u32>::new();
     for (text, each, most) in [
         (section.text, 1, IN_TEXT),
-        (page.title, IN_TITLE, IN_TEXT + IN_TITLE),
-        (section.heading, IN_HEADING, IN_TEXT + IN_TITLE + IN_HEADING),
+        (title.as_str(), IN_TITLE, IN_TITLE),
+        (section.heading, IN_HEADING, IN_HEADING),
     ] {
+        let mut here = BTreeMap::<String, u32>::new();
         for span in spans(text) {
-            let weight = weights.entry(text[span].to_lowercase()).or_insert(0);
-            *weight = u32::min(*weight + each, most);
+            *here.entry(text[span].to_lowercase()).or_default() += each;
+        }
+        for (word, weight) in here {
+            *weights.entry(word).or_default() += weight.min(most);
         }
     }
     weights
@@ -256,7 +261,7 @@ mod tests {
     fn titles_and_headings_come_before_the_text() {
         assert_eq!(
             headings("BACKUP"),
-            ["Backups", "Old backups", "Restore", "Alerts", "Rules"]
+            ["Backups", "Restore", "Old backups", "Alerts", "Rules"]
         );
     }
 
@@ -273,6 +278,11 @@ mod tests {
     fn words_as_they_were_typed_come_first_and_are_marked() {
         let found = find(SAMPLE, "backup_failed");
         assert_eq!(written(&found.hits[0].excerpt), "İ: the rule [backup]_[failed] is on.");
+    }
+
+    #[test]
+    fn the_name_of_a_page_finds_it() {
+        assert_eq!(find(PAGES, "wifi").hits[0].page.address, "/manual/connect/wifi");
     }
 
     #[test]
