@@ -101,6 +101,7 @@ pub fn home_follows_an_outage(stage: &mut Stage) -> Result<()> {
     stage.see(&stage.cluster.nodes[2].cluster.to_string())?;
     stage.click("If the other nodes are permanently lost")?;
     stage.see("quorate recover --dry-run")?;
+    ensure!(stage.href("Help")?.ends_with("/manual/operate/runbooks/lost-majority"));
     stage.inspect("no-quorum")?;
     sees_no_names(&helpdesk, &lost)?;
     helpdesk.forget_cookies()?;

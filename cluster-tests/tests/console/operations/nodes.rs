@@ -138,6 +138,11 @@ pub fn a_failed_backup_and_an_expired_certificate_need_a_person(
     ensure!(tiles[3..] == ["1", "1"], "certificates and backups: {tiles:?}");
     browser.click("A backup failed")?;
     browser.see("cannot create")?;
+    let html = browser.html()?;
+    ensure!(
+        html.contains("/manual/operate/backup#failed-or-overdue-backups"),
+        "{html}"
+    );
     comes_to_show(browser, "/alerts", "no message gateway is set up for email")?;
     browser.inspect("alerts")?;
     dashboard::tiles_are_their_lists(browser)
