@@ -6,7 +6,7 @@
 use futures_util::FutureExt;
 use quorate_outbound::BoxStream;
 use tokio::{
-    io::{AsyncBufReadExt, AsyncWrite, AsyncWriteExt, BufReader},
+    io::{AsyncBufReadExt, AsyncWriteExt, BufReader, BufStream},
     net::UnixStream,
 };
 
@@ -19,14 +19,15 @@ use crate::{failure::Failure, limits::MESSAGE_BYTES_MAX};
 
 pub(crate) struct Carrier {
     controller: BufReader<BoxStream>,
-    library: BufReader<UnixStream>,
+    /// Writes are buffered, so that a search does not take a system call for each entry.
+    library: BufStream<UnixStream>,
 }
 
 impl Carrier {
     pub(crate) fn new(controller: BoxStream, library: UnixStream) -> Self {
         Self {
             controller: BufReader::new(controller),
-            library: BufReader::new(library),
+            library: BufStream::new(library),
         }
     }
 
@@ -37,30 +38,26 @@ impl Carrier {
         // The request is our own, so it needs no limit.
         let request = frame::read(&mut self.library, usize::MAX).await?;
         let mut screen = Screen::for_request(&request)?;
-        write(&mut self.controller, &request).await?;
-        let mut entries = 0;
-        while entries <= entries_max {
+        self.controller.write_all(&request).await.map_err(NoFrame::Io)?;
+        self.controller.flush().await.map_err(NoFrame::Io)?;
+        let (mut entries, mut has_result) = (0, false);
+        while !has_result && entries <= entries_max {
             let mut response = frame::read(&mut self.controller, MESSAGE_BYTES_MAX).await?;
             match screen.admit(&mut response)? {
                 Verdict::Skip => continue,
                 Verdict::Entry => entries += 1,
                 Verdict::Reference => {}
-                Verdict::Result => return write(&mut self.library, &response).await,
+                Verdict::Result => has_result = true,
             }
-            write(&mut self.library, &response).await?;
+            self.library.write_all(&response).await.map_err(NoFrame::Io)?;
         }
-        Ok(())
+        Ok(self.library.flush().await.map_err(NoFrame::Io)?)
     }
 
     /// Whether the controller has neither closed the connection nor sent anything since the last exchange.
     pub(crate) fn is_quiet(&mut self) -> bool {
         self.controller.fill_buf().now_or_never().is_none()
     }
-}
-
-async fn write(to: &mut (impl AsyncWrite + Unpin), message: &[u8]) -> Result<(), Failure> {
-    to.write_all(message).await.map_err(NoFrame::Io)?;
-    Ok(to.flush().await.map_err(NoFrame::Io)?)
 }
 
 impl From<NoFrame> for Failure {
