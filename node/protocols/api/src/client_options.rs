@@ -48,7 +48,7 @@ pub struct RadiusSettings {
     pub proxy_to: Option<Vec<String>>,
     /// The upstream that checks passwords. Quorate still checks the second factor.
     pub password_upstream: Option<String>,
-    /// The upstream that checks all factors of users who have never had a token in Quorate.
+    /// The upstream that checks all factors of users who have no token in Quorate.
     pub migration_upstream: Option<String>,
     /// The UDP port on which the device accepts Disconnect-Requests, usually 3799. 0 removes it.
     pub disconnect_port: Option<u16>,
