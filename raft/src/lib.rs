@@ -21,6 +21,7 @@
 //! | `membership` | learner, voter, removal |
 //! | `reconcile` | the leader completes changes that were interrupted |
 //! | `barrier` | reads that a quorum has confirmed |
+//! | `leases` | reads without a round trip, and the revocations that wait for them |
 //! | `history` | a leader that contradicts what this node has applied is not followed |
 //! | `hand_over` | how a leader passes its role on |
 //! | [`join`](mod@join), [`pki`] | how a machine with a token becomes a node |
@@ -47,6 +48,7 @@ mod fence;
 mod hand_over;
 mod history;
 pub mod join;
+mod leases;
 mod ledger;
 pub mod limits;
 mod machine;
@@ -78,6 +80,7 @@ pub use disk::DiskStatus;
 pub use errors::{BarrierError, ChangeError, ProposeError, StartError};
 pub use fence::ClockStatus;
 pub use join::{Admission, AdmissionError, Admitted, JoinError, Joined, Joiner, Successor, Token, TokenError, join};
+pub use leases::{LeaseSetting, LeaseStatus};
 pub use machine::{Frozen, History, Machine, PeerService, Routine, WallClock};
 pub use node::{Identity, NodeInfo};
 pub use quorate_storage::LogId;

@@ -165,6 +165,19 @@ pub const ROUTE_CHECK_MS: u64 = 50;
 pub const RECENTLY_CONFIRMED_MS: u64 = 1_000;
 /// Most requests for a quorum's confirmation that a node has in flight. They must leave streams for entries and probes.
 pub const BARRIERS_IN_FLIGHT: usize = 16;
+/// How long a read lease lasts, in milliseconds. A revocation may wait for an election and one lease, which must stay
+/// below 3 s. Two renewals fit into it at a round trip of 300 ms.
+pub const READ_LEASE_MS: u64 = 1_500;
+/// How much longer others wait for a read lease to expire, in milliseconds: their clocks may run a tenth faster.
+pub const READ_LEASE_MARGIN_MS: u64 = 150;
+/// Interval of requests for a read lease, in milliseconds: one may be lost without a gap.
+pub const READ_LEASE_RENEW_MS: u64 = 400;
+/// A read lease is dropped if a node's two clocks differ by more than this about its age, in milliseconds. A shorter
+/// pause fits into [`READ_LEASE_MARGIN_MS`].
+pub const READ_LEASE_PAUSE_MS: u64 = 100;
+/// How long a node waits for its own state to show that leases are off before it asks the leader, in milliseconds.
+/// Only a node that has fallen behind needs this long to apply its own proposal.
+pub const READ_LEASE_APPLY_MS: u64 = 500;
 /// How long two processes must answer as one node before one is called a clone, in milliseconds, besides the round
 /// trips: longer than the last packets of a process that was restarted are in transit.
 pub const CLONE_PROOF_MS: u64 = 1_000;

@@ -9,6 +9,8 @@ use std::sync::Arc;
 use bytes::Bytes;
 use quorate_storage::LogId;
 
+use crate::LeaseSetting;
+
 /// Whether a command is routine: it is applied in microseconds, whatever the size of the state, and nodes other than
 /// the one that proposed it need not see it at once.
 pub type Routine = fn(&[u8]) -> bool;
@@ -33,6 +35,11 @@ pub trait Machine: Send + 'static {
     /// How commands that free disk space are recognised. Only these are proposed while disks are full.
     fn frees_space(&self) -> fn(&[u8]) -> bool {
         |_| false
+    }
+
+    /// Whether the state allows read leases. Called after every entry, so it must be cheap.
+    fn read_leases(&self) -> LeaseSetting {
+        LeaseSetting::Unused
     }
 
     /// How its history is compared with that of another node. Without this, a snapshot replaces any state.

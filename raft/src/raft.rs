@@ -29,7 +29,7 @@ use crate::start::{self, Environment};
 use crate::status::{self, RaftStatus};
 use crate::transport::serve;
 use crate::transport::wire::{Change, Request, Response};
-use crate::{Admission, Config, Machine, NodeInfo, PeerService, WallClock, absence, barrier, limits};
+use crate::{Admission, Config, Machine, NodeInfo, PeerService, WallClock, absence, barrier, leases, limits};
 
 /// What consensus is built on.
 pub struct Deps {
@@ -243,6 +243,19 @@ impl Raft {
     /// See [`BarrierError`].
     pub async fn recent_barrier(&self, deadline: Instant) -> Result<u64, BarrierError> {
         barrier::recent_barrier(&self.owner.shared, deadline).await
+    }
+
+    /// Whether this node holds a read lease. If so, a state that is read afterwards includes every entry for which
+    /// [`Self::wait_for_lease_holders`] had returned true on any node before this call.
+    #[must_use]
+    pub fn has_read_lease(&self) -> bool {
+        leases::holder::may_read(&self.owner.shared)
+    }
+
+    /// Waits until every node with a read lease has applied the committed entry `index`, or its lease has expired.
+    /// False if the deadline passes first.
+    pub async fn wait_for_lease_holders(&self, index: u64, deadline: Instant) -> bool {
+        leases::revocation::wait(&self.owner.shared, index, deadline).await
     }
 
     /// The round trip to the farthest member that is reachable.

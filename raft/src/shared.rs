@@ -16,6 +16,7 @@ use crate::digest::Digests;
 use crate::disk::Disk;
 use crate::fence::Fence;
 use crate::history::Comparer;
+use crate::leases::Leases;
 use crate::ledger::Ledger;
 use crate::node::Identity;
 use crate::ports::{Log, Network, Waiting};
@@ -41,6 +42,7 @@ pub struct Shared {
     pub peers: Arc<Peers>,
     pub callers: Callers,
     pub barriers: Rounds,
+    pub leases: Leases,
     pub ledger: Arc<Ledger>,
     pub gate: Arc<Gate>,
     pub fence: Arc<Fence>,

@@ -144,6 +144,7 @@ pub async fn start_on(
         peers,
         callers: Default::default(),
         barriers: Rounds::default(),
+        leases: Default::default(),
         ledger,
         gate,
         fence,
@@ -245,6 +246,7 @@ fn spawn_tasks(shared: &Arc<Shared>) {
     tokio::spawn(rank::give_way(shared.clone()));
     tokio::spawn(campaign::run(shared.clone()));
     tokio::spawn(crate::reconcile::run(shared.clone()));
+    tokio::spawn(crate::leases::holder::renew(shared.clone()));
     tokio::spawn(compare_states(shared.clone()));
     tokio::spawn(relay::look_for_relays(shared.peers.clone()));
     tokio::spawn(standing::watch(shared.clone()));

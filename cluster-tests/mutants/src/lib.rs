@@ -26,6 +26,9 @@ pub enum Mutant {
     FixedTimers,
     ElectedWithAShorterLog,
     StaleLeaderServes,
+    LeaseNeverExpires,
+    RevocationIgnoresLeases,
+    NewLeaderIgnoresLeases,
     StampNotClamped,
     ForgetFingerprint,
     ForgetConversation,
@@ -64,7 +67,7 @@ pub enum Mutant {
 
 impl Mutant {
     /// The mutants that the simulator of clusters has to find.
-    pub const ALL: [Mutant; 29] = [
+    pub const ALL: [Mutant; 32] = [
         Mutant::ReplyBeforeCommit,
         Mutant::AcknowledgeBeforeFlush,
         Mutant::CommitBeforeOwnFlush,
@@ -81,6 +84,9 @@ impl Mutant {
         Mutant::FixedTimers,
         Mutant::ElectedWithAShorterLog,
         Mutant::StaleLeaderServes,
+        Mutant::LeaseNeverExpires,
+        Mutant::RevocationIgnoresLeases,
+        Mutant::NewLeaderIgnoresLeases,
         Mutant::StampNotClamped,
         Mutant::ForgetFingerprint,
         Mutant::ForgetConversation,
@@ -153,6 +159,9 @@ impl Mutant {
             Mutant::FixedTimers => "deadlines and leases ignore the round trip",
             Mutant::ElectedWithAShorterLog => "a candidate claims a longer log than it has",
             Mutant::StaleLeaderServes => "a leader answers reads without asking its quorum",
+            Mutant::LeaseNeverExpires => "a node keeps using a read lease that it could not renew",
+            Mutant::RevocationIgnoresLeases => "a revocation is acknowledged without waiting for the lease holders",
+            Mutant::NewLeaderIgnoresLeases => "a new leader does not wait for the read leases of the previous one",
             Mutant::StampNotClamped => "the leader's wall clock goes into the log, even if it is wrong",
             Mutant::ForgetFingerprint => "a repeated packet is judged again",
             Mutant::ForgetConversation => "a challenge can be answered more than once",

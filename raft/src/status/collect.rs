@@ -46,6 +46,7 @@ pub fn collect(shared: &Shared) -> RaftStatus {
             .map(|(id, at)| (id, last.saturating_sub(at.map_or(0, |at| at.index))))
             .collect(),
         has_quorum: is_led || shared.disk.standing().majority_short,
+        leases: crate::leases::status(shared),
         peers_rtt_us: round_trips(shared),
         links: shared
             .peers

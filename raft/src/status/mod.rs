@@ -68,6 +68,8 @@ pub struct RaftStatus {
     /// Whether this node reaches a quorum, as far as it can tell without a round trip. A leader keeps its role when it
     /// loses its followers, so [`RaftStatus::leader`] does not tell. Full disks do not count as a lost quorum.
     pub has_quorum: bool,
+    /// This node's read lease, and those that it has granted.
+    pub leases: crate::LeaseStatus,
     /// On any node: round trip of the last probe to each peer that answers, in microseconds.
     pub peers_rtt_us: BTreeMap<u64, u64>,
     /// The links between the members that this node reaches, as each of them reports its own.

@@ -13,6 +13,7 @@ use bytes::Bytes;
 use quorate_storage::{LogId, SnapshotFile};
 use tokio::sync::watch;
 
+use crate::leases::Switch;
 use crate::ports::Waiting;
 use crate::{Frozen, Machine, Routine, batch, limits};
 
@@ -50,6 +51,8 @@ pub struct Driver {
     pub routine: Routine,
     /// See [`Machine::frees_space`].
     pub frees_space: fn(&[u8]) -> bool,
+    /// See [`Machine::read_leases`]. Never older than [`Driver::watch_applied`].
+    pub leases: Arc<Switch>,
 }
 
 /// The machine, and where to report how far it has applied.
@@ -57,12 +60,16 @@ struct Driven {
     machine: Box<dyn Machine>,
     applied: watch::Sender<u64>,
     state_hook: StateHook,
+    leases: Arc<Switch>,
 }
 
 impl Driver {
     pub fn new(node: u64, machine: Box<dyn Machine>, state_hook: StateHook, waiting: Waiting) -> Self {
         let applied = watch::Sender::new(index_of(machine.applied().0));
+        let leases = Arc::new(Switch::default());
+        leases.note_snapshot(machine.read_leases());
         Self {
+            leases: leases.clone(),
             applied: applied.subscribe(),
             node,
             waiting,
@@ -72,6 +79,7 @@ impl Driver {
                 machine,
                 applied,
                 state_hook,
+                leases,
             }))),
         }
     }
@@ -140,7 +148,7 @@ impl Driver {
 
 impl Driven {
     fn apply(&mut self, entries: Vec<(LogId, Committed)>) -> io::Result<Vec<Vec<Bytes>>> {
-        let outcomes = apply(self.machine.as_mut(), entries, &self.state_hook);
+        let outcomes = apply(self.machine.as_mut(), entries, &self.state_hook, &self.leases);
         self.report();
         outcomes
     }
@@ -158,6 +166,7 @@ impl Driven {
         let records = file.records().map_err(io::Error::other)?;
         let mut records = records.map(|record| record.map_err(io::Error::other));
         self.machine.install(file.last(), membership, &mut records)?;
+        self.leases.note_snapshot(self.machine.read_leases());
         self.report();
         Ok(())
     }
@@ -169,7 +178,12 @@ impl Driven {
     }
 }
 
-fn apply(machine: &mut dyn Machine, entries: Vec<(LogId, Committed)>, hook: &StateHook) -> io::Result<Vec<Vec<Bytes>>> {
+fn apply(
+    machine: &mut dyn Machine,
+    entries: Vec<(LogId, Committed)>,
+    hook: &StateHook,
+    leases: &Switch,
+) -> io::Result<Vec<Vec<Bytes>>> {
     let mut outcomes = Vec::with_capacity(entries.len());
     for (at, entry) in entries {
         outcomes.push(match entry {
@@ -190,6 +204,7 @@ fn apply(machine: &mut dyn Machine, entries: Vec<(LogId, Committed)>, hook: &Sta
                 answers
             }
         });
+        leases.note_entry(machine.read_leases());
         if at.index.is_multiple_of(hook.every) {
             (hook.call)(at, machine.freeze());
         }

@@ -22,7 +22,7 @@ use crate::errors::ProposeError;
 use crate::ports::{Caller, Waiting};
 use crate::shared::Shared;
 use crate::status::Tally;
-use crate::{absence, barrier, campaign, history, join, limits, membership, previous_cluster, replacement};
+use crate::{absence, barrier, campaign, history, join, leases, limits, membership, previous_cluster, replacement};
 
 /// Accepts connections until the endpoint is closed.
 pub async fn accept(endpoint: Endpoint, network: Arc<Quic>, shared: Arc<Shared>) {
@@ -179,6 +179,15 @@ async fn answer_rare(request: Request, tail: Bytes, caller: Caller, shared: &Arc
         Request::Vote { vote, last } => campaign::vote(shared, peer, vote, last).await,
         Request::PreVote { last } => Response::PreVote(campaign::would_vote(shared, peer, last)),
         Request::Barrier => Response::Barrier(barrier::confirm_leadership(shared).await),
+        Request::Lease => Response::Barrier(leases::leader::grant(shared, peer).await),
+        Request::AwaitHolders { index } => match leases::leader::wait_for_holders(shared, index).await {
+            true => Response::Done,
+            false => Response::Failed("this node does not lead".into()),
+        },
+        Request::AwaitApplied { index } => match leases::leader::has_applied(shared, index).await {
+            true => Response::Done,
+            false => Response::Failed("this node is behind".into()),
+        },
         Request::Change(Change::AddLearner(id, _) | Change::Promote(id)) if id != peer => {
             Response::Changed(Err(ChangeDeclined::Refused("a node joins only for itself".to_owned())))
         }

@@ -64,6 +64,12 @@ pub enum Request {
     Mark { vote: Vote },
     /// In place of that snapshot: the sender's history contradicts the mark. Since 0.4.
     Contradict { vote: Vote },
+    /// Like `Barrier`, and also grant the sender a read lease. Since 0.4.
+    Lease,
+    /// On the leader: answer when no read lease serves a state before this committed index. Since 0.4.
+    AwaitHolders { index: u64 },
+    /// Answer when this index is applied. Since 0.4.
+    AwaitApplied { index: u64 },
 }
 
 impl Request {
@@ -71,7 +77,13 @@ impl Request {
     pub fn may_be_relayed(&self) -> bool {
         matches!(
             self,
-            Self::Append(_) | Self::AppendNext(_) | Self::Propose { .. } | Self::Barrier | Self::Probe
+            Self::Append(_)
+                | Self::AppendNext(_)
+                | Self::Propose { .. }
+                | Self::Barrier
+                | Self::Probe
+                | Self::AwaitHolders { .. }
+                | Self::AwaitApplied { .. }
         )
     }
 
@@ -89,6 +101,7 @@ impl Request {
                 | Self::RelaySnapshot { .. }
                 | Self::Mark { .. }
                 | Self::Contradict { .. }
+                | Self::Lease
         )
     }
 }
