@@ -192,6 +192,10 @@ impl Replica for Still {
         Err(DeadlineExceeded)
     }
 
+    async fn wait_for_lease_holders(&self, _: Option<u64>, _: tokio::time::Instant) -> Result<(), DeadlineExceeded> {
+        Ok(())
+    }
+
     async fn barrier(&self, _: tokio::time::Instant) -> Result<u64, ProposeError> {
         Ok(0)
     }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use quorate_core::{Change, Command, DamagedImage, Level, NewerLevel, Stamp, State, apply_decoded};
-use quorate_raft::{Frozen, History, Machine, Routine};
+use quorate_raft::{Frozen, History, LeaseSetting, Machine, Routine};
 use quorate_storage::LogId;
 
 use crate::archive::Archive;
@@ -119,6 +119,14 @@ impl Machine for StateMachine {
             Ok(Command::PruneAudit(_)) => true,
             Ok(Command::Administer(administer)) => matches!(administer.changes[..], [Change::SetRetention(_)]),
             _ => false,
+        }
+    }
+
+    fn read_leases(&self) -> LeaseSetting {
+        match self.published.state().cluster_settings().sites.local_reads {
+            None => LeaseSetting::Unused,
+            Some(true) => LeaseSetting::On,
+            Some(false) => LeaseSetting::Off,
         }
     }
 

@@ -131,6 +131,16 @@ impl Replica for ClusterReplica {
             .await
     }
 
+    fn has_read_lease(&self) -> bool {
+        self.raft.has_read_lease()
+    }
+
+    async fn wait_for_lease_holders(&self, index: Option<u64>, deadline: Instant) -> Result<(), DeadlineExceeded> {
+        let index = index.unwrap_or_else(|| self.published.view().applied.map_or(0, |at| at.index));
+        let has_ended = self.raft.wait_for_lease_holders(index, deadline).await;
+        has_ended.then_some(()).ok_or(DeadlineExceeded)
+    }
+
     fn round_trip(&self) -> Duration {
         self.raft.round_trip()
     }

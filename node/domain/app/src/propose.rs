@@ -10,6 +10,9 @@ use crate::ports::{ProposeError, Proposed, Replica};
 /// Proposes the same command repeatedly until its outcome is known or the deadline passes. This is safe because every
 /// command has a fingerprint or request ID by which a repetition is recognised.
 ///
+/// The outcome of a command that can revoke access is held back until no read lease hides it. That includes a refusal,
+/// which may only mean that another request has just done the same.
+///
 /// # Errors
 /// [`ProposeError::Unknown`] if one of the attempts may have been committed; otherwise the last error.
 pub async fn propose_until_known(
@@ -23,6 +26,10 @@ pub async fn propose_until_known(
     loop {
         let this_try = deadline.min(Instant::now() + patience);
         let error = match replica.propose(command, this_try).await {
+            Ok(proposed) if command.can_revoke() => {
+                let waited = replica.wait_for_lease_holders(Some(proposed.index), deadline).await;
+                return waited.map(|()| proposed).map_err(|_| ProposeError::Unknown);
+            }
             Ok(proposed) => return Ok(proposed),
             Err(error) => error,
         };

@@ -154,7 +154,7 @@ pub struct WebPush {
     pub route: Route,
 }
 
-/// Where the leader should be.
+/// Where the leader should be, and whether other nodes answer without it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Sites {
     #[n(0)]
@@ -162,6 +162,22 @@ pub struct Sites {
     /// The best first.
     #[n(1)]
     pub preferred: Vec<String>,
+    /// Whether nodes hold read leases (ADR 72). None until it is first turned on, and never again after that: a node that
+    /// gets a snapshot has to know whether leases may still be in use.
+    #[n(2)]
+    pub local_reads: Option<bool>,
+}
+
+impl Sites {
+    pub fn has_local_reads(&self) -> bool {
+        self.local_reads == Some(true)
+    }
+
+    pub fn set_local_reads(&mut self, is_on: bool) {
+        if is_on != self.has_local_reads() {
+            self.local_reads = Some(is_on);
+        }
+    }
 }
 
 impl Default for BackupSchedule {

@@ -5,7 +5,7 @@
 //! cannot know, and operators need its data most then: it answers, with [`UNCONFIRMED_HEADER`].
 
 use axum::extract::{Request, State};
-use axum::http::{HeaderValue, Method};
+use axum::http::{HeaderValue, Method, StatusCode};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use quorate_api::UNCONFIRMED_HEADER;
@@ -58,6 +58,25 @@ pub(crate) async fn confirm(State(site): State<Site>, request: Request, next: Ne
             }
             response
         }
+    }
+}
+
+/// Holds back the response to a change until no read lease hides a revocation that the handler has seen. A handler
+/// that finds nothing to do proposes no command, so nothing else would wait for the request that did the work.
+pub(crate) async fn wait_for_lease_holders(State(site): State<Site>, request: Request, next: Next) -> Response {
+    let path = request.uri().path().strip_prefix(ROOT).unwrap_or_default();
+    let is_change = request.method() != Method::GET && !EXEMPT.iter().any(|prefix| path.starts_with(prefix));
+    let response = next.run(request).await;
+    let can_acknowledge = response.status().is_success() || response.status() == StatusCode::NOT_FOUND;
+    let has_had_leases = || site.replica.state().cluster_settings().sites.local_reads.is_some();
+    // Without a quorum, the response is marked as unconfirmed.
+    if !(is_change && can_acknowledge && has_had_leases() && site.replica.status().has_quorum) {
+        return response;
+    }
+    let deadline = Instant::now() + limits::LEASE_HOLDERS;
+    match site.replica.wait_for_lease_holders(None, deadline).await {
+        Ok(()) => response,
+        Err(_) => Failure::from(AdminError::from(ProposeError::Unknown)).into_response(),
     }
 }
 

@@ -128,3 +128,6 @@ pub const PLANNING: Duration = Duration::from_secs(60);
 /// Mistakes that are reported for one configuration. Finding each unknown key takes another pass over its entry, and a
 /// file with more mistakes is probably the wrong file.
 pub const MISTAKES: usize = 100;
+
+/// How long the response to a change waits for the holders of read leases: an election and two leases.
+pub const LEASE_HOLDERS: Duration = Duration::from_secs(5);

@@ -57,6 +57,7 @@ pub(crate) fn router(site: Site) -> Router {
         .merge(
             administrators()
                 .router
+                .route_layer(from_fn_with_state(site.clone(), freshness::wait_for_lease_holders))
                 .route_layer(from_fn_with_state(site.clone(), freshness::confirm))
                 .route_layer(from_fn_with_state(site.clone(), guard::administrators))
                 .route_layer(from_fn_with_state(site.clone(), guard::unsealed)),
@@ -69,7 +70,8 @@ pub(crate) fn router(site: Site) -> Router {
 
 /// The routes of administrators for callers in this process, whose requests bring their actor along.
 pub(crate) fn inside(site: Site) -> Router {
-    let router = administrators().router.fallback(no_such_path);
+    let leases = from_fn_with_state(site.clone(), freshness::wait_for_lease_holders);
+    let router = administrators().router.route_layer(leases).fallback(no_such_path);
     router.method_not_allowed_fallback(no_such_method).with_state(site)
 }
 

@@ -2,7 +2,7 @@
 //! Cookies, redirects and downloads are made here and nowhere else.
 
 use axum::Router;
-use axum::body::Body;
+use axum::body::{Body, HttpBody};
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::middleware::{Next, from_fn_with_state, map_response};
@@ -44,7 +44,15 @@ pub fn around(bundle: &'static Bundle, pages: Router) -> Router {
 
 /// Routes that use no cookie of this host, such as those for servers. It does not matter which site made a request.
 pub fn around_cookieless(routes: Router) -> Router {
-    routes.route_layer(map_response(|response: Response| async { with_headers(response) }))
+    routes.route_layer(map_response(|mut response: Response| async {
+        // A reverse proxy gets such a response for every request that it allows, and no browser ever sees it.
+        if response.status() == StatusCode::OK && response.body().is_end_stream() {
+            let no_store = HeaderValue::from_static("no-store");
+            response.headers_mut().insert(header::CACHE_CONTROL, no_store);
+            return response;
+        }
+        with_headers(response)
+    }))
 }
 
 async fn protect(State(bundle): State<&'static Bundle>, request: Request, next: Next) -> Response {

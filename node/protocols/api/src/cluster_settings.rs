@@ -174,20 +174,25 @@ pub struct ChangeWebPush {
     pub ca_pem: Option<String>,
 }
 
-/// Where the leader should be.
+/// Where the leader should be, and whether other nodes answer without it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct SiteSettings {
     /// The best site first.
     pub preferred: Vec<String>,
+    /// Whether nodes check passes and access tokens without asking the leader. Revocations then wait for those nodes.
+    #[serde(default)]
+    pub local_reads: bool,
     pub revision: u64,
 }
 
-/// Changes to the preferred sites.
+/// Changes to the settings for sites.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChangeSites {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preferred: Option<Vec<String>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub local_reads: Option<bool>,
 }
 
 /// The settings that should be the same on all nodes, as each running node uses them.

@@ -388,9 +388,9 @@ endpoints! {
     CHANGE_WEB_PUSH: ChangeWebPush => WebPushSettings = Patch "/web-push"
         "changeWebPush" "Cluster" "Change the Web Push settings".conditional();
     SHOW_SITES: Nothing => SiteSettings = Get "/sites"
-        "showSites" "Cluster" "Show the preferred sites";
+        "showSites" "Cluster" "Show the settings for sites";
     CHANGE_SITES: ChangeSites => SiteSettings = Patch "/sites"
-        "changeSites" "Cluster" "Change the preferred sites".conditional();
+        "changeSites" "Cluster" "Change the settings for sites".conditional();
     COMPARE_NODE_SETTINGS: Nothing => NodeSettings = Get "/node-settings"
         "compareNodeSettings" "Cluster" "Show where nodes differ from each other and from the cluster's settings";
     LIST_BACKUPS: Nothing => StoredBackups = Get "/backups"

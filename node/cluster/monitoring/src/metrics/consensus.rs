@@ -1,6 +1,6 @@
 //! Metrics of consensus, as this node sees it.
 
-use quorate_raft::{Counters, LinkState, LogId, RaftStatus, Role, Standing};
+use quorate_raft::{Counters, LeaseStatus, LinkState, LogId, RaftStatus, Role, Standing};
 
 use super::Scrape;
 
@@ -11,6 +11,7 @@ pub fn collect(scrape: &mut Scrape, status: &RaftStatus) {
     links(scrape, status);
     machine(scrape, status);
     proposals(scrape, status);
+    leases(scrape, &status.leases);
     events(scrape, &status.counters);
 }
 
@@ -127,6 +128,23 @@ fn proposals(scrape: &mut Scrape, status: &RaftStatus) {
     scrape.counter("quorate_proposals_no_leader_total", help, counters.no_leader as f64);
     let help = "Commands whose outcome was still unknown at their deadline.";
     scrape.counter("quorate_proposals_unknown_total", help, counters.unknown as f64);
+}
+
+fn leases(scrape: &mut Scrape, leases: &LeaseStatus) {
+    let help = "1 while local reads are turned on, else 0.";
+    scrape.gauge("quorate_local_reads_enabled", help, leases.is_on.into());
+    let help = "1 while this node holds a read lease, else 0.";
+    scrape.gauge("quorate_read_lease_held", help, leases.is_held.into());
+    let help = "Nodes, including this one, whose read leases from this node have not expired.";
+    scrape.gauge("quorate_read_lease_holders", help, leases.holders as f64);
+    let help = "Checks of passes and access tokens that found a valid read lease.";
+    scrape.counter("quorate_read_lease_hits_total", help, leases.hits as f64);
+    let help = "Checks of passes and access tokens that found no valid read lease although local reads are on.";
+    scrape.counter("quorate_read_lease_misses_total", help, leases.misses as f64);
+    let help = "Read leases that this node dropped because it was paused or its clock was set.";
+    scrape.counter("quorate_read_lease_pauses_total", help, leases.pauses as f64);
+    let help = "Times that this node, as leader, held revocations back until the lease of a silent node had expired.";
+    scrape.counter("quorate_read_lease_expiries_total", help, leases.expiries as f64);
 }
 
 fn events(scrape: &mut Scrape, sums: &Counters) {

@@ -10,7 +10,7 @@ use quorate_core::command::GrantStep;
 use quorate_core::federation::{ClientAuthentication, Grant, Scope, Scopes};
 use quorate_core::gate::{Admission, Basis, Remembered, Requester, admit};
 use quorate_core::{Client, Portal, SessionId, State, UserId};
-use quorate_oauth::{ErrorCode, Parameters, bearer};
+use quorate_oauth::{ClientCredentials, ClientProof, ErrorCode, Parameters, bearer};
 use quorate_seal::{Aad, Field};
 use serde_json::{Value, json};
 
@@ -53,22 +53,37 @@ impl IdentityProvider {
         authorization: &str,
         form: &Parameters,
     ) -> Result<Value, Rejection> {
-        let invalid = || Rejection::from(Problem::InvalidGrant).with_code(ErrorCode::InvalidToken);
-        let text = bearer(authorization).or(form.get("access_token")).ok_or_else(invalid)?;
+        let text = bearer(authorization)
+            .or(form.get("access_token"))
+            .ok_or_else(invalid_token)?;
+        if let Some(state) = self.deps.leased_state()
+            && let Ok(claims) = self.userinfo_in(&state, exchange, portal, text)
+        {
+            return Ok(claims);
+        }
         let state = self.confirmed_state().await;
         #[cfg(feature = "mutants")]
         let state = match quorate_mutants::is_planted(quorate_mutants::Mutant::IntrospectionWithoutQuorum) {
             true => Ok(self.deps.state()),
             false => state,
         };
-        let state = state?;
-        let (token, grant) = self.find_access_token(&state, text).ok_or_else(invalid)?;
+        self.userinfo_in(&*state?, exchange, portal, text)
+    }
+
+    fn userinfo_in(
+        &self,
+        state: &State,
+        exchange: &mut Exchange,
+        portal: &Portal,
+        text: &str,
+    ) -> Result<Value, Rejection> {
+        let (token, grant) = self.find_access_token(state, text).ok_or_else(invalid_token)?;
         exchange.user = Some(grant.user);
         let client = exchange
-            .admit(&state, portal, state.client(grant.client), "")
-            .map_err(|_| invalid())?;
-        let admitted = state.user(grant.user).zip(self.admit_token(&state, &token, grant));
-        let (user, admission) = admitted.ok_or_else(invalid)?;
+            .admit(state, portal, state.client(grant.client), "")
+            .map_err(|_| invalid_token())?;
+        let admitted = state.user(grant.user).zip(self.admit_token(state, &token, grant));
+        let (user, admission) = admitted.ok_or_else(invalid_token)?;
         let released = client.oidc().map(|oidc| oidc.released(token.scopes));
         if !released.is_some_and(|scopes| scopes.has(Scope::Openid)) {
             return Err(ErrorCode::InsufficientScope
@@ -87,7 +102,41 @@ impl IdentityProvider {
         authorization: &str,
         form: &Parameters,
     ) -> Result<Value, Rejection> {
+        if let Some(facts) = self.introspect_by_lease(exchange, portal, authorization, form).await {
+            return Ok(facts);
+        }
         let (state, client) = self.authenticate(exchange, portal, authorization, form).await?;
+        self.introspect_in(&state, portal, &client, form)
+    }
+
+    /// The facts about an active access token. A refresh token needs a quorum, because a refresh replaces it without
+    /// waiting for leases.
+    async fn introspect_by_lease(
+        &self,
+        exchange: &mut Exchange,
+        portal: &Portal,
+        authorization: &str,
+        form: &Parameters,
+    ) -> Option<Value> {
+        let state = self.deps.leased_state()?;
+        let credentials = ClientCredentials::read(authorization, form).ok()?;
+        // Checking an assertion uses it up, which needs a quorum and cannot be repeated.
+        let is_reusable = state.client_by_client_id(&credentials.id)?.oidc()?.reusable_assertions;
+        if matches!(credentials.proof, ClientProof::Assertion(_)) && !is_reusable {
+            return None;
+        }
+        let client = self.check_client(&state, exchange, portal, &credentials).await.ok()?;
+        let facts = self.introspect_in(&state, portal, &client, form).ok()?;
+        (facts["token_type"] == "Bearer").then_some(facts)
+    }
+
+    fn introspect_in(
+        &self,
+        state: &State,
+        portal: &Portal,
+        client: &Client,
+        form: &Parameters,
+    ) -> Result<Value, Rejection> {
         if client
             .oidc()
             .is_some_and(|oidc| oidc.authentication == ClientAuthentication::None)
@@ -98,8 +147,8 @@ impl IdentityProvider {
             ));
         }
         let text = form.require("token")?;
-        let found = self.describe_user_token(&state, &client, text).or_else(|| {
-            let (owner, validity_s) = self.find_client_token(&state, text)?;
+        let found = self.describe_user_token(state, client, text).or_else(|| {
+            let (owner, validity_s) = self.find_client_token(state, text)?;
             let facts = json!({"token_type": "Bearer", "iat": validity_s.start, "exp": validity_s.end});
             Some((&**owner, facts))
         });
@@ -179,6 +228,8 @@ impl IdentityProvider {
             self.grant(exchange, client.id, grant.user, GrantStep::Revoke(grant.id))
                 .await?;
             self.count(FederationAct::TokensRevoked, None);
+        } else {
+            self.wait_for_lease_holders().await?;
         }
         Ok(json!({}))
     }
@@ -197,4 +248,8 @@ impl IdentityProvider {
             .ok()
             .filter(|_| now_ms / 1_000 < token.validity_s.end)
     }
+}
+
+fn invalid_token() -> Rejection {
+    Rejection::from(Problem::InvalidGrant).with_code(ErrorCode::InvalidToken)
 }

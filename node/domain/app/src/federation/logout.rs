@@ -283,6 +283,9 @@ impl IdentityProvider {
         }
         ending.sort_unstable();
         ending.dedup();
+        if ending.is_empty() {
+            self.wait_for_lease_holders().await?;
+        }
         for &(user, session) in &ending {
             let actor = Actor::Session {
                 user,

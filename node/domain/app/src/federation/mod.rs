@@ -8,7 +8,7 @@
 //! ```
 //!
 //! Every response is based on a state that a quorum has confirmed. A node that cannot get one answers 503, and never
-//! says that a code or token is invalid.
+//! says that a code or token is invalid. A read lease is enough only to say that an access token is valid.
 
 mod access_tokens;
 mod api_clients;
@@ -252,6 +252,11 @@ impl IdentityProvider {
                 .await
                 .map_err(|_| Rejection::unavailable()),
         }
+    }
+
+    async fn wait_for_lease_holders(&self) -> Result<(), Rejection> {
+        let waited = self.deps.wait_for_lease_holders().await;
+        waited.map_err(|_| Rejection::unavailable())
     }
 
     async fn grant(

@@ -56,6 +56,24 @@ impl IdentityProvider {
         authorization: &str,
         form: &Parameters,
     ) -> Result<Value, Rejection> {
+        let result = self.answer_token_request(exchange, portal, authorization, form).await;
+        // The request has revoked the grant of a stolen code or token, or has found it revoked.
+        if result
+            .as_ref()
+            .is_err_and(|rejection| rejection.code == ErrorCode::InvalidGrant)
+        {
+            self.wait_for_lease_holders().await?;
+        }
+        result
+    }
+
+    async fn answer_token_request(
+        &self,
+        exchange: &mut Exchange,
+        portal: &Portal,
+        authorization: &str,
+        form: &Parameters,
+    ) -> Result<Value, Rejection> {
         if let Some(result) = self
             .refresh_without_barrier(exchange, portal, authorization, form)
             .await

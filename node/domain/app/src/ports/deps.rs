@@ -10,7 +10,9 @@ use quorate_seal::{Aad, Field, KeyRing, SealError};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
-use super::{Clock, Directories, Entropy, Notifier, ProposeError, Proposed, Replica, random, random_id};
+use super::{
+    Clock, DeadlineExceeded, Directories, Entropy, Notifier, ProposeError, Proposed, Replica, random, random_id,
+};
 use crate::geography::Geography;
 use crate::hash_queue::{HashLane, HashQueue, HashRefused};
 use crate::limits;
@@ -36,6 +38,19 @@ pub struct Deps {
 impl Deps {
     pub(crate) fn state(&self) -> Arc<State> {
         self.replica.state()
+    }
+
+    /// The state, if this node holds a read lease. It can show that a pass or an access token is valid. If it shows
+    /// the opposite, a quorum has to confirm that; see [`Replica::has_read_lease`].
+    pub(crate) fn leased_state(&self) -> Option<Arc<State>> {
+        self.replica.has_read_lease().then(|| self.state())
+    }
+
+    /// Waits until every revocation in this node's state holds at all nodes. A request that finds its work already
+    /// done calls this before it answers, because the request that did the work may still be waiting.
+    pub(crate) async fn wait_for_lease_holders(&self) -> Result<(), DeadlineExceeded> {
+        let deadline = Instant::now() + limits::SESSION_DEADLINE;
+        self.replica.wait_for_lease_holders(None, deadline).await
     }
 
     pub(crate) fn now_ms(&self) -> u64 {

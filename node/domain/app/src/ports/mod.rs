@@ -74,6 +74,19 @@ pub trait Replica: Send + Sync + 'static {
         self.barrier(deadline).await
     }
 
+    /// Whether this node holds a read lease. If so, a state that is read afterwards has every acknowledged revocation.
+    /// It may lack recent logins, so only a quorum can confirm that something is *not* valid.
+    fn has_read_lease(&self) -> bool {
+        false
+    }
+
+    /// Waits until every node with a read lease has applied this log index, or its lease has expired. Without an index,
+    /// waits for everything in this node's state.
+    ///
+    /// # Errors
+    /// [`DeadlineExceeded`] if the deadline passes first.
+    async fn wait_for_lease_holders(&self, index: Option<u64>, deadline: Instant) -> Result<(), DeadlineExceeded>;
+
     /// The round trip to the farthest member that answers. Deadlines between nodes have to allow for it.
     fn round_trip(&self) -> std::time::Duration {
         std::time::Duration::ZERO

@@ -70,7 +70,7 @@ impl Sessions {
         }
         match find(&self.deps.state()) {
             Some(client) => Ok(Some(client)),
-            None => Ok(find(&*self.confirmed_state().await?)),
+            None => Ok(find(&*Box::pin(self.confirmed_state()).await?)),
         }
     }
 
@@ -135,19 +135,25 @@ impl Sessions {
         Ok((admitted.ok_or(SessionRefused::Ended)?, pass.into()))
     }
 
-    /// Whom a pass stands for, by everything that was acknowledged anywhere. Writes nothing.
+    /// Whom a pass stands for, by every revocation that was acknowledged anywhere. Writes nothing.
     ///
     /// # Errors
     /// [`SessionRefused`].
     pub async fn check_pass(&self, to: Recipient<'_>, pass: &str) -> Result<Admitted, SessionRefused> {
         let session = self.open_pass(to, pass).ok_or(SessionRefused::Ended)?;
-        let state = self.confirmed_state().await?;
-        let admitted = self.admitted(&state, to, session).ok_or(SessionRefused::Ended)?;
-        let is_local = state.user(session.0).is_some_and(|user| user.origin.is_none());
-        let Some(record) = state.session(session.0, session.1).filter(|_| !is_local) else {
-            return Ok(admitted);
+        let admit = |state: Arc<State>| {
+            let admitted = self.admitted(&state, to, session)?;
+            Some((admitted, state.session(session.0, session.1)?.begun_ms))
         };
-        self.check_account(record.user, record.begun_ms).await?;
+        // The futures are boxed because they are large, and most checks need neither.
+        let (admitted, begun_ms) = match self.deps.leased_state().and_then(admit) {
+            Some(found) => found,
+            None => admit(Box::pin(self.confirmed_state()).await?).ok_or(SessionRefused::Ended)?,
+        };
+        if admitted.user.origin.is_none() {
+            return Ok(admitted);
+        }
+        Box::pin(self.check_account(session.0, begun_ms)).await?;
         self.admitted(&self.deps.state(), to, session)
             .ok_or(SessionRefused::Ended)
     }
@@ -187,7 +193,9 @@ impl Sessions {
         let opened = self.deps.open_text(aad(Field::SignOutTicket, client.0), ticket);
         let (user, session) = opened.ok_or(SessionRefused::Ended)?;
         let state = self.confirmed_state().await?;
-        state.session(user, session).ok_or(SessionRefused::Ended)?;
+        if state.session(user, session).is_none() {
+            return Err(self.already_ended().await);
+        }
         self.end_as(Actor::Session { user, session, source }, session).await
     }
 

@@ -271,6 +271,27 @@ impl Sessions {
         self.end_as(own.actor, session).await
     }
 
+    /// Ends the session that a browser has presented. Unless this returns [`SessionRefused::NoQuorum`], every node
+    /// refuses it from now on.
+    ///
+    /// # Errors
+    /// [`SessionRefused`].
+    pub async fn sign_out(&self, resumed: Result<Session, SessionRefused>) -> Result<(), SessionRefused> {
+        match resumed {
+            Ok(session) => self.end(&session, session.id).await,
+            Err(SessionRefused::Ended) => Err(self.already_ended().await),
+            Err(SessionRefused::NoQuorum) => Err(SessionRefused::NoQuorum),
+        }
+    }
+
+    /// The answer to a sign-out that finds nothing to end.
+    async fn already_ended(&self) -> SessionRefused {
+        match self.deps.wait_for_lease_holders().await {
+            Ok(()) => SessionRefused::Ended,
+            Err(_) => SessionRefused::NoQuorum,
+        }
+    }
+
     pub(crate) async fn end_as(&self, actor: Actor, session: SessionId) -> Result<(), SessionRefused> {
         let end = EndSession {
             actor,

@@ -103,9 +103,9 @@ impl Sessions {
     pub async fn end_sso(&self, portal: PortalId, cookie: &str, source: IpAddr) -> Result<(), SessionRefused> {
         let (user, session) = self.sso_named_by(portal, cookie).ok_or(SessionRefused::Ended)?;
         let state = self.confirmed_state().await?;
-        state
-            .sso_session(user, session, self.now_ms())
-            .ok_or(SessionRefused::Ended)?;
+        if state.sso_session(user, session, self.now_ms()).is_none() {
+            return Err(self.already_ended().await);
+        }
         self.end_as(Actor::Session { user, session, source }, session).await
     }
 

@@ -224,6 +224,10 @@ impl Replica for TestReplica {
         reached.map(drop).map_err(|_| DeadlineExceeded)
     }
 
+    async fn wait_for_lease_holders(&self, _: Option<u64>, _: Instant) -> Result<(), DeadlineExceeded> {
+        Ok(())
+    }
+
     async fn barrier(&self, _deadline: Instant) -> Result<u64, ProposeError> {
         let mut inner = self.inner.lock();
         if inner.faults.pop_front().is_some() {

@@ -21,6 +21,7 @@ impl Values {
         self.put("web_push.contact", list(&web_push.contact));
         self.route("web_push", &web_push.route);
         self.put("sites.preferred", list(&sites.preferred));
+        self.put("sites.local_reads", flag(sites.has_local_reads()));
     }
 
     fn storage(&mut self, storage: &Storage) {

@@ -74,6 +74,9 @@ impl Decide for SetClusterSetting {
     }
 
     fn required_level(&self) -> Level {
-        Level::THIRD
+        match self {
+            Self::Sites(sites) if sites.local_reads.is_some() => Level::FOURTH,
+            _ => Level::THIRD,
+        }
     }
 }

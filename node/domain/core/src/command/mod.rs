@@ -61,6 +61,7 @@ mod replace_dead_node;
 mod report_message;
 mod reset_password;
 mod revocation_lists;
+mod revoking;
 mod session;
 mod set_wake_up;
 mod sign_head;

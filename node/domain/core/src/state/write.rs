@@ -102,7 +102,11 @@ impl State {
         self.retention = retention;
     }
 
-    pub(crate) fn put_cluster_settings(&mut self, settings: Arc<ClusterSettings>) {
+    pub(crate) fn put_cluster_settings(&mut self, mut settings: Arc<ClusterSettings>) {
+        // An undo brings back the settings from before local reads were first used.
+        if self.cluster_settings.sites.local_reads.is_some() && settings.sites.local_reads.is_none() {
+            Arc::make_mut(&mut settings).sites.local_reads = Some(false);
+        }
         self.cluster_settings = settings;
     }
 

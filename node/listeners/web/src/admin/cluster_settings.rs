@@ -80,6 +80,9 @@ pub(crate) async fn change_sites(call: Call<ChangeSites>) -> Answer<SiteSettings
     let mut new = site.replica.state().cluster_settings().sites.clone();
     set(&mut new.revision, call.expected);
     set(&mut new.preferred, asked.preferred);
+    if let Some(is_on) = asked.local_reads {
+        new.set_local_reads(is_on);
+    }
     site.administrator.settings.set_sites(call.actor, new).await?;
     Ok(sites(&site.replica.state()))
 }
@@ -259,6 +262,10 @@ fn web_push(state: &State) -> Reply<WebPushSettings> {
 
 fn sites(state: &State) -> Reply<SiteSettings> {
     let stored = &state.cluster_settings().sites;
-    let (preferred, revision) = (stored.preferred.clone(), stored.revision.0);
-    Reply::revised(SiteSettings { preferred, revision }, revision)
+    let settings = SiteSettings {
+        preferred: stored.preferred.clone(),
+        local_reads: stored.has_local_reads(),
+        revision: stored.revision.0,
+    };
+    Reply::revised(settings, stored.revision.0)
 }

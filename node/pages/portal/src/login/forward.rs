@@ -66,7 +66,8 @@ pub(super) async fn forward(services: Arc<Services>, head: Parts) -> Response {
         }
     };
     match request.parts() {
-        (RETURN_PATH, query) => request.take_answer(&Values::parse(query.as_bytes())).await,
+        // Boxed, or every check would allocate and copy the room that this rare step needs.
+        (RETURN_PATH, query) => Box::pin(request.take_answer(&Values::parse(query.as_bytes()))).await,
         (SIGN_OUT_PATH, _) => {
             let ticket = services
                 .sessions
@@ -125,9 +126,10 @@ impl<'a> Proxied<'a> {
         let provider = &self.services.identity_provider;
         let mut exchange = provider.exchange(self.source);
         let email = provider.proxied_email(&mut exchange, &self.site.client, user);
-        match provider.conclude(&exchange, email).await {
+        match email {
             Ok(email) => headers_of(user, &email).into_response(),
             Err(_) => {
+                let _ = Box::pin(provider.conclude(&exchange, email)).await;
                 let why = t("Your email address also belongs to another account. Contact your helpdesk.");
                 plain(self.services, self.headers, StatusCode::FORBIDDEN, &why)
             }

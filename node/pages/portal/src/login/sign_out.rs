@@ -45,9 +45,8 @@ async fn end(services: &Services, browser: &Browser, site: &Site) -> bool {
     if sessions.end_by_ticket(site.client.id, ticket, browser.source).await == Err(SessionRefused::NoQuorum) {
         return false;
     }
-    let ended = match resume_at(services, browser, site.client.id).await {
-        Ok(session) => sessions.end(&session, session.id).await,
-        Err(refused) => Err(refused),
-    };
+    let ended = sessions
+        .sign_out(resume_at(services, browser, site.client.id).await)
+        .await;
     ended != Err(SessionRefused::NoQuorum) && (!site.client.single_sign_on || sso::end(services, browser).await)
 }

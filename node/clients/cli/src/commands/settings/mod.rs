@@ -27,6 +27,7 @@ Examples:
   quorate settings backup --every 6h --keep 28
   quorate settings https --certificate fullchain.pem --key key.pem
   quorate settings sites --prefer ankara --prefer izmir
+  quorate settings sites --local-reads
   quorate settings compare")]
 pub struct SettingsCommand {
     #[command(flatten)]
@@ -43,11 +44,14 @@ enum Action {
     Https(https::HttpsOptions),
     /// Show or change the push services that nodes may contact
     WebPush(WebPushOptions),
-    /// Show or change the sites whose nodes should lead
+    /// Show or change the sites whose nodes should lead, and local reads
     Sites {
         /// A preferred site; repeat for more, the best first, or "" for none
         #[arg(long, value_name = "SITE")]
         prefer: Vec<String>,
+        /// Whether nodes check passes and access tokens without asking the leader
+        #[arg(long, num_args = 0..=1, default_missing_value = "true")]
+        local_reads: Option<bool>,
     },
     /// Show where nodes differ from each other and from the cluster's settings
     Compare,
@@ -91,16 +95,18 @@ impl SettingsCommand {
                 format.show(&options.apply(&api).await?, web_push);
                 "web_push"
             }
-            Action::Sites { prefer } => {
-                let sites = match given(prefer).map(filled) {
-                    None => api.ask(endpoints::SHOW_SITES, &[]).await?,
-                    preferred => {
-                        api.tell(endpoints::CHANGE_SITES, &[], &ChangeSites { preferred })
-                            .await?
-                    }
+            Action::Sites { prefer, local_reads } => {
+                let preferred = given(prefer).map(filled);
+                let change = ChangeSites { preferred, local_reads };
+                let sites = match change == ChangeSites::default() {
+                    true => api.ask(endpoints::SHOW_SITES, &[]).await?,
+                    false => api.tell(endpoints::CHANGE_SITES, &[], &change).await?,
                 };
                 format.show(&sites, |it| {
-                    facts(&[("preferred sites", joined_or(&it.preferred, "none"))])
+                    facts(&[
+                        ("preferred sites", joined_or(&it.preferred, "none")),
+                        ("local reads", if it.local_reads { "on" } else { "off" }.to_owned()),
+                    ])
                 });
                 "cluster.preferred_sites"
             }

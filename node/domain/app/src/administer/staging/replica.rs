@@ -62,6 +62,10 @@ impl Replica for StagingReplica {
         Ok(())
     }
 
+    async fn wait_for_lease_holders(&self, _: Option<u64>, _: Instant) -> Result<(), DeadlineExceeded> {
+        Ok(())
+    }
+
     async fn barrier(&self, _: Instant) -> Result<u64, ProposeError> {
         Ok(0)
     }

@@ -12,7 +12,7 @@ use super::weakening::{is_policy_change, is_weakening_watched};
 use crate::administer::AdminError;
 use crate::administer::error::{not_undoable, unexpected};
 use crate::limits;
-use crate::ports::Proposed;
+use crate::ports::{ProposeError, Proposed};
 
 impl Submitter {
     /// Makes these changes as one atomic command and waits until they can be read here.
@@ -92,6 +92,11 @@ impl Submitter {
         let command = Command::Administer(self.atomic_command(actor, changes));
         let deadline = Instant::now() + patience;
         let Proposed { index, outcome } = self.courier.propose_and_notify(&command, deadline).await?;
+        // Logins make a directory's changes too, so those have not waited yet.
+        if !command.can_revoke() {
+            let waited = self.replica.wait_for_lease_holders(Some(index), deadline).await;
+            waited.map_err(|_| ProposeError::Unknown)?;
+        }
         match outcome {
             Outcome::Done { .. } => {
                 self.until_applied(index, deadline).await?;

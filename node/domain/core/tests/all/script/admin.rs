@@ -433,6 +433,11 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             keep: name.parse().unwrap(),
             ..BackupSchedule::default()
         })),
+        "local-reads" => Change::SetClusterSetting(SetClusterSetting::Sites(quorate_core::cluster_settings::Sites {
+            revision: expected.unwrap_or_default(),
+            preferred: Vec::new(),
+            local_reads: name.parse().ok(),
+        })),
         "set-console" => super::sessions::set_console(words, expected),
         "set-retention" => Change::SetRetention(SetRetention {
             expected,

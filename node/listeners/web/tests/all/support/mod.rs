@@ -418,6 +418,10 @@ impl Replica for OneState {
         Ok(())
     }
 
+    async fn wait_for_lease_holders(&self, _: Option<u64>, _: Instant) -> Result<(), DeadlineExceeded> {
+        Ok(())
+    }
+
     async fn barrier(&self, _deadline: Instant) -> Result<u64, ProposeError> {
         self.barriers.fetch_add(1, Ordering::SeqCst);
         match self.alone.load(Ordering::SeqCst) {

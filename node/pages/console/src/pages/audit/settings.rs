@@ -53,6 +53,7 @@ fn word(label: &str) -> Text {
 
 fn known(label: &str) -> Option<Text> {
     Some(match label {
+        "sites.local_reads" => t("Local reads"),
         "sites.preferred" => t("Preferred sites"),
         "absolute_ms" => t("Maximum session length"),
         "attributes" => t("Attributes"),

@@ -1,4 +1,4 @@
-//! Where nodes differ from each other and from the cluster's settings, and the preferred sites.
+//! Where nodes differ from each other and from the cluster's settings, and the settings for sites.
 
 mod words;
 
@@ -36,7 +36,12 @@ pub(super) fn form(visit: &Visit) -> Form {
     let hint =
         t("The leader moves to the first of these sites that has a healthy node. By default, any node can lead.");
     let sites = sites.iter().map(|site| (site, site.text()));
-    let fields = vec![Field::picks("preferred", t("Preferred sites"), sites).hint(hint)];
+    let fields = vec![
+        Field::picks("preferred", t("Preferred sites"), sites).hint(hint),
+        Field::switch("local_reads", t("Local reads")).hint(t(
+            "Each node checks web sign-ins and access tokens without asking the leader. A revocation can then take up to 3 seconds.",
+        )),
+    ];
     Form::new(visit, PATH, t("Save"), fields).editable(visit.may(Permission::ManageCluster))
 }
 

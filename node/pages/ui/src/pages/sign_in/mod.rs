@@ -148,10 +148,7 @@ pub async fn sign_out(services: Arc<Services>, browser: Browser) -> Response {
     if !browser.is_post {
         return protect::redirect("/");
     }
-    let ended = match resume(&services, &browser).await {
-        Ok(session) => services.sessions.end(&session, session.id).await,
-        Err(refused) => Err(refused),
-    };
+    let ended = services.sessions.sign_out(resume(&services, &browser).await).await;
     let notice = match ended {
         Ok(()) | Err(SessionRefused::Ended) => Notice::good(t("You are signed out.")),
         Err(SessionRefused::NoQuorum) => {

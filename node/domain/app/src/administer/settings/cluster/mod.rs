@@ -58,7 +58,7 @@ impl GlobalSettings {
         self.set_shared(actor, SetClusterSetting::WebPush(push), errors).await
     }
 
-    /// Replaces the preferred sites. A site need not have a node yet.
+    /// Replaces the settings for sites. A preferred site need not have a node yet.
     ///
     /// # Errors
     /// [`AdminError`].
