@@ -214,3 +214,13 @@ pub(crate) async fn set_password(parts: &Parts, user: UserId) -> Result<()> {
 pub(crate) fn deadline() -> Instant {
     Instant::now() + Duration::from_secs(30)
 }
+
+/// Turns local reads on or off.
+///
+/// # Errors
+/// If the change is not acknowledged.
+pub async fn set_local_reads(parts: Parts, is_on: bool) -> Result<()> {
+    let mut sites = parts.published.state().cluster_settings().sites.clone();
+    sites.set_local_reads(is_on);
+    Ok(parts.admin.settings.set_sites(ROOT, sites).await?)
+}

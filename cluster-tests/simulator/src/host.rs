@@ -250,6 +250,15 @@ impl Host {
         Some(parts.raft.status())
     }
 
+    /// Whether this node would check a pass by its own state now.
+    pub fn has_read_lease(&self) -> bool {
+        let running = self.running.as_ref().filter(|_| !self.is_paused());
+        running.is_some_and(|(runtime, parts)| {
+            let _monotonic_clock = runtime.enter();
+            parts.raft.has_read_lease()
+        })
+    }
+
     pub fn is_witness(&self) -> bool {
         self.config.rank == Rank::Witness
     }

@@ -1,6 +1,7 @@
 //! One run: found a cluster, expose it to clients and faults, end the faults, and check the invariants.
 
 mod accidents;
+mod leases;
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -114,6 +115,8 @@ pub fn run(seed: u64, folder: &Path, traced: bool) -> Result<Report> {
     }
     let found = if seed % 8 == 4 {
         run.outage(dice.of(1..nodes + 1))
+    } else if matches!(seed % 8, 0 | 2) {
+        run.use_leases()
     } else {
         Ok(())
     };
@@ -172,22 +175,23 @@ impl Run {
 
     /// Cuts one node off, while the OpenID Connect client keeps asking it.
     fn outage(&mut self, id: u64) -> Result<(), String> {
-        let set_blocked = |world: &World, blocked| {
-            for other in world.hosts.iter().map(|host| host.id) {
-                world.net.set_blocked(id, other, blocked);
-                world.net.set_blocked(other, id, blocked);
-            }
-        };
         // The node has to know some grants whose revocation it will miss.
         self.start_flows();
         (0..BEFORE_OUTAGE_MS).try_for_each(|_| self.tick(false))?;
-        set_blocked(&self.world, true);
+        self.cut_off(id, true);
         let now_ms = self.world.now_ms();
         self.world.shared.history.lock().oidc.outage = Some((id, now_ms..now_ms + OUTAGE_MS));
         self.start_flows();
         (0..OUTAGE_MS).try_for_each(|_| self.tick(false))?;
-        set_blocked(&self.world, false);
+        self.cut_off(id, false);
         Ok(())
+    }
+
+    fn cut_off(&self, id: u64, is_cut_off: bool) {
+        for other in self.world.hosts.iter().map(|host| host.id) {
+            self.world.net.set_blocked(id, other, is_cut_off);
+            self.world.net.set_blocked(other, id, is_cut_off);
+        }
     }
 
     fn start_flows(&mut self) {

@@ -12,6 +12,7 @@ mod disabled_is_refused;
 mod equal_state;
 mod grant_survives;
 mod leader_has_all;
+mod lease_has_revocations;
 mod lockout;
 mod no_quorum_is_unavailable;
 mod one_successor;
@@ -80,6 +81,7 @@ pub struct Watch {
     accept_is_durable: accept_is_durable::Watch,
     committed: committed_never_changes::Watch,
     leader: leader_has_all::Watch,
+    leases: lease_has_revocations::Watch,
     state: equal_state::Watch,
     time: time_never_falls::Watch,
     terms: terms_never_fall::Watch,
@@ -89,7 +91,9 @@ impl Watch {
     /// For a new cluster, whose log and terms have nothing to do with those before.
     pub fn beginning_now(world: &World) -> Self {
         let seen = world.shared.history.lock().answers.len();
+        let skipped = world.shared.history.lock().oidc.revoked.len();
         Self {
+            leases: lease_has_revocations::Watch { skipped },
             accept_is_durable: accept_is_durable::Watch { seen },
             ..Self::default()
         }
@@ -102,6 +106,7 @@ impl Watch {
     pub fn check(&mut self, world: &World) -> Result<(), String> {
         named("accept_is_durable", self.accept_is_durable.check(world))?;
         named("vote_is_durable", vote_is_durable::check(world))?;
+        named("lease_has_revocations", self.leases.check(world))?;
         if world.now_ms().is_multiple_of(20) {
             named("committed_never_changes", self.committed.check(world))?;
             named("leader_has_all", self.leader.check(world, &self.committed.ledger))?;

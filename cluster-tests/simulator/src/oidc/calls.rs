@@ -2,12 +2,14 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 
+use data_encoding::BASE64URL_NOPAD;
 use quorate_app::federation::{Exchange, Onward, Rejection, Started};
 use quorate_app::{SignIn, SignInStep};
+use quorate_core::SessionId;
 use quorate_oauth::{ErrorCode, Parameters};
 use serde_json::Value;
 
-use super::history::{Call, Reply, Request};
+use super::history::{Call, Reply, Request, Revoked};
 use super::setup::{REDIRECT_URI, Registration};
 use crate::clients::{PASSWORD, ROOT};
 use crate::host::Parts;
@@ -19,6 +21,28 @@ pub async fn serve(parts: &Parts, registration: &Registration, request: &Request
     let result = dispatch(parts, &mut exchange, registration, request).await;
     let result = parts.provider.conclude(&exchange, result).await;
     result.unwrap_or_else(|rejection| Reply::Error(rejection.code))
+}
+
+/// What a request revokes if it succeeds.
+pub fn revoked_by(registration: &Registration, request: &Request) -> Option<Revoked> {
+    let user = registration.users[request.user].id;
+    match request.call {
+        Call::Revoke => {
+            let grant = grant_of(&request.presented).expect("invariant: a refresh token names its grant");
+            Some(Revoked::Grant(user, grant))
+        }
+        Call::Disable => Some(Revoked::User(user)),
+        Call::SignIn | Call::Redeem | Call::Refresh | Call::Introspect | Call::Userinfo => None,
+    }
+}
+
+/// A refresh token is a prefix and an array, which starts with the user and the grant.
+fn grant_of(refresh_token: &str) -> Option<SessionId> {
+    let (_, encoded) = refresh_token.split_once('.')?;
+    let bytes = BASE64URL_NOPAD.decode(encoded.as_bytes()).ok()?;
+    let mut decoder = minicbor::Decoder::new(&bytes);
+    decoder.array().and_then(|_| decoder.skip()).ok()?;
+    decoder.decode().ok()
 }
 
 async fn dispatch(

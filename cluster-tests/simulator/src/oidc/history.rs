@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use quorate_core::limits::SESSIONS_PER_USER;
+use quorate_core::{SessionId, UserId};
 use quorate_oauth::ErrorCode;
 
 #[derive(Debug, Default)]
@@ -15,6 +16,16 @@ pub struct OidcHistory {
     pub unsettled_ms: BTreeSet<u64>,
     /// A node that could reach no other one, and when.
     pub outage: Option<(u64, Range<u64>)>,
+    /// The same for nodes that held a read lease when they were cut off.
+    pub cut_off_holders: Vec<(u64, Range<u64>)>,
+    /// What has been acknowledged as revoked, in that order.
+    pub revoked: Vec<Revoked>,
+}
+
+#[derive(Debug, Clone, Copy)]
+pub enum Revoked {
+    Grant(UserId, SessionId),
+    User(UserId),
 }
 
 /// One request to one node. Without an answer, its outcome is unknown.
@@ -150,7 +161,30 @@ impl OidcHistory {
             let mut lost = self.copies(it).filter(|copy| copy.loses_answer && copy.has_succeeded());
             lost.any(|copy| copy.host != it.host && copy.answered_ms() <= it.asked_ms)
         };
+        let beside_holder = |calls: [Call; 2], is_at_holder: bool| {
+            let is_during = |it: &&Request| {
+                let mut holders = self.cut_off_holders.iter();
+                holders.any(|(host, time_ms)| {
+                    (it.host == *host) == is_at_holder
+                        && time_ms.contains(&it.asked_ms)
+                        && time_ms.contains(&it.answered_ms())
+                })
+            };
+            let successes = self
+                .requests
+                .iter()
+                .filter(|it| calls.contains(&it.call) && it.has_succeeded());
+            successes.filter(is_during).count()
+        };
         let cases = [
+            (
+                "Check at a lease holder that is cut off",
+                beside_holder([Call::Introspect, Call::Userinfo], true),
+            ),
+            (
+                "Revocation while a lease holder is cut off",
+                beside_holder([Call::Revoke, Call::Disable], false),
+            ),
             (
                 "Redeem at several nodes at once",
                 self.of(Call::Redeem).filter(is_contested).count(),

@@ -166,6 +166,10 @@ impl RelyingParty {
         world.spawn(host, move |parts| async move {
             let reply = calls::serve(&parts, &registration, &request).await;
             let at_ms = shared.now_ms();
+            if reply == Reply::Done {
+                let revoked = calls::revoked_by(&registration, &request);
+                shared.history.lock().oidc.revoked.extend(revoked);
+            }
             shared.history.lock().oidc.requests[number].answer = Some(Answer { at_ms, reply });
         });
     }

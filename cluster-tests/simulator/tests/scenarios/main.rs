@@ -6,6 +6,7 @@ mod clocks;
 mod disks;
 mod distance;
 mod leadership;
+mod leases;
 mod membership;
 
 use std::collections::BTreeSet;
