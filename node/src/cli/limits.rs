@@ -51,3 +51,7 @@ pub const KEY_SEARCH_BYTES: u64 = 64 << 10;
 
 /// How long before the audit fills a disk `doctor` warns: enough time to order a larger one.
 pub const DISK_WARNING_MS: u64 = 30 * DAY_MS;
+
+/// `doctor` suggests local reads from this round trip on, in milliseconds. It is well above that of a busy LAN, and a
+/// page with many requests is then noticeably slower.
+pub const DISTANT_MS: f64 = 10.0;

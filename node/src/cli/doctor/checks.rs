@@ -46,6 +46,7 @@ pub const DNS: Check = Check("DNS", Help::at("docs/guide/operate/monitoring.md#d
 pub const FLUSH_SPEED: Check = Check("flush speed", Help::at("docs/guide/operate/monitoring.md#flush-speed"));
 pub const HTTPS_PORT: Check = Check("HTTPS port", Help::at("docs/guide/operate/monitoring.md#ports"));
 pub const LINK: Check = Check("link", Help::at("docs/guide/install/sites.md#a-broken-link"));
+pub const LOCAL_READS: Check = Check("local reads", Help::at("docs/guide/install/sites.md#local-reads"));
 pub const MEMBER: Check = Check("member", Help::at("docs/guide/operate/runbooks/dead-node.md"));
 pub const MEMBERSHIP: Check = Check(
     "membership",

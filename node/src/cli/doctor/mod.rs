@@ -4,6 +4,7 @@ mod addresses;
 mod checks;
 mod finding;
 mod links;
+mod local_reads;
 mod machine;
 mod members;
 mod network;
@@ -73,6 +74,9 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
             }
             buffer_bytes = receive_buffer_bytes(&api).await;
             findings.extend(settings::check(&api).await);
+            if let Some(view) = &view {
+                findings.extend(local_reads::check(&api, &view.status).await);
+            }
             findings.push(weakest::check(&api).await);
             findings.extend(addresses::check(&api).await);
             findings.extend(tls_profiles::check(&api).await);
