@@ -169,6 +169,14 @@ impl Relay {
             .collect();
     }
 
+    /// Sets the conditions between one member and all others, in both directions.
+    pub fn set_around(&self, member: usize, members: usize, conditions: Conditions) {
+        for other in (0..members).filter(|other| *other != member) {
+            self.set(member, other, conditions);
+            self.set(other, member, conditions);
+        }
+    }
+
     /// Ends all disturbances.
     pub fn clear(&self) {
         self.shared.topology().links.clear();

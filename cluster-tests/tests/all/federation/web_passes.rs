@@ -12,7 +12,7 @@ use serde_json::json;
 use super::site::{PASSWORD_ONLY, Site, User};
 use super::text;
 
-const RETURN_URL: &str = "https://wiki.localhost/.quorate/return";
+pub const RETURN_URL: &str = "https://wiki.localhost/.quorate/return";
 
 #[test]
 fn a_revocation_is_immediate_at_a_follower_that_is_busy_with_checks() {
@@ -59,7 +59,7 @@ fn revoke(proxy: &Browser, leader: &Api, cookie: &str) -> Result<()> {
 }
 
 /// Returns the cookie with the pass.
-fn sign_in(site: &Site<'_>, client: &str, user: &User) -> Result<String> {
+pub fn sign_in(site: &Site<'_>, client: &str, user: &User) -> Result<String> {
     let (mut browser, verifier, back) = (site.browser(), "v".repeat(43), ("redirect_uri", RETURN_URL));
     let query = encode(&[back, ("code_challenge", &code_challenge(&verifier))]);
     let page = browser.get(&format!("/login/wiki?{query}"))?;
@@ -69,7 +69,7 @@ fn sign_in(site: &Site<'_>, client: &str, user: &User) -> Result<String> {
     Ok(format!("__Host-quorate-{client}={}", text(&redeemed["pass"])))
 }
 
-fn check(proxy: &Browser, cookie: &str) -> Result<u16> {
+pub fn check(proxy: &Browser, cookie: &str) -> Result<u16> {
     let headers = [("x-forwarded-host", "wiki.localhost"), ("cookie", cookie)];
     Ok(proxy.send("GET", "/login/wiki/check", &headers, "")?.status)
 }
