@@ -15,6 +15,7 @@ use tokio::{runtime, time};
 
 use crate::rounds::{self, Figures};
 use crate::site::{HOST, PORTAL, Site, create_portal, sign_in};
+use crate::table::Table;
 use crate::usage::{Watch, pids};
 use crate::{armed::Armed, connection::Connection};
 
@@ -49,23 +50,34 @@ fn compare(name: &str, program: Option<&Path>, options: &Options) -> Result<()> 
     let Armed {
         cluster, mut people, ..
     } = Armed::start(program, 3, users)?;
-    create_portal(&cluster)?;
-    let (site, proxy) = (Site::of(&cluster)?, Proxy::create(&cluster)?);
-    let checks = people
-        .iter_mut()
-        .map(|user| Ok(proxy.sign_in(&mut site.browser(0), user)?.to_bytes(HOST)));
-    let probe = Request::get("/livez").to_bytes(HOST);
-    let sides = [vec![probe; users], checks.collect::<Result<_>>()?];
-    let runtime = runtime::Builder::new_current_thread().enable_all().build()?;
-    let lasts = Duration::from_secs(options.seconds);
+    let (site, checks) = sign_in_all(&cluster, &mut people)?;
+    let (checks, lasts) = (
+        Vec::from_iter(checks.iter().map(|it| it.to_bytes(HOST))),
+        Duration::from_secs(options.seconds),
+    );
     for &connections in &options.connections {
         println!("{name}, three nodes, {connections} connection(s) to a follower:");
-        let table = rounds::compare(["/livez", "pass check"], options.rounds, |side, _| {
-            runtime.block_on(measure(&cluster, &site, &sides[side][..connections.into()], lasts))
-        })?;
-        table.print();
+        beside_livez(&cluster, &site, &checks[..connections.into()], options.rounds, lasts)?.print();
     }
     Ok(())
+}
+
+/// Creates a portal and a proxy's client. Returns the request that checks each user's pass.
+pub fn sign_in_all(cluster: &Cluster, users: &mut [Person]) -> Result<(Site, Vec<Request>)> {
+    create_portal(cluster)?;
+    let (site, proxy) = (Site::of(cluster)?, Proxy::create(cluster)?);
+    let checks = users.iter_mut().map(|user| proxy.sign_in(&mut site.browser(0), user));
+    let checks = checks.collect::<Result<_>>()?;
+    Ok((site, checks))
+}
+
+/// Compares these checks at a follower with as many requests for `/livez`.
+pub fn beside_livez(cluster: &Cluster, site: &Site, checks: &[Vec<u8>], rounds: u8, lasts: Duration) -> Result<Table> {
+    let probes = vec![Request::get("/livez").to_bytes(HOST); checks.len()];
+    let runtime = runtime::Builder::new_current_thread().enable_all().build()?;
+    rounds::compare(["/livez", "pass check"], rounds, |side, _| {
+        runtime.block_on(measure(cluster, site, [&probes[..], checks][side], lasts))
+    })
 }
 
 /// Repeats each request on its own connection, as fast as it is answered.

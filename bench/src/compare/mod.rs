@@ -16,6 +16,7 @@ mod galera;
 mod gap;
 mod http2;
 mod mysql;
+mod passes;
 mod peer;
 mod privacyidea;
 mod quorate;

@@ -8,7 +8,7 @@ use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
-use clap::Args;
+use clap::{Args, ValueEnum};
 use cluster_tests::application::Application;
 use cluster_tests::relay::{Conditions, Relay};
 use cluster_tests::users::PASSWORD;
@@ -59,12 +59,30 @@ pub struct Options {
     /// Instead, let a fourth node join over a line of 10 Mbit/s that the logins use too
     #[arg(long)]
     join: bool,
+    /// What to measure
+    #[arg(long, value_delimiter = ',', default_value = "logins,passes")]
+    parts: Vec<Part>,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum Part {
+    /// Round trips per login, rate and failover, beside etcd
+    Logins,
+    /// Pass checks and revocations at 80 ms, without and with local reads
+    Passes,
 }
 
 pub fn run(options: &Options) -> Result<()> {
     if options.join {
         return join(options.users);
     }
+    options.parts.iter().try_for_each(|part| match part {
+        Part::Logins => logins(options),
+        Part::Passes => super::passes::run(relayed(NODES)?, Duration::from_secs(options.seconds)),
+    })
+}
+
+fn logins(options: &Options) -> Result<()> {
     let mut logins = Logins::default();
     let mut table = Table::new(&["System", "Round trip ms", "Logins/s", "Failover p50 ms", "Longest ms"]);
 
