@@ -1,13 +1,14 @@
 #![forbid(unsafe_code)]
 //! Everything a node keeps on disk. This crate carries bytes and knows neither consensus nor users.
 //!
-//! Three kinds of fsynced files:
+//! Four kinds of fsynced files:
 //!
 //! | what | kept by | after a power cut |
 //! |---|---|---|
 //! | log and vote | [`DurableLog`] | everything that was confirmed, or the node reports that something is missing |
 //! | snapshots | [`SnapshotStore`] | the newest intact one |
 //! | closed audit segments | [`SegmentStore`] | every one that was written |
+//! | an isolated node's journal | [`JournalStore`] | every record that was confirmed |
 //!
 //! One more kind is derived from these and rebuilt when it is damaged: [`PostingStore`], which finds records in
 //! segments.
@@ -23,6 +24,7 @@
 mod datadir;
 mod durable;
 mod ids;
+mod journal;
 pub mod limits;
 mod log;
 mod postings;
@@ -33,6 +35,7 @@ mod snapshot;
 pub use datadir::{DataDir, DataDirError, FORMAT, Identity};
 pub use durable::{NewFile, write_whole};
 pub use ids::{LogId, Vote};
+pub use journal::{JournalContent, JournalStore};
 pub use log::{Done, DurableLog, FsyncObserver, LogOpenError, LogOptions};
 pub use postings::{PostingError, PostingList, PostingStore, PostingWriter, Postings, Span};
 pub use reserve::{FreeSpace, Reserve};

@@ -5,25 +5,38 @@ use std::sync::Arc;
 use quorate_adapters::directories::LdapDirectories;
 use quorate_adapters::gateways::Gateways;
 use quorate_adapters::web_push::PushServices;
+use quorate_app::isolation::{Isolator, IsolatorDeps};
 use quorate_app::{Clock, Deps, Geography, HashQueue, Turns, WatchedDirectories};
 use quorate_core::NodeId;
 use quorate_member::SystemEntropy;
+use quorate_replica::DiskJournal;
 use quorate_seal::KeyRing;
+use quorate_storage::JournalStore;
 
 use super::BootError;
 use super::merged::Sources;
 use super::stack::Stack;
 use crate::config::Config;
 
-/// Also returns the message gateways, because alerts are sent through them too.
+/// Also returns the message gateways, because alerts are sent through them too, and the replica for logins.
 pub(super) fn connect(
     config: &Config,
     stack: &Stack,
     keys: Arc<KeyRing>,
     clock: Arc<dyn Clock>,
-) -> Result<(Deps, Arc<Gateways>), BootError> {
+) -> Result<(Deps, Arc<Gateways>, Arc<Isolator>), BootError> {
     let node = NodeId(stack.data_dir.identity().node_id);
-    let turns = Turns::new(stack.replica.clone(), Arc::new(SystemEntropy), node);
+    let journal_dir = stack.data_dir.journal_dir();
+    let isolator = Isolator::new(IsolatorDeps {
+        cluster: stack.replica.clone(),
+        journal: Arc::new(DiskJournal(JournalStore::new(&journal_dir))),
+        keys: keys.clone(),
+        clock: clock.clone(),
+        entropy: Arc::new(SystemEntropy),
+        node,
+    })
+    .map_err(BootError::file("read", &journal_dir))?;
+    let turns = Turns::new(isolator.clone(), Arc::new(SystemEntropy), node);
     let push = PushServices::new(stack.settings.live(Sources::web_push), clock.clone());
     let gateways = Arc::new(Gateways::new(keys.clone(), turns, push));
     let directories = LdapDirectories::new(keys.clone(), stack.replica.clone(), config.node.name.clone());
@@ -38,5 +51,5 @@ pub(super) fn connect(
         keys,
         node,
     };
-    Ok((deps, gateways))
+    Ok((deps, gateways, isolator))
 }

@@ -6,6 +6,7 @@
 //! certificates/ the node's certificate and key, and the cluster's CA: kept by the node
 //! log/          durable log and vote        snapshots/    snapshots
 //! segments/     closed audit segments
+//! journal/      what the node has done in isolation, until the cluster has recorded it; a successor keeps it
 //! index/        finds records in the segments; rebuilt when it is gone
 //! statistics/   counts of logins; made again from the audit when they are gone
 //! setup/        how far the first start has come; the only thing that may be there before the node
@@ -217,6 +218,12 @@ impl DataDir {
     /// For [`crate::SegmentStore::open`].
     pub fn segments_dir(&self) -> PathBuf {
         self.root.join("segments")
+    }
+
+    /// For [`crate::JournalStore::new`].
+    #[must_use]
+    pub fn journal_dir(&self) -> PathBuf {
+        self.root.join("journal")
     }
 
     /// Where the audit's index is stored.

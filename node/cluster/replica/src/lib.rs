@@ -17,6 +17,7 @@
 mod answers;
 mod archive;
 mod history;
+mod journal;
 mod keys;
 pub mod limits;
 mod machine;
@@ -29,6 +30,7 @@ mod surviving_data;
 
 pub use answers::{PeerAnswers, Topic};
 pub use archive::Archive;
+pub use journal::DiskJournal;
 pub use keys::connect_keys;
 pub use machine::{Halt, HaltReason, StateMachine, write_state};
 pub use maintenance::{ArchiveMaintenance, SegmentPeers};

@@ -35,6 +35,7 @@ mod fields;
 mod geography;
 mod groups;
 mod hash_queue;
+pub mod isolation;
 pub mod keys;
 pub mod limits;
 pub mod lists;

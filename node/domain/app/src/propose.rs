@@ -38,8 +38,11 @@ pub async fn propose_until_known(
             patience = Backoff::new(limits::PROPOSE_FIRST_TRY, limits::PROPOSE_LONGEST_TRY).after(patience);
         }
         let next_try = Instant::now() + pause;
-        // Disk space does not return within a deadline.
-        if next_try >= deadline || error == ProposeError::DiskFull {
+        // Neither disk space nor a quorum that has long been lost returns within a deadline.
+        if next_try >= deadline
+            || error == ProposeError::DiskFull
+            || (error == ProposeError::NoLeader && replica.is_cut_off())
+        {
             return Err(if may_be_committed { ProposeError::Unknown } else { error });
         }
         sleep_until(next_try).await;

@@ -91,6 +91,8 @@ fn dispatch(state: &State, stamp: Stamp, now_ms: u64, command: &Command) -> Resu
         Command::AdmitSuccessor(admit) => admit.decide(state, now_ms),
         Command::CompleteReplacement(complete) => complete.decide(state),
         Command::NoteAddress(note) => note.decide(state),
+        Command::RenewIsolation(renew) => renew.decide(state, now_ms),
+        Command::RecordIsolation(record) => record.decide(state),
         Command::StoreSerials(store) => store.decide(state, now_ms),
         Command::NoteCrlDownload(note) => note.decide(state, now_ms),
         Command::WithNotices(noticed) => noticed.decide(state, stamp),

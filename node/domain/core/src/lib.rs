@@ -20,6 +20,7 @@
 //! - [`reply`]: what the reply to a login carries besides its verdict: attributes by reply rules, and texts.
 //! - [`accounting`]: the sessions that RADIUS devices report, and requests to disconnect them.
 //! - [`machine`]: the machines whose agents ask for a second factor, and the tokens that enrol them.
+//! - [`isolation`]: how a node serves chosen clients without a quorum, and how the cluster records that.
 //! - [`weakest`]: the smallest sets of things that let an intruder into each client, found with the same planner.
 //! - [`restore`]: what happens to a state from a backup when a new cluster is founded on it.
 //! - `pending.rs`: changes that are taken back unless they are confirmed.
@@ -51,6 +52,7 @@ mod event;
 pub mod federation;
 pub mod gate;
 mod ids;
+pub mod isolation;
 mod level;
 pub mod limits;
 mod lockout;

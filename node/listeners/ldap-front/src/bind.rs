@@ -8,6 +8,7 @@ use parking_lot::Mutex;
 use quorate_address::dn;
 use quorate_app::{AccessRequest, Decision, WaitingNas, received_text, user_named_at};
 use quorate_core::gate::Admission;
+use quorate_core::isolation::IsolationId;
 use quorate_core::limits::FACT_BYTES;
 use quorate_core::login::Credential;
 use quorate_core::{Client, ClientId, Fingerprint, LdapOptions, Revision, State, User};
@@ -34,18 +35,22 @@ pub(crate) struct Validity {
     client: (ClientId, Revision),
     /// The user at the time of the bind. `None` for a service account that is not a user.
     user: Option<Arc<User>>,
+    /// The isolation in which the bind was made. The bind ends with it.
+    isolation: Option<IsolationId>,
 }
 
 impl Validity {
-    pub fn new(_: Admission, client: &Client, user: Option<Arc<User>>) -> Self {
+    pub fn new(_: Admission, state: &State, client: &Client, user: Option<Arc<User>>) -> Self {
         Self {
             client: (client.id, client.revision),
+            isolation: state.isolation().map(|it| it.id),
             user,
         }
     }
 
-    /// Fails if the client has changed since the bind, or if the user was disabled or has a new password.
-    pub fn check(&self, state: &State, client: ClientId) -> Result<(), Dropped> {
+    /// Fails if the client has changed since the bind, or if the user was disabled or has a new password. An isolated
+    /// node's limits apply too.
+    pub fn check(&self, state: &State, client: ClientId, now_ms: u64) -> Result<(), Dropped> {
         let is_unchanged = |bound: &User| {
             let user = state.user(bound.id).filter(|it| it.enabled && it.is_active());
             user.is_some_and(|it| it.epoch == bound.epoch && it.password_revision == bound.password_revision)
@@ -53,7 +58,14 @@ impl Validity {
         let is_valid = state
             .client(client)
             .is_some_and(|it| (it.id, it.revision) == self.client)
-            && self.user.as_deref().is_none_or(is_unchanged);
+            && self.user.as_deref().is_none_or(is_unchanged)
+            && !self
+                .user
+                .as_ref()
+                .is_some_and(|user| state.isolation().is_some_and(|it| it.barred.contains(&user.id)))
+            && self
+                .isolation
+                .is_none_or(|id| state.isolation().is_some_and(|it| it.id == id) && state.serves(client, now_ms));
         is_valid.then_some(()).ok_or(Dropped::Revoked)
     }
 }
@@ -127,7 +139,7 @@ impl FrontEnd {
             relay: entry
                 .zip(password)
                 .map(|(entry, password)| Relay::new(entry.directory, &entry.person.dn, password)),
-            validity: Validity::new(admission, client, Some(user.clone())),
+            validity: Validity::new(admission, &self.replica.state(), client, Some(user.clone())),
         })
     }
 

@@ -13,6 +13,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use quorate_app::isolation::barrier_for;
 use quorate_app::user_named;
 use quorate_core::audit::{RelayedEntry, RelayedKind};
 use quorate_core::gate::{Admission, Basis, admit};
@@ -86,12 +87,13 @@ impl FrontEnd {
                 station: None,
                 logins: None,
             };
-            self.authenticator.record_relayed(entry).await;
+            let recorded = self.authenticator.record_relayed(entry).await;
+            recorded.map_err(|_| LdapResult::UNAVAILABLE)?;
         }
         let identity = |admission| Identity {
             name: format!("dn:{dn}"),
             relay: Some(relay),
-            validity: Validity::new(admission, client, user),
+            validity: Validity::new(admission, &self.replica.state(), client, user),
         };
         admitted.map(identity).map_err(|_| LdapResult::INVALID_CREDENTIALS)
     }
@@ -116,7 +118,8 @@ impl FrontEnd {
         relay: &mut Relay,
     ) -> Result<Result<Option<Arc<User>>, Reason>, LdapResult> {
         // A node that is cut off knows neither who was disabled nor how many wrong passwords there were.
-        let confirmed = self.replica.barrier(Instant::now() + limits::QUORUM).await;
+        let deadline = Instant::now() + limits::QUORUM;
+        let confirmed = barrier_for(&*self.replica, client.id, self.clock.now_ms(), deadline).await;
         confirmed.map_err(|_| LdapResult::UNAVAILABLE)?;
         let (source, now_ms) = (source.to_canonical(), self.clock.now_ms());
         if self

@@ -6,6 +6,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 use parking_lot::RwLock;
+use quorate_app::isolation::serves_in_isolation;
 use quorate_app::{
     AccessRequest, Answer, Authenticator, ClientSecrets, Clock, CommitBlocker, Replica, Silence, TimeAhead,
 };
@@ -105,6 +106,12 @@ impl Logins for AppLogins {
         }
         let ahead = TimeAhead::of(&self.replica.state(), &status, self.clock.now_ms());
         ahead.map(|ahead| ahead.to_string())
+    }
+
+    fn hindrance_at(&self, client: ClientId) -> Option<String> {
+        let is_served = serves_in_isolation(&*self.replica, client, self.clock.now_ms());
+        let is_returning = || self.replica.is_cut_off().then(|| CommitBlocker::NoQuorum.to_string());
+        (!is_served).then(|| self.hindrance().or_else(is_returning))?
     }
 
     fn eap(&self) -> Option<Arc<Eap>> {

@@ -173,7 +173,7 @@ impl<L: Logins> Intake<L> {
         if !sender.signed {
             return self.discard(DropReason::MissingMessageAuthenticator, peer);
         }
-        if let Some(why) = self.logins.hindrance() {
+        if let Some(why) = self.logins.hindrance_at(sender.client.id) {
             return self.discard_with(DropReason::NotServing, peer, &why);
         }
         if !self.drain.promise() {

@@ -4,7 +4,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use quorate_app::{AccessRequest, Answer, Silence};
-use quorate_core::Client;
+use quorate_core::{Client, ClientId};
 use quorate_radius::SharedSecret;
 
 use crate::Eap;
@@ -22,6 +22,11 @@ pub trait Logins: Send + Sync + 'static {
     /// Why this node cannot process logins now; `None` if it can. Status-Server is answered only then, because a NAS
     /// that gets an answer, whatever it says, keeps sending.
     fn hindrance(&self) -> Option<String>;
+
+    /// The same for one client, which an isolated node may still serve.
+    fn hindrance_at(&self, _client: ClientId) -> Option<String> {
+        self.hindrance()
+    }
 
     /// Why a login was not judged in time: [`Silence::Late`], unless an outage explains it.
     fn cause_of_delay(&self) -> Silence {

@@ -35,6 +35,7 @@ pub(super) fn start(
     background: &mut JoinSet<()>,
 ) -> Vec<(Job, AbortHandle)> {
     let (node, replica, clock) = (parts.node, &parts.replica, Arc::new(SystemClock));
+    background.spawn(parts.isolator.clone().run());
     let authenticator = parts.authenticator.clone();
     background.spawn(async move { authenticator.summarize_rejects().await });
     let authenticator = parts.authenticator.clone();

@@ -32,7 +32,7 @@ pub(super) async fn serve(
     }
     let front = FrontEnd {
         authenticator: parts.authenticator.clone(),
-        replica: parts.replica.clone(),
+        replica: parts.isolator.clone(),
         directories: LdapDirectories::new(keys, parts.replica.clone(), config.node.name.clone()),
         clock: Arc::new(SystemClock),
         entropy: Arc::new(SystemEntropy),

@@ -12,6 +12,7 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
+use quorate_app::isolation::Isolator;
 use quorate_app::nodes::Job;
 use quorate_app::{AdminError, Authenticator};
 use quorate_member::{SystemClock, drain, former, key_store};
@@ -81,6 +82,9 @@ pub async fn run(
         why = panics::first_in(&mut node.background, node.statistics) => Err(BootError::Panicked(why)),
         why = panics::first_in(&mut node.http.tasks, None) => Err(BootError::Panicked(why)),
     };
+    if node.stack.raft.status().removed {
+        node.isolator.note_removal().await;
+    }
     ended.and(node.stop().await)
 }
 
@@ -130,6 +134,7 @@ fn record_divergence(stack: &Stack, why: String) -> BootError {
 struct Node {
     stack: Stack,
     authenticator: Arc<Authenticator>,
+    isolator: Arc<Isolator>,
     radius: RadiusServer,
     ldap: quorate_ldap_front::Server,
     http: Http,
@@ -205,6 +210,7 @@ impl Node {
         Ok(Node {
             stack,
             authenticator: parts.authenticator.clone(),
+            isolator: parts.isolator.clone(),
             radius,
             ldap,
             http,

@@ -7,6 +7,7 @@ use quorate_adapters::directories::sync::SyncFailures;
 use quorate_adapters::gateways::Gateways;
 use quorate_adapters::peers::PeerHttps;
 use quorate_app::federation::IdentityProvider;
+use quorate_app::isolation::Isolator;
 use quorate_app::keys::Keys;
 use quorate_app::{
     Accounting, AddressStore, Administrator, AuditReader, Authenticator, ClientSecrets, Deps, Drain, HashQueue, Phones,
@@ -32,6 +33,8 @@ use crate::config::Config;
 pub(super) struct UseCases {
     pub(super) node: NodeId,
     pub(super) replica: Arc<dyn Replica>,
+    /// The replica for logins and sessions.
+    pub(super) isolator: Arc<Isolator>,
     pub(super) audit: AuditReader,
     pub(super) outside: ExternalServices,
     pub(super) hashes: Arc<HashQueue>,
@@ -71,11 +74,15 @@ impl UseCases {
         metrics: &Metrics,
     ) -> Result<UseCases, BootError> {
         let replica: Arc<dyn Replica> = stack.replica.clone();
-        let (deps, gateways) = ports::connect(config, stack, keys.clone(), Arc::new(SystemClock))?;
+        let (deps, gateways, isolator) = ports::connect(config, stack, keys.clone(), Arc::new(SystemClock))?;
         let administrator = Arc::new(Administrator::new(deps.clone()));
+        let serving = Deps {
+            replica: isolator.clone(),
+            ..deps.clone()
+        };
         let counts = quorate_upstream::Metrics::register(&metrics.registry)?;
         let upstreams = Arc::new(UpstreamClient::new(replica.clone(), keys.clone(), counts));
-        let authenticator = Arc::new(Authenticator::new(deps.clone()).with_upstreams(upstreams.clone()));
+        let authenticator = Arc::new(Authenticator::new(serving.clone()).with_upstreams(upstreams.clone()));
         let backups = Source::new(stack.published.clone(), keys.clone());
         let schedule = (!is_witness(stack.data_dir.root())).then(|| {
             let settings = stack.settings.live(Sources::backup);
@@ -85,18 +92,19 @@ impl UseCases {
         let (archive, signer) = (stack.archive.clone(), stack.certificates.clone());
         let audit = AuditReader::new(replica.clone(), archive, signer, deps.node);
         let realm_proxy = Proxy::new(
-            deps.replica.clone(),
+            serving.replica.clone(),
             deps.directories.clone(),
             upstreams.clone(),
             authenticator.clone(),
         );
-        let sessions = Arc::new(Sessions::new(&deps, authenticator.clone()));
+        let sessions = Arc::new(Sessions::new(&serving, authenticator.clone()));
         let secrets = Arc::new(ClientSecrets::new(keys.clone()));
-        let accounting = Arc::new(Accounting::new(&deps));
+        let accounting = Arc::new(Accounting::new(&serving));
         let radius_accounting = RadiusAccounting::new(accounting.clone(), secrets.clone(), &metrics.registry)?;
         Ok(UseCases {
             node: deps.node,
             replica,
+            isolator,
             audit,
             outside: ExternalServices::new(administrator.clone()),
             hashes: deps.hashes.clone(),
@@ -104,7 +112,7 @@ impl UseCases {
             phones: Arc::new(Phones::new(&deps)),
             administrator,
             identity_provider: Arc::new(IdentityProvider::new(
-                &deps,
+                &serving,
                 sessions.clone(),
                 Arc::new(PeerHttps),
                 Some(chores.clone()),
@@ -125,7 +133,7 @@ impl UseCases {
             drops: Arc::default(),
             radsec: Arc::new(RadSec {
                 listen: config.radius.radsec_addresses(),
-                replica: deps.replica.clone(),
+                replica: serving.replica.clone(),
                 profiles: TlsProfiles::new(deps.keys.clone()),
             }),
             realm_proxy: Arc::new(realm_proxy),

@@ -158,7 +158,7 @@ fn https_certificate(stack: &Stack, tls: &Tls) -> Box<dyn Fn() -> HttpsCertifica
 
 pub(super) fn logins(parts: &UseCases) -> AppLogins {
     let (authenticator, secrets) = (parts.authenticator.clone(), parts.secrets.clone());
-    AppLogins::new(authenticator, secrets, parts.replica.clone(), Arc::new(SystemClock))
+    AppLogins::new(authenticator, secrets, parts.isolator.clone(), Arc::new(SystemClock))
 }
 
 pub(super) fn web(

@@ -140,6 +140,7 @@ fn kind(entry: &Entry) -> Kind {
         | Entry::JoinTokenIssued { .. }
         | Entry::NodeAdmitted { .. }
         | Entry::NodeMoved { .. }
+        | Entry::Isolation(_)
         | Entry::NodeRemoved { .. }
         | Entry::SuccessorAdmitted { .. }
         | Entry::Authority { .. }

@@ -65,7 +65,12 @@ pub fn records(entries: impl IntoIterator<Item = (u64, Entry)>) -> Vec<AuditReco
     let entries = entries.into_iter().zip(0..);
     let records = entries.map(|((after_ms, entry), seq)| {
         at_ms += after_ms;
-        AuditRecord { seq, at_ms, entry }
+        AuditRecord {
+            seq,
+            at_ms,
+            entry,
+            isolated: None,
+        }
     });
     records.collect()
 }

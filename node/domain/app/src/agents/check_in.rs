@@ -25,6 +25,10 @@ impl Agents {
         mut logons: Vec<ReportedLogon>,
     ) -> Result<u64, AgentError> {
         let (state, machine) = (self.deps.state(), caller.machine.id);
+        // The answer would withdraw offline credentials that the cluster has issued meanwhile.
+        if state.isolation().is_some() {
+            return Err(AgentError::NoQuorum);
+        }
         logons.retain(|logon| logon.number > caller.machine.acknowledged);
         logons.sort_by_key(|logon| logon.number);
         for logon in &mut logons {

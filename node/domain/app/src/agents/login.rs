@@ -58,7 +58,7 @@ impl Agents {
         let mut offline = None;
         if let Some(options) = options.filter(|_| answer.decision.is_accept()) {
             // The verdict may have reached this node before its log entry.
-            let state = self.confirmed_state().await?;
+            let state = self.serving_state().await?;
             offline = state.offline_grant(fingerprint).and_then(|grant| {
                 let admission = state.admit_offline(&caller.machine, &grant, self.deps.now_ms())?;
                 Some((options, grant, admission))

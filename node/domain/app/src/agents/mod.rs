@@ -92,8 +92,12 @@ impl Agents {
     /// [`AgentError`].
     pub async fn recognise(&self, credential: &str, source: IpAddr) -> Result<KnownMachine, AgentError> {
         let (id, secret) = secret_text::parse(CREDENTIAL_PREFIX, credential).ok_or(AgentError::Unknown)?;
-        let state = self.confirmed_state().await?;
+        let state = self.serving_state().await?;
         let machine = state.machine(MachineId(id));
+        // An isolated node may not know the machine, which would then take its credential for revoked.
+        if !state.serves(machine.map(|it| it.client).unwrap_or_default(), self.deps.now_ms()) {
+            return Err(AgentError::NoQuorum);
+        }
         let machine = machine.filter(|it| verifies(&it.verifier, &secret) && !it.revoked);
         let machine = machine.cloned().ok_or(AgentError::Unknown)?;
         let client = self.admit(&state, id, machine.client, source)?;
@@ -112,6 +116,14 @@ impl Agents {
         }
         let is_within_limit = self.requests.lock().take(caller, self.deps.now_ms());
         is_within_limit.then(|| client.clone()).ok_or(AgentError::TooOften)
+    }
+
+    /// A confirmed state, or the fork of an isolated node.
+    async fn serving_state(&self) -> Result<Arc<State>, AgentError> {
+        match self.deps.fork() {
+            Some(fork) => Ok(fork),
+            None => self.confirmed_state().await,
+        }
     }
 
     async fn confirmed_state(&self) -> Result<Arc<State>, AgentError> {

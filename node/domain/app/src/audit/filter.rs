@@ -176,6 +176,7 @@ pub(super) fn subjects_of(entry: &Entry) -> (NodeId, Option<ClientId>, Option<Us
         Entry::Approval(approval) => (approval.node, Some(approval.client), Some(approval.user)),
         Entry::Federation(entry) => (entry.node, entry.client, entry.user),
         Entry::Machine(entry) => (entry.node, Some(entry.client), entry.user()),
+        Entry::Isolation(entry) => (entry.node, entry.client(), entry.user()),
         Entry::Restored(restored) => (restored.node, None, None),
         Entry::NodeAdmitted { by: node, .. }
         | Entry::NodeMoved { by: node, .. }

@@ -15,6 +15,7 @@ use super::evaluate::silence_of;
 use super::reply::Asked;
 use super::{AccessRequest, Answer, Authenticator, Decision, Silence};
 use crate::directory_user::sync_person;
+use crate::isolation::barrier_for;
 use crate::limits;
 use crate::names::user_named_at;
 use crate::ports::DirectoryRefused;
@@ -65,7 +66,8 @@ impl Authenticator {
         access: &AccessRequest,
         asked: &Asked,
     ) -> Result<Answer, Silence> {
-        let confirmed = self.deps.replica.barrier(access.received + limits::LOGIN_DEADLINE);
+        let deadline = access.received + limits::LOGIN_DEADLINE;
+        let confirmed = barrier_for(&*self.deps.replica, access.client.id, self.deps.now_ms(), deadline);
         confirmed.await.map_err(silence_of)?;
         let outcome = match access.computer_name() {
             Some(name) => self.check_computer(access, asked, name).await?,
@@ -84,7 +86,7 @@ impl Authenticator {
             station: access.calling_station_id.as_deref().map(|it| received_text(it).into()),
             logins: None,
         };
-        self.record_relayed(entry).await;
+        self.record_relayed(entry).await?;
         let (decision, reply) = match outcome {
             Ok((admission, reply)) => (Decision::Accept(admission), reply),
             Err(reason) => {

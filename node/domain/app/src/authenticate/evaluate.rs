@@ -3,11 +3,10 @@
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-use quorate_core::command::Evaluation;
 use quorate_core::login::{self, CheckPassword, EnrolToken, MatchCode, Opening, Propose, SealState, SendCode, Step};
 use quorate_core::{
-    CodeRequester, Command, ConversationId, Level, Method, Outcome, Reason, Refusal, Sealed, Stamp, State, TokenId,
-    TokenKind, UserId, Verdict,
+    Command, ConversationId, Fingerprint, Level, Method, Outcome, Reason, Refusal, Report, Sealed, Stamp, State,
+    TokenId, TokenKind, UserId, Verdict,
 };
 use quorate_credentials::in_normal_form;
 use quorate_seal::{Field, NONCE_LEN, PasswordVerifier, SealError, StateBinding};
@@ -262,6 +261,10 @@ impl Authenticator {
         }
         if let Some(draft) = draft {
             self.courier.send_if_confirmed(draft, &command, &outcome);
+            if let (Some(_), Command::QueueCode(queue), Outcome::Queued { .. }) = (state.isolation(), &command, outcome)
+            {
+                self.require_delivery(queue.request, login.deadline).await?;
+            }
         }
         // The next step looks for the question in this node's state.
         if send.is_question() {
@@ -274,6 +277,16 @@ impl Authenticator {
             Outcome::Done { .. } | Outcome::Node(_) => return Err(Silence::Refused.into()),
         }
         Ok(send.answer(&outcome))
+    }
+
+    /// An isolated site may reach no message gateway. Without an answer, the NAS can still try another node.
+    async fn require_delivery(&self, request: Fingerprint, deadline: Instant) -> Result<(), Silence> {
+        let mut applied = self.deps.replica.applied();
+        let report = || self.deps.state().dispatch(request)?.report;
+        let changes = async { while report().is_none() && applied.changed().await.is_ok() {} };
+        let _elapsed = tokio::time::timeout_at(deadline, changes).await;
+        let is_sent = matches!(report(), Some(Report::Sent { .. }));
+        is_sent.then_some(()).ok_or(Silence::NoQuorum)
     }
 
     /// A challenge reveals that the password was right, but it needs no log entry. A quorum must therefore have
@@ -321,7 +334,7 @@ impl Authenticator {
     }
 
     async fn propose(&self, state: Arc<State>, login: &Login, propose: Propose) -> Result<Answer, Interrupted> {
-        let evaluation = evaluation_of(propose.command());
+        let evaluation = propose.command().evaluation();
         let method = evaluation.map(|it| it.facts.method);
         login.checks.lock().skipped += propose.skipped_checks();
         if !self.may_commit(&state, login, propose.command()) {
@@ -444,81 +457,6 @@ fn finish(decision: login::Decision) -> Answer {
         login::Decision::Silent => (Decision::Silent(Silence::Refused), None),
     };
     Answer::new(decision, method)
-}
-
-fn evaluation_of(command: &Command) -> Option<&Evaluation> {
-    match command {
-        Command::ConsumeCode(consume) => Some(&consume.judged),
-        Command::AcceptSingleFactor(accept) => Some(&accept.judged),
-        Command::ConcludeApproval(conclude) => Some(&conclude.judged),
-        Command::RecordFailure(record) => Some(&record.judged),
-        Command::Genesis(_)
-        | Command::GrantAccess(_)
-        | Command::Federate(_)
-        | Command::SummarizeRejects(_)
-        | Command::Administer(_)
-        | Command::DeleteJoinToken(_)
-        | Command::IssueJoinToken(_)
-        | Command::SpendJoinToken(_)
-        | Command::RemoveNode(_)
-        | Command::SignHead(_)
-        | Command::AdministerAuthority(_)
-        | Command::PruneAudit(_)
-        | Command::AdmitSuccessor(_)
-        | Command::CompleteReplacement(_)
-        | Command::ReplaceDeadNode(_)
-        | Command::ReportMessage(_)
-        | Command::ChangeOwnPassword(_)
-        | Command::ResetPassword(_)
-        | Command::ApplyConfiguration(_)
-        | Command::TryChange(_)
-        | Command::ConfirmChange(_)
-        | Command::TakeBack(_)
-        | Command::TakeBackOverdue(_)
-        | Command::RememberPassword(_)
-        | Command::NotePasswordChange(_)
-        | Command::TrustDevice(_)
-        | Command::CompleteEap(_)
-        | Command::OpenConsole
-        | Command::IssueSignInLink(_)
-        | Command::BeginSession(_)
-        | Command::EndSession(_)
-        | Command::SpendForm(_)
-        | Command::SpendTicket(_)
-        | Command::RehashPassword(_)
-        | Command::KeepKey(_)
-        | Command::AnswerQuestion(_)
-        | Command::AdvanceApproval(_)
-        | Command::EnrolPhone(_)
-        | Command::SetWakeUp(_)
-        | Command::ChangeOwn(_)
-        | Command::Maintain(_)
-        | Command::BackUp(_)
-        | Command::RaiseLevel(_)
-        | Command::HoldTurn(_)
-        | Command::FoldGroups(_)
-        | Command::RecordRelayedLogin(_)
-        | Command::RecordAccounting(_)
-        | Command::NoteAddress(_)
-        | Command::StoreSerials(_)
-        | Command::NoteCrlDownload(_)
-        | Command::WithNotices(_)
-        | Command::SettleNotice(_)
-        | Command::NoteSync(_)
-        | Command::EnrolMachine(_)
-        | Command::CheckInMachine(_)
-        | Command::TurnBackTime(_) => None,
-        Command::EnrolToken(enrol) => Some(&enrol.proven.judged),
-        Command::RenewPassword(renew) => Some(&renew.judged),
-        Command::QueueCode(queue) => match &queue.asker {
-            CodeRequester::Login { judged, .. } => Some(judged),
-            CodeRequester::Administrator(_)
-            | CodeRequester::Helpdesk(_)
-            | CodeRequester::Owner(_)
-            | CodeRequester::Advance(_)
-            | CodeRequester::Scan(_) => None,
-        },
-    }
 }
 
 pub(super) const fn silence_of(error: ProposeError) -> Silence {

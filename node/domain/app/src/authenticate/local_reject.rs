@@ -80,6 +80,8 @@ impl Authenticator {
                 if self.deps.propose(&command, deadline).await.is_ok() {
                     break;
                 }
+                // A node that is cut off, or whose disk is full, fails at once.
+                tokio::time::sleep(limits::RETRY_PAUSE_MAX).await;
             }
         }
     }

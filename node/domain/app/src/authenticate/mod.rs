@@ -188,6 +188,9 @@ impl Authenticator {
     /// If this node's clock is wrong, it forwards logins that need a clock to another node.
     pub async fn authenticate(&self, access: AccessRequest) -> Answer {
         let deadline = access.received + limits::LOGIN_DEADLINE;
+        if !self.deps.state().serves(access.client.id, self.deps.now_ms()) {
+            return Answer::silent(Silence::NoQuorum);
+        }
         let mut asked = Asked::of(&access);
         if let Some(kind) = self.equipment_of(&access, &asked) {
             let answered = Box::pin(self.authenticate_equipment(kind, &access, &asked)).await;

@@ -13,8 +13,8 @@ use quorate_core::command::RecordRelayedLogin;
 use quorate_core::{ClientId, Command, Fingerprint, Level, NodeId, Outcome, Reason, Verdict};
 use tokio::time::Instant;
 
-use super::Authenticator;
 use super::budget::Budgets;
+use super::{Authenticator, Silence};
 use crate::limits;
 
 /// The budgets, and what the next summaries will say.
@@ -36,20 +36,28 @@ impl Authenticator {
     }
 
     /// Audits a relayed login. Returns whether it is within its budget. Below the fourth level, nothing is recorded.
-    pub async fn record_relayed(&self, entry: RelayedEntry) -> bool {
+    ///
+    /// # Errors
+    /// The login must get no answer: an isolated node could not write it to its journal.
+    pub async fn record_relayed(&self, entry: RelayedEntry) -> Result<bool, Silence> {
         let (changes_delay, level) = {
             let state = self.deps.state();
             (entry.changes_delay(&state), state.level())
         };
         let has_budget = self.relayed.lock().take(&entry, self.deps.now_ms());
+        let is_isolated = self.deps.replica.is_cut_off();
+        let is_due = has_budget || changes_delay || (is_isolated && entry.verdict == Verdict::Accept);
         let is_recorded = match level >= Level::FOURTH {
-            true => (has_budget || changes_delay) && self.commit_relayed(entry.clone(), changes_delay).await,
+            true => is_due && self.commit_relayed(entry.clone(), changes_delay).await,
             false => has_budget,
         };
+        if is_isolated && is_due && !is_recorded {
+            return Err(Silence::NoQuorum);
+        }
         if !is_recorded {
             self.relayed.lock().count(&entry, 1);
         }
-        has_budget
+        Ok(has_budget)
     }
 
     /// The next bind at this node has to see a changed delay.
@@ -157,11 +165,18 @@ mod tests {
             Verdict::Reject(Reason::RejectedByUpstream),
         );
         for number in 0..limits::REJECT_BURST + 100 {
-            node.record_relayed(entry(proxied, reject, &number.to_string())).await;
+            node.record_relayed(entry(proxied, reject, &number.to_string()))
+                .await
+                .unwrap();
             node.record_relayed(entry(RelayedKind::ExemptBind, Verdict::Accept, "cn=wiki"))
-                .await;
+                .await
+                .unwrap();
         }
-        assert!(node.record_relayed(entry(proxied, Verdict::Accept, "guest")).await);
+        assert!(
+            node.record_relayed(entry(proxied, Verdict::Accept, "guest"))
+                .await
+                .unwrap()
+        );
         node.summarize_rejects_now().await;
 
         let entries = world.replica.entries();

@@ -15,7 +15,7 @@ use quorate_seal::{Aad, Field};
 use serde_json::{Value, json};
 
 use super::token::RefreshToken;
-use super::{Exchange, IdentityProvider, Rejection};
+use super::{Exchange, IdentityProvider, Rejection, require_cluster};
 use crate::ports::aad;
 
 const ACCESS_TOKEN: Aad = aad(Field::AccessToken, 0);
@@ -61,7 +61,7 @@ impl IdentityProvider {
         {
             return Ok(claims);
         }
-        let state = self.confirmed_state().await;
+        let state = self.serving_state().await;
         #[cfg(feature = "mutants")]
         let state = match quorate_mutants::is_planted(quorate_mutants::Mutant::IntrospectionWithoutQuorum) {
             true => Ok(self.deps.state()),
@@ -157,7 +157,7 @@ impl IdentityProvider {
             owner.id == client.id || (is_named && owner.portal == client.portal)
         };
         let Some((owner, mut facts)) = found.filter(|(owner, _)| may_see(owner)) else {
-            return Ok(json!({"active": false}));
+            return require_cluster(&state).map(|()| json!({"active": false}));
         };
         (facts["active"], facts["iss"]) = (true.into(), json!(portal.url));
         (facts["client_id"], facts["aud"]) = (owner.client_id().into(), client.client_id().into());

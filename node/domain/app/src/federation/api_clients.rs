@@ -95,7 +95,7 @@ impl IdentityProvider {
         else {
             return Err(Problem::ClientAuthentication.into());
         };
-        let state = self.confirmed_state().await?;
+        let state = self.state_for_agent(id.parse().unwrap_or_default()).await?;
         let client = id
             .parse()
             .ok()
@@ -155,7 +155,7 @@ impl IdentityProvider {
         let token = token
             .filter(|token| self.now_ms() < token.expires_ms)
             .ok_or(Problem::InvalidGrant)?;
-        let state = self.confirmed_state().await?;
+        let state = self.state_for_agent(token.client).await?;
         let client = token.client(&state).ok_or(Problem::InvalidGrant)?.clone();
         self.admit_request(&client, source)?;
         let session = match (&token.session, client.portal.and_then(|id| state.portal(id))) {
@@ -177,6 +177,14 @@ impl IdentityProvider {
             client,
             scope: token.scope,
         })
+    }
+
+    /// A confirmed state, or the fork of an isolated node that serves the client whose logins this agent sends.
+    async fn state_for_agent(&self, id: OauthClientId) -> Result<Arc<State>, Rejection> {
+        let state = self.serving_state().await?;
+        let bound = state.oauth_client(id).and_then(|agent| agent.client);
+        let is_served = state.serves(bound.unwrap_or_default(), self.now_ms());
+        is_served.then_some(state).ok_or_else(Rejection::unavailable)
     }
 
     /// Only authenticated requests count towards the rate, so that a stranger cannot use it up.

@@ -6,17 +6,15 @@ use quorate_core::federation::{ClientAuthentication, OidcSettings, Scope, Scopes
 use quorate_core::{Client, Fingerprint, Level, Portal, SessionId, State, UserId};
 use quorate_oauth::jwt::{self, Jwt};
 use quorate_oauth::{AuthorizationRequest, Parameters, discovery, is_registered, limits::STATE_BYTES, with_query};
-use quorate_seal::Field;
 use serde_json::Value;
 use strum::IntoEnumIterator;
 
 use super::attributes::STANDARD_CLAIMS;
 use super::sign_in::{Login, Reply};
 use super::{
-    Exchange, IdentityProvider, Onward, Rejection, SignInRequest, Started, assurance, client_auth::digest, entra, form,
-    keys,
+    Exchange, IdentityProvider, Onward, Rejection, SignInRequest, Started, assurance, client_auth::digest, code_aad,
+    entra, form, keys,
 };
-use crate::ports::aad;
 
 /// Where and how the response is sent.
 #[derive(Clone, Encode, Decode)]
@@ -97,7 +95,7 @@ impl IdentityProvider {
         portal: &Portal,
         encoded: &str,
     ) -> Result<Started, Rejection> {
-        let (parameters, state) = (Parameters::parse(encoded.as_bytes())?, self.confirmed_state().await?);
+        let (parameters, state) = (Parameters::parse(encoded.as_bytes())?, self.serving_state().await?);
         let client = exchange.admit_id(&state, portal, parameters.require("client_id")?)?;
         let to = Redirection {
             uri: parameters.require("redirect_uri")?.to_owned(),
@@ -152,7 +150,7 @@ impl IdentityProvider {
                 "code",
                 &self
                     .deps
-                    .seal_text(aad(Field::AuthorizationCode, login.client.id.0), &code),
+                    .seal_text(code_aad(&self.deps.state(), login.client.id), &code),
             )],
         ))
     }

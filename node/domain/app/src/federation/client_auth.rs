@@ -52,7 +52,7 @@ impl IdentityProvider {
         form: &Parameters,
     ) -> Result<(Arc<State>, Arc<Client>), Rejection> {
         let credentials = ClientCredentials::read(authorization, form)?;
-        let state = self.confirmed_state().await?;
+        let state = self.serving_state().await?;
         let client = self.check_client(&state, exchange, portal, &credentials).await?;
         Ok((state, client))
     }

@@ -118,7 +118,7 @@ impl IdentityProvider {
         portal: &Portal,
         encoded: &str,
     ) -> Result<LogoutRequest, Rejection> {
-        let (parameters, state) = (Parameters::parse(encoded.as_bytes())?, self.confirmed_state().await?);
+        let (parameters, state) = (Parameters::parse(encoded.as_bytes())?, self.serving_state().await?);
         let hint = parameters
             .get("id_token_hint")
             .map(|hint| read_id_token(&state, portal, hint))
@@ -265,7 +265,7 @@ impl IdentityProvider {
         own: &[SessionKey],
         is_confirmed: bool,
     ) -> Result<bool, Rejection> {
-        let (state, request) = (self.confirmed_state().await?, &progress.request);
+        let (state, request) = (self.serving_state().await?, &progress.request);
         let mut ending = Vec::from_iter(own.iter().filter_map(|key| parent(&state, *key)));
         let (keys, is_proven) = match &request.subject {
             Some(Subject::Sessions(first, others)) => ([std::slice::from_ref(first), others.as_slice()].concat(), true),
@@ -321,7 +321,7 @@ impl IdentityProvider {
         progress: &mut LogoutProgress,
         confirmation: &str,
     ) -> Result<LogoutStep, Rejection> {
-        let (state, visited) = (self.confirmed_state().await?, progress.visiting.take());
+        let (state, visited) = (self.serving_state().await?, progress.visiting.take());
         let sent_id = progress.sent_id.take();
         let is_confirmed_by = |client: ClientId| {
             let answered: Option<String> = self.deps.open_text(aad(Field::FederatedLogout, client.0), confirmation);

@@ -47,6 +47,7 @@ use quorate_core::command::{Federate, FederationStep, GrantAccess, GrantStep};
 use quorate_core::federation::Federation;
 use quorate_core::{Client, ClientId, Command, OauthClientId, Outcome, Portal, State, UserId, site_of};
 use quorate_pacing::{Buckets, Rate};
+use quorate_seal::{Aad, Field};
 use tokio::runtime::Handle;
 use tokio::time::Instant;
 
@@ -62,7 +63,7 @@ pub use self::saml::entity_id;
 pub use self::sign_in::{Denial, SignInRequest, Started};
 pub use self::templates::SamlTemplate;
 use crate::Sessions;
-use crate::ports::Deps;
+use crate::ports::{Deps, aad};
 
 /// Sends requests to the HTTPS URLs of clients.
 #[async_trait]
@@ -170,6 +171,10 @@ impl IdentityProvider {
     /// Returns the result, after explaining a rejection in the audit log.
     pub async fn conclude<T>(&self, exchange: &Exchange, result: Result<T, Rejection>) -> Result<T, Rejection> {
         if let Err(rejection) = &result {
+            // The code or token may have been issued on the other side.
+            if rejection.problem == Some(FederationProblem::InvalidGrant) && self.deps.fork().is_some() {
+                return Err(Rejection::unavailable());
+            }
             self.explain(exchange, rejection).await;
         }
         result
@@ -240,6 +245,14 @@ impl IdentityProvider {
 
     fn now_ms(&self) -> u64 {
         self.sessions.now_ms()
+    }
+
+    /// A confirmed state, or the fork of an isolated node. [`Exchange::admit`] refuses the clients that it does not serve.
+    async fn serving_state(&self) -> Result<Arc<State>, Rejection> {
+        match self.deps.fork() {
+            Some(fork) => Ok(fork),
+            None => self.confirmed_state().await,
+        }
     }
 
     async fn confirmed_state(&self) -> Result<Arc<State>, Rejection> {
@@ -326,6 +339,9 @@ impl Exchange {
         named: &str,
     ) -> Result<Arc<Client>, Rejection> {
         self.client = client.map(|client| client.id);
+        if !state.serves(self.client.unwrap_or_default(), self.received_ms) {
+            return Err(Rejection::unavailable());
+        }
         let is_here = |client: &&Arc<Client>| {
             client.enabled
                 && state
@@ -346,6 +362,16 @@ impl Exchange {
     fn site(&self) -> IpAddr {
         site_of(self.source)
     }
+}
+
+/// Refuses what an isolated node cannot answer.
+fn require_cluster(state: &State) -> Result<(), Rejection> {
+    state.isolation().map_or(Ok(()), |_| Err(Rejection::unavailable()))
+}
+
+/// An authorization code can be redeemed only where it was issued: in the cluster, or in one isolation.
+fn code_aad(state: &State, client: ClientId) -> Aad {
+    aad(Field::AuthorizationCode, client.0 ^ state.fork_binding())
 }
 
 /// A text from outside, made fit for an audit record.

@@ -98,7 +98,7 @@ impl IdentityProvider {
         name: &str,
         relay_state: Option<&str>,
     ) -> Result<Started, Rejection> {
-        let state = self.confirmed_state().await?;
+        let state = self.serving_state().await?;
         let found = name
             .parse()
             .ok()
@@ -126,7 +126,7 @@ impl IdentityProvider {
         encoded: &str,
     ) -> Result<Message, Rejection> {
         let envelope = Envelope::open(encoded)?;
-        let (received, state) = (envelope.read()?, self.confirmed_state().await?);
+        let (received, state) = (envelope.read()?, self.serving_state().await?);
         let client = exchange.admit(
             &state,
             portal,

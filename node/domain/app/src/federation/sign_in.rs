@@ -120,7 +120,7 @@ impl IdentityProvider {
         portal: &Portal,
         sealed: &str,
     ) -> Result<(SignInRequest, Arc<Client>), Rejection> {
-        let state = self.confirmed_state().await?;
+        let state = self.serving_state().await?;
         let request: Option<SignInRequest> = self.deps.open_text(aad(Field::FederatedRequest, portal.id.0), sealed);
         let request = request
             .filter(|it| self.now_ms() < it.expires_ms)

@@ -12,15 +12,14 @@ use quorate_core::{
 use quorate_oauth::{
     ClientCredentials, ClientProof, ErrorCode, Parameters, code_challenge, discovery::DEVICE_GRANT, jwt,
 };
-use quorate_seal::{Field, constant_time_eq};
+use quorate_seal::constant_time_eq;
 use serde_json::{Value, json};
 use zeroize::{Zeroize, Zeroizing};
 
 use super::authorize::{Code, bound};
 use super::client_auth::digest;
-use super::{Exchange, IdentityProvider, Rejection, assurance, limits};
+use super::{Exchange, IdentityProvider, Rejection, assurance, code_aad, limits, require_cluster};
 use crate::SessionRefused;
-use crate::ports::aad;
 
 const PREFIX: &str = "qrt1.";
 
@@ -81,7 +80,11 @@ impl IdentityProvider {
             return result;
         }
         let (state, client) = self.authenticate(exchange, portal, authorization, form).await?;
-        let issue = match form.require("grant_type")? {
+        let grant_type = form.require("grant_type")?;
+        if grant_type != "authorization_code" {
+            require_cluster(&state)?;
+        }
+        let issue = match grant_type {
             "authorization_code" => {
                 let code = self.open_code(&state, &client, form)?;
                 self.redeem(&state, exchange, &client, code)?
@@ -135,9 +138,7 @@ impl IdentityProvider {
 
     /// A request that does not fit the code uses nothing up.
     fn open_code(&self, state: &State, client: &Client, form: &Parameters) -> Result<Code, Rejection> {
-        let code: Option<Code> = self
-            .deps
-            .open_text(aad(Field::AuthorizationCode, client.id.0), form.require("code")?);
+        let code: Option<Code> = self.deps.open_text(code_aad(state, client.id), form.require("code")?);
         let (code, verifier) = (code.ok_or(Problem::InvalidGrant)?, form.get("code_verifier"));
         let fault = if code.redirect_uri != form.get("redirect_uri").map(bound) {
             "redirect_uri differs from that of the authorization request"

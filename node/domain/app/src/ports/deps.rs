@@ -53,6 +53,11 @@ impl Deps {
         self.replica.wait_for_lease_holders(None, deadline).await
     }
 
+    /// The state, if this node serves in isolation.
+    pub(crate) fn fork(&self) -> Option<Arc<State>> {
+        Some(self.state()).filter(|state| state.isolation().is_some())
+    }
+
     pub(crate) fn now_ms(&self) -> u64 {
         self.clock.now_ms()
     }

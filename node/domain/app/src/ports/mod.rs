@@ -44,6 +44,11 @@ pub trait Replica: Send + Sync + 'static {
     /// The state at one applied log index. Never blocks; the snapshot does not change while the caller holds it.
     fn state(&self) -> Arc<State>;
 
+    /// The same, also while [`Replica::state`] is the fork of an isolated node.
+    fn replicated_state(&self) -> Arc<State> {
+        self.state()
+    }
+
     /// Proposes a command through the leader and returns its outcome after it was applied *there*. The local state may
     /// still be behind `Proposed::index`.
     ///
@@ -86,6 +91,11 @@ pub trait Replica: Send + Sync + 'static {
     /// # Errors
     /// [`DeadlineExceeded`] if the deadline passes first.
     async fn wait_for_lease_holders(&self, index: Option<u64>, deadline: Instant) -> Result<(), DeadlineExceeded>;
+
+    /// Whether this node has long had no quorum, so that a request should not wait for one.
+    fn is_cut_off(&self) -> bool {
+        false
+    }
 
     /// The round trip to the farthest member that answers. Deadlines between nodes have to allow for it.
     fn round_trip(&self) -> std::time::Duration {

@@ -88,7 +88,7 @@ impl Sessions {
         let admitted = self.admitted(&state, to, (session.user.id, session.id))?;
         let record = state.session(session.user.id, session.id)?;
         self.admit_answer(&state, record, source, Demands::default()).ok()?;
-        let claims = json!({
+        let mut claims = json!({
             "iss": wanted.issuer,
             "aud": to.client.to_string(),
             "sub": session.user.id.to_string(),
@@ -101,6 +101,9 @@ impl Sessions {
             "redirect_uri": to.return_url,
             "code_challenge": wanted.code_challenge,
         });
+        if let Some(isolation) = state.isolation() {
+            claims["isolation"] = isolation.binding.to_string().into();
+        }
         jwt::sign(&self.deps.keys, &claims)
     }
 
@@ -123,7 +126,7 @@ impl Sessions {
         let spend = self.spending(to, answer, verifier).ok_or(SessionRefused::Ended)?;
         let (user, session) = (spend.user, spend.session);
         // Looking first keeps replays out of the log.
-        let state = self.confirmed_state().await?;
+        let state = self.state_for(to.client).await?;
         let record = state.session(user, session).ok_or(SessionRefused::Ended)?;
         if record.forms.iter().any(|spent| spent.id == spend.form.id) {
             return Err(SessionRefused::Ended);
@@ -148,7 +151,7 @@ impl Sessions {
         // The futures are boxed because they are large, and most checks need neither.
         let (admitted, begun_ms) = match self.deps.leased_state().and_then(admit) {
             Some(found) => found,
-            None => admit(Box::pin(self.confirmed_state()).await?).ok_or(SessionRefused::Ended)?,
+            None => admit(Box::pin(self.state_for(to.client)).await?).ok_or(SessionRefused::Ended)?,
         };
         if admitted.user.origin.is_none() {
             return Ok(admitted);
@@ -192,7 +195,7 @@ impl Sessions {
     pub async fn end_by_ticket(&self, client: ClientId, ticket: &str, source: IpAddr) -> Result<(), SessionRefused> {
         let opened = self.deps.open_text(aad(Field::SignOutTicket, client.0), ticket);
         let (user, session) = opened.ok_or(SessionRefused::Ended)?;
-        let state = self.confirmed_state().await?;
+        let state = self.state_for(client).await?;
         if state.session(user, session).is_none() {
             return Err(self.already_ended().await);
         }
@@ -203,7 +206,10 @@ impl Sessions {
     fn spending(&self, to: Recipient<'_>, answer: &str, verifier: &str) -> Option<SpendForm> {
         let claims = jwt::verify(&self.deps.keys, answer)?;
         let text = |name: &str| claims[name].as_str();
-        let holds = text("aud")? == to.client.to_string()
+        // Only the place that has made an answer knows whether it is spent.
+        let isolation = self.deps.state().isolation().map(|it| it.binding.to_string());
+        let holds = text("isolation") == isolation.as_deref()
+            && text("aud")? == to.client.to_string()
             && text("redirect_uri")? == to.return_url
             && self.now_ms() / 1000 < claims["exp"].as_u64()?
             && limits::VERIFIER_CHARS.contains(&verifier.len())

@@ -103,6 +103,13 @@ pub enum SessionRefused {
     NoQuorum,
 }
 
+impl SessionRefused {
+    /// For something that is not in this state. An isolated node cannot tell whether the cluster has it.
+    fn for_unknown(state: &State) -> Self {
+        state.isolation().map_or(Self::Ended, |_| Self::NoQuorum)
+    }
+}
+
 /// The content of a cookie. Times are in ms since 1970.
 #[derive(Encode, Decode)]
 struct Cookie {
@@ -136,7 +143,7 @@ impl Sessions {
     /// [`SessionRefused`].
     pub async fn resume(&self, client: ClientId, cookie: &str, source: IpAddr) -> Result<Session, SessionRefused> {
         let cookie: Cookie = self.deps.open_text(COOKIE, cookie).ok_or(SessionRefused::Ended)?;
-        let state = self.confirmed_state().await?;
+        let state = self.state_for(client).await?;
         let session = self.resume_in(&state, client, &cookie, source)?;
         let record = state.session(session.user.id, session.id);
         let Some(record) = record.filter(|_| session.user.origin.is_some()) else {
@@ -168,8 +175,13 @@ impl Sessions {
     #[must_use]
     pub fn had_permission(&self, cookie: &str, source: IpAddr, permission: Permission) -> bool {
         let resume = |cookie| {
-            self.resume_in(&self.deps.state(), ClientId::CONSOLE, &cookie, source)
-                .ok()
+            self.resume_in(
+                &self.deps.replica.replicated_state(),
+                ClientId::CONSOLE,
+                &cookie,
+                source,
+            )
+            .ok()
         };
         let session = self.deps.open_text(COOKIE, cookie).and_then(resume);
         session.is_some_and(|session| session.has(permission))
@@ -222,9 +234,9 @@ impl Sessions {
         sso: Option<SsoClaim>,
     ) -> Result<Session, SessionRefused> {
         // Looking first keeps guessed links out of the log.
-        let state = self.confirmed_state().await?;
+        let state = self.serving_state().await?;
         let offer = state.session_offer(login, self.now_ms());
-        let user = offer.ok_or(SessionRefused::Ended)?.user;
+        let user = offer.ok_or_else(|| SessionRefused::for_unknown(&state))?.user;
         let current = current.and_then(|current| state.session(user, current.id));
         let session = current.map_or_else(|| SessionId(self.deps.random_id()), |current| current.id);
         let printable = browser.chars().filter(|c| matches!(c, ' '..='~'));
@@ -360,7 +372,7 @@ impl Sessions {
     /// A state with everything that was acknowledged anywhere. Waits out an election.
     pub(crate) async fn confirmed_state(&self) -> Result<Arc<State>, SessionRefused> {
         let deadline = Instant::now() + limits::SESSION_DEADLINE;
-        while Instant::now() < deadline {
+        while Instant::now() < deadline && !self.deps.replica.is_cut_off() {
             let barrier = async { self.deps.replica.barrier(deadline).await.is_ok() };
             if self.barrier.pass(barrier, deadline).await {
                 return Ok(self.deps.state());
@@ -368,6 +380,21 @@ impl Sessions {
             sleep(limits::RETRY_PAUSE_MAX).await;
         }
         Err(SessionRefused::NoQuorum)
+    }
+
+    /// The same, or the fork of an isolated node. The gate refuses there what the node does not serve.
+    pub(crate) async fn serving_state(&self) -> Result<Arc<State>, SessionRefused> {
+        match self.deps.fork() {
+            Some(fork) => Ok(fork),
+            None => self.confirmed_state().await,
+        }
+    }
+
+    /// The same, if it can answer for this client.
+    async fn state_for(&self, client: ClientId) -> Result<Arc<State>, SessionRefused> {
+        let state = self.serving_state().await?;
+        let is_served = state.serves(client, self.now_ms());
+        is_served.then_some(state).ok_or(SessionRefused::NoQuorum)
     }
 
     /// The state after a command.

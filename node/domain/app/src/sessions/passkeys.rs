@@ -40,7 +40,7 @@ impl Sessions {
         proof: &PasskeyProof,
     ) -> Result<bool, SessionRefused> {
         // The passkey may have been added at another node a moment ago.
-        let state = self.confirmed_state().await?;
+        let state = self.state_for(client).await?;
         let purpose = Some(Purpose::LogIn(current.map(|session| session.user.id)));
         let answer = self
             .authenticator

@@ -22,7 +22,7 @@ impl Sessions {
             _ => return None,
         };
         // This node may not have applied the verdict yet.
-        let state = self.confirmed_state().await.ok()?;
+        let state = self.state_for(rejected.client).await.ok()?;
         let successor = self.conversation(rejected)?.successor(&state, self.now_ms())?;
         Some(Challenge {
             asks,

@@ -163,7 +163,7 @@ impl Sessions {
         let client = match entry.client {
             ClientId::CONSOLE => self.client().await?,
             other => {
-                let state = self.confirmed_state().await?;
+                let state = self.state_for(other).await?;
                 state.client(other).cloned().ok_or(SessionRefused::Ended)?
             }
         };
@@ -277,7 +277,7 @@ impl Sessions {
             return true;
         };
         // This node may not have heard of the question yet.
-        if self.confirmed_state().await.is_err() {
+        if self.state_for(challenge.client).await.is_err() {
             return false;
         }
         self.watch(|state| (!conversation.is_waiting(state, self.now_ms())).then_some(()))
@@ -314,6 +314,7 @@ impl Sessions {
         let may = matches!(challenge.asks, ChallengeKind::Code(_))
             && !state.application(conversation.application())?.refuses_trust
             && state.client_kind(challenge.client)?.has_sessions()
+            && state.isolation().is_none()
             && counts_trust(&state, challenge.client, current);
         (may && user.may_trust(policy)).then_some(policy.role(user.role).trust_ms)
     }

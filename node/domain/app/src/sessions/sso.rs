@@ -50,7 +50,7 @@ impl Sessions {
     /// [`SessionRefused`].
     pub async fn resume_sso(&self, portal: PortalId, cookie: &str) -> Result<SingleSignOn, SessionRefused> {
         let cookie = self.open_sso(portal, cookie).ok_or(SessionRefused::Ended)?;
-        let state = self.confirmed_state().await?;
+        let state = self.serving_state().await?;
         let claim = self.claim_of(&state, portal, &cookie);
         let session = state.claimed_sso(portal, claim, self.now_ms());
         let user = session.and_then(|session| state.user(session.user));
@@ -102,7 +102,7 @@ impl Sessions {
     /// [`SessionRefused`].
     pub async fn end_sso(&self, portal: PortalId, cookie: &str, source: IpAddr) -> Result<(), SessionRefused> {
         let (user, session) = self.sso_named_by(portal, cookie).ok_or(SessionRefused::Ended)?;
-        let state = self.confirmed_state().await?;
+        let state = self.serving_state().await?;
         if state.sso_session(user, session, self.now_ms()).is_none() {
             return Err(self.already_ended().await);
         }

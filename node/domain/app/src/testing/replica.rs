@@ -56,6 +56,7 @@ struct Inner {
     is_clock_wrong: bool,
     /// Most clocks disagree.
     is_disputed: bool,
+    has_no_quorum: bool,
     faults: VecDeque<Fault>,
     calls: Vec<Call>,
     commands: Vec<Command>,
@@ -116,6 +117,11 @@ impl TestReplica {
     /// Whether most clocks agree from now on.
     pub(crate) fn agree(&self, do_they: bool) {
         self.inner.lock().is_disputed = !do_they;
+    }
+
+    /// Whether this node reaches a quorum from now on.
+    pub(crate) fn reach_quorum(&self, does_it: bool) {
+        self.inner.lock().has_no_quorum = !does_it;
     }
 
     /// Forwards logins to this node, whose clock is correct.
@@ -200,7 +206,10 @@ impl Replica for TestReplica {
             let mut inner = self.inner.lock();
             inner.calls.push(Call::Propose(command.into()));
             inner.commands.push(command.clone());
-            inner.faults.pop_front()
+            inner
+                .has_no_quorum
+                .then_some(Fault::NoLeader)
+                .or_else(|| inner.faults.pop_front())
         };
         match fault {
             None => Ok(self.commit(command)),
@@ -230,7 +239,7 @@ impl Replica for TestReplica {
 
     async fn barrier(&self, _deadline: Instant) -> Result<u64, ProposeError> {
         let mut inner = self.inner.lock();
-        if inner.faults.pop_front().is_some() {
+        if inner.has_no_quorum || inner.faults.pop_front().is_some() {
             return Err(ProposeError::NoLeader);
         }
         inner.catch_up();
@@ -238,6 +247,7 @@ impl Replica for TestReplica {
     }
 
     fn status(&self) -> ClusterStatus {
+        let has_quorum = !self.inner.lock().has_no_quorum;
         let index = self.inner.lock().index;
         ClusterStatus {
             cluster: [7; 16],
@@ -251,7 +261,7 @@ impl Replica for TestReplica {
             snapshot: None,
             members: self.members.lock().clone(),
             transition: Vec::new(),
-            has_quorum: true,
+            has_quorum,
             network: Default::default(),
             proposals: ProposalCounts::default(),
             clock: self.clock(),

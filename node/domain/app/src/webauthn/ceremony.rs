@@ -73,7 +73,7 @@ pub struct Ceremony {
     pub purpose: Purpose,
     #[n(4)]
     pub expires_ms: u64,
-    /// A restored cluster has another ID, and does not know which ceremonies have ended.
+    /// [`State::challenge_scope`]. A restored cluster or an isolated node does not know which ceremonies have ended.
     #[cbor(n(5), with = "minicbor::bytes")]
     pub cluster: [u8; 16],
 }
@@ -94,7 +94,7 @@ impl Ceremony {
             relying_party: relying_party_of(state, client, origin)?.to_owned(),
             purpose,
             expires_ms: now_ms.saturating_add(limits::CEREMONY_MS),
-            cluster: state.cluster()?.id,
+            cluster: state.challenge_scope()?,
         };
         let tokens = purpose.user().into_iter().flat_map(|user| state.tokens_of(user));
         Some(PasskeyChallenge {
@@ -112,7 +112,7 @@ impl Ceremony {
     pub fn open(state: &State, keys: &KeyRing, client: ClientId, sealed: &[u8], purpose: Purpose) -> Option<Self> {
         let ceremony: Self = minicbor::decode(&keys.open(AAD, sealed).ok()?).ok()?;
         let is_here = relying_party_of(state, client, &ceremony.origin) == Some(&*ceremony.relying_party);
-        (is_here && ceremony.purpose == purpose && ceremony.cluster == state.cluster()?.id).then_some(ceremony)
+        (is_here && ceremony.purpose == purpose && ceremony.cluster == state.challenge_scope()?).then_some(ceremony)
     }
 
     /// One that a clock far ahead began would outlive the log's memory of its end.

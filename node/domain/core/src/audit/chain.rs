@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    audit::{AuditRecord, Entry, Segment},
+    audit::{AuditRecord, Entry, Isolated, Segment},
     ids::{NodeId, Stamp},
     level::Level,
     limits,
@@ -239,10 +239,16 @@ impl Chain {
         &self.signatures
     }
 
-    pub(crate) fn append(&mut self, stamp: Stamp, entry: Entry) {
+    pub(crate) fn append(&mut self, stamp: Stamp, entry: Entry, isolated: Option<Isolated>) {
         let seq = self.next_seq;
         let at_ms = stamp.ms;
-        let bytes = AuditRecord { seq, at_ms, entry }.to_bytes();
+        let bytes = AuditRecord {
+            seq,
+            at_ms,
+            entry,
+            isolated,
+        }
+        .to_bytes();
         self.head = next_head(&self.head, &bytes);
         self.open.insert(seq, bytes);
         self.next_seq += 1;

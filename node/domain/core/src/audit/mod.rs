@@ -18,6 +18,7 @@ mod change;
 mod cluster_settings;
 mod difference;
 mod federation;
+mod isolation;
 mod machine;
 mod record;
 mod relayed;
@@ -32,6 +33,7 @@ pub use self::{
     change::{ChangeKind, Object},
     difference::{Difference, Value},
     federation::{FederationAct, FederationEntry, FederationProblem},
+    isolation::{Isolated, IsolationAct, IsolationEntry},
     machine::{MachineAct, MachineEntry, ReportKind, ReportedLogon},
     record::{
         AuditRecord, ChangeEntry, Entry, LoginEntry, PhoneEntry, RejectsEntry, ReportEntry, RestoreEntry, SendEntry,

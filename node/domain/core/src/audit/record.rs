@@ -3,7 +3,10 @@ use std::{net::IpAddr, sync::Arc};
 use minicbor::{Decode, Encode};
 
 use crate::{
-    audit::{ApprovalEntry, ChangeKind, Difference, FederationEntry, Head, MachineEntry, Object, RelayedEntry},
+    audit::{
+        ApprovalEntry, ChangeKind, Difference, FederationEntry, Head, Isolated, IsolationEntry, MachineEntry, Object,
+        RelayedEntry,
+    },
     codec::{self, Undecodable},
     command::{Actor, AuthorityAct, LoginFacts, Maintain},
     configured::{ApplicationId, ClientId, RuleId},
@@ -28,6 +31,9 @@ pub struct AuditRecord {
     /// What happened.
     #[n(2)]
     pub entry: Entry,
+    /// Set if an isolated node has made it.
+    #[n(3)]
+    pub isolated: Option<Isolated>,
 }
 
 impl AuditRecord {
@@ -200,6 +206,9 @@ pub enum Entry {
     /// A machine has enrolled, or its agent has reported something.
     #[n(81)]
     Machine(#[n(0)] MachineEntry),
+    /// A node has served without a quorum.
+    #[n(530)]
+    Isolation(#[n(0)] IsolationEntry),
     /// A step of a machine's maintenance was taken.
     #[n(39)]
     Maintained(#[n(0)] Maintain),
@@ -293,6 +302,7 @@ impl Entry {
             Entry::MessageReported(_) => "message_reported",
             Entry::Approval(approval) => approval.label(),
             Entry::Machine(entry) => entry.label(),
+            Entry::Isolation(entry) => entry.label(),
             Entry::Federation(entry) => entry.act.into_str(),
             Entry::PhoneAnswered(link) if link.by_link => match link.answer == PhoneAnswer::Approved {
                 true => "link_opened",

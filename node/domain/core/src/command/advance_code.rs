@@ -14,7 +14,9 @@ use crate::{
 impl State {
     /// Whether logins at this client use codes that are sent in advance. A password reset needs a fresh code.
     pub(crate) fn takes_advance_codes(&self, client: ClientId) -> bool {
-        self.policy().advance_code_ms.is_some() && self.client_kind(client).is_some_and(|it| it != ClientKind::Reset)
+        self.policy().advance_code_ms.is_some()
+            && self.isolation().is_none()
+            && self.client_kind(client).is_some_and(|it| it != ClientKind::Reset)
     }
 }
 

@@ -149,6 +149,9 @@ impl ConsumeCode {
         }
         let usable = method::usable(subject.state.tokens_of(user.id), subject.now_ms);
         tokens.iter().zip(&self.codes).find_map(|(token, code)| {
+            if !subject.state.takes_code(subject.client, token, code.used) {
+                return Some(Reason::FactorNotInIsolation);
+            }
             if token.expired_at(subject.now_ms) {
                 return Some(Reason::CodeExpired);
             }
@@ -169,6 +172,7 @@ impl ConsumeCode {
         let may = self.judged.browser.is_some()
             && self.judged.recalled_ms.is_none()
             && subject.plan.accepts_trust
+            && subject.state.isolation().is_none()
             && tokens.iter().all(|token| token.kind.code_kind().earns_trust());
         may.then(|| subject.trust_offer(user, &Vec::from_iter(tokens.iter().map(|token| token.id))))?
     }

@@ -142,6 +142,7 @@ pub(crate) use self::{open_console::open_console, own::is_enough_to_enrol, recor
 use crate::{
     change::Change,
     codec::{self, Undecodable},
+    isolation::{RecordIsolation, RenewIsolation},
     level::Level,
 };
 
@@ -337,6 +338,12 @@ pub enum Command {
     /// Takes a notice out of the queue.
     #[n(461)]
     SettleNotice(#[n(0)] SettleNotice),
+    /// Renews a node's allowance to serve without a quorum.
+    #[n(530)]
+    RenewIsolation(#[n(0)] RenewIsolation),
+    /// Records what a node has done without a quorum.
+    #[n(531)]
+    RecordIsolation(#[n(0)] RecordIsolation),
 }
 
 impl Command {
@@ -362,6 +369,7 @@ Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::Replace
             Command::RecordFailure(record) => record.required_level(),
             Command::KeepKey(_) => Level::SECOND,
             Command::NoteAddress(_) => Level::FOURTH,
+            Command::RenewIsolation(_) | Command::RecordIsolation(_) => Level::FOURTH,
             Command::StoreSerials(_) | Command::NoteCrlDownload(_) => Level::FOURTH,
             Command::Maintain(maintain) => maintain.required_level(),
             Command::WithNotices(_) | Command::SettleNotice(_) => Level::FOURTH,

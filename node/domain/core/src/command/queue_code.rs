@@ -145,6 +145,9 @@ impl QueueCode {
         if let Some(reason) = subject.barred(user).filter(|reason| !is_deferred(*reason)) {
             return Ok(reject(judged, reason, Vec::new()));
         }
+        if is_question && subject.state.isolation().is_some() {
+            return Ok(reject(judged, Reason::FactorNotInIsolation, Vec::new()));
+        }
         let usable = method::usable(subject.state.tokens_of(user.id), subject.now_ms);
         if !usable.iter().any(|usable| usable.id == token.id) {
             let reason = match token.waits_at(subject.now_ms) {

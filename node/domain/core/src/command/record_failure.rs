@@ -276,6 +276,12 @@ pub enum Failure {
     /// The client does not allow the user's directory.
     #[n(490)]
     DomainNotAllowed,
+    /// The node is isolated, and does not serve the user.
+    #[n(530)]
+    NotInIsolation,
+    /// The node is isolated, and the login needs an approval or a first token.
+    #[n(531)]
+    FactorNotInIsolation,
 }
 
 impl Failure {
@@ -358,6 +364,8 @@ impl Failure {
             Failure::UpstreamUntrusted => Reason::UpstreamUntrusted,
             Failure::SidMismatch => Reason::SidMismatch,
             Failure::DomainNotAllowed => Reason::DomainNotAllowed,
+            Failure::NotInIsolation => Reason::NotInIsolation,
+            Failure::FactorNotInIsolation => Reason::FactorNotInIsolation,
         }
     }
 
@@ -375,6 +383,7 @@ impl Failure {
             Failure::HighRisk | Failure::NoStepUpToken | Failure::NoStepUpPrompt => Level::THIRD,
             Failure::LinkDenied | Failure::LinkUnopened | Failure::NoConsoleRole | Failure::PhoneQuiet => Level::SECOND,
             Failure::SameChannel => Level::FOURTH,
+            Failure::NotInIsolation | Failure::FactorNotInIsolation => Level::FOURTH,
             Failure::PasskeyInvalid | Failure::PasskeyNotAccepted => Level::SECOND,
             Failure::ChapUsed | Failure::MsChapUsed | Failure::EapUsed | Failure::NoPassword => Level::SECOND,
             Failure::OuterNameMismatch | Failure::PasswordUnchecked | Failure::NoPushToken => Level::FOURTH,
@@ -503,6 +512,9 @@ impl RecordFailure {
                 let ended = resumed.map(|(key, _)| Event::Session(SessionEvent::NetworkSessionEnded(key)));
                 Ok(reject(&self.judged, Reason::PasswordChanged, Vec::from_iter(ended)))
             }
+            (Failure::NoToken | Failure::NoPushToken, Some(user)) if has_unreachable_phone(subject, user) => {
+                Ok(reject(&self.judged, Reason::FactorNotInIsolation, Vec::new()))
+            }
             (Failure::NoToken, Some(user)) if has_future_token(subject, user) => {
                 Ok(reject(&self.judged, Reason::NotValidYet, Vec::new()))
             }
@@ -558,6 +570,12 @@ impl RecordFailure {
         let delay = Delay::after(state.memory().name_delays.find(&source), now_ms);
         Some(Event::Login(LoginEvent::WrongPasswordCountedForName { source, delay }))
     }
+}
+
+/// Whether the user has a phone that is not asked, because the node is isolated.
+fn has_unreachable_phone(subject: &Subject<'_>, user: &User) -> bool {
+    let mut tokens = subject.state.tokens_of(user.id);
+    subject.state.isolation().is_some() && tokens.any(|it| it.kind == TokenKind::Push && it.active_at(subject.now_ms))
 }
 
 /// Whether the user has a suitable token that is not valid yet.

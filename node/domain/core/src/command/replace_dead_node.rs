@@ -34,6 +34,8 @@ impl ReplaceDeadNode {
         let spare = state.node(self.spare);
         let spare = spare.filter(|spare| spare.id != dead.id && spare.witness == dead.witness);
         let spare = spare.ok_or(Refusal::NotFound)?;
+        let journal_due_ms = (state.allowance(dead.id)).map(|it| it.until_ms().saturating_add(limits::JOURNAL_WAIT_MS));
+        Refusal::NotYet.unless(journal_due_ms.is_none_or(|due_ms| due_ms <= now_ms))?;
         let events = match cluster.replacement {
             Some(last) if (last.damaged, last.successor) == (dead.id, spare.id) => Vec::new(),
             Some(last) if now_ms < last.admitted_ms.saturating_add(limits::REPLACEMENT_INTERVAL_MS) => {

@@ -22,6 +22,7 @@ impl Command {
             | Command::EnrolPhone(_)
             | Command::NoteSync(_)
             | Command::FoldGroups(_)
+            | Command::RecordIsolation(_)
             | Command::RaiseLevel(_) => true,
             Command::GrantAccess(grant) => match grant.step {
                 GrantStep::Revoke(_) => true,
@@ -102,6 +103,7 @@ impl Command {
             | Command::EnrolMachine(_)
             | Command::CheckInMachine(_)
             | Command::NoteAddress(_)
+            | Command::RenewIsolation(_)
             | Command::StoreSerials(_)
             | Command::NoteCrlDownload(_)
             | Command::SettleNotice(_) => false,

@@ -77,7 +77,9 @@ fn guards_staff(state: &State, event: &Event) -> bool {
 fn is_guarded_record(state: &State, record: &ConfiguredRecord) -> bool {
     use ConfiguredRecord as Saved;
     match record {
-        Saved::Client(client) => state.kind_of(client).guards_staff() || redirects_binds(state, client),
+        Saved::Client(client) => {
+            state.kind_of(client).guards_staff() || redirects_binds(state, client) || changes_isolation(state, client)
+        }
         Saved::Application(application) => is_guarding_application(state, application.id),
         Saved::Rule(rule) => names_guarded_client(state, rule) || is_guarding_rule(state, rule.id),
         Saved::RiskPolicy(policy) => is_guarding_risk_policy(state, policy.id),
@@ -202,6 +204,11 @@ fn redirects_directory(state: &State, directory: &Directory) -> bool {
         || previous.naming.aliases.iter().any(|alias| !directory.is_called(alias));
     let is_changed = previous.adapter != directory.adapter || (loses_name && state.level() >= Level::FOURTH);
     is_changed && state.people_of(directory.id).any(|user| user.role == Role::SuperAdmin)
+}
+
+/// An isolated node does not hear that a user was disabled, and at level 2 it accepts a code that was used elsewhere.
+fn changes_isolation(state: &State, client: &Client) -> bool {
+    state.client(client.id).and_then(|previous| previous.isolation.as_ref()) != client.isolation.as_ref()
 }
 
 /// An LDAP client's directory decides whom a name means, so it can have a super admin's password and code sent to it.

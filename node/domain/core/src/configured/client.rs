@@ -17,6 +17,7 @@ use crate::{
     },
     federation::{Federation, Protocol},
     ids::{Sealed, identifier},
+    isolation::IsolationOptions,
     level::Level,
     limits,
     machine::MachineOptions,
@@ -158,6 +159,9 @@ pub struct ClientSettings {
     /// How old the factors of a sign-in may be when its login page gives it an answer, in ms.
     #[n(20)]
     pub max_age_ms: Option<u64>,
+    /// Set if some nodes may serve it without a quorum.
+    #[n(21)]
+    pub isolation: Option<Box<IsolationOptions>>,
 }
 
 impl Default for ClientSettings {
@@ -188,6 +192,7 @@ impl Default for ClientSettings {
             ldap: None,
             machines: None,
             max_age_ms: None,
+            isolation: None,
         }
     }
 }
@@ -203,6 +208,7 @@ impl Settings for ClientSettings {
 
     fn required_level(&self) -> Level {
         let level = match self.note.is_some() || self.has_login_page() || self.portal.is_some() {
+            _ if self.isolation.is_some() => Level::FOURTH,
             _ if self.max_age_ms.is_some() || self.allows_logon_without_code() => Level::FOURTH,
             _ if self.radius().requires_own_outer_name || self.radius().admits_equipment() => Level::FOURTH,
             _ if self.entrance.default_domain.is_some() || self.entrance.allowed_domains.is_some() => Level::FOURTH,
@@ -266,6 +272,9 @@ impl Settings for ClientSettings {
         if let Some(machines) = &self.machines {
             machines.check(self, &mut found);
         }
+        if let Some(isolation) = &self.isolation {
+            isolation.check(&mut found);
+        }
         found
     }
 }
@@ -324,6 +333,7 @@ impl Behavior for ClientId {
             ldap,
             machines,
             max_age_ms,
+            isolation,
         } = &client.settings;
         values.put("name", text(name));
         values.put("enabled", flag(client.enabled));
@@ -373,6 +383,9 @@ impl Behavior for ClientId {
         if let Some(machines) = machines {
             machines.audit_values(values);
         }
+        if let Some(isolation) = isolation {
+            isolation.audit_values(values);
+        }
     }
 
     /// A client never changes its protocol.
@@ -396,6 +409,8 @@ impl Behavior for ClientId {
         require(!has_pages || settings.modes.two_step, Field::Modes)?;
         // Anyone who may change clients must not hand sessions of the console or of a portal to another site.
         require(!has_pages || !settings.has_login_page(), Field::Urls)?;
+        // Nothing is configured, enrolled or reset in isolation.
+        require(!has_pages || settings.isolation.is_none(), Field::Settings)?;
         let mut namesakes = state.clients().filter(|other| other.shares_audience_with(settings));
         require(namesakes.all(|other| other.id == self), Field::Settings)?;
         let holder = settings.chosen_client_id().and_then(|id| state.client_by_client_id(id));
@@ -555,6 +570,12 @@ impl ClientSettings {
                 found.add(Field::Networks.item(place), msg::is_listed_twice(), hint);
             }
         }
+    }
+
+    /// The groups that it requires, always or in isolation.
+    pub fn named_groups(&self) -> impl Iterator<Item = &Group> {
+        let isolated = self.isolation.iter().flat_map(|it| &it.groups);
+        self.entrance.required_groups.iter().chain(isolated)
     }
 
     /// Whether it uses the API, with API tokens or through machines, and never RADIUS or LDAP.

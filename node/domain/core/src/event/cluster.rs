@@ -7,6 +7,7 @@ use crate::{
     command::{Actor, AuthorityAct, ClockJump, Maintain, Resealed},
     configured::{SerialBlock, SerialBlockId},
     ids::{JoinTokenId, NodeId},
+    isolation::{Allowance, RecordIsolation},
     level::Level,
     records::{Cluster, JoinToken, KeyAct, KeysInUse, Node},
     state::State,
@@ -149,6 +150,10 @@ pub enum ClusterEvent {
         now_ms: u64,
         unused: BTreeSet<SerialBlockId>,
     },
+    /// A node may serve without a quorum for longer, or no longer.
+    AllowanceRenewed(Allowance),
+    /// A part of an isolated node's journal was recorded.
+    JournalRecorded(RecordIsolation),
     /// A step of a machine's maintenance was taken.
     Maintained(Maintain),
     /// A backup of everything is being taken.
@@ -181,6 +186,8 @@ impl ClusterEvent {
                     expires_ms: token.expires_ms,
                 });
             }
+            Self::AllowanceRenewed(allowance) => state.renew_allowance(allowance),
+            Self::JournalRecorded(record) => record.apply(state),
             Self::JoinTokenForgotten(token) => state.drop_join_token(token),
             Self::JoinTokenDeleted { actor, node, token } => {
                 state.drop_join_token(token);

@@ -114,6 +114,12 @@ impl LoginEvent {
             Self::CodeConsumed { token, used } => {
                 state.with_token(*token, |token| token.used = *used);
                 state.drop_sent_code(*token);
+                if let Used::Time {
+                    last: Some(timestep), ..
+                } = used
+                {
+                    state.note_timestep(*token, *timestep);
+                }
             }
             Self::CodeFailuresForgotten { user } => state.with_user(*user, |user| {
                 user.code_failures = 0;

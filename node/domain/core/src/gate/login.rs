@@ -57,7 +57,9 @@ impl Login<'_> {
         plan.refused.map_or(Ok(()), |refused| Err(refused.reason()))?;
         require(!(plan.asks_for_code() && plan.is_locked(user, now_ms)), Reason::Locked)?;
         let is_delayed = plan.asks_for_password() && state.password_delayed(user.id, self.judged, now_ms);
-        require(!is_delayed, Reason::PasswordDelayed)
+        require(!is_delayed, Reason::PasswordDelayed)?;
+        let barred = state.isolation_bars(self.client.id, user, plan, now_ms);
+        barred.map_or(Ok(()), |failure| Err(failure.reason()))
     }
 
     /// Only an accept checks this, so wrong codes count as usual.

@@ -8,6 +8,7 @@
 //! - `remembered.rs`: everything that stands in for a login later, and until when it is valid.
 //! - `revocation.rs`: what ends or suspends each kind of remembered login.
 //! - `equipment.rs`: computers and listed devices, which are not users.
+//! - `isolated.rs`: access that a node has granted without a quorum, when it returns.
 //! - `listing.rs`: the remembered logins of a user, for display.
 //!
 //! Caveats
@@ -17,6 +18,7 @@
 //!   whether they are valid, and that login then passes the gate.
 
 mod equipment;
+mod isolated;
 mod listing;
 mod login;
 mod remembered;
@@ -25,6 +27,7 @@ mod revocation;
 use std::net::IpAddr;
 
 pub use self::{
+    isolated::IsolatedAccess,
     listing::ActiveSession,
     login::Login,
     remembered::{Remembered, RememberedKind},
@@ -105,6 +108,8 @@ pub enum Basis<'a> {
     MacBypass(&'a LoginContext<'a>),
     /// An OpenID Connect client has proven its own secret or key. Its token stands for no user.
     ClientCredentials(&'a Client),
+    /// A node has granted this access while it was isolated. An admission only lets it continue.
+    Isolated(IsolatedAccess<'a>),
 }
 
 /// Who presents a remembered login. Rules are applied to this.
@@ -151,8 +156,12 @@ pub fn admit(state: &State, basis: Basis<'_>, now_ms: u64) -> Result<Admission, 
         Basis::MacBypass(context) => equipment::check_bypass(state, context).map(|()| Admission::NOW),
         Basis::ClientCredentials(client) => {
             let is_allowed = client.enabled && client.oidc().is_some_and(|oidc| oidc.client_credentials);
-            require(is_allowed, Reason::ClientDisabled).map(|()| Admission::NOW)
+            require(is_allowed, Reason::ClientDisabled)?;
+            state
+                .check_isolated_account(client.id, None, now_ms)
+                .map(|()| Admission::NOW)
         }
+        Basis::Isolated(access) => access.check(state, now_ms).map(|()| Admission::NOW),
         Basis::Audience(grant, api) => admit_audience(state, grant, api, now_ms),
         #[cfg(feature = "mutants")]
         Basis::ExemptBind(_) if quorate_mutants::is_planted(quorate_mutants::Mutant::ExemptBindIgnoresAccount) => {
@@ -160,6 +169,10 @@ pub fn admit(state: &State, basis: Basis<'_>, now_ms: u64) -> Result<Admission, 
         }
         Basis::ExemptBind(context) | Basis::Proxied(context) => {
             require(context.client.enabled, Reason::ClientDisabled)?;
+            match basis {
+                Basis::ExemptBind(_) => state.check_isolated_account(context.client.id, context.user, now_ms)?,
+                _ => state.check_isolation(context.client.id, context.user, now_ms)?,
+            }
             context.user.map_or(Ok(()), check_account).map(|()| Admission::NOW)
         }
     }
@@ -178,6 +191,7 @@ fn admit_audience(state: &State, grant: &Grant, api: &Client, now_ms: u64) -> Re
     let remembered = Remembered::Grant(grant);
     let admission = admit_remembered(state, remembered, Requester::Original, 0, now_ms)?;
     let user = state.user(grant.user).ok_or(Reason::UnknownUser)?;
+    state.check_isolation(api.id, Some(user), now_ms)?;
     let context = LoginContext::of_user(api, user, now_ms);
     Requester::Original.check_plan(state, context, remembered, |plan| {
         plan.check_without_factors(Ok(())).map(|()| admission)
@@ -196,6 +210,7 @@ fn admit_remembered(
     let user = state.user(remembered.user()).ok_or(Reason::UnknownUser)?;
     check_account(user)?;
     let (client, proof) = (remembered.client(), remembered.proof(state, now_ms));
+    state.check_isolation(client.unwrap_or_default(), Some(user), now_ms)?;
     let admission = |authenticated_ms| Admission {
         authenticated_ms,
         until_ms,

@@ -49,6 +49,8 @@ pub(super) struct Attempt {
     user_name: [u8; 16],
     epochs: u32,
     pub password_delayed: bool,
+    /// Why an isolated node refuses the login.
+    isolation_bars: Option<Failure>,
     /// Whether the first factor is hidden in a CHAP or MS-CHAPv2 response.
     pub is_hidden: bool,
     /// The phone whose clock explains the code that was refused last, if one does.
@@ -100,7 +102,10 @@ impl Account {
         let is_void = |token: &Token| {
             token.kind == TokenKind::Registration && method::is_used_up(token) && state.level() >= Level::FOURTH
         };
-        let tokens: Vec<Arc<Token>> = typed.filter(|token| !is_void(token)).cloned().collect();
+        // An isolated node asks no phone, so the login offers the user's other tokens.
+        let is_unreachable = |token: &Token| token.kind == TokenKind::Push && state.isolation().is_some();
+        let offered = typed.filter(|token| !is_void(token) && !is_unreachable(token));
+        let tokens: Vec<Arc<Token>> = offered.cloned().collect();
         let sent = |token: &Arc<Token>| Some((token.id, state.sent_code(token.id)?.clone()));
         let advance = |token: &Arc<Token>| Some((token.id, state.advance_code(token.id)?.clone()));
         let takes_advance = state.takes_advance_codes(client.id);
@@ -173,8 +178,9 @@ impl Attempt {
             },
             method: first_method(&client, &plan),
             policy: plan.own.over(state.policy()),
-            cluster: state.cluster()?.id,
+            cluster: state.challenge_scope()?,
             epochs: state.epochs(client.id, user).unwrap_or(0),
+            isolation_bars: (account.as_ref()).and_then(|it| state.isolation_bars(client.id, &it.user, &plan, now_ms)),
             challenge_text: text_for_strangers(state, &client, ReplyKind::Challenge),
             now_ms,
             begun: begun.unwrap_or(Conversation::id_of(request.fingerprint)),
@@ -231,7 +237,7 @@ impl Attempt {
     /// Checks that this packet may continue the conversation, under whatever spelling of the name. A stranger must not
     /// be able to spend it.
     pub fn recognise(&self, state: &State, conversation: &Conversation) -> Result<(), Failure> {
-        if state.cluster().is_none_or(|cluster| cluster.id != conversation.cluster) {
+        if state.challenge_scope() != Some(conversation.cluster) {
             return Err(Failure::UnreadableState);
         }
         let user = self.user().map(|user| user.id);
@@ -395,7 +401,7 @@ impl Attempt {
         } else if self.password_delayed {
             Some(Failure::PasswordDelayed)
         } else {
-            None
+            self.isolation_bars
         }
     }
 

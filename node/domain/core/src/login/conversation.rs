@@ -41,6 +41,7 @@ impl std::fmt::Debug for TypedInput {
 /// valid for another.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct Conversation {
+    /// [`State::challenge_scope`].
     #[cbor(n(0), with = "minicbor::bytes")]
     pub(super) cluster: [u8; 16],
     #[n(1)]

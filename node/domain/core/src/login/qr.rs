@@ -153,7 +153,7 @@ pub(super) fn begin(attempt: &Attempt) -> Step {
 /// Continues a conversation of [`begin`]. It has a verdict only once a user stands behind it.
 pub(super) fn resume(state: &State, mut attempt: Attempt, conversation: Conversation) -> Step {
     let end = |reason| Step::Finish(Decision::Reject { reason });
-    if conversation.client != attempt.client.id || state.cluster().is_none_or(|it| it.id != conversation.cluster) {
+    if conversation.client != attempt.client.id || state.challenge_scope() != Some(conversation.cluster) {
         return end(Reason::ConversationMismatch);
     }
     let Some(scan) = Scan::of(state, conversation.id, attempt.now_ms) else {

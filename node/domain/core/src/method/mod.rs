@@ -31,7 +31,6 @@ use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
 
-pub(crate) use self::resync::most_steps;
 pub use self::{
     clock::{ClockOff, steps_ahead},
     recovery::recovery_sheet,
@@ -42,6 +41,7 @@ pub use self::{
     verifier::{SALT_BYTES, verifiers},
     yubikey::{is_code as is_yubikey_code, modhex, of_modhex},
 };
+pub(crate) use self::{resync::most_steps, totp::middle as shown_timestep};
 use crate::{
     ids::CodeId,
     outcome::Reason,

@@ -99,7 +99,7 @@ pub(super) fn parameters(token: &Token) -> Option<(OtpAlgorithm, u8, u32)> {
 }
 
 /// The timestep that the token shows at this time, as far as its drift is known.
-pub(super) fn middle(used: Used, now_ms: u64, period_s: u32) -> u64 {
+pub(crate) fn middle(used: Used, now_ms: u64, period_s: u32) -> u64 {
     let drift = match used {
         Used::Time { drift, .. } => drift,
         Used::Counter { .. } | Used::Slots { .. } | Used::Times { .. } => 0,

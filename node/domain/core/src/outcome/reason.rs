@@ -303,6 +303,14 @@ pub enum Reason {
     #[error("the MAC address is not in the client's list")]
     #[n(492)]
     MacNotListed,
+    /// The user is barred at the node, or is in none of the groups that the client allows in isolation.
+    #[error("the node is isolated, and does not serve this user")]
+    #[n(530)]
+    NotInIsolation,
+    /// Does not count towards a lock.
+    #[error("the node is isolated, and cannot accept this factor")]
+    #[n(531)]
+    FactorNotInIsolation,
 }
 
 impl Reason {

@@ -119,7 +119,8 @@ impl State {
             self.accounting_mut().make_room(facts.nas.client);
         }
         // The user may have been disabled between the login and its first report.
-        let is_unwanted = session.disconnect.is_none() && session.facts.user.is_some_and(|it| !self.may_connect(it));
+        let is_barred = session.facts.user.is_some_and(|it| !self.may_connect(it)) || self.is_withdrawn(&session);
+        let is_unwanted = session.disconnect.is_none() && is_barred;
         self.accounting_mut().put(id, session);
         if is_unwanted {
             self.request_disconnect(id);

@@ -106,6 +106,10 @@ mod table {
     pub const SERIAL_BLOCKS: u8 = 240;
     pub const ACQUISITIONS: u8 = 200;
     pub const NOTICES: u8 = 230;
+    pub const ALLOWANCES: u8 = 241;
+    pub const ISOLATION_REPORTS: u8 = 242;
+    pub const ISOLATION_TIMESTEPS: u8 = 243;
+    pub const WITHDRAWALS: u8 = 244;
 }
 
 /// The one row that changes with every command.
@@ -235,6 +239,7 @@ impl State {
             .chain(shared_expiring_rows(table::ADVANCE_CODES, advance_codes))
             .chain(table_rows(table::ACQUISITIONS, &self.acquisitions.rows))
             .chain(table_rows(table::NOTICES, notices.rows()))
+            .chain(self.isolation_rows())
             .chain(self.serial_blocks.iter().map(|(id, (stored_ms, block))| {
                 (
                     row_key(table::SERIAL_BLOCKS, &id.0),
@@ -273,6 +278,14 @@ impl State {
             let records = self.records(kind);
             records.map(move |record| (row_key(table, &record.number()), record.to_bytes()))
         })
+    }
+
+    fn isolation_rows(&self) -> impl Iterator<Item = Row> {
+        let tables = &*self.isolations;
+        table_rows(table::ALLOWANCES, &tables.allowances)
+            .chain(table_rows(table::ISOLATION_REPORTS, &tables.reports))
+            .chain(table_rows(table::ISOLATION_TIMESTEPS, tables.timesteps.rows()))
+            .chain(table_rows(table::WITHDRAWALS, tables.withdrawals.rows()))
     }
 
     fn cluster_settings_row(&self) -> Option<Row> {
@@ -482,6 +495,18 @@ impl StateBuilder {
                 let (stored_ms, block) = codec::from_bytes(value)?;
                 state.put_serial_block(Arc::new(block), stored_ms);
             }
+            table::ALLOWANCES => {
+                let allowances = &mut Arc::make_mut(&mut state.isolations).allowances;
+                allowances.insert(read_key(key)?, codec::from_bytes(value)?);
+            }
+            table::ISOLATION_REPORTS => {
+                let reports = &mut Arc::make_mut(&mut state.isolations).reports;
+                reports.insert(read_key(key)?, codec::from_bytes(value)?);
+            }
+            table::ISOLATION_TIMESTEPS => {
+                take_expiring_row(&mut Arc::make_mut(&mut state.isolations).timesteps, key, value)?
+            }
+            table::WITHDRAWALS => take_expiring_row(&mut Arc::make_mut(&mut state.isolations).withdrawals, key, value)?,
             table::CONSOLE => state.console = codec::from_bytes(value)?,
             table::NOTICES => take_expiring_row(&mut state.memory.notices, key, value)?,
             table::LOGINS => take_expiring_row(&mut state.memory.logins, key, value)?,
@@ -600,7 +625,7 @@ impl<A: Key, B: Key> Key for (A, B) {
         self.1.write(bytes);
     }
 
-    /// Such keys are (user, source), (records, node) and (gateway, turn): eight bytes, then the rest.
+    /// Such keys, as (user, source) and (records, node), have eight bytes, then the rest.
     fn read(bytes: &[u8]) -> Option<Self> {
         let (first, second) = bytes.split_at_checked(8)?;
         Some((A::read(first)?, B::read(second)?))

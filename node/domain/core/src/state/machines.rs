@@ -72,6 +72,7 @@ impl State {
     pub(super) fn earns_offline(&self, judged: &Evaluation, tokens: &[TokenId]) -> bool {
         let earns_trust = |id: &TokenId| self.token(*id).is_some_and(|it| it.kind.code_kind().earns_trust());
         self.is_machine_client(judged.client)
+            && self.isolation().is_none()
             && self
                 .application(judged.application)
                 .is_some_and(|it| it.approval.is_none())

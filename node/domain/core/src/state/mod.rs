@@ -17,6 +17,7 @@ mod grants;
 mod identifiers;
 mod image;
 mod invitations;
+mod isolations;
 mod machines;
 mod memory;
 mod name_order;
@@ -112,6 +113,8 @@ pub struct State {
     devices: Devices,
     fleet: Arc<Fleet>,
     serial_blocks: serial_blocks::SerialBlocks,
+    isolations: Arc<isolations::Isolations>,
+    forked: Option<Arc<isolations::Forked>>,
 }
 
 impl State {
@@ -343,7 +346,7 @@ impl State {
             .flat_map(|it| repeat(Object::Rule(it.id)).zip(&it.when.groups));
         let clients = self
             .clients()
-            .flat_map(|it| repeat(Object::Client(it.id)).zip(&it.entrance.required_groups));
+            .flat_map(|it| repeat(Object::Client(it.id)).zip(it.named_groups()));
         let approvers = self
             .applications()
             .filter_map(|it| Some((Object::Application(it.id), it.approval.as_ref()?.group.as_ref()?)));

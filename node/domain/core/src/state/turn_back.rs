@@ -72,6 +72,7 @@ impl State {
         self.turn_users(turn);
         self.turn_tokens(turn, leap);
         self.turn_devices(turn);
+        self.turn_back_allowances();
         self.turn_what_is_administered(turn);
     }
 

@@ -50,7 +50,7 @@ impl State {
     }
 
     pub(crate) fn append_audit(&mut self, entry: Entry) {
-        self.audit.append(self.stamp, entry);
+        self.append_isolated(entry, None);
     }
 
     /// Forgets every remembered request and every sent code. Counts of wrong passwords and of the day's messages stay,
@@ -67,10 +67,11 @@ impl State {
         };
     }
 
-    /// Removes all nodes and join tokens.
+    /// Removes all nodes, their allowances, and the join tokens.
     pub(crate) fn forget_nodes(&mut self) {
         self.nodes = OrdMap::new();
         self.join_tokens = OrdMap::new();
+        Arc::make_mut(&mut self.isolations).allowances = OrdMap::new();
     }
 
     pub(crate) fn forget_devices(&mut self) {

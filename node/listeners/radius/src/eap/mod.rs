@@ -145,7 +145,7 @@ impl Eap {
     /// answer, so the NAS would never fail over.
     async fn lasting_hindrance(&self, request: &EapRequest) -> Option<String> {
         loop {
-            let why = self.deps.logins.hindrance()?;
+            let why = self.deps.logins.hindrance_at(request.client.id)?;
             if request.received.elapsed() >= EAP_ELECTION {
                 return Some(why);
             }

@@ -45,6 +45,13 @@ pub(crate) struct Proxied {
     route: Option<ProxyRoute>,
 }
 
+/// Why a proxied request gets no reply.
+enum Unanswered {
+    Upstream(SendError),
+    /// This node is isolated, and could not write the result to its journal.
+    Unrecorded,
+}
+
 impl Proxy {
     pub fn new(
         replica: Arc<dyn Replica>,
@@ -110,7 +117,7 @@ impl Proxied {
         let _in_progress = intake.drain.note_login();
         let packet = Packet::decode(&self.packet).expect("invariant: it was decoded before");
         // Without a quorum, this node might not know that the client was disabled.
-        if let Some(why) = intake.logins.hindrance() {
+        if let Some(why) = intake.logins.hindrance_at(back.sender.client.id) {
             return intake.discard_with(DropReason::NotServing, &back.peer, &why);
         }
         if self.may_be_local(&request).await {
@@ -124,7 +131,10 @@ impl Proxied {
         };
         let reply = match reply {
             Ok(reply) => reply,
-            Err(why) => return intake.discard_with(DropReason::UpstreamUnavailable, &back.peer, &why),
+            Err(Unanswered::Upstream(why)) => {
+                return intake.discard_with(DropReason::UpstreamUnavailable, &back.peer, &why);
+            }
+            Err(Unanswered::Unrecorded) => return intake.discard(DropReason::NotServing, &back.peer),
         };
         let datagram: Arc<[u8]> = match reply.encode_signed(&back.reply_to, back.sender.secret()) {
             Ok(datagram) => datagram.into(),
@@ -159,13 +169,14 @@ impl Proxied {
         packet: &Packet<'_>,
         request: &AccessRequest,
         back: &ReturnPath,
-    ) -> Result<Reply, SendError> {
+    ) -> Result<Reply, Unanswered> {
         let upstream = &*route.upstream.name;
         let count = |result: &str| intake.metrics.proxied.with_label_values(&[upstream, result]).inc();
         let (reply, verdict) = self
             .ask(route, packet, request, back)
             .await
-            .inspect_err(|_| count("silent"))?;
+            .inspect_err(|_| count("silent"))
+            .map_err(Unanswered::Upstream)?;
         let Some(verdict) = verdict else { return Ok(reply) };
         let result = if verdict == Verdict::Accept { "accept" } else { "reject" };
         count(result);
@@ -180,7 +191,8 @@ impl Proxied {
             station: request.calling_station_id.as_deref().map(|it| received_text(it).into()),
             logins: None,
         };
-        if self.proxy.authenticator.record_relayed(entry.clone()).await {
+        let recorded = self.proxy.authenticator.record_relayed(entry.clone()).await;
+        if recorded.map_err(|_| Unanswered::Unrecorded)? {
             let (client, user, station) = (&*back.sender.client.name, &*entry.name, entry.station.as_deref());
             tracing::info!(client, user, station, upstream, result, "RADIUS login proxied");
         }

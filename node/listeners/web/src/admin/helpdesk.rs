@@ -28,6 +28,7 @@ pub(crate) async fn logins(call: Call<Nothing>) -> Answer<Page<AuditRecord>> {
         seq: story.seq,
         at_ms: story.at_ms,
         entry: Entry::Login(story.login),
+        isolated: story.isolated,
     });
     Ok(Reply::plain(Page {
         items: records.map(|record| shape::record(&state, &record)).collect(),

@@ -42,6 +42,8 @@ pub(super) fn name(reason: Reason) -> Text {
         Reason::DomainNotAllowed => t("Domain not allowed"),
         Reason::UnknownComputer => t("Unknown computer"),
         Reason::MacNotListed => t("MAC address not listed"),
+        Reason::NotInIsolation => t("User not served in isolation"),
+        Reason::FactorNotInIsolation => t("Factor not accepted in isolation"),
         Reason::NotInGroups => t("Not in a required group"),
         Reason::TooManyGroups => t("Too many groups"),
         Reason::ReplacedInDirectory => t("Account was recreated"),
@@ -141,6 +143,8 @@ pub(super) fn sentence(reason: Reason) -> Text {
             t("The directory has no computer account, or several, with the name in the certificate.")
         }
         Reason::MacNotListed => t("The MAC address is not in the client’s list for MAC authentication bypass."),
+        Reason::NotInIsolation => t("The node was cut off from the cluster, and was not allowed to serve this user."),
+        Reason::FactorNotInIsolation => t("The node was cut off from the cluster, and could not accept this factor."),
         Reason::NotInGroups => t("The user is not in any of the groups that the client requires."),
         Reason::TooManyGroups => t("A rule depends on groups, but not all of the user’s groups could be read."),
         Reason::ReplacedInDirectory => t("The name belongs to a new account in the directory."),

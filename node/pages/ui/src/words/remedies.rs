@@ -39,6 +39,8 @@ pub(super) fn remedy(reason: Reason) -> Text {
         RefusedByRule => t("If this login should work, change the rule."),
         DomainNotAllowed => t("If this login should work, add the domain to the client."),
         UnknownComputer => t("Check the account’s DNS name, and that the directory’s base includes it."),
+        NotInIsolation => t("Log in at another site, or when the node is connected again."),
+        FactorNotInIsolation => t("Wait for the next code, use another factor, or log in at another site."),
         MacNotListed => t("If this device should have access, add its address to the client."),
         NotInGroups => t("If this login should work, add the user to one of the groups."),
         TooManyGroups => t("Narrow the directory’s group filter."),
@@ -123,7 +125,7 @@ pub(super) fn who(reason: Reason) -> Text {
         | CertificateExpired | CertificateRevoked | CertificateUnnamed | RevocationUnknown | TlsProfileUnusable
         | EapLost | UpstreamUnusable | NoNtHash | AmbiguousName => t("An administrator"),
         CertificateUnsupported | DomainNotAllowed | UnknownComputer | MacNotListed => t("An administrator"),
-        OuterNameMismatch | CodeRepeated => t("The user"),
+        OuterNameMismatch | CodeRepeated | NotInIsolation | FactorNotInIsolation => t("The user"),
         RejectedByUpstream | PasswordUnchecked | NoPushToken | UpstreamUntrusted | SidMismatch | SameChannel => {
             t("An administrator")
         }

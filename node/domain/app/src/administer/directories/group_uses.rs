@@ -36,7 +36,8 @@ impl UserDirectories {
         });
         let clients = state.clients().filter(|it| {
             let is_mapped = it.attribute_rules().iter().any(|rule| uses(rule.if_group.as_slice()));
-            it.enabled && (sends_groups(it) || is_mapped || uses(&it.entrance.required_groups))
+            let is_restricted = it.named_groups().any(|group| may_be_in(&state, directory, group));
+            it.enabled && (sends_groups(it) || is_mapped || is_restricted)
         });
         let warnings = [
             listed(rules.map(|it| &*it.name)).map(msg::groups_off_for_rules),

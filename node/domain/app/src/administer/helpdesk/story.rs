@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use quorate_core::audit::{AuditRecord, ChangeKind, Entry, FederationEntry, LoginEntry, Object};
+use quorate_core::audit::{AuditRecord, ChangeKind, Entry, FederationEntry, Isolated, LoginEntry, Object};
 use quorate_core::plan::Waiver;
 use quorate_core::{Actor, ClientId, Factor, Method, Permission, Reason, Refusal, State, UserId, Verdict};
 use tokio::time::Instant;
@@ -24,6 +24,8 @@ pub struct LoginStory {
     pub at_ms: u64,
     /// Client, node, rule, application, tokens and verdict.
     pub login: LoginEntry,
+    /// Set if an isolated node has decided it.
+    pub isolated: Option<Isolated>,
     /// For a code that was used before: where its token was accepted last.
     pub earlier: Option<EarlierUse>,
 }
@@ -271,6 +273,7 @@ pub(crate) fn tell(record: &AuditRecord, older: &[AuditRecord]) -> Option<LoginS
         seq: record.seq,
         at_ms: record.at_ms,
         login: login.clone(),
+        isolated: record.isolated,
         earlier: is_replay(login).then(|| earlier_use(login, older)).flatten(),
     })
 }

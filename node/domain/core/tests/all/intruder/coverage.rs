@@ -34,6 +34,7 @@ pub enum Case {
     AdminRole,
     MacBypass,
     Computer,
+    Isolation,
 }
 
 #[derive(Default, Clone)]

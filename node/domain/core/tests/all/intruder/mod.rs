@@ -7,6 +7,7 @@
 //! - One of the `promises` holds. They do not depend on the planner: a fault in it would mislead `weakest` too.
 //! - An intruder keeps what a login leaves behind, and replays it elsewhere and after an event (`replays`, `events`).
 //! - A forged MAC address or a computer's certificate never stands for the victim (`equipment`).
+//! - An isolated node opens nothing more, and accepts no code that works elsewhere (`isolation`).
 //! - An intruder with the admin role tries to become a super admin (`admin`).
 //!
 //! The test also fails if a kind of client, credential, remembered login or event never occurs (`coverage`).
@@ -21,6 +22,7 @@ mod dice;
 mod doors;
 mod equipment;
 mod events;
+mod isolation;
 mod logins;
 mod promises;
 mod replays;
@@ -90,7 +92,12 @@ fn experiment(site: &mut Site, seed: u64) -> Result<(), String> {
     promises::check_first_door(site)?;
     match site.dice.roll(10) {
         0..2 => compare(site),
-        2..5 => promises::check(site),
+        2..4 => promises::check(site),
+        4 => {
+            promises::check(site)?;
+            let (level, things) = (1 + site.dice.roll(2), isolation::choose_things(site));
+            isolation::check(site, level, things)
+        }
         5..9 => replay_several(site),
         _ => admin::check(site),
     }

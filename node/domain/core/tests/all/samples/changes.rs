@@ -479,6 +479,7 @@ fn settings() -> ClientSettings {
         ldap: None,
         machines: None,
         max_age_ms: None,
+        isolation: None,
         portal: None,
     }
 }

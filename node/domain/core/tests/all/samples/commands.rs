@@ -1,6 +1,11 @@
 //! A sample of every command.
 
-use quorate_core::{command::*, method::Use, *};
+use quorate_core::{
+    command::*,
+    isolation::{RenewIsolation, Terms},
+    method::Use,
+    *,
+};
 
 use super::judged;
 use crate::script::{machines, words::Words};
@@ -117,6 +122,15 @@ pub fn commands() -> Vec<Command> {
             lists: vec![crate::script::upstreams::list(1)],
             problem: Some(quorate_message::Message::verbatim("timed out")),
         }),
+        Command::RenewIsolation(RenewIsolation {
+            node,
+            terms: Terms {
+                heard: Revision(7),
+                lasts_ms: 3_600_000,
+                accepts_totp: true,
+            },
+        }),
+        Command::RecordIsolation(super::isolation::record()),
         Command::NoteAddress(NoteAddress {
             node: NodeId(3),
             address: "mfa-3:7443".into(),

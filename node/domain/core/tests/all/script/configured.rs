@@ -203,6 +203,7 @@ fn client(words: &Words, name: Box<str>) -> ClientSettings {
         ldap: ldap(words),
         machines: super::machines::options(words),
         max_age_ms: words.key("max-age").map(duration_ms),
+        isolation: None,
         return_urls: words.has("return").then(|| words.list("return", |url| url.into())),
     }
 }

@@ -17,6 +17,7 @@ pub mod enrolling;
 mod federation;
 mod grants;
 mod groups;
+mod isolation;
 mod keys;
 pub mod level;
 mod login;
@@ -82,6 +83,7 @@ pub struct World {
     pub backup: Option<State>,
     /// The grant of the offline credential that a machine keeps.
     pub offline: Option<quorate_core::machine::OfflineGrant>,
+    isolated: Option<isolation::IsolatedNode>,
     requests: u64,
     out: String,
 }
@@ -103,6 +105,7 @@ impl World {
             qr: None,
             backup: None,
             offline: None,
+            isolated: None,
             requests: 0,
             out: String::new(),
         }
@@ -135,6 +138,9 @@ impl World {
         self.used.insert(command.into());
         if let Command::Administer(administer) = command {
             self.used.extend(administer.changes.iter().map(<&str>::from));
+        }
+        if let Some(outcome) = self.apply_in_isolation(command) {
+            return outcome;
         }
         apply(&mut self.state, Stamp { ms: self.now_ms }, &command.to_bytes()).unwrap()
     }
@@ -200,6 +206,7 @@ impl World {
             "rehash" => self.rehash(words),
             "send-code" | "ask-caller" | "queue" | "report" => self.sending(verb, words),
             "machine" => self.machine(words),
+            "isolation" => self.isolation(words),
             "maintain" => self.maintain(words),
             "notice" => self.notice(words),
             "turn" => self.turn(words),

@@ -230,10 +230,12 @@ impl World {
                 }
                 Entry::Federation(entry) => self.show_federation_entry(entry),
                 Entry::Machine(entry) => format!("{} by {}", record.entry.label(), entry.name),
+                Entry::Isolation(entry) => self.show_isolation_entry(entry, record.entry.label()),
                 Entry::Restored(entry) => format!("restored by node {}", entry.node),
                 Entry::AuditPruned { first_seq, .. } => format!("audit begins with record {first_seq}"),
             };
-            self.say(format_args!("[{}] {line}", record.seq));
+            let mark = if record.isolated.is_some() { " (isolated)" } else { "" };
+            self.say(format_args!("[{}] {line}{mark}", record.seq));
         }
     }
 }

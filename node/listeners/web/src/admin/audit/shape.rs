@@ -59,6 +59,7 @@ impl Builder<'_> {
                 self.at(*by).with("moved", node);
                 self.with("old.address", from).with("new.address", to)
             }
+            Entry::Isolation(entry) => self.at(entry.node).with("isolation", entry.isolation),
             Entry::NodeRemoved { actor, node, removed } => self.at(*node).by(actor).with("removed", removed),
             Entry::Authority { actor, node, act } => {
                 self.at(*node).by(actor);

@@ -1,0 +1,241 @@
+//! The journal of an isolation: its port, and the records as a node keeps them.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::sync::Arc;
+
+use minicbor::{Decode, Encode};
+use parking_lot::Mutex;
+use quorate_core::isolation::{Effect, Fork, GuessedAt, JournalEntry, RecordIsolation, Start};
+use quorate_core::{Command, NodeId, State, UserId, limits as core_limits};
+
+use crate::{limits, run_blocking};
+
+/// A list of records on this node's disk. Each method returns once its change is durable, and may block until then.
+pub trait Journal: Send + Sync + 'static {
+    /// # Errors
+    /// Any error of the disk, as for the other methods.
+    fn read(&self) -> io::Result<StoredJournal>;
+
+    fn append(&self, record: &[u8]) -> io::Result<()>;
+
+    /// Replaces the latest time that the node has seen, in ms since 1970.
+    fn note_time(&self, latest_ms: u64) -> io::Result<()>;
+
+    /// Notes that the node was told that it is no longer a member.
+    fn note_removal(&self) -> io::Result<()>;
+
+    /// Removes the records and the notes.
+    fn clear(&self) -> io::Result<()>;
+}
+
+/// What a journal holds.
+#[derive(Debug, Clone, Default)]
+pub struct StoredJournal {
+    pub records: Vec<Vec<u8>>,
+    pub latest_ms: u64,
+    /// Whether a part of it cannot be read.
+    pub is_damaged: bool,
+    pub is_removed: bool,
+}
+
+/// A journal for tests and simulations.
+#[derive(Debug, Default)]
+pub struct MemoryJournal(Mutex<StoredJournal>);
+
+impl Journal for MemoryJournal {
+    fn read(&self) -> io::Result<StoredJournal> {
+        Ok(self.0.lock().clone())
+    }
+
+    fn append(&self, record: &[u8]) -> io::Result<()> {
+        self.0.lock().records.push(record.to_vec());
+        Ok(())
+    }
+
+    fn note_time(&self, latest_ms: u64) -> io::Result<()> {
+        self.0.lock().latest_ms = latest_ms;
+        Ok(())
+    }
+
+    fn note_removal(&self) -> io::Result<()> {
+        self.0.lock().is_removed = true;
+        Ok(())
+    }
+
+    fn clear(&self) -> io::Result<()> {
+        *self.0.lock() = StoredJournal::default();
+        Ok(())
+    }
+}
+
+/// One record. Only the entry goes to the cluster; the command rebuilds the fork after a restart.
+#[derive(Encode, Decode)]
+struct Record {
+    #[n(0)]
+    entry: JournalEntry,
+    /// Not decoded with the entry, which therefore stays readable for any release.
+    #[cbor(n(1), with = "minicbor::bytes")]
+    command: Option<Vec<u8>>,
+}
+
+/// The journal and a copy of its records.
+pub(super) struct OpenJournal {
+    disk: Arc<dyn Journal>,
+    /// Each with the number of its entry.
+    records: Vec<(u64, Arc<[u8]>)>,
+    /// The last entry that has set each count of wrong codes.
+    last_counts: BTreeMap<(UserId, Option<GuessedAt>), u64>,
+    pub bytes: u64,
+    /// The latest time that the node has seen, and the one that is on disk, in ms since 1970.
+    pub latest_ms: u64,
+    noted_ms: u64,
+    /// Whether something could not be read or written. Nothing is added then.
+    pub is_damaged: bool,
+    pub is_removed: bool,
+}
+
+impl OpenJournal {
+    pub fn read(disk: Arc<dyn Journal>) -> io::Result<Self> {
+        let stored = disk.read()?;
+        let mut journal = Self::empty(disk);
+        (journal.latest_ms, journal.is_damaged) = (stored.latest_ms, stored.is_damaged);
+        journal.is_removed = stored.is_removed;
+        for bytes in stored.records {
+            match decode(&bytes) {
+                Some(record) => journal.keep(&record.entry, bytes.into()),
+                None => journal.is_damaged = true,
+            }
+        }
+        if journal.is_damaged {
+            tracing::error!(
+                "the journal of an isolation is damaged; some of its logins will be missing from the audit"
+            );
+        }
+        Ok(journal)
+    }
+
+    fn empty(disk: Arc<dyn Journal>) -> Self {
+        Self {
+            disk,
+            records: Vec::new(),
+            last_counts: BTreeMap::new(),
+            bytes: 0,
+            latest_ms: 0,
+            noted_ms: 0,
+            is_damaged: false,
+            is_removed: false,
+        }
+    }
+
+    pub fn entries(&self) -> u64 {
+        self.records.len() as u64
+    }
+
+    /// The isolation that the records belong to; none if there are no records.
+    pub fn start(&self, node: NodeId) -> Option<Start> {
+        let first = decode(&self.records.first()?.1)?.entry;
+        Some(Start {
+            id: first.isolation,
+            node,
+            began_ms: first.at_ms,
+        })
+    }
+
+    /// Returns whether the entry is on disk.
+    pub async fn append(&mut self, entry: JournalEntry, command: Option<&Command>) -> bool {
+        let command = command.map(Command::to_bytes);
+        let record = Record { entry, command };
+        let bytes: Arc<[u8]> = (minicbor::to_vec(&record).expect("invariant: writing to memory does not fail")).into();
+        let written = bytes.clone();
+        let is_durable = !self.is_damaged && self.write(move |disk| disk.append(&written)).await;
+        if is_durable {
+            self.keep(&record.entry, bytes);
+        }
+        is_durable
+    }
+
+    pub async fn note_time(&mut self, now_ms: u64) {
+        self.latest_ms = self.latest_ms.max(now_ms);
+        if self.latest_ms >= self.noted_ms.saturating_add(limits::ISOLATION_TIME_NOTE_MS) && !self.is_damaged {
+            let latest_ms = self.latest_ms;
+            self.noted_ms = latest_ms;
+            self.write(move |disk| disk.note_time(latest_ms)).await;
+        }
+    }
+
+    pub async fn note_removal(&mut self) {
+        self.is_removed = true;
+        self.write(|disk| disk.note_removal()).await;
+    }
+
+    pub async fn clear(&mut self) {
+        *self = Self::empty(self.disk.clone());
+        self.write(|disk| disk.clear()).await;
+    }
+
+    /// The fork of this state after all records.
+    pub async fn replay(&self, state: Arc<State>, start: Start, binding: u64) -> Option<Fork> {
+        let records = self.records.clone();
+        let replay = move || {
+            let mut fork = Fork::new(&state, start)?;
+            for record in records.iter().filter_map(|(_, bytes)| decode(bytes)) {
+                let command = record.command.and_then(|bytes| Command::from_bytes(&bytes).ok());
+                fork.replay(&record.entry, command.as_ref());
+            }
+            fork.resume(binding);
+            Some(fork)
+        };
+        run_blocking(replay).await.ok()?
+    }
+
+    /// The next entries that this state has not recorded.
+    pub fn next_part(&self, start: Start, state: &State) -> RecordIsolation {
+        let report = state.isolation_reports().find(|it| it.isolation == start.id);
+        let next_entry = report.map_or(0, |it| it.next_entry);
+        let open = &self.records[self.records.partition_point(|(seq, _)| *seq < next_entry)..];
+        let (mut entries, mut bytes) = (Vec::new(), 0);
+        for (_, record) in open.iter().take(core_limits::JOURNAL_BATCH_ENTRIES) {
+            entries.extend(decode(record).map(|it| self.without_earlier_counts(it.entry)));
+            bytes += record.len();
+            if bytes >= limits::JOURNAL_BATCH_BYTES {
+                break;
+            }
+        }
+        RecordIsolation {
+            node: start.node,
+            isolation: start.id,
+            is_complete: entries.len() == open.len(),
+            entries,
+        }
+    }
+
+    /// The cluster keeps the higher of two counts, so it must not get one that a right code has reset since.
+    fn without_earlier_counts(&self, mut entry: JournalEntry) -> JournalEntry {
+        let is_last = |count| self.last_counts.get(&count) == Some(&entry.seq);
+        entry.effects.retain(|effect| effect.count().is_none_or(is_last));
+        entry
+    }
+
+    fn keep(&mut self, entry: &JournalEntry, bytes: Arc<[u8]>) {
+        let counts = entry.effects.iter().filter_map(Effect::count);
+        self.last_counts.extend(counts.map(|count| (count, entry.seq)));
+        self.latest_ms = self.latest_ms.max(entry.at_ms);
+        self.bytes += bytes.len() as u64;
+        self.records.push((entry.seq, bytes));
+    }
+
+    async fn write(&mut self, change: impl FnOnce(&dyn Journal) -> io::Result<()> + Send + 'static) -> bool {
+        let disk = self.disk.clone();
+        let written = run_blocking(move || change(&*disk)).await;
+        if let Err(error) = written.map_err(io::Error::other).flatten() {
+            tracing::error!(%error, "cannot write the journal; this node does not serve in isolation");
+            self.is_damaged = true;
+        }
+        !self.is_damaged
+    }
+}
+
+fn decode(bytes: &[u8]) -> Option<Record> {
+    minicbor::decode(bytes).ok()
+}

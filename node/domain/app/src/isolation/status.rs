@@ -1,0 +1,135 @@
+//! What an operator sees of an isolation at its node, and what root can do there.
+
+use quorate_core::audit::IsolationAct;
+use quorate_core::isolation::IsolationId;
+use quorate_core::{ClientId, UserId};
+
+use super::Isolator;
+
+/// An isolation whose journal is not recorded yet. Times are in ms since 1970.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct IsolationStatus {
+    pub id: IsolationId,
+    pub began_ms: u64,
+    /// When the last client's time ends; 0 if there is no client.
+    pub until_ms: u64,
+    /// Why the node does not serve.
+    pub stopped: Option<Stop>,
+    /// The clients that name this node, each with the end of its time.
+    pub clients: Vec<(ClientId, u64)>,
+    pub barred: Vec<UserId>,
+    pub journal_entries: u64,
+    /// At most [`crate::limits::JOURNAL_BYTES`].
+    pub journal_bytes: u64,
+}
+
+/// Why a node that was isolated does not serve.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error, strum::IntoStaticStr, strum::EnumIter)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum Stop {
+    /// After a restart or another stop.
+    #[error("the node is looking for a quorum, or recording its journal")]
+    Waiting,
+    #[error("root has ended the isolation")]
+    Ended,
+    #[error("the allowed time has passed")]
+    Expired,
+    #[error("the node has no allowance")]
+    NotAllowed,
+    #[error("the node was removed from the cluster")]
+    Removed,
+    #[error("the node is sealed")]
+    Sealed,
+    #[error("the node is damaged, or its history conflicts with the cluster's")]
+    Damaged,
+    #[error("the node's clock is wrong")]
+    Clock,
+    #[error("the journal is full")]
+    JournalFull,
+    #[error("the journal cannot be read or written")]
+    JournalDamaged,
+    #[error("the node's disk is full")]
+    DiskFull,
+}
+
+/// Why root's command had no effect.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum IsolationError {
+    #[error("this node is not isolated")]
+    NotIsolated,
+    /// The node has stopped serving because of that.
+    #[error("the journal cannot be written")]
+    Journal,
+}
+
+impl Isolator {
+    /// None unless this node has a journal.
+    #[must_use]
+    pub fn isolation_status(&self) -> Option<IsolationStatus> {
+        let current = self.view.read().isolation.clone()?;
+        let state = current.fork.as_ref().map(|fork| fork.state());
+        let ends = state.into_iter().flat_map(|state| {
+            let end_of = |client: &std::sync::Arc<_>| state.isolated_until_ms(client);
+            state.clients().filter_map(move |it| Some((it.id, end_of(it)?)))
+        });
+        let clients = Vec::from_iter(ends);
+        let barred = state.and_then(|state| state.isolation()).map(|it| &it.barred);
+        Some(IsolationStatus {
+            id: current.start.id,
+            began_ms: current.start.began_ms,
+            until_ms: clients.iter().map(|(_, until_ms)| *until_ms).max().unwrap_or(0),
+            stopped: current.stopped,
+            clients,
+            barred: barred.into_iter().flatten().copied().collect(),
+            journal_entries: current.entries,
+            journal_bytes: current.bytes,
+        })
+    }
+
+    /// Refuses a user's logins and sessions at this node, until it returns. `uid` is that of root's process.
+    ///
+    /// # Errors
+    /// [`IsolationError`].
+    pub async fn bar(&self, user: UserId, uid: u32) -> Result<(), IsolationError> {
+        self.act(IsolationAct::Barred { user, uid }).await
+    }
+
+    /// Undoes [`Self::bar`].
+    ///
+    /// # Errors
+    /// [`IsolationError`].
+    pub async fn unbar(&self, user: UserId, uid: u32) -> Result<(), IsolationError> {
+        self.act(IsolationAct::Unbarred { user, uid }).await
+    }
+
+    /// Stops serving until this node has returned, also after a restart.
+    ///
+    /// # Errors
+    /// [`IsolationError`].
+    pub async fn end(&self, uid: u32) -> Result<(), IsolationError> {
+        self.act(IsolationAct::Ended { uid }).await
+    }
+
+    /// In a task of its own, as a command is.
+    async fn act(&self, act: IsolationAct) -> Result<(), IsolationError> {
+        let this = self.this.upgrade().ok_or(IsolationError::NotIsolated)?;
+        let acting = tokio::spawn(async move {
+            let mut journal = this.journal.lock().await;
+            let fork = this.view.read().isolation.as_ref().and_then(|it| it.fork.clone());
+            let now_ms = this.deps.clock.now_ms().max(journal.latest_ms);
+            let is_end = matches!(act, IsolationAct::Ended { .. });
+            let prepared = fork.ok_or(IsolationError::NotIsolated)?.act(act, now_ms);
+            let committed = this.commit(&mut journal, prepared, None).await;
+            committed.map_err(|_| IsolationError::Journal)?;
+            if is_end {
+                let ended = this.view.read().isolation.clone();
+                this.switch(ended.map(|it| super::Current {
+                    stopped: Some(Stop::Ended),
+                    ..it
+                }));
+            }
+            Ok(())
+        });
+        acting.await.unwrap_or(Err(IsolationError::Journal))
+    }
+}

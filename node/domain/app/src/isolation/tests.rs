@@ -1,0 +1,361 @@
+//! When a node serves in isolation, and what it does with its journal. The core's scripts show what a fork accepts.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use quorate_core::audit::{AuditRecord, Entry};
+use quorate_core::isolation::{IsolationLevel, IsolationOptions};
+use quorate_core::{Client, ClientSettings, Factor, Reason, UserId};
+use tokio::task::JoinHandle;
+
+use super::*;
+use crate::testing::{Fault, HOME, PASSCODE_ONLY, PASSWORD, SEED, World, client, user_with_password};
+use crate::{Authenticator, Decision, Deps, LoginPageRequest, Recipient, SessionRefused, Sessions, SignIn, SignInStep};
+
+const ALLOWED_S: u64 = 600;
+
+/// A journal whose disk can fail.
+#[derive(Default)]
+struct Disk {
+    content: MemoryJournal,
+    is_broken: AtomicBool,
+}
+
+impl Journal for Disk {
+    fn read(&self) -> io::Result<StoredJournal> {
+        self.content.read()
+    }
+
+    fn append(&self, record: &[u8]) -> io::Result<()> {
+        match self.is_broken.load(Ordering::Relaxed) {
+            true => Err(io::ErrorKind::StorageFull.into()),
+            false => self.content.append(record),
+        }
+    }
+
+    fn note_time(&self, latest_ms: u64) -> io::Result<()> {
+        self.content.note_time(latest_ms)
+    }
+
+    fn note_removal(&self) -> io::Result<()> {
+        self.content.note_removal()
+    }
+
+    fn clear(&self) -> io::Result<()> {
+        self.content.clear()
+    }
+}
+
+struct Process {
+    isolator: Arc<Isolator>,
+    logins: Arc<Authenticator>,
+    sessions: Sessions,
+    keeper: JoinHandle<()>,
+}
+
+impl Process {
+    fn start(world: &World, disk: &Arc<Disk>) -> Self {
+        let deps = world.deps(NodeId(1), world.directories.clone());
+        let isolator = Isolator::new(IsolatorDeps {
+            cluster: deps.replica.clone(),
+            journal: disk.clone(),
+            keys: deps.keys.clone(),
+            clock: deps.clock.clone(),
+            entropy: deps.entropy.clone(),
+            node: deps.node,
+        });
+        let isolator = isolator.unwrap();
+        let deps = Deps {
+            replica: isolator.clone(),
+            ..deps
+        };
+        let logins = Arc::new(Authenticator::new(deps.clone()));
+        Self {
+            sessions: Sessions::new(&deps, logins.clone()),
+            keeper: tokio::spawn(isolator.clone().run()),
+            isolator,
+            logins,
+        }
+    }
+}
+
+struct Branch {
+    world: World,
+    disk: Arc<Disk>,
+    node: Process,
+    router: Arc<Client>,
+    alice: UserId,
+}
+
+fn allowed() -> Option<Box<IsolationOptions>> {
+    Some(Box::new(IsolationOptions {
+        nodes: ["one".into()].into(),
+        level: IsolationLevel::Totp,
+        lasts_ms: ALLOWED_S * 1_000,
+        ..IsolationOptions::default()
+    }))
+}
+
+impl Branch {
+    /// Time still runs, because passwords are hashed on other threads.
+    async fn new() -> Self {
+        let (world, disk) = (World::current(), Arc::default());
+        let application = world.application("code", &[Factor::ANY_CODE]).await;
+        let settings = ClientSettings {
+            modes: PASSCODE_ONLY,
+            isolation: allowed(),
+            ..client("router", "192.0.2.0/24", application)
+        };
+        Self {
+            router: world.add_client(settings).await,
+            alice: world.add_user(user_with_password("alice", Some(SEED))).await.id,
+            node: Process::start(&world, &disk),
+            world,
+            disk,
+        }
+    }
+
+    /// A node that has served in isolation for long enough to have a new timestep.
+    async fn isolated() -> Self {
+        let branch = Self::new().await;
+        branch.cut_off().await;
+        branch.wait(62).await;
+        branch
+    }
+
+    async fn cut_off(&self) {
+        tokio::time::pause();
+        self.wait(2).await;
+        self.world.replica.reach_quorum(false);
+    }
+
+    async fn wait(&self, seconds: u64) {
+        for _ in 0..seconds {
+            self.world.clock.advance_ms(1_000);
+            tokio::time::sleep(Duration::from_secs(1)).await;
+        }
+    }
+
+    fn restart(&mut self) {
+        self.node.keeper.abort();
+        self.node = Process::start(&self.world, &self.disk);
+    }
+
+    async fn log_in(&self) -> Decision {
+        let code = self.world.totp_code(SEED, 0);
+        let packet = self.world.packet(&self.router, "alice", &code, None);
+        self.node.logins.authenticate(packet).await.decision
+    }
+
+    async fn is_silent(&self) -> bool {
+        matches!(self.log_in().await, Decision::Silent(_))
+    }
+
+    fn stopped(&self) -> Option<Stop> {
+        self.node.isolator.isolation_status().unwrap().stopped
+    }
+
+    fn isolated_logins(&self) -> usize {
+        let state = self.world.replica.leader();
+        let records = state.audit().open_records();
+        let records = records.map(|(_, bytes)| AuditRecord::from_bytes(bytes).unwrap());
+        (records.filter(|it| it.isolated.is_some() && matches!(it.entry, Entry::Login(_)))).count()
+    }
+}
+
+#[tokio::test]
+async fn it_starts_after_thirty_seconds_without_a_quorum_and_ends_with_the_allowance() {
+    let mut branch = Branch::new().await;
+    branch.cut_off().await;
+    branch.wait(29).await;
+    branch.world.replica.reach_quorum(true);
+    branch.wait(1).await;
+    branch.world.replica.reach_quorum(false);
+    branch.wait(29).await;
+    assert_eq!(branch.node.isolator.isolation_status(), None);
+    branch.wait(32).await;
+    assert!(branch.log_in().await.is_accept());
+
+    branch.restart();
+    assert_eq!(branch.stopped(), Some(Stop::Waiting));
+    branch.wait(6).await;
+    assert_eq!(branch.log_in().await, Decision::Reject(Reason::CodeUsed));
+    branch.wait(ALLOWED_S).await;
+    branch.restart();
+    branch.wait(60).await;
+    assert_eq!(branch.stopped(), Some(Stop::Expired));
+    assert!(branch.is_silent().await);
+
+    // Setting the clock back does not bring the allowance back.
+    branch.world.clock.turn_back_ms(ALLOWED_S * 1_000);
+    branch.restart();
+    branch.wait(6).await;
+    assert_eq!(branch.stopped(), Some(Stop::Clock));
+    assert!(branch.is_silent().await);
+}
+
+#[tokio::test]
+async fn a_node_with_a_wrong_clock_does_not_start() {
+    let branch = Branch::new().await;
+    branch.world.replica.lose_time();
+    branch.cut_off().await;
+    branch.wait(60).await;
+    assert_eq!(branch.node.isolator.isolation_status(), None);
+}
+
+#[tokio::test]
+async fn a_node_that_was_told_of_its_removal_does_not_serve_after_a_restart() {
+    let mut branch = Branch::isolated().await;
+    branch.node.isolator.note_removal().await;
+    branch.restart();
+    branch.wait(60).await;
+    assert_eq!(branch.stopped(), Some(Stop::Removed));
+}
+
+#[tokio::test]
+async fn the_cluster_gets_only_the_last_count_of_wrong_codes() {
+    let branch = Branch::isolated().await;
+    let guess = async |code: &str| {
+        let packet = branch.world.packet(&branch.router, "alice", code, None);
+        let decision = branch.node.logins.authenticate(packet).await.decision;
+        assert_eq!(decision, Decision::Reject(Reason::WrongCode));
+    };
+    for code in ["000001", "000002", "000003"] {
+        guess(code).await;
+    }
+    assert!(branch.log_in().await.is_accept());
+    guess("000004").await;
+    branch.world.replica.reach_quorum(true);
+    branch.wait(1).await;
+    assert_eq!(
+        branch.world.replica.leader().user(branch.alice).unwrap().code_failures,
+        1
+    );
+}
+
+#[tokio::test]
+async fn a_verdict_that_cannot_be_written_is_not_given() {
+    let branch = Branch::isolated().await;
+    branch.disk.is_broken.store(true, Ordering::Relaxed);
+    assert!(branch.is_silent().await);
+    branch.disk.is_broken.store(false, Ordering::Relaxed);
+    branch.wait(30).await;
+    assert_eq!(branch.stopped(), Some(Stop::JournalDamaged));
+    assert!(branch.is_silent().await);
+}
+
+#[tokio::test]
+async fn a_full_journal_means_silence() {
+    let branch = Branch::isolated().await;
+    branch.node.isolator.journal.lock().await.bytes = limits::JOURNAL_BYTES;
+    assert!(branch.is_silent().await);
+    branch.wait(1).await;
+    assert_eq!(branch.stopped(), Some(Stop::JournalFull));
+}
+
+#[tokio::test]
+async fn the_journal_is_recorded_once_although_the_link_fails_again() {
+    let branch = Branch::isolated().await;
+    assert!(branch.log_in().await.is_accept());
+    let replica = &branch.world.replica;
+    replica.fail_next([Fault::LostAfter].into_iter().chain([Fault::NoLeader; 1_000]));
+    replica.reach_quorum(true);
+    branch.wait(1).await;
+    replica.reach_quorum(false);
+    branch.wait(30).await;
+    assert_eq!(branch.isolated_logins(), 1);
+    assert!(branch.log_in().await.is_accept());
+
+    replica.take_faults();
+    replica.reach_quorum(true);
+    branch.wait(2).await;
+    assert_eq!(branch.node.isolator.isolation_status(), None);
+    assert_eq!(
+        (branch.isolated_logins(), branch.disk.read().unwrap().records.len()),
+        (2, 0)
+    );
+    assert_eq!(branch.log_in().await, Decision::Reject(Reason::CodeUsed));
+}
+
+#[tokio::test]
+async fn root_bars_a_user_and_ends_the_isolation_also_across_a_restart() {
+    let mut branch = Branch::isolated().await;
+    branch.node.isolator.bar(branch.alice, 0).await.unwrap();
+    branch.restart();
+    branch.wait(6).await;
+    assert_eq!(branch.log_in().await, Decision::Reject(Reason::NotInIsolation));
+    branch.node.isolator.unbar(branch.alice, 0).await.unwrap();
+    assert!(branch.log_in().await.is_accept());
+    branch.node.isolator.end(0).await.unwrap();
+    assert!(branch.is_silent().await);
+    branch.restart();
+    branch.wait(60).await;
+    assert_eq!(branch.stopped(), Some(Stop::Ended));
+}
+
+#[tokio::test]
+async fn a_pass_holds_where_its_client_allows_it_and_an_answer_only_on_its_own_side() {
+    const VERIFIER: &str = "0123456789012345678901234567890123456789012";
+    const BACK: &str = "https://app.example.org/back";
+    let branch = Branch::new().await;
+    let (world, sessions) = (&branch.world, &branch.node.sessions);
+    let portal = world.add_portal("login", None).await.id;
+    let application = world.application("web", &[Factor::Password]).await;
+    let mut apps = Vec::new();
+    for (name, isolation) in [("wiki", allowed()), ("payroll", None)] {
+        let settings = ClientSettings {
+            portal: Some(portal),
+            return_urls: Some([BACK.into()].into()),
+            isolation,
+            ..ClientSettings::of_pages(name, "web", application)
+        };
+        let client = world.add_api_client(settings).await.id;
+        let entry = SignIn {
+            user_name: "alice",
+            typed: PASSWORD,
+            ..SignIn::at(client, HOME)
+        };
+        let SignInStep::Done(done) = sessions.sign_in(entry).await else {
+            panic!("no session")
+        };
+        let recipient = Recipient {
+            client,
+            return_url: BACK,
+        };
+        apps.push((recipient, done.session));
+    }
+    let answer = |app: usize| {
+        let wanted = LoginPageRequest {
+            recipient: apps[app].0,
+            issuer: "https://login.example.org",
+            code_challenge: &quorate_oauth::code_challenge(VERIFIER),
+            nonce: "",
+        };
+        sessions.answer(&apps[app].1, wanted, HOME).unwrap()
+    };
+    let (wiki, payroll) = (apps[0].0, apps[1].0);
+    let wiki_pass = sessions.redeem_answer(wiki, &answer(0), VERIFIER).await.unwrap().1;
+    let payroll_pass = sessions.redeem_answer(payroll, &answer(1), VERIFIER).await.unwrap().1;
+    let earlier = answer(0);
+    branch.cut_off().await;
+    branch.wait(32).await;
+
+    assert!(sessions.check_pass(wiki, &wiki_pass).await.is_ok());
+    let refused = sessions.check_pass(payroll, &payroll_pass).await.err();
+    assert_eq!(refused, Some(SessionRefused::NoQuorum));
+    assert!(sessions.redeem_answer(wiki, &earlier, VERIFIER).await.is_err());
+    assert!(sessions.redeem_answer(wiki, &answer(0), VERIFIER).await.is_ok());
+    let (isolated, ticket) = (answer(0), sessions.sign_out_ticket(wiki, &wiki_pass).unwrap());
+    let cluster = world.sessions_at(NodeId(1));
+    sessions.end_by_ticket(wiki.client, &ticket, HOME).await.unwrap();
+
+    world.replica.reach_quorum(true);
+    assert!(cluster.check_pass(wiki, &wiki_pass).await.is_ok());
+    assert!(cluster.redeem_answer(wiki, &isolated, VERIFIER).await.is_err());
+    branch.wait(1).await;
+    let refused = cluster.check_pass(wiki, &wiki_pass).await.err();
+    assert_eq!(
+        refused,
+        Some(SessionRefused::Ended),
+        "the sign-out has reached the cluster"
+    );
+}

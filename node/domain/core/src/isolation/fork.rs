@@ -1,0 +1,248 @@
+//! An isolated node's private copy of the state. It decides logins as the cluster does, and accepts no other commands.
+//!
+//! Every change has two steps: the fork *prepares* its successor with a journal entry, and the node continues with the
+//! successor once that entry is on its disk.
+
+use std::sync::Arc;
+
+use super::{
+    Effect, Isolation, IsolationId, JournalEntry,
+    journal::effects_of,
+    record::{granted_by, merge},
+};
+use crate::{
+    audit::IsolationAct,
+    command::{Actor, CodeRequester, Command, Evaluation, FederationStep, GrantStep},
+    decide::{advance, decide},
+    event::evolve,
+    ids::{NodeId, Stamp},
+    outcome::Outcome,
+    state::State,
+};
+
+/// Which isolation a fork belongs to.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Start {
+    pub id: IsolationId,
+    pub node: NodeId,
+    /// In ms since 1970.
+    pub began_ms: u64,
+}
+
+/// The state of one isolation. Cheap to clone.
+#[derive(Debug, Clone)]
+pub struct Fork {
+    state: Arc<State>,
+    /// The replicated state that it was made from.
+    base: Arc<State>,
+    id: IsolationId,
+    next_seq: u64,
+}
+
+/// A result that may be revealed once its entry is on disk.
+#[derive(Debug)]
+pub struct Prepared {
+    pub next: Fork,
+    pub outcome: Outcome,
+    /// None if nothing has changed.
+    pub entry: Option<JournalEntry>,
+}
+
+impl Fork {
+    /// None if the node has no allowance.
+    pub fn new(state: &Arc<State>, start: Start) -> Option<Fork> {
+        let allowance = state.allowance(start.node).filter(|_| state.is_full_node(start.node))?;
+        let mut fork = State::clone(state);
+        fork.set_isolation(Isolation {
+            id: start.id,
+            node: start.node,
+            began_ms: start.began_ms,
+            binding: start.id.0,
+            allowance: allowance.clone(),
+            barred: Default::default(),
+            is_ended: false,
+        });
+        take_back_pending(&mut fork, start.node);
+        fork.take_unjournaled();
+        fork.forget_unfinished_logins();
+        fork.rewind(start.began_ms);
+        Some(Fork {
+            state: Arc::new(fork),
+            base: state.clone(),
+            id: start.id,
+            next_seq: 0,
+        })
+    }
+
+    pub fn state(&self) -> &Arc<State> {
+        &self.state
+    }
+
+    /// The first entry of the journal.
+    pub fn begin(&self, now_ms: u64) -> Prepared {
+        self.act(
+            IsolationAct::Began {
+                heard: self.base.revision(),
+            },
+            now_ms,
+        )
+    }
+
+    /// A step of the isolation itself.
+    pub fn act(&self, act: IsolationAct, now_ms: u64) -> Prepared {
+        let mut state = State::clone(&self.state);
+        apply_act(&mut state, &act);
+        let revision = state.revision();
+        self.prepared(state, Outcome::Done { revision }, now_ms, vec![Effect::Act(act)])
+    }
+
+    /// Decides a command. None if it needs the cluster.
+    pub fn prepare(&self, command: &Command, now_ms: u64) -> Option<Prepared> {
+        if !is_local(&self.state, command, now_ms) {
+            return None;
+        }
+        let (mut state, stamp) = (State::clone(&self.state), Stamp { ms: now_ms });
+        advance(&mut state, stamp);
+        let decided = decide(&state, stamp, command);
+        let (outcome, events) =
+            decided.map_or_else(|why| (Outcome::Refused(why), Vec::new()), |it| (it.outcome, it.events));
+        if events.is_empty() {
+            return Some(self.unchanged(outcome));
+        }
+        events.iter().for_each(|event| evolve(&mut state, event));
+        let records = state.take_unjournaled();
+        let granted = records
+            .iter()
+            .find_map(granted_by)
+            .and_then(|(user, _)| state.user(user));
+        let newcomer = granted.filter(|user| self.base.user(user.id).is_none());
+        let mut effects = Vec::from_iter(newcomer.map(|user| Effect::Newcomer(user.name.clone())));
+        effects.extend(effects_of(&events, records));
+        Some(self.prepared(state, outcome, now_ms, effects))
+    }
+
+    /// Repeats an entry after a restart. The node may have a slightly different state than before. If the command then
+    /// has another result, the codes that it used and the guesses that it counted still hold.
+    pub fn replay(&mut self, entry: &JournalEntry, command: Option<&Command>) {
+        let repeated = command.and_then(|command| self.prepare(command, entry.at_ms));
+        match repeated.filter(|it| it.entry.as_ref().is_some_and(|it| it.effects == entry.effects)) {
+            Some(prepared) => *self = prepared.next,
+            None => {
+                let state = Arc::make_mut(&mut self.state);
+                advance(state, Stamp { ms: entry.at_ms });
+                for effect in &entry.effects {
+                    match effect {
+                        Effect::Act(act) => apply_act(state, act),
+                        effect => merge(state, effect),
+                    }
+                }
+                state.take_unjournaled();
+            }
+        }
+        self.next_seq = entry.seq.saturating_add(1);
+    }
+
+    /// Ends the replay. Logins that were under way have to start again.
+    pub fn resume(&mut self, binding: u64) {
+        let state = Arc::make_mut(&mut self.state);
+        state.forget_unfinished_logins();
+        if let Some(isolation) = state.isolation().cloned() {
+            state.set_isolation(Isolation { binding, ..isolation });
+        }
+    }
+
+    fn unchanged(&self, outcome: Outcome) -> Prepared {
+        Prepared {
+            next: self.clone(),
+            outcome,
+            entry: None,
+        }
+    }
+
+    fn prepared(&self, state: State, outcome: Outcome, at_ms: u64, effects: Vec<Effect>) -> Prepared {
+        Prepared {
+            entry: Some(JournalEntry {
+                isolation: self.id,
+                seq: self.next_seq,
+                at_ms,
+                effects,
+            }),
+            next: Fork {
+                state: Arc::new(state),
+                base: self.base.clone(),
+                id: self.id,
+                next_seq: self.next_seq.saturating_add(1),
+            },
+            outcome,
+        }
+    }
+}
+
+/// No one can confirm a pending change at an isolated node.
+pub(super) fn take_back_pending(state: &mut State, node: NodeId) {
+    for pending in Vec::from_iter(state.pending().cloned()) {
+        for event in pending.expire(state, node) {
+            evolve(state, &event);
+        }
+    }
+}
+
+fn apply_act(state: &mut State, act: &IsolationAct) {
+    let Some(mut isolation) = state.isolation().cloned() else {
+        return;
+    };
+    match act {
+        IsolationAct::Barred { user, .. } => drop(isolation.barred.insert(*user)),
+        IsolationAct::Unbarred { user, .. } => drop(isolation.barred.remove(user)),
+        IsolationAct::Ended { .. } => isolation.is_ended = true,
+        IsolationAct::Began { .. }
+        | IsolationAct::CodeReused { .. }
+        | IsolationAct::AccessWithdrawn { .. }
+        | IsolationAct::Returned(_) => {}
+    }
+    state.set_isolation(isolation);
+}
+
+/// Whether a fork decides this command. A new command needs the cluster until it is listed here.
+fn is_local(state: &State, command: &Command, now_ms: u64) -> bool {
+    let serves = |client| state.serves(client, now_ms);
+    if let Some(judged) = command.evaluation() {
+        let is_verdict = !matches!(
+            command,
+            Command::EnrolToken(_) | Command::RenewPassword(_) | Command::ConcludeApproval(_)
+        );
+        return is_verdict && serves(judged.client);
+    }
+    match command {
+        Command::GrantAccess(grant) => serves(grant.client) && !matches!(grant.step, GrantStep::Refresh { .. }),
+        Command::RecordRelayedLogin(record) => serves(record.entry.client),
+        Command::Federate(federate) => matches!(federate.step, FederationStep::Record(_)),
+        Command::Administer(administer) => matches!(administer.actor, Actor::Directory { .. }),
+        Command::WithNotices(noticed) => is_local(state, &noticed.command, now_ms),
+        // These continue a login, and grant nothing without the gate.
+        Command::BeginSession(_) | Command::SpendForm(_) | Command::SpendTicket(_) | Command::CompleteEap(_) => true,
+        Command::EndSession(_) | Command::SummarizeRejects(_) | Command::RecordAccounting(_) => true,
+        Command::ReportMessage(_) | Command::HoldTurn(_) => true,
+        Command::RememberPassword(_) | Command::NotePasswordChange(_) | Command::RehashPassword(_) => true,
+        _ => false,
+    }
+}
+
+impl Command {
+    /// What the login was evaluated against, if this command is a step of one.
+    pub fn evaluation(&self) -> Option<&Evaluation> {
+        match self {
+            Command::ConsumeCode(consume) => Some(&consume.judged),
+            Command::AcceptSingleFactor(accept) => Some(&accept.judged),
+            Command::ConcludeApproval(conclude) => Some(&conclude.judged),
+            Command::RecordFailure(record) => Some(&record.judged),
+            Command::EnrolToken(enrol) => Some(&enrol.proven.judged),
+            Command::RenewPassword(renew) => Some(&renew.judged),
+            Command::QueueCode(queue) => match &queue.asker {
+                CodeRequester::Login { judged, .. } => Some(judged),
+                _ => None,
+            },
+            _ => None,
+        }
+    }
+}
