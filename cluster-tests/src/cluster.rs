@@ -142,15 +142,26 @@ impl Cluster {
     /// Runs `quorate join-token create` on a running node, then `quorate join` and `quorate run` on a new one. Waits
     /// until that is a voter, and returns its position in [`Cluster::nodes`].
     pub fn join(&mut self, ip: IpAddr, namespace: Option<String>) -> Result<usize> {
+        let newest = self.join_with(ip, namespace, &[])?;
+        self.until_voter(newest)?;
+        Ok(newest)
+    }
+
+    /// The same with `--replica`. Waits until the new node is ready.
+    pub fn join_replica(&mut self, ip: IpAddr, namespace: Option<String>) -> Result<usize> {
+        let newest = self.join_with(ip, namespace, &["--replica"])?;
+        self.until_role(newest, &["replica"])?;
+        Ok(newest)
+    }
+
+    fn join_with(&mut self, ip: IpAddr, namespace: Option<String>, options: &[&str]) -> Result<usize> {
         let member = self.running().next().context("no node is running")?;
         let (token, host) = (self.join_token(member)?, self.nodes[member].cluster.to_string());
         let mut node = self.prepare(ip, namespace)?;
-        node.quorate(&["join", &host, "--token", &token])?;
+        node.quorate(&[&["join", &host, "--token", &token], options].concat())?;
         node.start()?;
         self.nodes.push(node);
-        let newest = self.nodes.len() - 1;
-        self.until_voter(newest)?;
-        Ok(newest)
+        Ok(self.nodes.len() - 1)
     }
 
     /// Creates a join token on `member`.
@@ -182,13 +193,18 @@ impl Cluster {
 
     /// Waits until `node` is ready and every running node lists it as a voter.
     pub fn until_voter(&self, node: usize) -> Result<()> {
+        self.until_role(node, &["voter", "leader"])
+    }
+
+    /// Waits until `node` is ready and every running node lists it in one of these roles.
+    pub fn until_role(&self, node: usize, roles: &[&str]) -> Result<()> {
         self.nodes[node].ready()?;
         let id = self.nodes[node].id()?;
-        wait::until_ok(&format!("node {id} to become a voter"), limits::VOTER, || {
+        wait::until_ok(&format!("node {id} to become a {}", roles[0]), limits::VOTER, || {
             self.running().try_for_each(|seen_by| {
                 let status = self.nodes[seen_by].status()?;
                 let role = role_of(&status, id).with_context(|| format!("no node {id} in {status}"))?;
-                anyhow::ensure!(matches!(role, "leader" | "voter"), "node {id} is a {role}");
+                anyhow::ensure!(roles.contains(&role), "node {id} is a {role}");
                 Ok(())
             })
         })

@@ -22,6 +22,35 @@ tests:
               manual: https://mfa.example.org/manual/operate/runbooks/dead-node
       - {alertname: QuorateMemberDown, eval_time: 5m, exp_alerts: []}
 
+  # The replica "branch" is cut off from the voter "a".
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_member_down_since_timestamp_seconds{instance="a", peer="4", name="branch"}', values: '100x10'}
+      - {series: 'quorate_member_replica{instance="a", peer="4", name="branch"}', values: '1x10'}
+      - {series: 'quorate_quorum{instance="a"}', values: '1x10'}
+      - {series: 'quorate_member_down_since_timestamp_seconds{instance="branch", peer="1", name="a"}', values: '100x10'}
+      - {series: 'quorate_replica{instance="branch"}', values: '1x10'}
+      - {series: 'quorate_quorum{instance="branch"}', values: '0x10'}
+    alert_rule_test:
+      - {alertname: QuorateMemberDown, eval_time: 8m, exp_alerts: []}
+      - {alertname: QuorateNoLeader, eval_time: 8m, exp_alerts: []}
+      - alertname: QuorateReplicaDown
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {name: branch, severity: warning}
+            exp_annotations:
+              summary: The replica branch has been unreachable since 1970-01-01 00:01:40 +0000 UTC
+              description: The quorum is not affected. Check the replica and its link.
+              manual: /manual/install/replicas#a-replica-is-down
+      - alertname: QuorateReplicaCutOff
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {instance: branch, severity: warning}
+            exp_annotations:
+              summary: The replica branch reaches no quorum
+              description: Check the network between its site and the voters.
+              manual: /manual/install/replicas#a-replica-is-down
+
   - interval: 1m
     input_series:
       - {series: 'up{instance="ill", job="quorate"}', values: '0+0x40'}

@@ -30,7 +30,7 @@ groups:
 
       # A leader that has lost its followers still names itself. Nodes before 0.3 have only the first gauge.
       - alert: QuorateNoLeader
-        expr: quorate_raft_leader == 0 or quorate_quorum == 0
+        expr: (quorate_raft_leader == 0 or quorate_quorum == 0) unless on (job, instance) quorate_replica == 1
         for: 15s
         labels: {severity: critical}
         annotations:
@@ -48,8 +48,37 @@ groups:
           description: Run quorate doctor to find the cause.
           manual: "{{ $externalLabels.quorate_console }}/manual/operate/monitoring#node-and-readiness"
 
+      - alert: QuorateReplicaCutOff
+        expr: quorate_quorum == 0 and on (job, instance) quorate_replica == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The replica {{ $labels.instance }} reaches no quorum"
+          description: Check the network between its site and the voters.
+          manual: "{{ $externalLabels.quorate_console }}/manual/install/replicas#a-replica-is-down"
+
+      - alert: QuorateReplicaDown
+        expr: |
+          min by (job, name) (
+            quorate_member_down_since_timestamp_seconds > 0
+            and on (job, instance, peer) quorate_member_replica == 1
+            and on (job, instance) quorate_quorum == 1
+          )
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The replica {{ $labels.name }} has been unreachable since {{ $value | humanizeTimestamp }}"
+          description: The quorum is not affected. Check the replica and its link.
+          manual: "{{ $externalLabels.quorate_console }}/manual/install/replicas#a-replica-is-down"
+
+      # A replica that is cut off would report every voter as down.
       - alert: QuorateMemberDown
-        expr: min by (job, name) (quorate_member_down_since_timestamp_seconds > 0)
+        expr: |
+          min by (job, name) (
+            quorate_member_down_since_timestamp_seconds > 0
+            unless on (job, instance, peer) quorate_member_replica == 1
+            unless on (job, instance) quorate_replica == 1
+          )
         for: 10s
         labels: {severity: warning}
         annotations:

@@ -18,7 +18,7 @@
 //! | `disk` | free space and write latency, and stepping aside when either is bad |
 //! | `fence` | whether this node's clock can be trusted, and the cluster's time |
 //! | `standing`, `ledger` | who may vote (not a node that lost acknowledged data), and when a leader must keep silent |
-//! | `membership` | learner, voter, removal |
+//! | `membership` | learner, voter, demotion, removal |
 //! | `reconcile` | the leader completes changes that were interrupted |
 //! | `barrier` | reads that a quorum has confirmed |
 //! | `leases` | reads without a round trip, and the revocations that wait for them |
@@ -79,8 +79,10 @@ pub use config::Config;
 pub use disk::DiskStatus;
 pub use errors::{BarrierError, ChangeError, ProposeError, StartError};
 pub use fence::ClockStatus;
-pub use join::{Admission, AdmissionError, Admitted, JoinError, Joined, Joiner, Successor, Token, TokenError, join};
 pub use leases::{LeaseSetting, LeaseStatus};
+pub use join::{
+    Admission, AdmissionError, Admitted, JoinError, Joined, Joiner, NodeKind, Successor, Token, TokenError, join,
+};
 pub use machine::{Frozen, History, Machine, PeerService, Routine, WallClock};
 pub use node::{Identity, NodeInfo};
 pub use quorate_storage::LogId;

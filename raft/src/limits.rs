@@ -149,6 +149,8 @@ pub const QUORUM_FRESH_MS: u64 = 2_000;
 
 /// Interval of probes to each peer, in milliseconds.
 pub const PROBE_MS: u64 = 100;
+/// The same between two learners, in milliseconds. Nothing waits for these probes, and twenty replicas have 380 such paths.
+pub const LEARNER_PROBE_MS: u64 = 2_000;
 /// How long one probe may take, in milliseconds. Probes measure the round trip, so this does not depend on it. QUIC
 /// gives a connection up after the same time.
 pub const PROBE_TIMEOUT_MS: u64 = IDLE_TIMEOUT_MS;

@@ -133,6 +133,8 @@ pub async fn change_here(shared: &Arc<Shared>, change: Change) -> Result<(), Cha
 pub async fn leave_joint(shared: &Shared) -> Result<(), ChangeDeclined> {
     let _alone = one_at_a_time(shared).await?;
     match is_joint(&shared.membership()) {
+        // Whether the outgoing voter stays a member depends on its role.
+        true if !is_applied(shared) => Err(ChangeDeclined::Busy("the first step is not applied yet".into())),
         // Changes apply to the newer set of voters, so the empty change makes that set the only one.
         true => submit(shared, Changes::AddVoterIds(BTreeSet::new())).await,
         false => Ok(()),
@@ -195,6 +197,9 @@ async fn promote(shared: &Shared, id: u64) -> Result<(), ChangeDeclined> {
     if settled && membership.voter_ids().any(|voter| voter == id) {
         return Ok(());
     }
+    if is_known_replica(shared, id)? {
+        return Err(ChangeDeclined::Refused(format!("node {id} is a replica")));
+    }
     if let Some(lag) = lag_of(shared, id).filter(|lag| *lag > limits::PROMOTE_LAG_ENTRIES) {
         return Err(ChangeDeclined::Busy(format!("node {id} is still {lag} entries behind")));
     }
@@ -221,8 +226,37 @@ pub fn lag_of(shared: &Shared, id: u64) -> Option<u64> {
 
 /// Succeeds only when a membership without the node is committed.
 async fn remove(shared: &Arc<Shared>, id: u64) -> Result<(), ChangeDeclined> {
-    let configurations = configurations(shared);
-    let mut rest = configurations.last().cloned().unwrap_or_default();
+    prepare_to_leave(shared, id).await?;
+    if votes(shared, id) {
+        let is_retained = retains_former_voters(shared);
+        submit(shared, Changes::RemoveVoters(BTreeSet::from([id]))).await?;
+        if !is_retained {
+            return Ok(());
+        }
+    }
+    match shared.nodes().contains_key(&id) {
+        true => submit(shared, Changes::RemoveNodes(BTreeSet::from([id]))).await,
+        false if is_committed(shared) => Ok(()),
+        false => Err(ChangeDeclined::Busy("the change is not committed yet".into())),
+    }
+}
+
+/// On the leader: takes away the vote of a node that is recorded as a replica.
+///
+/// # Errors
+/// See [`ChangeDeclined`].
+pub async fn demote(shared: &Arc<Shared>, id: u64) -> Result<(), ChangeDeclined> {
+    let _alone = one_at_a_time(shared).await?;
+    if !is_known_replica(shared, id)? || !votes(shared, id) {
+        return Ok(());
+    }
+    prepare_to_leave(shared, id).await?;
+    submit(shared, Changes::RemoveVoters(BTreeSet::from([id]))).await
+}
+
+/// Checks that the voters can continue without this one. If it is the leader, it hands over.
+async fn prepare_to_leave(shared: &Arc<Shared>, id: u64) -> Result<(), ChangeDeclined> {
+    let mut rest = configurations(shared).pop().unwrap_or_default();
     let is_voter = rest.remove(&id);
     if rest.is_empty() {
         return Err(ChangeDeclined::Refused("the last voter cannot be removed".into()));
@@ -236,15 +270,26 @@ async fn remove(shared: &Arc<Shared>, id: u64) -> Result<(), ChangeDeclined> {
         let _ = hand_over(shared, deadline).await;
         return Err(not_leader(shared));
     }
-    if configurations.iter().any(|voters| voters.contains(&id)) {
-        submit(shared, Changes::RemoveVoters(BTreeSet::from([id]))).await
-    } else if shared.nodes().contains_key(&id) {
-        submit(shared, Changes::RemoveNodes(BTreeSet::from([id]))).await
-    } else if is_committed(shared) {
-        Ok(())
-    } else {
-        Err(ChangeDeclined::Busy("the change is not committed yet".into()))
+    Ok(())
+}
+
+/// Whether a node is in any set of voters.
+fn votes(shared: &Shared, id: u64) -> bool {
+    shared.membership().voter_ids().any(|voter| voter == id)
+}
+
+/// Whether a node is a replica. A leader that is still replaying its log may know only an earlier role.
+fn is_known_replica(shared: &Shared, id: u64) -> Result<bool, ChangeDeclined> {
+    match is_applied(shared) {
+        true => Ok(shared.admission.is_replica(id)),
+        false => Err(ChangeDeclined::Busy("the last change is not applied yet".into())),
     }
+}
+
+/// Whether the application has seen every entry before the membership in force, and so the roles that led to it.
+pub fn is_applied(shared: &Shared) -> bool {
+    let applied = *shared.machine.watch_applied().borrow();
+    shared.membership().log_id().is_some_and(|at| at.index <= applied)
 }
 
 /// A membership takes effect as soon as it is in the log, and cannot be taken back without its own majority. The
@@ -252,7 +297,10 @@ async fn remove(shared: &Arc<Shared>, id: u64) -> Result<(), ChangeDeclined> {
 fn can_continue(shared: &Shared, rest: &BTreeSet<u64>) -> bool {
     let seen = shared.peers.answering();
     let answering = || rest.iter().filter(|id| **id == shared.id || seen.contains_key(id));
-    let stays_and_serves = |id: &u64| !shared.admission.is_removed(*id) && !shared.admission.is_witness(*id);
+    let stays_and_serves = |id: &u64| {
+        let admission = &shared.admission;
+        !admission.is_removed(*id) && !admission.is_witness(*id) && !admission.is_replica(*id)
+    };
     answering().count() * 2 > rest.len() && answering().any(stays_and_serves)
 }
 
@@ -273,12 +321,22 @@ pub fn is_committed(shared: &Shared) -> bool {
 /// Commits one change. A deposed leader may never learn its result, hence the time limit.
 async fn submit(shared: &Shared, changes: Changes) -> Result<(), ChangeDeclined> {
     let limit = Duration::from_millis(limits::CHANGE_PATIENCE_MS);
-    match timeout(limit, shared.engine.change_membership(changes, false)).await {
+    let retains = retains_former_voters(shared);
+    match timeout(limit, shared.engine.change_membership(changes, retains)).await {
         Ok(Ok(_)) => Ok(()),
         Ok(Err(RaftError::APIError(ClientWriteError::ForwardToLeader(_)))) => Err(not_leader(shared)),
         Ok(Err(error)) => Err(ChangeDeclined::Busy(error.to_string())),
         Err(_) => Err(ChangeDeclined::Busy("the change was not committed in time".into())),
     }
+}
+
+/// A replica stays a member when it loses its vote, also if a later change completes that. The engine retains all former
+/// voters or none, so any others are removed in a second step.
+fn retains_former_voters(shared: &Shared) -> bool {
+    shared
+        .membership()
+        .voter_ids()
+        .any(|id| shared.admission.is_replica(id))
 }
 
 /// Whether a change is half complete.

@@ -76,6 +76,8 @@ pub enum PromotionProgress {
     Promoting,
     /// A voter.
     Voter,
+    /// Caught up, and a replica, which stays a learner.
+    Replica,
 }
 
 /// A running consensus node. Cheap to clone; usable from any runtime.
@@ -258,7 +260,7 @@ impl Raft {
         leases::revocation::wait(&self.owner.shared, index, deadline).await
     }
 
-    /// The round trip to the farthest member that is reachable.
+    /// The round trip to the farthest voter that is reachable.
     #[must_use]
     pub fn round_trip(&self) -> Duration {
         self.owner.shared.peers.farthest()
@@ -296,7 +298,7 @@ impl Raft {
     }
 
     /// Makes this node a voter, after [`crate::join()`] and [`Raft::start`]: it becomes a learner, catches up and is
-    /// promoted. Reports each step to `progress`. Can be repeated after an interruption.
+    /// promoted, unless it is a replica. Reports each step to `progress`. Can be repeated after an interruption.
     ///
     /// # Errors
     /// See [`ChangeError`].
@@ -310,6 +312,10 @@ impl Raft {
         let id = self.owner.shared.id;
         self.follow(peers, deadline).await?;
         self.catch_up(deadline, progress).await?;
+        if self.owner.shared.admission.is_replica(id) {
+            progress(PromotionProgress::Replica);
+            return Ok(());
+        }
         progress(PromotionProgress::Promoting);
         self.promote(id, deadline).await?;
         progress(PromotionProgress::Voter);
@@ -341,7 +347,8 @@ impl Raft {
             let committed = shared.peers.seen().values().filter_map(|seen| seen.committed).max();
             let applied = *shared.machine.watch_applied().borrow();
             if let Some(of) = committed.map(|at| at.index) {
-                if applied > 0 && applied + limits::ENTER_LAG_ENTRIES >= of {
+                let knows_own_role = shared.nodes().contains_key(&shared.id) && membership::is_applied(shared);
+                if knows_own_role && applied + limits::ENTER_LAG_ENTRIES >= of {
                     return Ok(());
                 }
                 let step = PromotionProgress::CatchingUp { applied, of };

@@ -30,7 +30,7 @@ pub enum Rank {
     Reluctant,
     /// Is never handed leadership. It campaigns last, for the case that no other node left has all entries.
     Witness,
-    /// Could not win an election now.
+    /// Could not win an election now, or is a replica.
     Unfit,
 }
 
@@ -62,6 +62,8 @@ fn own(shared: &Shared) -> Rank {
 /// The rank that this node tells the others.
 pub fn told(shared: &Shared) -> Rank {
     match shared.gate.standing() {
+        // It is about to lose its vote, if it still has one.
+        Standing::Full if shared.admission.is_replica(shared.id) => Rank::Unfit,
         Standing::Full => own(shared),
         Standing::Asking | Standing::Behind { .. } | Standing::Alone | Standing::InConflict => Rank::Unfit,
     }

@@ -1,7 +1,7 @@
 //! The leader completes every membership change, whichever node started it and whichever has failed since.
 //!
 //! The wanted membership is replicated: the newest set of voters in the log, without the nodes that the application has
-//! recorded as removed. The leader takes one step towards it at a time.
+//! recorded as removed or as replicas. The leader takes one step towards it at a time.
 //!
 //! Caveat: a learner is promoted only at its own request, because only a running node should get a vote.
 
@@ -24,7 +24,9 @@ pub async fn run(shared: Arc<Shared>) {
             continue;
         }
         let removed = shared.nodes().into_keys().filter(|id| shared.admission.is_removed(*id));
-        let Some(step) = next_step(shared.id, &membership::configurations(&shared), &removed.collect()) else {
+        let replicas = shared.nodes().into_keys().filter(|id| shared.admission.is_replica(*id));
+        let configurations = membership::configurations(&shared);
+        let Some(step) = next_step(shared.id, &configurations, &removed.collect(), &replicas.collect()) else {
             continue;
         };
         #[cfg(feature = "mutants")]
@@ -33,6 +35,7 @@ pub async fn run(shared: Arc<Shared>) {
         }
         let taken = match step {
             Step::Remove(id) => membership::change_here(&shared, Change::Remove(id)).await,
+            Step::Demote(id) => membership::demote(&shared, id).await,
             Step::LeaveJoint => membership::leave_joint(&shared).await,
         };
         let why = match taken {
@@ -57,19 +60,32 @@ pub async fn run(shared: Arc<Shared>) {
 enum Step {
     /// For the leader itself, this is a hand-over.
     Remove(u64),
+    /// Also a hand-over for the leader itself.
+    Demote(u64),
     LeaveJoint,
 }
 
 /// `removed` are members that should not be. The leader goes last, so that it never hands over to one of them.
-fn next_step(leader: u64, configurations: &[BTreeSet<u64>], removed: &BTreeSet<u64>) -> Option<Step> {
-    let stays = configurations.last()?.contains(&leader);
-    if !stays {
-        Some(Step::Remove(leader))
+fn next_step(
+    leader: u64,
+    configurations: &[BTreeSet<u64>],
+    removed: &BTreeSet<u64>,
+    replicas: &BTreeSet<u64>,
+) -> Option<Step> {
+    let voters = configurations.last()?;
+    if !voters.contains(&leader) {
+        Some(if replicas.contains(&leader) {
+            Step::Demote(leader)
+        } else {
+            Step::Remove(leader)
+        })
     } else if configurations.len() > 1 {
         Some(Step::LeaveJoint)
     } else {
-        let next = removed.iter().min_by_key(|id| **id == leader);
-        next.map(|id| Step::Remove(*id))
+        let removals = removed.iter().map(|id| (*id, Step::Remove(*id)));
+        let demotions = replicas.intersection(voters).map(|id| (*id, Step::Demote(*id)));
+        let next = removals.chain(demotions).min_by_key(|(id, _)| *id == leader);
+        next.map(|(_, step)| step)
     }
 }
 
@@ -80,7 +96,16 @@ mod tests {
     fn step(configurations: &[&[u64]], removed: &[u64]) -> Option<Step> {
         let set = |ids: &[u64]| BTreeSet::from_iter(ids.iter().copied());
         let configurations = Vec::from_iter(configurations.iter().map(|ids| set(ids)));
-        next_step(1, &configurations, &set(removed))
+        next_step(1, &configurations, &set(removed), &set(&[8, 9]))
+    }
+
+    #[test]
+    fn a_replica_loses_its_vote_and_stays_a_member() {
+        assert_eq!(step(&[&[1, 2, 8]], &[]), Some(Step::Demote(8)));
+        assert_eq!(step(&[&[1, 2, 8]], &[1]), Some(Step::Demote(8)));
+        let configurations = [BTreeSet::from([1, 2]), BTreeSet::from([2])];
+        let outgoing = next_step(1, &configurations, &BTreeSet::new(), &[1].into());
+        assert_eq!(outgoing, Some(Step::Demote(1)));
     }
 
     #[test]

@@ -193,6 +193,7 @@ pub async fn watch(shared: Arc<Shared>) {
         if known != Some(at) && membership.nodes().next().is_some() {
             known = Some(at);
             peers.keep(&shared.nodes());
+            peers.note_learners(&membership.membership().non_write_voter_ids().collect());
         }
         let reachable = peers.reachable();
         compare_clocks(&shared.fence, &membership, &reachable, *id);

@@ -337,6 +337,9 @@ async fn snapshot_when_grown(shared: Arc<Shared>) {
         let grown = &shared.log_gauges.grown_bytes;
         if grown.load(Ordering::Relaxed) >= shared.config.snapshot_log_bytes {
             grown.store(0, Ordering::Relaxed);
+            let previous = shared.metrics(|metrics| metrics.snapshot.map_or(0, |at| at.index));
+            let overdue = previous.saturating_sub(shared.config.keep_entries);
+            shared.log_gauges.purge_overdue.store(overdue, Ordering::Relaxed);
             if shared.engine.trigger().snapshot().await.is_err() {
                 return;
             }

@@ -7,7 +7,8 @@ use argon2::{Algorithm, Argon2, Params, Version};
 use data_encoding::BASE64_MIME;
 use quorate_app::keys::secret_aad;
 use quorate_app::{
-    Credentials, Entropy, FoundingNode, Material, NewUser, Replica, TokenSpec, found_cluster, propose_until_known,
+    Credentials, Entropy, FoundingNode, JoinAs, Material, NewUser, Replica, TokenSpec, found_cluster,
+    propose_until_known,
 };
 use quorate_core::change::SetPassword;
 use quorate_core::command::{Administer, Federate, FederationStep, RaiseLevel};
@@ -71,9 +72,17 @@ pub fn genesis(cluster_id: [u8; 16], node: u64, keys: &KeyRing, entropy: &NodeEn
 /// # Errors
 /// If it is not admitted.
 pub async fn admit(parts: &Parts, id: u64) -> Result<()> {
+    admit_as(parts, id, JoinAs::Voter).await
+}
+
+/// The same for any kind of node.
+///
+/// # Errors
+/// If it is not admitted.
+pub async fn admit_as(parts: &Parts, id: u64, kind: JoinAs) -> Result<()> {
     let (cluster, name) = (&parts.admin.cluster, info(id).name);
     let token = cluster.issue_join_token(ROOT, Duration::from_secs(60)).await?;
-    let admitted = cluster.admit_node(token.id, &name, "", [id as u8; 32], false).await?;
+    let admitted = cluster.admit_node(token.id, &name, "", [id as u8; 32], kind).await?;
     anyhow::ensure!(admitted == NodeId(id), "node {id} was admitted as {admitted}");
     Ok(())
 }
@@ -211,7 +220,7 @@ pub(crate) async fn set_password(parts: &Parts, user: UserId) -> Result<()> {
     Ok(())
 }
 
-pub(crate) fn deadline() -> Instant {
+pub fn deadline() -> Instant {
     Instant::now() + Duration::from_secs(30)
 }
 

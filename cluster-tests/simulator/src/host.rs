@@ -535,7 +535,7 @@ impl Admission for NoAdmission {
         _csr_der: &[u8],
         _node: &NodeInfo,
         _introduction: &[u8],
-        _witness: bool,
+        _kind: quorate_raft::NodeKind,
     ) -> Result<Admitted, AdmissionError> {
         Err(AdmissionError::Spent)
     }
@@ -550,6 +550,10 @@ impl Admission for NoAdmission {
 
     fn is_witness(&self, _node_id: u64) -> bool {
         false
+    }
+
+    fn is_replica(&self, node_id: u64) -> bool {
+        self.0.state().is_replica(NodeId(node_id))
     }
 
     fn is_removed(&self, node_id: u64) -> bool {

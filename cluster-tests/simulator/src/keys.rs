@@ -63,7 +63,7 @@ pub fn rotate(world: &World, host: u64, grace_ms: u64) -> bool {
     history.retirements.push(world.now_ms() + grace_ms);
     world.spawn(host, |parts| async move {
         for _ in 0..TRIES {
-            if parts.keys.rotate(ROOT, Some(grace_ms)).await.is_ok() {
+            if parts.keys.rotate(ROOT, Some(grace_ms), false).await.is_ok() {
                 return;
             }
             tokio::time::sleep(PAUSE).await;

@@ -96,14 +96,14 @@ fn a_damaged_node_that_may_not_replace_itself_exits_and_says_why() {
 }
 
 /// A flipped bit in one of the log's files.
-struct Damage {
+pub struct Damage {
     file: PathBuf,
     before: Vec<u8>,
     after: Vec<u8>,
 }
 
 impl Damage {
-    fn to_the_log_of(node: &Node) -> Result<Damage> {
+    pub fn to_the_log_of(node: &Node) -> Result<Damage> {
         let chunks = fs::read_dir(node.data_dir().join("log/chunks"))?;
         let sizes = chunks
             .flatten()

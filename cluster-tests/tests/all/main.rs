@@ -86,6 +86,7 @@ mod recover;
 mod recover_clients;
 mod reminders;
 mod repairs;
+mod replicas;
 mod replies;
 mod resilience;
 mod restart_turn;

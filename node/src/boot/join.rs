@@ -1,5 +1,5 @@
 //! `quorate join`: exchanges a join token for a node's identity. Consensus starts with the next `run`, which makes the
-//! node a learner first, and a voter once it has caught up.
+//! node a learner first, and a voter once it has caught up. A replica stays a learner.
 //!
 //! Everything that can be checked is checked before the token is spent. After a failure or an interruption at any
 //! later step, the same command works again.
@@ -34,6 +34,8 @@ pub struct Joined {
 pub struct JoinOptions {
     /// Whether to become a witness, even with a token for a full node.
     pub as_witness: bool,
+    /// Whether to become a replica, which never votes.
+    pub as_replica: bool,
     /// Whether to join although the cluster may not reach the advertised address yet.
     pub skip_address_check: bool,
 }
@@ -51,6 +53,9 @@ pub async fn join(
 ) -> Result<Joined, BootError> {
     let token = Token::parse(token)?;
     let token = if options.as_witness { token.for_witness() } else { token };
+    if options.as_replica {
+        check_replica(config, &token)?;
+    }
     let (info, root) = (node_info(config)?, &config.node.data_dir);
     keys::check_passphrase(&config.key)?;
     let key = prepare_directory(config, token.id)?;
@@ -72,6 +77,7 @@ pub async fn join(
         info,
         introduction: &introduction,
         listen: (!options.skip_address_check).then_some(config.cluster.listen),
+        replica: options.as_replica,
         now_ms: quorate_app::Clock::now_ms(&SystemClock),
         check_secrets: &check_secrets,
     };
@@ -98,6 +104,17 @@ pub async fn join(
         ca_pem: quorate_signing::pem("CERTIFICATE", &who.ca_der),
         peers: joined.peers.values().map(|peer| peer.cluster.clone()).collect(),
     })
+}
+
+fn check_replica(config: &Config, token: &Token) -> Result<(), BootError> {
+    let why = if token.witness {
+        "this join token is for a witness, and a replica needs the application key; create one without --witness"
+    } else if config.cluster.spare {
+        "a replica cannot be a spare; remove cluster.spare from the configuration, or join without --replica"
+    } else {
+        return Ok(());
+    };
+    Err(BootError::Refused(why.to_owned()))
 }
 
 fn store(

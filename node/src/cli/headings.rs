@@ -57,6 +57,8 @@ pub const HEADINGS: [(&str, &[&str]); 10] = [
             "upgrade",
             "leave",
             "remove",
+            "promote",
+            "demote",
             "authority",
             "certificate",
         ],

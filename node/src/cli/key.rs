@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use quorate_api::{Confidential, KeyPhase, KeyStatus, NodeKeyState, RotateKey, endpoints};
+use quorate_api::{Confidential, KeyPhase, KeyStatus, NodeKey, NodeKeyState, RotateKey, endpoints};
 use quorate_cli::{
     Context,
     api::{Api, Connection},
@@ -49,6 +49,9 @@ enum Action {
         /// How long logins in progress may still use the previous key [default: the time allowed to answer a challenge]
         #[arg(long, duration = Span::<u64>::of(Seconds).within(0..=3_600_000))]
         grace: Option<u64>,
+        /// Continue without replicas that are down or sealed. They answer no logins until you import the new key there
+        #[arg(long)]
+        force: bool,
         /// Return as soon as the new key is in use
         #[arg(long)]
         no_wait: bool,
@@ -107,12 +110,13 @@ impl KeyCommand {
             Action::Status => context.format.show(&status().await?, text),
             Action::Rotate {
                 grace,
+                force,
                 no_wait,
                 confirm,
             } => {
                 confirm
                     .ask("The application key will be replaced, and all users will be signed out of the console.")?;
-                let status = rotate(&self.at.api(context)?, *grace, *no_wait).await?;
+                let status = rotate(&self.at.api(context)?, *grace, *force, *no_wait).await?;
                 context.format.show(&status, text);
             }
             Action::Generate => {
@@ -128,15 +132,24 @@ impl KeyCommand {
     }
 }
 
-async fn rotate(api: &Api, grace_s: Option<u64>, no_wait: bool) -> Done<KeyStatus> {
+async fn rotate(api: &Api, grace_s: Option<u64>, force: bool, no_wait: bool) -> Done<KeyStatus> {
     let grace_ms = grace_s.map(|seconds| seconds * 1_000);
-    let mut status = api.tell(endpoints::ROTATE_KEY, &[], &RotateKey { grace_ms }).await?;
+    let mut status = api
+        .tell(endpoints::ROTATE_KEY, &[], &RotateKey { grace_ms, force })
+        .await?;
     output::remark(format_args!(
         "Key {} is in use. Back up the key again:\nyour previous copy cannot decrypt new backups.",
         status.key
     ));
+    let lacks_key = |node: &&NodeKey| force && node.replica && node.newest < status.key;
+    for node in status.nodes.iter().filter(lacks_key) {
+        output::remark(format_args!(
+            "The replica {} did not get this key. See `quorate key import --help`.",
+            node.name
+        ));
+    }
     let mut told = None;
-    while !no_wait && status.phase != KeyPhase::Settled {
+    while !no_wait && !is_finished(&status) {
         let progress = Some((
             status.phase,
             (status.phase == KeyPhase::Cleaning).then(|| waited_for(&status)),
@@ -150,6 +163,12 @@ async fn rotate(api: &Api, grace_s: Option<u64>, no_wait: bool) -> Done<KeyStatu
         status = asked.map_err(|failure| failure.advise("the rotation continues; see `quorate key status`"))?;
     }
     Ok(status)
+}
+
+/// A replica that does not answer deletes its old files when it returns, which may take weeks.
+fn is_finished(status: &KeyStatus) -> bool {
+    let is_done = |node: &NodeKey| node.clean || (node.replica && node.state == NodeKeyState::NoAnswer);
+    matches!(status.phase, KeyPhase::Cleaning | KeyPhase::Settled) && status.nodes.iter().all(is_done)
 }
 
 fn import(context: &Context, file: &Path) -> Done {
@@ -214,6 +233,7 @@ fn waited_for(status: &KeyStatus) -> String {
         .iter()
         .filter(|node| !node.clean)
         .map(|node| match node.state {
+            NodeKeyState::NoAnswer if node.replica => format!("{} (replica, not answering)", node.name),
             NodeKeyState::NoAnswer => format!("{} (not answering)", node.name),
             _ => node.name.clone(),
         });
@@ -228,6 +248,7 @@ fn text(status: &KeyStatus) -> String {
             NodeKeyState::Unsealed => "unsealed",
             NodeKeyState::ReadOnly => "unsealed, key is read-only",
             NodeKeyState::Sealed => "SEALED",
+            NodeKeyState::Outdated => "LACKS THE KEY: quorate key import",
             NodeKeyState::NoAnswer => "no answer",
             NodeKeyState::Witness => "witness, has no key",
         })

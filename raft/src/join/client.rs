@@ -33,6 +33,8 @@ pub struct Joiner<'a> {
     pub introduction: &'a [u8],
     /// Where it will listen, if the cluster is to check that it reaches the advertised address.
     pub listen: Option<SocketAddr>,
+    /// Whether it joins as a replica.
+    pub replica: bool,
     /// Its wall clock, in ms since 1970.
     pub now_ms: u64,
     /// Gets [`super::Admission::secrets_digest`] before the token is spent, and can end the join with a reason.
@@ -49,6 +51,7 @@ pub async fn join(host_port: &str, joiner: &Joiner<'_>) -> Result<Joined, JoinEr
     let listener = listener.map_err(|error| JoinError::Unfit(error.to_string()))?;
     let preamble = Preamble {
         callback: listener.as_ref().map(|listener| listener.fingerprint),
+        replica: joiner.replica,
     };
     let granted = joiner.ask_any(host_port, &preamble).await;
     if let Some(listener) = listener {
@@ -110,6 +113,9 @@ impl Joiner<'_> {
         let mut message = Vec::new();
         if tls::protocol(connection).as_deref() == Some(tls::JOIN_ALPN) {
             message = postcard::to_stdvec(preamble).map_err(broken)?;
+        } else if self.replica {
+            let why = "its version does not support replicas; upgrade the cluster first";
+            return Err(JoinError::Refused(why.to_owned()));
         } else if is_late {
             // Releases up to 0.3 make no offer, so this is the last moment to stop.
             return Err(JoinError::Expired);

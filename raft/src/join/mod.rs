@@ -54,7 +54,7 @@ pub trait Admission: Send + Sync + 'static {
     }
 
     /// Marks the token as used through the log, picks the node id and signs the CSR (PKCS #10, DER, its self-signature
-    /// already verified). Called only after the mutual proof. A `witness` must get no secrets.
+    /// already verified). Called only after the mutual proof. A witness must get no secrets.
     ///
     /// # Errors
     /// Why the joining node is turned away, in words that it is shown.
@@ -64,7 +64,7 @@ pub trait Admission: Send + Sync + 'static {
         csr_der: &[u8],
         node: &NodeInfo,
         introduction: &[u8],
-        witness: bool,
+        kind: NodeKind,
     ) -> Result<Admitted, AdmissionError>;
 
     /// Gives a damaged member, which has shown its certificate, a new id for the key in the CSR, and signs the CSR.
@@ -80,6 +80,11 @@ pub trait Admission: Send + Sync + 'static {
     /// Whether this node is a witness, or may be one as far as is known here. Must not block.
     fn is_witness(&self, node_id: u64) -> bool;
 
+    /// Whether this node must not vote: it stays a learner, or becomes one. Must not block.
+    fn is_replica(&self, _node_id: u64) -> bool {
+        false
+    }
+
     /// Whether another node was admitted under this name, and this one was not. Must not block.
     fn is_name_of_another(&self, _node_id: u64, _name: &str) -> bool {
         false
@@ -87,6 +92,17 @@ pub trait Admission: Send + Sync + 'static {
 
     /// Whether this id was removed permanently. Checked on each connection and request; must not block.
     fn is_removed(&self, node_id: u64) -> bool;
+}
+
+/// What a machine joins as.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NodeKind {
+    /// A full node that will vote.
+    Voter,
+    /// A voter that gets no secrets.
+    Witness,
+    /// A full node that stays a learner.
+    Replica,
 }
 
 /// What a joining node is given.

@@ -21,6 +21,8 @@ pub const INVALID_TOKEN: &str = "the token has expired, was already used, or doe
 pub struct Preamble {
     /// The fingerprint of the authority with which the machine answers a callback, if it wants one.
     pub callback: Option<[u8; 32]>,
+    /// Whether it wants to be a replica.
+    pub replica: bool,
 }
 
 /// The joining node's request. Its introduction follows it as it is: release 0.1 sends none, and reads no further.

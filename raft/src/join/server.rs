@@ -9,7 +9,7 @@ use zeroize::Zeroizing;
 
 use super::proof::{Answer, Binding, Grant, Hello, INVALID_TOKEN, Offer, Preamble, Prover};
 use super::token::witness_secret;
-use super::{Admitted, callback};
+use super::{Admitted, NodeKind, callback};
 use crate::errors::BarrierError;
 use crate::shared::Shared;
 use crate::transport::{tls, wire};
@@ -87,7 +87,7 @@ async fn catch_up(shared: &Arc<Shared>) -> Result<(), String> {
 
 async fn serve(mut asked: Asked, secret: Zeroizing<[u8; 32]>, endpoint: Endpoint, shared: Arc<Shared>) {
     let from = asked.connection.remote_address();
-    if let Some(Preamble { callback }) = asked.preamble {
+    if let Some(Preamble { callback, .. }) = asked.preamble {
         if let Some(fingerprint) = callback
             && let Err(problem) = asked.call_back(&endpoint, fingerprint, &shared).await
         {
@@ -175,6 +175,12 @@ impl Asked {
     async fn admit(&self, shared: &Shared) -> Result<Grant, String> {
         let _turn = shared.joiners.acquire().await.map_err(|e| e.to_string())?;
         let request = &self.hello.request;
+        let kind = match (self.witness, self.preamble.is_some_and(|it| it.replica)) {
+            (false, false) => NodeKind::Voter,
+            (false, true) => NodeKind::Replica,
+            (true, false) => NodeKind::Witness,
+            (true, true) => return Err("a join token for a witness cannot admit a replica".to_owned()),
+        };
         let admitted = shared
             .admission
             .admit(
@@ -182,7 +188,7 @@ impl Asked {
                 &request.csr_der,
                 &request.node,
                 &self.introduction,
-                self.witness,
+                kind,
             )
             .await;
         Ok(grant(&mut admitted.map_err(|e| e.to_string())?, shared))

@@ -29,6 +29,8 @@ use crate::types::{
 pub struct LogGauges {
     /// Bytes appended since the last snapshot was requested.
     pub grown_bytes: AtomicU64,
+    /// Entries up to this index could have been purged a whole snapshot ago.
+    pub purge_overdue: AtomicU64,
     /// Elections this node has started.
     pub elections: AtomicU64,
     /// When it started the last one.

@@ -74,12 +74,20 @@ impl Dialer {
         let mut ticks = interval(Duration::from_millis(limits::PROBE_MS));
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut probes = FuturesUnordered::new();
+        let mut last: Option<Instant> = None;
         loop {
             tokio::select! {
                 biased;
                 reason = link.closed() => return reason,
                 Some(()) = probes.next() => {}
-                _ = ticks.tick() => probes.push(self.probe(link)),
+                tick = ticks.tick() => {
+                    // The interval changes with the membership, so it is read at each tick.
+                    let interval = self.path.heard().probe_interval();
+                    if last.is_none_or(|last| tick >= last + interval) {
+                        last = Some(tick);
+                        probes.push(self.probe(link));
+                    }
+                }
             }
         }
     }

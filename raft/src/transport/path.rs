@@ -24,6 +24,7 @@ impl Path {
     pub fn new(timers: Timers) -> Self {
         let heard = Heard {
             timers,
+            weight: Weight::Voter,
             connection: None,
             direct: None,
             relayed: None,
@@ -87,9 +88,22 @@ impl Path {
     }
 }
 
+/// How much consensus depends on the path to a peer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Weight {
+    /// The peer votes, or the membership does not name it yet.
+    Voter,
+    /// The peer is a learner. No timer follows its round trip.
+    Learner,
+    /// Both ends are learners. The path carries only administrators' requests, so it is seldom probed, and never
+    /// relayed: twenty branches that cannot reach each other would otherwise send all their probes through the voters.
+    BetweenLearners,
+}
+
 /// What has been heard of one peer.
 pub struct Heard {
     timers: Timers,
+    pub weight: Weight,
     connection: Option<u64>,
     direct: Option<ProbeResult>,
     /// Only if it is newer than `direct`.
@@ -150,7 +164,15 @@ impl Heard {
     }
 
     pub fn reach(&self) -> Duration {
-        self.timers.reach(self.round_trip())
+        let pause = self.probe_interval() - Duration::from_millis(limits::PROBE_MS);
+        self.timers.reach(self.round_trip()) + 2 * pause
+    }
+
+    pub fn probe_interval(&self) -> Duration {
+        Duration::from_millis(match self.weight {
+            Weight::Voter | Weight::Learner => limits::PROBE_MS,
+            Weight::BetweenLearners => limits::LEARNER_PROBE_MS,
+        })
     }
 
     pub fn datagram_bytes(&self) -> Option<u16> {

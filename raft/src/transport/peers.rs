@@ -4,7 +4,7 @@
 //! a recent probe on its own link came back, which shows that the link works in both directions. Elections count only
 //! such peers. A peer is *reachable* if it answers, or if a probe came back through a [relay](super::relay).
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, timeout_at};
 
 use super::dialer::Dialer;
-use super::path::{Heard, Path};
+use super::path::{Heard, Path, Weight};
 use super::probe::ProbeResult;
 use super::relay;
 use super::wire::{self, Request, Response};
@@ -80,6 +80,21 @@ impl Peers {
             );
         }
         nodes.iter().for_each(|(id, info)| self.introduce(*id, info));
+    }
+
+    /// Records which members have no vote.
+    pub fn note_learners(&self, learners: &BTreeSet<u64>) {
+        for (id, peer) in self.peers.read().iter() {
+            peer.path.heard().weight = match (learners.contains(id), learners.contains(&self.id)) {
+                (false, _) => Weight::Voter,
+                (true, false) => Weight::Learner,
+                (true, true) => Weight::BetweenLearners,
+            };
+        }
+    }
+
+    pub fn weight(&self, node: u64) -> Weight {
+        self.of(node, |heard| Some(heard.weight)).unwrap_or(Weight::Voter)
     }
 
     /// Adds one peer if it is not known yet.
@@ -157,11 +172,12 @@ impl Peers {
         self.of(node, |heard| Some(heard.round_trip())).unwrap_or_default()
     }
 
-    /// The longest round trip to a peer that is reachable.
+    /// The longest round trip to a voter that is reachable. No election or commit waits for a learner.
     pub fn farthest(&self) -> Duration {
         let round_trip = |peer: &Peer| {
             let heard = peer.path.heard();
-            heard.reachable().map(|_| heard.round_trip())
+            let counts = heard.weight == Weight::Voter && heard.reachable().is_some();
+            counts.then(|| heard.round_trip())
         };
         self.peers
             .read()
@@ -194,9 +210,10 @@ impl Peers {
             .is_some()
     }
 
-    /// This node's links to the peers that are reachable.
+    /// This node's links to the peers that are reachable. Nothing depends on those between learners.
     pub fn links(&self) -> Vec<LinkStatus> {
-        let states = self.each(Heard::link_state).into_iter();
+        let state = |heard: &Heard| heard.link_state().filter(|_| heard.weight != Weight::BetweenLearners);
+        let states = self.each(state).into_iter();
         states
             .map(|(to, state)| LinkStatus {
                 from: self.id,
@@ -206,10 +223,20 @@ impl Peers {
             .collect()
     }
 
-    /// The peers that this node has not reached for `time` or longer, and how long each has been silent.
+    /// The peers that this node has not reached for `time` or longer, and how long each has been silent. A learner
+    /// need not reach another learner, and relies on the voters that do.
     pub fn silent_for(&self, time: Duration) -> BTreeMap<u64, Duration> {
+        let voters = self.each(|heard| heard.reachable().filter(|_| heard.weight == Weight::Voter).cloned());
+        let is_reached = |id: u64| {
+            voters
+                .values()
+                .any(|probe| probe.links().iter().any(|link| link.to == id))
+        };
         let silence = |(id, peer): (&u64, &Peer)| {
             let heard = peer.path.heard();
+            if heard.weight == Weight::BetweenLearners && is_reached(*id) {
+                return None;
+            }
             let (own, before) = match heard.latest() {
                 Some(seen) => (seen.age(), Duration::ZERO),
                 None => (peer.known_since.elapsed(), peer.missed_before),

@@ -10,7 +10,9 @@
 //!   learns of the commit with their outcome.
 //! - A follower that was not needed for the last commit gets routine entries only after a short rest. When it is needed
 //!   again, its answer comes before the commit, and the rests end.
+//! - A learner always gets them after a short wait, so that sending to twenty replicas delays no voter's commit.
 
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -22,6 +24,7 @@ use openraft::raft::AppendEntriesRequest;
 use tokio::time::{Instant, sleep_until};
 
 use super::network::{Answer, Peer};
+use super::path::Weight;
 use super::wire::{self, Append};
 use crate::types::{Types, stored_log_id, stored_vote};
 use crate::{batch, history, limits};
@@ -81,6 +84,8 @@ pub struct Pipeline<'a> {
     last_sent: Instant,
     /// A follower that refuses entries is not sent many at once.
     has_succeeded: bool,
+    /// The index of the last entry that the follower has acknowledged in this stream.
+    acknowledged: Option<u64>,
     was_routine: bool,
     is_resting: bool,
 }
@@ -102,6 +107,7 @@ impl<'a> Pipeline<'a> {
             oldest_since: Instant::now(),
             last_sent: Instant::now(),
             has_succeeded: false,
+            acknowledged: None,
             was_routine: false,
             is_resting: false,
         }
@@ -118,6 +124,9 @@ impl<'a> Pipeline<'a> {
     }
 
     async fn next_answer(&mut self) -> Option<Answer> {
+        if self.delays_purge() {
+            return Some(Err(NetworkError::from_string("the learner is too far behind").into()));
+        }
         loop {
             let due = self.waiting.as_ref().map(|(_, due)| *due).filter(|_| self.has_room());
             if due.is_some_and(|due| due <= Instant::now() || self.requests.is_none()) {
@@ -139,6 +148,17 @@ impl<'a> Pipeline<'a> {
                 else => return None,
             }
         }
+    }
+
+    fn is_to_learner(&self) -> bool {
+        self.peer.node.peers.weight(self.peer.id) != Weight::Voter
+    }
+
+    /// The engine purges no entry that a stream still needs, so a learner on a line that is slower than the log grows
+    /// would fill the leader's disk. After an error, the engine purges, and sends a snapshot instead.
+    fn delays_purge(&self) -> bool {
+        let overdue = self.peer.node.log_gauges.purge_overdue.load(Ordering::Relaxed);
+        self.acknowledged.is_some_and(|index| index < overdue) && self.is_to_learner()
     }
 
     fn has_room(&self) -> bool {
@@ -165,6 +185,9 @@ impl<'a> Pipeline<'a> {
             (true, true) => {
                 let gap = node.peers.round_trip(self.peer.id) / limits::BATCHES_PER_ROUND_TRIP;
                 Instant::now() + Duration::from_millis(limits::NOTICE_MS) + gap
+            }
+            (true, false) if self.is_to_learner() => {
+                Instant::now() + node.peers.timers.gather(node.peers.round_trip(self.peer.id))
             }
             // A witness that alone has the last entries would have to lead after a failure.
             (true, false) if self.is_resting && !node.peers.has_witness() => {
@@ -205,6 +228,7 @@ impl<'a> Pipeline<'a> {
         self.bytes_in_flight -= bytes;
         if let Ok(Ok(last)) = &answer {
             self.has_succeeded = true;
+            self.acknowledged = last.as_ref().map(|at| at.index);
             // It shrinks slowly, because requests that share a slow line are answered in bursts.
             *self.patience = (2 * self.oldest_since.elapsed()).max(*self.patience * 3 / 4);
             if bytes > 0 {

@@ -13,7 +13,7 @@ use bytes::Bytes;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::path::Heard;
+use super::path::{Heard, Weight};
 use super::peers::{self, Peers};
 use super::probe::ProbeResult;
 use super::wire::{self, Request, Response};
@@ -32,7 +32,8 @@ pub async fn look_for_relays(peers: Arc<Peers>) {
             continue;
         }
         let answering = peers.answering();
-        for target in peers.known().into_iter().filter(|peer| !answering.contains_key(peer)) {
+        let needs_relay = |peer: &u64| !answering.contains_key(peer) && peers.weight(*peer) != Weight::BetweenLearners;
+        for target in peers.known().into_iter().filter(needs_relay) {
             let current = peers.of(target, Heard::relay);
             let detours = answering
                 .iter()

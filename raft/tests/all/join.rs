@@ -22,6 +22,7 @@ pub async fn join_at(member: &Node, token: &Token) -> Result<Joined, JoinError> 
         info: newcomer,
         introduction: b"test",
         listen: None,
+        replica: false,
         now_ms: NOW_MS,
         check_secrets: &|_| Ok(()),
     };

@@ -8,6 +8,7 @@ mod distance;
 mod leadership;
 mod leases;
 mod membership;
+mod replicas;
 
 use std::collections::BTreeSet;
 use std::sync::mpsc;

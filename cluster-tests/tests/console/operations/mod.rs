@@ -29,7 +29,7 @@ pub const SCENARIOS: &[Scenario] = &[
 type Part = (&'static str, fn(&Browser, &mut Company) -> Result<()>);
 
 fn company(stage: &mut Stage) -> Result<()> {
-    let parts: [Part; 13] = [
+    let parts: [Part; 14] = [
         ("numbers", dashboard::each_number_is_its_list),
         ("outages", dashboard::outages_name_the_stranded),
         ("rise", dashboard::a_rise_names_the_change_before_it),
@@ -37,6 +37,7 @@ fn company(stage: &mut Stage) -> Result<()> {
         ("hand-over", nodes::a_follower_has_the_leader_hand_over),
         ("backup", nodes::a_downloaded_backup_is_whole),
         ("drain", nodes::a_node_is_drained_from_another_and_returns),
+        ("roles", nodes::a_node_is_demoted_and_promoted_again),
         ("restart", nodes::a_restart_reads_the_configuration_again),
         (
             "chores",

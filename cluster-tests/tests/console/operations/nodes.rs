@@ -92,6 +92,19 @@ pub fn a_node_is_drained_from_another_and_returns(browser: &Browser, company: &m
     node.ready()
 }
 
+pub fn a_node_is_demoted_and_promoted_again(browser: &Browser, company: &mut Company) -> Result<()> {
+    company.sign_in(browser)?;
+    let address = company.url(0, &format!("/cluster/nodes/{}", company.cluster.nodes[2].id()?));
+    comes_to_show(browser, &address, "Demote to replica")?;
+    browser.click_and_confirm("Demote to replica")?;
+    browser.see("mfa-3 is now a replica.")?;
+    browser.see("One more node failure will stop logins.")?;
+    comes_to_show(browser, &address, "Promote to voter")?;
+    browser.click_and_confirm("Promote to voter")?;
+    browser.see("mfa-3 is now a voter.")?;
+    company.cluster.until_voter(2)
+}
+
 fn restart(browser: &Browser, node: &str) -> Result<()> {
     browser.open("/cluster?paused=1")?;
     browser.click(node)?;

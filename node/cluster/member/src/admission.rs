@@ -4,10 +4,10 @@
 use std::sync::{Arc, OnceLock};
 
 use async_trait::async_trait;
-use quorate_app::{AdminError, Administrator};
+use quorate_app::{AdminError, Administrator, JoinAs};
 use quorate_core::{JoinTokenId, Level, NodeId, Release, State};
 use quorate_raft::pki::{self, ClusterCa, PkiError};
-use quorate_raft::{Admission, AdmissionError, Admitted, NodeInfo, Successor};
+use quorate_raft::{Admission, AdmissionError, Admitted, NodeInfo, NodeKind, Successor};
 use quorate_replica::Published;
 use quorate_seal::KeyRing;
 use zeroize::Zeroizing;
@@ -83,15 +83,20 @@ impl Admission for Admissions {
         csr_der: &[u8],
         node: &NodeInfo,
         introduction: &[u8],
-        witness: bool,
+        kind: NodeKind,
     ) -> Result<Admitted, AdmissionError> {
         let administrator = self.administrator()?;
         knows_level(&Release::from_bytes(introduction), administrator.state().level())?;
         let authority = self.authority()?;
         let key_digest = pki::key_digest_of(csr_der).map_err(unusable)?;
+        let kind = match kind {
+            NodeKind::Voter => JoinAs::Voter,
+            NodeKind::Witness => JoinAs::Witness,
+            NodeKind::Replica => JoinAs::Replica,
+        };
         let id = administrator
             .cluster
-            .admit_node(JoinTokenId(token_id), &node.name, &node.site, key_digest, witness)
+            .admit_node(JoinTokenId(token_id), &node.name, &node.site, key_digest, kind)
             .await
             .map_err(turned_away)?;
         let state = administrator.state();
@@ -100,9 +105,9 @@ impl Admission for Admissions {
             certificate_der: certify(&authority, &state, id, csr_der, node)?,
             ca_der: authority.certificate_der().to_vec(),
             cluster_id: state.cluster().map(|cluster| cluster.id).unwrap_or_default(),
-            secrets: match witness {
-                true => Zeroizing::default(),
-                false => Zeroizing::new(self.keys.to_text().as_bytes().to_vec()),
+            secrets: match kind {
+                JoinAs::Witness => Zeroizing::default(),
+                JoinAs::Voter | JoinAs::Replica => Zeroizing::new(self.keys.to_text().as_bytes().to_vec()),
             },
         })
     }
@@ -130,6 +135,10 @@ impl Admission for Admissions {
 
     fn is_witness(&self, node_id: u64) -> bool {
         !self.published.state().is_full_node(NodeId(node_id))
+    }
+
+    fn is_replica(&self, node_id: u64) -> bool {
+        self.published.state().is_replica(NodeId(node_id))
     }
 
     fn is_name_of_another(&self, node_id: u64, name: &str) -> bool {

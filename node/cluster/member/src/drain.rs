@@ -100,7 +100,7 @@ impl Steps {
     /// The only voter does not wait: a balancer has no other node, and the outage would only be longer.
     async fn wait_for_balancers(&self, raft: &Raft) {
         let until = self.drain.last_promise().map(|promised| promised + self.wait);
-        if let Some(until) = until.filter(|until| *until > Instant::now() && raft.status().voters.len() > 1) {
+        if let Some(until) = until.filter(|until| *until > Instant::now() && !is_only_voter(raft)) {
             tracing::info!(
                 at_most_s = self.wait.as_secs(),
                 "this node now reports not ready; waiting for load balancers to notice"
@@ -108,6 +108,11 @@ impl Steps {
             sleep_until(until).await;
         }
     }
+}
+
+fn is_only_voter(raft: &Raft) -> bool {
+    let status = raft.status();
+    status.voters.iter().all(|voter| *voter == status.id)
 }
 
 /// Makes a drained node report ready again while no other full node does. Never returns.

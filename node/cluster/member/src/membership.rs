@@ -1,12 +1,12 @@
-//! Background tasks for the cluster's membership: a joined node becomes a learner and then a voter by itself, and the
-//! leader completes replacements.
+//! Background tasks for the cluster's membership: a joined node becomes a learner and then a voter by itself, a
+//! promoted replica asks for its vote, and the leader completes replacements.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_app::Administrator;
-use quorate_core::{NodeId, Replacement};
+use quorate_core::{NodeId, Replacement, State};
 use quorate_raft::{NodeInfo, PromotionProgress, Raft};
 use quorate_replica::Published;
 use quorate_storage::DataDir;
@@ -27,21 +27,41 @@ const REPLACEMENTS_INTERVAL: Duration = Duration::from_secs(1);
 /// How often the list of members is compared with the one on disk.
 const KEEP_PEERS_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Makes this node a voter unless it is one already, however long that takes. Then deletes the files that damaged
-/// predecessors left here, except those of the last one. A `spare` first waits until that state calls for it.
+/// How often a replica checks whether it was promoted. The administrator's command waits for that.
+const PROMOTION_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Makes this node a voter or a replica unless it is one already, however long that takes. Then deletes the files that
+/// damaged predecessors left here, except those of the last one. A spare first waits until the state calls for it.
+/// Never returns.
 pub async fn take_part(
     raft: Raft,
     peers: BTreeMap<u64, NodeInfo>,
     data_dir: Arc<DataDir>,
-    spare: Option<Arc<Published>>,
+    published: Arc<Published>,
+    is_spare: bool,
 ) {
-    if let Some(published) = spare {
-        stand_by(&raft, &peers, &published).await;
+    loop {
+        if is_spare {
+            stand_by(&raft, &peers, &published).await;
+        }
+        enter(&raft, &peers).await;
+        if let Err(error) = data_dir.forget_damaged() {
+            tracing::warn!(%error, "cannot delete the files that an earlier replacement left in the data directory");
+        }
+        sleep(PROMOTION_INTERVAL).await;
+        while !is_promoted(&raft, &published.state()) {
+            sleep(PROMOTION_INTERVAL).await;
+        }
     }
-    become_voter(raft, peers).await;
-    if let Err(error) = data_dir.forget_damaged() {
-        tracing::warn!(%error, "cannot delete the files that an earlier replacement left in the data directory");
-    }
+}
+
+/// Whether this node is a learner that should vote. One that is being removed or replaced should not.
+fn is_promoted(raft: &Raft, state: &State) -> bool {
+    let status = raft.status();
+    let id = NodeId(status.id);
+    let last = state.cluster().and_then(|cluster| cluster.replacement);
+    let is_replaced = last.is_some_and(|last| last.damaged == id && state.node(last.successor).is_some());
+    status.learners.contains(&status.id) && state.node(id).is_some_and(|node| !node.replica) && !is_replaced
 }
 
 /// Follows the log as a learner until this node is chosen to replace a voter.
@@ -63,7 +83,7 @@ async fn stand_by(raft: &Raft, peers: &BTreeMap<u64, NodeInfo>, published: &Publ
     }
 }
 
-async fn become_voter(raft: Raft, peers: BTreeMap<u64, NodeInfo>) {
+async fn enter(raft: &Raft, peers: &BTreeMap<u64, NodeInfo>) {
     loop {
         let status = raft.status();
         if status.voters.contains(&status.id) {
@@ -74,6 +94,7 @@ async fn become_voter(raft: Raft, peers: BTreeMap<u64, NodeInfo>) {
             PromotionProgress::CatchingUp { applied, of } => tracing::info!(applied, of, "catching up"),
             PromotionProgress::Promoting => tracing::info!("caught up with the leader; becoming a voter"),
             PromotionProgress::Voter => tracing::info!("this node is a voter"),
+            PromotionProgress::Replica => tracing::info!("caught up with the leader; this node is a replica"),
         };
         let deadline = Instant::now() + ENTER_WITHIN;
         match raft.enter(peers.clone(), deadline, &mut progress).await {
@@ -91,7 +112,7 @@ pub async fn complete_replacements(raft: Raft, administrator: Arc<Administrator>
         let status = raft.status();
         let replacement = administrator.state().cluster().and_then(|cluster| cluster.replacement);
         let votes = |node: NodeId| status.voters.contains(&node.0);
-        // The successor of a damaged spare is a spare again, and does not vote.
+        // The successor of a damaged spare or replica has the same role, and does not vote.
         let is_member = |node: NodeId| status.nodes.contains_key(&node.0);
         let is_due = |last: &Replacement| !last.completed && is_member(last.successor) && !votes(last.damaged);
         let Some(last) = replacement.filter(is_due).filter(|_| status.leader == Some(status.id)) else {

@@ -104,6 +104,7 @@ mod tests {
                 site: "".into(),
                 key_digest: [2; 32],
                 witness: true,
+                replica: false,
             }),
         ] {
             apply(Arc::make_mut(&mut view.state), Stamp { ms: 1 }, &command.to_bytes()).unwrap();

@@ -32,3 +32,8 @@ pub enum MonitoringError {
     #[error(transparent)]
     Metrics(#[from] prometheus::Error),
 }
+
+/// Whether a member is a replica. One that is being demoted counts as a voter while it has a vote.
+fn is_replica(status: &quorate_raft::RaftStatus, state: &quorate_core::State, id: u64) -> bool {
+    state.is_replica(quorate_core::NodeId(id)) && !status.voters.contains(&id)
+}

@@ -212,6 +212,8 @@ fn seen_by_use_cases(status: RaftStatus, state: &State, own: &Release) -> Cluste
         witness: state.node(NodeId(*id)).is_some_and(|node| node.witness),
         kind: if status.voters.contains(id) {
             MemberKind::Voter
+        } else if state.is_replica(NodeId(*id)) {
+            MemberKind::Replica
         } else {
             MemberKind::Learner
         },
@@ -284,13 +286,13 @@ fn network_of(status: &RaftStatus) -> NetworkStatus {
     }
 }
 
-/// The sets of voters in force, then the one without removed nodes; empty if those are all the same.
+/// The sets of voters in force, then the one without removed and demoted nodes; empty if those are all the same.
 fn transition(configurations: &[BTreeSet<u64>], state: &State) -> Vec<BTreeSet<NodeId>> {
     let is_removed = |id: &NodeId| state.cluster().is_some_and(|cluster| cluster.removed.contains(id));
     let ids = |voters: &BTreeSet<u64>| BTreeSet::from_iter(voters.iter().copied().map(NodeId));
     let mut sets = Vec::from_iter(configurations.iter().map(ids));
-    let wanted = sets.last().into_iter().flatten().copied().filter(|id| !is_removed(id));
-    let wanted = BTreeSet::from_iter(wanted);
+    let wanted = sets.last().into_iter().flatten().copied();
+    let wanted = BTreeSet::from_iter(wanted.filter(|id| !is_removed(id) && !state.is_replica(*id)));
     // If all voters were removed at the same time, they stay until another node has joined.
     sets.extend(Some(wanted).filter(|wanted| !wanted.is_empty()));
     sets.dedup();

@@ -53,7 +53,8 @@ struct Watch {
 impl Watch {
     /// A dead voter and its spare, if there are both.
     fn look(&mut self, members: &[Member], patience: Duration) -> Option<(NodeId, NodeId)> {
-        let (voters, learners): (Vec<_>, Vec<_>) = members.iter().partition(|member| member.kind == MemberKind::Voter);
+        let of_kind = |kind| Vec::from_iter(members.iter().filter(|member| member.kind == kind));
+        let (voters, learners) = (of_kind(MemberKind::Voter), of_kind(MemberKind::Learner));
         prolong(&mut self.silent, &voters, |voter| voter.release.is_none());
         prolong(&mut self.ready, &learners, |learner| {
             learner.release.is_some() && learner.lag.is_some_and(|lag| lag <= limits::SPARE_LAG_ENTRIES)
@@ -95,7 +96,8 @@ mod tests {
 
     const PATIENCE: Duration = Duration::from_secs(10);
 
-    /// One word for each member: its site, then `-` if silent, `+` for a learner, `w` for a witness, `<` if it lags.
+    /// One word for each member: its site, then `-` if silent, `+` for a learner, `r` for a replica, `w` for a witness,
+    /// `<` if it lags.
     fn members(like: &Member, words: &str) -> Vec<Member> {
         let member = |(id, word): (u64, &str)| Member {
             id: NodeId(id),
@@ -103,6 +105,8 @@ mod tests {
             witness: word.contains('w'),
             kind: if word.contains('+') {
                 MemberKind::Learner
+            } else if word.contains('r') {
+                MemberKind::Replica
             } else {
                 MemberKind::Voter
             },
@@ -132,6 +136,7 @@ mod tests {
             "A B C D-",
             "A B C- A+",
             "A B C- Cw+",
+            "A B C- Cr",
             "A B C- C+<",
             "A B C- C+-",
         ] {

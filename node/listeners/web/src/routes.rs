@@ -258,6 +258,8 @@ fn administrators() -> Table {
         .at(ManageCluster, FINISH_AUTHORITY, authority::finish)
         .at(ManageCluster, CERTIFY_NODE, authority::certify)
         .at(ManageCluster, REMOVE_NODE, cluster::remove_node)
+        .at(ManageCluster, PROMOTE_NODE, cluster::promote_node)
+        .at(ManageCluster, DEMOTE_NODE, cluster::demote_node)
         .at(ReadCluster, SHOW_DRAIN, drain::show)
         .at(ManageCluster, BEGIN_DRAIN, drain::begin)
         .at(ManageCluster, UNDO_DRAIN, drain::undo)

@@ -180,4 +180,6 @@ pub enum NodeRole {
     Voter,
     /// Receives the log, but cannot vote yet.
     Learner,
+    /// Receives the log and answers logins, but never votes or leads.
+    Replica,
 }

@@ -343,7 +343,8 @@ endpoints! {
     END_RESTART_TURN: EndRestartTurn => RestartTurn = Post "/cluster/restart-turn/end"
         "endRestartTurn" "Cluster" "End the turn to restart";
     FINALIZE_UPGRADE: Nothing => UpgradeStatus = Post "/upgrade/finalize"
-        "finalizeUpgrade" "Cluster" "Raise the cluster level; no node can go back to an earlier release after this";
+        "finalizeUpgrade" "Cluster" "Raise the cluster level; no node can go back to an earlier release after this"
+        .query::<crate::FinalizeQuery>();
     DELETE_JOIN_TOKEN: Nothing => Nothing = Delete "/join-tokens/{join_token}"
         "deleteJoinToken" "Cluster" "Delete a join token; refused if a node has joined with it".success(204);
     SHOW_AUTHORITY: Nothing => AuthorityStatus = Get "/authority"
@@ -361,6 +362,10 @@ endpoints! {
         "Create a join token; it is shown only in the response, with the command for the new node".success(201);
     REMOVE_NODE: Nothing => Nothing = Delete "/cluster/nodes/{node}"
         "removeNode" "Cluster" "Permanently remove a node from the cluster".success(204);
+    PROMOTE_NODE: Nothing => Nothing = Post "/cluster/nodes/{node}/promote"
+        "promoteNode" "Cluster" "Make a replica a voter".success(204);
+    DEMOTE_NODE: Nothing => Nothing = Post "/cluster/nodes/{node}/demote"
+        "demoteNode" "Cluster" "Make a voter a replica, which answers logins but never votes".success(204);
     SHOW_DRAIN: Nothing => DrainStatus = Get "/cluster/drain"
         "showDrain" "Cluster" "Show how far the drain of this node is";
     BEGIN_DRAIN: Nothing => DrainStatus = Post "/cluster/drain"

@@ -35,6 +35,9 @@ pub enum KeyPhase {
 pub struct NodeKey {
     pub id: u64,
     pub name: String,
+    /// Whether it is a replica, without which a rotation can be forced.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub replica: bool,
     pub state: NodeKeyState,
     /// The highest number among its keys; 0 if that is not known.
     pub newest: u32,
@@ -50,6 +53,8 @@ pub enum NodeKeyState {
     /// Unsealed, but it cannot store a new key by itself.
     ReadOnly,
     Sealed,
+    /// A replica that has missed a rotation. It needs the key file of another node.
+    Outdated,
     NoAnswer,
     /// It never has the key.
     Witness,
@@ -63,6 +68,9 @@ pub struct RotateKey {
     /// be answered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub grace_ms: Option<u64>,
+    /// Continue without replicas that are down or sealed. They answer no logins until they are given the new key.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub force: bool,
 }
 
 /// Gives a sealed node its passphrase.

@@ -181,7 +181,7 @@ pub use tokens::{
     Algorithm, AssignToken, ChangeToken, CreateToken, CreatedToken, ResyncToken, ShortKey, Token, TokenKind,
     TokenState, VerifyToken,
 };
-pub use upgrade::{EndRestartTurn, NodeRelease, RestartTurn, StricterRule, UpgradeStatus};
+pub use upgrade::{EndRestartTurn, FinalizeQuery, NodeRelease, RestartTurn, StricterRule, UpgradeStatus};
 pub use upstreams::{Upstream, UpstreamSettings};
 pub use users::{ChangeOwnPassword, ChangeUser, CreateUser, SetPassword, SetPin, User, UserQuery};
 pub use vitals::{CertificateExpiry, NodeTolerance, NodeVitals, RecentFailure, Resilience, Tolerance, Vitals};

@@ -1,7 +1,7 @@
 //! Upgrades: the releases of the nodes, and the cluster level.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
+use utoipa::{IntoParams, ToSchema};
 
 /// How far an upgrade of the cluster has come.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
@@ -17,6 +17,17 @@ pub struct UpgradeStatus {
     /// What the next level makes stricter for this cluster's configuration. Absent if nothing.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stricter: Vec<StricterRule>,
+}
+
+/// How to finalize an upgrade.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[serde(deny_unknown_fields)]
+#[into_params(parameter_in = Query)]
+pub struct FinalizeQuery {
+    /// Continue without replicas that do not answer. One that returns with an earlier release stops until it is
+    /// upgraded.
+    pub force: Option<bool>,
 }
 
 /// A rule of the next level that rejects logins that work today, or asks for more.

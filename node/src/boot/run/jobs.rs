@@ -44,7 +44,8 @@ pub(super) fn start(
         stack.raft.clone(),
         stack.peers.clone(),
         stack.data_dir.clone(),
-        config.cluster.spare.then(|| stack.published.clone()),
+        stack.published.clone(),
+        config.cluster.spare,
     ));
     background.spawn(follow_preferred_sites(stack.raft.clone(), stack.settings.clone()));
     background.spawn(keep_peers(stack.raft.clone(), stack.data_dir.clone()));

@@ -1,6 +1,6 @@
 //! Checks of the links between the nodes, and for nodes that were cloned or reverted.
 
-use quorate_api::{ClusterStatus, LinkCondition};
+use quorate_api::{ClusterStatus, LinkCondition, NodeRole};
 use quorate_cli::status::{conflicts, describe_link};
 
 use super::checks;
@@ -10,6 +10,12 @@ pub fn check(status: &ClusterStatus) -> Vec<Finding> {
     let conflicts = conflicts(status)
         .into_iter()
         .map(|(found, remedy)| bad(checks::CONFLICT, found, remedy));
+    let is_replica = |id| {
+        status
+            .nodes
+            .iter()
+            .any(|it| it.id == id && it.role == NodeRole::Replica)
+    };
     let links = status.links.iter().map(|link| {
         let found = describe_link(status, link);
         match link.condition {
@@ -23,6 +29,11 @@ pub fn check(status: &ClusterStatus) -> Vec<Finding> {
                 checks::LINK,
                 found,
                 "logins wait for lost packets; check the line and its load",
+            ),
+            LinkCondition::Broken if is_replica(link.from) || is_replica(link.to) => warning(
+                checks::LINK,
+                found,
+                "allow UDP traffic between the cluster ports of the replica and every voter (MTU 1280)",
             ),
             LinkCondition::Broken => bad(
                 checks::LINK,

@@ -23,7 +23,13 @@ pub fn check(view: &View, now_ms: u64) -> Vec<Finding> {
         .filter_map(|(node, report)| Some((&node.name[..], report?.audit_head.as_deref()?)));
     findings.extend(audit_heads(heads));
     findings.extend(audit_growth(&view.status));
-    for (node, report) in view.nodes().filter(|(node, _)| node.id != view.status.node) {
+    // Replicas need not reach each other.
+    let is_replica = |node: &NodeStatus| node.role == NodeRole::Replica;
+    let is_at_replica = view
+        .nodes()
+        .any(|(node, _)| node.id == view.status.node && is_replica(node));
+    let is_checked = |node: &NodeStatus| node.id != view.status.node && !(is_at_replica && is_replica(node));
+    for (node, report) in view.nodes().filter(|(node, _)| is_checked(node)) {
         findings.push(member(node, report, now_ms));
     }
     if let Some((node, Some(own))) = view.nodes().find(|(node, _)| node.id == view.status.node) {
@@ -38,8 +44,20 @@ pub fn check(view: &View, now_ms: u64) -> Vec<Finding> {
 }
 
 fn cluster(status: &ClusterStatus) -> Finding {
-    let nodes = counted(status.nodes.len(), "node");
-    let voters = || status.nodes.iter().filter(|node| node.role != NodeRole::Learner);
+    let nodes = match status.nodes.len() - without_replicas(status) {
+        0 => counted(status.nodes.len(), "node"),
+        replicas => format!(
+            "{} and {}",
+            counted(without_replicas(status), "node"),
+            counted(replicas, "replica")
+        ),
+    };
+    let voters = || {
+        status
+            .nodes
+            .iter()
+            .filter(|node| matches!(node.role, NodeRole::Leader | NodeRole::Voter))
+    };
     if !status.quorum && 2 * voters().filter(|node| node.down_since_ms.is_none()).count() > voters().count() {
         let remedy = "run this check again, and also on the other nodes; look at their links, clocks and disks";
         return bad(
@@ -53,7 +71,7 @@ fn cluster(status: &ClusterStatus) -> Finding {
                       if they are permanently lost: quorate recover --help";
         return bad(checks::QUORUM, "no quorum", remedy);
     }
-    if status.nodes.len() < 3 {
+    if without_replicas(status) < 3 {
         let remedy = "add nodes, because it takes three to survive a failure: quorate join-token create";
         return bad(checks::CLUSTER, nodes, remedy);
     }
@@ -61,9 +79,17 @@ fn cluster(status: &ClusterStatus) -> Finding {
     good(checks::CLUSTER, format!("{nodes}, leader {leader}"))
 }
 
+fn without_replicas(status: &ClusterStatus) -> usize {
+    status
+        .nodes
+        .iter()
+        .filter(|node| node.role != NodeRole::Replica)
+        .count()
+}
+
 /// Without a quorum, or with fewer than three nodes, [`cluster`] has said it all.
 fn resilience(view: &View) -> Option<Finding> {
-    let is_redundant = view.status.quorum && view.status.nodes.len() >= 3;
+    let is_redundant = view.status.quorum && without_replicas(&view.status) >= 3;
     let remedy = "do not stop a node until all voters are running, unsealed and in service";
     Some(match view.resilience().filter(|_| is_redundant)?.now {
         Tolerance::Failures(failures @ 1..) => {
@@ -125,7 +151,14 @@ fn member(node: &NodeStatus, report: Option<&NodeVitals>, now_ms: u64) -> Findin
         let remedy = format!(
             "start {name}, or allow UDP traffic to {cluster} (MTU 1280); if it is permanently lost: quorate remove {id}"
         );
-        return bad(checks::MEMBER, format!("{name}: {down}"), remedy);
+        return match node.role {
+            NodeRole::Replica => warning(
+                checks::REPLICA,
+                format!("{name}: {down}; the quorum is not affected"),
+                remedy,
+            ),
+            _ => bad(checks::MEMBER, format!("{name}: {down}"), remedy),
+        };
     }
     let silent = node.version.is_none().then_some("did not answer this check");
     let remedy = format!("on {name}, run: quorate doctor");

@@ -19,7 +19,7 @@ use crate::{boot, cli::block_on};
 ///
 /// The join token authenticates this machine and the cluster to each other. This machine then receives its certificate
 /// and the application key, and creates its data directory. When you start the node, it copies all data as a learner,
-/// and then automatically becomes a voter.
+/// and then automatically becomes a voter, unless it joins as a replica.
 ///
 /// Before the join token is used, the cluster checks that it reaches this machine at its advertised address. If the
 /// command fails, fix the cause and run it again with the same join token.
@@ -27,7 +27,8 @@ use crate::{boot, cli::block_on};
 #[command(after_help = "\
 Examples (`quorate join-token create` prints the complete command):
   quorate join 10.0.0.1:7443 --token qj1-… && systemctl start quorate
-  quorate join 10.0.0.1:7443 --token qj1-… --run")]
+  quorate join 10.0.0.1:7443 --token qj1-… --run
+  quorate join 10.0.0.1:7443 --token qj1-… --replica")]
 pub struct Join {
     /// Cluster address of any node
     #[arg(value_name = "HOST:PORT")]
@@ -38,6 +39,9 @@ pub struct Join {
     /// Join as a witness: vote and keep the log, but get no application key and answer no logins
     #[arg(long)]
     witness: bool,
+    /// Join as a replica: answer logins and hold all secrets, but never vote or lead
+    #[arg(long, conflicts_with = "witness")]
+    replica: bool,
     /// Join even if the cluster cannot reach this machine's advertised address yet
     #[arg(long)]
     skip_address_check: bool,
@@ -55,6 +59,7 @@ struct Joined {
     cluster_id: String,
     node_id: u64,
     witness: bool,
+    replica: bool,
     data_dir: String,
     ca_file: String,
     peers: Vec<String>,
@@ -78,6 +83,7 @@ impl Join {
         let mut progress = |sentence: &str| eprintln!("{sentence}");
         let options = boot::JoinOptions {
             as_witness: self.witness,
+            as_replica: self.replica,
             skip_address_check: self.skip_address_check,
         };
         let joined = boot::join(&config, &self.node, &token, options, &mut progress).await?;
@@ -88,6 +94,7 @@ impl Join {
             cluster_id: joined.cluster_id,
             node_id: joined.node_id,
             witness: is_witness(&config.node.data_dir),
+            replica: self.replica,
             data_dir: config.node.data_dir.display().to_string(),
             ca_file: identity::ca_file(&config.node.data_dir).display().to_string(),
             peers: joined.peers,
@@ -98,10 +105,14 @@ impl Join {
 }
 
 fn text(joined: &Joined) -> String {
+    let (kind, role) = match (joined.witness, joined.replica) {
+        (true, _) => (" as a witness", "voter"),
+        (_, true) => (" as a replica", "replica"),
+        _ => ("", "voter"),
+    };
     format!(
-        "This machine has joined the cluster{}.\n\n{}\n\nNext:\n  systemctl start quorate    (or: quorate run)\n  \
-         quorate status             wait until it is a voter and 0 entries behind",
-        if joined.witness { " as a witness" } else { "" },
+        "This machine has joined the cluster{kind}.\n\n{}\n\nNext:\n  systemctl start quorate    (or: quorate run)\n  \
+         quorate status             wait until it is a {role} and 0 entries behind",
         facts(&[
             ("cluster", joined.cluster_id.clone()),
             ("node", joined.node_id.to_string()),

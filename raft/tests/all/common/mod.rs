@@ -182,7 +182,7 @@ impl Admission for Book {
         csr_der: &[u8],
         _node: &NodeInfo,
         _introduction: &[u8],
-        _witness: bool,
+        _kind: quorate_raft::NodeKind,
     ) -> Result<Admitted, AdmissionError> {
         if !self.spent.lock().insert(token_id) {
             return Err(AdmissionError::Spent);

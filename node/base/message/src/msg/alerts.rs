@@ -23,6 +23,7 @@ messages! {
     alert_password_spraying(address) = "logins from {address} are failing for many different user names";
     alert_password_spraying_from_several(count, address) =
         "logins from {count} addresses, including {address}, are failing for many different user names";
+    alert_replica_down(name, time) = "the replica {name} has been unreachable since {time}; the quorum is not affected";
     alert_member_down(name, time) = "the node {name} has been down since {time}";
     alert_former_node(name) =
         "the node {name} from before the recovery is running again; stop it and empty its data directory";

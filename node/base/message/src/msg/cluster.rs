@@ -39,6 +39,13 @@ messages! {
     membership_change_in_progress() = "a membership change is in progress";
     removal_not_complete() =
         "The removal is recorded, but not confirmed yet. Keep the node running, and check the cluster status.";
+    role_change_not_complete() =
+        "The change is recorded, but not complete yet. Keep the node running, and check the cluster status. A node \
+         with cluster.spare remains a spare.";
+    replica_is_not_ready() = "is not ready to vote";
+    repair_replica_first() = "make sure that it is running, unsealed, in service and up to date";
+    is_a_witness() = "is a witness";
+    only_full_node_can_be_replica() = "only a full node can be a replica";
     is_not_host_and_port() = "is not in the form HOST:PORT";
     use_cluster_address() = "use an address such as node1.example.org:7443 or [2001:db8::1]:7443";
     needs_last() = "requires `last`";

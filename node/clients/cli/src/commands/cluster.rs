@@ -1,4 +1,4 @@
-//! `quorate leave` and `remove`: the cluster and its nodes.
+//! `quorate leave`, `remove`, `promote` and `demote`: the cluster and its nodes.
 
 use clap::Args;
 use quorate_api::{ClusterStatus, DrainStage, Tolerance, endpoints};
@@ -9,7 +9,7 @@ use super::status::View;
 use crate::{
     Context,
     api::{Api, Connection},
-    confirm::confirm,
+    confirm::{Confirm, confirm},
     exit::{Done, Exit, Failure},
     names::Nodes,
 };
@@ -100,6 +100,64 @@ impl Remove {
         confirm(self.yes, &format!("Node {name} will be removed permanently.{rest}"))?;
         remove(&api, id).await?;
         context.done(format!("Removed node {name}."));
+        Ok(())
+    }
+}
+
+/// Make a replica a voter
+///
+/// From then on, the node counts towards the quorum, and may lead. It must be running and healthy. If the command is
+/// interrupted, you can repeat it.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example, to move a vote to another node:
+  quorate promote izmir-1
+  quorate demote ankara-2")]
+pub struct Promote {
+    /// Name or ID of the node, as in `quorate status`
+    node: String,
+    #[command(flatten)]
+    at: Connection,
+}
+
+impl Promote {
+    pub async fn perform(self, context: &Context) -> Done {
+        let api = self.at.api(context)?;
+        let status = api.ask(endpoints::SHOW_CLUSTER, &[]).await?;
+        let id = find(&status, &self.node)?;
+        api.order(endpoints::PROMOTE_NODE, &[&id.to_string()]).await?;
+        context.done(format!("Node {} is a voter.", Nodes::of(&api, &status).name(id)));
+        Ok(())
+    }
+}
+
+/// Make a voter a replica
+///
+/// The node keeps its data and continues to answer logins, but no longer votes or leads. The command is refused if
+/// logins would stop. If it is interrupted, you can repeat it.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  quorate demote ankara-2")]
+pub struct Demote {
+    /// Name or ID of the node, as in `quorate status`
+    node: String,
+    #[command(flatten)]
+    at: Connection,
+    #[command(flatten)]
+    confirm: Confirm,
+}
+
+impl Demote {
+    pub async fn perform(self, context: &Context) -> Done {
+        let api = self.at.api(context)?;
+        let view = View::of(&api).await?;
+        let id = find(&view.status, &self.node)?;
+        let rest = what_is_left(view.without(id).map(|without| &without.if_removed));
+        let name = Nodes::of(&api, &view.status).name(id);
+        self.confirm.ask(&format!("Node {name} will no longer vote.{rest}"))?;
+        api.order(endpoints::DEMOTE_NODE, &[&id.to_string()]).await?;
+        context.done(format!("Node {name} is a replica."));
         Ok(())
     }
 }

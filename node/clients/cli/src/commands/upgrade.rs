@@ -1,7 +1,7 @@
 //! `quorate upgrade`: the releases of the nodes, and the cluster level.
 
 use clap::{Args, Subcommand};
-use quorate_api::{StricterRule, UpgradeStatus, endpoints};
+use quorate_api::{FinalizeQuery, StricterRule, UpgradeStatus, endpoints};
 
 use crate::{
     Context,
@@ -34,7 +34,11 @@ enum Action {
     /// Show the version of every node, the cluster level, and which logins the next level changes
     Status,
     /// Finalize the upgrade now by raising the cluster level. After this, nodes cannot be downgraded
-    Finalize,
+    Finalize {
+        /// Continue without replicas that do not answer. One that returns stops until you upgrade it
+        #[arg(long)]
+        force: bool,
+    },
 }
 
 impl UpgradeCommand {
@@ -42,7 +46,12 @@ impl UpgradeCommand {
         let api = self.at.api(context)?;
         let status = match self.action {
             Action::Status => api.ask(endpoints::SHOW_UPGRADE, &[]).await?,
-            Action::Finalize => api.ask(endpoints::FINALIZE_UPGRADE, &[]).await?,
+            Action::Finalize { force } => {
+                let query = FinalizeQuery {
+                    force: force.then_some(true),
+                };
+                api.ask_with(endpoints::FINALIZE_UPGRADE, &[], &query).await?
+            }
         };
         context.format.show(&status, text);
         Ok(())

@@ -60,6 +60,11 @@ fn lines(rule: RuleKind, subject: &str) -> [&'static str; 3] {
             "Node {name} is still down",
             "Resolved: Node {name} was down",
         ],
+        RuleKind::ReplicaDown => [
+            "Replica {name} is unreachable",
+            "Replica {name} is still unreachable",
+            "Resolved: Replica {name} was unreachable",
+        ],
         RuleKind::BackupFailed => [
             "A backup failed",
             "Backups are still failing",

@@ -307,14 +307,21 @@ impl Watch {
         certificates.extend(self.stored.facts(&self.deps.process, now_ms));
         certificates.extend(self.tls.facts(&self.deps.process.replica.state(), now_ms));
         let outside = self.outside_facts();
-        let own = [quorum(&status), clock(&status), members(&status), conflicts(&status)];
+        let own = [quorum(&status), clock(&status), conflicts(&status)];
+        let members = members(&status, &self.deps.process.replica.state());
         if let Some(former) = &self.deps.former {
             let names = former.recent_callers();
             self.machine.observe(now_ms, &Fact::FormerNodes { names });
         }
         let reader = &self.deps.process.audit;
         let archive = self.looks_at_audit.then(|| audit(reader.archive_standing()));
-        for fact in own.iter().chain(&archive).chain(&certificates).chain(&outside) {
+        for fact in own
+            .iter()
+            .chain(&members)
+            .chain(&archive)
+            .chain(&certificates)
+            .chain(&outside)
+        {
             self.machine.observe(now_ms, fact);
         }
         self.machine

@@ -25,12 +25,22 @@ pub fn quorum(status: &RaftStatus) -> Fact {
     }
 }
 
-/// The members that do not answer this node.
-pub fn members(status: &RaftStatus) -> Fact {
+/// The members and the replicas that do not answer this node.
+///
+/// A replica reports none: it cannot tell their failure from that of its own link, and twenty replicas would repeat
+/// each alert. For the first reason, a voter without a quorum says nothing new about replicas.
+pub fn members(status: &RaftStatus, state: &State) -> Vec<Fact> {
+    let is_replica = |id: u64| crate::is_replica(status, state, id);
     let named = |(id, since_ms): (&u64, &u64)| Some((status.nodes.get(id)?.name.clone(), *since_ms));
-    Fact::Members {
-        down: status.down_since_ms.iter().filter_map(named).collect(),
-    }
+    let down = |replicas: bool| {
+        let seen = status.down_since_ms.iter().filter(|_| !is_replica(status.id));
+        seen.filter(|(id, _)| is_replica(**id) == replicas)
+            .filter_map(named)
+            .collect()
+    };
+    let mut facts = vec![Fact::Members { down: down(false) }];
+    facts.extend(status.has_quorum.then(|| Fact::Replicas { down: down(true) }));
+    facts
 }
 
 /// The members that were cloned, or that contradict the leader.

@@ -1,6 +1,7 @@
 //! Metrics of consensus, as this node sees it.
 
 use quorate_raft::{Counters, LeaseStatus, LinkState, LogId, RaftStatus, Role, Standing};
+use quorate_core::State;
 
 use super::Scrape;
 
@@ -13,6 +14,18 @@ pub fn collect(scrape: &mut Scrape, status: &RaftStatus) {
     proposals(scrape, status);
     leases(scrape, &status.leases);
     events(scrape, &status.counters);
+}
+
+pub fn replicas(scrape: &mut Scrape, status: &RaftStatus, state: &State) {
+    let is_replica = |id: u64| crate::is_replica(status, state, id);
+    let help = "1 if this node is a replica, which never votes, else 0.";
+    scrape.gauge("quorate_replica", help, is_replica(status.id).into());
+    let help = "1 if this member is a replica, else 0.";
+    let members = scrape.gauges("quorate_member_replica", help, &["peer", "name", "peer_site"]);
+    for (id, info) in &status.nodes {
+        let labels = &[&id.to_string(), &info.name, &info.site];
+        members.with_label_values(labels).set(is_replica(*id).into());
+    }
 }
 
 fn leadership(scrape: &mut Scrape, status: &RaftStatus) {

@@ -110,6 +110,7 @@ impl Collector for Sources {
         let (mut scrape, process) = (Scrape::default(), &*self.process);
         let (status, state) = (self.raft.status(), process.replica.state());
         consensus::collect(&mut scrape, &status);
+        consensus::replicas(&mut scrape, &status, &state);
         node::state(&mut scrape, &state);
         node::audit(&mut scrape, process, &state, status.disk.free_bytes);
         risk::collect(&mut scrape, &state, &process.statistics.standing().rated);

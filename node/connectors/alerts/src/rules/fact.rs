@@ -74,6 +74,11 @@ pub enum Fact {
         /// The name of each, and when it answered last, in ms since 1970.
         down: Vec<(String, u64)>,
     },
+    /// These replicas are down, and no others.
+    Replicas {
+        /// The name of each, and when it answered last, in ms since 1970.
+        down: Vec<(String, u64)>,
+    },
     /// These nodes of the cluster from before a recovery have called recently, and no others.
     FormerNodes {
         /// Their names.

@@ -19,6 +19,7 @@ impl RuleKind {
             Self::CertificateExpires => Help::at("docs/guide/operate/alerts.md#a-certificate-expires"),
             Self::QuorumLost => Help::at("docs/guide/operate/runbooks/lost-majority.md"),
             Self::MemberDown => Help::at("docs/guide/operate/runbooks/dead-node.md"),
+            Self::ReplicaDown => Help::at("docs/guide/install/replicas.md#a-replica-is-down"),
             Self::BackupFailed | Self::BackupOld => Help::at("docs/guide/operate/backup.md#failed-or-overdue-backups"),
             Self::ClockFenced => Help::at("docs/guide/operate/runbooks/wrong-clock.md"),
             Self::DiskFilling => Help::at("docs/guide/operate/runbooks/full-disk.md#advance-warning"),

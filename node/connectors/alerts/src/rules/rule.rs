@@ -50,8 +50,10 @@ pub enum RuleKind {
     CertificateExpires,
     /// The node reaches no quorum.
     QuorumLost,
-    /// Another member does not answer this node.
+    /// Another member, other than a replica, does not answer this node.
     MemberDown,
+    /// A replica does not answer this node.
+    ReplicaDown,
     /// A backup failed.
     BackupFailed,
     /// There has been no backup for too long.
@@ -117,6 +119,7 @@ impl RuleKind {
             | RuleKind::GatewayDown
             | RuleKind::DirectoryDown
             | RuleKind::MemberDown
+            | RuleKind::ReplicaDown
             | RuleKind::CertificateExpires
             | RuleKind::BackupFailed
             | RuleKind::BackupOld
@@ -139,6 +142,7 @@ impl RuleKind {
             RuleKind::GatewayDown
             | RuleKind::DirectoryDown
             | RuleKind::MemberDown
+            | RuleKind::ReplicaDown
             | RuleKind::QuorumLost
             | RuleKind::ClockFenced
             | RuleKind::DiskFull
@@ -176,6 +180,7 @@ impl Rule {
         let rules = [
             (RuleKind::QuorumLost, Some(10)),
             (RuleKind::MemberDown, Some(180)),
+            (RuleKind::ReplicaDown, Some(600)),
             (RuleKind::ClockFenced, Some(60)),
             (RuleKind::DiskFull, None),
             (RuleKind::DiskFilling, None),
@@ -300,7 +305,7 @@ impl Rule {
     pub(super) fn after_ms(&self) -> u64 {
         let default = match self.rule {
             RuleKind::GatewayDown | RuleKind::DirectoryDown => 30,
-            RuleKind::QuorumLost | RuleKind::MemberDown | RuleKind::ClockFenced => 5,
+            RuleKind::QuorumLost | RuleKind::MemberDown | RuleKind::ReplicaDown | RuleKind::ClockFenced => 5,
             RuleKind::AuditDamaged | RuleKind::AddressSourceStale => 600,
             _ => 0,
         };

@@ -97,7 +97,12 @@ impl Watch {
                 let sentence = msg::alert_quorum_lost();
                 self.state(now_ms, "", (!held).then_some(sentence));
             }
-            (RuleKind::MemberDown, Fact::Members { down }) => self.members(now_ms, down),
+            (RuleKind::MemberDown, Fact::Members { down }) => {
+                self.members(now_ms, down, |name, since| msg::alert_member_down(name, since))
+            }
+            (RuleKind::ReplicaDown, Fact::Replicas { down }) => {
+                self.members(now_ms, down, |name, since| msg::alert_replica_down(name, since))
+            }
             (RuleKind::FormerNode, Fact::FormerNodes { names }) => self.former_nodes(now_ms, names),
             (RuleKind::NodeConflict, Fact::NodeConflicts { cloned, contradicted }) => {
                 self.node_conflicts(now_ms, cloned, contradicted)
@@ -197,10 +202,10 @@ impl Watch {
     }
 
     /// An alert is over when its member answers, and also when it has been removed.
-    fn members(&mut self, now_ms: u64, down: &[(String, u64)]) {
+    fn members(&mut self, now_ms: u64, down: &[(String, u64)], sentence: fn(&str, &str) -> Message) {
         let subjects = down.iter().map(|(name, since_ms)| {
             let since = rfc3339(*since_ms).unwrap_or_default();
-            (name.as_str(), msg::alert_member_down(name, &since))
+            (name.as_str(), sentence(name, &since))
         });
         self.only(now_ms, subjects.collect());
     }

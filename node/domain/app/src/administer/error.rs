@@ -110,6 +110,9 @@ pub enum AdminError {
     /// The removal of a node is recorded, and the leader completes it, but the node may still be needed.
     #[error("{}", msg::removal_not_complete())]
     RemovalNotComplete,
+    /// A promotion or demotion is recorded, and completes by itself, but the voters may not have changed yet.
+    #[error("{}", msg::role_change_not_complete())]
+    RoleChangeNotComplete,
     /// The change needs a higher level than the one in force. Nothing was changed.
     #[error("this needs a newer cluster level: upgrade every node, then run `quorate upgrade finalize`")]
     LevelTooLow,

@@ -56,8 +56,8 @@ pub use self::bulk::{
 };
 pub(crate) use self::cluster::ca_key_aad;
 pub use self::cluster::{
-    CertificateReport, Certifier, ClusterOperations, FoundingNode, IssuedJoinToken, LevelKeeper, UpgradeBlockers,
-    certificate_fingerprint, common_level, found_cluster, is_key_of, trusted_pem, unseal_ca_keys,
+    CertificateReport, Certifier, ClusterOperations, FoundingNode, IssuedJoinToken, JoinAs, LevelKeeper,
+    UpgradeBlockers, certificate_fingerprint, common_level, found_cluster, is_key_of, trusted_pem, unseal_ca_keys,
 };
 pub use self::configured::{
     AdministratorAlerts, CertificateOwner, ConfiguredObjects, Credentials, Destination, Edit, LARGE_LISTS,

@@ -276,7 +276,12 @@ async fn a_join_token_admits_one_key_until_it_expires() {
         world.admin.cluster.join_token_secret(issued.id),
         Some(issued.secret.clone())
     );
-    let admit = |token, name, key| world.admin.cluster.admit_node(token, name, "", [key; 32], false);
+    let admit = |token, name, key| {
+        world
+            .admin
+            .cluster
+            .admit_node(token, name, "", [key; 32], crate::JoinAs::Voter)
+    };
     let node = admit(issued.id, "two", 2).await.unwrap();
     assert_eq!(node, NodeId(2));
     assert_eq!(admit(issued.id, "two", 2).await.unwrap(), NodeId(2));

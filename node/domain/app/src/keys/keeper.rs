@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use quorate_core::command::{KeyStep, Resealed};
 use quorate_core::{Sealed, SealedPlace, State};
+use quorate_message::msg;
 use tokio::time::{Instant, sleep};
 
 use super::{Keys, aad_of};
@@ -12,7 +13,15 @@ use crate::{AdminError, limits};
 impl Keys {
     /// Does this node's part in every rotation. Runs on every node, also without a key. Never returns.
     pub async fn run(&self) {
-        tokio::join!(self.keep_state(), self.keep_files());
+        tokio::join!(self.keep_state(), self.keep_files(), self.report_missed_rotation());
+    }
+
+    /// A replica that was left behind learns of the rotation only when it has caught up.
+    async fn report_missed_rotation(&self) {
+        while !self.deps.keys.is_empty() || self.is_keyless() {
+            sleep(limits::KEY_INTERVAL).await;
+        }
+        tracing::error!("{}", msg::this_node_lacks_key(self.current()));
     }
 
     /// The grace is measured by each node's monotonic clock, from when it saw the switch.

@@ -16,11 +16,12 @@ use crate::{AdminError, limits};
 
 impl Keys {
     /// Switches to a new key, and returns its number. The rest follows in the background; previous keys are accepted
-    /// for `grace_ms` more, by default as long as a challenge can be answered.
+    /// for `grace_ms` more, by default as long as a challenge can be answered. With `force`, replicas that are down or
+    /// sealed are left without the new key.
     ///
     /// # Errors
     /// [`AdminError::Key`] names the node that cannot take the key. The current key stays in use then.
-    pub async fn rotate(&self, actor: Actor, grace_ms: Option<u64>) -> Result<u32, AdminError> {
+    pub async fn rotate(&self, actor: Actor, grace_ms: Option<u64>, force: bool) -> Result<u32, AdminError> {
         let replica = &self.deps.replica;
         replica
             .barrier(Instant::now() + limits::ADMINISTRATION_DEADLINE)
@@ -35,20 +36,26 @@ impl Keys {
             return Err(AdminError::field("grace_ms", msg::is_too_long(), hint));
         }
         let holders = self.holders().await;
-        let key = self.hand_out(&holders).await;
+        let is_left_behind = |it: &&Holder| force && it.is_absent_replica() && it.id != self.deps.node;
+        let (left_behind, mut receivers): (Vec<_>, Vec<_>) = holders.iter().partition(is_left_behind);
+        // Voters first: if this fails halfway, no replica has a key whose number a forced rotation would use again.
+        receivers.sort_by_key(|holder| holder.is_replica);
+        let key = self.hand_out(&receivers).await;
         let key = key.map_err(|why| AdminError::Key(msg::key_was_not_rotated(why)))?;
-        let holders = holders.iter().map(|holder| holder.id).collect();
         let step = KeyStep::Switch {
             actor,
-            holders,
+            holders: holders.iter().map(|holder| holder.id).collect(),
             grace_ms,
         };
         let switch = self.command(key, step);
         self.submitter.submit(&switch, limits::ADMINISTRATION_DEADLINE).await?;
+        for Holder { name, .. } in left_behind {
+            tracing::warn!(replica = name, key, "the key was rotated without this replica");
+        }
         Ok(key)
     }
 
-    async fn hand_out(&self, holders: &[Holder]) -> Result<u32, String> {
+    async fn hand_out(&self, holders: &[&Holder]) -> Result<u32, String> {
         let new = self.next_key(holders)?;
         for Holder { id, name, .. } in holders {
             let sealed = self.deps.seal(addressed_to(*id), new.to_text().as_bytes());
@@ -59,9 +66,9 @@ impl Keys {
     }
 
     /// A random key; or, if a node cannot store one, the key that the operator has put in place.
-    fn next_key(&self, holders: &[Holder]) -> Result<KeyRing, String> {
+    fn next_key(&self, holders: &[&Holder]) -> Result<KeyRing, String> {
         let (mut newest, mut read_only) = (0, None);
-        for Holder { name, holding, .. } in holders {
+        for Holder { name, holding, .. } in holders.iter().filter(|it| !it.is_absent_replica()) {
             let holding = holding.ok_or_else(|| format!("{name} does not answer; start it, or remove it"))?;
             if holding.is_sealed {
                 return Err(format!("{name} is sealed; unseal it, or remove it"));
@@ -70,6 +77,14 @@ impl Keys {
             if !holding.is_writable {
                 read_only = Some((name, holding.newest));
             }
+        }
+        let absent = Vec::from_iter(holders.iter().filter(|it| it.is_absent_replica()).map(|it| &*it.name));
+        if !absent.is_empty() {
+            return Err(format!(
+                "these replicas are down or lack the current key: {}; bring them back, or continue without them with \
+                 --force",
+                absent.join(", ")
+            ));
         }
         if let Some((name, supplied)) = read_only {
             let unused = self.deps.keys.only(KeyId(supplied));
@@ -100,6 +115,12 @@ impl Keys {
             self.store.replace(both).await?;
         }
         ring.add(&new).map_err(|error| error.to_string())
+    }
+}
+
+impl Holder {
+    fn is_absent_replica(&self) -> bool {
+        self.is_replica && self.holding.is_none_or(|holding| holding.is_sealed)
     }
 }
 

@@ -1,7 +1,8 @@
 //! What nodes ask each other about their keys. No answer contains a key.
 
+use futures_util::future::join_all;
 use minicbor::{Decode, Encode};
-use quorate_core::NodeId;
+use quorate_core::{Node, NodeId};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -38,6 +39,7 @@ pub struct KeyReport {
 pub struct Holder {
     pub id: NodeId,
     pub name: String,
+    pub is_replica: bool,
     /// None if it does not answer.
     pub holding: Option<KeyReport>,
 }
@@ -46,13 +48,20 @@ impl Keys {
     /// Asks every full node that was admitted, whether it is a member yet or not.
     pub async fn holders(&self) -> Vec<Holder> {
         let state = self.deps.state();
-        let mut holders = Vec::new();
-        for node in Vec::from_iter(state.nodes().filter(|node| !node.witness)) {
-            let (id, name) = (node.id, node.name.to_string());
-            let holding = self.ask(id, &KeyRequest::Report).await.ok();
-            holders.push(Holder { id, name, holding });
+        let mut asked = Vec::new();
+        for node in state.nodes().filter(|node| !node.witness) {
+            asked.push(self.holder(node));
         }
-        holders
+        join_all(asked).await
+    }
+
+    async fn holder(&self, node: &Node) -> Holder {
+        Holder {
+            id: node.id,
+            name: node.name.to_string(),
+            is_replica: node.replica,
+            holding: self.ask(node.id, &KeyRequest::Report).await.ok(),
+        }
     }
 
     /// Answers another node.

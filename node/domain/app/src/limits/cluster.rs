@@ -93,6 +93,12 @@ pub const REPORT_CATCH_UP: Duration = Duration::from_millis(150);
 /// removed node is told to stop. It is shorter than a request may take, so that the answer can say what was recorded.
 pub const REMOVAL_DEADLINE: Duration = Duration::from_secs(6);
 
+/// How long a promotion or demotion waits until the new membership is committed. It may need a hand-over too.
+pub const ROLE_CHANGE_DEADLINE: Duration = REMOVAL_DEADLINE;
+
+/// How often it checks meanwhile: often compared to the half second in which the change starts.
+pub const ROLE_CHANGE_CHECK: Duration = Duration::from_millis(50);
+
 /// How long a leader tries to hand over at an administrator's request: several elections.
 pub const HAND_OVER_DEADLINE: Duration = Duration::from_secs(5);
 

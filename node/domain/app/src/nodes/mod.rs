@@ -14,6 +14,7 @@ mod readiness;
 mod report;
 mod resilience;
 mod restart_turn;
+mod roles;
 mod test_alerts;
 #[cfg(test)]
 mod tests;
@@ -225,7 +226,18 @@ struct Reported {
 impl Nodes {
     /// How long a member's report is waited for.
     pub fn report_patience(&self) -> std::time::Duration {
-        limits::REPORT_DEADLINE + self.replica.round_trip()
+        // A replica may be farther away than any voter.
+        let status = self.replica.status();
+        let own = status
+            .network
+            .links
+            .iter()
+            .filter(|link| link.ends.contains(&status.node));
+        let round_trips = own.filter_map(|link| match link.state {
+            crate::LinkState::Working { round_trip_us, .. } => Some(std::time::Duration::from_micros(round_trip_us)),
+            crate::LinkState::Broken { .. } => None,
+        });
+        limits::REPORT_DEADLINE + round_trips.fold(self.replica.round_trip(), Ord::max)
     }
 
     /// Asks all members. Needs no quorum.

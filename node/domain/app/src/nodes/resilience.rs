@@ -2,7 +2,7 @@
 //!
 //! Logins need a majority of each set of voters, and one voter that serves them. The functions here are pure.
 //!
-//! Caveat: the conditions are one node's view at one moment. Learners are not counted, not even spares.
+//! Caveat: the conditions are one node's view at one moment. Spares and replicas are not counted.
 
 use std::collections::BTreeSet;
 
@@ -123,6 +123,21 @@ impl Resilience {
             (Some(_), None) => Err(Shortfall::Drained(after.names(|voter| voter.condition.drained))),
             (_, margin) => Ok(margin.unwrap_or(0)),
         }
+    }
+
+    /// The cluster as it would be if this member voted too.
+    #[must_use]
+    pub fn with_voter(&self, member: &Member, condition: Condition) -> Self {
+        let mut after = self.clone();
+        after.voters.retain(|voter| voter.id != member.id);
+        after.voters.push(Voter {
+            id: member.id,
+            name: member.name.clone(),
+            witness: member.witness,
+            condition,
+        });
+        after.configurations = vec![self.wanted().iter().copied().chain([member.id]).collect()];
+        after
     }
 
     /// Whether a node may restart now. If every restart interrupts logins, as with one or two nodes, waiting for a

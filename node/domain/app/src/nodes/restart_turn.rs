@@ -1,4 +1,5 @@
 //! The turn to restart: a node gets it only while all others are healthy, and ends it when it is healthy again.
+//! No node waits for the health of a replica.
 //!
 //! Caveat: it binds those who ask. A crash, or an operator's `systemctl restart`, takes no turn.
 
@@ -8,7 +9,7 @@ use tokio::time::Instant;
 
 use super::{NodeRequest, Nodes};
 use crate::propose::propose_until_known;
-use crate::{AdminError, limits};
+use crate::{AdminError, Member, MemberKind, limits};
 
 // Witnesses recognise these two answers by their text, also across releases. Any other counts as a node that is down.
 pub(super) const IS_DRAINED: &str = "is drained; restart it, or run `quorate drain --undo` there";
@@ -42,7 +43,8 @@ impl Nodes {
                 return Err(TurnError::Held(name.unwrap_or_else(|| holder.to_string())));
             }
         };
-        self.require_health(|node| node != own).await?;
+        self.require_health(|it| it.id != own && it.kind != MemberKind::Replica)
+            .await?;
         let allowed = self.resilience(limits::HEALTH_DEADLINE).await.allows_restart(own);
         allowed.map_err(|shortfall| AdminError::WouldStopLogins(shortfall.message()))?;
         Ok(self.maintain(actor, own, Maintenance::TakeTurn(number)).await?)
@@ -56,7 +58,7 @@ impl Nodes {
         let turn = self.restart_turn().await?;
         let own = self.replica.status().node;
         if !force {
-            self.require_health(|node| node == own).await?;
+            self.require_health(|it| it.id == own).await?;
         }
         if let Some(holder) = turn.holder.filter(|holder| force || *holder == own) {
             self.maintain(actor, holder, Maintenance::EndTurn(turn.number)).await?;
@@ -81,10 +83,10 @@ impl Nodes {
         matches!(minicbor::decode(question), Ok(NodeRequest::Health(_)))
     }
 
-    async fn require_health(&self, matters: impl Fn(NodeId) -> bool) -> Result<(), TurnError> {
+    async fn require_health(&self, matters: impl Fn(&Member) -> bool) -> Result<(), TurnError> {
         let status = self.replica.status();
         let deadline = Instant::now() + limits::HEALTH_DEADLINE;
-        for member in status.members.into_iter().filter(|member| matters(member.id)) {
+        for member in status.members.into_iter().filter(|member| matters(member)) {
             let health: Option<Result<(), String>> =
                 self.ask(member.id, NodeRequest::Health(status.applied), deadline).await;
             let health = health.unwrap_or_else(|| Err("does not answer; start it, or remove it".to_owned()));

@@ -35,6 +35,22 @@ pub struct ClusterStatus {
     pub disk: DiskStatus,
 }
 
+impl ClusterStatus {
+    /// The members to offer to a device or an agent. A replica serves only its own site, so it is offered only by
+    /// itself, and then comes first.
+    pub fn servers(&self) -> impl Iterator<Item = &Member> {
+        let is_replica = |member: &&Member| member.kind == MemberKind::Replica;
+        let own = self.members.iter().filter(is_replica).filter(|it| it.id == self.node);
+        own.chain(self.members.iter().filter(move |it| !it.witness && !is_replica(it)))
+    }
+
+    /// The number of members that vote, or are about to.
+    #[must_use]
+    pub fn count_without_replicas(&self) -> usize {
+        self.members.iter().filter(|it| it.kind != MemberKind::Replica).count()
+    }
+}
+
 /// A node's clock compared with the cluster's time, on which a majority of the voters agree.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ClockStatus {
@@ -112,7 +128,10 @@ pub struct Member {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MemberKind {
     Voter,
+    /// Will vote once it has caught up, or is a spare.
     Learner,
+    /// Never votes.
+    Replica,
 }
 
 /// The queue of the local proposer, which batches commands.

@@ -95,6 +95,11 @@ impl TestReplica {
         *self.members.lock() = levels.iter().enumerate().map(member).collect();
     }
 
+    /// Makes one of the members of [`Self::run_releases`] a replica.
+    pub(crate) fn make_replica(&self, at: usize) {
+        self.members.lock()[at].kind = MemberKind::Replica;
+    }
+
     pub(crate) fn fail_next(&self, faults: impl IntoIterator<Item = Fault>) {
         self.inner.lock().faults.extend(faults);
     }

@@ -34,7 +34,7 @@ impl AdmitSuccessor {
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
         let cluster = state.cluster().ok_or(Refusal::NotFounded)?;
         let damaged = state.node(self.damaged).ok_or(Refusal::NotFound)?;
-        if let Some(last) = &cluster.replacement {
+        if let Some(last) = blocking_replacement(state, damaged) {
             let same = last.damaged == self.damaged;
             let its_key = state.node(last.successor).map(|node| node.key_digest);
             if same && its_key == Some(self.key_digest) {
@@ -60,6 +60,15 @@ impl AdmitSuccessor {
         let admitted = successor_admitted(cluster, self.damaged, node, self.by, now_ms);
         Ok(Decided::new(Outcome::Node(id), vec![admitted]))
     }
+}
+
+/// The last replacement, if it can delay that of `node`. A voter does not wait for the replacement of a replica.
+pub(super) fn blocking_replacement(state: &State, node: &Node) -> Option<Replacement> {
+    let last = state.cluster()?.replacement?;
+    let is_of_replica = [last.damaged, last.successor]
+        .into_iter()
+        .any(|id| state.is_replica(id));
+    (node.replica || !is_of_replica).then_some(last)
 }
 
 /// Starts the replacement of a damaged or dead node by `node`.

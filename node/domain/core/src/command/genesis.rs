@@ -74,6 +74,7 @@ impl Genesis {
             key_digest: self.key_digest,
             address: None,
             witness: false,
+            replica: false,
         }
     }
 

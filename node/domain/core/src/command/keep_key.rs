@@ -39,7 +39,8 @@ pub enum KeyStep {
         /// On whose behalf.
         #[n(0)]
         actor: Actor,
-        /// The nodes that have it on disk. No full node may be missing, not even one that was admitted just now.
+        /// The nodes that have it on disk, and the replicas that the administrator leaves without it. No full node may
+        /// be missing, not even one that was admitted just now.
         #[n(1)]
         holders: Box<[NodeId]>,
         /// See [`KeysInUse::grace_ms`].

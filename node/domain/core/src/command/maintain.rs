@@ -1,5 +1,5 @@
 //! Maintenance of a machine: the turn to restart, which one node has at a time, upgrades that are sent to it,
-//! and the orders that administrators give it.
+//! the orders that administrators give it, and whether its node votes.
 //!
 //! The turn never expires. A node that does not come back from an update keeps it, so the update reaches no other node.
 
@@ -13,6 +13,7 @@ use crate::{
     level::Level,
     outcome::Refusal,
     permissions::Permission,
+    records::Node,
     state::State,
 };
 
@@ -46,6 +47,12 @@ pub enum Maintenance {
     /// It is given this order. Proposing it again adds a second audit record.
     #[n(460)]
     Order(#[n(0)] NodeOrder),
+    /// Its node is no longer a replica, and will ask for a vote.
+    #[n(530)]
+    Promote,
+    /// Its node becomes a replica, and the leader will take its vote away.
+    #[n(531)]
+    Demote,
 }
 
 /// What an administrator tells a node to do.
@@ -78,13 +85,13 @@ impl Maintain {
     pub(super) fn required_level(&self) -> Level {
         match self.step {
             Maintenance::TakeTurn(_) | Maintenance::EndTurn(_) | Maintenance::Upgrade(_) => Level::SECOND,
-            Maintenance::Order(_) => Level::FOURTH,
+            Maintenance::Order(_) | Maintenance::Promote | Maintenance::Demote => Level::FOURTH,
         }
     }
 
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
         self.actor.permit(state, Permission::ManageCluster)?;
-        state.node(self.node).ok_or(Refusal::NotFound)?;
+        let node = state.node(self.node).ok_or(Refusal::NotFound)?;
         let turn = state.restart_turn();
         let holds = |number| turn.number == number && turn.holder == Some(self.node);
         let happens = match self.step {
@@ -93,6 +100,8 @@ impl Maintain {
             Maintenance::TakeTurn(_) => return Err(Refusal::Conflict),
             Maintenance::EndTurn(number) => holds(number),
             Maintenance::Upgrade(_) | Maintenance::Order(_) => true,
+            Maintenance::Promote | Maintenance::Demote if self.replica() == Some(node.replica) => false,
+            Maintenance::Promote | Maintenance::Demote => check_role_change(state, node).map(|()| true)?,
         };
         let event = happens.then_some(Event::Cluster(ClusterEvent::Maintained(*self)));
         Ok(Decided::done(state.revision(), event.into_iter().collect()))
@@ -103,9 +112,22 @@ impl Maintain {
         let (number, holder) = match self.step {
             Maintenance::TakeTurn(number) => (number, Some(self.node)),
             Maintenance::EndTurn(number) => (number, None),
-            Maintenance::Upgrade(_) | Maintenance::Order(_) => return None,
+            Maintenance::Upgrade(_) | Maintenance::Order(_) | Maintenance::Promote | Maintenance::Demote => {
+                return None;
+            }
         };
         Some(RestartTurn { number, holder })
+    }
+
+    /// Whether the node is a replica after this step, if the step decides that.
+    pub(crate) fn replica(&self) -> Option<bool> {
+        match self.step {
+            Maintenance::Promote => Some(false),
+            Maintenance::Demote => Some(true),
+            Maintenance::TakeTurn(_) | Maintenance::EndTurn(_) | Maintenance::Upgrade(_) | Maintenance::Order(_) => {
+                None
+            }
+        }
     }
 
     pub(crate) fn label(&self) -> &'static str {
@@ -117,6 +139,19 @@ impl Maintain {
             Maintenance::Order(NodeOrder::Drain) => "drain_started",
             Maintenance::Order(NodeOrder::EndDrain) => "drain_ended",
             Maintenance::Order(NodeOrder::HandOver) => "leadership_transfer_requested",
+            Maintenance::Promote => "node_promoted",
+            Maintenance::Demote => "node_demoted",
         }
     }
+}
+
+/// Checks what two commands at the same time could get past the guards of the nodes that propose them.
+fn check_role_change(state: &State, node: &Node) -> Result<(), Refusal> {
+    Refusal::NotAllowed.unless(!node.witness)?;
+    // A successor has inherited its role, and both nodes have the same name until the replacement is complete.
+    let pending = state.cluster().and_then(|it| it.replacement).filter(|it| !it.completed);
+    let is_replacing = |ends: [NodeId; 2]| ends.contains(&node.id) && ends.iter().all(|id| state.node(*id).is_some());
+    Refusal::NotYet.unless(!pending.is_some_and(|it| is_replacing([it.damaged, it.successor])))?;
+    let may_lead = |other: &Node| other.id != node.id && !other.witness && !other.replica;
+    Refusal::InUse.unless(node.replica || state.nodes().any(|other| may_lead(other)))
 }

@@ -281,7 +281,7 @@ pub enum Command {
     /// Changes a user's own factors, trusted browsers or language.
     #[n(46)]
     ChangeOwn(#[n(0)] ChangeOwn),
-    /// Takes or ends a node's turn to restart, or records an upgrade of its machine.
+    /// Takes or ends a node's turn to restart, promotes or demotes it, or records an upgrade of its machine.
     #[n(62)]
     Maintain(#[n(0)] Maintain),
     /// Authorises and records a backup.
@@ -354,7 +354,8 @@ impl Command {
                 let changes = administer.changes.iter().map(Change::required_level);
                 changes.max().unwrap_or_default()
             }
-Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::ReplaceDeadNode(_) => Level::SECOND,
+            Command::SpendJoinToken(SpendJoinToken { replica: true, .. }) => Level::FOURTH,
+            Command::SpendJoinToken(SpendJoinToken { witness: true, .. }) | Command::ReplaceDeadNode(_) => Level::SECOND,
             Command::AdministerAuthority(step) => step.required_level(),
             Command::AdvanceApproval(_) | Command::ConcludeApproval(_) => Level::SECOND,
             Command::ApplyConfiguration(apply) => {

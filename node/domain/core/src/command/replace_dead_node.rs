@@ -3,7 +3,7 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    command::admit_successor::successor_admitted,
+    command::admit_successor::{blocking_replacement, successor_admitted},
     decide::Decided,
     ids::NodeId,
     limits,
@@ -32,11 +32,11 @@ impl ReplaceDeadNode {
         let cluster = state.cluster().ok_or(Refusal::NotFounded)?;
         let dead = state.node(self.dead).ok_or(Refusal::NotFound)?;
         let spare = state.node(self.spare);
-        let spare = spare.filter(|spare| spare.id != dead.id && spare.witness == dead.witness);
+        let spare = spare.filter(|spare| spare.id != dead.id && spare.witness == dead.witness && !spare.replica);
         let spare = spare.ok_or(Refusal::NotFound)?;
         let journal_due_ms = (state.allowance(dead.id)).map(|it| it.until_ms().saturating_add(limits::JOURNAL_WAIT_MS));
         Refusal::NotYet.unless(journal_due_ms.is_none_or(|due_ms| due_ms <= now_ms))?;
-        let events = match cluster.replacement {
+        let events = match blocking_replacement(state, dead) {
             Some(last) if (last.damaged, last.successor) == (dead.id, spare.id) => Vec::new(),
             Some(last) if now_ms < last.admitted_ms.saturating_add(limits::REPLACEMENT_INTERVAL_MS) => {
                 return Err(Refusal::NotYet);

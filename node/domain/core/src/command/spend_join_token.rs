@@ -34,6 +34,9 @@ pub struct SpendJoinToken {
     /// Whether it joins as a witness.
     #[cbor(n(14), skip_if = "crate::codec::is_false")]
     pub witness: bool,
+    /// Whether it joins as a replica.
+    #[cbor(n(15), skip_if = "crate::codec::is_false")]
+    pub replica: bool,
 }
 
 impl SpendJoinToken {
@@ -41,7 +44,9 @@ impl SpendJoinToken {
         let cluster = state.cluster().ok_or(Refusal::NotFounded)?;
         let token = state.join_token(self.token).ok_or(Refusal::NotFound)?;
         if let Some(id) = token.spent_by {
-            let is_same = |node: &Node| node.key_digest == self.key_digest && node.witness == self.witness;
+            let is_same = |node: &Node| {
+                node.key_digest == self.key_digest && (node.witness, node.replica) == (self.witness, self.replica)
+            };
             Refusal::Spent.unless(state.node(id).is_some_and(|node| is_same(node)))?;
             return Ok(Decided::new(Outcome::Node(id), Vec::new()));
         }
@@ -57,6 +62,7 @@ impl SpendJoinToken {
             key_digest: self.key_digest,
             address: None,
             witness: self.witness,
+            replica: self.replica,
         };
         let (mut token, mut cluster) = (JoinToken::clone(token), Cluster::clone(cluster));
         token.spent_by = Some(id);
@@ -71,6 +77,7 @@ impl SpendJoinToken {
     }
 
     fn check(&self, state: &State) -> Result<(), Refusal> {
+        Refusal::NotAllowed.unless(!(self.witness && self.replica))?;
         require(names::is_name(&self.name), Field::Name)?;
         require(names::is_label(&self.site), Field::Site)?;
         Refusal::NameTaken.unless(state.nodes().all(|node| node.name != self.name))?;

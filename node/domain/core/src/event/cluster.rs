@@ -283,6 +283,10 @@ impl ClusterEvent {
                 if let Some(turn) = maintain.turn() {
                     state.put_restart_turn(turn);
                 }
+                if let Some((node, replica)) = state.node(maintain.node).zip(maintain.replica()) {
+                    let node = Node::clone(node);
+                    state.put_node(Node { replica, ..node });
+                }
                 state.append_audit(Entry::Maintained(maintain));
             }
             Self::BackupTaken { actor, node } => state.append_audit(Entry::BackupTaken { actor, node }),

@@ -92,4 +92,7 @@ pub struct Node {
     /// Whether it only votes and keeps the log. It has no application key, and must be sent no secret.
     #[cbor(n(14), skip_if = "crate::codec::is_false")]
     pub witness: bool,
+    /// Whether it is a full node that must not vote or lead. Since level 4.
+    #[cbor(n(15), skip_if = "crate::codec::is_false")]
+    pub replica: bool,
 }

@@ -430,6 +430,11 @@ impl State {
         self.node(id).is_some_and(|node| !node.witness)
     }
 
+    /// Whether this node is admitted, and must not vote or lead.
+    pub fn is_replica(&self, id: NodeId) -> bool {
+        self.node(id).is_some_and(|node| node.replica)
+    }
+
     /// Admitted nodes in the order of their numbers; removed ones are not among them.
     pub fn nodes(&self) -> impl Iterator<Item = &Arc<Node>> + '_ {
         self.nodes.values()

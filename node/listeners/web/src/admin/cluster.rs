@@ -26,6 +26,18 @@ pub(crate) async fn remove_node(call: Call<Nothing>) -> Answer<Nothing> {
     Ok(Reply::plain(Nothing))
 }
 
+pub(crate) async fn promote_node(call: Call<Nothing>) -> Answer<Nothing> {
+    let node = call.site.administrator.cluster.find_node(call.name())?;
+    call.site.nodes.promote(call.actor, node.id).await?;
+    Ok(Reply::plain(Nothing))
+}
+
+pub(crate) async fn demote_node(call: Call<Nothing>) -> Answer<Nothing> {
+    let node = call.site.administrator.cluster.find_node(call.name())?;
+    call.site.nodes.demote(call.actor, node.id).await?;
+    Ok(Reply::plain(Nothing))
+}
+
 /// A node by number or name. A removed node has no record, but is still found so that its removal can be repeated.
 fn node(site: &Site, text: &str) -> Result<NodeId, Failure> {
     let (cluster, members) = (&site.administrator.cluster, site.replica.status().members);
@@ -149,6 +161,7 @@ fn shape(member: &Member, leader: Option<NodeId>) -> NodeStatus {
             MemberKind::Voter if leader == Some(member.id) => NodeRole::Leader,
             MemberKind::Voter => NodeRole::Voter,
             MemberKind::Learner => NodeRole::Learner,
+            MemberKind::Replica => NodeRole::Replica,
         },
         cluster: member.cluster.clone(),
         radius: member.radius.clone(),

@@ -12,7 +12,10 @@ pub(crate) async fn show(call: Call<Nothing>) -> Answer<KeyStatus> {
 }
 
 pub(crate) async fn rotate(call: Call<RotateKey>) -> Answer<KeyStatus> {
-    call.site.keys.rotate(call.actor, call.body.grace_ms).await?;
+    call.site
+        .keys
+        .rotate(call.actor, call.body.grace_ms, call.body.force)
+        .await?;
     Ok(Reply::plain(status(&call.site).await))
 }
 
@@ -51,9 +54,11 @@ fn node(node: &Node, holders: &[Holder], keys: Option<&KeysInUse>) -> NodeKey {
     let holding = holders.iter().find(|it| it.id == node.id).and_then(|it| it.holding);
     NodeKey {
         id: node.id.0,
+        replica: node.replica,
         state: match holding {
             None if node.witness => NodeKeyState::Witness,
             None => NodeKeyState::NoAnswer,
+            Some(holding) if holding.is_sealed && holding.newest > 0 && node.replica => NodeKeyState::Outdated,
             Some(holding) if holding.is_sealed => NodeKeyState::Sealed,
             Some(holding) if holding.is_writable => NodeKeyState::Unsealed,
             Some(_) => NodeKeyState::ReadOnly,

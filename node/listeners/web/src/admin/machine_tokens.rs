@@ -62,8 +62,10 @@ pub(crate) async fn revoke(call: Call<Nothing>) -> Answer<Nothing> {
 
 fn node_urls(site: &Site) -> Vec<String> {
     let status = site.replica.status();
-    let serving = status.members.iter().filter(|member| !member.witness);
-    serving.filter_map(|member| server_url(&member.https)).collect()
+    status
+        .servers()
+        .filter_map(|member| server_url(&member.https))
+        .collect()
 }
 
 /// The URL becomes part of a command that an administrator pastes, so it may contain only a host and a port.

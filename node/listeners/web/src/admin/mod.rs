@@ -94,6 +94,9 @@ impl From<AdminError> for Failure {
             AdminError::RemovalNotComplete => {
                 Failure::new(ProblemKind::OutcomeUnknown).detail(msg::removal_not_complete())
             }
+            AdminError::RoleChangeNotComplete => {
+                Failure::new(ProblemKind::OutcomeUnknown).detail(msg::role_change_not_complete())
+            }
             AdminError::LevelTooLow => Failure::conflict(msg::level_too_low()),
             AdminError::Waits(id) => Failure::conflict(msg::change_pending(id)),
             AdminError::Refused(refusal) => Failure::conflict(msg::request_refused(refusal.message())),

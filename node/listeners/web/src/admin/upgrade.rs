@@ -1,6 +1,6 @@
 //! Upgrades of the cluster.
 
-use quorate_api::{NodeRelease, Nothing, StricterRule, UpgradeStatus};
+use quorate_api::{FinalizeQuery, NodeRelease, Nothing, StricterRule, UpgradeStatus};
 use quorate_app::common_level;
 use quorate_core::{Permission, tightening};
 
@@ -11,7 +11,11 @@ pub(crate) async fn show(call: Call<Nothing>) -> Answer<UpgradeStatus> {
 }
 
 pub(crate) async fn finalize(call: Call<Nothing>) -> Answer<UpgradeStatus> {
-    call.site.administrator.cluster.finalize_upgrade(call.actor).await?;
+    let (query, cluster): (FinalizeQuery, _) = (call.query()?, &call.site.administrator.cluster);
+    match query.force.unwrap_or_default() {
+        true => cluster.force_upgrade(call.actor).await?,
+        false => cluster.finalize_upgrade(call.actor).await?,
+    };
     Ok(Reply::plain(status(&call)))
 }
 

@@ -22,7 +22,8 @@ pub fn text(view: &View, now_ms: u64) -> String {
     }
     for (node, report) in view.nodes() {
         let trouble = down_since(node, now_ms).or_else(|| hindrance(node, report?).map(str::to_owned));
-        head.extend(trouble.map(|trouble| ("WARNING", format!("{}: {trouble}", node.name))));
+        let kind = if node.role == NodeRole::Replica { "replica " } else { "" };
+        head.extend(trouble.map(|trouble| ("WARNING", format!("{kind}{}: {trouble}", node.name))));
     }
     if status.membership_changing {
         head.push(("WARNING", "a membership change is in progress".to_owned()));
@@ -61,6 +62,10 @@ pub fn hindrance(node: &NodeStatus, report: &NodeVitals) -> Option<&'static str>
     let causes = [
         (report.disk_failing, "its disk is full or stalled"),
         (!report.clock_in_time, "its clock is wrong"),
+        (
+            report.sealed && node.role == NodeRole::Replica,
+            "is sealed or has missed a key rotation: quorate key status",
+        ),
         (report.sealed, "sealed, so it answers no logins: quorate unseal"),
         (report.draining, "drained; restart it, or run: quorate drain --undo"),
         (!report.serves && !node.witness, "answers no logins"),
@@ -97,6 +102,7 @@ fn role(node: &NodeStatus) -> &'static str {
         NodeRole::Voter if node.witness => "witness",
         NodeRole::Voter => "voter",
         NodeRole::Learner => "learner",
+        NodeRole::Replica => "replica",
     }
 }
 

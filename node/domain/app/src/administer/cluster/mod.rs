@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 pub use self::authority::{CertificateReport, Certifier, certificate_fingerprint, trusted_pem};
 pub(crate) use self::nodes::ca_key_aad;
-pub use self::nodes::{FoundingNode, IssuedJoinToken, found_cluster, is_key_of, unseal_ca_keys};
+pub use self::nodes::{FoundingNode, IssuedJoinToken, JoinAs, found_cluster, is_key_of, unseal_ca_keys};
 pub use self::upgrade::{LevelKeeper, UpgradeBlockers, common_level};
 use super::Submitter;
 

@@ -30,6 +30,14 @@ pub struct IssuedJoinToken {
     pub ca_fingerprint: [u8; 32],
 }
 
+/// What a machine joins as.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum JoinAs {
+    Voter,
+    Witness,
+    Replica,
+}
+
 /// The first node of a new cluster, for the first command of its log.
 pub struct FoundingNode<'a> {
     pub cluster_id: [u8; 16],
@@ -148,7 +156,7 @@ impl ClusterOperations {
         name: &str,
         site: &str,
         key_digest: [u8; 32],
-        witness: bool,
+        kind: JoinAs,
     ) -> Result<NodeId, AdminError> {
         let mut errors = FieldErrors::default();
         errors.check_label("name", name, false);
@@ -163,7 +171,8 @@ impl ClusterOperations {
             name: name.into(),
             site: site.into(),
             key_digest,
-            witness,
+            witness: kind == JoinAs::Witness,
+            replica: kind == JoinAs::Replica,
         });
         self.submit_for_node(&command).await
     }

@@ -14,13 +14,15 @@ use tokio::time::Instant;
 use super::ClusterOperations;
 use crate::administer::AdminError;
 use crate::limits;
-use crate::ports::{ClusterStatus, Proposed, Replica};
+use crate::ports::{ClusterStatus, MemberKind, Proposed, Replica};
 
 /// Members that prevent a higher level.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct UpgradeBlockers {
     /// Names of members that do not answer, so that their release is not known.
     pub silent: Vec<String>,
+    /// The same for replicas, which an administrator may leave behind.
+    pub silent_replicas: Vec<String>,
     /// Names of members that know no higher level, with their versions.
     pub outdated: Vec<(String, String)>,
 }
@@ -31,7 +33,10 @@ impl fmt::Display for UpgradeBlockers {
         let outdated = outdated.map(|(name, version)| format!("{name} still runs version {version}: upgrade it"));
         let silent = self.silent.iter();
         let silent = silent.map(|name| format!("{name} does not answer: start it, or remove it from the cluster"));
-        f.write_str(&outdated.chain(silent).collect::<Vec<_>>().join("; "))
+        let replicas = self.silent_replicas.iter().map(|name| {
+            format!("the replica {name} does not answer: start it, or continue with `quorate upgrade finalize --force`")
+        });
+        f.write_str(&outdated.chain(silent).chain(replicas).collect::<Vec<_>>().join("; "))
     }
 }
 
@@ -44,6 +49,7 @@ pub fn common_level(status: &ClusterStatus, in_force: Level) -> Result<Level, Up
     let mut common = Level::CURRENT;
     for member in &status.members {
         match &member.release {
+            None if member.kind == MemberKind::Replica => holdouts.silent_replicas.push(member.name.clone()),
             None => holdouts.silent.push(member.name.clone()),
             Some(release) if release.level <= in_force && in_force < Level::CURRENT => {
                 let version = release.version.to_string();
@@ -64,8 +70,23 @@ impl ClusterOperations {
     /// # Errors
     /// [`AdminError::HeldBack`] if a member does not answer or runs a former release.
     pub async fn finalize_upgrade(&self, actor: Actor) -> Result<Level, AdminError> {
-        let in_force = self.submitter.state().level();
-        let to = common_level(&self.submitter.replica.status(), in_force).map_err(AdminError::HeldBack)?;
+        self.raise_level(actor, &self.submitter.replica.status()).await
+    }
+
+    /// The same without the replicas that do not answer. One that returns with a former release stops.
+    ///
+    /// # Errors
+    /// As for [`Self::finalize_upgrade`].
+    pub async fn force_upgrade(&self, actor: Actor) -> Result<Level, AdminError> {
+        let mut status = self.submitter.replica.status();
+        status
+            .members
+            .retain(|it| it.kind != MemberKind::Replica || it.release.is_some());
+        self.raise_level(actor, &status).await
+    }
+
+    async fn raise_level(&self, actor: Actor, status: &ClusterStatus) -> Result<Level, AdminError> {
+        let to = common_level(status, self.submitter.state().level()).map_err(AdminError::HeldBack)?;
         let raise = Command::RaiseLevel(RaiseLevel {
             actor: Some(actor),
             node: self.submitter.node,

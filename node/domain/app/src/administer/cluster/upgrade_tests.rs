@@ -34,6 +34,28 @@ async fn members_that_are_old_or_silent_hold_it_back_by_name() {
 }
 
 #[tokio::test]
+async fn force_leaves_behind_only_replicas_that_do_not_answer() {
+    let world = World::founded();
+    let cluster = &world.admin.cluster;
+    for held_back in [[NEW, None, None], [NEW, NEW, OLD]] {
+        world.replica.run_releases(&held_back);
+        world.replica.make_replica(2);
+        assert!(matches!(
+            cluster.force_upgrade(ROOT).await,
+            Err(AdminError::HeldBack(_))
+        ));
+    }
+    world.replica.run_releases(&[NEW, NEW, None]);
+    world.replica.make_replica(2);
+    let why = cluster.finalize_upgrade(ROOT).await.unwrap_err().to_string();
+    assert!(
+        why.contains("the replica n3 does not answer") && why.contains("--force"),
+        "{why}"
+    );
+    assert_eq!(cluster.force_upgrade(ROOT).await.unwrap(), Level::CURRENT);
+}
+
+#[tokio::test]
 async fn the_level_rises_only_as_far_as_the_oldest_member_knows() {
     let (world, result) = finalized(&[NEW, Some(Level::SECOND), NEW]).await;
     assert_eq!(result.unwrap(), Level::SECOND);

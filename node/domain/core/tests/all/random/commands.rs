@@ -119,6 +119,7 @@ impl Dice<'_> {
                     site: self.text(),
                     key_digest: [self.roll(3) as u8; 32],
                     witness: false,
+                    replica: false,
                 }),
                 _ => Command::RemoveNode(RemoveNode {
                     request,

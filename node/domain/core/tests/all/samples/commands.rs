@@ -91,6 +91,7 @@ pub fn commands() -> Vec<Command> {
             site: "south".into(),
             key_digest: [8; 32],
             witness: false,
+            replica: false,
         }),
         Command::RemoveNode(RemoveNode {
             request,

@@ -53,6 +53,7 @@ impl World {
                 site: words.or("site", "").into(),
                 key_digest: [words.number("key", 2) as u8; 32],
                 witness: words.key("as") == Some("witness"),
+                replica: words.key("as") == Some("replica"),
             }),
             "remove-node" => Command::RemoveNode(RemoveNode {
                 request,

@@ -81,7 +81,7 @@ impl Builder<'_> {
                 match it.step {
                     Maintenance::TakeTurn(turn) | Maintenance::EndTurn(turn) => self.with("turn", turn),
                     Maintenance::Upgrade(digest) => self.with("sha256", HEXLOWER.encode(&digest)),
-                    Maintenance::Order(_) => self,
+                    Maintenance::Order(_) | Maintenance::Promote | Maintenance::Demote => self,
                 }
             }
             Entry::BackupTaken { actor, node } => self.at(*node).by(actor),

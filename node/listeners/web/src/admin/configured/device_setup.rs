@@ -21,10 +21,7 @@ pub(crate) async fn presets(call: Call<Nothing>) -> Answer<Page<DevicePreset>> {
 
 pub(super) fn of(site: &Site, client: &ClientSettings) -> DeviceSetup {
     let (state, status, options) = (site.replica.state(), site.replica.status(), client.radius());
-    let members = status
-        .members
-        .iter()
-        .filter(|member| !member.witness && !member.radius.is_empty());
+    let members = status.servers().filter(|member| !member.radius.is_empty());
     let addresses = distinct(members.map(|member| &member.radius));
     let endpoints = Vec::from_iter(
         addresses

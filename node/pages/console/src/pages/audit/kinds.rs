@@ -65,6 +65,8 @@ static OTHERS: &[(&str, Text)] = &[
     ("drain_started", t("Drain started")),
     ("drain_ended", t("Drain ended")),
     ("leadership_transfer_requested", t("Leadership transfer requested")),
+    ("node_promoted", t("Replica promoted")),
+    ("node_demoted", t("Node demoted to replica")),
     ("key_rotated", t("Application key rotated")),
     ("key_retired", t("Previous application keys retired")),
     ("node_unsealed", t("Node unsealed")),

@@ -3,9 +3,9 @@
 use std::f64::consts::TAU;
 
 use data_encoding::HEXLOWER;
-use quorate_app::AuditFilter;
 use quorate_app::limits::AUDIT_PAGE_MAX;
 use quorate_app::nodes::{Survey, Surveyed};
+use quorate_app::{AuditFilter, MemberKind};
 use quorate_core::Verdict;
 use quorate_core::audit::Entry;
 use quorate_ui::parts::{Chart, Column};
@@ -59,19 +59,26 @@ pub(super) async fn update(visit: Visit) -> Outcome {
 pub(super) async fn part(visit: &Visit, survey: &Survey) -> Result<Html, Refused> {
     let pulse = pulse(visit).await?;
     let leads = |node: &Surveyed| Some(node.member.id) == survey.status.leader;
-    let leader = survey.nodes.iter().position(leads);
-    let spots = spots(survey, leader);
+    // The drawing shows the quorum. Twenty replicas would not fit, and are in the table below it.
+    let drawn = Vec::from_iter(
+        survey
+            .nodes
+            .iter()
+            .filter(|node| node.member.kind != MemberKind::Replica),
+    );
+    let leader = drawn.iter().position(|node| leads(node));
+    let spots = spots(survey, &drawn, leader);
     Ok(Html::of(Live {
         address: (!visit.query.has("paused")).then(|| visit.query.at("/cluster/live")),
         title: match leader {
-            Some(place) => t("{node} is the leader").with("node", &survey.nodes[place].member.name),
+            Some(place) => t("{node} is the leader").with("node", &drawn[place].member.name),
             None => t("The nodes are electing a leader"),
         },
         margin: words::margin(survey),
         alarms: words::margin_warning(survey)
             .and(Html::all(survey.nodes.iter().filter_map(alarm)))
             .and(links::alarms(&survey.status)),
-        lines: lines(survey, &spots),
+        lines: lines(survey, &drawn, &spots),
         spots,
         pulse,
         nodes: nodes(survey),
@@ -95,8 +102,8 @@ fn alarm(node: &Surveyed) -> Option<Notice> {
 }
 
 /// On a ring, where each node keeps its place when the leader changes.
-fn spots(survey: &Survey, leader: Option<usize>) -> Vec<Spot> {
-    let count = survey.nodes.len();
+fn spots(survey: &Survey, drawn: &[&Surveyed], leader: Option<usize>) -> Vec<Spot> {
+    let count = drawn.len();
     let position = |place: usize| match count {
         1 => (0.0, 0.0),
         2 => (place as f64 * 200.0 - 100.0, 0.0),
@@ -117,12 +124,12 @@ fn spots(survey: &Survey, leader: Option<usize>) -> Vec<Spot> {
             leads: leader == Some(place),
         }
     };
-    survey.nodes.iter().enumerate().map(spot).collect()
+    drawn.iter().copied().enumerate().map(spot).collect()
 }
 
 /// One line for each pair of nodes. A node that is down has dashed lines.
-fn lines(survey: &Survey, spots: &[Spot]) -> Vec<Line> {
-    let placed = Vec::from_iter(survey.nodes.iter().map(|node| node.member.id).zip(spots));
+fn lines(survey: &Survey, drawn: &[&Surveyed], spots: &[Spot]) -> Vec<Line> {
+    let placed = Vec::from_iter(drawn.iter().map(|node| node.member.id).zip(spots));
     let pairs = placed.iter().flat_map(|one| {
         placed
             .iter()

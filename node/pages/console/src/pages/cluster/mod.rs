@@ -15,7 +15,7 @@ use quorate_api::{JoinToken, UpgradeStatus};
 use quorate_app::common_level;
 use quorate_app::nodes::{OrderError, Survey};
 use quorate_core::tightening;
-use quorate_core::{Node, NodeId};
+use quorate_core::{Level, Node, NodeId};
 use quorate_message::{Message, msg};
 
 use crate::prelude::*;
@@ -35,6 +35,8 @@ pub(super) fn routes(routes: Routes) -> Routes {
         .dangerous("/cluster/nodes/{node}/drain", manage, node::drain)
         .change("/cluster/nodes/{node}/undo-drain", manage, node::undo_drain)
         .dangerous("/cluster/nodes/{node}/remove", manage, node::remove)
+        .dangerous("/cluster/nodes/{node}/promote", manage, node::promote)
+        .dangerous("/cluster/nodes/{node}/demote", manage, node::demote)
         .change("/cluster/join-tokens/{token}/delete", manage, delete_join_token)
         .page(JOIN, manage, join)
         .dangerous(JOIN, manage, join)
@@ -52,7 +54,7 @@ async fn show(visit: Visit) -> Outcome {
     let tokens = visit.api(LIST_JOIN_TOKENS).all().await?;
     let upgrade = visit.api(SHOW_UPGRADE).call().await?;
     let live = live::part(&visit, &survey).await?;
-    let may = visit.may(Permission::ManageCluster) && survey.nodes.len() > 1;
+    let may = visit.may(Permission::ManageCluster) && survey.status.count_without_replicas() > 1;
     let hand_over = survey.status.leader.filter(|_| may).map(|leader| {
         let address = format!("/cluster/nodes/{}/hand-over", leader.0);
         Action::new(t("Transfer leadership"), address)
@@ -68,7 +70,7 @@ async fn show(visit: Visit) -> Outcome {
         .action(pause.class("button quiet scripted"))
         .action(Link::new(t("Simulate an outage"), "/outages").class("button"))
         .action(Html::all(hand_over))
-        .action(add.only_if(survey.nodes.len() < 3 && visit.may(Permission::ManageCluster)));
+        .action(add.only_if(survey.status.count_without_replicas() < 3 && visit.may(Permission::ManageCluster)));
     visit.show(page.part(live).part(cards).part(join_tokens(&visit, &tokens)))
 }
 
@@ -182,14 +184,26 @@ fn upgrade_card(visit: &Visit, survey: &Survey, upgrade: &UpgradeStatus) -> Card
                 sentence.with("node", node).with("version", version)
             });
             let silent = |node| t("{node} does not answer: start it, or remove it from the cluster").with("node", node);
+            let replica = |node| t("The replica {node} does not answer").with("node", node);
             let reasons = outdated.chain(holdouts.silent.iter().map(silent));
+            let reasons = reasons.chain(holdouts.silent_replicas.iter().map(replica));
+            let may_force =
+                holdouts.outdated.is_empty() && holdouts.silent.is_empty() && state.level() < Level::CURRENT;
+            let force = Action::new(t("Finish without these replicas"), "/cluster/upgrade?force=1").confirmed(t(
+                "After this, no node can return to an earlier version. A replica that has one stops until you upgrade it.",
+            ));
             card.part(Notice::warning(Text::Joined(reasons.collect(), "; ")))
+                .part(force.only_if(may_force && visit.may(Permission::ManageCluster)))
         }
         _ => card,
     }
 }
 
 async fn finalize(visit: Visit) -> Outcome {
-    visit.api(FINALIZE_UPGRADE).call().await?;
+    visit
+        .api(FINALIZE_UPGRADE)
+        .query("force", visit.query.has("force"))
+        .call()
+        .await?;
     visit.done("/cluster", t("The upgrade is complete."))
 }

@@ -1,7 +1,8 @@
-//! One node: its services and jobs, its restart, and its removal.
+//! One node: its services and jobs, its restart, its role, and its removal.
 
+use quorate_app::MemberKind;
 use quorate_app::nodes::{NodeAction, NodeReport, Survey, Surveyed};
-use quorate_core::Node;
+use quorate_core::{Level, Node};
 use quorate_ui::kept;
 
 use super::{appliance, live, named, words};
@@ -28,6 +29,7 @@ pub(super) async fn show(visit: Visit) -> Outcome {
         .action(Html::all(drain_button(&visit, &survey, node)))
         .action(Html::all(restart_button(&visit, &survey, node)))
         .action(Html::all(upgrade))
+        .action(Html::all(role_button(&visit, &survey, node)))
         .action(Html::all(remove_button(&visit, &survey, node)))
         .part(Html::all(trouble))
         .part(Card::new(t("Service")).part(facts));
@@ -78,6 +80,36 @@ async fn set_draining(visit: Visit, draining: bool, sentence: Text) -> Outcome {
         Ok(()) => visit.done(&address, sentence.with("node", &node.name)),
         Err(error) => super::not_carried_out(&visit, error),
     }
+}
+
+fn role_button(visit: &Visit, survey: &Survey, node: &Surveyed) -> Option<Action> {
+    let (member, address) = (&node.member, words::address(&node.member));
+    let (button, question, is_possible) = match member.kind {
+        MemberKind::Replica => (
+            Action::new(t("Promote to voter"), address + "/promote"),
+            t("Promote {node}? It will count towards the quorum, and may become the leader."),
+            node.report.is_some(),
+        ),
+        MemberKind::Voter | MemberKind::Learner => (
+            Action::new(t("Demote to replica"), address + "/demote"),
+            t("Demote {node}? It will keep serving logins, but will no longer count towards the quorum."),
+            !member.witness && survey.resilience().after(NodeAction::Remove, member.id).is_ok(),
+        ),
+    };
+    let is_offered = is_possible && visit.may(Permission::ManageCluster) && visit.state().level() >= Level::FOURTH;
+    is_offered.then(|| button.confirmed(question.with("node", &member.name)))
+}
+
+pub(super) async fn promote(visit: Visit) -> Outcome {
+    let node = named(&visit)?;
+    visit.api_here(PROMOTE_NODE).call().await?;
+    visit.done("/cluster", t("{node} is now a voter.").with("node", &node.name))
+}
+
+pub(super) async fn demote(visit: Visit) -> Outcome {
+    let node = named(&visit)?;
+    visit.api_here(DEMOTE_NODE).call().await?;
+    visit.done("/cluster", t("{node} is now a replica.").with("node", &node.name))
 }
 
 fn remove_button(visit: &Visit, survey: &Survey, node: &Surveyed) -> Option<Action> {

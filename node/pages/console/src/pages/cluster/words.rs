@@ -29,11 +29,13 @@ pub(super) fn role(survey: &Survey, member: &Member) -> Text {
         MemberKind::Voter if member.witness => t("Witness"),
         MemberKind::Voter => t("Voter"),
         MemberKind::Learner => t("Learner"),
+        MemberKind::Replica => t("Replica"),
     }
 }
 
 pub(crate) fn standing(node: &Surveyed) -> Badge {
     match (&node.report, &node.member.release) {
+        (None, None) if node.member.kind == MemberKind::Replica => Badge(Tone::Warning, t("No response")),
         (None, None) => match node.member.down_since_ms {
             Some(at_ms) => Badge(Tone::Bad, t("Down since {time}").with("time", Text::Time(at_ms))),
             None => Badge(Tone::Bad, t("No response")),
@@ -47,7 +49,15 @@ pub(crate) fn standing(node: &Surveyed) -> Badge {
 
 /// What keeps a node from doing its share of the logins, and the remedy.
 pub(crate) fn trouble(node: &Surveyed) -> Option<(Text, Text)> {
+    let is_silent_replica = node.member.kind == MemberKind::Replica && node.member.release.is_none();
     let (what, remedy) = match &node.report {
+        // Replicas need not reach each other, so one that the voters reach is not in trouble.
+        None if is_silent_replica && node.member.down_since_ms.is_none() => return None,
+        None if is_silent_replica => (
+            t("Replica {node} has been unreachable since {time}")
+                .with("time", node.member.down_since_ms.map(Text::Time)),
+            t("The quorum is not affected. Check the replica and its link."),
+        ),
         None if node.member.release.is_none() => (
             match node.member.down_since_ms {
                 Some(at_ms) => t("Node {node} has been down since {time}").with("time", Text::Time(at_ms)),
@@ -104,7 +114,7 @@ pub(crate) fn margin(survey: &Survey) -> Text {
 
 /// A prominent warning if no node may fail.
 pub(crate) fn margin_warning(survey: &Survey) -> Html {
-    let (tone, remedy) = match survey.nodes.len() {
+    let (tone, remedy) = match survey.status.count_without_replicas() {
         ..3 => (
             Tone::Warning,
             t("Run three nodes so that logins continue if one fails."),

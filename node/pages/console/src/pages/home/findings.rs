@@ -11,9 +11,10 @@ use crate::prelude::*;
 use crate::ways_in;
 
 /// Conditions that have a finding of their own. Their alerts would repeat it, and outlast it by a minute.
-const SEEN_DIRECTLY: [&str; 6] = [
+const SEEN_DIRECTLY: [&str; 7] = [
     "quorum_lost",
     "member_down",
+    "replica_down",
     "clock_fenced",
     "disk_full",
     "directory_down",
@@ -104,7 +105,8 @@ fn of_nodes(survey: &Survey, now_ms: u64) -> Vec<Finding> {
         };
         let mut at_site = survey.reports().filter(|(member, _)| member.site == node.member.site);
         let is_only_late = node.report.is_none() && node.member.release.is_some();
-        let is_minor = is_only_late || at_site.any(|(_, report)| report.serves);
+        let is_replica = node.member.kind == quorate_app::MemberKind::Replica;
+        let is_minor = is_only_late || is_replica || at_site.any(|(_, report)| report.serves);
         let tone = if is_minor { Tone::Warning } else { Tone::Bad };
         let finding = Finding::new(tone, what, remedy, words::address(&node.member))
             .since(words::trouble_since_ms(node))

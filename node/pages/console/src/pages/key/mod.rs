@@ -14,12 +14,10 @@ pub(super) fn routes(routes: Routes) -> Routes {
 async fn show(visit: Visit) -> Outcome {
     let status = visit.api(SHOW_KEY).call().await?;
     let may = visit.may(Permission::ManageCluster);
-    // A sealed node prevents a rotation, so one form is enough.
-    let card = match sealed(&status).next() {
-        Some(_) => unseal_card(unseal_form(&visit, &status)),
-        None => rotate_card(rotate_form(&visit)),
-    };
-    visit.show(page(&status).part(card.only_if(may)))
+    let unseal = unseal_card(unseal_form(&visit, &status)).only_if(may && sealed(&status).next().is_some());
+    // A sealed voter prevents a rotation.
+    let rotate = rotate_card(rotate_form(&visit)).only_if(may && sealed(&status).all(|node| node.replica));
+    visit.show(page(&status).part(unseal).part(rotate))
 }
 
 async fn rotate(visit: Visit) -> Outcome {
@@ -60,6 +58,7 @@ fn row(node: &NodeKey) -> [Html; 2] {
         NodeKeyState::Unsealed => Badge(Tone::Good, t("Unsealed")),
         NodeKeyState::ReadOnly => Badge(Tone::Good, t("Unsealed, key is read-only")),
         NodeKeyState::Sealed => Badge(Tone::Bad, t("Sealed, needs its passphrase")),
+        NodeKeyState::Outdated => Badge(Tone::Bad, t("Missed a rotation, needs the new key")),
         NodeKeyState::NoAnswer => Badge(Tone::Bad, t("No response")),
         NodeKeyState::Witness => Badge(Tone::Good, t("Witness")),
     };
@@ -75,7 +74,11 @@ fn rotate_form(visit: &Visit) -> Form {
     let grace = Field::duration("grace_ms", t("Accept the previous key for"))
         .default_text(t("Challenge timeout"))
         .hint(hint);
-    Form::new(visit, "/key/rotate", t("Rotate the key"), vec![grace])
+    let force = Field::switch("force", t("Continue without unavailable replicas"))
+        .hint(t("They serve no logins until you import the new key there."));
+    let has_replicas = visit.state().nodes().any(|node| node.replica);
+    let fields = [grace].into_iter().chain(has_replicas.then_some(force)).collect();
+    Form::new(visit, "/key/rotate", t("Rotate the key"), fields)
         .confirmed(t("Rotate the key? You will need to back up the new key."))
 }
 

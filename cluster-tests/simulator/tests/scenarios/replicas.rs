@@ -1,0 +1,189 @@
+//! Replicas: many on poor links, and changes of role.
+
+use quorate_app::{AdminError, JoinAs};
+use quorate_core::NodeId;
+use quorate_simulator::founding;
+
+use super::*;
+
+const VOTERS: [u64; 3] = [1, 2, 3];
+
+impl Scenario {
+    /// Three voters, and replicas with the numbers that follow.
+    fn with_replicas(count: u64) -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        let mut dice = Dice::new(1);
+        let mut world = World::new(3 + count, folder.path(), dice.fork(1)).unwrap();
+        let replicas = world.hosts.split_off(3);
+        world.earlier = Level::CURRENT;
+        let population = world.found(&mut dice).unwrap();
+        world.hosts.extend(replicas);
+        let mut scenario = Scenario {
+            world,
+            users: population.users.clone(),
+            clients: Clients::new(dice.fork(2), population),
+            _folder: folder,
+        };
+        for id in 4..4 + count {
+            let admit = |parts: Parts| async move { founding::admit_as(&parts, id, JoinAs::Replica).await };
+            scenario.ask(1, 100, admit).unwrap().unwrap();
+            scenario.world.start_id(id);
+            scenario.enter(id);
+        }
+        scenario.pass(3_000);
+        scenario
+    }
+
+    /// Does what a real node does when it starts, and when it sees its promotion.
+    fn enter(&self, id: u64) {
+        self.world
+            .spawn(id, |parts| async move { drop(founding::join(&parts, 1).await) });
+    }
+
+    fn set_link(&self, one: u64, other: u64, conditions: &Conditions) {
+        self.world.net.set_conditions(one, other, conditions.clone());
+        self.world.net.set_conditions(other, one, conditions.clone());
+    }
+
+    /// The voters and the learners, which must be the same on all running nodes.
+    fn roles(&self) -> (Vec<u64>, Vec<u64>) {
+        let all = BTreeSet::from_iter(self.world.statuses().map(|it| (it.voters, it.learners)));
+        assert_eq!(all.len(), 1, "{all:?}");
+        all.into_iter().next().unwrap()
+    }
+
+    /// How long it takes until a node has accepted a login of each of six users, who arrive 2 ms apart.
+    fn six_logins_ms(&mut self, node: u64) -> u64 {
+        let (begun_ms, mut logins) = (self.world.now_ms(), Vec::new());
+        for user in 0..6 {
+            logins.push(self.clients.login(&self.world, user, self.timestep(0)));
+            self.clients.send_to(&self.world, node, logins[user]);
+            self.pass(2);
+        }
+        loop {
+            let history = self.world.shared.history.lock();
+            let is_accepted = |login| {
+                history
+                    .answers
+                    .iter()
+                    .any(|it| it.login == login && it.decision == ACCEPT)
+            };
+            let (are_accepted, passed_ms) = (logins.iter().copied().all(is_accepted), self.world.now_ms() - begun_ms);
+            if are_accepted {
+                return passed_ms;
+            }
+            drop(history);
+            assert!(passed_ms < 5_000, "node {node} did not accept them");
+            self.pass(1);
+        }
+    }
+}
+
+#[test]
+fn twenty_replicas_on_poor_links_delay_neither_logins_nor_failover() {
+    let mut alone = Scenario::with_replicas(0);
+    let usual_ms = alone.six_logins_ms(alone.leader().0);
+
+    let mut scenario = Scenario::with_replicas(20);
+    let replicas = Vec::from_iter(4..24);
+    let poor = Conditions {
+        delay_ms: 280..320,
+        lost_permille: 10,
+        ..Conditions::default()
+    };
+    for &replica in &replicas {
+        VOTERS
+            .iter()
+            .for_each(|voter| scenario.set_link(replica, *voter, &poor));
+        // Branches reach only the data centres.
+        replicas.iter().for_each(|other| scenario.cut(replica, *other, true));
+    }
+    let (led, elections) = (scenario.leader(), scenario.elections());
+    scenario.pass(8_000);
+    assert_eq!(scenario.roles(), (VOTERS.to_vec(), replicas.clone()));
+    for status in scenario.world.statuses() {
+        assert!(status.has_quorum && status.down_since_ms.is_empty(), "{status:?}");
+        let is_between_replicas = |link: &LinkStatus| link.from > 3 && link.to > 3;
+        assert!(!status.links.iter().any(is_between_replicas));
+    }
+    let took_ms = scenario.six_logins_ms(led.0);
+    assert!(took_ms <= usual_ms + usual_ms / 5, "{took_ms} ms instead of {usual_ms}");
+    assert_eq!((scenario.leader(), scenario.elections()), (led, elections));
+
+    scenario.world.crash(scenario.index(led.0));
+    scenario.pass(500);
+    let (successor, _) = scenario.leader();
+    scenario.pass(3_000);
+    assert!(scenario.can_write(23));
+
+    // Twenty-one of twenty-three nodes are no quorum.
+    scenario.world.crash(scenario.index(successor));
+    assert_eq!(scenario.next_leaders(led), BTreeSet::new());
+    assert!(!scenario.can_write(23));
+}
+
+#[test]
+fn a_demotion_of_the_leader_completes_whenever_all_nodes_crash() {
+    // From before the hand-over until after the change.
+    for crash_after_ms in (0..1_200).step_by(150) {
+        let mut scenario = Scenario::with_replicas(1);
+        let (leader, _) = scenario.leader();
+        scenario.world.spawn(4, |parts| async move {
+            drop(parts.nodes.demote(ROOT, NodeId(leader)).await)
+        });
+        let is_recorded = |world: &World| {
+            world
+                .applied()
+                .any(|(_, view, _)| view.state.is_replica(NodeId(leader)))
+        };
+        for _ in 0..1_000 {
+            if !is_recorded(&scenario.world) {
+                scenario.pass(1);
+            }
+        }
+        scenario.pass(crash_after_ms);
+        (0..4).for_each(|index| scenario.world.crash(index));
+        (0..4).for_each(|index| scenario.world.start(index));
+        // As after every start.
+        scenario.enter(4);
+        scenario.pass(8_000);
+        let voters = Vec::from_iter(VOTERS.into_iter().filter(|id| *id != leader));
+        assert_eq!(scenario.roles(), (voters, vec![leader, 4]), "{crash_after_ms} ms");
+        assert!(scenario.can_write(leader));
+    }
+}
+
+#[test]
+fn only_a_healthy_replica_is_promoted_and_no_demotion_stops_logins() {
+    let mut scenario = Scenario::with_replicas(1);
+    let promote = |parts: Parts| async move { parts.nodes.promote(ROOT, NodeId(4)).await };
+    let demote = |id| move |parts: Parts| async move { parts.nodes.demote(ROOT, NodeId(id)).await };
+
+    let ask_for_vote = |parts: Parts| async move { parts.raft.promote(4, founding::deadline()).await };
+    assert!(scenario.ask(4, 500, ask_for_vote).unwrap().is_err());
+
+    scenario.world.crash(scenario.index(3));
+    scenario.cut_off(4, true);
+    scenario.pass(4_000);
+    assert!(matches!(
+        scenario.ask(1, 7_000, promote),
+        Some(Err(AdminError::Invalid(_)))
+    ));
+    let refused = scenario.ask(1, 7_000, demote(2));
+    assert!(matches!(refused, Some(Err(AdminError::WouldStopLogins(_)))));
+
+    // The replica takes the place of the dead voter. It does not ask for its vote at first.
+    scenario.cut_off(4, false);
+    scenario.pass(3_000);
+    let interrupted = scenario.ask(1, 7_000, promote);
+    assert!(matches!(interrupted, Some(Err(AdminError::RoleChangeNotComplete))));
+    scenario.enter(4);
+    scenario.ask(1, 2_000, promote).unwrap().unwrap();
+    scenario.ask(1, 2_000, demote(3)).unwrap().unwrap();
+
+    // The dead voter returns, and learns that it is a replica.
+    scenario.world.start_id(3);
+    scenario.pass(4_000);
+    assert_eq!(scenario.roles(), (vec![1, 2, 4], vec![3]));
+    assert!(scenario.can_write(3));
+}

@@ -1,0 +1,82 @@
+//! Promotes a replica to a voter, and demotes a voter to a replica.
+//!
+//! The new role is recorded first. The leader then takes a vote away, or the node asks for one, so a change completes
+//! even if the command is interrupted.
+
+use quorate_core::command::Maintenance;
+use quorate_core::{Actor, NodeId, Permission};
+use quorate_message::msg;
+use tokio::time::{Instant, sleep};
+
+use super::{Condition, NodeAction, NodeRequest, Nodes, Shortfall};
+use crate::{AdminError, MemberKind, limits};
+
+impl Nodes {
+    /// Makes a replica a voter, if it is healthy and logins would continue. Returns when that is committed.
+    ///
+    /// # Errors
+    /// [`AdminError`]. The call can be repeated.
+    pub async fn promote(&self, actor: Actor, node: NodeId) -> Result<(), AdminError> {
+        actor.permit(&self.replica.state(), Permission::ManageCluster)?;
+        let resilience = self.confirmed_resilience().await?;
+        if self.replica.state().is_replica(node) {
+            let status = self.replica.status();
+            let member = status.members.iter().find(|member| member.id == node);
+            let deadline = Instant::now() + limits::HEALTH_DEADLINE;
+            let health: Option<Result<(), String>> =
+                self.ask(node, NodeRequest::Health(status.applied), deadline).await;
+            let member = member
+                .filter(|_| health == Some(Ok(())))
+                .ok_or_else(|| AdminError::field("node", msg::replica_is_not_ready(), msg::repair_replica_first()))?;
+            let after = resilience.with_voter(member, Condition::HEALTHY);
+            after.tolerated_failures().map_err(refused)?;
+            self.maintain(actor, node, Maintenance::Promote).await?;
+        }
+        self.until_kind(node, MemberKind::Voter).await
+    }
+
+    /// Makes a full node a replica, unless that would stop logins. Returns when that is committed.
+    ///
+    /// # Errors
+    /// [`AdminError`]. The call can be repeated.
+    pub async fn demote(&self, actor: Actor, node: NodeId) -> Result<(), AdminError> {
+        actor.permit(&self.replica.state(), Permission::ManageCluster)?;
+        let resilience = self.confirmed_resilience().await?;
+        let state = self.replica.state();
+        let record = state.node(node).ok_or(AdminError::NotFound { what: "node" })?;
+        if record.witness {
+            let hint = msg::only_full_node_can_be_replica();
+            return Err(AdminError::field("node", msg::is_a_witness(), hint));
+        }
+        if !record.replica {
+            // For the quorum, a demotion is a removal.
+            resilience.after(NodeAction::Remove, node).map_err(refused)?;
+            self.maintain(actor, node, Maintenance::Demote).await?;
+        }
+        self.until_kind(node, MemberKind::Replica).await
+    }
+
+    /// A membership shows as soon as it is in the log, so this also waits until the log is applied that far.
+    async fn until_kind(&self, node: NodeId, wanted: MemberKind) -> Result<(), AdminError> {
+        let deadline = Instant::now() + limits::ROLE_CHANGE_DEADLINE;
+        let mut shown_at = None;
+        while Instant::now() < deadline {
+            let status = self.replica.status();
+            let is_shown = match status.members.iter().find(|member| member.id == node) {
+                Some(member) => member.kind == wanted && status.transition.is_empty(),
+                // It has not started yet, and so has no vote to lose.
+                None => wanted == MemberKind::Replica,
+            };
+            shown_at = is_shown.then(|| shown_at.unwrap_or(status.last_log));
+            if shown_at.is_some_and(|index| status.applied >= index) {
+                return Ok(());
+            }
+            sleep(limits::ROLE_CHANGE_CHECK).await;
+        }
+        Err(AdminError::RoleChangeNotComplete)
+    }
+}
+
+fn refused(shortfall: Shortfall) -> AdminError {
+    AdminError::WouldStopLogins(shortfall.message())
+}
