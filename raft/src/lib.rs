@@ -79,10 +79,10 @@ pub use config::Config;
 pub use disk::DiskStatus;
 pub use errors::{BarrierError, ChangeError, ProposeError, StartError};
 pub use fence::ClockStatus;
-pub use leases::{LeaseSetting, LeaseStatus};
 pub use join::{
     Admission, AdmissionError, Admitted, JoinError, Joined, Joiner, NodeKind, Successor, Token, TokenError, join,
 };
+pub use leases::{LeaseSetting, LeaseStatus};
 pub use machine::{Frozen, History, Machine, PeerService, Routine, WallClock};
 pub use node::{Identity, NodeInfo};
 pub use quorate_storage::LogId;

@@ -20,6 +20,7 @@ mod passes;
 mod peer;
 mod privacyidea;
 mod quorate;
+mod replicas;
 mod report;
 pub mod sample;
 pub mod sites;

@@ -62,6 +62,9 @@ pub struct Options {
     /// What to measure
     #[arg(long, value_delimiter = ',', default_value = "logins,passes")]
     parts: Vec<Part>,
+    /// Replicas in the part `replicas`
+    #[arg(long, default_value_t = 20)]
+    replicas: usize,
 }
 
 #[derive(Clone, Copy, ValueEnum)]
@@ -70,6 +73,8 @@ enum Part {
     Logins,
     /// Pass checks and revocations at 80 ms, without and with local reads
     Passes,
+    /// Login latency at a light load, without and with replicas at 150 ms
+    Replicas,
 }
 
 pub fn run(options: &Options) -> Result<()> {
@@ -78,6 +83,7 @@ pub fn run(options: &Options) -> Result<()> {
     }
     options.parts.iter().try_for_each(|part| match part {
         Part::Logins => logins(options),
+        Part::Replicas => super::replicas::run(options.replicas),
         Part::Passes => super::passes::run(relayed(NODES)?, Duration::from_secs(options.seconds)),
     })
 }

@@ -1,7 +1,7 @@
 //! Metrics of consensus, as this node sees it.
 
-use quorate_raft::{Counters, LeaseStatus, LinkState, LogId, RaftStatus, Role, Standing};
 use quorate_core::State;
+use quorate_raft::{Counters, LeaseStatus, LinkState, LogId, RaftStatus, Role, Standing};
 
 use super::Scrape;
 
