@@ -157,7 +157,7 @@ impl IdentityProvider {
             owner.id == client.id || (is_named && owner.portal == client.portal)
         };
         let Some((owner, mut facts)) = found.filter(|(owner, _)| may_see(owner)) else {
-            return require_cluster(&state).map(|()| json!({"active": false}));
+            return require_cluster(state).map(|()| json!({"active": false}));
         };
         (facts["active"], facts["iss"]) = (true.into(), json!(portal.url));
         (facts["client_id"], facts["aud"]) = (owner.client_id().into(), client.client_id().into());

@@ -33,11 +33,8 @@ impl Isolator {
                         continue;
                     }
                 }
-                None if status.has_quorum => {
-                    if self.make_journal_usable().await {
-                        self.renew(&mut renewals).await;
-                    }
-                }
+                None if status.has_quorum && self.make_journal_usable().await => self.renew(&mut renewals).await,
+                None if status.has_quorum => {}
                 None if lost_for >= limits::ISOLATION_AFTER => self.begin(&status).await,
                 None => {}
             }

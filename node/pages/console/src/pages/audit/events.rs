@@ -200,6 +200,7 @@ fn note(visit: &Visit, state: &State, entry: &Entry) -> Option<Text> {
         }
         Entry::Federation(entry) => crate::federation::note(entry)?,
         Entry::Machine(entry) => crate::machines::note(entry)?,
+        Entry::Isolation(_) => return None,
         Entry::Approval(approval) => Text::list(&approval.approvers),
         Entry::CodeQueued(send) => words::token(state.token(send.token)?),
         Entry::MessageReported(sent) => match sent.report {
