@@ -48,11 +48,12 @@ impl Kind {
 }
 
 /// Faults that take a good part of a run. Each occurs in every fourth or eighth one.
-pub const PROCEDURES: [&str; 6] = [RECOVER, UPGRADE, DISTANCE, BROKEN_LINK, CLONE, REVERT];
+pub const PROCEDURES: [&str; 7] = [RECOVER, UPGRADE, DISTANCE, BROKEN_LINK, CLONE, REVERT, ISOLATION];
 pub const DISTANCE: &str = "Distance";
 pub const BROKEN_LINK: &str = "BrokenLink";
 pub const CLONE: &str = "Clone";
 pub const REVERT: &str = "Revert";
+pub const ISOLATION: &str = "Isolation";
 pub const RECOVER: &str = "Recover";
 pub const UPGRADE: &str = "Upgrade";
 

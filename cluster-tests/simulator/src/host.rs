@@ -10,6 +10,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use quorate_app::agents::Agents;
 use quorate_app::federation::{IdentityProvider, PeerHttp};
+use quorate_app::isolation::{Isolator, IsolatorDeps, Journal};
 use quorate_app::keys::Keys;
 use quorate_app::nodes::Nodes;
 use quorate_app::{
@@ -33,6 +34,7 @@ use zeroize::Zeroizing;
 use crate::clock::{NodeClock, NodeEntropy};
 use crate::dice::Dice;
 use crate::disk::{Content, Disk, Lost};
+use crate::isolation::SimulatedJournal;
 use crate::keys::KeyFile;
 use crate::network::{Net, address_of};
 use crate::operator::Process;
@@ -49,6 +51,7 @@ pub struct Parts {
     pub raft: Raft,
     pub published: Arc<Published>,
     pub replica: Arc<ClusterReplica>,
+    pub isolator: Arc<Isolator>,
     pub logins: Arc<Authenticator>,
     pub sessions: Arc<Sessions>,
     pub provider: Arc<IdentityProvider>,
@@ -65,6 +68,7 @@ pub struct Parts {
 pub struct Platform {
     pub log: Arc<dyn Log>,
     pub space: Arc<dyn Space>,
+    pub journal: Arc<dyn Journal>,
     pub network: Arc<dyn Network>,
     /// The cluster address that the node advertises.
     pub address: String,
@@ -145,7 +149,20 @@ impl Parts {
             geography: quorate_app::Geography::new(replica.clone()),
             node: NodeId(id),
         };
-        let logins = Arc::new(Authenticator::new(deps.clone()));
+        let isolator = Isolator::new(IsolatorDeps {
+            cluster: replica.clone(),
+            journal: platform.journal,
+            keys: deps.keys.clone(),
+            clock: deps.clock.clone(),
+            entropy: deps.entropy.clone(),
+            node: deps.node,
+        })?;
+        tokio::spawn(isolator.clone().run());
+        let serving = Deps {
+            replica: isolator.clone(),
+            ..deps.clone()
+        };
+        let logins = Arc::new(Authenticator::new(serving.clone()));
         if !is_witness {
             answers.judge_with(logins.clone());
         }
@@ -158,12 +175,12 @@ impl Parts {
             let time = TimeKeeper::new(replica.clone(), reader, clock, NodeId(id), TIME_PATIENCE);
             tokio::spawn(async move { time.run().await });
         }
-        let accounting = Arc::new(Accounting::new(&deps));
+        let accounting = Arc::new(Accounting::new(&serving));
         tokio::spawn(accounting.clone().run());
         let pending = PendingKeeper::new(replica.clone(), deps.clock.clone(), NodeId(id));
         tokio::spawn(async move { pending.run().await });
-        let sessions = Arc::new(Sessions::new(&deps, logins.clone()));
-        let provider = IdentityProvider::new(&deps, sessions.clone(), Arc::new(NoHttp), None);
+        let sessions = Arc::new(Sessions::new(&serving, logins.clone()));
+        let provider = IdentityProvider::new(&serving, sessions.clone(), Arc::new(NoHttp), None);
         let nodes = Arc::new(Nodes {
             replica: replica.clone(),
             audit: AuditReader::new(replica.clone(), archive.clone(), Arc::new(NoKey), NodeId(id)),
@@ -178,6 +195,7 @@ impl Parts {
             raft,
             published,
             replica,
+            isolator,
             agents: Arc::new(Agents::new(logins.clone())),
             accounting,
             logins,
@@ -196,6 +214,7 @@ pub struct Host {
     pub id: u64,
     is_clone: bool,
     pub disk: Disk,
+    pub journal: Arc<SimulatedJournal>,
     pub clock: NodeClock,
     /// The highest level that its program knows; another program takes effect at the next start.
     pub release: Level,
@@ -221,6 +240,7 @@ impl Host {
             id,
             is_clone: false,
             disk: Disk::new(dice.fork(1)),
+            journal: Arc::default(),
             clock: NodeClock::default(),
             release: Level::CURRENT,
             lives: 0,
@@ -322,6 +342,7 @@ impl Host {
         let platform = Platform {
             log: Arc::new(self.disk.clone()),
             space: Arc::new(self.disk.clone()),
+            journal: self.journal.clone(),
             network: Arc::new(self.net.of(self.machine(), self.id)),
             address: address_of(self.machine()),
             waiting: Waiting::InPlace,
@@ -401,6 +422,7 @@ impl Host {
     /// Gives a node that is down an empty disk.
     pub fn wipe(&mut self) -> std::io::Result<()> {
         self.disk = Disk::new(self.dice.fork(1));
+        self.journal = Arc::default();
         std::fs::remove_dir_all(&self.folder)?;
         std::fs::create_dir(&self.folder)
     }

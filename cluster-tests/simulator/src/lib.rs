@@ -21,6 +21,7 @@ pub mod founding;
 pub mod history;
 pub mod host;
 pub mod invariants;
+pub mod isolation;
 pub mod journeys;
 pub mod keys;
 pub mod network;

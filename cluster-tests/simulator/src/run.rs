@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::clients::{Clients, USERS, timestep_at};
 use crate::dice::Dice;
-use crate::faults::{Faults, RECOVER, UPGRADE};
+use crate::faults::{Faults, ISOLATION, RECOVER, UPGRADE};
 use crate::history::{Action, Answered, Payload};
 use crate::invariants::{self, Evidence, Watch};
 use crate::journeys::Journeys;
@@ -24,7 +24,7 @@ use crate::oidc::RelyingParty;
 use crate::trace::{self, Trace};
 use crate::upgrade::Upgrade;
 use crate::world::World;
-use crate::{operator, recovery};
+use crate::{isolation, operator, recovery};
 
 /// How long faults occur, in simulated ms.
 const STORM_MS: u64 = 12_000;
@@ -141,6 +141,11 @@ pub fn run(seed: u64, folder: &Path, traced: bool) -> Result<Report> {
     }
     if seed % 4 == 3 {
         let own_cluster = || operator::run(seed, &folder.join("operator"));
+        found = found.and_then(|()| own_cluster().map_err(|found| format!("{found:#}")));
+    }
+    if seed % 8 == 1 {
+        faults.count(ISOLATION);
+        let own_cluster = || isolation::run(seed, seed / 8, &folder.join("isolation"));
         found = found.and_then(|()| own_cluster().map_err(|found| format!("{found:#}")));
     }
     Ok(run.report(seed, nodes, &faults, found.err()))

@@ -79,6 +79,7 @@ impl Cluster {
                     witness: witness.clone(),
                 }),
                 space: Arc::new(Reserve::new(&home, 1)),
+                journal: Arc::new(quorate_app::isolation::MemoryJournal::default()),
                 network: Arc::new(LocalNetwork {
                     id,
                     registry: registry.clone(),
