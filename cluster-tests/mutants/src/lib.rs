@@ -42,6 +42,13 @@ pub enum Mutant {
     UnavailableIsInvalid,
     ChangeStaysHalfMade,
     DeadVotersCount,
+    AnswerBeforeJournal,
+    JournalErrorIgnored,
+    JournalRecordedTwice,
+    RestartForgetsJournal,
+    EarlierTimestepInIsolation,
+    AllowanceStartsWithIsolation,
+    OutagesAddUp,
     TrustWaivesAnyCode,
     PortalIgnoresPolicy,
     GeneralRuleReplaces,
@@ -67,7 +74,7 @@ pub enum Mutant {
 
 impl Mutant {
     /// The mutants that the simulator of clusters has to find.
-    pub const ALL: [Mutant; 32] = [
+    pub const ALL: [Mutant; 39] = [
         Mutant::ReplyBeforeCommit,
         Mutant::AcknowledgeBeforeFlush,
         Mutant::CommitBeforeOwnFlush,
@@ -100,6 +107,13 @@ impl Mutant {
         Mutant::UnavailableIsInvalid,
         Mutant::ChangeStaysHalfMade,
         Mutant::DeadVotersCount,
+        Mutant::AnswerBeforeJournal,
+        Mutant::JournalErrorIgnored,
+        Mutant::JournalRecordedTwice,
+        Mutant::RestartForgetsJournal,
+        Mutant::EarlierTimestepInIsolation,
+        Mutant::AllowanceStartsWithIsolation,
+        Mutant::OutagesAddUp,
     ];
 
     /// The mutants that the intruder in the tests of the core has to find.
@@ -179,6 +193,13 @@ impl Mutant {
             Mutant::UnavailableIsInvalid => "a refresh without a quorum is answered with invalid_grant",
             Mutant::ChangeStaysHalfMade => "a new leader does not complete an interrupted membership change",
             Mutant::DeadVotersCount => "a voter that does not answer counts as healthy",
+            Mutant::AnswerBeforeJournal => "an isolated node answers before its journal is written",
+            Mutant::JournalErrorIgnored => "an isolated node answers although its journal cannot be written",
+            Mutant::JournalRecordedTwice => "a journal that is sent again is recorded again",
+            Mutant::RestartForgetsJournal => "an isolated node forgets its used codes and wrong guesses at a restart",
+            Mutant::EarlierTimestepInIsolation => "an isolated node accepts TOTP codes from before the isolation",
+            Mutant::AllowanceStartsWithIsolation => "the allowed time counts from the start of the isolation",
+            Mutant::OutagesAddUp => "the wait before an isolation does not start again when the quorum returns",
             Mutant::TrustWaivesAnyCode => "a trusted browser replaces any code, whatever was proven in it",
             Mutant::PortalIgnoresPolicy => "a portal enrols by password although the policy forbids it",
             Mutant::GeneralRuleReplaces => "a rule that names no client replaces the application of a portal",

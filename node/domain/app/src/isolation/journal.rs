@@ -148,7 +148,19 @@ impl OpenJournal {
         let record = Record { entry, command };
         let bytes: Arc<[u8]> = (minicbor::to_vec(&record).expect("invariant: writing to memory does not fail")).into();
         let written = bytes.clone();
+        #[cfg(feature = "mutants")]
+        if quorate_mutants::is_planted(quorate_mutants::Mutant::AnswerBeforeJournal) {
+            let disk = self.disk.clone();
+            tokio::spawn(async move {
+                tokio::time::sleep(std::time::Duration::from_millis(5)).await;
+                disk.append(&written)
+            });
+            self.keep(&record.entry, bytes);
+            return true;
+        }
         let is_durable = !self.is_damaged && self.write(move |disk| disk.append(&written)).await;
+        #[cfg(feature = "mutants")]
+        let is_durable = is_durable || quorate_mutants::is_planted(quorate_mutants::Mutant::JournalErrorIgnored);
         if is_durable {
             self.keep(&record.entry, bytes);
         }
@@ -180,6 +192,18 @@ impl OpenJournal {
         let replay = move || {
             let mut fork = Fork::new(&state, start)?;
             for record in records.iter().filter_map(|(_, bytes)| decode(bytes)) {
+                #[cfg(feature = "mutants")]
+                if quorate_mutants::is_planted(quorate_mutants::Mutant::RestartForgetsJournal) {
+                    let effects = Vec::new();
+                    fork.replay(
+                        &JournalEntry {
+                            effects,
+                            ..record.entry
+                        },
+                        None,
+                    );
+                    continue;
+                }
                 let command = record.command.and_then(|bytes| Command::from_bytes(&bytes).ok());
                 fork.replay(&record.entry, command.as_ref());
             }
@@ -192,6 +216,8 @@ impl OpenJournal {
     /// The next entries that this state has not recorded.
     pub fn next_part(&self, start: Start, state: &State) -> RecordIsolation {
         let report = state.isolation_reports().find(|it| it.isolation == start.id);
+        #[cfg(feature = "mutants")]
+        let report = report.filter(|_| !quorate_mutants::is_planted(quorate_mutants::Mutant::JournalRecordedTwice));
         let next_entry = report.map_or(0, |it| it.next_entry);
         let open = &self.records[self.records.partition_point(|(seq, _)| *seq < next_entry)..];
         let (mut entries, mut bytes) = (Vec::new(), 0);

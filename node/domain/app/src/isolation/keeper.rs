@@ -22,7 +22,13 @@ impl Isolator {
         let (mut lost, mut renewals, mut forked_at) = (None, Renewals::default(), None);
         loop {
             let status = self.deps.cluster.status();
+            #[cfg(feature = "mutants")]
+            let earlier: Option<Instant> = lost;
             lost = (!status.has_quorum).then(|| lost.unwrap_or_else(Instant::now));
+            #[cfg(feature = "mutants")]
+            if quorate_mutants::is_planted(quorate_mutants::Mutant::OutagesAddUp) {
+                lost = earlier.or(lost);
+            }
             let lost_for = lost.map_or(Duration::ZERO, |at: Instant| at.elapsed());
             self.view.write().is_long_without_quorum = lost_for >= limits::ISOLATION_AFTER;
             let current = self.view.read().isolation.clone();
