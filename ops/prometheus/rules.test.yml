@@ -294,6 +294,62 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'quorate_isolated{instance="well"}', values: '0+0x40'}
+      - {series: 'quorate_isolation_serving{instance="well"}', values: '0+0x40'}
+      - {series: 'quorate_isolation_remaining_seconds{instance="well"}', values: '0+0x40'}
+      - {series: 'quorate_isolation_journal_used_ratio{instance="well"}', values: '0+0x40'}
+      - {series: 'quorate_isolated{instance="serving"}', values: '1+0x40'}
+      - {series: 'quorate_isolation_serving{instance="serving"}', values: '1+0x40'}
+      - {series: 'quorate_isolation_remaining_seconds{instance="serving"}', values: '7200+0x40'}
+      - {series: 'quorate_isolation_journal_used_ratio{instance="serving"}', values: '0.1+0x40'}
+      - {series: 'quorate_isolated{instance="late"}', values: '1+0x40'}
+      - {series: 'quorate_isolation_serving{instance="late"}', values: '1+0x40'}
+      - {series: 'quorate_isolation_remaining_seconds{instance="late"}', values: '600+0x40'}
+      - {series: 'quorate_isolation_journal_used_ratio{instance="late"}', values: '0.1+0x40'}
+      - {series: 'quorate_isolated{instance="full"}', values: '1+0x40'}
+      - {series: 'quorate_isolation_serving{instance="full"}', values: '1+0x40'}
+      - {series: 'quorate_isolation_remaining_seconds{instance="full"}', values: '7200+0x40'}
+      - {series: 'quorate_isolation_journal_used_ratio{instance="full"}', values: '0.8+0x40'}
+      - {series: 'quorate_isolated{instance="stopped"}', values: '1+0x40'}
+      - {series: 'quorate_isolation_serving{instance="stopped"}', values: '0+0x40'}
+      - {series: 'quorate_isolation_remaining_seconds{instance="stopped"}', values: '0+0x40'}
+      - {series: 'quorate_isolation_journal_used_ratio{instance="stopped"}', values: '0.1+0x40'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateIsolated", instance="serving"}', value: 1}
+          - {labels: '{alertname="QuorateIsolated", instance="late"}', value: 1}
+          - {labels: '{alertname="QuorateIsolated", instance="full"}', value: 1}
+          - {labels: '{alertname="QuorateIsolationEnding", instance="late"}', value: 1}
+          - {labels: '{alertname="QuorateIsolationEnding", instance="full"}', value: 1}
+          - {labels: '{alertname="QuorateIsolationEnding", instance="stopped"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_possibly_isolated_nodes{job="well"}', values: '0+0x40'}
+      - {series: 'quorate_isolation_reused_codes{job="well"}', values: '0+0x40'}
+      - {series: 'quorate_isolation_withdrawals{job="well"}', values: '0+0x40'}
+      - {series: 'quorate_isolation_lost_entries{job="well"}', values: '0+0x40'}
+      - {series: 'quorate_possibly_isolated_nodes{job="ill"}', values: '1+0x40'}
+      - {series: 'quorate_isolation_reused_codes{job="ill"}', values: '1+0x40'}
+      - {series: 'quorate_isolation_withdrawals{job="ill"}', values: '1+0x40'}
+      - {series: 'quorate_isolation_lost_entries{job="ill"}', values: '0+0x40'}
+      - {series: 'quorate_possibly_isolated_nodes{job="damaged"}', values: '0+0x40'}
+      - {series: 'quorate_isolation_reused_codes{job="damaged"}', values: '0+0x40'}
+      - {series: 'quorate_isolation_withdrawals{job="damaged"}', values: '0+0x40'}
+      - {series: 'quorate_isolation_lost_entries{job="damaged"}', values: '3+0x40'}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateMemberIsolated", job="ill"}', value: 1}
+          - {labels: '{alertname="QuorateCodeReused", job="ill"}', value: 1}
+          - {labels: '{alertname="QuorateIsolationNeedsReview", job="ill"}', value: 1}
+          - {labels: '{alertname="QuorateIsolationNeedsReview", job="damaged"}', value: 1}
+
+  - interval: 1m
+    input_series:
       - {series: 'quorate_panics_total{instance="ill"}', values: '0+0x25 1x15'}
       - {series: 'quorate_panics_total{instance="well"}', values: '1x40'}
     promql_expr_test:

@@ -34,7 +34,7 @@ groups:
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has no leader with a quorum and answers no logins"
+          summary: "{{ $labels.instance }} has no leader with a quorum and answers no logins, except in isolation"
           description: Start the nodes that are down, and check the network between them.
           manual: "{{ $externalLabels.quorate_console }}/manual/operate/runbooks/lost-majority"
 
@@ -203,6 +203,48 @@ groups:
           summary: "{{ $labels.instance }} has seen a node that was cloned, or that contradicts the leader"
           description: Keep all data, and run quorate doctor to find that node.
           manual: "{{ $externalLabels.quorate_console }}/manual/operate/runbooks/reverted-or-cloned"
+
+      - alert: QuorateIsolated
+        expr: quorate_isolation_serving == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is serving in isolation"
+          description: It receives no changes. Restore its link to the cluster.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/alerts#a-node-is-isolated"
+
+      - alert: QuorateMemberIsolated
+        expr: max by (job) (quorate_possibly_isolated_nodes) > 0
+        for: 30s
+        labels: {severity: warning}
+        annotations:
+          summary: "A node of {{ $labels.job }} may be serving in isolation"
+          description: Changes do not reach it. Run quorate isolation status, and restore its link.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/alerts#a-node-is-isolated"
+
+      - alert: QuorateIsolationEnding
+        expr: quorate_isolated == 1 and (quorate_isolation_remaining_seconds < 3600 or quorate_isolation_journal_used_ratio >= 0.75)
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "Logins at the isolated node {{ $labels.instance }} have stopped or will stop soon"
+          description: Run quorate isolation status on that node, and restore its link.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/alerts#an-isolation-is-ending"
+
+      - alert: QuorateCodeReused
+        expr: max by (job) (quorate_isolation_reused_codes) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A code was used on both sides of an isolation in {{ $labels.job }}"
+          description: Run quorate isolation report, and contact the user.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/alerts#a-code-was-used-on-both-sides"
+
+      - alert: QuorateIsolationNeedsReview
+        expr: max by (job) (quorate_isolation_withdrawals + quorate_isolation_lost_entries) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Access was withdrawn or records were lost after an isolation in {{ $labels.job }}"
+          description: Run quorate isolation report.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/alerts#an-isolation-needs-a-review"
 
       - alert: QuorateBrokenLink
         expr: quorate_raft_peer_link_broken > 0

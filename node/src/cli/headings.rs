@@ -53,6 +53,7 @@ pub const HEADINGS: [(&str, &[&str]); 10] = [
         &[
             "join-token",
             "drain",
+            "isolation",
             "restart-turn",
             "upgrade",
             "leave",

@@ -7,6 +7,7 @@ use std::time::Duration;
 use quorate_adapters::directories::sync::SyncFailures;
 use quorate_adapters::installer::Spool;
 use quorate_alerts::syslog::Server;
+use quorate_app::isolation::Isolator;
 use quorate_app::nodes::{
     AlertSender, BackupStore, CertificateUse, Connection, Host, Installer, Job, JobState, NodeReport, NodeSetting,
 };
@@ -37,6 +38,7 @@ pub struct Process {
     pub started_ms: u64,
     pub restart: Restart,
     pub replica: Arc<dyn Replica>,
+    pub isolator: Arc<Isolator>,
     pub logins: AppLogins,
     pub authenticator: Arc<Authenticator>,
     pub audit: AuditReader,
@@ -122,6 +124,10 @@ impl Host for Process {
 
     fn address_store(&self) -> Option<Arc<AddressStore>> {
         self.address_store.clone()
+    }
+
+    fn isolator(&self) -> Option<&Isolator> {
+        Some(&self.isolator)
     }
 
     fn list_downloads(&self) -> Option<&dyn quorate_app::ListDownloads> {

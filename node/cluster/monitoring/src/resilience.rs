@@ -19,7 +19,8 @@ pub fn watch(nodes: Arc<Nodes>, registry: &Registry) -> prometheus::Result<impl 
         let gauge = IntGauge::new(name, help)?;
         registry.register(Box::new(gauge.clone())).map(|()| gauge)
     };
-    let help = "How many more nodes may fail before logins stop, as this node sees it; -1 if they have stopped.";
+    let help = "How many more nodes may fail before logins stop, as this node sees it; -1 if they have stopped, \
+                except in isolation.";
     let tolerated = gauge("quorate_tolerated_failures", help)?;
     let help = "1 while a change of the voters is incomplete, else 0.";
     let changing = gauge("quorate_membership_changing", help)?;

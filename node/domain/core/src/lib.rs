@@ -91,7 +91,7 @@ pub use self::{
         PendingId, ProofDigest, ResetId, Revision, Sealed, SessionId, Stamp, TokenId, UserId,
     },
     level::{Level, NewerLevel, Release},
-    lockout::{Evidence, Lockouts, lockouts, lockouts_between, state_after, stranded},
+    lockout::{Evidence, Lockouts, lockouts, lockouts_between, state_after, stranded, stranded_in_isolation},
     outcome::{Field, Outcome, Reason, Refusal, Verdict},
     permissions::Permission,
     records::{

@@ -15,10 +15,11 @@ use crate::{
     approvers::Approvers,
     change::Change,
     command::{Administer, Command},
-    configured::{ApplicationId, ClientId},
+    configured::{ApplicationId, Client, ClientId},
     decide::decide,
     event::evolve,
     ids::UserId,
+    isolation::IsolationOptions,
     method,
     outcome::{Outcome, Refusal},
     plan::{LoginContext, plan},
@@ -38,6 +39,16 @@ pub struct Lockouts {
     /// Whether the change needs a confirmation. A lack of approvers alone does not, because the user at the top never
     /// has a manager.
     pub needs_confirmation: bool,
+}
+
+impl Lockouts {
+    fn of_all(first: Vec<(UserId, ApplicationId)>) -> Self {
+        Lockouts {
+            users: first.len() as u64,
+            needs_confirmation: !first.is_empty(),
+            first,
+        }
+    }
 }
 
 /// The users whom this command would lock out if it were applied next; lists at most `bound` of them.
@@ -131,12 +142,36 @@ pub fn stranded(state: &State, now: Works<'_>, then: Works<'_>) -> Lockouts {
         let application = closed.find_map(|client| reachable_application(&approvers, *client, user, None, now))?;
         Some((user.id, application))
     });
-    let first: Vec<_> = lost.collect();
-    Lockouts {
-        users: first.len() as u64,
-        needs_confirmation: !first.is_empty(),
-        first,
+    Lockouts::of_all(lost.collect())
+}
+
+/// All users who can log in now to one of the clients that `matters` selects, but could not at these nodes in isolation.
+pub fn stranded_in_isolation(state: &State, nodes: &[&str], matters: &dyn Fn(&Client) -> bool) -> Lockouts {
+    let (approvers, mut distinct) = (Approvers::of(state), BTreeMap::new());
+    for client in state.clients().filter(|it| it.enabled && matters(it)) {
+        let options = client.isolation.as_deref().filter(|it| it.names_any(nodes));
+        let profile = (
+            ClientProfile::of(state, client),
+            options.map(|it| (it.level, &it.groups)),
+        );
+        distinct.entry(profile).or_insert((client.id, options));
     }
+    let is_served = |user: &User, client: ClientId, options: &IsolationOptions| {
+        let works = |evidence: Evidence<'_>| match evidence {
+            Evidence::Password(_) => true,
+            Evidence::Token(token) => options.level.accepts(token.kind.code_kind()),
+        };
+        let application = reachable_application(&approvers, client, user, None, &works);
+        let application = application.and_then(|id| state.application(id));
+        options.admits(user) && application.is_some_and(|it| it.approval.is_none())
+    };
+    let lost = state.users_after(None).filter_map(|user| {
+        let clients = distinct.values();
+        let mut closed = clients.filter(|(id, options)| options.is_none_or(|it| !is_served(user, *id, it)));
+        let application = closed.find_map(|(id, _)| reachable_application(&approvers, *id, user, None, &|_| true))?;
+        Some((user.id, application))
+    });
+    Lockouts::of_all(lost.collect())
 }
 
 /// The users whom the changes concern; none if that may be everyone.

@@ -17,7 +17,10 @@ use axum::extract::{FromRequestParts, RawPathParams, Request};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header, request::Parts};
 use axum::response::{IntoResponse, Response};
 use quorate_api::endpoints::{APPLY_CONFIGURATION, PLAN_CONFIGURATION};
-use quorate_api::{Binary, ConfiguredObject, Endpoint, ProblemKind, TlsProfile, WEAKENED_HEADER, limits as contract};
+use quorate_api::lockouts::PreviewQuery;
+use quorate_api::{
+    Binary, ConfiguredObject, Endpoint, ProblemKind, TlsProfile, UNHEARD_HEADER, WEAKENED_HEADER, limits as contract,
+};
 use quorate_app::federation::ApiAccess;
 use quorate_app::{AdminError, Stored, inherit_capture, watch_weakening};
 use quorate_core::{Actor, Configured, Revision, Token, User};
@@ -26,7 +29,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
-use crate::admin::weakest;
+use crate::admin::{isolation, weakest};
 use crate::failure::Failure;
 use crate::guard;
 use crate::limits;
@@ -301,9 +304,14 @@ pub(crate) async fn run(
     let actor = request.extensions().get::<Actor>().copied();
     let is_watched = request.headers().contains_key(WEAKENED_HEADER);
     let watcher = actor.filter(|_| is_watched).map(|actor| (site.clone(), actor));
+    let withdraws = isolation::WITHDRAW_ACCESS.contains(&needs.operation_id) && !is_preview(&request);
     let answer = async {
-        let call = read_call(request, site, actor, needs).await?;
-        handler.run(call, watcher).await
+        let call = read_call(request, site.clone(), actor, needs).await?;
+        let mut response = handler.run(call, watcher).await?;
+        if withdraws && let Some(unheard) = isolation::unheard_header(&site).await {
+            response.headers_mut().insert(UNHEARD_HEADER, unheard);
+        }
+        Ok::<_, Failure>(response)
     };
     let mut response = answer.await.into_response();
     // For the log line, which an outer layer writes.
@@ -311,6 +319,10 @@ pub(crate) async fn run(
         response.extensions_mut().insert(actor);
     }
     response
+}
+
+fn is_preview(request: &Request) -> bool {
+    parse_query::<PreviewQuery>(request.uri().query().unwrap_or_default()).is_ok_and(|query| query.preview)
 }
 
 /// Runs the handler of an endpoint that needs no API token.

@@ -1,16 +1,20 @@
-//! `/livez` and `/readyz`, for load balancers. These cannot send a token, so both are open to everyone and disclose
-//! nothing that would help an attacker.
+//! `/livez`, `/readyz` and `/servez`, for load balancers. These cannot send a token, so all are open to everyone and
+//! disclose nothing that would help an attacker.
 //!
 //! `/livez` reports that the process responds. `/readyz` reports whether this node can verify a login now: it asks a
 //! quorum for the commit index and waits until the local state has reached it (a linearizable read), within
-//! [`limits::READY`]. With `?verbose` it lists each check.
+//! [`limits::READY`]. With `?verbose` it lists each check. `/servez` also succeeds while this node serves some clients
+//! in isolation.
 
 use axum::extract::{RawQuery, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use axum::{Extension, Json, Router};
-use quorate_api::{Check, ProblemKind, Readiness, health::ReadinessQuery};
+use quorate_api::{
+    Check, ProblemKind, Readiness,
+    health::{ReadinessQuery, Serving},
+};
 use quorate_app::{ClockStatus, DiskStatus, ProposeError, Role, TimeAhead};
 use quorate_message::msg;
 use tokio::time::Instant;
@@ -46,6 +50,21 @@ pub(crate) async fn readyz(
     Ok(answer(ready, checks))
 }
 
+pub(crate) async fn servez(State(site): State<Site>, Extension(peer): Extension<Peer>) -> Response {
+    // An isolated node must not keep a balancer waiting for the quorum that it lacks.
+    let serving = match site.nodes.host.isolator().is_some_and(|it| it.is_serving()) {
+        true => Serving {
+            ready: false,
+            isolated: is_in_service(&site, peer, true),
+        },
+        false => Serving {
+            ready: checks_for(&site, peer).await.iter().all(|check| check.ok),
+            isolated: false,
+        },
+    };
+    answer_serving(serving)
+}
+
 /// Whether `/readyz` would succeed now, for the metrics. Without a quorum it does not wait for one: a scrape must not
 /// time out in the outage that it is to report.
 pub(crate) async fn is_ready(site: &Site) -> bool {
@@ -57,11 +76,7 @@ pub(crate) async fn is_ready(site: &Site) -> bool {
 async fn checks_for(site: &Site, peer: Peer) -> Vec<Check> {
     let mut checks = recent_or_new(site).await;
     // Never from the cache: the first check after a drain has begun must fail.
-    let in_service = match peer {
-        Peer::Tls(_) if checks.iter().all(|check| check.ok) => site.nodes.drain.promise(),
-        Peer::Tls(_) | Peer::Unix { .. } => site.nodes.drain.allows_ready(),
-    };
-    if !in_service {
+    if !is_in_service(site, peer, checks.iter().all(|check| check.ok)) {
         let detail = "this node is drained or stopping; `quorate drain --undo` ends a drain";
         checks.push(finding("drain", false, detail));
     } else if !site.nodes.drain.stage().is_in_service() {
@@ -71,12 +86,27 @@ async fn checks_for(site: &Site, peer: Peer) -> Vec<Check> {
     checks
 }
 
+/// Whether no drain stands in the way. A node that tells a balancer that it serves waits for it before it stops.
+fn is_in_service(site: &Site, peer: Peer, is_able: bool) -> bool {
+    match peer {
+        Peer::Tls(_) if is_able => site.nodes.drain.promise(),
+        Peer::Tls(_) | Peer::Unix { .. } => site.nodes.drain.allows_ready(),
+    }
+}
+
 fn answer(ready: bool, checks: Vec<Check>) -> Response {
-    let status = match ready {
+    (status(ready), Json(Readiness { ready, checks })).into_response()
+}
+
+fn answer_serving(serving: Serving) -> Response {
+    (status(serving.ready || serving.isolated), Json(serving)).into_response()
+}
+
+fn status(is_up: bool) -> StatusCode {
+    match is_up {
         true => StatusCode::OK,
         false => StatusCode::SERVICE_UNAVAILABLE,
-    };
-    (status, Json(Readiness { ready, checks })).into_response()
+    }
 }
 
 /// The answers of a machine that waits for its setup: alive, and not ready.
@@ -84,6 +114,7 @@ pub(crate) fn before_node() -> Router {
     Router::new()
         .route("/livez", get(livez))
         .route("/readyz", get(|| async { answer(false, Vec::new()) }))
+        .route("/servez", get(|| async { answer_serving(Serving::default()) }))
         .fallback(|| async { Failure::new(ProblemKind::NoQuorum).detail(msg::node_not_in_cluster()) })
 }
 

@@ -164,7 +164,7 @@ impl RequestLog {
         // For load balancers that probe every second, "not ready" is a normal response and not a failure.
         let warning = match status {
             403 => Some("request forbidden"),
-            500.. if self.route != "/readyz" => Some("request failed"),
+            500.. if self.route != "/readyz" && self.route != "/servez" => Some("request failed"),
             _ => None,
         };
         let is_notable = (warning.is_some() || self.method != Method::GET)

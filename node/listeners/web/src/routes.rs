@@ -2,7 +2,7 @@
 //!
 //! | audience       | guard                  | what                                              |
 //! |----------------|------------------------|---------------------------------------------------|
-//! | everybody      | none                   | `/livez`, `/readyz`, `/api/v1/openapi.json`       |
+//! | everybody      | none                   | `/livez`, `/readyz`, `/servez`, `/api/v1/openapi.json` |
 //! | phones         | none: each request is signed | `/api/v1/phones/…`                          |
 //! | agents         | none: each sends its credential | `/agent/v1/…`                            |
 //! | OAuth clients  | none: each sends its secret | `/api/v1/oauth/token`                        |
@@ -37,9 +37,9 @@ use crate::admin::configured::{
 };
 use crate::admin::{
     address_data, api_tokens, audit, authority, backups, cluster, cluster_settings, configuration, console, devices,
-    directories, drain, exports, helpdesk, imports, invitations, join_tokens, keys, logins, machine_tokens, machines,
-    own_tokens, pending, plans, policy, radius_sessions, ratings, restart_turn, risk_what_if, roles, sessions,
-    statistics, texts, tokens, upgrade, users, vitals, weakest,
+    directories, drain, exports, helpdesk, imports, invitations, isolation, join_tokens, keys, logins, machine_tokens,
+    machines, own_tokens, pending, plans, policy, radius_sessions, ratings, restart_turn, risk_what_if, roles,
+    sessions, statistics, texts, tokens, upgrade, users, vitals, weakest,
 };
 use crate::call::{self, Answer, Call, Handler, OpenCall};
 use crate::failure::Failure;
@@ -102,6 +102,7 @@ fn probes() -> Router<Site> {
     Router::new()
         .route("/livez", get(health::livez))
         .route("/readyz", get(health::readyz))
+        .route("/servez", get(health::servez))
 }
 
 fn everybody() -> Router<Site> {
@@ -263,6 +264,11 @@ fn administrators() -> Table {
         .at(ReadCluster, SHOW_DRAIN, drain::show)
         .at(ManageCluster, BEGIN_DRAIN, drain::begin)
         .at(ManageCluster, UNDO_DRAIN, drain::undo)
+        .at(ReadCluster, SHOW_ISOLATION, isolation::show)
+        .at(ReadCluster, LIST_ISOLATION_REPORTS, isolation::reports)
+        .at(ManageCluster, BAR_USER, isolation::bar)
+        .at(ManageCluster, UNBAR_USER, isolation::unbar)
+        .at(ManageCluster, END_ISOLATION, isolation::end)
         .at(ManageCluster, HAND_OVER, cluster::hand_over)
         .at(ReadCluster, LIST_JOIN_TOKENS, join_tokens::list)
         .at(ManageCluster, CREATE_JOIN_TOKEN, join_tokens::create)

@@ -6,7 +6,9 @@ use axum::body::Body;
 use axum::http::{Request, header};
 use quorate_address::url::percent_encode;
 use quorate_api::endpoint::ROOT;
-use quorate_api::{Endpoint, Method, Page, ProblemKind, WEAKENED_HEADER, limits::PAGE_MAX};
+use quorate_api::{
+    Endpoint, IsolatedNode, Method, Page, ProblemKind, UNHEARD_HEADER, WEAKENED_HEADER, limits::PAGE_MAX,
+};
 use quorate_core::{Actor, Role};
 use quorate_ui::Refused;
 use quorate_ui::browser::Values;
@@ -16,7 +18,7 @@ use serde_json::Value;
 
 use crate::Console;
 use crate::visit::Visit;
-use crate::ways_in;
+use crate::{isolation, ways_in};
 
 /// A call that is being put together.
 #[must_use]
@@ -158,7 +160,14 @@ impl Untyped<'_> {
         if let Some(weakened) = weakened.and_then(|json| serde_json::from_slice(json.as_bytes()).ok())
             && let Some(visit) = self.visit
         {
-            visit.warn(&ways_in::weakened(&weakened));
+            visit.warn(ways_in::PATH, &ways_in::weakened(&weakened));
+        }
+        let unheard = response.headers().get(UNHEARD_HEADER);
+        if let Some(nodes) = unheard.and_then(|json| serde_json::from_slice::<Vec<IsolatedNode>>(json.as_bytes()).ok())
+            && let Some(visit) = self.visit
+        {
+            let nodes = nodes.iter().map(|node| (node.name.as_str(), node.until_ms));
+            visit.warn(isolation::PATH, &isolation::unheard(nodes));
         }
         Ok(response.into_body())
     }

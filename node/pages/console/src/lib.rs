@@ -18,6 +18,7 @@ mod csv;
 mod federation;
 mod frame;
 mod groups;
+mod isolation;
 mod languages;
 mod limits;
 mod machines;

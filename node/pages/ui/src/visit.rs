@@ -35,8 +35,10 @@ impl Visit {
     }
 
     /// Has the response warn of what this request has caused, even after a redirect. Only the first warning is shown.
-    pub fn warn(&self, sentence: &Text) {
-        self.warning.get_or_init(|| sentence.read_by(&self.reader));
+    /// The topic is a word by which the frame knows what to offer with it.
+    pub fn warn(&self, topic: &str, sentence: &Text) {
+        self.warning
+            .get_or_init(|| format!("{topic} {}", sentence.read_by(&self.reader)));
     }
 
     /// Whether to offer something. The use case checks again.

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
-use crate::LoginRating;
+use crate::{Isolated, LoginRating};
 
 /// An audit record.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
@@ -32,6 +32,8 @@ pub struct AuditRecord {
     pub actor_name: Option<String>,
     /// The rating of a login, if its application has a risk policy.
     pub risk: Option<LoginRating>,
+    /// Present if a node has made the record while it was isolated.
+    pub isolated: Option<Isolated>,
     /// Further details, depending on the kind of record. A change has `old.SETTING` and `new.SETTING` for each setting
     /// that it changed; one is absent if the setting had or has no value.
     #[serde(default, skip_serializing_if = "std::collections::BTreeMap::is_empty")]
@@ -110,6 +112,10 @@ pub struct AuditQuery {
     pub risk: Option<String>,
     /// Only records of this kind.
     pub kind: Option<String>,
+    /// Only records that were made in isolation, or with `false` only the others.
+    pub isolated: Option<bool>,
+    /// Only records of the isolation with this ID, including what was found on the node's return.
+    pub isolation: Option<String>,
     /// Only records from this time on, in milliseconds since 1970.
     pub since_ms: Option<u64>,
     /// Only records before this time, in milliseconds since 1970.

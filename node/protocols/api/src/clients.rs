@@ -5,8 +5,8 @@ use utoipa::ToSchema;
 
 use crate::configured::configured;
 use crate::{
-    ApplicationSettings, AttributeRule, CodedMessage, Confidential, DeviceSetup, EntraSettings, LdapSettings,
-    MachineSettings, OidcSettings, PortalSettings, RadiusSettings, SamlSettings, TlsProfileSettings,
+    ApplicationSettings, AttributeRule, CodedMessage, Confidential, DeviceSetup, EntraSettings, IsolationSettings,
+    LdapSettings, MachineSettings, OidcSettings, PortalSettings, RadiusSettings, SamlSettings, TlsProfileSettings,
 };
 
 configured!(Client {
@@ -82,6 +82,8 @@ pub struct Client {
     /// How old the factors of a sign-in may be when the client gets an answer, in milliseconds; 0 for no limit.
     #[serde(default)]
     pub max_age_ms: u64,
+    /// Present if some nodes may serve it without a quorum.
+    pub isolation: Option<IsolationSettings>,
     /// Present for RADIUS clients.
     pub radius: Option<RadiusSettings>,
     /// Present for LDAP clients.
@@ -219,6 +221,8 @@ pub struct ClientSettings {
     /// With a login page: how old the factors of a sign-in may be when the client gets an answer, in milliseconds. 0
     /// removes the limit. Default: 0, except with the SAML templates for VPN gateways.
     pub max_age_ms: Option<u64>,
+    /// Allows nodes to serve it without a quorum. Not for the console, portals and password resets.
+    pub isolation: Option<IsolationSettings>,
     /// Only for RADIUS clients.
     pub radius: Option<RadiusSettings>,
     /// Makes a new client an LDAP client, permanently. Its default mode is one step.

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-use crate::{BackupStatus, GatewayHealth, PendingChange};
+use crate::{BackupStatus, GatewayHealth, IsolatedNode, Isolation, PendingChange};
 
 /// Marks a response that no quorum has confirmed: it has the node's own data, which may be out of date.
 pub const UNCONFIRMED_HEADER: &str = "quorate-unconfirmed";
@@ -79,6 +79,11 @@ pub struct ClusterStatus {
     /// Nodes that have joined, but have never started. They are not members yet, but their names are taken.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_started: Vec<AdmittedNode>,
+    /// Present while this node is isolated.
+    pub isolation: Option<Isolation>,
+    /// Other nodes that have lost contact with the cluster, and may be serving in isolation.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub possibly_isolated: Vec<IsolatedNode>,
 }
 
 /// The link between two nodes.

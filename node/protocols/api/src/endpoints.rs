@@ -372,6 +372,16 @@ endpoints! {
         "beginDrain" "Cluster" "Start taking this node out of service";
     UNDO_DRAIN: Nothing => DrainStatus = Delete "/cluster/drain"
         "undoDrain" "Cluster" "Return this node to service";
+    SHOW_ISOLATION: Nothing => IsolationStatus = Get "/cluster/isolation"
+        "showIsolation" "Cluster" "Show whether this node is isolated, and which nodes may serve without a quorum";
+    LIST_ISOLATION_REPORTS: Nothing => Page<IsolationReport> = Get "/cluster/isolation/reports"
+        "listIsolationReports" "Cluster" "List the last ten isolations of each node, the newest first";
+    BAR_USER: Nothing => IsolationStatus = Put "/cluster/isolation/barred/{user}"
+        "barUser" "Cluster" "Reject a user at this isolated node; only for root on the node's socket";
+    UNBAR_USER: Nothing => IsolationStatus = Delete "/cluster/isolation/barred/{user}"
+        "unbarUser" "Cluster" "Serve a barred user again at this isolated node; only for root on the node's socket";
+    END_ISOLATION: Nothing => IsolationStatus = Post "/cluster/isolation/end"
+        "endIsolation" "Cluster" "Stop serving until this node has a quorum again; only for root on the node's socket";
     HAND_OVER: Nothing => ClusterStatus = Post "/cluster/hand-over"
         "handOver" "Cluster" "Hand over leadership to another voter, if this node leads";
     SHOW_KEY: Nothing => KeyStatus = Get "/key"

@@ -12,6 +12,15 @@ pub struct Readiness {
     pub checks: Vec<Check>,
 }
 
+/// Whether this node serves any logins now. It does if one of the two fields is true.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct Serving {
+    /// It has a quorum, and serves all clients.
+    pub ready: bool,
+    /// It serves only the clients that allow isolation.
+    pub isolated: bool,
+}
+
 /// The result of a check.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct Check {

@@ -50,6 +50,7 @@ pub mod health;
 pub mod helpdesk;
 pub mod imports;
 pub mod invitations;
+pub mod isolation;
 pub mod join_tokens;
 pub mod keys;
 pub mod limits;
@@ -134,6 +135,10 @@ pub use imports::{
     ImportedUser, LeftOut, WrongRow,
 };
 pub use invitations::{EnrolmentLink, Invitation, Invite, Invited, SendEnrolmentLink};
+pub use isolation::{
+    Isolated, IsolatedClient, IsolatedNode, Isolation, IsolationAllowance, IsolationReport, IsolationSettings,
+    IsolationStatus, UNHEARD_HEADER,
+};
 pub use join_tokens::{CreateJoinToken, CreatedJoinToken, JoinToken};
 pub use keys::{KeyPhase, KeyStatus, NodeKey, NodeKeyState, RotateKey, Unseal};
 pub use lockouts::{Lockout, LockoutQuery, Lockouts, PreviewQuery, Previewed};

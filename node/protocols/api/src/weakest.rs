@@ -89,6 +89,8 @@ pub enum WayThing {
     Approval,
     /// The user's certificate for EAP-TLS, with its private key.
     Certificate,
+    /// A TOTP code that the user has just used elsewhere, which an isolated node accepts once more.
+    UsedCode,
     /// Listed only with `extended`, as are the following things.
     AdminRole,
     /// The cookies of a browser that is signed in.
@@ -101,6 +103,8 @@ pub enum WayThing {
     ObservedBind,
     /// The secret of the user's offline codes on a machine.
     OfflineCredential,
+    /// Credentials that were revoked after a node was cut off.
+    RevokedCredentials,
 }
 
 /// One step of a chain.
@@ -176,6 +180,10 @@ pub enum WaySetting {
     Computers,
     /// The devices that a client accepts by their MAC address.
     MacBypass,
+    /// Whether nodes may serve a client in isolation.
+    Isolation,
+    /// Whether a client accepts TOTP codes in isolation.
+    IsolationLevel,
     /// A rule that chooses the application.
     Rule,
     /// Whether the policy lets a password alone enrol a first factor.

@@ -98,6 +98,7 @@ pub(super) fn process(
         started_ms: SystemClock.now_ms(),
         restart,
         replica: parts.replica.clone(),
+        isolator: parts.isolator.clone(),
         logins: logins(parts),
         authenticator: parts.authenticator.clone(),
         upstreams: parts.realm_proxy.upstreams.clone(),

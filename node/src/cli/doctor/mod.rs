@@ -3,6 +3,7 @@
 mod addresses;
 mod checks;
 mod finding;
+mod isolation;
 mod links;
 mod local_reads;
 mod machine;
@@ -59,7 +60,7 @@ impl Doctor {
 pub async fn examine(config: &Config) -> Vec<Finding> {
     let api = Api::at_socket(config.api.socket.clone()).with_timeout(LOOK_TIMEOUT);
     let mut findings = machine::check(config);
-    let (mut view, mut buffer_bytes) = (None, None);
+    let (mut view, mut buffer_bytes) = (None::<View>, None);
     let answer = api.get("/readyz?verbose").await;
     match &answer {
         Err(failure) => findings.push(absent(config, failure)),
@@ -71,6 +72,9 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
             match View::of(&api).await {
                 Ok(seen) => findings.extend(members::check(view.insert(seen), now_ms())),
                 Err(e) => findings.push(bad(checks::CLUSTER, e.message, "quorate status")),
+            }
+            if let Some(view) = &view {
+                findings.extend(isolation::check(&api, &view.status).await);
             }
             buffer_bytes = receive_buffer_bytes(&api).await;
             findings.extend(settings::check(&api).await);

@@ -26,6 +26,7 @@ mod gateways;
 mod imported_tokens;
 mod imported_users;
 mod imports;
+mod isolation;
 mod limits;
 mod netlogon;
 mod passwords;
@@ -42,8 +43,8 @@ mod users;
 pub use self::{
     accounting::*, address_data::*, alerts::*, applications::*, attempts::*, changes::*, client_options::*, clients::*,
     cluster::*, directories::*, examinations::*, failures::*, federation::*, fields::*, gateways::*,
-    imported_tokens::*, imported_users::*, imports::*, limits::*, netlogon::*, passwords::*, portals::*, presets::*,
-    ratings::*, requests::*, templates::*, tls_profiles::*, tokens::*, upgrades::*, users::*,
+    imported_tokens::*, imported_users::*, imports::*, isolation::*, limits::*, netlogon::*, passwords::*, portals::*,
+    presets::*, ratings::*, requests::*, templates::*, tls_profiles::*, tokens::*, upgrades::*, users::*,
 };
 use crate::Declaration;
 
@@ -68,6 +69,7 @@ pub fn all() -> impl Iterator<Item = &'static Declaration> {
         imported_tokens::DECLARED,
         imported_users::DECLARED,
         imports::DECLARED,
+        isolation::DECLARED,
         limits::DECLARED,
         netlogon::DECLARED,
         passwords::DECLARED,

@@ -12,7 +12,7 @@ use hyper::{Request, body::Bytes, header};
 use quorate_address::url::percent_encode;
 use quorate_api::{
     Binary, Endpoint, Method, Nothing, Page, PageQuery, PendingChange, Previewed, Safeguard, UNCONFIRMED_HEADER,
-    WEAKENED_HEADER, endpoint::ROOT, endpoints, limits::PAGE_MAX,
+    UNHEARD_HEADER, WEAKENED_HEADER, endpoint::ROOT, endpoints, limits::PAGE_MAX,
 };
 use quorate_outbound::http::{self, Response};
 use serde::{Serialize, de::DeserializeOwned};
@@ -20,7 +20,7 @@ use serde_json::{Map, Value};
 
 use self::{connection::Target, problem::from_answer};
 use crate::{
-    commands::{pending, weakest},
+    commands::{isolation, pending, weakest},
     exit::{Done, Exit, Failure, OrFail},
     limits,
     lockouts::{self, LockoutOptions},
@@ -346,6 +346,10 @@ async fn read_answer(response: Response) -> Done<(u16, Bytes)> {
     let weakened = response.head().headers.get(WEAKENED_HEADER);
     if let Some(weakened) = weakened.and_then(|json| serde_json::from_slice(json.as_bytes()).ok()) {
         remark(weakest::warning(&weakened));
+    }
+    let unheard = response.head().headers.get(UNHEARD_HEADER);
+    if let Some(nodes) = unheard.and_then(|json| serde_json::from_slice::<Vec<_>>(json.as_bytes()).ok()) {
+        remark(isolation::unheard_warning(&nodes));
     }
     let body = response.read(limits::ANSWER_MAX_BYTES).await;
     match body.cut {

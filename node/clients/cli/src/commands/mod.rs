@@ -14,6 +14,7 @@ mod drain;
 mod export;
 mod import;
 mod invitation;
+pub(crate) mod isolation;
 mod join_token;
 mod machine;
 mod password_rules;
@@ -47,6 +48,7 @@ pub enum Command {
     JoinToken(join_token::JoinTokenCommand),
     Authority(authority::AuthorityCommand),
     Drain(drain::Drain),
+    Isolation(isolation::IsolationCommand),
     Leave(cluster::Leave),
     Remove(cluster::Remove),
     Promote(cluster::Promote),
@@ -93,6 +95,7 @@ impl Command {
             Self::JoinToken(it) => it.perform(context).await,
             Self::Authority(it) => it.perform(context).await,
             Self::Drain(it) => it.perform(context).await,
+            Self::Isolation(it) => it.perform(context).await,
             Self::Leave(it) => it.perform(context).await,
             Self::Remove(it) => it.perform(context).await,
             Self::Promote(it) => it.perform(context).await,

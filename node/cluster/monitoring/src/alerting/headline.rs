@@ -126,6 +126,32 @@ fn lines(rule: RuleKind, subject: &str) -> [&'static str; 3] {
             "Node {name} still has a clone or conflicts with the leader",
             "Resolved: Node {name} was cloned or conflicted with the leader",
         ],
+        RuleKind::NodeIsolated => [
+            "This node is serving in isolation",
+            "This node is still serving in isolation",
+            "This node is no longer serving in isolation",
+        ],
+        RuleKind::MemberIsolated => [
+            "Node {name} may be serving in isolation",
+            "Node {name} may still be serving in isolation",
+            "Node {name} is back, or its time in isolation has ended",
+        ],
+        RuleKind::IsolationEnding => [
+            "Logins at this isolated node have stopped or will stop soon",
+            "Reminder: Logins at this isolated node have stopped or will stop soon",
+            "Resolved: Logins at this isolated node had stopped or were about to",
+        ],
+        // These two end by themselves, even if no one has acted.
+        RuleKind::IsolationCodeReused => [
+            "A code was used on both sides of an isolation",
+            "Reminder: A code was used on both sides of an isolation",
+            "The alert about reused codes in the isolation {name} has expired",
+        ],
+        RuleKind::IsolationNeedsReview => [
+            "Review what happened while a node was isolated",
+            "Reminder: Review what happened while a node was isolated",
+            "The alert about the isolation {name} has expired",
+        ],
         RuleKind::StricterUpgrade => [
             "Finalizing the upgrade will change some logins",
             "Reminder: Finalizing the upgrade will change some logins",

@@ -12,6 +12,7 @@
 
 mod board;
 mod headline;
+mod isolation;
 mod mail;
 mod notice;
 mod receivers;
@@ -203,8 +204,10 @@ impl Watch {
             (RuleKind::NodeConflict, has_conflicts),
             (RuleKind::StricterUpgrade, !self.tightenings.is_empty()),
         ];
+        let has_isolation = isolation::is_in_use(&self.deps.process.replica.state(), SystemClock.now_ms());
+        let of_isolation = RuleKind::OF_ISOLATION.map(|kind| (kind, has_isolation));
         // Such a rule stays once it was needed, so that the end of its condition is reported too.
-        for (kind, is_needed) in on_demand {
+        for (kind, is_needed) in on_demand.into_iter().chain(of_isolation) {
             let is_it = |rule: &Rule| rule.rule == kind;
             if (is_needed || self.rules.iter().any(is_it)) && !rules.iter().any(is_it) {
                 rules.push(Rule::of(kind));
@@ -307,8 +310,13 @@ impl Watch {
         certificates.extend(self.stored.facts(&self.deps.process, now_ms));
         certificates.extend(self.tls.facts(&self.deps.process.replica.state(), now_ms));
         let outside = self.outside_facts();
-        let own = [quorum(&status), clock(&status), conflicts(&status)];
+        let quorum = match !status.has_quorum && self.deps.process.isolator.is_serving() {
+            true => isolation::quorum_lost(),
+            false => quorum(&status),
+        };
+        let own = [quorum, clock(&status), conflicts(&status)];
         let members = members(&status, &self.deps.process.replica.state());
+        self.observe_isolation(now_ms);
         if let Some(former) = &self.deps.former {
             let names = former.recent_callers();
             self.machine.observe(now_ms, &Fact::FormerNodes { names });
@@ -336,6 +344,22 @@ impl Watch {
         }
         self.machine.observe(now_ms, &self.tightenings.fact());
         self.observe_backup();
+    }
+
+    fn observe_isolation(&mut self, now_ms: u64) {
+        if !self.rules.iter().any(|it| RuleKind::OF_ISOLATION.contains(&it.rule)) {
+            return;
+        }
+        let (process, state) = (&self.deps.process, self.deps.process.replica.state());
+        let own = isolation::own(&state, process.isolator.isolation_status().as_ref(), now_ms);
+        let members = isolation::members(&state, &process.replica.status(), now_ms);
+        for fact in own
+            .into_iter()
+            .chain([members])
+            .chain(isolation::findings(&state, now_ms))
+        {
+            self.machine.observe(now_ms, &fact);
+        }
     }
 
     /// A node without the application key uses no gateway and no directory.

@@ -5,6 +5,7 @@
 //! scrapes never see a partly filled metric, which would resolve an alert by mistake.
 
 mod consensus;
+mod isolation;
 mod node;
 mod risk;
 mod scrape;
@@ -112,6 +113,7 @@ impl Collector for Sources {
         consensus::collect(&mut scrape, &status);
         consensus::replicas(&mut scrape, &status, &state);
         node::state(&mut scrape, &state);
+        isolation::collect(&mut scrape, process, &state);
         node::audit(&mut scrape, process, &state, status.disk.free_bytes);
         risk::collect(&mut scrape, &state, &process.statistics.standing().rated);
         node::hashing(&mut scrape, &self.hashes.figures());

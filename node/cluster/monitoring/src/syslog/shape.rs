@@ -1,7 +1,9 @@
 //! Converts an audit record to a syslog record, with the field names of the HTTP API.
 
 use quorate_alerts::syslog::{Kind, Record};
-use quorate_core::audit::{ApprovalAct, AuditRecord, ChangeKind, Entry, MachineAct, PhoneEntry, ReportKind, SendEntry};
+use quorate_core::audit::{
+    ApprovalAct, AuditRecord, ChangeKind, Entry, IsolationAct, MachineAct, PhoneEntry, ReportKind, SendEntry,
+};
 use quorate_core::{NodeId, PhoneAnswer, Reason, State, Verdict};
 
 /// Further fields of the API, the most important first.
@@ -47,6 +49,12 @@ const DETAILS: &[&str] = &[
     "base",
     "for_node",
     "records",
+    "isolation",
+    "accepted",
+    "rejected",
+    "reused_codes",
+    "withdrawn",
+    "lost_entries",
 ];
 
 /// Converts a record; objects get their current names in `state`.
@@ -62,6 +70,8 @@ pub fn record(state: &State, stored: &AuditRecord) -> Record {
     fact("node", told.node.map(|node| node.to_string()));
     fact("actor", told.actor.clone());
     fact("actor_name", told.actor_name.clone());
+    fact("isolated", told.isolated.as_ref().map(|mark| mark.isolation.clone()));
+    fact("isolated_ms", told.isolated.as_ref().map(|mark| mark.at_ms.to_string()));
     if let Some(risk) = &told.risk {
         let signals = Vec::from_iter(risk.signals.iter().map(|it| format!("{}:{}", it.signal, it.points)));
         fact("risk_level", Some(risk.level.clone()));
@@ -72,10 +82,11 @@ pub fn record(state: &State, stored: &AuditRecord) -> Record {
     for &name in DETAILS {
         fact(name, told.details.get(name).cloned());
     }
+    let place = if told.isolated.is_some() { " (in isolation)" } else { "" };
     Record {
         at_ms: stored.at_ms,
         kind: kind(&stored.entry),
-        text: sentence(&told, &stored.entry) + &told.risk.as_ref().map(rating).unwrap_or_default(),
+        text: sentence(&told, &stored.entry) + place + &told.risk.as_ref().map(rating).unwrap_or_default(),
         name: told.kind,
         facts,
         seq: Some(stored.seq),
@@ -122,6 +133,11 @@ fn kind(entry: &Entry) -> Kind {
             MachineAct::Reported(logon) if logon.how == ReportKind::Offline => Kind::Accepted,
             MachineAct::Reported(_) | MachineAct::Enforces(false) => Kind::Suspicious,
         },
+        Entry::Isolation(entry) => match entry.act {
+            IsolationAct::CodeReused { .. } | IsolationAct::AccessWithdrawn { .. } => Kind::Suspicious,
+            IsolationAct::Barred { .. } | IsolationAct::Unbarred { .. } => Kind::Changed,
+            IsolationAct::Began { .. } | IsolationAct::Ended { .. } | IsolationAct::Returned(_) => Kind::Membership,
+        },
         Entry::Maintained(_) => Kind::Changed,
         Entry::Key { .. } => Kind::Changed,
         Entry::Changed(change) if change.kind == ChangeKind::DisownLogin => Kind::Suspicious,
@@ -140,7 +156,6 @@ fn kind(entry: &Entry) -> Kind {
         | Entry::JoinTokenIssued { .. }
         | Entry::NodeAdmitted { .. }
         | Entry::NodeMoved { .. }
-        | Entry::Isolation(_)
         | Entry::NodeRemoved { .. }
         | Entry::SuccessorAdmitted { .. }
         | Entry::Authority { .. }
@@ -223,6 +238,7 @@ fn sentence(told: &quorate_api::AuditRecord, entry: &Entry) -> String {
         Entry::CodeQueued(send) if send.channel.is_none() => format!("phone of {user} asked"),
         Entry::CodeQueued(_) => format!("code for {user} queued, to be sent by {}", detail("channel")),
         Entry::MessageReported(reported) => format!("message to {user}: {}", reported.report.into_str()),
+        Entry::Isolation(entry) if entry.user().is_some() => format!("{what}: {user}"),
         _ => what,
     }
 }

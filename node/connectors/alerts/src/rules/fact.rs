@@ -2,6 +2,8 @@
 
 use quorate_message::Message;
 
+use super::RuleKind;
+
 /// Something that was observed. States (a gateway is up, there is a quorum) may be reported repeatedly; only changes
 /// matter.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -95,6 +97,13 @@ pub enum Fact {
     StricterUpgrade {
         /// The name and the description of each.
         changes: Vec<(String, Message)>,
+    },
+    /// Because of an isolation, a rule's condition holds for these subjects, and no others.
+    Isolation {
+        /// One of [`RuleKind::OF_ISOLATION`], or the lost quorum that has caused it.
+        rule: RuleKind,
+        /// The name and the description of each.
+        subjects: Vec<(String, Message)>,
     },
     /// A backup finished.
     Backup {

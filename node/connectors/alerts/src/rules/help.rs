@@ -31,6 +31,10 @@ impl RuleKind {
             Self::PasswordSpraying => Help::at("docs/guide/operate/alerts.md#password-spraying"),
             Self::AddressSourceStale => Help::at("docs/guide/operate/address-data.md#refreshes-and-failures"),
             Self::NodeConflict => Help::at("docs/guide/operate/runbooks/reverted-or-cloned.md"),
+            Self::NodeIsolated | Self::MemberIsolated => Help::at("docs/guide/operate/alerts.md#a-node-is-isolated"),
+            Self::IsolationEnding => Help::at("docs/guide/operate/alerts.md#an-isolation-is-ending"),
+            Self::IsolationCodeReused => Help::at("docs/guide/operate/alerts.md#a-code-was-used-on-both-sides"),
+            Self::IsolationNeedsReview => Help::at("docs/guide/operate/alerts.md#an-isolation-needs-a-review"),
             Self::StricterUpgrade => Help::at("docs/guide/operate/upgrade.md#see-which-logins-will-change"),
         }
     }

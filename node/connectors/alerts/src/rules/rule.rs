@@ -80,9 +80,28 @@ pub enum RuleKind {
     NodeConflict,
     /// The next cluster level will reject logins that work today, or ask for more.
     StricterUpgrade,
+    /// The node serves clients without a quorum.
+    NodeIsolated,
+    /// Another member may be serving clients without a quorum.
+    MemberIsolated,
+    /// The isolated node has stopped serving, or will soon.
+    IsolationEnding,
+    /// A code was accepted both by an isolated node and elsewhere.
+    IsolationCodeReused,
+    /// When a node returned, access was withdrawn or journal entries were missing.
+    IsolationNeedsReview,
 }
 
 impl RuleKind {
+    /// The rules that nodes enable once a client allows isolation.
+    pub const OF_ISOLATION: [RuleKind; 5] = [
+        RuleKind::NodeIsolated,
+        RuleKind::MemberIsolated,
+        RuleKind::IsolationEnding,
+        RuleKind::IsolationCodeReused,
+        RuleKind::IsolationNeedsReview,
+    ];
+
     /// Whether all nodes see the same facts, so that only one of them should raise the alert.
     #[must_use]
     pub fn is_of_the_cluster(self) -> bool {
@@ -101,6 +120,7 @@ impl RuleKind {
     pub fn is_important(self) -> bool {
         self.urgency() == Urgency::Critical
             || self == RuleKind::StricterUpgrade
+            || RuleKind::OF_ISOLATION.contains(&self)
             || Rule::built_in().any(|rule| rule.rule == self)
     }
 
@@ -113,6 +133,8 @@ impl RuleKind {
             | RuleKind::ClockFenced
             | RuleKind::DiskFull
             | RuleKind::NodeConflict
+            | RuleKind::IsolationEnding
+            | RuleKind::IsolationCodeReused
             | RuleKind::FormerNode => Urgency::Critical,
             RuleKind::Lockouts
             | RuleKind::FailureRate
@@ -128,6 +150,9 @@ impl RuleKind {
             | RuleKind::LoginDisowned
             | RuleKind::HighRiskLogin
             | RuleKind::StricterUpgrade
+            | RuleKind::NodeIsolated
+            | RuleKind::MemberIsolated
+            | RuleKind::IsolationNeedsReview
             | RuleKind::PasswordSpraying => Urgency::Warning,
         }
     }
@@ -147,6 +172,8 @@ impl RuleKind {
             | RuleKind::ClockFenced
             | RuleKind::DiskFull
             | RuleKind::AddressSourceStale
+            | RuleKind::NodeIsolated
+            | RuleKind::MemberIsolated
             | RuleKind::AuditDamaged => &["after_s"],
             RuleKind::BackupFailed
             | RuleKind::LoginDisowned
@@ -154,6 +181,9 @@ impl RuleKind {
             | RuleKind::NodeConflict
             | RuleKind::HighRiskLogin
             | RuleKind::StricterUpgrade
+            | RuleKind::IsolationEnding
+            | RuleKind::IsolationCodeReused
+            | RuleKind::IsolationNeedsReview
             | RuleKind::PasswordSpraying => &[],
         }
     }
@@ -304,7 +334,7 @@ impl Rule {
     /// the audit and address sources, in which missing data is fetched; none for the rest.
     pub(super) fn after_ms(&self) -> u64 {
         let default = match self.rule {
-            RuleKind::GatewayDown | RuleKind::DirectoryDown => 30,
+            RuleKind::GatewayDown | RuleKind::DirectoryDown | RuleKind::MemberIsolated => 30,
             RuleKind::QuorumLost | RuleKind::MemberDown | RuleKind::ReplicaDown | RuleKind::ClockFenced => 5,
             RuleKind::AuditDamaged | RuleKind::AddressSourceStale => 600,
             _ => 0,

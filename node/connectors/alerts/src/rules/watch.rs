@@ -111,6 +111,12 @@ impl Watch {
                 let subjects = changes.iter().map(|(name, sentence)| (name.as_str(), sentence.clone()));
                 self.only(now_ms, subjects.collect());
             }
+            (own, Fact::Isolation { rule, subjects }) if own == *rule => {
+                let subjects = subjects
+                    .iter()
+                    .map(|(name, sentence)| (name.as_str(), sentence.clone()));
+                self.only(now_ms, subjects.collect());
+            }
             (RuleKind::BackupFailed, Fact::Backup { failed }) => {
                 let sentence = failed.clone().map(msg::alert_backup_failed);
                 self.state(now_ms, "", sentence);

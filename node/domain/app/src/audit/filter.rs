@@ -2,6 +2,7 @@
 
 use quorate_core::audit::{AuditRecord, ChangeEntry, Entry, LoginEntry, Object};
 use quorate_core::command::Maintain;
+use quorate_core::isolation::IsolationId;
 use quorate_core::risk::RiskLevel;
 use quorate_core::{ClientId, NodeId, UserId, UserName, Verdict};
 use quorate_credentials::fold_name;
@@ -36,6 +37,10 @@ pub struct AuditFilter {
     pub kind: Option<String>,
     /// Only records of logins and requests that this node handled.
     pub node: Option<NodeId>,
+    /// Only records that an isolated node has made, or only the others.
+    pub isolated: Option<bool>,
+    /// Only records of this isolation, including the findings on the node's return.
+    pub isolation: Option<IsolationId>,
     /// Only records from this time on, in ms since 1970.
     pub since_ms: Option<u64>,
     /// Only records before this time, in ms since 1970.
@@ -66,6 +71,8 @@ impl AuditFilter {
             self.method.as_ref().map(|method| Key::Method(method).hash()),
             self.risk.map(|level| Key::Risk(level).hash()),
             self.node.map(|node| Key::Node(node).hash()),
+            (self.isolated == Some(true)).then(|| Key::Isolated.hash()),
+            self.isolation.map(|id| Key::Isolation(id).hash()),
         ];
         let shared = Vec::from_iter(parts.into_iter().flatten());
         let mut names = Vec::from_iter(self.user_name.iter().map(|name| Key::Name(name).hash()));
@@ -98,6 +105,8 @@ impl AuditFilter {
             && self.until_ms.is_none_or(|until_ms| record.at_ms < until_ms)
             && self.kind.as_deref().is_none_or(is_of_kind)
             && self.node.is_none_or(|wanted| node == wanted)
+            && self.isolated.is_none_or(|wanted| record.isolated.is_some() == wanted)
+            && (self.isolation.is_none() || isolation_of(record) == self.isolation)
             && (self.client.is_none() || client == self.client)
             && (self.user.is_none() || user == self.user)
             && self.user_name.as_ref().is_none_or(is_about)
@@ -140,6 +149,13 @@ pub(super) fn class_of(entry: &Entry) -> Option<&'static str> {
     let is_configuration =
         change.object.configured().is_some() || matches!(change.object, Object::Policy | Object::Texts);
     is_configuration.then_some(CONFIGURATION)
+}
+
+pub(super) fn isolation_of(record: &AuditRecord) -> Option<IsolationId> {
+    match &record.entry {
+        Entry::Isolation(entry) => Some(entry.isolation),
+        _ => record.isolated.map(|mark| mark.isolation),
+    }
 }
 
 const fn login_of(entry: &Entry) -> Option<&LoginEntry> {

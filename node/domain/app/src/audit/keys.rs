@@ -5,11 +5,12 @@
 //! with SHA-256, and all else with the faster FNV-1a.
 
 use quorate_core::audit::AuditRecord;
+use quorate_core::isolation::IsolationId;
 use quorate_core::risk::RiskLevel;
 use quorate_core::{ClientId, NodeId, UserId, UserName};
 
 use super::RiskClass;
-use super::filter::{class_of, method_of, name_of, reason_of, risk_of, subjects_of};
+use super::filter::{class_of, isolation_of, method_of, name_of, reason_of, risk_of, subjects_of};
 
 /// Increase this when the keys of a record change: indexes of another version are rebuilt.
 pub const INDEX_VERSION: u32 = 5;
@@ -24,6 +25,8 @@ pub(super) enum Key<'a> {
     Method(&'a str),
     Risk(RiskLevel),
     Node(NodeId),
+    Isolated,
+    Isolation(IsolationId),
 }
 
 /// The keys of a record.
@@ -40,6 +43,8 @@ pub fn index_keys(record: &AuditRecord) -> impl Iterator<Item = u64> + use<> {
         method_of(entry).map(Key::Method),
         risk_of(entry).map(Key::Risk),
         Some(Key::Node(node)),
+        record.isolated.map(|_| Key::Isolated),
+        isolation_of(record).map(Key::Isolation),
     ];
     let of_risk = RiskClass::of(entry).map(|class| Key::Kind(class.kind()).hash());
     keys.map(|key| key.map(|key| key.hash()))
@@ -59,6 +64,8 @@ impl Key<'_> {
             Key::Method(method) => hash(&[b"method", method.as_bytes()]),
             Key::Risk(level) => hash(&[b"risk", level.into_str().as_bytes()]),
             Key::Node(node) => hash(&[b"node", &node.0.to_be_bytes()]),
+            Key::Isolated => hash(&[b"isolated"]),
+            Key::Isolation(id) => hash(&[b"isolation", &id.0.to_be_bytes()]),
         }
     }
 }

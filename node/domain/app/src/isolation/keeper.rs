@@ -117,7 +117,9 @@ impl Isolator {
         }
         match (was_stopped, current.stopped) {
             (Some(_), None) => tracing::warn!("this node has no quorum, and continues to serve clients in isolation"),
-            (None, Some(why)) => tracing::warn!(%why, "this node has stopped serving clients in isolation"),
+            (None, Some(why)) => {
+                tracing::warn!(why = %why.message(), "this node has stopped serving clients in isolation")
+            }
             _ => {}
         }
         self.switch(Some(current));

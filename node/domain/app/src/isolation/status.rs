@@ -3,6 +3,7 @@
 use quorate_core::audit::IsolationAct;
 use quorate_core::isolation::IsolationId;
 use quorate_core::{ClientId, UserId};
+use quorate_message::{Message, msg};
 
 use super::Isolator;
 
@@ -24,32 +25,40 @@ pub struct IsolationStatus {
 }
 
 /// Why a node that was isolated does not serve.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error, strum::IntoStaticStr, strum::EnumIter)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Stop {
     /// After a restart or another stop.
-    #[error("the node is looking for a quorum, or recording its journal")]
     Waiting,
-    #[error("root has ended the isolation")]
     Ended,
-    #[error("the allowed time has passed")]
     Expired,
-    #[error("the node has no allowance")]
     NotAllowed,
-    #[error("the node was removed from the cluster")]
     Removed,
-    #[error("the node is sealed")]
     Sealed,
-    #[error("the node is damaged, or its history conflicts with the cluster's")]
     Damaged,
-    #[error("the node's clock is wrong")]
     Clock,
-    #[error("the journal is full")]
     JournalFull,
-    #[error("the journal cannot be read or written")]
     JournalDamaged,
-    #[error("the node's disk is full")]
     DiskFull,
+}
+
+impl Stop {
+    #[must_use]
+    pub fn message(self) -> Message {
+        match self {
+            Stop::Waiting => msg::isolation_waiting(),
+            Stop::Ended => msg::isolation_ended_by_root(),
+            Stop::Expired => msg::isolation_expired(),
+            Stop::NotAllowed => msg::isolation_not_allowed(),
+            Stop::Removed => msg::isolation_node_removed(),
+            Stop::Sealed => msg::isolation_sealed(),
+            Stop::Damaged => msg::isolation_node_damaged(),
+            Stop::Clock => msg::isolation_clock_wrong(),
+            Stop::JournalFull => msg::isolation_journal_full(),
+            Stop::JournalDamaged => msg::isolation_journal_damaged(),
+            Stop::DiskFull => msg::isolation_disk_full(),
+        }
+    }
 }
 
 /// Why root's command had no effect.

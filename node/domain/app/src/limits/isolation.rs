@@ -18,6 +18,16 @@ pub const ISOLATION_RENEWAL: Duration = Duration::from_secs(60);
 /// How often a node confirms at most that it has heard of changes. An import makes many in a row.
 pub const ISOLATION_CONFIRMATION: Duration = Duration::from_secs(1);
 
+/// How long the response to a change waits for running nodes to confirm it, besides the round trips: the pause between
+/// two confirmations, and their commits.
+pub const UNHEARD_WAIT: Duration = Duration::from_secs(3);
+
+/// How old a renewal is when its node counts as cut off, even if it answers probes: after two missed renewals.
+pub const ISOLATION_RENEWAL_OVERDUE: Duration = Duration::from_secs(150);
+
+/// How long the findings of a return raise an alarm: until the next morning, and less than the daily reminder.
+pub const ISOLATION_FINDINGS_MS: u64 = 12 * 3_600_000;
+
 /// How long a renewal or a part of the journal may take to be committed, besides the round trips. Logins wait for the
 /// last part.
 pub const ISOLATION_COMMIT: Duration = Duration::from_secs(2);

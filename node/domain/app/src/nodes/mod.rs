@@ -8,6 +8,7 @@
 mod address_data;
 mod conditions;
 mod held_pages;
+mod isolation;
 mod moves;
 mod orders;
 mod readiness;
@@ -33,12 +34,14 @@ use tokio::time::Instant;
 use self::address_data::AddressRequest;
 pub use self::address_data::{AddressSurvey, CopyState, SourceState};
 pub use self::held_pages::{HeldPages, PageAudience, PageKey};
+pub use self::isolation::{possibly_isolated, recent_returns};
 pub use self::moves::audit_moves;
 pub use self::report::*;
 pub use self::resilience::{Condition, NodeAction, Resilience, Shortfall};
 pub use self::restart_turn::TurnError;
 pub use self::test_alerts::{AlertSender, AlertTarget};
 pub use self::upgrades::{Installer, NotSent, Piece};
+use crate::isolation::Isolator;
 use crate::{AddressStore, AdminError, AuditReader, ClusterStatus, Drain, Member, Observations, Replica, limits};
 
 /// Port for the channel between the members.
@@ -68,6 +71,10 @@ pub trait Host: Send + Sync + 'static {
 
     /// A witness has none.
     fn address_store(&self) -> Option<Arc<AddressStore>> {
+        None
+    }
+
+    fn isolator(&self) -> Option<&Isolator> {
         None
     }
 

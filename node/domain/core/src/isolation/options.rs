@@ -7,7 +7,8 @@ use crate::{
     audit::values::{Values, duration, list, number},
     limits,
     outcome::Field,
-    records::Group,
+    plan::is_in_any,
+    records::{Group, User},
     violation::Violations,
 };
 
@@ -55,6 +56,16 @@ impl IsolationOptions {
     /// Whether the node with this name may serve the client.
     pub fn names(&self, node: &str) -> bool {
         self.nodes.iter().any(|name| **name == *node)
+    }
+
+    /// Whether at least one of the nodes with these names may serve the client.
+    pub fn names_any(&self, nodes: &[&str]) -> bool {
+        nodes.iter().any(|node| self.names(node))
+    }
+
+    /// Whether its groups allow this user.
+    pub fn admits(&self, user: &User) -> bool {
+        self.groups.is_empty() || is_in_any(user, &self.groups)
     }
 
     pub(crate) fn check(&self, found: &mut Violations) {

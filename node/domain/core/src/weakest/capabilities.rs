@@ -31,6 +31,8 @@ pub enum Capability {
     Approval,
     /// The user's certificate for EAP-TLS, with its private key.
     Certificate,
+    /// A TOTP code that the user has just used elsewhere. An isolated node does not know that.
+    UsedCode,
     /// The admin role. Only the extended search lists this and the following things.
     #[strum(serialize = "admin_role")]
     Admin,
@@ -44,12 +46,19 @@ pub enum Capability {
     ObservedBind,
     /// The secret of the user's offline codes on a machine.
     OfflineCredential,
+    /// Credentials that were revoked after a node was cut off.
+    RevokedCredentials,
 }
 
 impl Capability {
     /// Whether only the extended search lists it.
     pub fn is_extended(self) -> bool {
         self >= Capability::Admin
+    }
+
+    /// Whether it works only at an isolated node.
+    pub fn needs_isolation(self) -> bool {
+        matches!(self, Capability::UsedCode | Capability::RevokedCredentials)
     }
 
     /// What receives the messages of a channel.

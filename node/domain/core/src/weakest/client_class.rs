@@ -9,7 +9,7 @@ use std::{
 use crate::{
     configured::{Area, AttributeTest, Client, ClientId, Place, Portal, PortalId, Rule},
     plan::LoginContext,
-    records::{Attribute, AttributeKind, Cidr, ClientKind, User},
+    records::{Attribute, AttributeKind, Cidr, ClientKind, CodeKind, User},
     risk::{Location, PlaceTest},
     state::State,
 };
@@ -50,7 +50,12 @@ pub(super) fn doors(state: &State) -> Vec<ClientClass> {
         let is_named = state.rules().any(|rule| rule.when.client == Some(client.id));
         let has_own_waiver =
             !entrance.trusted.is_empty() || client.radius().remembers_stations || client.radius().certificate_alone;
-        let is_unique = kind.has_pages() || is_named || has_own_waiver || client.allows_logon_without_code();
+        let reuses_codes = client
+            .isolation
+            .as_ref()
+            .is_some_and(|it| it.level.accepts(CodeKind::Totp));
+        let is_unique =
+            kind.has_pages() || is_named || has_own_waiver || reuses_codes || client.allows_logon_without_code();
         let modes = [modes.one_step, modes.two_step, modes.passcode_only];
         let entrance = (&entrance.required_groups, &entrance.blocked, &entrance.allowed_domains);
         let key = (

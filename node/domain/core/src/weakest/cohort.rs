@@ -80,7 +80,7 @@ struct Named<'a> {
 impl<'a> Named<'a> {
     fn of(state: &'a State) -> Self {
         let of_rules = state.rules().flat_map(|rule| rule.when.groups.iter());
-        let of_clients = state.clients().flat_map(|client| &client.entrance.required_groups);
+        let of_clients = state.clients().flat_map(|client| client.named_groups());
         Named {
             groups: of_rules.chain(of_clients).collect(),
             patterns: state.rules().filter_map(|rule| rule.when.user.as_deref()).collect(),

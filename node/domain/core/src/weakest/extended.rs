@@ -1,4 +1,5 @@
-//! The ways in that no setting of a client closes: the admin role, and a remembered login that was stolen.
+//! The ways in that no setting of a client closes: the admin role, and a remembered login that was stolen. Also
+//! those that remain for a while at an isolated node after they were closed.
 
 use std::collections::BTreeSet;
 
@@ -7,13 +8,14 @@ use strum::IntoEnumIterator;
 use crate::{
     configured::Client,
     gate::RememberedKind,
+    ids::UserId,
     records::Role,
     state::State,
     weakest::{Action, Capabilities, Capability, Fix, Step, Way},
 };
 
 /// The further ways in as a user who has these ordinary ones.
-pub(super) fn ways(state: &State, ordinary: &[Way]) -> Vec<Way> {
+pub(super) fn ways(state: &State, user: UserId, ordinary: &[Way]) -> Vec<Way> {
     let mut clients = BTreeSet::new();
     let mut ways = Vec::new();
     // Only a user who can log in leaves something behind.
@@ -26,6 +28,12 @@ pub(super) fn ways(state: &State, ordinary: &[Way]) -> Vec<Way> {
         ways.extend(BTreeSet::from_iter(thefts).into_iter().map(|things| Way {
             things,
             steps: vec![step(Action::LogIn(client.id), None)],
+            ..way.clone()
+        }));
+        let isolation = client.isolation.as_deref().zip(state.user(user));
+        ways.extend(isolation.filter(|(it, user)| it.admits(user)).map(|_| Way {
+            things: Capabilities::from_iter([Capability::RevokedCredentials]),
+            steps: vec![step(Action::LogIn(client.id), Some(Fix::Isolation(client.id)))],
             ..way.clone()
         }));
     }

@@ -19,7 +19,7 @@ use crate::{
     weakest::{
         Action, Capabilities, Capability, Fix, Step, Way,
         client_class::{Approach, ClientClass},
-        login::{Gains, Login, logins},
+        login::{Gains, Login, logins, replays},
     },
 };
 
@@ -208,12 +208,7 @@ impl Search<'_> {
             let fix = login.fix(plan, question);
             let after = |action| at.after(action, by, fix, login.things);
             let action = if plan.enrols { Action::Enrol } else { Action::LogIn };
-            let entered = after(action(client));
-            let found = &mut self.found[place];
-            if !found.iter().any(|(fewer, _)| entered.things.includes(*fewer)) {
-                found.retain(|(more, _)| !more.includes(entered.things));
-                found.push((entered.things, entered.steps));
-            }
+            self.enter(place, after(action(client)));
             for kinds in enrollable(state, plan, question, &login) {
                 let mut next = after(Action::Enrol(client));
                 let copies = if plan.enrols { 1 } else { self.copies };
@@ -223,7 +218,20 @@ impl Search<'_> {
                 self.add(next);
             }
         }
+        for things in replays(state, &plan, question, &at.gains) {
+            let fix = Some(Fix::IsolationLevel(client));
+            self.enter(place, at.after(Action::LogIn(client), by, fix, things));
+        }
         Some(())
+    }
+
+    /// Notes a way through a door, unless fewer things open it.
+    fn enter(&mut self, place: usize, entered: Position) {
+        let found = &mut self.found[place];
+        if !found.iter().any(|(fewer, _)| entered.things.includes(*fewer)) {
+            found.retain(|(more, _)| !more.includes(entered.things));
+            found.push((entered.things, entered.steps));
+        }
     }
 
     fn try_reset(&mut self, at: &Position, user: &User, profile: &Arc<ResetProfile>) -> Option<()> {

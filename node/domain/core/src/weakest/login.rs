@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use crate::{
     ids::TokenId,
+    isolation::IsolationOptions,
     method,
     plan::{LoginContext, Plan, Waiver},
     readiness::has_password,
@@ -29,6 +30,38 @@ pub(super) struct Login<'a> {
 
 /// Every smallest way to satisfy the plan. If it enrols a first token, that is what leads to the token.
 pub(super) fn logins<'a>(state: &'a State, plan: &Plan, question: &LoginContext<'_>, gains: &Gains) -> Vec<Login<'a>> {
+    logins_by(state, plan, question, gains, |token| Some(Capability::of_token(token)))
+}
+
+/// The smallest sets of things that satisfy the plan at an isolated node, with a code that was used elsewhere.
+pub(super) fn replays(state: &State, plan: &Plan, question: &LoginContext<'_>, gains: &Gains) -> Vec<Capabilities> {
+    let is_served = |it: &&IsolationOptions| question.user.is_some_and(|user| it.admits(user));
+    let is_local = !plan.enrols && plan.application.approval.is_none();
+    let Some(options) = question
+        .client
+        .isolation
+        .as_deref()
+        .filter(|it| is_local && is_served(it))
+    else {
+        return Vec::new();
+    };
+    let found = logins_by(state, plan, question, gains, |token| match token.kind.code_kind() {
+        kind if !options.level.accepts(kind) => None,
+        CodeKind::Totp => Some(Capability::UsedCode),
+        _ => Some(Capability::of_token(token)),
+    });
+    let things = found.into_iter().map(|login| login.things);
+    things.filter(|it| it.contains(Capability::UsedCode)).collect()
+}
+
+/// `gives_code` says what an intruder needs for a code of a token; nothing helps with one that is not accepted.
+fn logins_by<'a>(
+    state: &'a State,
+    plan: &Plan,
+    question: &LoginContext<'_>,
+    gains: &Gains,
+    gives_code: impl Fn(&Token) -> Option<Capability>,
+) -> Vec<Login<'a>> {
     let Some(user) = question.user else {
         return Vec::new();
     };
@@ -38,10 +71,11 @@ pub(super) fn logins<'a>(state: &'a State, plan: &Plan, question: &LoginContext<
     };
     let needs_pin = user.pin_by(state.policy()).is_some();
     let cost = |token: &Token| {
-        let thing = (!gains.tokens.contains(&token.id)).then(|| Capability::of_token(token));
-        Capabilities::from_iter(thing).with((needs_pin && token.kind != TokenKind::Passkey).then_some(Capability::Pin))
+        let thing = Some(gives_code(token)?).filter(|_| !gains.tokens.contains(&token.id));
+        let pin = (needs_pin && token.kind != TokenKind::Passkey).then_some(Capability::Pin);
+        Some(Capabilities::from_iter(thing).with(pin))
     };
-    let tokens = Vec::from_iter(askable(state, &plan, question, user).map(|token| (token, cost(token))));
+    let tokens = Vec::from_iter(askable(state, &plan, question, user).filter_map(|token| Some((token, cost(token)?))));
     let password = Capabilities::from_iter((!gains.has_password).then_some(Capability::Password));
     let always = Capabilities::default()
         .with(plan.application.approval.as_ref().map(|_| Capability::Approval))

@@ -12,6 +12,7 @@
 //! - It assumes that an administrator emails an invitation to every user who has a mailbox and no token.
 //! - It assumes that the intruder is rated Safe, and can come from any place that a rule names, through a VPN or proxy.
 //! - It assumes that anyone can forge a remembered station, and that a migration upstream asks for a token.
+//! - It assumes that the intruder can cut off, or wait for the isolation of, any node that a client names.
 //! - The admin role and stolen sessions open almost every client whatever its settings, so only the extended search
 //!   lists them (`extended`).
 
@@ -120,6 +121,10 @@ pub enum Fix {
     Computers(ClientId),
     /// The devices that this client accepts by their MAC address.
     MacBypass(ClientId),
+    /// Whether nodes may serve this client in isolation.
+    Isolation(ClientId),
+    /// Whether this client accepts TOTP codes in isolation.
+    IsolationLevel(ClientId),
     /// This rule, which chooses the application.
     Rule(RuleId),
     /// [`crate::Policy::password_enrolment`].
@@ -148,7 +153,7 @@ impl Way {
 
 /// The weakest ways into every client: as any user, or only as this one.
 pub fn weakest(state: &State, user: Option<UserId>, now_ms: u64) -> Ways {
-    search(state, user, now_ms, |_, _| Vec::new())
+    search(state, user, now_ms, |_, _, _| Vec::new())
 }
 
 /// As [`weakest`], and also the ways that take the admin role or a stolen remembered login.
@@ -156,7 +161,7 @@ pub fn weakest_extended(state: &State, user: Option<UserId>, now_ms: u64) -> Way
     search(state, user, now_ms, extended::ways)
 }
 
-fn search(state: &State, user: Option<UserId>, now_ms: u64, further: fn(&State, &[Way]) -> Vec<Way>) -> Ways {
+fn search(state: &State, user: Option<UserId>, now_ms: u64, further: fn(&State, UserId, &[Way]) -> Vec<Way>) -> Ways {
     let (state, doors) = prepared(state, now_ms);
     let only = user.map(|user| BTreeSet::from([user]));
     let relayed = relayed::ways(&state, user.and_then(|id| state.user(id)).map(|user| &**user));
@@ -165,7 +170,7 @@ fn search(state: &State, user: Option<UserId>, now_ms: u64, further: fn(&State, 
         cohort::cohorts(&[&state], only.as_ref(), now_ms),
         |user, budget| {
             let mut ways = intruder::ways(&state, &doors, user, now_ms, budget)?;
-            ways.extend(further(&state, &ways));
+            ways.extend(further(&state, user, &ways));
             Some(ways)
         },
     )

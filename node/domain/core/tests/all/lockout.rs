@@ -235,3 +235,27 @@ fn users_who_would_lack_approvers_are_locked_out() {
     let found = ask(&world, Change::DisableToken(DisableToken { token, expected: None })).unwrap();
     assert_eq!(names(&world, &found), BTreeSet::from(["ann"]), "Ben cannot be asked");
 }
+
+#[test]
+fn an_isolated_node_strands_those_whose_factors_or_groups_it_does_not_accept() {
+    let mut world = World::founded(Level::CURRENT);
+    world.run_lines(&[
+        "admin create-application app ; create-client vpn",
+        "admin create-user ann password=pw ; create-token ann.app user=ann",
+        "admin create-user ben password=pw ; create-token ben.key user=ben kind=hotp",
+        "admin create-user cat password=pw ; create-token cat.mail user=cat kind=email",
+    ]);
+    let mut stranded = |options: &str| {
+        world.run_line(&format!("isolation allow vpn {options}"));
+        let found = quorate_core::stranded_in_isolation(&world.state, &["here"], &|_| true).first;
+        Vec::from_iter(
+            found
+                .iter()
+                .map(|(user, _)| world.state.user(*user).unwrap().name.to_string()),
+        )
+    };
+    assert_eq!(stranded("nodes=here"), ["ann", "ben"]);
+    assert_eq!(stranded("nodes=here level=2"), ["ben"]);
+    assert_eq!(stranded("nodes=here level=2 groups=staff"), ["ann", "ben", "cat"]);
+    assert_eq!(stranded("nodes=there level=2"), ["ann", "ben", "cat"]);
+}

@@ -211,6 +211,35 @@ fn exempt_binds_and_proxied_realms_need_only_a_password() {
 }
 
 #[test]
+fn isolation_adds_used_codes_at_level_2_and_revoked_credentials_at_both_levels() {
+    let mut world = site(&[
+        "admin create-client wifi networks=10.0.0.0/8",
+        "admin create-user ann password=pw ; create-token ann.app user=ann",
+        "admin create-user bob password=pw ; create-token bob.key user=bob kind=hotp",
+    ]);
+    let ways = |world: &World, client, user| {
+        let found = weakest_extended(&world.state, Some(UserId(id(user))), world.now_ms);
+        Vec::from_iter(listed(&found, client).into_iter().filter(|it| !it.contains("admin")))
+    };
+    world.run_line("isolation allow vpn");
+    assert_eq!(
+        ways(&world, "vpn", "ann"),
+        ["revoked_credentials 1", "password+token 1"]
+    );
+
+    world.run_line("isolation allow vpn level=2");
+    let all = weakest(&world.state, None, world.now_ms);
+    assert_eq!(listed(&all, "vpn"), ["password+token 2", "password+used_code 1"]);
+    assert_eq!(listed(&all, "wifi"), ["password+token 2"]);
+    let replay = all.ways.iter().find(|way| things(way) == "password+used_code").unwrap();
+    assert_eq!(replay.fix(), Some(Fix::IsolationLevel(ClientId(id("vpn")))));
+    assert_eq!(replay.example, Some(UserId(id("ann"))));
+
+    world.run_line("isolation allow vpn level=2 groups=staff");
+    assert_eq!(ways(&world, "vpn", "ann"), ["password+token 1"]);
+}
+
+#[test]
 fn the_upgrade_names_who_can_no_longer_enrol_by_password_or_avoid_a_step_up() {
     let mut world = World::founded(Level::THIRD);
     world.run_lines(&[

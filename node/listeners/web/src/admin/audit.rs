@@ -42,6 +42,7 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<AuditPage> {
 
 pub(crate) fn filter(state: &State, query: &AuditQuery) -> Result<AuditFilter, Failure> {
     let risk = query.risk.as_deref().map(str::parse).transpose();
+    let isolation = query.isolation.as_deref().map(str::parse).transpose();
     let mut filter = AuditFilter {
         client: query.client.as_deref().map(|text| client(state, text)).transpose()?,
         result: query.result.map(LoginResult::internal),
@@ -49,6 +50,8 @@ pub(crate) fn filter(state: &State, query: &AuditQuery) -> Result<AuditFilter, F
         method: query.method.clone(),
         risk: risk.map_err(|_| Failure::field("risk", msg::is_invalid(), msg::use_risk_level()))?,
         kind: query.kind.clone(),
+        isolated: query.isolated,
+        isolation: isolation.map_err(|_| Failure::field("isolation", msg::is_invalid(), None))?,
         since_ms: query.since_ms,
         until_ms: query.until_ms,
         ..AuditFilter::default()

@@ -3,13 +3,14 @@
 use quorate_api::{
     AdmittedNode, ClusterStatus, LinkCondition, LinkStatus, NodeRole, NodeStatus, Nothing, ProblemKind, TimeAhead,
 };
+use quorate_app::nodes::possibly_isolated;
 use quorate_app::{AuditGrowth, LinkState, LinkTrouble, Member, MemberKind, NodeLink, ProposeError};
 use quorate_core::{Node, NodeId};
 use quorate_message::msg;
 use tokio::time::Instant;
 
 use super::configured::gateways;
-use super::{audit, pending};
+use super::{audit, isolation, pending};
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
 use crate::limits;
@@ -73,6 +74,7 @@ async fn status(site: &Site) -> ClusterStatus {
         .await;
     let (seen, state) = (site.replica.status(), site.replica.state());
     let growth = AuditGrowth::of(&state, site.clock.now_ms());
+    let absent = possibly_isolated(&state, &seen, site.clock.now_ms());
     ClusterStatus {
         cluster_id: data_encoding::HEXLOWER.encode(&seen.cluster),
         node: seen.node.0,
@@ -102,6 +104,8 @@ async fn status(site: &Site) -> ClusterStatus {
         nodes_in_conflict: seen.network.in_conflict.iter().map(|id| id.0).collect(),
         nodes: seen.members.iter().map(|member| shape(member, seen.leader)).collect(),
         membership_changing: !seen.transition.is_empty(),
+        isolation: isolation::own(site),
+        possibly_isolated: absent.into_iter().map(isolation::isolated_node).collect(),
         not_started: site
             .administrator
             .cluster

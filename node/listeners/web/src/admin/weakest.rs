@@ -95,6 +95,8 @@ fn thing(thing: Capability) -> WayThing {
         Capability::TlsSession => WayThing::TlsSession,
         Capability::ObservedBind => WayThing::ObservedBind,
         Capability::OfflineCredential => WayThing::OfflineCredential,
+        Capability::UsedCode => WayThing::UsedCode,
+        Capability::RevokedCredentials => WayThing::RevokedCredentials,
     }
 }
 
@@ -212,6 +214,18 @@ fn fix(state: &State, fix: Fix) -> WayFix {
             Some(Named::client(state, id)),
             "Check that listed devices get a restricted network at the client {}, or empty the list.",
             "client set {} --mac-bypass ''",
+        ),
+        Fix::Isolation(id) => (
+            WaySetting::Isolation,
+            Some(Named::client(state, id)),
+            "Shorten or turn off the time in which isolated nodes serve the client {}.",
+            "client set {} --no-isolation",
+        ),
+        Fix::IsolationLevel(id) => (
+            WaySetting::IsolationLevel,
+            Some(Named::client(state, id)),
+            "Stop accepting TOTP codes at isolated nodes for the client {}.",
+            "client set {} --isolation-level 1",
         ),
         Fix::Rule(id) => (
             WaySetting::Rule,

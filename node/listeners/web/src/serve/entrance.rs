@@ -16,7 +16,7 @@ use crate::portals::Portals;
 use crate::{Peer, limits};
 
 /// The first segments of the paths for programs. All other paths are pages.
-const FOR_PROGRAMS: [&str; 5] = ["agent", "api", "livez", "readyz", "metrics"];
+const FOR_PROGRAMS: [&str; 6] = ["agent", "api", "livez", "readyz", "servez", "metrics"];
 
 /// Whether the certificate for a host name is one that browsers trust without installing the cluster's CA.
 type IsTrusted = Arc<dyn Fn(&str) -> bool + Send + Sync>;

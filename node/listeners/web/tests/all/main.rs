@@ -12,6 +12,7 @@ mod directories;
 mod enrolment;
 mod imports;
 mod invitations;
+mod isolation;
 mod listeners;
 mod logins;
 mod machines;

@@ -11,7 +11,7 @@ use quorate_ui::{Content, Frame};
 
 use self::menu::{Menu, Navigation};
 use crate::prelude::*;
-use crate::ways_in;
+use crate::{isolation, ways_in};
 
 /// The frame on a node. What it shows about other pages is passed in, so that it depends on none of them.
 pub(crate) struct Full {
@@ -76,8 +76,17 @@ impl Frame for Bare {
 
 impl<'a> Document<'a> {
     fn new(mut content: Content<'a>, extras: Extras) -> Self {
-        if let Some(sentence) = content.warning {
-            content.page.parts.insert(0, ways_in::warning(sentence));
+        if let Some((topic, sentence)) = content.warning {
+            let warning = match topic.as_str() {
+                isolation::PATH => {
+                    // It may say that the change holds on all nodes.
+                    content.notice = None;
+                    isolation::unheard_notice(sentence).html()
+                }
+                ways_in::PATH => ways_in::warning(sentence),
+                _ => Notice::warning(sentence).html(),
+            };
+            content.page.parts.insert(0, warning);
         }
         let help = content.page.help.or_else(|| help::of(content.browser.path()));
         Self {

@@ -22,6 +22,7 @@ mod groups;
 mod home;
 mod https;
 pub(crate) mod imports;
+mod isolation;
 mod key;
 mod lists;
 mod login;
@@ -128,6 +129,7 @@ static MENU: &Menu = &[
     Section(t("Cluster"), "cluster", &[
         Entry::Page(t("Cluster"), "/cluster", ReadCluster),
         Entry::Page(t("Node settings"), "/node-settings", ReadCluster),
+        Entry::Page(t("Isolation"), "/isolation", ReadCluster),
         Entry::Settings(t("HTTPS"), "/https", "https", https::fields),
         Entry::Settings(t("Backups"), "/backups", "backup", backups::schedule::fields),
         Entry::Page(t("Application key"), "/key", ReadCluster),
@@ -182,6 +184,7 @@ fn routes(console: &Arc<Console>) -> Routes {
     routes = home::routes(routes);
     routes = https::routes(routes);
     routes = imports::routes(routes);
+    routes = isolation::routes(routes);
     routes = key::routes(routes);
     routes = lists::routes(routes);
     routes = login::routes(routes);

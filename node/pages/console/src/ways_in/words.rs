@@ -27,6 +27,8 @@ pub(crate) fn things(way: &WayIn) -> Vec<Text> {
         WayThing::TlsSession => t("Stolen TLS session"),
         WayThing::ObservedBind => t("Observed LDAP bind"),
         WayThing::OfflineCredential => t("Stolen offline credential"),
+        WayThing::UsedCode => t("Code that was just used"),
+        WayThing::RevokedCredentials => t("Recently revoked credentials"),
     });
     match way.things.is_empty() {
         true => vec![t("Only a user name")],
@@ -68,6 +70,8 @@ pub(crate) fn fix(fix: &WayFix) -> Link {
         WaySetting::ProxiedRealms => (t("Review the proxied realms of {name}"), "/clients/"),
         WaySetting::Computers => (t("Review the logins of computers at {name}"), "/clients/"),
         WaySetting::MacBypass => (t("Review the listed MAC addresses of {name}"), "/clients/"),
+        WaySetting::Isolation => (t("Shorten or turn off isolation for {name}"), "/clients/"),
+        WaySetting::IsolationLevel => (t("Use isolation level 1 for {name}"), "/clients/"),
         WaySetting::Rule => (t("Change the rule {name}"), "/rules/"),
         WaySetting::PasswordEnrolment => (t("Require an invitation to enrol"), "/policy"),
         WaySetting::RequireFactor => (t("Require a factor for resets at {name}"), "/reset-profiles/"),

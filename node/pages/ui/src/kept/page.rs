@@ -111,7 +111,7 @@ impl KeptPage {
             }
         };
         if let Some(warning) = &self.warning {
-            visit.warn(&warning.text());
+            visit.warning.get_or_init(|| warning.clone());
         }
         self.with_headers(match self.has_menu {
             true => visit.render(self.page()),

@@ -56,8 +56,8 @@ pub struct Content<'a> {
     pub visit: Option<&'a Visit>,
     /// What the previous request has done.
     pub notice: Option<Notice>,
-    /// The sentence of [`Visit::warn`], from this request or the previous one.
-    pub warning: Option<String>,
+    /// The topic and the sentence of [`Visit::warn`], from this request or the previous one.
+    pub warning: Option<(String, String)>,
 }
 
 fn respond(mut page: Page, browser: &Browser, visit: Option<&Visit>) -> Response {
@@ -67,12 +67,16 @@ fn respond(mut page: Page, browser: &Browser, visit: Option<&Visit>) -> Response
     let context = Context::new(browser, visit);
     let is_kept = (browser.is_post || page.follows_action) && browser.has_history();
     let kept = is_kept.then(|| KeptPage::of(&page, &context, browser, visit));
+    let warning = visit.and_then(|visit| visit.warning.get().cloned().or_else(|| read(WARNING)));
     let document = browser.frame.around(Content {
         page,
         browser,
         visit,
         notice: read(NOTICE).map(Notice::good),
-        warning: visit.and_then(|visit| visit.warning.get().cloned().or_else(|| read(WARNING))),
+        warning: warning
+            .as_ref()
+            .and_then(|it| it.split_once(' '))
+            .map(|(topic, sentence)| (topic.into(), sentence.into())),
     });
     let mut response = context.respond(status, &*document);
     if let Some(kept) = kept.flatten() {

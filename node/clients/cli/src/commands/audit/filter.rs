@@ -29,6 +29,12 @@ pub struct Filter {
     /// Only records of this kind, such as login_accepted or create_user
     #[arg(long)]
     kind: Option<String>,
+    /// Only records that nodes have made while they were isolated
+    #[arg(long)]
+    isolated: bool,
+    /// Only records of this isolation, including what was found on the node's return
+    #[arg(long, value_name = "ID")]
+    isolation: Option<String>,
     /// Only records since this time: a time ago (90m, 24h, 7d), or a date and time in UTC (2026-11-22T14:05)
     #[arg(long, value_name = "TIME")]
     since: Option<String>,
@@ -82,6 +88,8 @@ impl Filter {
             method: self.method,
             risk: self.risk,
             kind: self.kind,
+            isolated: self.isolated.then_some(true),
+            isolation: self.isolation,
             since_ms: time(self.since)?,
             until_ms: time(self.until)?,
             ..AuditQuery::default()

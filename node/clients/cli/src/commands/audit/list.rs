@@ -75,7 +75,7 @@ fn say_what_to_set(records: &[AuditRecord]) {
 }
 
 /// Reports gaps on standard error, so that standard output has only records.
-fn say_what_is_missing(page: &AuditPage) {
+pub fn say_what_is_missing(page: &AuditPage) {
     if page.unavailable > 0 {
         remark(format!(
             "note: {} records are missing on this node and were not searched;\n\
@@ -120,9 +120,9 @@ pub async fn follow(api: &Api, format: Format, mut query: AuditQuery) -> Done {
     }
 }
 
-fn table<'a>(records: &'a [AuditRecord], nodes: &Nodes) -> Table<&'a AuditRecord> {
+pub fn table<'a>(records: &'a [AuditRecord], nodes: &Nodes) -> Table<&'a AuditRecord> {
     let text = |field: &Option<String>| or_dash(field.as_deref().unwrap_or(""));
-    let table = Table::of(records)
+    let mut table = Table::of(records)
         .column("SEQ", |record| record.seq)
         .column("TIME (UTC)", |record| utc(record.at_ms))
         .column("KIND", |record| &record.kind)
@@ -131,6 +131,10 @@ fn table<'a>(records: &'a [AuditRecord], nodes: &Nodes) -> Table<&'a AuditRecord
         .column("SOURCE", |record| text(&record.source))
         .column("NODE", |record| shown_or(record.node.map(|id| nodes.name(id)), "-"))
         .column("REASON OR ACTOR", |record| text(&reason_or_actor(record)));
+    if records.iter().any(|record| record.isolated.is_some()) {
+        let time = |record: &AuditRecord| record.isolated.as_ref().map(|mark| utc(mark.at_ms));
+        table = table.column("IN ISOLATION (UTC)", |record| text(&time(record)));
+    }
     match records.iter().any(|record| record.risk.is_some()) {
         true => table.column("RISK", |record| text(&record.risk.as_ref().map(rating::level))),
         false => table,

@@ -3,7 +3,7 @@
 pub mod export;
 mod filter;
 mod keep;
-mod list;
+pub(super) mod list;
 mod verify;
 
 use std::path::PathBuf;

@@ -70,7 +70,11 @@ impl Status {
             )
         } else if !view.status.quorum {
             let advice = "more than half of the voters must run and reach each other (cluster port, UDP)";
-            unavailable("this node cannot reach a quorum, so it answers no logins", advice)
+            let message = match view.is_serving_in_isolation() {
+                true => "this node cannot reach a quorum, so it serves only the clients that allow isolation",
+                false => "this node cannot reach a quorum, so it answers no logins",
+            };
+            unavailable(message, advice)
         } else if view.status.disk_short {
             unavailable("this node's disk is full, so it answers no logins", FULL_DISK_ADVICE)
         } else if view.status.majority_disk_short {
@@ -93,6 +97,10 @@ impl View {
         let status = api.ask(endpoints::SHOW_CLUSTER, &[]).await?;
         let vitals = api.ask(endpoints::SHOW_VITALS, &[]).await.ok();
         Ok(View { status, vitals })
+    }
+
+    pub fn is_serving_in_isolation(&self) -> bool {
+        self.status.isolation.as_ref().is_some_and(|it| it.serving)
     }
 
     /// None if the node cannot tell, as one of a release before 0.4.

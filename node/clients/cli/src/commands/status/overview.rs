@@ -5,6 +5,7 @@ use quorate_message::{counted, utc};
 
 use super::{View, details, down_since, network};
 use crate::{
+    commands::isolation,
     limits::DAY_MS,
     output::{Table, duration, facts, shown_or},
 };
@@ -13,17 +14,29 @@ pub fn text(view: &View, now_ms: u64) -> String {
     let status = &view.status;
     let mut head = details::log_time(status.time_ahead.as_ref());
     head.push(("quorum", if status.quorum { "yes" } else { "NO" }.to_owned()));
-    head.extend(view.resilience().map(|it| ("survives", survives(&it.now))));
+    head.extend(status.isolation.iter().map(|it| ("ISOLATED", isolation::summary(it))));
+    let resilience = view.resilience().filter(|_| !view.is_serving_in_isolation());
+    head.extend(resilience.map(|it| ("survives", survives(&it.now))));
     head.push(("leader", shown_or(status.leader, "unknown")));
-    if let Some(vitals) = &view.vitals {
+    // The rates come from the audit log, which gets an isolated node's logins only when it returns.
+    if let Some(vitals) = view.vitals.as_ref().filter(|_| status.isolation.is_none()) {
         let (accepted, rejected) = (vitals.accepted_per_second, vitals.rejected_per_second);
         let rates = format!("{accepted:.1} per second accepted, {rejected:.1} rejected");
         head.push(("logins", rates));
     }
     for (node, report) in view.nodes() {
+        // Its report says only that it cannot serve all clients.
+        let report = report.filter(|_| node.id != status.node || !view.is_serving_in_isolation());
         let trouble = down_since(node, now_ms).or_else(|| hindrance(node, report?).map(str::to_owned));
         let kind = if node.role == NodeRole::Replica { "replica " } else { "" };
         head.extend(trouble.map(|trouble| ("WARNING", format!("{kind}{}: {trouble}", node.name))));
+    }
+    for node in &status.possibly_isolated {
+        let (name, until) = (&node.name, utc(node.until_ms));
+        head.push((
+            "WARNING",
+            format!("{name}: may be serving in isolation until {until} UTC"),
+        ));
     }
     if status.membership_changing {
         head.push(("WARNING", "a membership change is in progress".to_owned()));

@@ -53,6 +53,8 @@ pub fn status(voters: u64) -> ClusterStatus {
         nodes: (1..=voters).map(node).collect(),
         membership_changing: false,
         not_started: Vec::new(),
+        isolation: None,
+        possibly_isolated: Vec::new(),
     }
 }
 
@@ -119,4 +121,31 @@ fn a_sealed_or_drained_node_is_a_warning_and_a_witness_is_none() {
     let text = text(&View { status, vitals }, 0);
     assert!(text.contains("n1: sealed") && text.contains("n2: drained"), "{text}");
     assert!(text.contains("witness") && !text.contains("n3:"), "{text}");
+}
+
+#[test]
+fn a_node_that_serves_in_isolation_does_not_say_that_logins_have_stopped() {
+    let mut view = View {
+        status: status(3),
+        vitals: Some(Vitals {
+            nodes: vec![NodeVitals {
+                id: 1,
+                clock_in_time: true,
+                ..NodeVitals::default()
+            }],
+            resilience: Some(Resilience {
+                now: quorate_api::Tolerance::Outage(String::new()),
+                nodes: Vec::new(),
+            }),
+            ..Vitals::default()
+        }),
+    };
+    let says =
+        |view: &View| ["logins have stopped", "answers no logins", "ISOLATED"].map(|it| text(view, 0).contains(it));
+    assert_eq!(says(&view), [true, true, false]);
+    view.status.isolation = Some(quorate_api::Isolation {
+        serving: true,
+        ..Default::default()
+    });
+    assert_eq!(says(&view), [false, false, true]);
 }

@@ -357,6 +357,7 @@ pub fn text(client: &Client) -> Option<String> {
             or_dash(&super::trusted_text(&client.trusted_networks)),
         ),
     ];
+    general.extend(super::isolation::facts(client));
     let secrets = client.oidc.as_ref().map(|_| client.secrets.to_string());
     let optional = [
         ("secrets", &secrets),

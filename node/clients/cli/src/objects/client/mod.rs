@@ -2,6 +2,7 @@
 
 mod device;
 mod federation;
+mod isolation;
 mod machines;
 mod network;
 
@@ -48,6 +49,7 @@ Examples:
   quorate client attributes crm alice                  # what alice would send
   quorate client set gate-1 --required-group vpn \\
       --trusted-network 10.0.0.0/8=code
+  quorate client set wifi --isolation-nodes izmir-1    # also without a quorum
   quorate client set gate-1 --separator ,              # password,492039
   quorate client rotate-secret gate-1 --keep-current   # old secret stays valid
   quorate client disable gate-1";
@@ -261,6 +263,8 @@ pub struct Settings {
     /// Note for administrators, such as the location of the device; "" removes it
     #[arg(long, value_name = "TEXT")]
     note: Option<String>,
+    #[command(flatten, next_help_heading = "Isolation")]
+    isolation: Option<isolation::IsolationOptions>,
     #[command(flatten, next_help_heading = "RADIUS")]
     radius: Option<network::RadiusOptions>,
     #[command(flatten, next_help_heading = "LDAP")]
@@ -295,6 +299,7 @@ impl Options<ClientSettings> for Settings {
             single_sign_on: self.single_sign_on,
             max_age_ms: self.max_age_s.map(|age_s| u64::from(age_s) * 1_000),
             note: self.note,
+            isolation: self.isolation.map(isolation::IsolationOptions::request),
             radius: self.radius.map(network::RadiusOptions::request),
             ldap: self.ldap.map(network::LdapOptions::request),
             machines: self.machines.map(machines::MachineOptions::request),
@@ -422,6 +427,9 @@ fn facts_of(client: &Client) -> String {
         ("portal", or_dash(client.portal.as_deref().unwrap_or_default())),
         ("single sign-on", yes_no(client.single_sign_on)),
         ("maximum age", max_age(client)),
+    ]);
+    lines.extend(isolation::facts(client));
+    lines.extend([
         ("note", or_dash(client.note.as_deref().unwrap_or_default())),
         ("revision", client.revision.to_string()),
     ]);

@@ -1,15 +1,18 @@
-//! Who could not log in if a directory, a gateway or a site failed now.
+//! Who could not log in if a directory, a gateway, a site or the link to a site failed now.
 //!
 //! Caveat: this assumes that devices know nodes at several sites, and that no directory or gateway fails with a site.
 
 use std::sync::Arc;
 
-use quorate_core::{Actor, DirectoryId, Domain, Evidence, GatewayId, Lockouts, Permission, State, Token, stranded};
+use quorate_core::{
+    Actor, DirectoryId, Domain, Evidence, GatewayId, Lockouts, Permission, State, Token, stranded,
+    stranded_in_isolation,
+};
 use quorate_seal::Field;
 
 use super::Analysis;
 use crate::administer::AdminError;
-use crate::ports::Reach;
+use crate::ports::{ClusterStatus, Member, Reach};
 
 /// What fails.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -19,6 +22,25 @@ pub enum Outage {
     Gateway(GatewayId),
     /// All nodes at this site, besides those that are down already.
     Site(String),
+    /// The links between this site and all others. Only the clients that its nodes may serve in isolation count.
+    Link(String),
+}
+
+impl Outage {
+    /// The names of the running full nodes that would have no quorum: those that remain after a site has failed, or
+    /// those behind a link. None if they would keep it.
+    #[must_use]
+    pub fn isolates<'a>(&self, status: &'a ClusterStatus) -> Option<Vec<&'a str>> {
+        let is_lost = |member: &Member| match self {
+            Outage::Site(site) => member.site == *site,
+            Outage::Link(site) => member.site != *site,
+            Outage::Directory(_) | Outage::Gateway(_) => false,
+        };
+        let is_of_nodes = matches!(self, Outage::Site(_) | Outage::Link(_));
+        let running = status.members.iter().filter(|it| it.release.is_some() && !it.witness);
+        (is_of_nodes && !status.survives(is_lost))
+            .then(|| running.filter(|it| !is_lost(it)).map(|it| it.name.as_str()).collect())
+    }
 }
 
 impl Analysis {
@@ -38,12 +60,19 @@ impl Analysis {
         let found = crate::run_blocking(move || match outage {
             Outage::Directory(directory) => this.without_directory(&state, directory),
             Outage::Gateway(gateway) => this.without_gateway(&state, gateway),
-            Outage::Site(site) if this.submitter.replica.status().survives(|member| member.site == site) => {
-                Lockouts::default()
-            }
-            Outage::Site(_) => stranded(&state, &|_| true, &|_| false),
+            Outage::Site(_) | Outage::Link(_) => this.without_quorum(&state, &outage),
         });
         found.await.map_err(|_| AdminError::Overloaded)
+    }
+
+    fn without_quorum(&self, state: &State, outage: &Outage) -> Lockouts {
+        let status = self.submitter.replica.status();
+        let Some(nodes) = outage.isolates(&status) else {
+            return Lockouts::default();
+        };
+        stranded_in_isolation(state, &nodes, &|client| {
+            matches!(outage, Outage::Site(_)) || client.isolation.as_ref().is_some_and(|it| it.names_any(&nodes))
+        })
     }
 
     fn without_directory(&self, state: &State, id: DirectoryId) -> Lockouts {

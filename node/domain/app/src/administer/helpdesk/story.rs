@@ -21,7 +21,9 @@ use crate::ports::Order;
 pub struct LoginStory {
     /// The number of its audit record.
     pub seq: u64,
+    /// When it happened. For an isolated node, that is earlier than the time of the record.
     pub at_ms: u64,
+    pub is_isolated: bool,
     /// Client, node, rule, application, tokens and verdict.
     pub login: LoginEntry,
     /// Set if an isolated node has decided it.
@@ -271,7 +273,8 @@ pub(crate) fn tell(record: &AuditRecord, older: &[AuditRecord]) -> Option<LoginS
     };
     Some(LoginStory {
         seq: record.seq,
-        at_ms: record.at_ms,
+        at_ms: record.isolated.map_or(record.at_ms, |mark| mark.at_ms),
+        is_isolated: record.isolated.is_some(),
         login: login.clone(),
         isolated: record.isolated,
         earlier: is_replay(login).then(|| earlier_use(login, older)).flatten(),

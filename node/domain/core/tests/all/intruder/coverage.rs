@@ -65,7 +65,8 @@ impl Coverage {
             labels::<Shape>(),
             labels::<RadiusMethod>(),
             labels::<CodeKind>(),
-            labels::<Capability>(),
+            // This intruder has no isolated node. The tests in `weakest` cover what works only there.
+            Vec::from_iter(Capability::iter().filter(|it| !it.needs_isolation()).map(label)),
             labels::<RememberedKind>(),
             labels::<Trigger>(),
             labels::<Case>(),

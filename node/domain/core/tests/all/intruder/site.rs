@@ -50,7 +50,8 @@ pub fn victim() -> UserId {
 }
 
 pub fn everything() -> Capabilities {
-    Capability::iter().filter(|thing| !thing.is_extended()).collect()
+    let things = Capability::iter().filter(|thing| !thing.is_extended() && !thing.needs_isolation());
+    things.collect()
 }
 
 #[derive(Clone)]

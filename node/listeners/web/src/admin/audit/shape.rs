@@ -4,10 +4,11 @@
 //! terminals will print them.
 
 use data_encoding::HEXLOWER;
-use quorate_api::AuditRecord;
+use quorate_api::{AuditRecord, Isolated};
 use quorate_core::audit::{
-    ApprovalAct, ApprovalEntry, AuditRecord as Stored, ChangeEntry, Difference, Entry, FederationEntry, LoginEntry,
-    MachineAct, MachineEntry, Object, RejectsEntry, RelayedEntry, RelayedKind, ReportEntry, RestoreEntry, SendEntry,
+    ApprovalAct, ApprovalEntry, AuditRecord as Stored, ChangeEntry, Difference, Entry, FederationEntry, IsolationAct,
+    IsolationEntry, LoginEntry, MachineAct, MachineEntry, Object, RejectsEntry, RelayedEntry, RelayedKind, ReportEntry,
+    RestoreEntry, SendEntry,
 };
 use quorate_core::command::{AuthorityAct, Maintenance};
 use quorate_core::{Actor, ClientId, KeyAct, NodeId, Report, State, UserId, Verdict};
@@ -20,6 +21,11 @@ pub fn record(state: &State, stored: &Stored) -> AuditRecord {
         seq: stored.seq,
         at_ms: stored.at_ms,
         kind: stored.entry.label().to_owned(),
+        isolated: stored.isolated.map(|mark| Isolated {
+            node: mark.node.0,
+            isolation: mark.isolation.to_string(),
+            at_ms: mark.at_ms,
+        }),
         ..AuditRecord::default()
     };
     let mut builder = Builder { state, record };
@@ -59,7 +65,7 @@ impl Builder<'_> {
                 self.at(*by).with("moved", node);
                 self.with("old.address", from).with("new.address", to)
             }
-            Entry::Isolation(entry) => self.at(entry.node).with("isolation", entry.isolation),
+            Entry::Isolation(entry) => self.isolation(entry),
             Entry::NodeRemoved { actor, node, removed } => self.at(*node).by(actor).with("removed", removed),
             Entry::Authority { actor, node, act } => {
                 self.at(*node).by(actor);
@@ -239,6 +245,31 @@ impl Builder<'_> {
                 self.with_any("user_id", logon.user);
                 self.with("logon", &logon.kind).with("logon_ms", logon.time_ms);
                 self.with("logon_number", logon.number)
+            }
+        }
+    }
+
+    fn isolation(&mut self, entry: &IsolationEntry) -> &mut Self {
+        self.record.user = entry.user().map(|id| user_name(self.state, id));
+        self.at(entry.node)
+            .client(entry.client())
+            .with("isolation", entry.isolation);
+        match &entry.act {
+            IsolationAct::Began { heard } => self.with("revision", heard.0),
+            &(IsolationAct::Barred { uid, .. } | IsolationAct::Unbarred { uid, .. } | IsolationAct::Ended { uid }) => {
+                self.by(&Actor::Root { uid })
+            }
+            IsolationAct::CodeReused { token, .. } => self.with("token", token),
+            IsolationAct::AccessWithdrawn { reason, .. } => {
+                self.record.reason = Some(reason.into_str().to_owned());
+                self
+            }
+            IsolationAct::Returned(report) => {
+                self.with("started_ms", report.began_ms);
+                self.with("accepted", report.accepted).with("rejected", report.rejected);
+                self.with("reused_codes", report.reused_codes)
+                    .with("withdrawn", report.withdrawn);
+                self.with("lost_entries", report.lost_entries)
             }
         }
     }

@@ -72,6 +72,7 @@ impl Declared for Client {
         initial.ldap = client.ldap.as_ref().map(|_| Box::default());
         initial.modes.two_step &= client.ldap.is_none();
         initial.machines = client.machines.map(|_| Default::default());
+        initial.isolation = client.isolation.as_ref().map(|_| Box::default());
         initial.federation = client.protocol().map(|protocol| {
             Box::new(Federation::new(match protocol {
                 Protocol::Oidc(_) => Protocol::Oidc(Default::default()),
@@ -85,10 +86,12 @@ impl Declared for Client {
     }
 
     fn omitted(entry: &Value) -> Omitted {
+        // A document from before release 0.4 knows nothing of isolation, and must not turn it off.
         const USUAL: &[&str] = &[
             "api",
             "application",
             "built_in",
+            "isolation",
             "max_age_ms",
             "portal",
             "radius.eap_profile",
@@ -100,6 +103,7 @@ impl Declared for Client {
             "api",
             "application",
             "device_type",
+            "isolation",
             "modes",
             "radius.eap_profile",
             "radius.group_attribute",

@@ -10,7 +10,9 @@ use quorate_core::{ApplicationId, ClientId, DirectoryId, Domain, Level, Passcode
 use quorate_message::msg;
 
 use super::read::{groups, referenced, set, set_or_remove, shown_text};
-use super::{Created, Served, client_dependencies, client_options, device_setup, federation, oidc, reply, saml};
+use super::{
+    Created, Served, client_dependencies, client_isolation, client_options, device_setup, federation, oidc, reply, saml,
+};
 use crate::admin::mirror::Mirror;
 use crate::admin::{device_problems, pending, strings};
 use crate::call::{Answer, Call};
@@ -38,6 +40,7 @@ impl Served for Client {
         // First, so that explicit settings replace the defaults of a preset or of LDAP.
         client_options::read(site, asked.radius.take(), asked.ldap.take(), edit);
         client_options::read_machines(asked.machines.take(), edit);
+        client_isolation::read(site, asked.isolation.take(), edit);
         read_settings(site, asked, &mut edit.draft);
         client_options::check_ldap_networks(&site.replica.state(), edit);
         saml::check_entity_id(&site.replica.state(), edit);
@@ -60,6 +63,9 @@ impl Served for Client {
 
     fn shape(site: &Site, client: &quorate_core::Client) -> Result<Self, Failure> {
         let (state, federated) = (site.replica.state(), client.federation.as_deref());
+        let mut warnings = client.saml().map(saml::warnings).unwrap_or_default();
+        let of_isolation = client_isolation::warnings(&state, client.isolation.as_deref());
+        warnings.extend(of_isolation.iter().filter_map(CodedMessage::of));
         Ok(Client {
             id: client.id.to_string(),
             name: client.name.to_string(),
@@ -101,6 +107,7 @@ impl Served for Client {
             portal: client.portal.map(|id| id.to_string()),
             single_sign_on: client.single_sign_on,
             max_age_ms: client.max_age_ms.unwrap_or(0),
+            isolation: client.isolation.as_deref().map(client_isolation::shape),
             radius: client
                 .is_radius()
                 .then(|| client_options::shape_radius(&state, client.radius())),
@@ -121,7 +128,7 @@ impl Served for Client {
             proxy: federated.and_then(|it| shown_text(&it.proxy)),
             ca_pem: federated.and_then(|it| shown_text(&it.ca_pem)),
             identity_provider: federation::identity_provider(&state, client),
-            warnings: client.saml().map(saml::warnings).unwrap_or_default(),
+            warnings,
             problems: Vec::new(),
         })
     }

@@ -10,6 +10,7 @@ mod application_risk;
 pub(crate) mod applications;
 mod captchas;
 mod client_dependencies;
+mod client_isolation;
 mod client_options;
 pub(crate) mod clients;
 pub(crate) mod device_setup;

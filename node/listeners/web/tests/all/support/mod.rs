@@ -13,6 +13,7 @@ use axum::http::{HeaderMap, Request, StatusCode};
 use parking_lot::Mutex;
 use prometheus::Registry;
 use quorate_api::{Confidential, Problem, ProblemKind};
+use quorate_app::isolation::{Isolator, IsolatorDeps, MemoryJournal};
 use quorate_app::nodes::{Host, NodeReport, Nodes, Peers};
 use quorate_app::*;
 use quorate_core::audit::{AuditRecord, Chain, Head, HeadSignature, Segment};
@@ -98,6 +99,8 @@ pub struct Node {
     pub web: Web,
     pub administrator: Arc<Administrator>,
     pub replica: Arc<OneState>,
+    /// It passes everything on to the replica, unless a test runs it.
+    pub isolator: Arc<Isolator>,
     registry: Registry,
 }
 
@@ -125,7 +128,19 @@ impl Node {
         let phones = Arc::new(quorate_app::Phones::new(&house));
         let administrator = Arc::new(Administrator::new(house.clone()));
         let registry = Registry::new();
-        let authenticator = Arc::new(Authenticator::new(house.clone()));
+        let isolator = Isolator::new(IsolatorDeps {
+            cluster: replica.clone(),
+            journal: Arc::new(MemoryJournal::default()),
+            keys: house.keys.clone(),
+            clock: house.clock.clone(),
+            entropy: house.entropy.clone(),
+            node: NODE,
+        })
+        .unwrap();
+        let authenticator = Arc::new(Authenticator::new(quorate_app::Deps {
+            replica: isolator.clone(),
+            ..house.clone()
+        }));
         let sessions = Arc::new(quorate_app::Sessions::new(&house, authenticator.clone()));
         let runtime = tokio::runtime::Handle::current();
         let mut deps = Deps {
@@ -143,7 +158,7 @@ impl Node {
                 replica: replica.clone(),
                 audit: quorate_app::AuditReader::new(replica.clone(), Arc::new(EmptyArchive), Arc::new(AnyHand), NODE),
                 peers: Arc::new(Alone),
-                host: Arc::new(Alone),
+                host: Arc::new(Process(isolator.clone())),
                 drain: Arc::default(),
                 pages: Arc::default(),
             }),
@@ -168,6 +183,7 @@ impl Node {
             web: Web::new(deps).unwrap(),
             administrator,
             replica,
+            isolator,
             registry,
         }
     }
@@ -614,7 +630,7 @@ impl HeadSigner for AnyHand {
     }
 }
 
-/// A process without peers, which has nothing to report.
+/// There are no peers.
 struct Alone;
 
 #[async_trait]
@@ -624,7 +640,14 @@ impl Peers for Alone {
     }
 }
 
-impl Host for Alone {
+/// A process that has nothing to report.
+struct Process(Arc<Isolator>);
+
+impl Host for Process {
+    fn isolator(&self) -> Option<&Isolator> {
+        Some(&self.0)
+    }
+
     fn report(&self) -> NodeReport {
         NodeReport::default()
     }

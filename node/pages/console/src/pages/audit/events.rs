@@ -1,7 +1,7 @@
 //! Records in a few words each: what happened, to whom, and where it came from.
 
 use askama::filters::HtmlSafe;
-use quorate_core::audit::{AuditRecord, ChangeEntry, Difference, Entry, MachineAct, Object, ReportKind};
+use quorate_core::audit::{AuditRecord, ChangeEntry, Difference, Entry, IsolationAct, MachineAct, Object, ReportKind};
 use quorate_core::command::AuthorityAct;
 use quorate_core::{Actor, ClientId, KeyAct, NodeId, PhoneAnswer, Report, State, UserId, Verdict};
 use quorate_ui::words;
@@ -57,6 +57,8 @@ impl Event {
         let day = Text::Date(record.at_ms).read_by(&visit.reader);
         let node = told.node.map(|id| node(state, NodeId(id))).text();
         let (tone, symbol) = look(entry);
+        let isolated = (record.isolated).map(|mark| t("In isolation, {time}").with("time", Text::Time(mark.at_ms)));
+        let notes = Vec::from_iter(note(visit, state, entry).into_iter().chain(isolated));
         Self {
             seq: record.seq,
             address: format!("/{section}/{}", record.seq),
@@ -64,7 +66,7 @@ impl Event {
             symbol,
             time: format!("{day} {}", visit.reader.format(record.at_ms, "%T")),
             title: kinds::of(visit.menu, entry),
-            note: note(visit, state, entry),
+            note: (!notes.is_empty()).then_some(Text::Joined(notes, " · ")),
             rating,
             subject: subject(state, entry).or(told.user.map(Text::Plain)),
             origin: origin(state, entry, told.actor_name).unwrap_or_else(|| node.clone()),
@@ -94,6 +96,11 @@ fn look(entry: &Entry) -> (Tone, &'static str) {
             MachineAct::Reported(logon) if logon.how != ReportKind::Offline => (Tone::Warning, "warning"),
             MachineAct::Enforces(false) => (Tone::Warning, "warning"),
             _ => (Tone::Neutral, "machine"),
+        },
+        Entry::Isolation(entry) => match entry.act {
+            IsolationAct::CodeReused { .. } => (Tone::Bad, "bad"),
+            IsolationAct::Began { .. } | IsolationAct::AccessWithdrawn { .. } => (Tone::Warning, "warning"),
+            _ => (Tone::Neutral, "cluster"),
         },
         Entry::Approval(_) => (Tone::Neutral, "people"),
         Entry::PhoneAnswered(link) if link.by_link => (Tone::Neutral, "mail"),
@@ -151,6 +158,7 @@ fn origin(state: &State, entry: &Entry, actor_name: Option<String>) -> Option<Te
             .map(client)
             .or_else(|| Some(state.oauth_client(entry.oauth_client?)?.name.text())),
         Entry::Machine(entry) => Some(client(entry.client)),
+        Entry::Isolation(entry) => entry.client().map(client),
         Entry::Key { actor, .. } => actor.map(by),
         Entry::PhoneAnswered(phone) => state.token(phone.token).map(|token| words::token(token)),
         Entry::Maintained(it) => Some(by(it.actor)),
@@ -200,7 +208,7 @@ fn note(visit: &Visit, state: &State, entry: &Entry) -> Option<Text> {
         }
         Entry::Federation(entry) => crate::federation::note(entry)?,
         Entry::Machine(entry) => crate::machines::note(entry)?,
-        Entry::Isolation(_) => return None,
+        Entry::Isolation(entry) => crate::isolation::note(entry)?,
         Entry::Approval(approval) => Text::list(&approval.approvers),
         Entry::CodeQueued(send) => words::token(state.token(send.token)?),
         Entry::MessageReported(sent) => match sent.report {

@@ -7,8 +7,8 @@ use quorate_core::{Method, Reason};
 use quorate_ui::{trouble, words};
 use strum::IntoEnumIterator;
 
-use super::kinds;
 use super::presets::{self, Preset};
+use super::{events, kinds};
 use crate::pages::ratings;
 use crate::prelude::*;
 
@@ -52,6 +52,16 @@ impl Filters {
         if state.risk_policies().next().is_some() || !visit.query.get("risk").is_empty() {
             let levels = RiskLevel::iter().map(|level| (level.into_str().to_owned(), ratings::level(level).1));
             filters.add(visit, "risk", t("Risk level"), Input::Chosen(levels.collect()));
+        }
+        let reports = Vec::from_iter(state.isolation_reports().map(|report| {
+            let label = vec![events::node(&state, report.node), Text::Time(report.began_ms)];
+            (report.isolation.to_string(), Text::Joined(label, " · "))
+        }));
+        if !reports.is_empty() || visit.query.has("isolation") || visit.query.has("isolated") {
+            let answers = [("true", t("Yes")), ("false", t("No"))];
+            filters.choice(visit, "isolated", t("In isolation"), answers);
+            let reports = reports.iter().map(|(id, label)| (id.as_str(), label.clone()));
+            filters.choice(visit, "isolation", t("Isolation"), reports);
         }
         filters.moment(visit, "since", t("Since"));
         filters.moment(visit, "until", t("Until"));

@@ -55,6 +55,10 @@ fn known(label: &str) -> Option<Text> {
     Some(match label {
         "sites.local_reads" => t("Local reads"),
         "sites.preferred" => t("Preferred sites"),
+        "isolation.nodes" => t("Nodes that may serve without a quorum"),
+        "isolation.level" => t("Isolation level"),
+        "isolation.lasts_ms" => t("Longest time in isolation"),
+        "isolation.groups" => t("Groups served in isolation"),
         "absolute_ms" => t("Maximum session length"),
         "attributes" => t("Attributes"),
         "certificate_pem" => t("Certificate"),

@@ -9,6 +9,7 @@ use quorate_app::{BulkAction, BulkJob, UserAction, limits::BULK_JOB_BYTES};
 use quorate_ui::{sign_in, trouble};
 use strum::IntoEnumIterator;
 
+use crate::isolation;
 use crate::pages::lists::{self, Extent, List, offers};
 use crate::prelude::*;
 
@@ -77,7 +78,17 @@ async fn step(visit: Visit, list: List) -> Outcome {
         _ => None,
     };
     let notice = refused.map(|error| Notice::bad(trouble::sentence(&error.into())));
-    visit.show(view::page(&visit, &job, notice))
+    visit.show(view::page(&visit, &job, notice.or(unheard(&visit, &job).await)))
+}
+
+/// A warning if isolated nodes do not know that a finished job has withdrawn access.
+async fn unheard(visit: &Visit, job: &BulkJob) -> Option<Notice> {
+    if !job.is_finished() || !job.action.withdraws() {
+        return None;
+    }
+    let nodes = visit.console.nodes.unheard(visit.reader.now_ms).await;
+    let sentence = isolation::unheard(nodes.iter().map(|node| (&*node.name, node.until_ms())));
+    (!nodes.is_empty()).then(|| isolation::unheard_notice(sentence))
 }
 
 async fn download(visit: &Visit, job: BulkJob) -> Outcome {

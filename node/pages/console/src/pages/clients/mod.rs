@@ -3,6 +3,7 @@
 mod application;
 mod device;
 mod federation;
+mod isolation;
 mod ldap;
 mod live;
 mod login_page;
@@ -82,9 +83,16 @@ fn request(visit: &Visit, request: &mut Value) {
     application::complete(visit, request);
     wifi::complete_profile(visit, request);
     login_page::complete_portal(visit, request);
+    isolation::complete_level(request);
 }
 
 fn fields(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
+    let mut fields = fields_of_protocol(visit, client);
+    fields.extend(isolation::section(visit, client));
+    fields
+}
+
+fn fields_of_protocol(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
     let usual = ClientSettings::default();
     let protocol = protocols::of(visit, client).map(|(name, _)| name);
     let is_blank = client.is_none() && duplicate::original(visit).is_none();

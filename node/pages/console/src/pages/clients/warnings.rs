@@ -58,6 +58,7 @@ fn fix(visit: &Visit, client: &Client, warning: &CodedMessage) -> Option<Link> {
         }
         "push_needs_longer_timeout" => (t("Change the timeout"), own, "retry_timeout_ms"),
         "tunnel_hides_password" => (t("Change how users enter their factors"), own, "modes.passcode_only"),
+        "isolation_node_unknown" | "isolation_node_is_witness" => (t("Change the nodes"), own, "isolation.nodes"),
         "metadata_signature_broken" => (t("Replace the metadata"), own, "saml.metadata"),
         "saml_unusable_certificate" => (t("Change the certificates"), own, "saml.certificates_pem"),
         "saml_stale_audience" => (t("Change the assertion"), own, "saml.audience"),

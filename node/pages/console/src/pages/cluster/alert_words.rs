@@ -50,6 +50,11 @@ pub(crate) fn condition(label: &str) -> Text {
         "audit_damaged" => t("The audit log is damaged"),
         "node_conflict" => t("A node was cloned or reverted"),
         "stricter_upgrade" => t("The upgrade will change some logins"),
+        "node_isolated" => t("A node is serving in isolation"),
+        "member_isolated" => t("A node may be serving in isolation"),
+        "isolation_ending" => t("An isolated node is about to stop serving"),
+        "isolation_code_reused" => t("A code was used on both sides of an isolation"),
+        "isolation_needs_review" => t("An isolation needs a review"),
         "former_node" => t("A node from before the recovery was started"),
         of_a_later_release => of_a_later_release.text(),
     }

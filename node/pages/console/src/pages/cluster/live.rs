@@ -11,9 +11,9 @@ use quorate_core::audit::Entry;
 use quorate_ui::parts::{Chart, Column};
 
 use super::{links, words};
-use crate::limits;
 use crate::pages::audit;
 use crate::prelude::*;
+use crate::{isolation, limits};
 
 #[derive(Template)]
 #[template(path = "pages/cluster/live.html")]
@@ -77,6 +77,7 @@ pub(super) async fn part(visit: &Visit, survey: &Survey) -> Result<Html, Refused
         margin: words::margin(survey),
         alarms: words::margin_warning(survey)
             .and(Html::all(survey.nodes.iter().filter_map(alarm)))
+            .and(isolation_alarms(visit, survey))
             .and(links::alarms(&survey.status)),
         lines: lines(survey, &drawn, &spots),
         spots,
@@ -98,6 +99,19 @@ fn alarm(node: &Surveyed) -> Option<Notice> {
             .part(since.within("muted"))
             .part(remedy.within("muted"))
             .part(check.class("button primary").within("row")),
+    )
+}
+
+fn isolation_alarms(visit: &Visit, survey: &Survey) -> Html {
+    Html::all(
+        isolation::alarms(visit, &survey.status)
+            .into_iter()
+            .map(|(what, meaning)| {
+                let details = Link::new(t("Details"), isolation::PATH).class("button");
+                Notice::warning(what)
+                    .part(meaning.within("muted"))
+                    .part(details.within("row"))
+            }),
     )
 }
 

@@ -38,7 +38,7 @@ pub(super) async fn created(visit: &Visit, directory: Directory) -> Outcome {
             )
         }
         Err(refused) => {
-            visit.warn(&trouble::sentence(&refused));
+            visit.warn("synchronisation", &trouble::sentence(&refused));
             change::saved(visit, &address)
         }
     }

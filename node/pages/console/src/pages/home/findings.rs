@@ -2,16 +2,16 @@
 
 use std::cmp::Reverse;
 
-use quorate_app::nodes::{Connection, Heads, Health, JobState, Survey};
+use quorate_app::nodes::{Connection, Heads, Health, JobState, Survey, recent_returns};
 
 use super::services;
 use crate::pages::cluster::alert_words::condition;
 use crate::pages::cluster::words;
 use crate::prelude::*;
-use crate::ways_in;
+use crate::{isolation, ways_in};
 
 /// Conditions that have a finding of their own. Their alerts would repeat it, and outlast it by a minute.
-const SEEN_DIRECTLY: [&str; 7] = [
+const SEEN_DIRECTLY: [&str; 10] = [
     "quorum_lost",
     "member_down",
     "replica_down",
@@ -19,6 +19,9 @@ const SEEN_DIRECTLY: [&str; 7] = [
     "disk_full",
     "directory_down",
     "gateway_down",
+    "member_isolated",
+    "isolation_code_reused",
+    "isolation_needs_review",
 ];
 
 pub(super) struct Finding {
@@ -73,6 +76,7 @@ impl Finding {
 pub(super) fn of(visit: &Visit, survey: &Survey, failure_spike: Option<Finding>) -> (Finding, Vec<Finding>) {
     let mut found = of_nodes(survey, visit.reader.now_ms);
     found.extend(of_connections(visit, survey));
+    found.extend(of_isolation(visit, survey));
     found.extend(failure_spike);
     found.sort_by_key(|finding| Reverse(finding.tone));
     let works = t("Logins work at all sites");
@@ -112,6 +116,22 @@ fn of_nodes(survey: &Survey, now_ms: u64) -> Vec<Finding> {
             .since(words::trouble_since_ms(node))
             .noticed(is_only_late.then_some(now_ms));
         found.push(finding.action(t("Check {node}").with("node", &node.member.name)));
+    }
+    found
+}
+
+fn of_isolation(visit: &Visit, survey: &Survey) -> Vec<Finding> {
+    let alarms = isolation::alarms(visit, &survey.status).into_iter();
+    let mut found =
+        Vec::from_iter(alarms.map(|(what, meaning)| Finding::new(Tone::Warning, what, meaning, isolation::PATH)));
+    for report in recent_returns(&visit.state(), visit.reader.now_ms) {
+        let (tone, rule) = match (report.reused_codes, report.withdrawn, report.lost_entries) {
+            (0, 0, 0) => continue,
+            (0, ..) => (Tone::Warning, "isolation_needs_review"),
+            _ => (Tone::Bad, "isolation_code_reused"),
+        };
+        let remedy = t("Read the report of the isolation, and contact the users in it.");
+        found.push(Finding::new(tone, condition(rule), remedy, isolation::PATH).since(report.returned_ms));
     }
     found
 }

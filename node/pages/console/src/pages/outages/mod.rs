@@ -1,4 +1,4 @@
-//! Who could not log in if a site, a directory or a gateway failed now.
+//! Who could not log in if a site, its link, a directory or a gateway failed now.
 
 use std::collections::BTreeSet;
 
@@ -28,6 +28,7 @@ impl Choice {
     fn new(visit: &Visit, outage: Outage, name: &str) -> Self {
         let (parameter, kind, symbol) = match outage {
             Outage::Site(_) => ("site", t("Site"), "cluster"),
+            Outage::Link(_) => ("link", t("Link to the site"), "branch"),
             Outage::Directory(_) => ("directory", t("Directory"), "book"),
             Outage::Gateway(_) => ("gateway", t("Message gateway"), "mail"),
         };
@@ -69,17 +70,27 @@ async fn show(visit: Visit) -> Outcome {
 fn choices(visit: &Visit, status: &ClusterStatus) -> Vec<Choice> {
     let state = visit.state();
     let sites = BTreeSet::from_iter(status.members.iter().map(|member| member.site.as_str()));
+    // Without isolation, a site that is cut off simply serves no one.
+    let allowed = status
+        .members
+        .iter()
+        .filter(|it| sites.len() > 1 && state.allowance(it.id).is_some());
+    let links = BTreeSet::from_iter(allowed.map(|member| member.site.as_str())).into_iter();
+    let links = links.map(|site| (Outage::Link(site.to_owned()), site));
     let sites = sites.into_iter().map(|site| (Outage::Site(site.to_owned()), site));
     let directories = state.directories().map(|it| (Outage::Directory(it.id), &*it.name));
     let gateways = state.gateways().map(|it| (Outage::Gateway(it.id), &*it.name));
-    let all = sites.chain(directories).chain(gateways);
+    let all = sites.chain(links).chain(directories).chain(gateways);
     all.map(|(outage, name)| Choice::new(visit, outage, name)).collect()
 }
 
 fn result(state: &State, status: &ClusterStatus, choice: &Choice, stranded: &Lockouts) -> Card {
     let (card, advice) = (Card::new(&choice.name), advice(status, &choice.outage));
+    let served = served_in_isolation(state, status, &choice.outage);
     if stranded.users == 0 {
-        return card.part(Notice::good(t("No users would be locked out.")).part(advice));
+        return card
+            .part(Notice::good(t("No users would be locked out.")).part(advice))
+            .part(served);
     }
     let shown = stranded.first.iter().take(limits::STRANDED_SHOWN);
     let rows = shown.filter_map(|(user, application)| {
@@ -91,8 +102,32 @@ fn result(state: &State, status: &ClusterStatus, choice: &Choice, stranded: &Loc
     let more = t("Only the first users are shown. The export includes all of them.").within("muted");
     card.action(Link::new(t("Export"), choice.query.with("export", 1).at("/outages")).class("button small"))
         .part(Notice::warning(sentence).part(advice))
+        .part(served)
         .part(Table::new([t("User"), t("Application")], rows))
         .part(more.only_if(stranded.first.len() > limits::STRANDED_SHOWN))
+}
+
+/// The clients that nodes without a quorum would still serve.
+fn served_in_isolation(state: &State, status: &ClusterStatus, outage: &Outage) -> Html {
+    let nodes = outage.isolates(status).unwrap_or_default();
+    let rows = Vec::from_iter(state.clients().filter(|it| it.enabled).filter_map(|client| {
+        let options = client.isolation.as_ref().filter(|it| it.names_any(&nodes))?;
+        let serving = Text::list(nodes.iter().filter(|node| options.names(node)));
+        let level = t("Level {level}").with("level", (options.level as u8).to_string());
+        Some(cells![&client.name, serving, level, Text::duration(options.lasts_ms)])
+    }));
+    let is_any = !rows.is_empty();
+    let columns = [
+        t("Served in isolation"),
+        t("Nodes"),
+        t("Isolation level"),
+        t("Longest time in isolation"),
+    ];
+    let needs = t("Logins that need a directory or a message gateway work only if these nodes can still reach one.");
+    Table::new(columns, rows)
+        .html()
+        .and(needs.within("muted"))
+        .only_if(is_any)
 }
 
 fn advice(status: &ClusterStatus, outage: &Outage) -> Text {
@@ -111,6 +146,12 @@ fn advice(status: &ClusterStatus, outage: &Outage) -> Text {
                     "addresses",
                     Text::list(BTreeSet::from_iter(left.map(|member| &member.radius))),
                 )
+        }
+        Outage::Link(_) if outage.isolates(status).is_none() => {
+            t("This site would keep the quorum, and serve all clients.")
+        }
+        Outage::Link(_) => {
+            t("This counts only the clients that allow isolation. At this site, all others would get no answer.")
         }
         Outage::Site(_) => t("The cluster would lose its quorum. Run nodes at three sites to survive this outage."),
     }

@@ -7,9 +7,10 @@ use std::sync::Arc;
 
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
+use quorate_app::isolation::IsolationStatus;
 use quorate_app::{ClusterStatus, Member, MemberKind};
 use quorate_core::ClientId;
-use quorate_message::manual::Help;
+use quorate_message::{manual::Help, msg};
 use quorate_ui::protect;
 
 use crate::pages::cluster::words;
@@ -46,10 +47,16 @@ pub(super) fn page(console: &Console, browser: &Browser) -> Option<Response> {
         .services
         .sessions
         .had_permission(cookie, browser.source, Permission::ReadCluster);
-    let page = Page::new(t("Logins have stopped on this node"))
+    let isolation = console.nodes.isolation();
+    let title = match isolation.as_ref().is_some_and(|it| it.stopped.is_none()) {
+        true => t("This node is serving in isolation"),
+        false => t("Logins have stopped on this node"),
+    };
+    let page = Page::new(title)
         .status(StatusCode::SERVICE_UNAVAILABLE)
         .help(RUNBOOK)
         .part(summary(&status))
+        .part(Html::all(isolation.map(|it| isolated(console, &it, shows_details))))
         .part(nodes(&status, shows_details))
         .part(Html::of(Runbook {
             address: RUNBOOK.path(),
@@ -65,6 +72,26 @@ fn summary(status: &ClusterStatus) -> Notice {
         .with("total", voters().count())
         .with("needed", voters().count() / 2 + 1);
     Notice::bad(sentence)
+}
+
+fn isolated(console: &Console, isolation: &IsolationStatus, shows_details: bool) -> Notice {
+    let hint = t("For details, run “quorate isolation status” on this node.").within("muted small");
+    let notice = match isolation.stopped {
+        None => Notice::warning(t(
+            "Clients that allow isolation are still served. The console, portals and all other clients are not.",
+        )),
+        Some(stop) if shows_details => Notice::bad(msg::alert_isolation_stopped(stop.message())),
+        Some(_) => Notice::bad(t(
+            "This node has also stopped serving the clients that allow isolation.",
+        )),
+    };
+    let state = console.nodes.replica.state();
+    let clients = isolation.clients.iter();
+    let rows = clients.filter_map(|(id, until_ms)| Some(cells![&state.client(*id)?.name, Text::Time(*until_ms)]));
+    let table = Table::new([t("Client"), t("May serve until")], rows);
+    notice
+        .part(table.only_if(shows_details && isolation.stopped.is_none()))
+        .part(hint)
 }
 
 fn nodes(status: &ClusterStatus, shows_details: bool) -> Html {

@@ -1,0 +1,208 @@
+//! What operators see of isolation, with the real isolator.
+
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use quorate_api::{ProblemKind, UNHEARD_HEADER, WEAKENED_HEADER};
+use quorate_app::Replica;
+use quorate_app::nodes::possibly_isolated;
+use quorate_core::{NodeId, Role};
+use serde_json::{Value, json};
+
+use crate::logins::{SEED, code};
+use crate::support::{NOW_MS, Node, ROOT, column, request, with_header};
+
+const HOUR_MS: u64 = 3_600_000;
+
+/// An API client that asks for a TOTP code, and two users.
+async fn shop() -> Node {
+    let node = Node::upgraded().await;
+    node.post("applications", json!({"name": "web", "factors": [["totp"]]}))
+        .await;
+    node.post("clients", json!({"name": "shop", "api": true, "application": "web"}))
+        .await;
+    let token = json!({"secret_base32": data_encoding::BASE32_NOPAD.encode(SEED), "verified": true});
+    for name in ["alice", "bob"] {
+        node.post("users", json!({"name": name})).await;
+        node.post(&format!("users/{name}/tokens"), token.clone()).await;
+    }
+    node
+}
+
+/// The tests' clock is paused, so this takes no time.
+async fn until(holds: impl Fn() -> bool) {
+    let waiting = async {
+        while !holds() {
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(120), waiting).await.unwrap();
+}
+
+async fn allow(node: &Node) -> tokio::task::JoinHandle<()> {
+    let isolation = json!({"nodes": ["node1"], "level": 2});
+    node.patch("clients/shop", json!({"isolation": isolation})).await;
+    let running = tokio::spawn(node.isolator.clone().run());
+    until(|| node.replica.state().allowances().next().is_some()).await;
+    running
+}
+
+async fn apply(node: &Node, client: Value) -> Value {
+    let configuration = json!({"client": [client]});
+    let plan = node
+        .post("configuration/plan", json!({"configuration": configuration}))
+        .await;
+    assert_eq!(plan["mistakes"], json!([]));
+    node.post(
+        "configuration/apply",
+        json!({"configuration": configuration, "plan": plan["id"]}),
+    )
+    .await;
+    node.get("clients/shop").await["isolation"].take()
+}
+
+#[tokio::test]
+async fn the_settings_stay_until_a_super_admin_changes_them() {
+    let node = shop().await;
+    let set = async |isolation: Value| {
+        node.root("PATCH", "clients/shop", json!({"isolation": isolation}))
+            .await
+    };
+    assert_eq!(set(json!({"level": 2})).await.wrong_fields(), ["isolation.nodes"]);
+    let wrong = set(json!({"nodes": ["node1"], "level": 3, "lasts_ms": 1})).await;
+    assert_eq!(wrong.wrong_fields(), ["isolation.lasts_ms", "isolation.level"]);
+
+    let client = set(json!({"nodes": ["node1", "typo"]})).await.body;
+    assert_eq!(column(&client["warnings"], "code"), ["isolation_node_unknown"]);
+    let to_level_2 = json!({"isolation": {"nodes": ["node1"], "level": 2}});
+    let watched = with_header(request("PATCH", "clients/shop", to_level_2), WEAKENED_HEADER, "1");
+    let weakened = node.send(watched, ROOT).await.headers[WEAKENED_HEADER].clone();
+    assert!(String::from_utf8_lossy(weakened.as_bytes()).contains("--isolation-level 1"));
+    let stored = json!({"nodes": ["node1"], "level": 2, "lasts_ms": 8 * HOUR_MS, "groups": ["staff"]});
+    assert_eq!(set(json!({"groups": ["Staff"]})).await.body["isolation"], stored);
+
+    let admin = node.bearer().await;
+    let patch = async |body: Value| node.with_token(&admin, "PATCH", "clients/shop", body).await;
+    assert_eq!(
+        patch(json!({"note": "by an old script"})).await.body["isolation"],
+        stored
+    );
+    assert_eq!(patch(json!({"isolation": {"nodes": []}})).await.status, 403);
+
+    assert_eq!(node.get("configuration").await["client"][0]["isolation"], stored);
+    assert_eq!(apply(&node, json!({"name": "shop"})).await, stored);
+    let defaults = json!({"nodes": ["node1"], "level": 1, "lasts_ms": 8 * HOUR_MS, "groups": []});
+    assert_eq!(
+        apply(&node, json!({"name": "shop", "isolation": {"nodes": ["node1"]}})).await,
+        defaults
+    );
+    assert_eq!(
+        apply(&node, json!({"name": "shop", "isolation": {"nodes": []}})).await,
+        Value::Null
+    );
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_change_names_only_the_nodes_that_do_not_confirm_it() {
+    let node = shop().await;
+    let unheard = async |method, path| {
+        let answer = node.root(method, path, None).await;
+        assert!(answer.status.is_success(), "{answer:?}");
+        let header = answer.headers.get(UNHEARD_HEADER);
+        header.map(|json| serde_json::from_slice::<Value>(json.as_bytes()).unwrap())
+    };
+    let running = allow(&node).await;
+    assert_eq!(unheard("POST", "users/alice/disable").await, None);
+    running.abort();
+    let named = Some(json!([{"id": 1, "name": "node1", "until_ms": NOW_MS + 8 * HOUR_MS}]));
+    assert_eq!(unheard("POST", "users/bob/disable").await, named);
+    assert_eq!(unheard("POST", "users/bob/enable").await, None);
+    assert_eq!(unheard("DELETE", "users/bob").await, named);
+
+    // As another node would see it.
+    let (state, mut status) = (node.replica.state(), node.replica.status());
+    status.node = NodeId(2);
+    status.members[0].down_since_ms = Some(NOW_MS);
+    let found = |status: &_, after_ms| possibly_isolated(&state, status, NOW_MS + after_ms).len();
+    assert_eq!([29_999, 30_000, 8 * HOUR_MS].map(|ms| found(&status, ms)), [0, 1, 0]);
+    status.members[0].down_since_ms = None;
+    assert_eq!([60_000, 150_000].map(|ms| found(&status, ms)), [0, 1]);
+    status.has_quorum = false;
+    assert_eq!(found(&status, 150_000), 0);
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_isolation_is_shown_controlled_and_reported() {
+    let node = shop().await;
+    let shop = node.post("api-tokens", json!({"name": "shop", "client": "shop"})).await;
+    let shop = shop["bearer"].as_str().unwrap().into();
+    let super_admin = node.bearer_of(Role::SuperAdmin).await;
+    let probes = async || {
+        let (ready, serving) = (node.probe("/readyz").await, node.probe("/servez").await);
+        (
+            ready.status.as_u16(),
+            serving.status.as_u16(),
+            serving.body["isolated"] == true,
+        )
+    };
+    allow(&node).await;
+    assert_eq!(probes().await, (200, 200, false));
+    let too_early = node.root("POST", "cluster/isolation/end", None).await;
+    too_early.assert_problem(409, ProblemKind::Conflict);
+
+    node.replica.alone.store(true, Ordering::SeqCst);
+    until(|| node.isolator.is_serving()).await;
+    // The clock stands still, so the node takes a login for one from before the isolation until this has passed.
+    tokio::time::advance(quorate_app::limits::ISOLATION_AFTER).await;
+    assert_eq!(probes().await, (503, 200, true));
+    let own = node.get("cluster").await["isolation"].take();
+    assert_eq!(
+        own["clients"],
+        json!([{"name": "shop", "until_ms": NOW_MS + 8 * HOUR_MS}])
+    );
+    let bar = "cluster/isolation/barred/bob";
+    assert_eq!(node.with_token(&super_admin, "PUT", bar, None).await.status, 403);
+    assert_eq!(node.must("PUT", bar, None).await["isolation"]["barred"], json!(["bob"]));
+    for (user, result) in [("alice", "accepted"), ("bob", "rejected")] {
+        let login = json!({"user": user, "typed": code(1)});
+        let answer = node.with_token(&shop, "POST", "logins", login).await;
+        assert_eq!(answer.body["result"], result, "{answer:?}");
+    }
+    assert_eq!(node.must("DELETE", bar, None).await["isolation"]["barred"], json!([]));
+    assert_eq!(
+        node.post("cluster/isolation/end", None).await["isolation"]["stopped"],
+        "ended"
+    );
+    assert_eq!(probes().await, (503, 503, false));
+
+    node.replica.alone.store(false, Ordering::SeqCst);
+    until(|| node.isolator.isolation_status().is_none()).await;
+    let report = node.get("cluster/isolation/reports").await["items"][0].take();
+    assert_eq!(
+        [&report["id"], &report["accepted"], &report["rejected"]],
+        [&own["id"], &json!(1), &json!(1)]
+    );
+    let records = node
+        .get(&format!("audit?isolation={}", own["id"].as_str().unwrap()))
+        .await["items"]
+        .take();
+    let kinds = [
+        "isolation_began",
+        "isolation_user_barred",
+        "login_accepted",
+        "login_rejected",
+        "isolation_user_unbarred",
+        "isolation_ended",
+        "isolation_returned",
+    ];
+    assert_eq!(column(&records, "kind"), kinds);
+    assert_eq!([&records[1]["user"], &records[1]["actor"]], ["bob", "uid 0"]);
+    assert_eq!(
+        records[2]["isolated"],
+        json!({"node": 1, "isolation": own["id"], "at_ms": NOW_MS})
+    );
+    assert_eq!(
+        column(&node.get("audit?isolated=true").await["items"], "kind"),
+        kinds[..6]
+    );
+}
