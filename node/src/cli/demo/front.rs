@@ -1,5 +1,5 @@
 //! The address of the demo's console and portal, which outlives any node: a small load balancer that passes each
-//! connection to the first node that takes it.
+//! connection to the first node that is not cut off and takes it.
 //!
 //! A browser's exception for an unknown certificate holds for that one certificate. So all nodes show the same one, and
 //! the browser does not warn again when another node answers.
@@ -16,19 +16,25 @@ use tokio::{
 
 use super::{
     POLL, READY_TIMEOUT,
+    outage::Outages,
     plan::{Home, Plan, private_file},
 };
 
 /// Serves the address until the demo ends.
-pub async fn open(plan: &Plan) -> Done {
+pub async fn open(plan: &Plan, outages: &Outages) -> Done {
     let listener = TcpListener::bind(plan.front())
         .await
         .or_fail(format!("cannot listen on {}", plan.front()))?;
-    let nodes = Vec::from_iter(plan.nodes.iter().map(|node| node.https));
+    let nodes = Vec::from_iter(plan.nodes.iter().map(|node| (node.cluster, node.https)));
+    let outages = outages.clone();
+    let connected = move || {
+        let connected = nodes.iter().filter(|(cluster, _)| !outages.is_cut_off(*cluster));
+        connected.map(|(_, https)| *https).collect()
+    };
     tokio::spawn(async move {
         loop {
             match listener.accept().await {
-                Ok((browser, _)) => drop(tokio::spawn(pass_on(browser, nodes.clone()))),
+                Ok((browser, _)) => drop(tokio::spawn(pass_on(browser, connected()))),
                 Err(_) => sleep(POLL).await,
             }
         }

@@ -10,7 +10,7 @@
 //! - [`newcomer`] invites the user who enrols in the tour.
 //! - [`apps`] starts a sample application for OpenID Connect and one for SAML.
 //! - [`front`] gives console and portal an address that outlives any node.
-//! - [`distance`] delays the traffic between the nodes.
+//! - [`links`] carries the traffic between the nodes; [`outage`] cuts a node off, and reconnects it.
 //! - [`report`] prints the result, as text or as one line of JSON.
 //!
 //! For testing only: everything listens on loopback, and the secrets are printed.
@@ -20,9 +20,10 @@ mod children;
 mod console;
 mod content;
 mod crowd;
-mod distance;
 mod front;
+mod links;
 mod newcomer;
+mod outage;
 mod plan;
 mod report;
 mod wifi;
@@ -46,6 +47,7 @@ use tokio::signal::unix::{SignalKind, signal};
 
 use self::{
     children::Children,
+    outage::Outages,
     plan::{Home, Plan},
 };
 
@@ -61,19 +63,26 @@ const POLL: Duration = Duration::from_millis(50);
 /// TOTP token, RADIUS clients, and a month of sample logins. Then prints a short tour with commands to try and a link
 /// to the console. Press Ctrl-C to stop all three nodes. Run the command again to resume with the same data.
 ///
-/// In the tour, a new user enrols with an invitation. With --json, the password alone is enough to enrol.
+/// In the tour, a new user enrols with an invitation. With --json, the password alone is enough to enrol, and a node
+/// can be cut off only if you also pass --round-trip.
 #[derive(Debug, Args)]
-#[command(after_help = "\
+#[command(
+    args_conflicts_with_subcommands = true,
+    after_help = "\
 Examples:
   quorate demo
   quorate demo --fresh --dir /tmp/try
   quorate demo --round-trip 150ms
+  quorate demo cut-off node3
   quorate demo --users 1000 --json | head -1 | jq .nodes
 
 Try killing the leader while you log in; the demo prints its process ID. The
 other two nodes continue. Unless you pass --dir, the demo keeps its files in
-$XDG_STATE_HOME/quorate/demo, by default ~/.local/state/quorate/demo.")]
+$XDG_STATE_HOME/quorate/demo, by default ~/.local/state/quorate/demo."
+)]
 pub struct Demo {
+    #[command(subcommand)]
+    outage: Option<outage::OutageCommand>,
     /// Directory for the nodes' data, logs and settings
     #[arg(long, value_name = "DIR")]
     dir: Option<PathBuf>,
@@ -84,19 +93,23 @@ pub struct Demo {
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u32).range(0..=1_000_000))]
     users: u32,
     /// Delay the traffic between the nodes, as if they were at sites this far apart, such as 150ms
-    #[arg(long, duration = Span::<u64>::of(Milliseconds).within(0..=distance::MAX_ROUND_TRIP_MS))]
+    #[arg(long, duration = Span::<u64>::of(Milliseconds).within(0..=links::MAX_ROUND_TRIP_MS))]
     round_trip: Option<u64>,
 }
 
 impl Demo {
     pub async fn perform(self, context: &Context) -> Done {
+        if let Some(command) = self.outage {
+            return command.perform(context.format);
+        }
         let home = Home::open(self.dir, self.fresh)?;
         let mut plan = home.plan()?;
         let mut children = Children::of(&home)?;
         // Signals are handled before the first child starts, so that no Ctrl-C can leave one behind.
         let mut stop = Stop::listen()?;
-        let round_trip = self.round_trip.map(Duration::from_millis);
         let is_tour = context.format == Format::Text;
+        // Scripts may measure the nodes, so their traffic takes the detour through this process only on request.
+        let round_trip = self.round_trip.or(is_tour.then_some(0)).map(Duration::from_millis);
         let raised = tokio::select! {
             raised = bring_up(&home, &mut plan, &mut children, self.users, round_trip, is_tour) => raised,
             () = stop.told() => {
@@ -125,8 +138,9 @@ async fn bring_up(
     is_tour: bool,
 ) -> Done<(ClusterStatus, report::Links)> {
     plan.ports_are_free().await?;
-    front::open(plan).await?;
-    let peer_addresses = distance::open(plan, round_trip).await?;
+    let outages = Outages::none(home, plan)?;
+    front::open(plan, &outages).await?;
+    let peer_addresses = links::open(plan, round_trip, &outages).await?;
     for index in 0..plan.nodes.len() {
         home.write_settings(plan, index, &peer_addresses)?;
     }
@@ -152,6 +166,7 @@ async fn bring_up(
     crowd::create(&api, home, plan, users).await?;
     // The nodes are useful without the links, and the demo's administrator may have been deleted.
     let wifi = reported(wifi::create(&api, home, plan).await);
+    reported(outage::create_router(&api, plan).await);
     reported(newcomer::require_invitations(&api, home, plan, is_tour).await);
     let portal = reported(console::portal(&api, plan).await);
     let apps = match &portal {

@@ -12,6 +12,7 @@
 //! DIR/users.csv          with --users
 //! DIR/node1/quorate.toml its settings      DIR/node1/node.log  its log
 //! DIR/node1/data/        its data          DIR/node1/application.key
+//! DIR/node1/cut-off      exists while the node is cut off
 //! ```
 
 use std::{
@@ -48,7 +49,7 @@ const PORT_TIMEOUT: Duration = Duration::from_secs(10);
 /// `sun_path` holds 108 bytes with its NUL.
 const SOCKET_PATH_MAX_BYTES: usize = 107;
 
-/// The demo's directory, locked by this process.
+/// The demo's directory, locked by the process that runs the demo.
 pub struct Home {
     path: PathBuf,
     _lock: File,
@@ -107,6 +108,18 @@ impl Home {
             home.empty()?;
         }
         Ok(home)
+    }
+
+    /// Opens the directory of a demo that another process runs.
+    pub fn of_running_demo(dir: Option<PathBuf>) -> Done<Home> {
+        let path = dir.unwrap_or_else(default_dir);
+        match File::open(path.join("demo.lock")) {
+            Ok(lock) if flock(&lock, FlockOperation::NonBlockingLockShared).is_err() => Ok(Home { path, _lock: lock }),
+            _ => {
+                let failure = Failure::refused(format!("no demo is running in {}", path.display()));
+                Err(failure.advise("start one with quorate demo, or name its directory: --dir DIR"))
+            }
+        }
     }
 
     pub fn path(&self) -> &Path {

@@ -13,6 +13,7 @@ use super::{
     content::{BOTH_STEPS_FROM, PASSCODE_FROM, SECOND_USER},
     leader_index,
     newcomer::{Invitation, NEWCOMER},
+    outage::ROUTER_FROM,
     plan::{Home, Plan},
     quoted,
     wifi::{self, Wifi},
@@ -51,6 +52,8 @@ struct Line<'a> {
     /// Source addresses of the two RADIUS clients; both use `secret`.
     source_both_steps: &'static str,
     source_passcode_only: &'static str,
+    /// Source address of the client that isolated nodes serve. It uses `secret` too.
+    source_router: &'static str,
     wifi: Option<&'a Wifi>,
     users: u32,
     users_file: Option<String>,
@@ -86,6 +89,7 @@ pub fn json_line(home: &Home, plan: &Plan, children: &Children, status: &Cluster
         dir: home.path().display().to_string(),
         source_both_steps: BOTH_STEPS_FROM,
         source_passcode_only: PASSCODE_FROM,
+        source_router: ROUTER_FROM,
         wifi: links.wifi.as_ref(),
         users: plan.crowd,
         users_file: (plan.crowd > 0).then(|| home.users_file().display().to_string()),
@@ -151,7 +155,7 @@ pub fn tour(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatu
 6. Log in to Wi-Fi with PEAP, using eapol_test (Debian package eapoltest).
      {wifi}
 
-More to try: cat more.txt   (Everything named \"sample\" is generated data.)
+More, such as cutting off a site: cat more.txt   (\"sample\" is generated data.)
 Console link (works once; accept the demo's certificate):
 {console}"
     )
@@ -165,6 +169,7 @@ pub fn environment(home: &Home, plan: &Plan, children: &Children, status: &Clust
         "# Makes the command quorate talk to the demo. Run it with: . ./env.sh
 export PATH={dir}:\"$PATH\"
 export QUORATE_CONFIG={config}
+export QUORATE_DEMO_DIR={dir}
 unset QUORATE_SOCKET QUORATE_SERVER
 "
     )
@@ -188,6 +193,7 @@ pub fn more(home: &Home, plan: &Plan, children: &Children, status: &ClusterStatu
         plan.user, plan.password, plan.secret
     );
     out += &commands(&survivor(&nodes).radius, plan);
+    out += &outage(&nodes);
     if plan.crowd > 0 {
         let users = counted(plan.crowd, "user");
         out += &format!("\nusers.csv lists {users} (u000001, …), with the same password.\n");
@@ -237,6 +243,25 @@ Try codes by text message without a provider. The second command prints how to
 send a code, which then appears in the demo's terminal:
   quorate gateway create screen --console
   quorate token create {user} --kind sms --address +491712345667
+"
+    )
+}
+
+fn outage(nodes: &[Node]) -> String {
+    // Not the node that the other commands talk to.
+    let site = nodes.iter().rfind(|node| !node.leader).unwrap_or(&nodes[0]);
+    let (name, server) = (&site.name, &site.radius);
+    format!(
+        "
+Cut off a site while all three nodes are running. After 30 s, {name} serves the
+RADIUS client at {ROUTER_FROM} in isolation, and no other client. It accepts only
+codes that appear after that, so wait for a minute before you log in:
+  quorate demo cut-off {name}
+  quorate isolation status --config {name}/quorate.toml
+  quorate radius test --server {server} --source {ROUTER_FROM} --user {SECOND_USER} \\
+      --secret-file secret --password-file password --seed-file seed
+  quorate demo reconnect {name}
+  quorate isolation report
 "
     )
 }
