@@ -1,6 +1,6 @@
 //! An application that sends its logins over HTTPS.
 
-use std::path::PathBuf;
+use std::{net::SocketAddr, path::PathBuf};
 
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
@@ -35,11 +35,11 @@ impl Application {
 
     /// Sends a login and does not wait for the [`answer`].
     pub fn begin(&self, node: &Node, login: &Value) -> Result<Connection> {
-        self.send(node, "POST", "/api/v1/logins", login)
+        self.send(node.https, "POST", "/api/v1/logins", login)
     }
 
-    pub(crate) fn send(&self, node: &Node, method: &str, path: &str, body: &Value) -> Result<Connection> {
-        let mut connection = Client::verified(node.https, &self.ca)
+    pub(crate) fn send(&self, server: SocketAddr, method: &str, path: &str, body: &Value) -> Result<Connection> {
+        let mut connection = Client::verified(server, &self.ca)
             .with_timeout(limits::PAGE)
             .connect()?;
         connection.write(&Request::new(method, path).bearer(&self.bearer).json(body))?;
@@ -53,7 +53,7 @@ impl Application {
 
     /// The same for another path of the API.
     pub fn try_path(&self, node: &Node, method: &str, path: &str) -> Result<Answer> {
-        answer(self.send(node, method, &format!("/api/v1/{path}"), &json!({}))?)
+        answer(self.send(node.https, method, &format!("/api/v1/{path}"), &json!({}))?)
     }
 
     /// Sends a login to a node until there is a verdict, as an application does that is told to retry.

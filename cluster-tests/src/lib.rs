@@ -31,6 +31,7 @@ pub mod faketime;
 pub mod figures;
 pub mod freeradius;
 pub mod http;
+mod isolation;
 pub mod limits;
 pub mod load;
 mod logins;

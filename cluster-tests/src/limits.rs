@@ -18,6 +18,9 @@ pub const CHORE: Duration = Duration::from_secs(180);
 /// For a learner to catch up under load and become a voter.
 pub const VOTER: Duration = Duration::from_secs(60);
 
+/// For a node that was cut off to serve in isolation, which takes 30 s.
+pub const ISOLATION: Duration = Duration::from_secs(90);
+
 /// For a balancer to start, which may be a machine in software emulation.
 pub const BOOT: Duration = Duration::from_secs(180);
 

@@ -1,24 +1,26 @@
 //! A machine that uses the agent API, for tests of what administrators see.
 
+use std::net::SocketAddr;
+
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
 use crate::application::{Application, answer};
-use crate::{Cluster, Node, Person, otp};
+use crate::{Cluster, Person, otp};
 
 /// An enrolled machine. It talks to the first node.
-pub struct Machine<'a> {
+pub struct Machine {
     pub id: String,
     sender: Application,
-    node: &'a Node,
+    node: SocketAddr,
 }
 
-impl<'a> Machine<'a> {
+impl Machine {
     /// The version that it reports.
     pub const VERSION: &'static str = "3.1.4";
 
-    pub fn enrol(cluster: &'a Cluster, token: &str, name: &str) -> Result<Self> {
-        let (node, holder) = (&cluster.nodes[0], Application::with_token(cluster, token));
+    pub fn enrol(cluster: &Cluster, token: &str, name: &str) -> Result<Self> {
+        let (node, holder) = (cluster.nodes[0].https, Application::with_token(cluster, token));
         let request = json!({"name": name, "version": Self::VERSION, "idempotency_key": "the key of a test"});
         let enrolled = post(&holder, node, "enrol", &request)?;
         let text = |field: &str| enrolled[field].as_str().context("a field is missing");
@@ -31,10 +33,16 @@ impl<'a> Machine<'a> {
 
     /// Logs on through Remote Desktop with a code.
     pub fn log_on(&self, user: &mut Person) -> Result<()> {
-        let (code, mut last) = (user.code(), Value::Null);
-        for typed in ["", &code] {
+        let code = user.code();
+        self.log_on_with(&user.name, &code)
+    }
+
+    /// The same with this code.
+    pub fn log_on_with(&self, user: &str, code: &str) -> Result<()> {
+        let mut last = Value::Null;
+        for typed in ["", code] {
             let step = json!({
-                "user": user.name, "typed": typed, "state": last["challenge"]["state"], "kind": "remote",
+                "user": user, "typed": typed, "state": last["challenge"]["state"], "kind": "remote",
                 "idempotency_key": format!("the login with {code} {typed}"),
             });
             last = post(&self.sender, self.node, "logins", &step)?;
@@ -54,7 +62,7 @@ impl<'a> Machine<'a> {
     }
 }
 
-fn post(sender: &Application, node: &Node, path: &str, body: &Value) -> Result<Value> {
+fn post(sender: &Application, node: SocketAddr, path: &str, body: &Value) -> Result<Value> {
     let response = answer(sender.send(node, "POST", &format!("/agent/v1/{path}"), body)?)?;
     ensure!(response.status == 200, "{response}");
     Ok(response.body)

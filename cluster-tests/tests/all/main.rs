@@ -54,6 +54,7 @@ mod host_names;
 mod import;
 mod import_hashes;
 mod interruptions;
+mod isolation;
 mod joining;
 mod keys;
 mod ldap_front;

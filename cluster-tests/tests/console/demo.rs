@@ -243,11 +243,12 @@ impl Demo {
         Ok(fs::read_to_string(&self.told)?)
     }
 
-    /// Runs the commands of `more.txt`, except the logins: the tour has just used their codes.
+    /// Runs the commands of `more.txt`, except the logins, whose codes the tour has just used, and the report of an
+    /// isolation, which takes longer than this test.
     fn tries_more(&self) -> Result<()> {
         let more = self.shell("cat more.txt")?.replace("\\\n", "");
         let commands = more.lines().filter(|line| line.starts_with("  quorate "));
-        for command in commands.filter(|line| !line.contains("radius test")) {
+        for command in commands.filter(|line| !line.contains("radius test") && !line.contains("isolation report")) {
             let said = self.shell(&format!("{command} && echo succeeded"))?;
             ensure!(said.ends_with("succeeded\n"), "{command}: {said}");
         }

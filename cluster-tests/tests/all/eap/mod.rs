@@ -5,6 +5,7 @@ pub mod company_cas;
 mod drain;
 mod examples;
 mod failures;
+pub mod isolated;
 mod methods;
 mod nodes;
 mod outer_names;
@@ -34,7 +35,11 @@ struct Wifi<'a> {
 }
 
 fn with_wifi(size: usize, test: impl FnOnce(&mut Wifi<'_>) -> Result<()>) {
-    with_cluster(size, |cluster| {
+    with_cluster(size, |cluster| test(&mut Wifi::set_up(cluster)?));
+}
+
+impl<'a> Wifi<'a> {
+    fn set_up(cluster: &'a mut Cluster) -> Result<Self> {
         let (api, device_ca) = (cluster.api()?, DeviceCa::new(cluster.folder(), "Devices")?);
         api.patch("/api/v1/policy", &json!({"keep_nt_hashes": true}))?;
         let profile = json!({
@@ -50,15 +55,13 @@ fn with_wifi(size: usize, test: impl FnOnce(&mut Wifi<'_>) -> Result<()>) {
         api.patch("/api/v1/clients/gateway", &client)?;
         api.patch("/api/v1/clients/other-gateway", &client)?;
         cluster.converged()?;
-        test(&mut Wifi {
+        Ok(Self {
             cluster,
             ca_file,
             device_ca,
         })
-    });
-}
+    }
 
-impl Wifi<'_> {
     fn server(&self) -> SocketAddr {
         self.cluster.nodes[0].radius
     }

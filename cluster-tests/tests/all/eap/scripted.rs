@@ -168,6 +168,16 @@ impl Tunnel {
         self.say(&[&[1], name.as_bytes()].concat())?;
         self.say(&[NAK, GTC])?;
         let result = self.say(&[&[GTC], password.as_bytes()].concat())?;
+        self.claim_success(&result, tlvs)
+    }
+
+    /// Completes a PEAP handshake that the server has offered to resume, and confirms its result.
+    pub fn peap_resume(&mut self) -> Result<&Script> {
+        let result = self.say(b"")?;
+        self.claim_success(&result, &[])
+    }
+
+    fn claim_success(&mut self, result: &[u8], tlvs: &[u8]) -> Result<&Script> {
         let length = u8::try_from(11 + tlvs.len())?;
         self.say(&[&[2, result[1], 0, length, 33, 0x80, 3, 0, 2, 0, 1], tlvs].concat())?;
         Ok(&self.script)

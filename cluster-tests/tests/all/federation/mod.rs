@@ -21,6 +21,7 @@ mod continuity;
 mod directory;
 mod entra;
 mod gate;
+mod isolated;
 mod local_reads;
 mod logout;
 mod peer;

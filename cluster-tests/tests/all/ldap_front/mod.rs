@@ -24,7 +24,7 @@ const ANONYMOUS: (&str, &str) = ("", "");
 
 /// One node's front end, as an application at `source` reaches it.
 #[derive(Clone)]
-struct Front {
+pub struct Front {
     plain: SocketAddr,
     url: String,
     source: &'static str,
@@ -32,7 +32,7 @@ struct Front {
 }
 
 impl Front {
-    fn open(cluster: &mut Cluster, node: usize) -> Result<Self> {
+    pub fn open(cluster: &mut Cluster, node: usize) -> Result<Self> {
         let (plain, ldaps) = (ports::free(), ports::free());
         cluster.nodes[node].sections = format!("[ldap]\nlisten = \"{plain}\"\nldaps_listen = \"{ldaps}\"\n");
         cluster.nodes[node].write_config()?;
@@ -70,7 +70,7 @@ impl Front {
         Ok(said)
     }
 
-    fn bind(&self, code: i32, name: &str, password: &str) -> Result<String> {
+    pub fn bind(&self, code: i32, name: &str, password: &str) -> Result<String> {
         self.run(code, (name, password), "ldapwhoami")
     }
 }

@@ -2,6 +2,7 @@
 
 mod answers;
 mod conversations;
+mod isolated;
 mod large_requests;
 mod nodes;
 mod proxies;

@@ -1,0 +1,117 @@
+//! Web applications at an isolated site, whose link flaps before and after the isolation.
+
+use std::time::Duration;
+
+use anyhow::{Result, ensure};
+use cluster_tests::cluster::{ACCEPTED, audit};
+use cluster_tests::http::{Client, Request};
+use cluster_tests::relay::{Conditions, with_relay};
+use cluster_tests::{Cluster, Expect, Node, limits, wait};
+use serde_json::json;
+
+use super::relying_party::RelyingParty;
+use super::site::{HOST, PASSWORD_ONLY, Site};
+use super::text;
+use super::web_passes::{RETURN_URL, check, sign_in};
+
+const SITE: usize = 2;
+
+/// A node that waits for a quorum gives up only after five seconds.
+const WITHOUT_WAITING: Duration = Duration::from_secs(4);
+
+#[test]
+fn web_sessions_continue_at_an_isolated_site_and_a_flapping_link_loses_no_login() {
+    with_relay(3, |cluster| {
+        let (node, other) = (&cluster.nodes[SITE], &cluster.nodes[0]);
+        let (site, elsewhere) = (Site::create(node)?, Site { node: other });
+        let options = format!("{PASSWORD_ONLY} --portal staff");
+        let allowed = format!("{options} --isolation-nodes n3");
+        let wiki = site.client("wiki", &format!("{allowed} --return-url {RETURN_URL}"))?;
+        let wiki = text(&wiki["client"]["id"]);
+        let shop = RelyingParty::create(&site, "shop", &allowed)?;
+        let unserved = RelyingParty::create(&site, "unserved", &options)?;
+        let (alice, bob) = (site.user("alice")?, site.user("bob")?);
+        let (carol, dave) = (site.user("carol")?, site.user("dave")?);
+        let (pass, mut browser) = (sign_in(&site, wiki, &alice)?, site.browser());
+        let tokens = shop.sign_in(&mut browser, &bob, &[])?;
+        let unserved_tokens = unserved.tokens(&mut browser, &[])?;
+        cluster.converged()?;
+        other.api().until_allowed("n3")?;
+
+        // A short outage is no isolation.
+        cut_off(cluster)?;
+        ensure!(check(&site.browser(), &pass)? == 503);
+        cluster.relay()?.clear();
+        node.ready()?;
+
+        cut_off(cluster)?;
+        node.api().until_isolated()?;
+        ensure!(check(&site.browser(), &pass)? == 200);
+        ensure!(shop.userinfo(&tokens)?.status == 200);
+        shop.refresh(&tokens)?.fails(503, "temporarily_unavailable")?;
+        is_refused_at_once(node, text(&unserved_tokens["access_token"]))?;
+        // Single sign-on, and new sign-ins.
+        shop.claims(&shop.tokens(&mut browser, &[])?)?;
+        let local_tokens = shop.sign_in(&mut site.browser(), &carol, &[])?;
+        ensure!(shop.introspect(&local_tokens["access_token"])?["active"] == true);
+        let local_pass = sign_in(&site, wiki, &carol)?;
+        ensure!(check(&site.browser(), &local_pass)? == 200);
+        ensure!(check(&elsewhere.browser(), &local_pass)? == 401);
+
+        // The site keeps serving unless it has learnt that its journal is recorded.
+        let mut logins = 0;
+        for _ in 0..3 {
+            hear_briefly(cluster)?;
+            if node.api().get("/api/v1/cluster/isolation")?["isolation"].is_null() {
+                break;
+            }
+            sign_in(&site, wiki, &dave)?;
+            logins += 1;
+        }
+        cluster.relay()?.clear();
+        node.api().until_returned()?;
+        node.ready()?;
+        cluster.converged()?;
+
+        // What began before the isolation continues, and what began in it has ended.
+        ensure!(check(&site.browser(), &pass)? == 200 && check(&site.browser(), &local_pass)? == 401);
+        shop.refresh(&tokens)?.json(200)?;
+        shop.has_lost(&local_tokens)?;
+        for (user, logins) in [("carol", 2), ("dave", logins)] {
+            let mut records = audit(&other.api(), user)?;
+            records.retain(|record| record["kind"] == ACCEPTED);
+            let are_marked = records.iter().all(|record| record["isolated"]["node"] == 3);
+            ensure!(records.len() == logins && are_marked, "{records:?}");
+        }
+        let reports = other.cli_json("isolation list")?;
+        ensure!(reports[1].is_null(), "{reports}");
+        reports[0].must_have(json!({"name": "n3", "withdrawn": 0, "lost_entries": 0}))
+    });
+}
+
+fn cut_off(cluster: &Cluster) -> Result<()> {
+    cluster.relay()?.set_around(SITE, 3, Conditions::DEAD);
+    until_quorum_is(false, &cluster.nodes[SITE])
+}
+
+/// The link returns with a long delay, and fails again as soon as the site has a quorum.
+fn hear_briefly(cluster: &Cluster) -> Result<()> {
+    cluster
+        .relay()?
+        .set_around(SITE, 3, Conditions::with_round_trip_ms(300));
+    until_quorum_is(true, &cluster.nodes[SITE])?;
+    cut_off(cluster)
+}
+
+fn until_quorum_is(wanted: bool, node: &Node) -> Result<()> {
+    wait::until_ok("the quorum to change", limits::READY, || {
+        node.status()?.must_have(json!({"quorum": wanted}))
+    })
+}
+
+fn is_refused_at_once(node: &Node, access_token: &str) -> Result<()> {
+    let client = Client::of(node).with_host(HOST).with_timeout(WITHOUT_WAITING);
+    let response = client.send(&Request::get("/oidc/userinfo").bearer(access_token))?;
+    ensure!(response.status == 503, "{response}");
+    Ok(())
+}
