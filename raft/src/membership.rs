@@ -134,7 +134,7 @@ pub async fn leave_joint(shared: &Shared) -> Result<(), ChangeDeclined> {
     let _alone = one_at_a_time(shared).await?;
     match is_joint(&shared.membership()) {
         // Whether the outgoing voter stays a member depends on its role.
-        true if !is_applied(shared) => Err(ChangeDeclined::Busy("the first step is not applied yet".into())),
+        true if !is_applied(shared) => Err(not_applied()),
         // Changes apply to the newer set of voters, so the empty change makes that set the only one.
         true => submit(shared, Changes::AddVoterIds(BTreeSet::new())).await,
         false => Ok(()),
@@ -197,7 +197,10 @@ async fn promote(shared: &Shared, id: u64) -> Result<(), ChangeDeclined> {
     if settled && membership.voter_ids().any(|voter| voter == id) {
         return Ok(());
     }
-    if is_known_replica(shared, id)? {
+    if !is_applied(shared) {
+        return Err(not_applied());
+    }
+    if shared.admission.is_replica(id) {
         return Err(ChangeDeclined::Refused(format!("node {id} is a replica")));
     }
     if let Some(lag) = lag_of(shared, id).filter(|lag| *lag > limits::PROMOTE_LAG_ENTRIES) {
@@ -247,7 +250,10 @@ async fn remove(shared: &Arc<Shared>, id: u64) -> Result<(), ChangeDeclined> {
 /// See [`ChangeDeclined`].
 pub async fn demote(shared: &Arc<Shared>, id: u64) -> Result<(), ChangeDeclined> {
     let _alone = one_at_a_time(shared).await?;
-    if !is_known_replica(shared, id)? || !votes(shared, id) {
+    if !is_applied(shared) {
+        return Err(not_applied());
+    }
+    if !shared.admission.is_replica(id) || !votes(shared, id) {
         return Ok(());
     }
     prepare_to_leave(shared, id).await?;
@@ -278,12 +284,9 @@ fn votes(shared: &Shared, id: u64) -> bool {
     shared.membership().voter_ids().any(|voter| voter == id)
 }
 
-/// Whether a node is a replica. A leader that is still replaying its log may know only an earlier role.
-fn is_known_replica(shared: &Shared, id: u64) -> Result<bool, ChangeDeclined> {
-    match is_applied(shared) {
-        true => Ok(shared.admission.is_replica(id)),
-        false => Err(ChangeDeclined::Busy("the last change is not applied yet".into())),
-    }
+/// A leader that is still replaying its log may know only a node's earlier role.
+fn not_applied() -> ChangeDeclined {
+    ChangeDeclined::Busy("the last change is not applied yet".into())
 }
 
 /// Whether the application has seen every entry before the membership in force, and so the roles that led to it.
