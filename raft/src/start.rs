@@ -118,6 +118,7 @@ pub async fn start_on(
         log_gauges: log_gauges.clone(),
         routine: machine.routine,
         comparer: comparer.clone(),
+        admission: deps.admission.clone(),
     };
     let engine_config = Arc::new(engine_config(&config)?);
     let engine = Engine::new(id, engine_config, factory, log_store, state_store)

@@ -22,6 +22,7 @@ use super::pipeline::{Outgoing, Pipeline};
 use super::snapshot;
 use super::wire::{self, Appended, Request, Response};
 use crate::history::Comparer;
+use crate::join::Admission;
 use crate::ledger::Ledger;
 use crate::ports::{CallError, Log};
 use crate::standing::{self, Gate};
@@ -46,6 +47,7 @@ pub struct ClientFactory {
     pub log_gauges: Arc<LogGauges>,
     pub routine: Routine,
     pub comparer: Comparer,
+    pub admission: Arc<dyn Admission>,
 }
 
 impl RaftNetworkFactory<Types> for ClientFactory {

@@ -125,7 +125,7 @@ impl<'a> Pipeline<'a> {
 
     async fn next_answer(&mut self) -> Option<Answer> {
         if self.delays_purge() {
-            return Some(Err(NetworkError::from_string("the learner is too far behind").into()));
+            return Some(Err(NetworkError::from_string("the replica is too far behind").into()));
         }
         loop {
             let due = self.waiting.as_ref().map(|(_, due)| *due).filter(|_| self.has_room());
@@ -154,11 +154,13 @@ impl<'a> Pipeline<'a> {
         self.peer.node.peers.weight(self.peer.id) != Weight::Voter
     }
 
-    /// The engine purges no entry that a stream still needs, so a learner on a line that is slower than the log grows
+    /// The engine purges no entry that a stream still needs, so a replica on a line that is slower than the log grows
     /// would fill the leader's disk. After an error, the engine purges, and sends a snapshot instead.
     fn delays_purge(&self) -> bool {
         let overdue = self.peer.node.log_gauges.purge_overdue.load(Ordering::Relaxed);
-        self.acknowledged.is_some_and(|index| index < overdue) && self.is_to_learner()
+        self.acknowledged.is_some_and(|index| index < overdue)
+            && self.is_to_learner()
+            && self.peer.node.admission.is_replica(self.peer.id)
     }
 
     fn has_room(&self) -> bool {
