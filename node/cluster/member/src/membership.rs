@@ -40,10 +40,10 @@ pub async fn take_part(
     published: Arc<Published>,
     is_spare: bool,
 ) {
+    if is_spare {
+        stand_by(&raft, &peers, &published).await;
+    }
     loop {
-        if is_spare {
-            stand_by(&raft, &peers, &published).await;
-        }
         enter(&raft, &peers).await;
         if let Err(error) = data_dir.forget_damaged() {
             tracing::warn!(%error, "cannot delete the files that an earlier replacement left in the data directory");

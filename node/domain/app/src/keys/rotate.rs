@@ -35,6 +35,11 @@ impl Keys {
             let hint = msg::use_at_most_one_hour();
             return Err(AdminError::field("grace_ms", msg::is_too_long(), hint));
         }
+        // Branches need not reach each other, so healthy replicas could seem to be down from here.
+        if replica.state().node(self.deps.node).is_some_and(|node| node.replica) {
+            let why = "this node is a replica; run the command on a voter";
+            return Err(AdminError::Key(msg::key_was_not_rotated(why)));
+        }
         let holders = self.holders().await;
         let is_left_behind = |it: &&Holder| force && it.is_absent_replica() && it.id != self.deps.node;
         let (left_behind, mut receivers): (Vec<_>, Vec<_>) = holders.iter().partition(is_left_behind);
