@@ -72,6 +72,7 @@ impl JournalStore {
             at += HEADER_BYTES + record.len();
             intact_end = at;
         }
+        content.is_damaged |= !may_be_unfinished(&bytes[intact_end..]);
         if content.is_damaged {
             durable::write_whole(&self.dir.join(DAMAGED), &[&bytes])?;
         } else if intact_end < bytes.len() {
@@ -79,7 +80,7 @@ impl JournalStore {
             file.set_len(intact_end as u64)?;
             file.sync_all()?;
         }
-        if let Some(time) = read_if_there(&self.dir.join(TIME))?.filter(|_| !content.records.is_empty()) {
+        if let Some(time) = read_if_there(&self.dir.join(TIME))?.filter(|_| !bytes.is_empty()) {
             match unframe(&time).and_then(|bytes| bytes.try_into().ok()) {
                 Some(bytes) => content.latest_ms = u64::from_be_bytes(bytes),
                 None => content.is_damaged = true,
@@ -159,10 +160,25 @@ fn frame(record: &[u8]) -> io::Result<Vec<u8>> {
 
 /// The content of the record at the start of these bytes, if it is intact.
 fn unframe(bytes: &[u8]) -> Option<&[u8]> {
-    let number = |at: usize| Some(u32::from_be_bytes(*bytes.get(at..)?.first_chunk()?));
-    let length = number(0).filter(|length| Some(crc32fast::hash(&length.to_be_bytes())) == number(4))?;
-    let record = bytes.get(HEADER_BYTES..)?.get(..length as usize)?;
-    (Some(crc32fast::hash(record)) == number(8)).then_some(record)
+    let record = bytes.get(HEADER_BYTES..)?.get(..length_at(bytes)?)?;
+    (Some(crc32fast::hash(record)) == number_at(bytes, 8)).then_some(record)
+}
+
+/// Whether a power cut can have left these bytes: at most one record, whose header may not have been written.
+fn may_be_unfinished(tail: &[u8]) -> bool {
+    match length_at(tail) {
+        Some(length) => tail.len() <= HEADER_BYTES + length,
+        None => tail.len() < HEADER_BYTES || tail.starts_with(&[0; 4]) || number_at(tail, 8) == Some(0),
+    }
+}
+
+fn length_at(bytes: &[u8]) -> Option<usize> {
+    let length = number_at(bytes, 0)?;
+    (Some(crc32fast::hash(&length.to_be_bytes())) == number_at(bytes, 4)).then_some(length as usize)
+}
+
+fn number_at(bytes: &[u8], at: usize) -> Option<u32> {
+    Some(u32::from_be_bytes(*bytes.get(at..)?.first_chunk()?))
 }
 
 #[cfg(test)]
@@ -193,6 +209,15 @@ mod tests {
             let content = store.read().expect("reads");
             assert!(content.records == WRITTEN && content.latest_ms == 7 && !content.is_damaged);
         }
+    }
+
+    #[test]
+    fn a_damaged_end_of_several_records_is_reported() {
+        let (_root, dir, mut bytes) = written();
+        bytes[2 * HEADER_BYTES + WRITTEN[0].len()..].fill(0xff);
+        fs::write(dir.join(RECORDS), &bytes).expect("writes");
+        let content = JournalStore::new(&dir).read().expect("reads");
+        assert!(content.is_damaged && content.records == WRITTEN[..1]);
     }
 
     #[test]

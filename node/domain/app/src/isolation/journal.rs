@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
 use parking_lot::Mutex;
-use quorate_core::isolation::{Effect, Fork, GuessedAt, JournalEntry, RecordIsolation, Start};
+use quorate_core::isolation::{Effect, Fork, GuessedAt, IsolationId, JournalEntry, RecordIsolation, Start};
 use quorate_core::{Command, NodeId, State, UserId, limits as core_limits};
 
 use crate::{limits, run_blocking};
@@ -79,6 +79,13 @@ struct Record {
     command: Option<Vec<u8>>,
 }
 
+impl Record {
+    fn to_bytes(&self) -> Arc<[u8]> {
+        let bytes = minicbor::to_vec(self).expect("invariant: writing to memory does not fail");
+        bytes.into()
+    }
+}
+
 /// The journal and a copy of its records.
 pub(super) struct OpenJournal {
     disk: Arc<dyn Journal>,
@@ -108,11 +115,28 @@ impl OpenJournal {
             }
         }
         if journal.is_damaged {
+            journal.mark_lost_end();
             tracing::error!(
                 "the journal of an isolation is damaged; some of its logins will be missing from the audit"
             );
         }
         Ok(journal)
+    }
+
+    /// The cluster counts the gaps between entries as lost. If the damage has left none, an empty entry makes one.
+    fn mark_lost_end(&mut self) {
+        let last = self.records.last().and_then(|(_, bytes)| Some(decode(bytes)?.entry));
+        if last.as_ref().is_some_and(|it| it.seq >= self.entries()) {
+            return;
+        }
+        let entry = JournalEntry {
+            isolation: last.map_or(IsolationId(self.latest_ms), |it| it.isolation),
+            seq: self.entries() + 1,
+            at_ms: self.latest_ms,
+            effects: Vec::new(),
+        };
+        let record = Record { entry, command: None };
+        self.keep(&record.entry, record.to_bytes());
     }
 
     fn empty(disk: Arc<dyn Journal>) -> Self {
@@ -146,7 +170,7 @@ impl OpenJournal {
     pub async fn append(&mut self, entry: JournalEntry, command: Option<&Command>) -> bool {
         let command = command.map(Command::to_bytes);
         let record = Record { entry, command };
-        let bytes: Arc<[u8]> = (minicbor::to_vec(&record).expect("invariant: writing to memory does not fail")).into();
+        let bytes = record.to_bytes();
         let written = bytes.clone();
         #[cfg(feature = "mutants")]
         if quorate_mutants::is_planted(quorate_mutants::Mutant::AnswerBeforeJournal) {

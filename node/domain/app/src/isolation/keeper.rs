@@ -101,7 +101,10 @@ impl Isolator {
             return;
         };
         let was_stopped = current.stopped;
-        if was_stopped.is_some() && !status.has_quorum && *forked_at != Some(status.applied) {
+        // A link that came back for a moment may have brought a change, such as a disabled user.
+        let revision = self.deps.cluster.state().revision();
+        let is_outdated = current.fork.as_ref().is_some_and(|fork| fork.heard() < revision);
+        if (was_stopped.is_some() || is_outdated) && !status.has_quorum && *forked_at != Some(status.applied) {
             current.fork = journal
                 .replay(self.deps.cluster.state(), current.start, random_id(&*self.deps.entropy))
                 .await;

@@ -244,6 +244,19 @@ async fn a_verdict_that_cannot_be_written_is_not_given() {
 }
 
 #[tokio::test]
+async fn a_journal_whose_end_is_unreadable_is_reported_with_a_loss() {
+    let mut branch = Branch::isolated().await;
+    branch.disk.append(b"unreadable").unwrap();
+    branch.restart();
+    branch.wait(6).await;
+    assert_eq!(branch.stopped(), Some(Stop::JournalDamaged));
+    branch.world.replica.reach_quorum(true);
+    branch.wait(1).await;
+    let state = branch.world.replica.leader();
+    assert_eq!(state.isolation_reports().next().unwrap().lost_entries, 1);
+}
+
+#[tokio::test]
 async fn a_full_journal_means_silence() {
     let branch = Branch::isolated().await;
     branch.node.isolator.journal.lock().await.bytes = limits::JOURNAL_BYTES;

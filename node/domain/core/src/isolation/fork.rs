@@ -15,7 +15,7 @@ use crate::{
     command::{Actor, CodeRequester, Command, Evaluation, FederationStep, GrantStep},
     decide::{advance, decide},
     event::evolve,
-    ids::{NodeId, Stamp},
+    ids::{NodeId, Revision, Stamp},
     outcome::Outcome,
     state::State,
 };
@@ -86,14 +86,14 @@ impl Fork {
         &self.state
     }
 
+    /// The last change that the node had heard of when it made this fork.
+    pub fn heard(&self) -> Revision {
+        self.base.revision()
+    }
+
     /// The first entry of the journal.
     pub fn begin(&self, now_ms: u64) -> Prepared {
-        self.act(
-            IsolationAct::Began {
-                heard: self.base.revision(),
-            },
-            now_ms,
-        )
+        self.act(IsolationAct::Began { heard: self.heard() }, now_ms)
     }
 
     /// A step of the isolation itself.
@@ -125,7 +125,7 @@ impl Fork {
             .and_then(|(user, _)| state.user(user));
         let newcomer = granted.filter(|user| self.base.user(user.id).is_none());
         let mut effects = Vec::from_iter(newcomer.map(|user| Effect::Newcomer(user.name.clone())));
-        effects.extend(effects_of(&events, records));
+        effects.extend(effects_of(&self.base, &events, records));
         Some(self.prepared(state, outcome, now_ms, effects))
     }
 

@@ -9,6 +9,7 @@ use crate::{
     event::{Event, LoginEvent, SessionEvent},
     ids::{SessionId, TokenId, UserId},
     records::{ClientKind, Guesses, MachineGuesses, Used, UserName},
+    state::State,
 };
 
 /// The result of one command in a fork, or of one act of root.
@@ -103,15 +104,17 @@ impl GuessedAt {
     }
 }
 
-/// The effects of these events, which have added these audit records.
-pub(super) fn effects_of(events: &[Event], records: Vec<Entry>) -> Vec<Effect> {
+/// The effects of these events in a fork of `base`, which have added these audit records.
+pub(super) fn effects_of(base: &State, events: &[Event], records: Vec<Entry>) -> Vec<Effect> {
     // What a directory has changed stays in the fork. The cluster reads the directory itself.
     let is_kept = |entry: &Entry| !matches!(entry, Entry::Changed(change) if change.kind != ChangeKind::EndSession);
     let records = records.into_iter().filter(is_kept).map(Box::new).map(Effect::Audit);
-    records.chain(events.iter().filter_map(effect_of)).collect()
+    records
+        .chain(events.iter().filter_map(|event| effect_of(base, event)))
+        .collect()
 }
 
-fn effect_of(event: &Event) -> Option<Effect> {
+fn effect_of(base: &State, event: &Event) -> Option<Effect> {
     let wrong_codes = |user, failures, locked_until_ms| {
         let count = Guesses {
             failures,
@@ -132,7 +135,10 @@ fn effect_of(event: &Event) -> Option<Effect> {
         }
         Event::Login(LoginEvent::CodeFailuresForgotten { user }) => wrong_codes(user, 0, None),
         Event::Login(LoginEvent::MachineGuessesCounted(user, ref counts)) => {
-            Effect::WrongCodesByMachine(user, counts.clone())
+            // The cluster may have lifted an earlier lock since.
+            let earlier = || base.user(user).into_iter().flat_map(|it| it.counts_at_machines());
+            let new = counts.iter().filter(|count| earlier().all(|it| it != *count));
+            Effect::WrongCodesByMachine(user, new.copied().collect())
         }
         Event::Session(
             SessionEvent::SessionEnded(user, id)
