@@ -40,7 +40,7 @@ static PAGES: &[(&str, Help)] = &[
     ("/home", Help::at("docs/guide/operate/statistics.md#the-dashboard")),
     ("/https", Help::at("docs/guide/install/https.md")),
     ("/imports", Help::at("docs/guide/users/import.md")),
-    ("/isolation", Help::at("docs/guide/operate/monitoring.md#isolation")),
+    ("/isolation", Help::at("docs/guide/install/isolation.md")),
     ("/key", Help::at("docs/guide/operate/keys.md")),
     ("/logins", Help::at("docs/guide/users/helpdesk.md#why-a-login-failed")),
     ("/machines", Help::at("docs/guide/connect/machines.md")),
