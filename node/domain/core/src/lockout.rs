@@ -145,7 +145,7 @@ pub fn stranded(state: &State, now: Works<'_>, then: Works<'_>) -> Lockouts {
     Lockouts::of_all(lost.collect())
 }
 
-/// All users who can log in now to one of the clients that `matters` selects, but could not at these nodes in isolation.
+/// All users who can log in now to one of the clients that `matters` selects, but not at these nodes in isolation.
 pub fn stranded_in_isolation(state: &State, nodes: &[&str], matters: &dyn Fn(&Client) -> bool) -> Lockouts {
     let (approvers, mut distinct) = (Approvers::of(state), BTreeMap::new());
     for client in state.clients().filter(|it| it.enabled && matters(it)) {

@@ -11,7 +11,7 @@ messages! {
     isolation_needs_root() =
         "Only root on the isolated node can do this, because the node does not learn of revoked API tokens.";
     isolation_act_not_stored() =
-        "The journal cannot be written, so this node has stopped serving all clients. Do not restart it before it has a quorum.";
+        "The journal cannot be written, so this node has stopped serving. Do not restart it until it has a quorum.";
     isolation_waiting() = "the node is looking for a quorum, or recording its journal";
     isolation_ended_by_root() = "root has ended the isolation";
     isolation_expired() = "the allowed time has passed";
