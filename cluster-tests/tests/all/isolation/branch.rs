@@ -47,6 +47,10 @@ impl Branch {
         sent_codes::gateway(&api, "provider", &provider, "/ok", 0)?;
         (0..2).try_for_each(|number| sent_codes::user(&api, number))?;
 
+        let methods = json!({"radius": {"methods": ["pap", "eap_tls", "peap_mschapv2", "peap_gtc"]}});
+        for client in ["gateway", "other-gateway"] {
+            api.patch(&format!("/api/v1/clients/{client}"), &methods)?;
+        }
         api.add_application("router", &["password"])?;
         let router = json!({"name": "router", "networks": [ROUTER], "secret": SECRET, "application": "router"});
         api.post("/api/v1/clients", &router)?;
