@@ -136,7 +136,7 @@ async fn check(site: &Site) -> Vec<Check> {
     let status = site.replica.status();
     let ahead = TimeAhead::of(&site.replica.state(), &status, site.clock.now_ms());
     let mut checks = vec![
-        member(status.role),
+        member(status.role, site.replica.state().is_replica(status.node)),
         quorum,
         clock(status.clock),
         disk(status.disk),
@@ -148,11 +148,12 @@ async fn check(site: &Site) -> Vec<Check> {
     checks
 }
 
-fn member(role: Role) -> Check {
+fn member(role: Role, is_replica: bool) -> Check {
     let (ok, detail) = match role {
         Role::Leader => (true, "leader"),
         Role::Follower => (true, "follower"),
         Role::Candidate => (true, "candidate"),
+        Role::Learner if is_replica => (true, "replica"),
         Role::Learner => (false, "learner: it cannot vote yet"),
         Role::Aside => (false, "stepped aside: see `quorate status` and the log"),
     };
