@@ -121,8 +121,10 @@ fn restart(cluster: &mut Cluster, branch: &mut Branch, before: &Value) -> Result
     branch.accepts(LEVEL_2, "erik", &typed)?;
     site.kill()?;
     site.start()?;
-    let same = json!({"id": before["id"], "until_ms": before["until_ms"], "barred": ["bob"]});
-    site.api().until_isolated()?.must_have(same)?;
+    let after = site.api().until_isolated()?;
+    after.must_have(json!({"id": before["id"], "barred": ["bob"]}))?;
+    // A crash may lose the last renewal, so the end can be earlier.
+    ensure!(after["until_ms"].as_u64() <= before["until_ms"].as_u64(), "{after}");
 
     branch.rejects(LEVEL_2, "erik", &typed, "code_used")?;
     (3..5).try_for_each(|attempt| guess(branch, attempt))?;
