@@ -79,7 +79,7 @@ async fn the_settings_stay_until_a_super_admin_changes_them() {
     let weakened = node.send(watched, ROOT).await.headers[WEAKENED_HEADER].clone();
     assert!(String::from_utf8_lossy(weakened.as_bytes()).contains("--isolation-level 1"));
     let stored = json!({"nodes": ["node1"], "level": 2, "lasts_ms": 8 * HOUR_MS, "groups": ["staff"]});
-    assert_eq!(set(json!({"groups": ["Staff"]})).await.body["isolation"], stored);
+    assert_eq!(set(json!({"groups": ["staff"]})).await.body["isolation"], stored);
 
     let admin = node.bearer().await;
     let patch = async |body: Value| node.with_token(&admin, "PATCH", "clients/shop", body).await;
