@@ -35,6 +35,9 @@ pub async fn replace_dead_nodes(replica: Arc<dyn Replica>, patience: Duration) {
             .propose(&command, Instant::now() + limits::ADMINISTRATION_DEADLINE)
             .await;
         match proposed.map(|proposed| proposed.outcome) {
+            Ok(Outcome::Refused(_)) if replica.state().allowance(dead).is_some() => {
+                tracing::warn!(%dead, %spare, "a silent node is not replaced yet, because it may have served in isolation");
+            }
             Ok(Outcome::Refused(why)) => tracing::warn!(%dead, %spare, %why, "a dead node is not replaced yet"),
             Ok(_) => tracing::warn!(%dead, %spare, "a spare takes the place of a dead node"),
             Err(error) => tracing::warn!(%dead, %spare, %error, "cannot replace a dead node yet; retrying"),
