@@ -89,14 +89,13 @@ impl View {
         self.isolation.as_ref().filter(|it| it.stopped.is_none())?.fork.as_ref()
     }
 
-    /// Whether it rests on a challenge, a code or an answer from the other side of a switch, where it may be spent too.
+    /// Whether it rests on a challenge or a code from the other side of a switch, where it may be spent too.
     fn is_from_before_switch(&self, command: &Command) -> bool {
         // No request takes longer, and the clock may be set back later.
         let Some((_, switched_ms)) = self.switched.filter(|(at, _)| at.elapsed() < limits::ISOLATION_AFTER) else {
             return false;
         };
         let since_ms = match command {
-            Command::SpendForm(spend) => Some(spend.form.shown_ms),
             Command::GrantAccess(grant) if matches!(grant.step, GrantStep::Redeem { .. }) => Some(grant.received_ms),
             other => other.evaluation().map(|it| it.received_ms),
         };

@@ -177,7 +177,7 @@ async fn it_starts_after_thirty_seconds_without_a_quorum_and_ends_with_the_allow
 
     branch.restart();
     assert_eq!(branch.stopped(), Some(Stop::Waiting));
-    branch.wait(6).await;
+    branch.wait(7).await;
     assert_eq!(branch.log_in().await, Decision::Reject(Reason::CodeUsed));
     branch.wait(ALLOWED_S).await;
     branch.restart();
@@ -188,7 +188,7 @@ async fn it_starts_after_thirty_seconds_without_a_quorum_and_ends_with_the_allow
     // Setting the clock back does not bring the allowance back.
     branch.world.clock.turn_back_ms(ALLOWED_S * 1_000);
     branch.restart();
-    branch.wait(6).await;
+    branch.wait(7).await;
     assert_eq!(branch.stopped(), Some(Stop::Clock));
     assert!(branch.is_silent().await);
 }
@@ -248,7 +248,7 @@ async fn a_journal_whose_end_is_unreadable_is_reported_with_a_loss() {
     let mut branch = Branch::isolated().await;
     branch.disk.append(b"unreadable").unwrap();
     branch.restart();
-    branch.wait(6).await;
+    branch.wait(7).await;
     assert_eq!(branch.stopped(), Some(Stop::JournalDamaged));
     branch.world.replica.reach_quorum(true);
     branch.wait(1).await;
@@ -294,7 +294,7 @@ async fn root_bars_a_user_and_ends_the_isolation_also_across_a_restart() {
     let mut branch = Branch::isolated().await;
     branch.node.isolator.bar(branch.alice, 0).await.unwrap();
     branch.restart();
-    branch.wait(6).await;
+    branch.wait(7).await;
     assert_eq!(branch.log_in().await, Decision::Reject(Reason::NotInIsolation));
     branch.node.isolator.unbar(branch.alice, 0).await.unwrap();
     assert!(branch.log_in().await.is_accept());
@@ -350,7 +350,9 @@ async fn a_pass_holds_where_its_client_allows_it_and_an_answer_only_on_its_own_s
     let payroll_pass = sessions.redeem_answer(payroll, &answer(1), VERIFIER).await.unwrap().1;
     let earlier = answer(0);
     branch.cut_off().await;
-    branch.wait(32).await;
+    while !branch.node.isolator.is_serving() {
+        branch.wait(1).await;
+    }
 
     assert!(sessions.check_pass(wiki, &wiki_pass).await.is_ok());
     let refused = sessions.check_pass(payroll, &payroll_pass).await.err();

@@ -123,7 +123,8 @@ impl Sessions {
         answer: &str,
         verifier: &str,
     ) -> Result<(Admitted, Zeroizing<String>), SessionRefused> {
-        let spend = self.spending(to, answer, verifier).ok_or(SessionRefused::Ended)?;
+        let side = self.deps.state().fork_binding();
+        let spend = self.spending(to, answer, verifier, side).ok_or(SessionRefused::Ended)?;
         let (user, session) = (spend.user, spend.session);
         // Looking first keeps replays out of the log.
         let state = self.state_for(to.client).await?;
@@ -132,7 +133,9 @@ impl Sessions {
             return Err(SessionRefused::Ended);
         }
         let state = self.commit(&Command::SpendForm(spend)).await?;
+        // An isolation may have started or ended meanwhile, and the other side does not know what is spent.
         let admitted = self.admitted(&state, to, (user, session));
+        let admitted = admitted.filter(|_| state.fork_binding() == side);
         let content = (user, session, to.return_url);
         let pass = self.deps.seal_text(aad(Field::ApplicationPass, to.client.0), &content);
         Ok((admitted.ok_or(SessionRefused::Ended)?, pass.into()))
@@ -202,12 +205,12 @@ impl Sessions {
         self.end_as(Actor::Session { user, session, source }, session).await
     }
 
-    /// The command that spends an answer, if that is ours, in time, and for this recipient and verifier.
-    fn spending(&self, to: Recipient<'_>, answer: &str, verifier: &str) -> Option<SpendForm> {
+    /// The command that spends an answer, if that is ours, in time, and for this recipient, verifier and side.
+    fn spending(&self, to: Recipient<'_>, answer: &str, verifier: &str, side: u64) -> Option<SpendForm> {
         let claims = jwt::verify(&self.deps.keys, answer)?;
         let text = |name: &str| claims[name].as_str();
         // Only the place that has made an answer knows whether it is spent.
-        let isolation = self.deps.state().isolation().map(|it| it.binding.to_string());
+        let isolation = (side != 0).then(|| side.to_string());
         let holds = text("isolation") == isolation.as_deref()
             && text("aud")? == to.client.to_string()
             && text("redirect_uri")? == to.return_url

@@ -65,12 +65,12 @@ impl World {
         }
     }
 
-    /// None unless lines run at an isolated node. There, a command that needs the cluster has no result yet.
+    /// None unless lines run at an isolated node. There, a command that needs the cluster is refused.
     pub(super) fn apply_in_isolation(&mut self, command: &Command) -> Option<Outcome> {
         let node = self.isolated.as_ref().filter(|it| it.cluster.is_some())?;
         Some(match node.fork.prepare(command, self.now_ms) {
             Some(prepared) => self.continue_with(prepared, Some(command)),
-            None => Outcome::Refused(Refusal::NotYet),
+            None => Outcome::Refused(Refusal::NotAllowed),
         })
     }
 
