@@ -78,7 +78,10 @@ fn a_lost_replica_is_a_warning_and_holds_up_no_maintenance() {
 
         cluster.nodes[branch].start()?;
         cluster.nodes[branch].wait_for_log("this node lacks application key 2")?;
-        ensure!(cluster.nodes[branch].readiness()?.status == 503);
+        let readiness = wait::until_ok("the replica to listen", limits::READY, || {
+            cluster.nodes[branch].readiness()
+        })?;
+        ensure!(readiness.status == 503);
         wait::until_true("the key's status to name the replica", limits::READY, || {
             Ok(cluster.nodes[0].cli_json("key status")?["nodes"][1]["state"] == "outdated")
         })?;

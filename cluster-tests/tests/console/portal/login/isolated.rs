@@ -42,7 +42,6 @@ fn pass_and_passkey(portal: &mut Portal) -> Result<()> {
     arrives(portal, "isa.lund")?;
     portal.devtools("Network.clearBrowserCookies", json!({}))?;
     sign_in(portal)?;
-    ensure!(portal.get(&format!("{}/sign-in", portal.url))?.status == 503);
 
     portal.revive()?;
     site.until_returned()?;

@@ -36,7 +36,10 @@ pub fn check(site: &Site, level: usize, more: Capabilities) -> Result<(), String
     let mut owner = isolated(everything());
     for login in owner.entries(door) {
         site.layout.seen.add(Case::Isolation);
-        let mut used = site.tokens.iter().filter(|it| login.dialogue.tokens.contains(&it.id()));
+        // A code that was sent along is not looked at if the station is remembered.
+        let counter = |at: &Intruder, token| at.world.state.token(token).map(|it| it.used);
+        let sent = site.tokens.iter().filter(|it| login.dialogue.tokens.contains(&it.id()));
+        let mut used = sent.filter(|it| counter(&owner, it.id()) != counter(&login.intruder, it.id()));
         let is_allowed = |kind| matches!(kind, Sms | Email | Voice | Passkey) || (kind == Totp && level == 2);
         ensure(used.all(|it| is_allowed(it.kind)) && !login.has_enrolled(), || {
             format!("an isolated node accepts {:?} at level {level}", login.dialogue.lines)
