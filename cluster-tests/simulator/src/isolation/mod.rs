@@ -2,7 +2,7 @@
 //!
 //! Its link fails twice for a short time, and then for long. The site crashes several times, once after its journal
 //! has failed. Its link flaps when it returns, and it crashes just when the cluster has recorded its journal. Some
-//! outages outlast the allowance. [`invariants`] then compares the answers with the audit.
+//! outages outlast the allowance. The invariants then compare the answers with the audit.
 //!
 //! Caveat: there are only RADIUS logins with passwords, TOTP and HOTP, and all clocks are right.
 
