@@ -100,6 +100,26 @@ fn a_lost_replica_is_a_warning_and_holds_up_no_maintenance() {
     });
 }
 
+#[test]
+fn a_replica_follows_a_ca_rotation_and_can_be_recovered_from() {
+    with_cluster(1, |cluster| {
+        let branch = cluster.join_replica(Ipv4Addr::LOCALHOST.into(), None)?;
+        cluster.nodes[0].cli("authority rotate")?;
+        cluster.nodes[0].cli("authority finish")?;
+        cluster.converged()?;
+        cluster.nodes[branch].kill()?;
+        cluster.restart(branch)?;
+        accepts_a_login(cluster, branch, "rotated")?;
+
+        cluster.nodes[0].kill()?;
+        cluster.nodes[branch].stop()?;
+        cluster.nodes[branch].quorate(&["recover", "--gone", "n1"])?;
+        cluster.restart(branch)?;
+        ensure!(cluster.nodes[branch].metric("quorate_replica")? == 0.0);
+        accepts_a_login(cluster, branch, "recovered")
+    });
+}
+
 fn accepts_a_login(cluster: &Cluster, node: usize, stem: &str) -> Result<()> {
     let (mut user, mut client) = (cluster.add_users(stem, 1)?.remove(0), cluster.passcode_client());
     let request = user.login(client.secret());

@@ -269,7 +269,7 @@ impl ApiClient {
         self.call(token, "GET", &format!("/api/v1/{path}"), "")
     }
 
-    fn post(&self, token: &Value, path: &str, body: &Value) -> Result<Response> {
+    pub fn post(&self, token: &Value, path: &str, body: &Value) -> Result<Response> {
         self.call(token, "POST", &format!("/api/v1/{path}"), &body.to_string())
     }
 

@@ -1,15 +1,19 @@
-//! Web applications at an isolated site, whose link flaps before and after the isolation.
+//! Web applications at an isolated site.
 
+use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use cluster_tests::cluster::{ACCEPTED, audit};
 use cluster_tests::http::{Client, Request};
 use cluster_tests::relay::{Conditions, with_relay};
-use cluster_tests::{Cluster, Expect, Node, limits, wait};
+use cluster_tests::users::PASSWORD;
+use cluster_tests::{Cluster, Expect, Node, limits, wait, with_cluster};
 use serde_json::json;
 
+use super::api_clients::ApiClient;
 use super::relying_party::RelyingParty;
+use super::service_provider::ServiceProvider;
 use super::site::{HOST, PASSWORD_ONLY, Site};
 use super::text;
 use super::web_passes::{RETURN_URL, check, sign_in};
@@ -86,6 +90,41 @@ fn web_sessions_continue_at_an_isolated_site_and_a_flapping_link_loses_no_login(
         let reports = other.cli_json("isolation list")?;
         ensure!(reports[1].is_null(), "{reports}");
         reports[0].must_have(json!({"name": "n3", "withdrawn": 0, "lost_entries": 0}))
+    });
+}
+
+#[test]
+fn a_replica_checks_passes_by_its_lease_and_serves_saml_and_agents_in_isolation() {
+    with_cluster(1, |cluster| {
+        let branch = cluster.join_replica(Ipv4Addr::LOCALHOST.into(), None)?;
+        let site = Site::create(&cluster.nodes[branch])?;
+        let allowed = format!("{PASSWORD_ONLY} --isolation-nodes n2");
+        let wiki = site.client("wiki", &format!("{allowed} --portal staff --return-url {RETURN_URL}"))?;
+        let crm = ServiceProvider::create(&site, "crm", &allowed)?;
+        site.client("shop", &format!("--api {allowed}"))?;
+        let agent = ApiClient::create(&site, "shop", "--client shop")?;
+        let token = agent.token(&[])?.json(200)?;
+        let (alice, bob) = (site.user("alice")?, site.user("bob")?);
+        let pass = sign_in(&site, text(&wiki["client"]["id"]), &alice)?;
+        site.node.cli("settings sites --local-reads")?;
+        wait::until_true("a check by lease", limits::READY, || {
+            Ok(check(&site.browser(), &pass)? == 200 && site.node.metric("quorate_read_lease_hits_total")? > 0.0)
+        })?;
+        cluster.nodes[0].api().until_allowed("n2")?;
+        cluster.converged()?;
+
+        cluster.nodes[0].pause()?;
+        site.node.api().until_isolated()?;
+        ensure!(site.node.metric("quorate_read_lease_held")? == 0.0 && check(&site.browser(), &pass)? == 200);
+        ensure!(crm.sign_in(&mut site.browser(), &bob, "")?.status() == "Success");
+        let login = agent.post(&token, "logins", &json!({"user": "alice", "typed": PASSWORD}))?;
+        login.json(200)?.must_have(json!({"result": "accepted"}))?;
+        ensure!(agent.token(&[])?.status == 503);
+
+        cluster.nodes[0].resume()?;
+        site.node.api().until_returned()?;
+        let report = cluster.nodes[0].cli_json("isolation report")?;
+        report.must_have(json!({"name": "n2", "accepted": 2, "rejected": 0, "withdrawn": 0}))
     });
 }
 

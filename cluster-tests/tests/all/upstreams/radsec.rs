@@ -11,11 +11,12 @@ use cluster_tests::radclient::{self, Habits};
 use cluster_tests::radsecproxy::{RadSecProxy, TlsSide};
 use cluster_tests::users::{self, PASSWORD};
 use cluster_tests::wire::{ACCESS_ACCEPT, ACCESS_CHALLENGE, ACCESS_REJECT};
-use cluster_tests::{Cluster, cluster::SECRET, limits, ports, wait, with_cluster};
+use cluster_tests::{Cluster, Expect, cluster::SECRET, limits, ports, wait, with_cluster};
 use serde_json::json;
 
-use super::{change, expect, file, home_certificate, pap, request};
+use super::{add_upstream, change, expect, file, home_certificate, pap, request};
 use crate::eap::certificates::DeviceCa;
+use crate::isolation::next_code;
 
 #[test]
 fn radsecproxy_connects_in_both_directions_until_its_certificate_is_no_longer_trusted() {
@@ -65,6 +66,41 @@ fn radsecproxy_connects_in_both_directions_until_its_certificate_is_no_longer_tr
         )?;
         is_dropped(cluster, successor.address, "alice", "certificate_revoked")?;
         cluster.nodes[0].stop()
+    });
+}
+
+#[test]
+fn an_isolated_node_serves_radsec_and_proxies_visitors() {
+    with_cluster(2, |cluster| {
+        let devices = DeviceCa::new(cluster.folder(), "Devices")?;
+        let ca = create_profile(cluster, "in", &file(cluster, "devices.pem", &devices.pem())?)?;
+        let (radsec, certificate) = (ports::free(), devices.issue("branch")?);
+        listen_on_a_port_that_is_taken_at_first(cluster, radsec)?;
+        let users = format!("DEFAULT Cleartext-Password := \"{PASSWORD}\"");
+        let home = FreeRadius::start(Setup {
+            users: &users,
+            ..Setup::default()
+        })?;
+        add_upstream(cluster, "home", &[home.address], &["home.example"])?;
+        let alice = users::create(&cluster.api()?, "alice")?;
+        change(
+            cluster,
+            "client change gateway --proxy-to home --isolation-nodes n1 --isolation-level 2",
+        )?;
+        cluster.api()?.until_allowed("n1")?;
+
+        cluster.nodes[1].kill()?;
+        cluster.api()?.until_isolated()?;
+        let branch = RadSecProxy::to_radsec(radsec, SECRET, tls_side(&certificate, &ca))?.connected()?;
+        let typed = format!("{PASSWORD}{}", next_code(&alice));
+        expect(ACCESS_ACCEPT, branch.address, "alice", &pap(&typed))?;
+        expect(ACCESS_ACCEPT, branch.address, "bob@home.example", &pap(PASSWORD))?;
+        expect(ACCESS_REJECT, branch.address, "bob@home.example", &pap("wrong"))?;
+
+        cluster.restart(1)?;
+        cluster.api()?.until_returned()?;
+        let report = cluster.nodes[0].cli_json("isolation report")?;
+        report.must_have(json!({"accepted": 2, "rejected": 1, "withdrawn": 0}))
     });
 }
 

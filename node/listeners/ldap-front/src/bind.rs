@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use quorate_address::dn;
-use quorate_app::{AccessRequest, Decision, WaitingNas, received_text, user_named_at};
+use quorate_app::{AccessRequest, Decision, Replica, WaitingNas, received_text, user_named_at};
 use quorate_core::gate::Admission;
 use quorate_core::isolation::IsolationId;
 use quorate_core::limits::FACT_BYTES;
@@ -50,7 +50,8 @@ impl Validity {
 
     /// Fails if the client has changed since the bind, or if the user was disabled or has a new password. An isolated
     /// node's limits apply too.
-    pub fn check(&self, state: &State, client: ClientId, now_ms: u64) -> Result<(), Dropped> {
+    pub fn check(&self, replica: &dyn Replica, client: ClientId, now_ms: u64) -> Result<(), Dropped> {
+        let state = replica.state();
         let is_unchanged = |bound: &User| {
             let user = state.user(bound.id).filter(|it| it.enabled && it.is_active());
             user.is_some_and(|it| it.epoch == bound.epoch && it.password_revision == bound.password_revision)
@@ -58,11 +59,7 @@ impl Validity {
         let is_valid = state
             .client(client)
             .is_some_and(|it| (it.id, it.revision) == self.client)
-            && self.user.as_deref().is_none_or(is_unchanged)
-            && !self
-                .user
-                .as_ref()
-                .is_some_and(|user| state.isolation().is_some_and(|it| it.barred.contains(&user.id)))
+            && (self.user.as_deref()).is_none_or(|user| is_unchanged(user) && !replica.is_barred(user.id))
             && self
                 .isolation
                 .is_none_or(|id| state.isolation().is_some_and(|it| it.id == id) && state.serves(client, now_ms));

@@ -97,8 +97,7 @@ impl Connection<'_> {
         if request.is_bind() {
             self.identity = None;
         }
-        let check =
-            |validity: &Validity| validity.check(&self.front.replica.state(), client.id, self.front.clock.now_ms());
+        let check = |validity: &Validity| validity.check(&*self.front.replica, client.id, self.front.clock.now_ms());
         if let Some(identity) = &self.identity {
             check(&identity.validity)?;
         }

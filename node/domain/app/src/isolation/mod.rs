@@ -27,7 +27,7 @@ use async_trait::async_trait;
 use parking_lot::RwLock;
 use quorate_core::command::GrantStep;
 use quorate_core::isolation::{Fork, Prepared, Start};
-use quorate_core::{ClientId, Command, NodeId, Outcome, Refusal, State};
+use quorate_core::{ClientId, Command, NodeId, Outcome, Refusal, State, UserId};
 use quorate_seal::KeyRing;
 use tokio::sync::{Mutex, watch};
 use tokio::time::{Instant, timeout_at};
@@ -264,6 +264,13 @@ impl Replica for Isolator {
             (view.serving().is_some(), view.is_long_without_quorum)
         };
         is_serving || (is_long && !self.deps.cluster.status().has_quorum)
+    }
+
+    /// A bar also holds after the node has stopped serving, until the cluster has its journal.
+    fn is_barred(&self, user: UserId) -> bool {
+        let view = self.view.read();
+        let fork = view.isolation.as_ref().and_then(|it| it.fork.as_ref());
+        fork.is_some_and(|fork| fork.state().is_barred(user))
     }
 
     fn round_trip(&self) -> Duration {

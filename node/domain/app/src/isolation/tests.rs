@@ -298,8 +298,10 @@ async fn root_bars_a_user_and_ends_the_isolation_also_across_a_restart() {
     assert_eq!(branch.log_in().await, Decision::Reject(Reason::NotInIsolation));
     branch.node.isolator.unbar(branch.alice, 0).await.unwrap();
     assert!(branch.log_in().await.is_accept());
+    branch.node.isolator.bar(branch.alice, 0).await.unwrap();
     branch.node.isolator.end(0).await.unwrap();
     assert!(branch.is_silent().await);
+    assert!(branch.node.isolator.is_barred(branch.alice));
     branch.restart();
     branch.wait(60).await;
     assert_eq!(branch.stopped(), Some(Stop::Ended));

@@ -36,7 +36,7 @@ impl Keys {
             return Err(AdminError::field("grace_ms", msg::is_too_long(), hint));
         }
         // Branches need not reach each other, so healthy replicas could seem to be down from here.
-        if replica.state().node(self.deps.node).is_some_and(|node| node.replica) {
+        if replica.state().is_replica(self.deps.node) {
             let why = "this node is a replica; run the command on a voter";
             return Err(AdminError::Key(msg::key_was_not_rotated(why)));
         }

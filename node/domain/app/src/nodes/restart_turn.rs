@@ -83,7 +83,7 @@ impl Nodes {
         matches!(minicbor::decode(question), Ok(NodeRequest::Health(_)))
     }
 
-    async fn require_health(&self, matters: impl Fn(&Member) -> bool) -> Result<(), TurnError> {
+    pub(super) async fn require_health(&self, matters: impl Fn(&Member) -> bool) -> Result<(), TurnError> {
         let status = self.replica.status();
         let deadline = Instant::now() + limits::HEALTH_DEADLINE;
         for member in status.members.into_iter().filter(|member| matters(member)) {

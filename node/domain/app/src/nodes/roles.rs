@@ -8,7 +8,7 @@ use quorate_core::{Actor, NodeId, Permission};
 use quorate_message::msg;
 use tokio::time::{Instant, sleep};
 
-use super::{Condition, NodeAction, NodeRequest, Nodes, Shortfall};
+use super::{Condition, NodeAction, Nodes, Shortfall};
 use crate::{AdminError, MemberKind, limits};
 
 impl Nodes {
@@ -22,11 +22,9 @@ impl Nodes {
         if self.replica.state().is_replica(node) {
             let status = self.replica.status();
             let member = status.members.iter().find(|member| member.id == node);
-            let deadline = Instant::now() + limits::HEALTH_DEADLINE;
-            let health: Option<Result<(), String>> =
-                self.ask(node, NodeRequest::Health(status.applied), deadline).await;
+            let health = self.require_health(|member| member.id == node).await;
             let member = member
-                .filter(|_| health == Some(Ok(())))
+                .filter(|_| health.is_ok())
                 .ok_or_else(|| AdminError::field("node", msg::replica_is_not_ready(), msg::repair_replica_first()))?;
             let after = resilience.with_voter(member, Condition::HEALTHY);
             after.tolerated_failures().map_err(refused)?;

@@ -16,7 +16,7 @@ mod web_push;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use quorate_core::{Command, NodeId, Outcome, State};
+use quorate_core::{Command, NodeId, Outcome, State, UserId};
 use tokio::sync::watch;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -94,6 +94,11 @@ pub trait Replica: Send + Sync + 'static {
 
     /// Whether this node has long had no quorum, so that a request should not wait for one.
     fn is_cut_off(&self) -> bool {
+        false
+    }
+
+    /// Whether root has barred the user at this node during an isolation.
+    fn is_barred(&self, _: UserId) -> bool {
         false
     }
 

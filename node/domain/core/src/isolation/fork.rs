@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     audit::IsolationAct,
-    command::{Actor, CodeRequester, Command, Evaluation, FederationStep, GrantStep},
+    command::{Actor, Command, FederationStep, GrantStep},
     decide::{advance, decide},
     event::evolve,
     ids::{NodeId, Revision, Stamp},
@@ -233,24 +233,5 @@ fn is_local(state: &State, command: &Command, now_ms: u64) -> bool {
         Command::ReportMessage(_) | Command::HoldTurn(_) => true,
         Command::RememberPassword(_) | Command::NotePasswordChange(_) | Command::RehashPassword(_) => true,
         _ => false,
-    }
-}
-
-impl Command {
-    /// What the login was evaluated against, if this command is a step of one.
-    pub fn evaluation(&self) -> Option<&Evaluation> {
-        match self {
-            Command::ConsumeCode(consume) => Some(&consume.judged),
-            Command::AcceptSingleFactor(accept) => Some(&accept.judged),
-            Command::ConcludeApproval(conclude) => Some(&conclude.judged),
-            Command::RecordFailure(record) => Some(&record.judged),
-            Command::EnrolToken(enrol) => Some(&enrol.proven.judged),
-            Command::RenewPassword(renew) => Some(&renew.judged),
-            Command::QueueCode(queue) => match &queue.asker {
-                CodeRequester::Login { judged, .. } => Some(judged),
-                _ => None,
-            },
-            _ => None,
-        }
     }
 }

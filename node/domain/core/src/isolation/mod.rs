@@ -37,7 +37,7 @@ use crate::{
     ids::{NodeId, UserId, identifier},
     method::{self, Use},
     outcome::Reason,
-    plan::{Plan, is_in_any},
+    plan::Plan,
     records::{CodeKind, Token, TokenKind, User},
     state::State,
 };
@@ -89,10 +89,15 @@ impl State {
         self.isolation().map_or(0, |it| it.binding)
     }
 
+    /// Whether this is a fork in which root has barred the user.
+    pub fn is_barred(&self, user: UserId) -> bool {
+        self.isolation().is_some_and(|it| it.barred.contains(&user))
+    }
+
     /// Checks that a fork serves this client, and this user there. Without a user, groups cannot be met.
     pub(crate) fn check_isolation(&self, client: ClientId, user: Option<&User>, now_ms: u64) -> Result<(), Reason> {
-        let groups = || self.client(client)?.isolation.as_ref().map(|it| &it.groups);
-        let is_member = || groups().is_some_and(|all| all.is_empty() || user.is_some_and(|it| is_in_any(it, all)));
+        let options = || self.client(client)?.isolation.as_deref();
+        let is_member = || options().is_some_and(|it| user.map_or(it.groups.is_empty(), |user| it.admits(user)));
         self.check_isolated_account(client, user, now_ms)?;
         (self.isolation().is_none() || is_member())
             .then_some(())
@@ -106,8 +111,7 @@ impl State {
         user: Option<&User>,
         now_ms: u64,
     ) -> Result<(), Reason> {
-        let is_barred = (self.isolation().zip(user)).is_some_and(|(it, user)| it.barred.contains(&user.id));
-        (self.serves(client, now_ms) && !is_barred)
+        (self.serves(client, now_ms) && !user.is_some_and(|user| self.is_barred(user.id)))
             .then_some(())
             .ok_or(Reason::NotInIsolation)
     }

@@ -35,7 +35,8 @@ pub(super) fn logins<'a>(state: &'a State, plan: &Plan, question: &LoginContext<
 
 /// The smallest sets of things that satisfy the plan at an isolated node, with a code that was used elsewhere.
 pub(super) fn replays(state: &State, plan: &Plan, question: &LoginContext<'_>, gains: &Gains) -> Vec<Capabilities> {
-    let is_served = |it: &&IsolationOptions| question.user.is_some_and(|user| it.admits(user));
+    let is_served =
+        |it: &&IsolationOptions| it.level.accepts(CodeKind::Totp) && question.user.is_some_and(|user| it.admits(user));
     let is_local = !plan.enrols && plan.application.approval.is_none();
     let Some(options) = question
         .client

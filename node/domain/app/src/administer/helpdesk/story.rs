@@ -23,7 +23,6 @@ pub struct LoginStory {
     pub seq: u64,
     /// When it happened. For an isolated node, that is earlier than the time of the record.
     pub at_ms: u64,
-    pub is_isolated: bool,
     /// Client, node, rule, application, tokens and verdict.
     pub login: LoginEntry,
     /// Set if an isolated node has decided it.
@@ -274,7 +273,6 @@ pub(crate) fn tell(record: &AuditRecord, older: &[AuditRecord]) -> Option<LoginS
     Some(LoginStory {
         seq: record.seq,
         at_ms: record.isolated.map_or(record.at_ms, |mark| mark.at_ms),
-        is_isolated: record.isolated.is_some(),
         login: login.clone(),
         isolated: record.isolated,
         earlier: is_replay(login).then(|| earlier_use(login, older)).flatten(),

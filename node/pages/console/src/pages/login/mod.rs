@@ -34,7 +34,12 @@ async fn show(visit: Visit) -> Outcome {
     let name = user.map_or_else(|| received(&story.login.facts.user_name), |user| words::person(user));
     let mut page = Page::new(t("Login by {name}").with("name", &name))
         .badge(words::verdict(story.login.verdict))
-        .badge(story.is_isolated.then(|| Badge(Tone::Warning, t("In isolation"))))
+        .badge(
+            story
+                .isolated
+                .is_some()
+                .then(|| Badge(Tone::Warning, t("In isolation"))),
+        )
         .lead(Text::Time(story.at_ms))
         .part(Html::of(Told::of(&visit, &story)))
         .part(Card::new(t("Step by step")).part(steps::of(&visit, &story)))
