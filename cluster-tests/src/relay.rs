@@ -23,7 +23,8 @@ use std::{
 };
 
 use anyhow::{Context, Result};
-use rustix::event::{PollFd, PollFlags, Timespec, poll};
+use rustix::event::{PollFd, PollFlags, Timespec, epoll, poll};
+use rustix::{buffer::spare_capacity, fd::OwnedFd};
 
 use crate::{Cluster, Environment, dice::Dice, with_cluster_on};
 
@@ -128,18 +129,16 @@ impl Relay {
         let mut event_loop = EventLoop {
             ip,
             sockets: Vec::new(),
+            epoll: epoll::create(epoll::CreateFlags::CLOEXEC)?,
             shared: Arc::clone(&shared),
             dice: Dice::new(seed),
             later: BinaryHeap::new(),
             sequence: 0,
             line_free: Instant::now(),
         };
-        event_loop
-            .sockets
-            .extend(sockets.into_iter().enumerate().map(|(at, socket)| RelaySocket {
-                socket,
-                role: Role::Front(at),
-            }));
+        for (at, socket) in sockets.into_iter().enumerate() {
+            event_loop.add(socket, Role::Front(at))?;
+        }
         let thread = std::thread::spawn(move || event_loop.run());
         Ok(Self {
             fronts,
@@ -230,6 +229,8 @@ type Delayed = (Instant, u64, usize, SocketAddr, Vec<u8>);
 struct EventLoop {
     ip: IpAddr,
     sockets: Vec<RelaySocket>,
+    /// There is a socket for each pair of members, which is too many to poll one by one.
+    epoll: OwnedFd,
     shared: Arc<Shared>,
     dice: Dice,
     later: BinaryHeap<Reverse<Delayed>>,
@@ -242,8 +243,7 @@ impl EventLoop {
     fn run(&mut self) {
         let mut buffer = vec![0; DATAGRAM_BYTES];
         while !self.shared.stop.load(Ordering::Relaxed) {
-            self.wait();
-            for index in 0..self.sockets.len() {
+            for index in self.wait() {
                 while let Ok((length, from)) = self.sockets[index].socket.recv_from(&mut buffer) {
                     self.forward(index, from, &buffer[..length]);
                 }
@@ -252,7 +252,8 @@ impl EventLoop {
         }
     }
 
-    fn wait(&self) {
+    /// Returns the positions of the sockets that have datagrams.
+    fn wait(&self) -> Vec<usize> {
         let now = Instant::now();
         let next = self
             .later
@@ -260,13 +261,11 @@ impl EventLoop {
             .map(|Reverse(delayed)| delayed.0.saturating_duration_since(now));
         let longest = next.unwrap_or(NAP).min(NAP);
         let longest = Timespec::try_from(longest).expect("invariant: a nap is short");
-        let mut readable: Vec<PollFd<'_>> = self
-            .sockets
-            .iter()
-            .map(|one| PollFd::new(&one.socket, PollFlags::IN))
-            .collect();
-        // If woken too early, or by a signal, the loop simply checks again.
-        let _ = poll(&mut readable, Some(&longest));
+        // The timeout of epoll is rounded to milliseconds. If woken too early, or by a signal, the loop checks again.
+        let _ = poll(&mut [PollFd::new(&self.epoll, PollFlags::IN)], Some(&longest));
+        let mut ready = Vec::with_capacity(self.sockets.len());
+        let _ = epoll::wait(&self.epoll, spare_capacity(&mut ready), Some(&Timespec::default()));
+        ready.iter().map(|event| { event.data }.u64() as usize).collect()
     }
 
     /// Determines the link of a datagram, and the socket from which to send it on.
@@ -357,9 +356,15 @@ impl EventLoop {
         if let Some(there) = self.sockets.iter().position(|one| one.role == role) {
             return Some(there);
         }
-        let socket = open(self.ip).ok()?;
+        self.add(open(self.ip).ok()?, role).ok()
+    }
+
+    fn add(&mut self, socket: UdpSocket, role: Role) -> Result<usize> {
+        let index = self.sockets.len();
+        let data = epoll::EventData::new_u64(index as u64);
+        epoll::add(&self.epoll, &socket, data, epoll::EventFlags::IN)?;
         self.sockets.push(RelaySocket { socket, role });
-        Some(self.sockets.len() - 1)
+        Ok(index)
     }
 
     fn chance(&mut self, percent: u8) -> bool {

@@ -2,14 +2,18 @@
 //!
 //! The same three voters are measured before and after the replicas join. Branches reach only the voters.
 //!
-//! Caveat: all nodes and the relay share this machine's processors and disk, which real replicas do not.
+//! Caveat: the replicas run on the voters' machine, at idle priority and with their data in memory.
 
+use std::fs;
 use std::net::Ipv4Addr;
+use std::os::unix::fs::{DirBuilderExt, symlink};
+use std::path::Path;
+use std::process::Command;
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use cluster_tests::relay::{Conditions, Relay};
-use cluster_tests::{Cluster, Environment, cluster::Sources, figures::percentile, load::Load};
+use cluster_tests::{Cluster, Environment, Node, cluster::Sources, figures::percentile, load::Load};
 
 use super::system::NODES;
 use crate::table::{Table, milliseconds};
@@ -29,6 +33,7 @@ const LOGINS: u32 = 300;
 const SETTLING: Duration = Duration::from_secs(3);
 
 pub fn run(replicas: usize) -> Result<()> {
+    let memory = tempfile::tempdir_in("/dev/shm")?;
     let mut cluster = Cluster::empty(Sources::LOOPBACK)?;
     cluster.ground = Environment {
         relay: Some(Relay::start(NODES + replicas, Ipv4Addr::LOCALHOST.into(), 1)?),
@@ -41,7 +46,10 @@ pub fn run(replicas: usize) -> Result<()> {
     }
     cluster.relay()?.clear();
     for _ in 0..replicas {
-        cluster.join_replica(Ipv4Addr::LOCALHOST.into(), None)?;
+        let name = format!("n{}", cluster.nodes.len() + 1);
+        keep_data_in(&memory.path().join(&name), &cluster.folder().join(&name))?;
+        let replica = cluster.join_replica(Ipv4Addr::LOCALHOST.into(), None)?;
+        run_when_idle(&cluster.nodes[replica])?;
     }
     let mut table = Table::new(&["Between voters ms", "Replicas", "p50 ms", "p99 ms", "p50 change"]);
     for (ms, without) in VOTER_ROUND_TRIPS_MS.into_iter().zip(without) {
@@ -53,6 +61,23 @@ pub fn run(replicas: usize) -> Result<()> {
         }
     }
     table.print();
+    Ok(())
+}
+
+/// A real replica has a disk of its own, so its writes must not queue before those of the voters.
+fn keep_data_in(folder: &Path, home: &Path) -> Result<()> {
+    fs::create_dir(home)?;
+    fs::DirBuilder::new().mode(0o700).create(folder)?;
+    Ok(symlink(folder, home.join("data"))?)
+}
+
+/// A real replica has processors of its own, so these get only the time that the voters leave.
+fn run_when_idle(node: &Node) -> Result<()> {
+    let pid = node.pid()?.to_string();
+    let status = Command::new("chrt")
+        .args(["--all-tasks", "--idle", "--pid", "0", &pid])
+        .status()?;
+    ensure!(status.success(), "chrt failed");
     Ok(())
 }
 

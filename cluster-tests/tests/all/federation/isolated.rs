@@ -103,7 +103,7 @@ fn a_replica_checks_passes_by_its_lease_and_serves_saml_and_agents_in_isolation(
         let crm = ServiceProvider::create(&site, "crm", &allowed)?;
         site.client("shop", &format!("--api {allowed}"))?;
         let agent = ApiClient::create(&site, "shop", "--client shop")?;
-        let token = agent.token(&[])?.json(200)?;
+        let reader = ApiClient::create(&site, "reader", "--role auditor")?;
         let (alice, bob) = (site.user("alice")?, site.user("bob")?);
         let pass = sign_in(&site, text(&wiki["client"]["id"]), &alice)?;
         site.node.cli("settings sites --local-reads")?;
@@ -117,9 +117,10 @@ fn a_replica_checks_passes_by_its_lease_and_serves_saml_and_agents_in_isolation(
         site.node.api().until_isolated()?;
         ensure!(site.node.metric("quorate_read_lease_held")? == 0.0 && check(&site.browser(), &pass)? == 200);
         ensure!(crm.sign_in(&mut site.browser(), &bob, "")?.status() == "Success");
+        let token = agent.token(&[])?.json(200)?;
         let login = agent.post(&token, "logins", &json!({"user": "alice", "typed": PASSWORD}))?;
         login.json(200)?.must_have(json!({"result": "accepted"}))?;
-        ensure!(agent.token(&[])?.status == 503);
+        ensure!(reader.token(&[])?.status == 503);
 
         cluster.nodes[0].resume()?;
         site.node.api().until_returned()?;
