@@ -18,6 +18,7 @@
 #![forbid(unsafe_code)]
 
 mod accounting;
+mod attestation;
 mod ber;
 mod certificates;
 mod dn;
@@ -66,6 +67,11 @@ pub const TARGETS: &[Target] = &[
         name: "webauthn",
         run: webauthn::run,
         seeds: webauthn::seeds,
+    },
+    Target {
+        name: "attestation",
+        run: attestation::run,
+        seeds: attestation::seeds,
     },
     Target {
         name: "ber",

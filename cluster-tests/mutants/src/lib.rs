@@ -70,6 +70,9 @@ pub enum Mutant {
     ExemptBindIgnoresAccount,
     TunnelHidesPassword,
     AdminChoosesUpstream,
+    RoleOutlivesGroup,
+    LowerRoleAddsItsScopes,
+    TemporaryCodeSurvivesPromotion,
 }
 
 impl Mutant {
@@ -117,7 +120,7 @@ impl Mutant {
     ];
 
     /// The mutants that the intruder in the tests of the core has to find.
-    pub const WEAK_WAYS: [Mutant; 21] = [
+    pub const WEAK_WAYS: [Mutant; 24] = [
         Mutant::TrustWaivesAnyCode,
         Mutant::PortalIgnoresPolicy,
         Mutant::GeneralRuleReplaces,
@@ -139,6 +142,9 @@ impl Mutant {
         Mutant::ExemptBindIgnoresAccount,
         Mutant::TunnelHidesPassword,
         Mutant::AdminChoosesUpstream,
+        Mutant::RoleOutlivesGroup,
+        Mutant::LowerRoleAddsItsScopes,
+        Mutant::TemporaryCodeSurvivesPromotion,
     ];
 
     /// The name, as on the command line.
@@ -226,6 +232,9 @@ impl Mutant {
             Mutant::TunnelHidesPassword => {
                 "a passcode-only client accepts a code alone through a tunnel that its device cannot see into"
             }
+            Mutant::RoleOutlivesGroup => "a user keeps a role after leaving the last mapped group",
+            Mutant::LowerRoleAddsItsScopes => "an admin by one group also gets the scopes of a helpdesk group",
+            Mutant::TemporaryCodeSurvivesPromotion => "a temporary code still works after a group gives a role",
             Mutant::AdminChoosesUpstream => "a super admin's input goes to an upstream that an admin has chosen",
         }
     }

@@ -59,6 +59,18 @@ fn every_fault_is_named_with_its_remedy() -> Result<()> {
 }
 
 #[test]
+fn unprotected_admins_are_named_until_the_policy_decides() -> Result<()> {
+    let cluster = Cluster::on_loopback(1)?;
+    let node = &cluster.nodes[0];
+    let created = node.try_quorate(&["user", "create", "ann", "--no-password", "--role", "admin"])?;
+    ensure!(String::from_utf8(created.stderr)?.contains("--protect-admins"));
+    names(node, "admins", "other admins' passwords", "--protect-admins")?;
+    node.cli("policy set --protect-admins=false")?;
+    ensure!(!process::text(&node.try_quorate(&["doctor"])?).contains("--protect-admins"));
+    Ok(())
+}
+
+#[test]
 fn a_key_file_that_is_left_behind_after_sealing_is_found() -> Result<()> {
     let cluster = Cluster::empty(cluster_tests::cluster::Sources::LOOPBACK)?;
     let node = cluster.prepare([127, 0, 0, 1].into(), None)?;

@@ -91,6 +91,7 @@ mod replicas;
 mod replies;
 mod resilience;
 mod restart_turn;
+mod role_mappings;
 mod runbook;
 mod sent_codes;
 mod single_use;

@@ -10,10 +10,16 @@ use serde_json::{Value, json};
 const DIRECTORY: &str = "--controller ldaps://127.0.0.1:1 --base dc=example --account cn=quorate";
 
 /// The command of each kind, the options that create one, and options that change it.
-fn kinds(closed: &ClosedPort) -> [(&'static str, String, String); 20] {
+fn kinds(closed: &ClosedPort) -> Vec<(&'static str, String, String)> {
     let syslog = format!("--address 127.0.0.1:{} --transport tcp", closed.number());
     let directory = format!("--domain example.org --sync-every-s 0 --account-password-stdin {DIRECTORY}");
     let directory_change = format!("--sync-every-s 0 --groups {DIRECTORY}");
+    let metadata = |edition| {
+        format!(
+            "--metadata {}/tests/all/fido_metadata_{edition}.json",
+            env!("CARGO_MANIFEST_DIR")
+        )
+    };
     [
         ("application", "--factor password --factor code", "--lock-for 20m"),
         ("client", "--application gateway --network 192.0.2.1", "--note basement"),
@@ -34,6 +40,13 @@ fn kinds(closed: &ClosedPort) -> [(&'static str, String, String); 20] {
         ("syslog-server", &syslog, "--facility local0"),
         ("reset-profile", "--per-user 3", "--per-user 4"),
         ("address-source", "--kind hostile --entry AS64500", "--entry 192.0.2.1"),
+        ("scope", "--group nurses", "--include-stock"),
+        ("attestation-source", &metadata(1), &metadata(2)),
+        (
+            "role-mapping",
+            "--directory corp --group cn=desk,dc=example --role helpdesk",
+            "--role auditor",
+        ),
         ("captcha", "--effort 1000", "--effort 2000"),
         ("signing-key", "--algorithm ES256", "--active-from 7d"),
         ("oauth-client", "--role auditor", "--endpoint listUsers"),
@@ -41,12 +54,15 @@ fn kinds(closed: &ClosedPort) -> [(&'static str, String, String); 20] {
         ("upstream", "--host 127.0.0.1:1 --secret-stdin", "--realm example.net"),
     ]
     .map(|(kind, create, change)| (kind, create.to_owned(), change.to_owned()))
+    .into()
 }
 
 #[test]
 fn every_change_of_every_kind_can_be_previewed_and_then_made() {
     with_cluster(1, |cluster| {
         let node = &cluster.nodes[0];
+        let corp = "directory create corp --domain corp.example --sync-every-s 0 --account-password-stdin";
+        run(node, &format!("{corp} {DIRECTORY}"))?;
         for (kind, create, change) in kinds(&ClosedPort::new()) {
             let steps = [
                 ("create", &*create),

@@ -24,12 +24,15 @@ mod machines;
 mod manual;
 mod operations;
 mod overviews;
+mod passkey_policy;
 mod passkeys;
 mod pickers;
 mod portal;
 mod radius_sessions;
 mod readiness;
 mod risk_thresholds;
+mod role_mappings;
+mod scopes_assigned;
 mod search;
 mod sessions;
 mod settings;
@@ -55,6 +58,7 @@ fn scenarios() {
         forms::SCENARIOS,
         settings::SCENARIOS,
         passkeys::SCENARIOS,
+        passkey_policy::SCENARIOS,
         appearance::SCENARIOS,
         appliance::SCENARIOS,
         setup::SCENARIOS,
@@ -65,6 +69,8 @@ fn scenarios() {
         invitations::SCENARIOS,
         lists::SCENARIOS,
         groups::SCENARIOS,
+        scopes_assigned::SCENARIOS,
+        role_mappings::SCENARIOS,
         search::SCENARIOS,
         manual::SCENARIOS,
         address_sources::SCENARIOS,

@@ -55,10 +55,7 @@ fn life(stage: &mut Stage) -> Result<()> {
     stage.click("Rename")?;
     stage.see("The passkey was renamed.")?;
     ensure!(stage.value("Name")? == "Laptop");
-    stage.devtools(
-        "WebAuthn.removeVirtualAuthenticator",
-        json!({"authenticatorId": laptop}),
-    )?;
+    stage.remove_authenticator(&laptop)?;
     stage.authenticator()?;
     stage.click("Add a passkey")?;
     stage.see("The passkey was saved.")?;
@@ -180,7 +177,7 @@ fn step_up(stage: &mut Stage) -> Result<()> {
     stage.lacks("recovery codes left")
 }
 
-fn with_addresses(stage: &mut Stage, scenario: fn(&mut Stage) -> Result<()>) -> Result<()> {
+pub fn with_addresses(stage: &mut Stage, scenario: fn(&mut Stage) -> Result<()>) -> Result<()> {
     let (former, urls) = (stage.api()?.get(SETTINGS)?, [0, 1, 2].map(|node| stage.origin_of(node)));
     stage.api()?.patch(SETTINGS, &json!({"urls": urls}))?;
     let played = scenario(stage);
@@ -192,7 +189,7 @@ fn with_addresses(stage: &mut Stage, scenario: fn(&mut Stage) -> Result<()>) -> 
 }
 
 /// Shows the account of a new user who has only a password. Returns the ID of the user's authenticator.
-fn newcomer(stage: &Stage, name: &str, role: &str) -> Result<String> {
+pub fn newcomer(stage: &Stage, name: &str, role: &str) -> Result<String> {
     let api = stage.api()?;
     api.add_user(name)?;
     api.force_role(name, role)?;

@@ -54,7 +54,7 @@ fn every_command_has_one_heading() {
     assert_eq!(shown, listed);
     let help = parse("quorate --help").expect_err("help ends the parsing").to_string();
     assert!(
-        help.contains("\n\nUsers and tokens:\n  user            Manage users\n"),
+        help.contains("\n\nUsers and tokens:\n  user                Manage users\n"),
         "{help}"
     );
     assert!(help.contains("--json") && help.contains("quorate demo"), "{help}");

@@ -11,7 +11,15 @@ pub const HEADINGS: [(&str, &[&str]); 10] = [
     ("Get started", &["demo", "init", "join", "run", "status", "console"]),
     (
         "Users and tokens",
-        &["user", "token", "invitation", "import", "directory"],
+        &[
+            "user",
+            "token",
+            "invitation",
+            "import",
+            "directory",
+            "scope",
+            "role-mapping",
+        ],
     ),
     (
         "Clients",
@@ -27,7 +35,15 @@ pub const HEADINGS: [(&str, &[&str]); 10] = [
     ),
     (
         "Login requirements",
-        &["application", "rule", "policy", "role", "risk-policy", "address-source"],
+        &[
+            "application",
+            "rule",
+            "policy",
+            "role",
+            "risk-policy",
+            "address-source",
+            "attestation-source",
+        ],
     ),
     (
         "Portals and messages",

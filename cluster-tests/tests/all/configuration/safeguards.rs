@@ -52,6 +52,8 @@ fn an_admin_can_neither_exceed_the_role_nor_test_a_guessed_secret() {
         let node = &cluster.nodes[0];
         let file = Everything::for_node(node)?;
         file.apply(node, "--yes")?;
+        // With it, an admin could not change the directory at all.
+        ensure!(node.api().status("DELETE", "/api/v1/role-mappings/clinic-desk")? == 204);
         let token = node
             .api()
             .post("/api/v1/api-tokens", &json!({"name": "ci", "role": "admin"}))?;

@@ -190,6 +190,19 @@ impl Browser {
         string(&self.driver.post("/webauthn/authenticator", key)?)
     }
 
+    /// Gives this tab a password manager, whose passkeys are synced. Returns its ID.
+    pub fn synced_authenticator(&self) -> Result<String> {
+        let key = json!({
+            "protocol": "ctap2", "transport": "usb", "defaultBackupEligibility": true, "defaultBackupState": true,
+            "hasResidentKey": true, "hasUserVerification": true, "isUserVerified": true,
+        });
+        string(&self.driver.post("/webauthn/authenticator", key)?)
+    }
+
+    pub fn remove_authenticator(&self, id: &str) -> Result<()> {
+        self.driver.delete(&format!("/webauthn/authenticator/{id}"))
+    }
+
     /// Gives this tab an older security key, which has no PIN and stores nothing.
     pub fn key_without_pin(&self) -> Result<()> {
         let key = json!({"protocol": "ctap1/u2f", "transport": "usb"});

@@ -11,6 +11,7 @@ use super::{Portal, Scenario};
 pub const SCENARIOS: &[Scenario] = &[
     ("sign-in: a passkey alone, also over the API", alone),
     ("sign-in: a key without a PIN, after the password", without_pin),
+    ("passkey policy: a portal names the key that an app needs", policy),
 ];
 
 fn register(portal: &Portal, name: &str) -> Result<()> {
@@ -87,4 +88,22 @@ fn without_pin(portal: &mut Portal) -> Result<()> {
     portal.gone("Confirm your identity")?;
     ensure!(is_signed_in(portal)? && portal.cookie("__Host-trust")?["httpOnly"] == true);
     Ok(())
+}
+
+fn policy(portal: &mut Portal) -> Result<()> {
+    portal.cli("application create safe --factor passkey --device-bound-passkeys")?;
+    let client = json!({"name": "safe", "api": true, "application": "safe"});
+    portal.api()?.post("/api/v1/clients", &client)?;
+    let manager = portal.synced_authenticator()?;
+    portal.newcomer("pim.visser")?;
+    portal.enter_as_newcomer("pim.visser")?;
+    portal.see("Only some passkeys work for: safe.")?;
+    portal.look("portal-passkey-policy")?;
+    portal.click("Add a passkey")?;
+    portal.see("does not work for all of your apps")?;
+    portal.see("You need another sign-in method for:")?;
+    portal.open(&portal.url)?;
+    portal.see("Unknown model · Synced")?;
+    portal.remove_authenticator(&manager)?;
+    portal.cli("client disable safe").map(drop)
 }

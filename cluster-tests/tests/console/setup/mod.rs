@@ -85,6 +85,10 @@ fn whole(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     inspect(stage, "setup-administrator")?;
     stage.see("A passphrase of several words and at least 20 characters")?;
     create_administrator(stage, PASSPHRASE)?;
+    ensure!(
+        node.cli("policy show")?
+            .contains("only super admins change other admins")
+    );
     stage.inspect("setup-sheet")?;
     stage.authenticator()?;
     stage.click("I have saved the sheet")?;

@@ -71,8 +71,8 @@ pub use accounting::Accounting;
 pub use administer::*;
 pub use audit::{
     AuditCount, AuditError, AuditFilter, AuditGrowth, AuditKeeper, AuditPage, AuditQuery, AuditReader, CONFIGURATION,
-    CurrentHead, FailureSpike, INDEX_VERSION, LocalAuditStatus, LoginResult, RiskClass, RiskCounts, SignedHead,
-    VerifiedAudit, index_keys,
+    CurrentHead, FailureSpike, HIDDEN_ACTOR, INDEX_VERSION, LocalAuditStatus, LoginResult, RiskClass, RiskCounts,
+    SignedHead, VerifiedAudit, index_keys,
 };
 pub use authenticate::*;
 pub use blocking::run_blocking;

@@ -201,6 +201,7 @@ fn consume(state: &State, round: u64, users: u64) -> Vec<u8> {
             used: Use::Counter(otp::timestep(NOW_MS, 30)),
         }]
         .into(),
+        is_synced: None,
     })
     .to_bytes()
 }

@@ -6,6 +6,7 @@ use crate::{
     event::{AdminEvent, Event, evolve},
     ids::{Fingerprint, Revision, Stamp},
     level::Level,
+    mapped_roles,
     outcome::{Outcome, Refusal, Verdict},
     state::State,
 };
@@ -56,6 +57,10 @@ pub fn decide(state: &State, stamp: Stamp, command: &Command) -> Result<Decided,
     let mut decided = dispatch(state, stamp, now_ms, command)?;
     if decided.events.iter().any(|event| state.would_revive_key(event)) {
         return Err(Refusal::Stale);
+    }
+    if let Outcome::Done { revision } = decided.outcome {
+        let updates = mapped_roles::review(state, &decided.events, revision);
+        decided.events.extend(updates);
     }
     if state.level() >= Level::SECOND {
         name_actors(state, &mut decided.events);

@@ -58,6 +58,7 @@ pub mod limits;
 mod lockout;
 pub mod login;
 pub mod machine;
+mod mapped_roles;
 pub mod method;
 pub mod names;
 pub mod otp;
@@ -79,7 +80,7 @@ pub mod weakest;
 pub use self::{
     change::Change,
     codec::Undecodable,
-    command::{Actor, CodeProof, CodeRequester, Command, Evaluation, Failure, LoginFacts, Method},
+    command::{Actor, CodeProof, CodeRequester, Command, Evaluation, Failure, LoginFacts, Method, ScopeLimit},
     configured::*,
     decide::{Decided, advance, apply, apply_decoded, decide},
     event::{
@@ -94,20 +95,21 @@ pub use self::{
     lockout::{Evidence, Lockouts, lockouts, lockouts_between, state_after, stranded, stranded_in_isolation},
     outcome::{Field, Outcome, Reason, Refusal, Verdict},
     permissions::Permission,
+    records::{Aaguid, AttestedModel, MalformedAaguid, PasskeyFacts, PasskeyPolicy},
     records::{
         ApiToken, Appearance, Approval, ApprovalStage, Approver, Attribute, AttributeKind, Authorities, AuthorityStage,
         Awaited, Browser, Channel, Cidr, ClientKind, Cluster, CodeKind, CodeKinds, CodeMethod, ConsoleSettings,
         DefaultLanguage, Device, DeviceClaim, DeviceDigest, Dispatch, Domain, Endorsement, Entrance, FactorKind,
         GivenApproval, Group, GroupKeys, Guesses, Invitation, JoinToken, KeyAct, KeysInUse, Local, LocalDomains,
-        MacAddress, MacBypass, MachineGuesses, MalformedCidr, MalformedMac, MessageText, Mfa, NameOwner, NetworkLogin,
-        NetworkSession, NextAuthority, Node, OtpAlgorithm, OuterName, Outline, PasswordRules, Pending, PhoneAnswer,
-        PhoneQuestion, PhoneVerdict, Pin, Pins, Policy, Position, PreviousAuthority, PreviousObject, Proof, ProvenCode,
-        RadiusMethod, Rare, RareTokenFields, RareUserFields, Reminders, Replacement, Report, Reset, ResetAddress,
-        ResetClaim, ResetStage, Retention, Role, RoleRule, SavedView, SealedTlsSession, SentCode, SessionOffer,
-        SessionRecord, SharedProof, SpentForm, SsoClaim, SsoSession, SsoUse, Standing, StartedLogin, Station,
-        TextPurpose, Token, TokenKind, Trust, Trusted, Used, UsedAhead, User, UserName, Voucher, WaitingLogin,
+        MacAddress, MacBypass, MachineGuesses, MalformedCidr, MalformedMac, MappedRole, MessageText, Mfa, NameOwner,
+        NetworkLogin, NetworkSession, NextAuthority, Node, OtpAlgorithm, OuterName, Outline, PasswordRules, Pending,
+        PhoneAnswer, PhoneQuestion, PhoneVerdict, Pin, Pins, Policy, Position, PreviousAuthority, PreviousObject,
+        Proof, ProvenCode, RadiusMethod, Rare, RareTokenFields, RareUserFields, Reminders, Replacement, Report, Reset,
+        ResetAddress, ResetClaim, ResetStage, Retention, Role, RoleRule, SavedView, SealedTlsSession, SentCode,
+        SessionOffer, SessionRecord, SharedProof, SpentForm, SsoClaim, SsoSession, SsoUse, Standing, StartedLogin,
+        Station, TextPurpose, Token, TokenKind, Trust, Trusted, Used, UsedAhead, User, UserName, Voucher, WaitingLogin,
         is_multi_factor, site_of,
     },
-    state::{DamagedImage, DecodedRow, Identifier, SealedPlace, State, StateBuilder},
+    state::{DamagedImage, DecodedRow, Identifier, ScopeFilter, SealedPlace, State, StateBuilder},
     violation::Violations,
 };

@@ -26,7 +26,7 @@ use crate::{
     readiness::{ClientProfile, Credentials, Readiness, check, has_password},
     records::{Role, Token, User},
     risk::Rating,
-    state::State,
+    state::{ScopeFilter, State},
 };
 
 /// The users whom changes would lock out.
@@ -56,16 +56,24 @@ impl Lockouts {
 /// # Errors
 /// The refusal that the command would get.
 pub fn lockouts(state: &State, command: &Administer, bound: usize) -> Result<Lockouts, Refusal> {
-    Ok(lockouts_between(
-        state,
-        &state_after(state, command)?,
-        &command.changes,
-        bound,
-    ))
+    let (after, filter) = (state_after(state, command)?, ScopeFilter::of(state, command.actor));
+    // A user outside the actor's scopes can lose only an approver, which needs no confirmation.
+    let is_shown = |user: &User| filter.as_ref().is_none_or(|filter| filter.shows(user));
+    Ok(lockouts_among(state, &after, &command.changes, bound, &is_shown))
 }
 
 /// The same for changes whose result is already known.
 pub fn lockouts_between(state: &State, after: &State, changes: &[Change], bound: usize) -> Lockouts {
+    lockouts_among(state, after, changes, bound, &|_| true)
+}
+
+fn lockouts_among(
+    state: &State,
+    after: &State,
+    changes: &[Change],
+    bound: usize,
+    is_shown: &dyn Fn(&User) -> bool,
+) -> Lockouts {
     let distinct_clients = distinct_clients(state, after);
     let (now, later) = (Approvers::of(state), Approvers::of(after));
     let mut found = Lockouts::default();
@@ -91,7 +99,7 @@ pub fn lockouts_between(state: &State, after: &State, changes: &[Change], bound:
         })
     };
     let mut look = |user: &User| {
-        if let Some(application) = lost(user, &now, &later) {
+        if let Some(application) = lost(user, &now, &later).filter(|_| is_shown(user)) {
             found.needs_confirmation = found.needs_confirmation
                 || lost(user, &Approvers::assumed(state), &Approvers::assumed(after)).is_some();
             found.users += 1;

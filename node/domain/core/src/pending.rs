@@ -39,9 +39,14 @@ impl PreviousObject {
                 id,
                 former: copy(id, state),
             }),
+            Object::RoleMapping(id) => Some(PreviousObject::RoleMapping {
+                id,
+                former: copy(id, state),
+            }),
             Object::Client(id) => copy(id, state).map(PreviousObject::Client),
             Object::Application(id) => copy(id, state).map(PreviousObject::Application),
             Object::RiskPolicy(id) => copy(id, state).map(PreviousObject::RiskPolicy),
+            Object::AttestationSource(id) => copy(id, state).map(PreviousObject::AttestationSource),
             Object::Directory(id) => copy(id, state).map(PreviousObject::Directory),
             _ => None,
         }
@@ -113,9 +118,12 @@ impl PreviousObject {
             })),
             PreviousObject::Rule { id, former: None } => Event::Deleted(Object::Rule(*id)),
             PreviousObject::Rule { former: Some(rule), .. } => saved_again(&**rule, state, revision),
+            PreviousObject::RoleMapping { id, former: None } => Event::Deleted(Object::RoleMapping(*id)),
+            PreviousObject::RoleMapping { former: Some(it), .. } => saved_again(&**it, state, revision),
             PreviousObject::Client(client) => saved_again(&**client, state, revision),
             PreviousObject::Application(application) => saved_again(&**application, state, revision),
             PreviousObject::RiskPolicy(policy) => saved_again(&**policy, state, revision),
+            PreviousObject::AttestationSource(source) => saved_again(&**source, state, revision),
             PreviousObject::Directory(directory) => saved_again(&**directory, state, revision),
         })
     }

@@ -11,6 +11,7 @@
 use minicbor::{Decode, Encode};
 use strum::IntoEnumIterator;
 
+use crate::configured::ScopeId;
 use crate::records::{
     PreviousObject,
     Role::{self, Admin, Auditor, Helpdesk, SuperAdmin},
@@ -94,9 +95,12 @@ pub enum Permission {
     /// Admit and remove nodes, transfer leadership.
     #[n(20)]
     ManageCluster,
-    /// Read, search, verify and export the audit.
+    /// Read, search and export the records of the audit.
     #[n(21)]
     ReadAudit,
+    /// Verify and archive the audit as a whole, and see what is counted or replayed from all of it.
+    #[n(70)]
+    ReadWholeAudit,
     /// Set how much of the audit is kept.
     #[n(22)]
     ManageAudit,
@@ -122,6 +126,9 @@ pub enum Permission {
     /// Take a backup of everything in one file, which the application key opens.
     #[n(28)]
     TakeBackups,
+    /// Create, change and delete scopes and role mappings, and assign scopes.
+    #[n(63)]
+    ManageScopes,
 }
 
 impl Permission {
@@ -154,6 +161,7 @@ impl Permission {
             Permission::ReadCluster        => &[          Auditor, Admin, SuperAdmin],
             Permission::ManageCluster      => &[                          SuperAdmin],
             Permission::ReadAudit          => &[          Auditor, Admin, SuperAdmin],
+            Permission::ReadWholeAudit     => &[          Auditor, Admin, SuperAdmin],
             Permission::ManageAudit        => &[                          SuperAdmin],
             Permission::ReadMetrics        => &[          Auditor, Admin, SuperAdmin],
             Permission::SettleChanges      => &[                   Admin, SuperAdmin],
@@ -162,7 +170,23 @@ impl Permission {
             Permission::RevokeDevices      => &[Helpdesk,          Admin, SuperAdmin],
             Permission::JudgeLogins        => &[],
             Permission::TakeBackups        => &[                          SuperAdmin],
+            Permission::ManageScopes       => &[                          SuperAdmin],
         }
+    }
+
+    /// Whether it can be limited to some users. Staff with scopes have no other permissions.
+    fn can_be_scoped(self) -> bool {
+        use Permission::*;
+        let reads = matches!(self, ReadUsers | ReadLogins | ReadAudit | ExportUsers);
+        let on_users = matches!(
+            self,
+            UnlockUsers | DisableUsers | ManageUsers | IdentifyCallers | RevokeDevices
+        );
+        let on_tokens = matches!(
+            self,
+            WithdrawTokens | GiveTemporaryCodes | VerifyTokens | ReplaceTokens | SendCodes | ManageTokens
+        );
+        reads || on_users || on_tokens
     }
 
     /// Whether it only allows reading.
@@ -175,6 +199,11 @@ impl Role {
     /// Whether the role has this permission.
     pub fn has(self, permission: Permission) -> bool {
         permission.roles().contains(&self)
+    }
+
+    /// Whether staff with this role have the permission. With scopes, they have it only for the users in those.
+    pub fn has_with(self, scopes: Option<&[ScopeId]>, permission: Permission) -> bool {
+        self.has(permission) && (scopes.is_none() || permission.can_be_scoped())
     }
 
     /// Every permission of the role.
@@ -190,7 +219,8 @@ impl PreviousObject {
             PreviousObject::Rule { .. } | PreviousObject::Application(_) | PreviousObject::RiskPolicy(_) => {
                 Permission::ManageApplications
             }
-            PreviousObject::Policy(_) => Permission::ManagePolicy,
+            PreviousObject::RoleMapping { .. } => Permission::ManageScopes,
+            PreviousObject::Policy(_) | PreviousObject::AttestationSource(_) => Permission::ManagePolicy,
             PreviousObject::Client(_) => Permission::ManageClients,
             PreviousObject::Directory(_) => Permission::ManageDirectories,
             // Only admins and super admins change the configuration, so the strictest permission covers the others.

@@ -26,7 +26,7 @@ pub use self::certificate::{
     user_or_computer_name,
 };
 pub use self::chain::Chain;
-pub use self::pem::read_key;
+pub use self::pem::{certificates as read_certificates, read_key};
 pub use self::revocation::{RevocationList, overdue_s, read_downloaded_lists, read_revocation_lists, signer_of};
 pub use self::tls::Tls;
 pub use self::unsupported::Unsupported;

@@ -12,7 +12,7 @@ pub(crate) const CERTIFICATE: &str = "CERTIFICATE";
 pub(crate) const CRL: &str = "X509 CRL";
 
 /// The certificates in a text; at least one.
-pub(crate) fn certificates(text: &str) -> Result<Vec<CertificateDer<'static>>, Unusable> {
+pub fn certificates(text: &str) -> Result<Vec<CertificateDer<'static>>, Unusable> {
     match blocks(text, CERTIFICATE)? {
         all if all.is_empty() => Err(msg::has_no_pem_certificate().into()),
         all => Ok(all.iter().map(|der| der.to_vec().into()).collect()),

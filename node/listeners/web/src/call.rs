@@ -19,7 +19,8 @@ use axum::response::{IntoResponse, Response};
 use quorate_api::endpoints::{APPLY_CONFIGURATION, PLAN_CONFIGURATION};
 use quorate_api::lockouts::PreviewQuery;
 use quorate_api::{
-    Binary, ConfiguredObject, Endpoint, ProblemKind, TlsProfile, UNHEARD_HEADER, WEAKENED_HEADER, limits as contract,
+    AttestationSource, Binary, ConfiguredObject, Endpoint, ProblemKind, TlsProfile, UNHEARD_HEADER, WEAKENED_HEADER,
+    limits as contract,
 };
 use quorate_app::federation::ApiAccess;
 use quorate_app::{AdminError, Stored, inherit_capture, watch_weakening};
@@ -362,7 +363,7 @@ async fn read_call(
     // Checked before the request is parsed or anything is looked up, so that unauthorised callers learn nothing.
     let (mut parts, body) = request.into_parts();
     let access = parts.extensions.remove::<ApiAccess>();
-    guard::permit(&site, actor, access.as_ref(), needs)?;
+    let site = guard::permit(&site, actor, access.as_ref(), needs)?;
     Ok(Call {
         session: access.and_then(|access| access.session),
         segments: segments(&mut parts).await?,
@@ -376,6 +377,9 @@ async fn read_call(
 }
 
 fn body_max_bytes(operation_id: &str) -> usize {
+    if [AttestationSource::CREATE.id, AttestationSource::CHANGE.id].contains(&operation_id) {
+        return contract::FIDO_METADATA_MAX_BYTES;
+    }
     let with_lists = [TlsProfile::CREATE.id, TlsProfile::CHANGE.id];
     match [PLAN_CONFIGURATION.id, APPLY_CONFIGURATION.id].contains(&operation_id) || with_lists.contains(&operation_id)
     {

@@ -11,8 +11,9 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use quorate_api::ProblemKind;
 use quorate_api::endpoint::ROOT;
+use quorate_app::AdminError;
 use quorate_app::federation::{ApiAccess, is_api_access_token};
-use quorate_core::{Actor, Permission};
+use quorate_core::{Actor, Permission, ScopeFilter};
 use quorate_message::msg;
 use tokio::time::sleep;
 
@@ -64,18 +65,22 @@ fn needs_no_key(request: &Request) -> bool {
 }
 
 /// Checks whether an administrator has the permission for a route. A refusal names the missing permission and nothing
-/// else; [`crate::observe`] counts and logs it.
+/// else; [`crate::observe`] counts and logs it. Returns the site as the caller may see it.
 ///
 /// # Errors
 /// The response for the client.
-pub(crate) fn permit(site: &Site, actor: Actor, access: Option<&ApiAccess>, needs: Needs) -> Result<(), Failure> {
+pub(crate) fn permit(site: &Site, actor: Actor, access: Option<&ApiAccess>, needs: Needs) -> Result<Site, Failure> {
     let is_user = access.is_some_and(|access| access.session.is_some());
     if is_user != needs.permission.is_none() || access.is_some_and(|access| !access.covers(needs.operation_id)) {
         return Err(Failure::new(ProblemKind::Forbidden).detail(msg::endpoint_not_allowed()));
     }
-    Ok(needs
-        .permission
-        .map_or(Ok(()), |permission| site.administrator.permit(actor, permission))?)
+    let Some(permission) = needs.permission else {
+        return Ok(site.clone());
+    };
+    // The role and its scopes must come from the same state.
+    let state = site.administrator.state();
+    actor.permit(&state, permission).map_err(AdminError::from)?;
+    Ok(ScopeFilter::of(&state, actor).map_or_else(|| site.clone(), |filter| site.filtered(filter)))
 }
 
 /// Callers with the permission to read metrics, and everyone in one of the configured networks.
@@ -94,7 +99,7 @@ pub(crate) async fn scrapers(State(site): State<Site>, mut request: Request, nex
         true => Ok(()),
         false => authorise(&site, &mut request)
             .await
-            .and_then(|actor| permit(&site, actor, request.extensions().get(), needs)),
+            .and_then(|actor| permit(&site, actor, request.extensions().get(), needs).map(drop)),
     };
     match permitted {
         Ok(()) => {

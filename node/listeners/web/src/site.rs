@@ -13,7 +13,7 @@ use quorate_app::{
     Administrator, AuditArchive, AuditReader, Authenticator, Clock, HeadSigner, IssuedJoinToken, LoginStatistics,
     Phones, Replica,
 };
-use quorate_core::{Cidr, NodeId};
+use quorate_core::{Cidr, NodeId, ScopeFilter};
 use tokio::sync::Semaphore;
 use zeroize::Zeroizing;
 
@@ -71,16 +71,16 @@ pub type WriteJoinToken = Box<dyn Fn(&IssuedJoinToken, bool) -> Zeroizing<String
 #[derive(Clone)]
 pub(crate) struct Site {
     parts: Arc<Parts>,
-    // These two hide those of the `Deps`, so that handlers can also run on a staged state.
+    // These two hide those of the `Deps`, so that handlers can also run on a staged or a filtered state.
     pub(crate) administrator: Arc<Administrator>,
     pub(crate) replica: Arc<dyn Replica>,
+    pub(crate) audit: Arc<AuditReader>,
 }
 
 /// The shared state itself. It dereferences to the [`Deps`].
 pub(crate) struct Parts {
     deps: Deps,
     pub(crate) agents: Agents,
-    pub(crate) audit: AuditReader,
     pub(crate) backup_turns: Arc<Semaphore>,
     pub(crate) counts: Counts,
     pub(crate) readiness: ReadinessCache,
@@ -94,14 +94,9 @@ impl Site {
     pub(crate) fn new(deps: Deps) -> prometheus::Result<Self> {
         deps.identity_provider.observe(crate::oauth::observer(&deps.registry)?);
         let (administrator, replica) = (deps.administrator.clone(), deps.replica.clone());
+        let audit = AuditReader::new(replica.clone(), deps.archive.clone(), deps.signer.clone(), deps.node);
         let parts = Arc::new(Parts {
             agents: Agents::new(deps.authenticator.clone()),
-            audit: AuditReader::new(
-                deps.replica.clone(),
-                deps.archive.clone(),
-                deps.signer.clone(),
-                deps.node,
-            ),
             backup_turns: Arc::new(Semaphore::new(limits::BACKUPS)),
             counts: Counts::register(&deps.registry)?,
             readiness: ReadinessCache::default(),
@@ -115,7 +110,20 @@ impl Site {
             parts,
             administrator,
             replica,
+            audit: Arc::new(audit),
         })
+    }
+
+    /// A site whose handlers see only what the filter shows.
+    pub(crate) fn filtered(&self, filter: ScopeFilter) -> Self {
+        let administrator = self.administrator.filtered(filter);
+        let replica = administrator.replica();
+        Self {
+            parts: self.parts.clone(),
+            administrator: Arc::new(administrator),
+            audit: Arc::new(self.audit.on(replica.clone())),
+            replica,
+        }
     }
 
     /// A site whose handlers read and change the state of this stage.
@@ -124,6 +132,7 @@ impl Site {
             parts: self.parts.clone(),
             administrator: stage.administrator.clone(),
             replica: stage.replica(),
+            audit: self.audit.clone(),
         }
     }
 

@@ -28,6 +28,7 @@ mod portal_address;
 mod prelude;
 mod probe;
 mod routes;
+mod scopes;
 mod users;
 mod visit;
 mod ways_in;

@@ -11,18 +11,24 @@ use crate::prelude::*;
 
 #[must_use]
 pub(crate) struct Routes {
-    table: Shared,
-    console: Arc<Console>,
+    steps: Vec<Step>,
+    /// The path of each gated route, with what it needs.
+    #[cfg(test)]
+    listed: Vec<(String, Effect, Permission)>,
     menu: &'static Menu,
 }
+
+/// Adds a route once there is a console, so that the table can be listed without one.
+type Step = Box<dyn FnOnce(Shared, &Arc<Console>) -> Shared>;
 
 type Boxed = Box<dyn Handler<Visit>>;
 
 impl Routes {
-    pub(crate) fn new(console: &Arc<Console>, menu: &'static Menu) -> Self {
+    pub(crate) fn new(menu: &'static Menu) -> Self {
         Self {
-            table: Shared::default(),
-            console: console.clone(),
+            steps: Vec::new(),
+            #[cfg(test)]
+            listed: Vec::new(),
             menu,
         }
     }
@@ -72,42 +78,66 @@ impl Routes {
         Fut: Future<Output = Response> + Send + 'static,
     {
         require_help(path);
-        let console = self.console.clone();
-        self.shared(|table| table.open(path, move |_, browser| handler(console.clone(), browser)))
+        let path = path.to_owned();
+        self.then(move |table, console| {
+            let console = console.clone();
+            table.open(&path, move |_, browser| handler(console.clone(), browser))
+        })
     }
 
     /// Adds routes of the toolkit.
-    pub(crate) fn shared(mut self, add: impl FnOnce(Shared) -> Shared) -> Self {
-        self.table = add(self.table);
-        self
+    pub(crate) fn shared(self, add: fn(Shared) -> Shared) -> Self {
+        self.then(move |table, _| add(table))
     }
 
     /// Completes the table with the page for all other addresses.
-    pub(crate) fn otherwise(self, handler: impl Handler<Visit>) -> Shared {
-        let gate = self.gate(Effect::Shows, Permission::ReadUsers, 0, Box::new(handler));
-        self.table.otherwise(gate)
+    pub(crate) fn finish(self, console: &Arc<Console>, otherwise: impl Handler<Visit>) -> Shared {
+        let table = (self.steps.into_iter()).fold(Shared::default(), |table, step| step(table, console));
+        table.otherwise(Gate {
+            effect: Effect::Shows,
+            permission: Some(Permission::ReadUsers),
+            upload_bytes: 0,
+            handler: for_console(Box::new(otherwise), console, self.menu),
+        })
     }
 
-    fn gated(self, path: &str, effect: Effect, permission: Permission, upload_bytes: usize, handler: Boxed) -> Self {
+    /// One line for each gated route: its method, path and permission.
+    #[cfg(test)]
+    pub(crate) fn describe(&self) -> String {
+        let line = |(path, effect, permission): &(String, Effect, Permission)| {
+            let method = if *effect == Effect::Shows { "GET " } else { "POST" };
+            format!("{method} {path} {}\n", permission.into_str())
+        };
+        self.listed.iter().map(line).collect()
+    }
+
+    fn gated(mut self, path: &str, effect: Effect, permission: Permission, upload_bytes: usize, run: Boxed) -> Self {
         require_help(path);
-        let gate = self.gate(effect, permission, upload_bytes, handler);
-        self.shared(|table| table.gated(path, gate))
+        let (path, menu) = (path.to_owned(), self.menu);
+        #[cfg(test)]
+        self.listed.push((path.clone(), effect, permission));
+        self.steps.push(Box::new(move |table, console| {
+            let gate = Gate {
+                effect,
+                permission: Some(permission),
+                upload_bytes,
+                handler: for_console(run, console, menu),
+            };
+            table.gated(&path, gate)
+        }));
+        self
     }
 
-    /// Gives the handler the console's [`Visit`] in place of the toolkit's.
-    fn gate(&self, effect: Effect, permission: Permission, upload_bytes: usize, handler: Boxed) -> Gate {
-        let (console, menu) = (self.console.clone(), self.menu);
-        let handler = Box::new(move |base: quorate_ui::Visit| {
-            let console = console.clone();
-            handler.run(Visit::new(base, console, menu))
-        });
-        Gate {
-            effect,
-            permission: Some(permission),
-            upload_bytes,
-            handler,
-        }
+    fn then(mut self, step: impl FnOnce(Shared, &Arc<Console>) -> Shared + 'static) -> Self {
+        self.steps.push(Box::new(step));
+        self
     }
+}
+
+/// Gives the handler the console's [`Visit`] in place of the toolkit's.
+fn for_console(handler: Boxed, console: &Arc<Console>, menu: &'static Menu) -> Box<dyn Handler> {
+    let console = console.clone();
+    Box::new(move |base: quorate_ui::Visit| handler.run(Visit::new(base, console.clone(), menu)))
 }
 
 /// The routes are the same on every node, so a missing row fails every test that starts one.

@@ -16,6 +16,3 @@ pub(crate) const LOGIN_NONCE_BYTES: usize = 256;
 
 /// Logins that a user's own page shows before it folds the rest away: about one screen of a phone.
 pub(crate) const MY_LOGINS_UNFOLDED: usize = 3;
-
-/// Apps that a sentence names before it only counts the rest: about three lines on a phone.
-pub(crate) const APPS_NAMED: usize = 5;

@@ -49,13 +49,25 @@ pub use crate::refused::Refused;
 pub use crate::visit::Visit;
 
 /// What both the console and the portals of a node work with.
+#[derive(Clone)]
 pub struct Services {
     pub administrator: Arc<Administrator>,
     pub sessions: Arc<Sessions>,
     pub identity_provider: Arc<quorate_app::federation::IdentityProvider>,
     pub audit: AuditReader,
     pub statistics: Arc<dyn LoginStatistics>,
-    pub recaptcha: Box<dyn Recaptcha>,
+    pub recaptcha: Arc<dyn Recaptcha>,
     pub clock: Arc<dyn Clock>,
     pub bundle: &'static Bundle,
+}
+
+impl Services {
+    fn filtered(&self, filter: quorate_core::ScopeFilter) -> Self {
+        let administrator = self.administrator.filtered(filter);
+        Self {
+            audit: self.audit.on(administrator.replica()),
+            administrator: Arc::new(administrator),
+            ..self.clone()
+        }
+    }
 }

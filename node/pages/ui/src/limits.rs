@@ -54,3 +54,6 @@ pub(crate) const KEPT_MARKUP_BYTES: usize = 256 * 1024;
 
 /// Bytes of a word that still fits into a table cell on a phone. A longer one may wrap at its punctuation.
 pub(crate) const UNBROKEN_BYTES: usize = 22;
+
+/// Apps that a sentence names before it only counts the rest: about three lines on a phone.
+pub const APPS_NAMED: usize = 5;

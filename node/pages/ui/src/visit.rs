@@ -13,6 +13,7 @@ use crate::text::Text;
 /// A request with a valid session and the permission that its route names. It answers through `layout`.
 #[derive(Clone)]
 pub struct Visit {
+    /// For staff with scopes, these see only the users in the scopes.
     pub services: Arc<Services>,
     pub session: Arc<Session>,
     pub browser: Arc<Browser>,
@@ -22,8 +23,9 @@ pub struct Visit {
 
 impl Visit {
     pub fn new(services: Arc<Services>, session: Session, browser: Browser) -> Self {
+        let filter = session.scope_filter(&services.administrator.state());
         Self {
-            services,
+            services: filter.map_or_else(|| services.clone(), |filter| Arc::new(services.filtered(filter))),
             session: session.into(),
             browser: browser.into(),
             warning: Arc::default(),

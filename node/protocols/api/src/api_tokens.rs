@@ -16,6 +16,9 @@ pub struct ApiToken {
     pub enabled: bool,
     /// What requests with this token may do.
     pub role: Role,
+    /// The names of the scopes that limit the role. Absent if there is no limit; empty if it covers no one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scopes: Option<Vec<String>>,
     /// The ID of the client that the token belongs to: it can only verify logins for that client. Absent for
     /// administrative tokens.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -34,6 +37,9 @@ pub struct CreateApiToken {
     pub name: String,
     /// What requests with this token may do; at most your own role.
     pub role: Option<Role>,
+    /// Limits the role to the users in these scopes, given by ID or name. An empty list covers no one. Only a super
+    /// admin can set this, and a super admin cannot have scopes.
+    pub scopes: Option<Vec<String>>,
     /// ID or name of an API client. The token can then only verify logins for that client.
     pub client: Option<String>,
     /// Whether the token can read `/metrics` and nothing else.

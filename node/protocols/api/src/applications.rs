@@ -34,6 +34,12 @@ pub struct Application {
     /// Whether codes are required even in a trusted browser.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub refuses_trust: bool,
+    /// Whether passkeys that can be synced between devices are rejected.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub device_bound_passkeys: bool,
+    /// The AAGUIDs of the only passkey models that are accepted. Absent if every model is.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub passkey_models: Vec<String>,
     /// The name of the risk policy that rates its logins.
     pub risk_policy: Option<String>,
     /// The factors that Low and Moderate logins must prove.
@@ -185,6 +191,11 @@ pub struct ApplicationSettings {
     pub enrolment: Option<Enrolment>,
     /// Whether codes are required even in a trusted browser. Default: `false`.
     pub refuses_trust: Option<bool>,
+    /// Whether passkeys that can be synced between devices are rejected. Default: `false`.
+    pub device_bound_passkeys: Option<bool>,
+    /// The AAGUIDs of the only passkey models that are accepted. An attestation source must prove a passkey's model.
+    /// Default: empty, which accepts every model.
+    pub passkey_models: Option<Vec<String>>,
     /// ID or name of the risk policy that rates its logins. An empty text removes the policy and `risk_factors`.
     pub risk_policy: Option<String>,
     /// The factors that Low and Moderate logins must prove. An entry that equals one of `factors` turns on risk

@@ -90,7 +90,7 @@ endpoints! {
     IDENTIFY_CALLER: IdentifyCaller => Identification = Post "/users/{user}/identify"
         "identifyCaller" "Users" "Check that a caller is this user";
     CHANGE_ACCESS: ChangeAccess => Previewed<User> = Patch "/users/{user}/access"
-        "changeAccess" "Users" "Change a user's role, and the rules for factors and trusted devices"
+        "changeAccess" "Users" "Change a user's role and scopes, and the rules for factors and trusted devices"
         .conditional().query::<LockoutQuery>();
     LIST_DEVICES: Nothing => Page<Device> = Get "/users/{user}/devices"
         "listDevices" "Users" "List a user's trusted devices, the oldest first".query::<PageQuery>();
@@ -297,6 +297,8 @@ endpoints! {
         "listWeakestWays" "Policy" "List the weakest ways into each client, and the settings that close them"
         .query::<WaysInQuery>();
 
+    SHOW_OWN_ACCESS: Nothing => crate::OwnAccess = Get "/access"
+        "showOwnAccess" "Scopes" "Show the caller's role, scopes and permissions";
     LIST_ROLES: Nothing => Page<RoleRule> = Get "/roles"
         "listRoles" "Policy" "List the roles with their permissions and policy settings";
     CHANGE_ROLE: ChangeRole => Previewed<RoleRule> = Patch "/roles/{role}"

@@ -27,6 +27,7 @@ pub mod address_sources;
 pub mod alerts;
 pub mod api_tokens;
 pub mod applications;
+pub mod attestation_sources;
 pub mod audit;
 pub mod authority;
 pub mod backups;
@@ -75,8 +76,10 @@ pub mod replies;
 mod reset_profiles;
 pub mod risk_policies;
 mod risk_what_if;
+mod role_mappings;
 mod roles;
 pub mod rules;
+mod scopes;
 pub mod sessions;
 pub mod signing_keys;
 pub mod statistics;
@@ -95,6 +98,7 @@ pub use alerts::{
 };
 pub use api_tokens::{ApiToken, CreateApiToken, CreatedApiToken};
 pub use applications::{Application, ApplicationSettings, Approval, Enrolment, Factor, OwnRules, ReplyTexts, Way};
+pub use attestation_sources::{AttestationSource, AttestationSourceSettings};
 pub use audit::{
     AuditHeads, AuditPage, AuditQuery, AuditRecord, AuditSegment, AuditStatus, AuditVerification, HeadSignature,
     IndexProgress, LoginResult, Retention, SetRetention, SignedHead, VerifyQuery,
@@ -175,8 +179,10 @@ pub use replies::{
 pub use reset_profiles::{ResetProfile, ResetProfileSettings};
 pub use risk_policies::{RiskMode, RiskPolicy, RiskPolicySettings};
 pub use risk_what_if::{RiskAffectedUser, RiskExample, RiskOutcomes, RiskScoreCount, RiskWhatIf, RiskWhatIfAnswer};
+pub use role_mappings::{MappedMember, RoleMapping, RoleMappingSettings};
 pub use roles::{ChangeAccess, ChangeRole, MfaRule, Role, RoleRule, TrustRule};
 pub use rules::{Rule, RuleConditions, RuleSettings};
+pub use scopes::{OwnAccess, Scope, ScopeHolder, ScopeSettings};
 pub use sessions::UserSession;
 pub use signing_keys::{SigningKey, SigningKeySettings};
 pub use statistics::{ClientUse, LoginCount, Statistics, StatisticsQuery, TokenUse, TokenUseQuery};
@@ -196,6 +202,7 @@ pub use weakest::{WEAKENED_HEADER, WayAction, WayFix, WayIn, WaySetting, WayStep
 fn visit_kinds(visitor: &mut impl endpoints::Visitor) {
     configured::visit::<AddressSource>(visitor);
     configured::visit::<Application>(visitor);
+    configured::visit::<AttestationSource>(visitor);
     configured::visit::<Captcha>(visitor);
     configured::visit::<OauthClient>(visitor);
     configured::visit::<SigningKey>(visitor);
@@ -207,7 +214,9 @@ fn visit_kinds(visitor: &mut impl endpoints::Visitor) {
     configured::visit::<ReplyRule>(visitor);
     configured::visit::<ResetProfile>(visitor);
     configured::visit::<RiskPolicy>(visitor);
+    configured::visit::<RoleMapping>(visitor);
     configured::visit::<Rule>(visitor);
+    configured::visit::<Scope>(visitor);
     configured::visit::<SyslogProfile>(visitor);
     configured::visit::<TlsProfile>(visitor);
     configured::visit::<Upstream>(visitor);

@@ -18,6 +18,9 @@ pub const BODY_MAX_BYTES: usize = 1024 * 1024;
 /// lists with 200,000 entries.
 pub const CONFIGURATION_MAX_BYTES: usize = 16 * BODY_MAX_BYTES;
 
+/// Maximum size of a request with a FIDO metadata file, in bytes. The file had 12 MB in 2026, and grows with each model.
+pub const FIDO_METADATA_MAX_BYTES: usize = 32 * BODY_MAX_BYTES;
+
 /// How long a request for audit records may wait for new ones, in seconds: less than the idle timeout of common proxies
 /// (60 s).
 pub const FOLLOW_WAIT_MAX_S: u64 = 30;

@@ -34,6 +34,8 @@ pub struct OauthClient {
     /// `agent`, which uses the client credentials grant, or `user`, which uses the password grant.
     pub kind: String,
     pub role: Option<Role>,
+    /// The names of the scopes that limit the role. Absent if there is no limit; empty if it covers no one.
+    pub scopes: Option<Vec<String>>,
     pub client: Option<String>,
     pub portal: Option<String>,
     /// The number of valid secrets.
@@ -54,6 +56,12 @@ pub struct OauthClientSettings {
     pub name: Option<String>,
     /// Makes it an agent that administers Quorate with this role.
     pub role: Option<Role>,
+    /// Limits the role to the users in these scopes, given by ID or name. An empty list covers no one. Only a super
+    /// admin can set this, and a super admin cannot have scopes.
+    /// They are unrelated to the `scope` of a token request.
+    pub scopes: Option<Vec<String>>,
+    /// `true` removes all scopes, so that the role applies to every user. Only a super admin can set this.
+    pub unscoped: Option<bool>,
     /// Makes it an agent that has logins verified for the API client with this ID or name.
     pub client: Option<String>,
     /// Makes it a user client. Its users sign in and manage their factors under the rules of this portal.

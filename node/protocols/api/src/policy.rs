@@ -36,6 +36,12 @@ pub struct Policy {
     /// Whether a password alone may enrol a first factor. `false`: an invitation is required everywhere. `true`: each
     /// application decides. Absent: each application decides, and administrators are warned.
     pub password_enrolment: Option<bool>,
+    /// Whether only super admins may change other admins' accounts and give the admin role. Absent: admins may, and
+    /// administrators are warned.
+    pub protect_admins: Option<bool>,
+    /// Whether there are admins although `protect_admins` is not set.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_unprotected_admins: bool,
     /// How long a phone number or email address that has changed in a directory is not used, in milliseconds. Absent
     /// if it is used at once.
     pub address_wait_ms: Option<u64>,
@@ -100,6 +106,9 @@ pub struct ChangePolicy {
     pub issuer: Option<String>,
     /// Whether a password alone may enrol a first factor. `false` requires an invitation everywhere.
     pub password_enrolment: Option<bool>,
+    /// Whether only super admins may change other admins' accounts and give the admin role. Admins can still disable
+    /// another admin and end that admin's sessions.
+    pub protect_admins: Option<bool>,
     /// How long a phone number or email address that has changed in a directory is not used, in milliseconds: one
     /// second to 30 days, or 0 for no waiting period.
     pub address_wait_ms: Option<u64>,

@@ -85,6 +85,11 @@ pub struct ChangeAccess {
     /// At most your own role. A user who gets a higher role then needs more than one factor if that role has
     /// `mfa_by_default`, unless `mfa` says otherwise.
     pub role: Option<Role>,
+    /// Limits the role to the users in these scopes, given by ID or name. An empty list covers no one. Only a super
+    /// admin can set this, and a super admin cannot have scopes.
+    pub scopes: Option<Vec<String>>,
+    /// `true` removes all scopes, so that the role applies to every user. Only a super admin can set this.
+    pub unscoped: Option<bool>,
     pub mfa: Option<MfaRule>,
     pub trust: Option<TrustRule>,
 }

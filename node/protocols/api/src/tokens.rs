@@ -51,6 +51,15 @@ pub struct Token {
     /// TOTP and HOTP: true if the key is shorter than RFC 4226 requires. Replace such a token.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub short_key: bool,
+    /// Passkeys: the name of the model. Absent unless an attestation source proves it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub model: Option<String>,
+    /// Passkeys: the AAGUID of that model.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub aaguid: Option<String>,
+    /// Passkeys: whether it can be synced between devices. Absent for one from release 0.3 or earlier until it is used.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub synced: Option<bool>,
     pub state: TokenState,
     /// Its codes are not accepted before this time, in milliseconds since 1970.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -61,6 +61,11 @@ pub struct User {
     /// If an address has changed in the directory: when its waiting period ends, in milliseconds since 1970.
     pub address_wait_until_ms: Option<u64>,
     pub role: Role,
+    /// The names of the scopes that limit the role. Absent if there is no limit; empty if it covers no one.
+    pub scopes: Option<Vec<String>>,
+    /// The names of the role mappings that give the role and its scopes. Absent if they were set by hand.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub role_mappings: Vec<String>,
     pub mfa: MfaRule,
     /// Whether the user needs more than one factor, according to `mfa` and the policy.
     pub mfa_needed: bool,
@@ -111,8 +116,14 @@ pub struct CreateUser {
     pub display_name: String,
     /// Without it the user has no local password, and cannot log in where one is required.
     pub password: Option<Confidential>,
+    /// Local groups. Staff with scopes must name one that their scopes list.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub groups: Vec<String>,
     /// At most your own role. Default: `user`.
     pub role: Option<Role>,
+    /// Limits the role to the users in these scopes, given by ID or name. An empty list covers no one. Only a super
+    /// admin can set this, and a super admin cannot have scopes.
+    pub scopes: Option<Vec<String>>,
     /// Whether the password must be changed at the first login. Until then, the user cannot log in through clients that
     /// cannot ask for a new password.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -93,6 +93,8 @@ pub enum WayThing {
     UsedCode,
     /// Listed only with `extended`, as are the following things.
     AdminRole,
+    /// The right to add an account to a directory group that gives a role.
+    MappedGroup,
     /// The cookies of a browser that is signed in.
     Session,
     /// The OpenID Connect tokens that an application has for the user.
@@ -112,7 +114,7 @@ pub enum WayThing {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct WayStep {
     pub action: WayAction,
-    /// The name of the client or reset profile. Absent for actions of the helpdesk and of admins.
+    /// The name of the client, reset profile or role mapping. Absent for actions of the helpdesk and of admins.
     pub at: Option<String>,
     /// The network that the intruder has to be in.
     pub network: Option<String>,
@@ -139,6 +141,8 @@ pub enum WayAction {
     ReplaceToken,
     /// Replaces the user's credentials or weakens the client, as an admin.
     Administer,
+    /// Joins the group of a role mapping, and so gets its role.
+    JoinGroup,
 }
 
 /// A setting that breaks a chain.
@@ -146,7 +150,7 @@ pub enum WayAction {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct WayFix {
     pub setting: WaySetting,
-    /// The ID of the application, client, rule or reset profile that has the setting.
+    /// The ID of the application, client, rule, reset profile or role mapping that has the setting.
     pub id: Option<String>,
     /// The name of that object.
     pub name: Option<String>,
@@ -196,4 +200,6 @@ pub enum WaySetting {
     HelpdeskRole,
     /// Who has the admin role.
     AdminRole,
+    /// A role mapping, and who can change its group.
+    RoleMapping,
 }

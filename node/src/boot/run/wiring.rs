@@ -225,7 +225,7 @@ pub(super) fn console(
 ) -> Console {
     Console {
         services: Arc::new(quorate_ui::Services {
-            recaptcha: Box::new(SiteVerify::default()),
+            recaptcha: Arc::new(SiteVerify::default()),
             administrator: parts.administrator.clone(),
             sessions: parts.sessions.clone(),
             identity_provider: parts.identity_provider.clone(),

@@ -9,6 +9,10 @@ pub const ADDRESSES: Check = Check(
     "addresses",
     Help::at("docs/guide/operate/address-data.md#refreshes-and-failures"),
 );
+pub const ADMINS: Check = Check(
+    "admins",
+    Help::at("docs/guide/operate/roles.md#protect-admins-from-each-other"),
+);
 pub const APPLICATION_KEY: Check = Check(
     "application key",
     Help::at("docs/guide/operate/keys.md#where-a-node-keeps-it"),

@@ -1,6 +1,7 @@
 //! `quorate doctor`: checks whether this machine can be a node, and whether its node is healthy.
 
 mod addresses;
+mod admins;
 mod checks;
 mod finding;
 mod isolation;
@@ -82,6 +83,7 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
                 findings.extend(local_reads::check(&api, &view.status).await);
             }
             findings.push(weakest::check(&api).await);
+            findings.extend(admins::check(&api).await);
             findings.extend(addresses::check(&api).await);
             findings.extend(tls_profiles::check(&api).await);
         }

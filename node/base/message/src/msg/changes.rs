@@ -11,6 +11,16 @@ messages! {
         "This object belongs to a higher role than yours. Only a super admin can change the clients of the console \
          and of password resets, their applications, rules that name them, and the directories and upstreams that \
          receive passwords.";
+    is_outside_your_scopes() = "is not allowed with your scopes";
+    scope_excludes_staff() = "this user has a role that reaches beyond your scopes; ask an admin without scopes";
+    scope_excludes_name() =
+        "a directory may have a user with this name; use a domain that your scopes list for local users";
+    scope_excludes_group() = "you can add and remove only the groups that your scopes list";
+    scope_excludes_attributes() = "only an admin without scopes can change a user's attributes";
+    user_must_stay_in_scope() = "the user would be outside your scopes; select a group that your scopes list";
+    scope_excludes_stock() = "only an admin without scopes can add, change or delete unassigned tokens";
+    admin_is_protected() =
+        "The policy allows only a super admin to change another admin's account or to give the admin role.";
     last_super_admin() = "This is the last super admin. Create another super admin first.";
     would_lock_out_one_user() = "The change would lock out 1 user who can log in now.";
     would_lock_out_users(count) = "The change would lock out {count} users who can log in now.";

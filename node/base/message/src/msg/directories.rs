@@ -52,6 +52,15 @@ messages! {
     raise_or_shorten_cache() = "increase it, or cache groups for a shorter time";
     needs_group_lookup() = "cannot be used while the directory's groups are not looked up";
     look_up_groups_or_invite_all() = "turn on the lookup of groups, or leave this empty to invite all new users";
+    is_not_one_group() = "does not identify exactly one group of the directory";
+    use_dn_of_group() = "enter the group's distinguished name, such as cn=helpdesk,ou=groups,dc=example,dc=org";
+    could_not_be_looked_up() = "could not be looked up in the directory";
+    has_too_many_members() = "has too many members for a role";
+    use_smaller_group(max) = "choose a group with at most {max} members";
+    role_comes_from_group() =
+        "this user's role comes from a directory group; change the group's members or the role mapping instead";
+    groups_off_for_role_mappings(names) =
+        "Groups are not looked up in this directory, so these role mappings give no role: {names}.";
     is_required_after_change(setting) = "is required because {setting} has changed";
     enter_secret_again() = "enter the secret again; a stored secret is never sent to a new destination";
     filter_empty() = "it is empty";

@@ -13,6 +13,7 @@ mod address_data;
 mod alerts;
 mod applications;
 mod attempts;
+mod attestation;
 mod changes;
 mod client_options;
 mod clients;
@@ -41,10 +42,10 @@ mod upgrades;
 mod users;
 
 pub use self::{
-    accounting::*, address_data::*, alerts::*, applications::*, attempts::*, changes::*, client_options::*, clients::*,
-    cluster::*, directories::*, examinations::*, failures::*, federation::*, fields::*, gateways::*,
-    imported_tokens::*, imported_users::*, imports::*, isolation::*, limits::*, netlogon::*, passwords::*, portals::*,
-    presets::*, ratings::*, requests::*, templates::*, tls_profiles::*, tokens::*, upgrades::*, users::*,
+    accounting::*, address_data::*, alerts::*, applications::*, attempts::*, attestation::*, changes::*,
+    client_options::*, clients::*, cluster::*, directories::*, examinations::*, failures::*, federation::*, fields::*,
+    gateways::*, imported_tokens::*, imported_users::*, imports::*, isolation::*, limits::*, netlogon::*, passwords::*,
+    portals::*, presets::*, ratings::*, requests::*, templates::*, tls_profiles::*, tokens::*, upgrades::*, users::*,
 };
 use crate::Declaration;
 
@@ -56,6 +57,7 @@ pub fn all() -> impl Iterator<Item = &'static Declaration> {
         alerts::DECLARED,
         applications::DECLARED,
         attempts::DECLARED,
+        attestation::DECLARED,
         changes::DECLARED,
         client_options::DECLARED,
         clients::DECLARED,

@@ -21,6 +21,10 @@ messages! {
     is_not_a_country_code() = "is not a country code";
     use_country_code() = "use a number such as 90 or 49";
     has_higher_role() = "has a higher role than yours";
+    is_protected_admin() = "is an admin, whose tokens only a super admin can change";
+    cannot_limit_super_admin() = "cannot be set for a super admin";
+    needs_staff_role() = "can be set only together with the role helpdesk, auditor or admin";
+    remove_scopes_or_change_role() = "remove the scopes, or choose another role";
     may_not_use_console() = "is not allowed to use the console";
     choose_console_user() = "choose an enabled user with the role helpdesk, auditor, admin or super_admin";
     conflicts_with_role_and_client() = "cannot be combined with `role` or `client`";

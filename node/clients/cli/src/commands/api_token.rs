@@ -11,6 +11,8 @@ use crate::{
     exit::Done,
     listing::Listing,
     names,
+    objects::scope::scoped_role,
+    options::{filled, given},
     output::{Table, enabled, facts},
 };
 
@@ -19,6 +21,7 @@ use crate::{
 #[command(after_help = "\
 Examples:
   quorate api-token create backup-script --role auditor   # shows the token once
+  quorate api-token create hr --role admin --scope clinic # only for its users
   quorate api-token create shop --client shop             # only for its logins
   quorate api-token create prometheus --metrics           # only for /metrics
   export QUORATE_API_TOKEN=…
@@ -46,6 +49,9 @@ enum Action {
         /// Role of the API token. It cannot be higher than your own role
         #[arg(long, value_enum, required_unless_present_any = ["client", "metrics"])]
         role: Option<RoleArg>,
+        /// Limit the role to the users in this scope; repeat for more
+        #[arg(long, value_name = "SCOPE", conflicts_with_all = ["client", "metrics"])]
+        scope: Vec<String>,
         /// Restrict the API token to logins through this API client
         #[arg(long, conflicts_with = "role")]
         client: Option<String>,
@@ -82,12 +88,14 @@ impl ApiTokenCommand {
             Action::Create {
                 name,
                 role,
+                scope,
                 client,
                 metrics,
             } => {
                 let create = CreateApiToken {
                     name,
                     role: role.map(Into::into),
+                    scopes: given(scope).map(filled),
                     client,
                     metrics,
                 };
@@ -124,7 +132,7 @@ fn may(token: &ApiToken) -> String {
     match &token.client {
         Some(client) => format!("logins of {client}"),
         None if token.metrics => "metrics".to_owned(),
-        None => token.role.to_string(),
+        None => scoped_role(token.role, token.scopes.as_ref()),
     }
 }
 

@@ -112,6 +112,9 @@ struct PolicyChange {
     /// Whether users may enrol their first token with only a password. If false, they always need an invitation
     #[arg(long)]
     password_enrolment: Option<bool>,
+    /// Whether only super admins may change other admins' passwords, tokens and roles, and give the admin role
+    #[arg(long)]
+    protect_admins: Option<bool>,
     /// Delay before codes are sent to a phone number or email address that has changed in a directory; 0 for no
     /// delay
     #[arg(long = "address-wait", alias = "address-wait-s", duration = Span::<u32>::of(Seconds))]
@@ -154,6 +157,7 @@ impl PolicyChange {
             passwords: self.passwords.change(),
             issuer: self.issuer,
             password_enrolment: self.password_enrolment,
+            protect_admins: self.protect_admins,
             address_wait_ms: seconds_to_ms(self.address_wait_s),
             default_country: self.default_country,
             keep_nt_hashes: self.keep_nt_hashes,
@@ -205,6 +209,20 @@ const fn password_enrolment_text(is_allowed: Option<bool>) -> &'static str {
     }
 }
 
+/// Warns after a change to an admin that other admins could make it too, unless the policy has decided that.
+pub async fn warn_of_unprotected_admin(api: &Api, user: &quorate_api::User) {
+    if user.role != quorate_api::Role::Admin {
+        return;
+    }
+    let policy = api.ask(endpoints::SHOW_POLICY, &[]).await;
+    if policy.is_ok_and(|policy| policy.has_unprotected_admins) {
+        remark(
+            "warning: any admin can change this admin's password and tokens; to prevent this, run `quorate policy set \
+             --protect-admins`, or set it to false to allow this",
+        );
+    }
+}
+
 /// Warns that a password alone enrols a first factor, unless the policy has decided that. The caller's change is
 /// already made, so a policy that cannot be read does not fail the command.
 pub async fn warn_of_password_enrolment(api: &Api) {
@@ -238,6 +256,11 @@ fn text(policy: &Policy) -> String {
     let look_ahead = counted(policy.hotp_look_ahead, "counter");
     let local_domains = joined_or(&policy.local_domain.aliases, "none");
     let password_enrolment = password_enrolment_text(policy.password_enrolment);
+    let protection = match policy.protect_admins {
+        None => "not set; admins can change other admins",
+        Some(true) => "yes; only super admins change other admins",
+        Some(false) => "no",
+    };
     let address_wait = policy.address_wait_ms.map(duration);
     let country = policy.default_country.as_ref();
     let mut lines = vec![
@@ -259,6 +282,7 @@ fn text(policy: &Policy) -> String {
         ("issuer in authenticator apps", policy.issuer.clone()),
         ("names of the local domain", local_domains),
         ("enrolment by password alone", password_enrolment.to_owned()),
+        ("admins protected from admins", protection.to_owned()),
         ("wait for changed addresses", shown_or(address_wait, "none")),
         ("reminders per invitation", policy.reminders.to_string()),
         ("days between reminders", policy.reminder_days.to_string()),

@@ -1,7 +1,7 @@
 //! `quorate role`: the permissions and policy settings of each role.
 
 use clap::{Args, Subcommand, ValueEnum};
-use quorate_api::{ChangeAccess, ChangeRole, MfaRule, Role, RoleRule, TrustRule, endpoints};
+use quorate_api::{ChangeAccess, ChangeRole, MfaRule, OwnAccess, Role, RoleRule, TrustRule, endpoints};
 
 use crate::{
     Context,
@@ -11,6 +11,7 @@ use crate::{
     exit::Done,
     limits::DAY_MS,
     lockouts::LockoutOptions,
+    objects::scope::{ScopeOptions, scoped_role},
     output::{Table, duration, facts, shown_or, yes_no},
 };
 
@@ -19,6 +20,7 @@ use crate::{
 #[command(after_help = "\
 Examples:
   quorate role list
+  quorate role current                                     # your own access
   quorate role set admin --mfa-required --preview          # preview lockouts
   quorate role set admin --mfa-required --trust-for 7d
   quorate user access alice --role helpdesk     # gives a user a role")]
@@ -37,6 +39,8 @@ enum Action {
     List,
     /// Show a role and its permissions
     Show { role: RoleArg },
+    /// Show your own role, scopes and permissions
+    Current,
     /// Change the policy settings for a role. Settings that you do not give are kept
     #[command(alias = "change")]
     Set {
@@ -77,6 +81,8 @@ pub struct Access {
     /// Role of the user
     #[arg(long, value_enum)]
     role: Option<RoleArg>,
+    #[command(flatten)]
+    scopes: ScopeOptions,
     /// Whether the user needs more than one factor
     #[arg(long, value_enum)]
     mfa: Option<MfaArg>,
@@ -121,6 +127,10 @@ impl RoleCommand {
                 let shown = roles.into_iter().find(|shown| shown.role == wanted);
                 context.format.show(&shown, |it| shown_or(it.as_ref().map(text), ""));
             }
+            Action::Current => {
+                let own = api.ask(endpoints::SHOW_OWN_ACCESS, &[]).await?;
+                context.format.show(&own, own_text);
+            }
             Action::Set {
                 role,
                 mfa_required,
@@ -161,7 +171,10 @@ impl From<RoleArg> for Role {
 
 impl From<Access> for ChangeAccess {
     fn from(access: Access) -> Self {
+        let (scopes, unscoped) = access.scopes.fields();
         Self {
+            scopes,
+            unscoped,
             role: access.role.map(Into::into),
             mfa: access.mfa.map(|mfa| match mfa {
                 MfaArg::ByRole => MfaRule::ByRole,
@@ -205,6 +218,14 @@ fn table(roles: &[RoleRule]) -> String {
         .column("FOR", |role| duration(role.trust_ms))
         .column("PERMISSIONS", |role| role.permissions.len())
         .render("No roles.")
+}
+
+fn own_text(own: &OwnAccess) -> String {
+    facts(&[
+        ("name", shown_or(own.name.as_ref(), "root")),
+        ("role", scoped_role(own.role, own.scopes.as_ref())),
+        ("permissions", own.permissions.join(" ")),
+    ])
 }
 
 fn text(role: &RoleRule) -> String {

@@ -12,6 +12,7 @@ use crate::{
     commands::{
         device,
         export::UserExport,
+        policy::warn_of_unprotected_admin,
         rating::RiskCommand,
         role::{self, Access, RoleArg},
         session,
@@ -20,6 +21,7 @@ use crate::{
     exit::{Done, Failure},
     listing::Listing,
     lockouts::LockoutOptions,
+    objects::scope::scoped_role,
     options::{filled, given},
     output::{Table, duration, enabled, facts, now_ms, or_dash, quoted, yes_no},
     terminal, times,
@@ -66,9 +68,15 @@ enum Action {
         name: String,
         #[arg(long, default_value = "", hide_default_value = true)]
         display_name: String,
+        /// Add the user to this local group; repeat for more
+        #[arg(long)]
+        group: Vec<String>,
         /// Role of the user
         #[arg(long, value_enum)]
         role: Option<RoleArg>,
+        /// Limit the role to the users in this scope; repeat for more
+        #[arg(long, value_name = "SCOPE")]
+        scope: Vec<String>,
         #[command(flatten)]
         password: Password,
         /// Require a new password at the first login
@@ -114,10 +122,11 @@ Examples:
         #[command(flatten)]
         lockouts: LockoutOptions,
     },
-    /// Change a user's role, whether MFA is required, and whether browsers may be trusted
+    /// Change a user's role and scopes, whether MFA is required, and whether browsers may be trusted
     #[command(after_help = "\
 Examples:
   quorate user access alice --role helpdesk
+  quorate user access alice --scope clinic --scope labs
   quorate user access alice --mfa required --trust denied")]
     Access {
         user: String,
@@ -268,6 +277,7 @@ impl UserCommand {
                     .tell_carefully(endpoints::CHANGE_ACCESS, &[&user], &access.into(), &lockouts)
                     .await?;
                 let Some(changed) = changed else { return Ok(()) };
+                warn_of_unprotected_admin(&api, &changed).await;
                 changed
             }
             Action::Show { user } => api.ask(endpoints::SHOW_USER, &[&user]).await?,
@@ -295,7 +305,9 @@ impl UserCommand {
             Action::Create {
                 name,
                 display_name,
+                group,
                 role,
+                scope,
                 password,
                 must_change_password,
             } => {
@@ -307,11 +319,14 @@ impl UserCommand {
                     name,
                     display_name,
                     password,
+                    groups: group,
                     role: role.map(Into::into),
+                    scopes: given(scope).map(filled),
                     must_change_password: must_change_password.unwrap_or_default(),
                 };
                 let created = api.tell(endpoints::CREATE_USER, &[], &create).await?;
                 context.format.show(&created, |user| text(user) + &next_step(user));
+                warn_of_unprotected_admin(&api, &created).await;
                 return Ok(());
             }
             Action::Set(change) => match change.perform(&api).await? {
@@ -426,7 +441,7 @@ fn table(users: &[User]) -> Table<&User> {
     Table::of(users)
         .column("USER", |user| &user.name)
         .column("ID", |user| &user.id)
-        .column("ROLE", |user| user.role)
+        .column("ROLE", |user| scoped_role(user.role, user.scopes.as_ref()))
         .column("STATE", state_text)
         .column("LOCKED", |user| locked(user.locked_until_ms))
         .column("PASSWORD", |user| yes_no(user.has_password))
@@ -467,12 +482,20 @@ fn password_text(user: &User) -> String {
     }
 }
 
+fn role_text(user: &User) -> String {
+    let role = scoped_role(user.role, user.scopes.as_ref());
+    match user.role_mappings.is_empty() {
+        true => role,
+        false => format!("{role}, from role mapping {}", user.role_mappings.join(", ")),
+    }
+}
+
 fn text(user: &User) -> String {
     let mut lines = vec![
         ("user", user.name.clone()),
         ("id", user.id.clone()),
         ("display name", or_dash(&user.display_name)),
-        ("role", user.role.to_string()),
+        ("role", role_text(user)),
         ("state", state_text(user)),
         ("second factor locked", locked(user.locked_until_ms)),
         ("wrong codes in a row", user.code_failures.to_string()),

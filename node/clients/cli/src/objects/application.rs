@@ -1,7 +1,10 @@
 //! `quorate application`: the factors that a login needs, in order.
 
 use clap::{Args, ValueEnum};
-use quorate_api::{Application, ApplicationSettings, Approval, Enrolment, Factor, OwnRules, ReplyTexts, Way};
+use quorate_api::{
+    Application, ApplicationSettings, Approval, AttestationSource, ConfiguredObject, Enrolment, Factor, OwnRules,
+    ReplyTexts, Way,
+};
 use quorate_message::counted;
 
 use super::{Help, Kind, NoExtras, Options};
@@ -10,8 +13,8 @@ use crate::{
     commands::policy,
     durations::{DurationArg, Span, Unit::Seconds},
     exit::Done,
-    options::{given, seconds_to_ms},
-    output::{Table, duration, enabled, facts, joined_or, now_ms, shown_or, yes_no},
+    options::{self, given, seconds_to_ms},
+    output::{Table, duration, enabled, facts, joined_or, now_ms, remark, shown_or, yes_no},
     times,
 };
 
@@ -21,6 +24,7 @@ Examples:
   quorate application set vpn --factor totp+yubikey
   quorate application set vpn --enrol registration-code
   quorate application set payroll --refuses-trust
+  quorate application set payroll --device-bound-passkeys
   quorate application set wiki --risk-policy standard --risk-factor code
   quorate application set vpn --max-code-failures 3 --lock-for 1h \\
       --reject-text 'Access denied. For help, call extension 555.'
@@ -64,6 +68,8 @@ impl Kind for Application {
             ("login without a token", until(self.passthru_until_ms)),
             ("first token", enrolment_text(self.enrolment).to_owned()),
             ("refuses trusted browsers", yes_no(self.refuses_trust)),
+            ("device-bound passkeys only", yes_no(self.device_bound_passkeys)),
+            ("passkey models", joined_or(&self.passkey_models, "any")),
             ("own settings", own_text(&self.own)),
             ("accept text", usual(&self.replies.accept)),
             ("reject text", usual(&self.replies.reject)),
@@ -82,6 +88,27 @@ impl Kind for Application {
         if sent.enrolment == Some(Enrolment::Password) {
             policy::warn_of_password_enrolment(api).await;
         }
+        if sent.passkey_models.as_ref().is_some_and(|it| !it.is_empty()) {
+            warn_of_unknown_models(api, &self.passkey_models).await;
+        }
+    }
+}
+
+/// A mistyped AAGUID is valid, and matches no key.
+async fn warn_of_unknown_models(api: &Api, models: &[String]) {
+    let Ok(sources) = api.ask(AttestationSource::LIST, &[]).await else {
+        return;
+    };
+    let is_known = |model: &String| {
+        sources
+            .items
+            .iter()
+            .any(|it| it.enabled && it.models.contains_key(model))
+    };
+    for model in models.iter().filter(|model| !is_known(model)) {
+        remark(format!(
+            "warning: no attestation source has the model {model}, so no key can prove it"
+        ));
     }
 }
 
@@ -132,6 +159,12 @@ pub struct Settings {
     /// Whether codes are required even in a trusted browser
     #[arg(long)]
     refuses_trust: Option<bool>,
+    /// Whether passkeys that can be synced between devices are rejected
+    #[arg(long)]
+    device_bound_passkeys: Option<bool>,
+    /// Only accept passkeys of this model, as proven by an attestation source; repeat for more ("" for any model)
+    #[arg(long, value_name = "AAGUID", value_delimiter = ',')]
+    passkey_model: Option<Vec<String>>,
     /// Risk policy that rates each login ("" for none)
     #[arg(long, value_name = "POLICY")]
     risk_policy: Option<String>,
@@ -193,6 +226,8 @@ impl Options<ApplicationSettings> for Settings {
             passthru_until_ms: self.passthru_until.as_deref().map(times::coming_ms).transpose()?,
             enrolment: self.enrol.map(Enrol::of),
             refuses_trust: self.refuses_trust,
+            device_bound_passkeys: self.device_bound_passkeys,
+            passkey_models: self.passkey_model.map(options::filled),
             risk_policy: self.risk_policy,
             risk_factors: self.risk_factor.map(filled),
             approval: (approval != Approval::default()).then_some(approval),

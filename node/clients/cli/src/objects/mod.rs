@@ -8,6 +8,7 @@ mod address_source;
 mod alert_receiver;
 mod alert_rule;
 pub mod application;
+mod attestation_source;
 mod captcha;
 mod client;
 mod directory;
@@ -21,7 +22,9 @@ pub mod reply;
 mod reset_profile;
 mod resets;
 mod risk_policy;
+mod role_mapping;
 mod rule;
+pub mod scope;
 mod signing_key;
 mod syslog_profile;
 mod syslog_server;
@@ -60,6 +63,7 @@ kinds! {
     Rule: Rule,
     RiskPolicy: RiskPolicy,
     AddressSource: AddressSource,
+    AttestationSource: AttestationSource,
     Reply: ReplyRule,
     Directory: Directory,
     Gateway: Gateway,
@@ -72,6 +76,8 @@ kinds! {
     Captcha: Captcha,
     SigningKey: SigningKey,
     OauthClient: OauthClient,
+    Scope: Scope,
+    RoleMapping: RoleMapping,
     AlertRule: AlertRule,
     AlertReceiver: AlertReceiver,
     SyslogServer: SyslogServer,

@@ -3,7 +3,10 @@
 use clap::{Args, Subcommand};
 use quorate_api::{Confidential, OauthClient, OauthClientSettings, RotateOauthSecret, ShownOauthClient, endpoints};
 
-use super::{Creation, Extras, Help, Kind, Options, Session};
+use super::{
+    Creation, Extras, Help, Kind, Options, Session,
+    scope::{ScopeOptions, scoped_role},
+};
 use crate::{
     commands::role::RoleArg,
     durations::{DurationArg, Span, Unit::Seconds},
@@ -70,7 +73,10 @@ fn access(client: &OauthClient) -> String {
     match (&client.client, &client.portal) {
         (Some(client), _) => format!("logins of client {client}"),
         (_, Some(portal)) => format!("own factors, as at portal {portal}"),
-        _ => shown_or(client.role, "none"),
+        _ => shown_or(
+            client.role.map(|role| scoped_role(role, client.scopes.as_ref())),
+            "none",
+        ),
     }
 }
 
@@ -119,6 +125,8 @@ pub struct Settings {
     /// Make it an agent that administers Quorate with this role
     #[arg(long)]
     role: Option<RoleArg>,
+    #[command(flatten)]
+    scopes: ScopeOptions,
     /// Make it an agent that verifies logins for this API client
     #[arg(long)]
     client: Option<String>,
@@ -144,9 +152,12 @@ pub struct Settings {
 
 impl Options<OauthClientSettings> for Settings {
     fn request(self, name: Option<String>) -> Done<OauthClientSettings> {
+        let (scopes, unscoped) = self.scopes.fields();
         Ok(OauthClientSettings {
             name,
             role: self.role.map(Into::into),
+            scopes,
+            unscoped,
             client: self.client,
             portal: self.portal,
             endpoints: given(self.endpoint).map(filled),

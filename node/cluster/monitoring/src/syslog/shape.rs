@@ -186,6 +186,7 @@ fn is_suspicious(reason: Reason) -> bool {
             | Reason::LinkDenied
             | Reason::PhoneDenied
             | Reason::PasskeyCopied
+            | Reason::PasskeyModelCompromised
             | Reason::OuterNameMismatch
             | Reason::HighRisk
             | Reason::StepUpUnanswered

@@ -44,6 +44,8 @@ pub enum AdminError {
     /// The object belongs to a role above the actor's, or protects the accounts of super admins. Nothing was changed.
     #[error("it belongs to a higher role than yours")]
     AboveRole,
+    #[error("{}", .0.message())]
+    BeyondScope(quorate_core::ScopeLimit),
     /// Users who can log in now would no longer be able to. Nothing was changed.
     #[error("the change would lock out {} who can log in now; nothing was changed", counted(.0.users, "user"))]
     WouldLockOut(Lockouts),
@@ -191,6 +193,7 @@ impl From<Refusal> for AdminError {
             Refusal::Missing(permission) => AdminError::Missing(permission),
             Refusal::LevelTooLow => AdminError::LevelTooLow,
             Refusal::AboveRole => AdminError::AboveRole,
+            Refusal::BeyondScope(limit) => AdminError::BeyondScope(limit),
             Refusal::LastSuperAdmin => AdminError::LastSuperAdmin,
             Refusal::Waits(pending) => AdminError::Waits(pending),
             Refusal::Invalid(Field::ConfirmWithin) => not_undoable(),
@@ -206,7 +209,9 @@ impl From<Refusal> for AdminError {
             | Refusal::NotYet
             | Refusal::NoTriesLeft
             | Refusal::ChangeLimit
+            | Refusal::RoleIsMapped
             | Refusal::NotOverdue
+            | Refusal::ProtectedAdmin
             | Refusal::SendLimit => AdminError::Refused(refusal),
         }
     }

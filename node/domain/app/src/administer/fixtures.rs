@@ -18,7 +18,10 @@ pub(super) fn named(name: &str) -> NewUser {
 /// A script that has a new API token with this role.
 pub(super) async fn script(world: &World, role: Role) -> Actor {
     let access = &world.admin.access;
-    let issued = access.create_api_token(ROOT, "script".into(), role).await.unwrap();
+    let issued = access
+        .create_api_token(ROOT, "script".into(), role, None)
+        .await
+        .unwrap();
     access.authenticate_bearer(&issued.text, [192, 0, 2, 1].into()).unwrap()
 }
 

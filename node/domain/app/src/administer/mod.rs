@@ -32,6 +32,7 @@ mod machines;
 mod own_account;
 mod pending;
 mod readiness;
+mod scoped;
 mod settings;
 mod staging;
 mod submitter;
@@ -116,7 +117,12 @@ pub struct Administrator {
 impl Administrator {
     #[must_use]
     pub fn new(deps: Deps) -> Self {
-        let submitter = Arc::new(Submitter::new(&deps));
+        let submitter = Submitter::new(&deps);
+        Self::with_submitter(deps, submitter)
+    }
+
+    fn with_submitter(deps: Deps, submitter: Submitter) -> Self {
+        let submitter = Arc::new(submitter);
         let tokens = Tokens::new(&deps, &submitter);
         let users = Users::new(&deps, &submitter, &tokens);
         let listings = Listings::new(&submitter);

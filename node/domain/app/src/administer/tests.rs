@@ -116,6 +116,7 @@ async fn every_bad_field_is_reported_and_nothing_is_proposed() {
             ..TokenSpec::default()
         }),
         access: AccessChange::default(),
+        groups: Vec::new(),
     };
     let fields = invalid_fields(world.admin.users.create_user(ROOT, new).await);
     assert_eq!(
@@ -249,7 +250,7 @@ async fn a_bearer_token_is_valid_only_as_a_whole() {
     let world = World::founded();
     let access = &world.admin.access;
     let issued = access
-        .create_api_token(ROOT, "ci".to_owned(), Role::Admin)
+        .create_api_token(ROOT, "ci".to_owned(), Role::Admin, None)
         .await
         .unwrap();
     let actor = access.authenticate_bearer(&issued.text, ADDRESS).unwrap();

@@ -13,6 +13,7 @@ mod growth;
 mod keeper;
 mod keys;
 mod risk_class;
+mod scoped;
 mod search;
 #[cfg(test)]
 mod tests;
@@ -37,6 +38,7 @@ pub use self::growth::AuditGrowth;
 pub use self::keeper::AuditKeeper;
 pub use self::keys::{INDEX_VERSION, index_keys};
 pub use self::risk_class::{RiskClass, RiskCounts};
+pub use self::scoped::HIDDEN_ACTOR;
 use self::search::Search;
 pub use self::verify::{SignedHead, VerifiedAudit};
 use self::walk::Walk;
@@ -138,6 +140,15 @@ impl AuditReader {
         }
     }
 
+    /// A reader of this replica's state. If that is filtered, so are the records.
+    #[must_use]
+    pub fn on(&self, replica: Arc<dyn Replica>) -> Self {
+        Self {
+            replica,
+            ..self.clone()
+        }
+    }
+
     /// The current head, signed by this node.
     #[must_use]
     pub fn head(&self) -> CurrentHead {
@@ -200,6 +211,10 @@ impl AuditReader {
     /// [`AuditError`].
     pub async fn count(&self, filter: AuditFilter, end: u64, deadline: Instant) -> Result<AuditCount, AuditError> {
         let walk = self.walk();
+        let deadline = match walk.is_filtered() {
+            true => deadline.min(Instant::now() + limits::SCOPED_AUDIT_COUNT),
+            false => deadline,
+        };
         blocking(move || {
             let search = Search {
                 walk: &walk,
@@ -285,7 +300,7 @@ impl AuditReader {
     }
 
     fn walk(&self) -> Walk {
-        Walk::new(self.replica.state().audit().clone(), Arc::clone(&self.archive))
+        Walk::new(self.replica.state(), Arc::clone(&self.archive))
     }
 }
 

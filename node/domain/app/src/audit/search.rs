@@ -85,9 +85,9 @@ impl Search<'_> {
     fn count_piece(&self, piece: &Piece) -> Result<AuditCount, AuditError> {
         let (Piece::Open(range) | Piece::Indexed(range) | Piece::Plain(range)) = piece;
         let (records, is_complete) = match piece {
-            _ if self.keys.is_empty() => (range.end - range.start, true),
+            _ if self.takes_all() => (range.end - range.start, true),
             _ if Instant::now() >= self.deadline => (0, false),
-            Piece::Indexed(_) => {
+            Piece::Indexed(_) if !self.walk.is_filtered() => {
                 let (mut records, mut is_in_time) = (0, true);
                 let searched = self.visit_indexed(range, &mut |_| {
                     records += 1;
@@ -96,13 +96,18 @@ impl Search<'_> {
                 });
                 (records, searched.is_ok() && is_in_time)
             }
-            Piece::Open(_) | Piece::Plain(_) => {
+            Piece::Open(_) | Piece::Indexed(_) | Piece::Plain(_) => {
                 let found = self.run(range.clone())?;
                 let is_complete = found.left.is_empty() && found.unavailable == 0;
                 (found.records.len() as u64, is_complete)
             }
         };
         Ok(AuditCount { records, is_complete })
+    }
+
+    /// Whether every record in the time range is a result.
+    fn takes_all(&self) -> bool {
+        self.keys.is_empty() && !self.walk.is_filtered()
     }
 
     /// Searches one piece after the other, until the limit or the deadline is reached.
@@ -119,7 +124,7 @@ impl Search<'_> {
     fn search(&self, piece: &Piece, found: &mut AuditPage) -> Result<(), AuditError> {
         match piece {
             Piece::Open(range) => self.search_open(range, found),
-            Piece::Plain(range) if self.keys.is_empty() => self.take_each(range, found),
+            Piece::Plain(range) if self.takes_all() => self.take_each(range, found),
             Piece::Plain(range) => self.search_segment(range, found),
             Piece::Indexed(range) => match self.search_indexed(range, found) {
                 Err(AuditError::Archive(error)) => {
@@ -188,7 +193,9 @@ impl Search<'_> {
                 }
                 Err(error) => Err(error),
             };
-            more = taken.as_ref().is_ok_and(|more| *more);
+            // The index does not know scopes, so it may name any number of records that the reader does not see.
+            let is_late = self.walk.is_filtered() && Instant::now() >= self.deadline;
+            more = taken.as_ref().is_ok_and(|more| *more) && !is_late;
             failed = taken.err();
             more
         })?;
@@ -248,7 +255,7 @@ impl Search<'_> {
     fn take(&self, record: AuditRecord, found: &mut AuditPage) -> bool {
         self.pass_range(&(record.seq..record.seq + 1), found);
         if self.filter.matches(&record) {
-            found.records.push(record);
+            found.records.extend(self.walk.show(record));
         }
         found.records.len() < self.limit
     }

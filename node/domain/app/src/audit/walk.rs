@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use quorate_core::audit::{AuditRecord, Chain, Segment};
 use quorate_core::command::ClockJump;
-use quorate_core::limits as core_limits;
+use quorate_core::{State, limits as core_limits};
 
-use super::AuditError;
+use super::{AuditError, scoped};
 use crate::ports::AuditArchive;
 
 /// The audit at one state.
@@ -15,11 +15,29 @@ pub(super) struct Walk {
     /// Not the whole state: while anyone has that, applying an entry has to copy what it changes.
     chain: Chain,
     archive: Arc<dyn AuditArchive>,
+    /// The state, if it is filtered.
+    filtered: Option<Arc<State>>,
 }
 
 impl Walk {
-    pub(super) fn new(chain: Chain, archive: Arc<dyn AuditArchive>) -> Self {
-        Self { chain, archive }
+    pub(super) fn new(state: Arc<State>, archive: Arc<dyn AuditArchive>) -> Self {
+        Self {
+            chain: state.audit().clone(),
+            archive,
+            filtered: Some(state).filter(|state| state.filter().is_some()),
+        }
+    }
+
+    pub(super) fn is_filtered(&self) -> bool {
+        self.filtered.is_some()
+    }
+
+    /// The record as the reader may see it.
+    pub(super) fn show(&self, record: AuditRecord) -> Option<AuditRecord> {
+        match &self.filtered {
+            Some(state) => scoped::show(state, record),
+            None => Some(record),
+        }
     }
 
     pub(super) fn chain(&self) -> &Chain {

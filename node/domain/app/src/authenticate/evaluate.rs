@@ -494,9 +494,12 @@ pub(super) fn refused(refusal: Refusal) -> Silence {
         | Refusal::SendLimit
         | Refusal::Missing(_)
         | Refusal::AboveRole
+        | Refusal::ProtectedAdmin
+        | Refusal::BeyondScope(_)
         | Refusal::LastSuperAdmin
         | Refusal::PasswordDelayed
         | Refusal::Waits(_)
+        | Refusal::RoleIsMapped
         | Refusal::NotOverdue
         | Refusal::LevelTooLow => {
             tracing::warn!(%refusal, "the cluster refused a verdict; the login gets no answer");

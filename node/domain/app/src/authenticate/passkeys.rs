@@ -14,6 +14,14 @@ pub struct PasskeyProof {
     pub assertion: Assertion,
 }
 
+impl PasskeyProof {
+    /// The token that claims to have signed.
+    #[must_use]
+    pub fn token(&self) -> TokenId {
+        token_id(&self.assertion.credential_id)
+    }
+}
+
 impl Authenticator {
     /// The conversation in the state of a challenge.
     pub(crate) fn conversation(&self, client: ClientId, sealed: &[u8]) -> Option<Conversation> {
@@ -58,7 +66,7 @@ impl Authenticator {
         let (state, client) = (self.deps.state(), access.client.id);
         let purpose = self.purpose(client, access.state.as_deref(), expected);
         let answer = self.verify_passkey(&state, client, purpose, proof, access.received_ms);
-        let token = state.token(token_id(&proof.assertion.credential_id));
+        let token = state.token(proof.token());
         let user = purpose.and_then(Purpose::user).or(token.map(|token| token.user));
         let name = user.and_then(|user| Some(state.user(user)?.name.to_string()));
         if access.user_name.is_empty() {
@@ -81,23 +89,32 @@ impl Authenticator {
     ) -> PasskeyAnswer {
         let ceremony =
             purpose.and_then(|purpose| Ceremony::open(state, &self.deps.keys, client, &proof.sealed, purpose));
+        let signed = match (&ceremony, state.token(proof.token())) {
+            (None, _) => Err(Failure::UnreadableState),
+            (Some(ceremony), _) if !ceremony.is_open_at(now_ms) => Err(Failure::ConversationExpired),
+            (Some(_), None) => Err(Failure::PasskeyInvalid),
+            (Some(ceremony), Some(token)) => self.signed(ceremony, &proof.assertion, token),
+        };
         PasskeyAnswer {
             ceremony: ceremony.as_ref().map(|ceremony| ConversationId(ceremony.challenge)),
-            signed: match (&ceremony, state.token(token_id(&proof.assertion.credential_id))) {
-                (None, _) => Err(Failure::UnreadableState),
-                (Some(ceremony), _) if !ceremony.is_open_at(now_ms) => Err(Failure::ConversationExpired),
-                (Some(_), None) => Err(Failure::PasskeyInvalid),
-                (Some(ceremony), Some(token)) => self.signed(ceremony, &proof.assertion, token),
-            },
+            signed: signed.map(|(token, counter, _)| (token, counter)),
+            is_synced: signed.ok().map(|(.., is_synced)| is_synced),
         }
     }
 
-    fn signed(&self, ceremony: &Ceremony, assertion: &Assertion, token: &Token) -> Result<(TokenId, u32), Failure> {
+    /// Returns the token, its signature counter, and whether it can be synced, now or when it was registered.
+    fn signed(
+        &self,
+        ceremony: &Ceremony,
+        assertion: &Assertion,
+        token: &Token,
+    ) -> Result<(TokenId, u32, bool), Failure> {
         let is_expected = ceremony.purpose.user().is_none_or(|user| user == token.user);
         let credential = Credential::of(&self.deps.keys, token).filter(|_| is_expected);
         let credential = credential.ok_or(Failure::PasskeyInvalid)?;
         let verified = assertion.verify(ceremony, &credential, &user_handle(token.user));
-        verified.map(|counter| (token.id, counter)).map_err(|flaw| {
+        let is_synced = credential.may_back_up || assertion.may_back_up();
+        verified.map(|counter| (token.id, counter, is_synced)).map_err(|flaw| {
             tracing::debug!(?flaw, token = %token.id, "the answer of a passkey was refused");
             Failure::PasskeyInvalid
         })

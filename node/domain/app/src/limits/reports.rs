@@ -49,6 +49,9 @@ pub const RISK_REPLAY_USERS: usize = 1_000;
 /// How long a listing may search without an index, if its caller does not wait longer: a few dozen segments.
 pub const AUDIT_LOOK: Duration = Duration::from_secs(2);
 
+/// How long records are counted for staff with scopes. Each one has to be read, and a page must not wait for that.
+pub const SCOPED_AUDIT_COUNT: Duration = Duration::from_millis(100);
+
 /// The period over which the audit's growth is averaged, in ms: a week has both busy and quiet days.
 pub const AUDIT_GROWTH_WINDOW_MS: u64 = 7 * 86_400_000;
 

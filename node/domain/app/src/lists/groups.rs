@@ -51,7 +51,7 @@ impl GroupFilter {
         now_ms: u64,
         window: Window<()>,
     ) -> Listed<ListedGroup> {
-        let members = members(state);
+        let (members, users) = (members(state), state.user_count());
         let uses = if sees_configuration {
             uses(state)
         } else {
@@ -67,7 +67,7 @@ impl GroupFilter {
             let uses = uses.iter().filter(|(named, _)| is_meant(named));
             ListedGroup {
                 name: (*shown).to_owned(),
-                members: count(&wanted, &members, state.user_count()),
+                members: count(&wanted, &members, users),
                 sources: held.iter().map(|it| it.1).collect(),
                 uses: uses.flat_map(|(_, objects)| objects).copied().collect(),
             }

@@ -89,7 +89,18 @@ impl Session {
     /// Only a session of the console has the permissions of its user's role.
     #[must_use]
     pub fn has(&self, permission: Permission) -> bool {
-        self.client == ClientId::CONSOLE && self.user.role.has(permission)
+        self.client == ClientId::CONSOLE && self.user.role.has_with(self.user.scopes.as_deref(), permission)
+    }
+
+    /// Whom the session may see, if it is one of the console and its user has scopes.
+    #[must_use]
+    pub fn scope_filter(&self, state: &State) -> Option<quorate_core::ScopeFilter> {
+        let scopes = self
+            .user
+            .scopes
+            .as_deref()
+            .filter(|_| self.client == ClientId::CONSOLE)?;
+        Some(quorate_core::ScopeFilter::new(state, self.actor, scopes))
     }
 }
 

@@ -1,11 +1,11 @@
 use std::net::Ipv4Addr;
 
-use quorate_core::{ConsoleSettings, NodeId, Role, TokenId};
+use quorate_core::{Aaguid, ApplicationId, ConsoleSettings, NodeId, PasskeyPolicy, Role, TokenId};
 
 use super::*;
 use crate::testing::{ROOT, World, new_user};
 use crate::webauthn::testing::{Device, ORIGIN};
-use crate::{AccessChange, AdminError, PasskeyProof, user_handle};
+use crate::{AccessChange, AdminError, Edit, PasskeyProof, user_handle};
 
 const SOURCE: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));
 
@@ -25,8 +25,8 @@ impl Nodes {
         Self(world, first, second)
     }
 
-    /// An auditor who has nothing but a passkey.
-    async fn owner(&self, name: &str, seed: u8) -> (Session, Device) {
+    /// An auditor who has nothing but a sign-in link.
+    async fn newcomer(&self, name: &str) -> Session {
         let (admin, user) = (&self.0.admin, self.0.add_user(new_user(name)).await);
         let access = AccessChange {
             role: Some(Role::Auditor),
@@ -34,7 +34,12 @@ impl Nodes {
         };
         admin.access.change_access(ROOT, user.id, None, access).await.unwrap();
         let link = admin.access.issue_sign_in_link(ROOT, user.id).await.unwrap();
-        let session = self.1.redeem_link(&link.code, SOURCE, "").await.unwrap();
+        self.1.redeem_link(&link.code, SOURCE, "").await.unwrap()
+    }
+
+    /// An auditor who has nothing but a passkey.
+    async fn owner(&self, name: &str, seed: u8) -> (Session, Device) {
+        let session = self.newcomer(name).await;
         let mut device = Device::ed25519(seed);
         self.add(&session, &mut device).await.unwrap();
         let resumed = self.1.resume(ClientId::CONSOLE, &session.cookie, SOURCE).await;
@@ -46,6 +51,15 @@ impl Nodes {
         (device.challenge, device.handle) = (begun.challenge, user_handle(session.user.id).into());
         let (account, created) = (&self.0.admin.own_account, device.create());
         account.add_passkey(session, "laptop", &begun.sealed, &created).await
+    }
+
+    /// Makes the console require device-bound passkeys, perhaps of these models.
+    async fn require(&self, models: Option<Box<[Aaguid]>>) {
+        let objects = &self.0.admin.configured;
+        let mut edit = Edit::of(ROOT, objects.find::<ApplicationId>("console").unwrap(), None);
+        let device_bound = true;
+        edit.draft.settings.passkeys = Some(PasskeyPolicy { device_bound, models });
+        objects.save(edit).await.unwrap();
     }
 
     fn ask(&self, device: &mut Device, current: Option<&Session>) -> Vec<u8> {
@@ -147,4 +161,38 @@ async fn replacing_a_phone_blocks_passkeys_and_ends_sessions() {
     assert!(resumed.is_err());
     let sealed = nodes.ask(&mut device, None);
     assert_eq!(nodes.answer(&sealed, &device, None).await, None);
+}
+
+#[tokio::test]
+async fn attestation_is_requested_and_checked_only_for_a_list_of_models() {
+    let nodes = Nodes::new().await;
+    let (alice, _) = nodes.owner("alice", 1).await;
+    let is_requested = || nodes.1.begin_passkey(&alice, ORIGIN).unwrap().wants_attestation;
+    let mut damaged = Device::ed25519(2);
+    damaged.format = "packed";
+    assert!(!is_requested());
+    nodes.require(None).await;
+    assert!(!is_requested());
+    nodes.add(&alice, &mut damaged).await.unwrap();
+
+    nodes.require(Some([Aaguid([7; 16])].into())).await;
+    assert!(is_requested());
+    damaged.id = vec![3; 20];
+    let refused = format!("{:?}", nodes.add(&alice, &mut damaged).await);
+    assert!(refused.contains("damaged or invalid proof"), "{refused}");
+    let bob = nodes.newcomer("bob").await;
+    let refused = format!("{:?}", nodes.add(&bob, &mut Device::ed25519(4)).await);
+    assert!(refused.contains("has not proven"), "{refused}");
+}
+
+#[tokio::test]
+async fn a_passkey_that_starts_to_sync_is_no_longer_device_bound() {
+    let nodes = Nodes::new().await;
+    let (_, mut device) = nodes.owner("alice", 1).await;
+    nodes.require(None).await;
+    for (flags, is_accepted) in [(0x05, true), (0x0d, false), (0x05, false)] {
+        device.flags = flags;
+        let sealed = nodes.ask(&mut device, None);
+        assert_eq!(nodes.answer(&sealed, &device, None).await.is_some(), is_accepted);
+    }
 }

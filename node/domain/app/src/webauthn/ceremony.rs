@@ -2,7 +2,7 @@
 
 use minicbor::{Decode, Encode};
 use quorate_address::url::UrlParts;
-use quorate_core::{ClientId, ClientKind, ConversationId, State, UserId, limits as core_limits};
+use quorate_core::{ClientId, ClientKind, ConversationId, State, Token, UserId, limits as core_limits, readiness};
 use quorate_seal::{Aad, Field, KeyRing};
 
 use crate::ports::{Deps, aad};
@@ -21,6 +21,8 @@ pub struct PasskeyChallenge {
     pub credential_ids: Vec<Vec<u8>>,
     /// Whether the device has to ask for a PIN or a fingerprint.
     pub verifies_user: bool,
+    /// Whether a new passkey is asked to prove its model.
+    pub wants_attestation: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -96,16 +98,31 @@ impl Ceremony {
             expires_ms: now_ms.saturating_add(limits::CEREMONY_MS),
             cluster: state.challenge_scope()?,
         };
+        let wants_attestation = match purpose {
+            Purpose::Register(user) | Purpose::RegisterAny(user) => {
+                wants_attestation(state, user, &ceremony.relying_party, now_ms)
+            }
+            Purpose::LogIn(_) | Purpose::Answer(..) => false,
+        };
         let tokens = purpose.user().into_iter().flat_map(|user| state.tokens_of(user));
+        let tokens = tokens.filter(|token| !(wants_attestation && Self::may_add_again(state, token)));
         Some(PasskeyChallenge {
             sealed: deps.seal(AAD, &minicbor::to_vec(&ceremony).ok()?),
             challenge: ceremony.challenge,
             verifies_user: purpose.verifies_user(),
+            wants_attestation,
             relying_party: ceremony.relying_party,
             credential_ids: tokens
                 .filter_map(|token| Some(super::Credential::of(&deps.keys, token)?.id))
                 .collect(),
         })
+    }
+
+    /// A key whose model is unknown can prove it only by being registered again. A synced passkey has none to prove.
+    pub(crate) fn may_add_again(state: &State, token: &Token) -> bool {
+        let facts = token.passkey.as_deref();
+        token.kind == quorate_core::TokenKind::Passkey
+            && facts.is_none_or(|it| !it.is_synced && state.proven_model(it).is_none())
     }
 
     /// None unless this cluster began it, for this purpose, at an origin of this client.
@@ -119,6 +136,16 @@ impl Ceremony {
     pub fn is_open_at(&self, now_ms: u64) -> bool {
         (now_ms..=now_ms.saturating_add(core_limits::CHALLENGE_MS_MAX)).contains(&self.expires_ms)
     }
+}
+
+/// Whether a policy lists models for this user's passkeys at this host name. Browsers ask users before they reveal a
+/// model, so it is not requested otherwise.
+pub(crate) fn wants_attestation(state: &State, user: UserId, host: &str, now_ms: u64) -> bool {
+    let required = (state.user(user)).map(|user| readiness::passkey_requirements(state, user, host, now_ms));
+    required
+        .into_iter()
+        .flatten()
+        .any(|(_, policy)| policy.models.is_some())
 }
 
 /// The RP ID for logins to a client at this origin, if passkeys can be used there. Outside the console it is the host

@@ -22,7 +22,7 @@ pub fn creation_options(begun: &PasskeyChallenge, brand: &str, user: &User) -> V
         "pubKeyCredParams": PASSKEY_ALGORITHMS.map(|alg| json!({ "type": "public-key", "alg": alg })),
         "authenticatorSelection": { "residentKey": wanted, "userVerification": wanted },
         "excludeCredentials": descriptors(begun),
-        "attestation": "none",
+        "attestation": if begun.wants_attestation { "direct" } else { "none" },
         "timeout": CEREMONY_MS,
     })
 }

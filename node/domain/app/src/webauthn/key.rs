@@ -9,9 +9,9 @@ use ring::signature::{
 use super::Members;
 use crate::limits;
 
-const ES256: i32 = -7;
-const EDDSA: i32 = -8;
-const RS256: i32 = -257;
+pub(super) const ES256: i32 = -7;
+pub(super) const EDDSA: i32 = -8;
+pub(super) const RS256: i32 = -257;
 
 /// The COSE algorithms that a passkey may have, the preferred one first.
 pub const PASSKEY_ALGORITHMS: [i32; 3] = [ES256, EDDSA, RS256];

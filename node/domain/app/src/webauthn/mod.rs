@@ -1,14 +1,18 @@
 //! The checks of a relying party: WebAuthn Level 3, sections 7.1 (registration) and 7.2 (assertion). Pure.
 //!
-//! A passkey that logs in alone verifies its user, and did so when it was made. No attestation is asked for, and
-//! one that comes anyway is ignored. That a challenge is answered only once, that a credential belongs to one user, and
-//! that its signature counter rises is decided in the log.
+//! A passkey that logs in alone verifies its user, and did so when it was made. An attestation is asked for and
+//! checked only where a passkey policy lists models (`packed.rs`). That a challenge is answered only once, that a
+//! credential belongs to one user, and that its signature counter rises is decided in the log.
 //!
 //! Caveat: without attestation, the make of an authenticator is unknown, and its flags are its own word.
 
+#[cfg(test)]
+mod attestation_tests;
+mod catalogue;
 mod ceremony;
 pub mod json;
 mod key;
+mod packed;
 #[cfg(test)]
 pub(crate) mod testing;
 #[cfg(test)]
@@ -21,6 +25,8 @@ use quorate_core::{Token, TokenId, TokenKind, UserId};
 use quorate_seal::{Field, KeyRing};
 use sha2::{Digest, Sha256};
 
+pub use self::catalogue::{read_cas, read_metadata, reduced_metadata};
+pub(crate) use self::ceremony::wants_attestation;
 pub use self::ceremony::{Ceremony, PasskeyChallenge, Purpose, relying_party_of};
 pub use self::key::PASSKEY_ALGORITHMS;
 use self::key::PublicKey;
@@ -83,6 +89,8 @@ pub enum FailedCheck {
     CredentialId,
     UserHandle,
     Signature,
+    /// The attestation certificate is for another model than the authenticator claims.
+    Model,
 }
 
 /// What is kept of a passkey. It is public, but sealed as the token's secret, so that no one can exchange it.
@@ -92,10 +100,9 @@ pub struct Credential {
     pub id: Vec<u8>,
     #[n(1)]
     key: PublicKey,
-    /// As it was at the registration. Logins do not compare it: password managers change it, and no policy depends on
-    /// it. Earlier releases cannot read a credential without it.
+    /// As it was at the registration. Password managers change it, so a login may differ from it.
     #[n(2)]
-    may_back_up: bool,
+    pub may_back_up: bool,
     /// Made without a PIN or a fingerprint. Anyone who finds such a key can give it a PIN, so it never logs in alone.
     #[n(3)]
     needs_password: bool,
@@ -172,6 +179,12 @@ impl Assertion {
         )?;
         Ok(data.counter)
     }
+
+    /// Whether the passkey says that it can be synced. The flag is signed, so verify the assertion first.
+    #[must_use]
+    pub fn may_back_up(&self) -> bool {
+        (self.authenticator_data.get(32)).is_some_and(|flags| flags & flag::MAY_BACK_UP != 0)
+    }
 }
 
 impl ClientData {
@@ -234,8 +247,7 @@ fn credential_id(attested: &[u8]) -> Option<(&[u8], &[u8])> {
     rest.split_at_checked(u16::from_be_bytes(*length).into())
 }
 
-/// The authenticator data in an attestation object. Verifying the statement beside it would prove nothing, because
-/// anyone can replace that with the format `none`.
+/// The authenticator data in an attestation object.
 fn authenticator_data(object: &[u8]) -> Option<&[u8]> {
     let mut decoder = Decoder::new(object);
     let members = Members::read(&mut decoder, |name| name.str().ok())?;

@@ -29,6 +29,7 @@ pub(crate) struct Device {
     pub format: &'static str,
     /// `attStmt`, in CBOR.
     pub statement: &'static [u8],
+    pub aaguid: [u8; 16],
 }
 
 impl Device {
@@ -53,6 +54,7 @@ impl Device {
             extensions: b"",
             format: "none",
             statement: b"\xa0",
+            aaguid: [0; 16],
         }
     }
 
@@ -70,7 +72,7 @@ impl Device {
 
     pub fn create(&self) -> Attestation {
         let id_length = (self.id.len() as u16).to_be_bytes();
-        let attested = [&[0; 16][..], &id_length, &self.id, &self.cose].concat();
+        let attested = [&self.aaguid[..], &id_length, &self.id, &self.cose].concat();
         let (client, data, _) = self.answer("webauthn.create", self.flags ^ flag::CREDENTIAL, &attested);
         let mut object = Encoder::new(Vec::new());
         let mut write = || {

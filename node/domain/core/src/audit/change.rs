@@ -82,6 +82,9 @@ with_change_kinds!({
         LeaveDirectory,
         #[n(45)]
         SetUserAccess,
+        /// A user's role or scopes have followed the directory's groups.
+        #[n(655)]
+        MapRole,
         #[n(46)]
         SetRoleRule,
         #[n(42)]

@@ -77,6 +77,7 @@ impl Values {
                 let token = state.api_token(id)?;
                 let role = token.role.into_str();
                 self.put("role", labels([if token.metrics { "metrics" } else { role }]));
+                self.scopes(state, token.scopes.as_deref());
                 self.put("client", list(token.client.map(|id| name_or_id(state, id))));
             }
             Object::Machine(id) => self.put("revoked", flag(state.machine(id)?.revoked)),
@@ -100,6 +101,8 @@ impl Values {
         self.put("display_name", text(&user.display_name));
         self.put("enabled", flag(user.enabled));
         self.put("role", labels([user.role.into_str()]));
+        self.scopes(state, user.scopes.as_deref());
+        self.put("role_mappings", list(state.role_sources(user)));
         self.put("mfa", labels([user.mfa.into_str()]));
         self.put("trust", labels([user.trust.into_str()]));
         self.put("password", user.password.as_ref().and_then(secret));
@@ -201,6 +204,7 @@ impl Values {
             mutes_notices,
             mutes_alerts,
             reminders,
+            protects_admins,
         } = policy;
         self.put("max_code_failures", number(*max_code_failures));
         self.put("lock_ms", duration(*lock_ms));
@@ -214,6 +218,7 @@ impl Values {
         self.put("issuer", list(issuer));
         self.put("local_domains", list(local_domains.iter()));
         self.put("password_enrolment", password_enrolment.and_then(flag));
+        self.put("protect_admins", protects_admins.and_then(flag));
         self.put("address_wait_ms", address_wait_ms.and_then(duration));
         self.put("default_country", default_country.and_then(number));
         self.put("reminders", reminders.and_then(|it| number(it.count)));

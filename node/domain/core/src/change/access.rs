@@ -8,6 +8,7 @@ use crate::{
         Decide, Effect, Terms, expect, require,
         user::{revised_user, saved},
     },
+    configured::ScopeId,
     event::AdminEvent,
     ids::{Revision, UserId},
     level::Level,
@@ -36,7 +37,14 @@ pub struct SetUserAccess {
     /// Whether the user may trust devices.
     #[n(4)]
     pub trust: Option<Trust>,
+    /// Whom the role is for. A user who becomes a super admin loses all limits.
+    #[n(5)]
+    pub scopes: Option<AssignedScopes>,
 }
+
+/// The new value of [`crate::RareUserFields::scopes`].
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct AssignedScopes(#[n(0)] pub Option<Box<[ScopeId]>>);
 
 /// Changes the policy's rule for a role; see [`RoleRule`].
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
@@ -61,14 +69,25 @@ impl Decide for SetUserAccess {
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         let mut user = revised_user(state, self.user, self.expected, revision)?;
         let role = self.role.unwrap_or(user.role);
-        let default_mfa = match role > user.role && user.mfa != Mfa::Required {
-            true => state.policy().default_mfa(role),
-            false => user.mfa,
-        };
-        user.role = role;
-        user.mfa = self.mfa.unwrap_or(default_mfa);
+        if user.mapped_role.is_some() && role == Role::SuperAdmin {
+            user.mapped_role = None;
+        }
+        let is_same = role == user.role && self.scopes.as_ref().is_none_or(|new| new.0 == user.scopes);
+        Refusal::RoleIsMapped.unless(is_same || user.mapped_role.is_none())?;
+        user.set_role(role, state.policy());
+        user.mfa = self.mfa.unwrap_or(user.mfa);
         user.trust = self.trust.unwrap_or(user.trust);
+        if let Some(AssignedScopes(scopes)) = &self.scopes {
+            state.check_scopes(scopes.as_deref(), role).refuse()?;
+            user.scopes = scopes.clone();
+        } else if role == Role::SuperAdmin {
+            user.scopes = None;
+        }
         Ok(saved(user))
+    }
+
+    fn required_level(&self) -> Level {
+        self.scopes.as_ref().map_or(Level::FIRST, |_| Level::FOURTH)
     }
 }
 

@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     audit::{ChangeKind, Object},
     change::{Decide, Effect, Terms, expect, is_sealed, require, require_free},
-    configured::ClientId,
+    configured::{ClientId, ScopeId},
     event::AdminEvent,
     ids::{ApiTokenId, Revision, Sealed},
     level::Level,
@@ -14,6 +14,7 @@ use crate::{
     permissions::Permission,
     records::{ApiToken, ClientKind, Role},
     state::State,
+    violation::Violations,
 };
 
 /// Creates a bearer token, enabled.
@@ -37,6 +38,18 @@ pub struct CreateApiToken {
     /// Whether its bearer may read the metrics. Its role is then [`Role::User`], which allows nothing else.
     #[cbor(n(5), skip_if = "crate::codec::is_false")]
     pub metrics: bool,
+    /// The scopes that limit its role, sorted; none for no limit.
+    #[n(6)]
+    pub scopes: Option<Box<[ScopeId]>>,
+}
+
+impl CreateApiToken {
+    /// Every rule that its scopes break.
+    pub fn check_scopes(&self, state: &State) -> Violations {
+        let mut found = Violations::default();
+        found.scopes_of_program(self.scopes.as_deref(), self.role, state);
+        found
+    }
 }
 
 /// Deletes a bearer token.
@@ -55,7 +68,11 @@ impl Decide for CreateApiToken {
     }
 
     fn required_level(&self) -> Level {
-        if self.metrics { Level::SECOND } else { Level::FIRST }
+        match (&self.scopes, self.metrics) {
+            (Some(_), _) => Level::FOURTH,
+            (None, true) => Level::SECOND,
+            (None, false) => Level::FIRST,
+        }
     }
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
@@ -69,6 +86,7 @@ impl Decide for CreateApiToken {
         if self.metrics {
             require(self.role == Role::User && self.client.is_none(), Field::Client)?;
         }
+        self.check_scopes(state).refuse()?;
         Refusal::IdTaken.unless(state.api_token(self.id).is_none())?;
         Refusal::LimitReached.unless(state.api_tokens().count() < limits::HAND_MADE)?;
         let token = ApiToken {
@@ -80,6 +98,7 @@ impl Decide for CreateApiToken {
             role: self.role,
             client: self.client,
             metrics: self.metrics,
+            scopes: self.scopes.clone(),
         };
         let event = AdminEvent::ApiTokenSaved(token);
         Ok(Effect::admin(Object::ApiToken(self.id), &self.name, event))

@@ -36,7 +36,7 @@ use minicbor::{Decode, Encode};
 
 pub(crate) use self::token::{check_kind, check_resync};
 pub use self::{
-    access::{SetRoleRule, SetUserAccess},
+    access::{AssignedScopes, SetRoleRule, SetUserAccess},
     api_token::{CreateApiToken, DeleteApiToken},
     appearance::SetAppearance,
     ask_directory::{AskDirectory, AskStage, DirectoryWrite},

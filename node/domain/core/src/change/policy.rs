@@ -80,6 +80,9 @@ pub struct SetPolicy {
     /// See [`Policy::mutes_alerts`].
     #[cbor(n(20), skip_if = "crate::codec::is_false")]
     pub mutes_alerts: bool,
+    /// See [`Policy::protects_admins`].
+    #[n(21)]
+    pub protects_admins: Option<bool>,
 }
 
 impl SetPolicy {
@@ -107,6 +110,7 @@ impl SetPolicy {
             mutes_notices: policy.mutes_notices,
             mutes_alerts: policy.mutes_alerts,
             reminders: policy.reminders,
+            protects_admins: policy.protects_admins,
         }
     }
 }
@@ -141,6 +145,7 @@ impl Decide for SetPolicy {
             mutes_notices: self.mutes_notices,
             mutes_alerts: self.mutes_alerts,
             reminders: self.reminders,
+            protects_admins: self.protects_admins,
         };
         policy.check(state).refuse()?;
         Ok(Effect::admin(Object::Policy, "policy", AdminEvent::PolicySet(policy)))
@@ -148,6 +153,7 @@ impl Decide for SetPolicy {
 
     fn required_level(&self) -> Level {
         match self.issuer.is_none() && self.local_domains.is_empty() {
+            _ if self.protects_admins.is_some() => Level::FOURTH,
             _ if self.password_enrolment.is_some() || self.address_wait_ms.is_some() => Level::THIRD,
             _ if self.default_country.is_some() || self.keeps_nt_hashes => Level::THIRD,
             _ if self.reminders.is_some() => Level::THIRD,

@@ -50,6 +50,7 @@ impl Decide for RelinkUser {
     /// The new revision of the password ends sessions, trusted browsers, resets and logins that are under way.
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         let mut user = expected_user(state, self.user, self.expected)?.without_password_proofs(revision);
+        let has_mapped_role = user.mapped_role.is_some();
         let origin = user.origin.as_deref_mut().ok_or(Refusal::NotFound)?;
         let is_id = !self.unique_id.is_empty() && names::is_label(&self.unique_id);
         require(is_id, Field::Attributes)?;
@@ -57,6 +58,10 @@ impl Decide for RelinkUser {
         require_free(holder.map(|holder| holder.id), user.id)?;
         origin.unique_id = self.unique_id.clone();
         (origin.password, origin.sid) = (None, None);
+        // The groups of the previous entry must not give a role to the holder of the new one.
+        if has_mapped_role {
+            (origin.groups, origin.groups_known_until) = (Box::default(), Some(Revision(0)));
+        }
         user.void_accepts();
         // The new entry's password was counted as wrong for as long as the link was missing.
         Ok(saved(user).with([Event::delays_forgotten(self.user)]))

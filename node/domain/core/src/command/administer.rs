@@ -7,7 +7,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     audit::{ChangeEntry, evolve_and_compare},
     change::{Change, Effect, Terms},
-    command::authority::removes_last_super_admin,
+    command::{authority::removes_last_super_admin, scoped::ScopeGuard},
     configured::{DirectoryId, OauthClientId},
     decide::Decided,
     event::Event,
@@ -144,15 +144,20 @@ impl Administer {
     /// Makes the changes in a draft of the state. Returns their events, or the position of the one that is refused.
     pub(crate) fn make(&self, draft: &mut State, revision: Revision) -> Result<Vec<Event>, (usize, Refusal)> {
         let mut events = Vec::with_capacity(self.changes.len() * 2 + 1);
+        let mut guard = ScopeGuard::of(draft, self.actor);
         for (index, change) in self.changes.iter().enumerate() {
-            let effect = self
-                .effect(draft, change, revision)
-                .map_err(|refusal| (index, refusal))?;
+            let decide = || self.effect(draft, change, revision);
+            let effect = match &mut guard {
+                Some(guard) => guard.check(draft, index, &change.terms(draft), decide),
+                None => decide(),
+            };
+            let effect = effect.map_err(|refusal| (index, refusal))?;
             let mut entry = self.entry(draft, &change.terms(draft), &effect);
             entry.differences = evolve_and_compare(draft, effect.object, &effect.events);
             events.extend(effect.events);
             events.push(Event::recorded(entry));
         }
+        guard.map_or(Ok(()), |guard| guard.finish(draft))?;
         Ok(events)
     }
 

@@ -4,9 +4,9 @@
 use std::sync::Arc;
 
 use crate::{
-    change::Change,
+    change::{Change, SetUserAccess},
     command::Actor,
-    configured::{Client, ClientId},
+    configured::{Client, ClientId, ScopeId},
     event::{AdminEvent, Event, UserEvent},
     ids::UserId,
     outcome::Refusal,
@@ -82,6 +82,22 @@ impl Actor {
         }
     }
 
+    /// The scopes that limit the actor's role; none if there is no limit. A user, API token or agent that no longer
+    /// exists is limited to no one.
+    pub fn scopes<'a>(&self, state: &'a State) -> Option<&'a [ScopeId]> {
+        let held = match self {
+            Actor::ApiToken { id, .. } => state.api_token(*id).map(|token| token.scopes.as_deref()),
+            Actor::Agent { id, .. } => state.oauth_client(*id).map(|agent| agent.scopes.as_deref()),
+            Actor::Session { user, .. } => state.user(*user).map(|user| user.scopes.as_deref()),
+            Actor::Root { .. }
+            | Actor::Directory { .. }
+            | Actor::Owner { .. }
+            | Actor::Visitor { .. }
+            | Actor::Nas { .. } => return None,
+        };
+        held.unwrap_or(Some(&[]))
+    }
+
     /// The API client whose logins the actor may currently have judged, from its source address; none for
     /// administrators.
     pub fn client<'a>(&self, state: &'a State) -> Option<&'a Arc<Client>> {
@@ -117,7 +133,8 @@ impl Actor {
             Some(_) => permission == Permission::JudgeLogins,
             None => {
                 let role = self.role(state).ok_or(Refusal::NotAllowed)?;
-                role.has(permission) || (permission == Permission::ReadMetrics && self.is_for_metrics(state))
+                role.has_with(self.scopes(state), permission)
+                    || (permission == Permission::ReadMetrics && self.is_for_metrics(state))
             }
         };
         Refusal::Missing(permission).unless(has)
@@ -140,11 +157,18 @@ impl Actor {
     /// actor a secret of that user. They reach the actor's own role only if the actor could create any token anyway.
     ///
     /// # Errors
-    /// As [`Actor::permit`] and [`Actor::reach`].
+    /// As [`Actor::permit`] and [`Actor::reach`]. For staff with scopes, also [`Refusal::NotFound`] and
+    /// [`Refusal::BeyondScope`].
     pub fn may_help(&self, state: &State, permission: Permission, user: UserId) -> Result<(), Refusal> {
         self.permit(state, permission)?;
+        self.check_scope(state, user)?;
+        self.may_help_by_role(state, permission, user)
+    }
+
+    fn may_help_by_role(&self, state: &State, permission: Permission, user: UserId) -> Result<(), Refusal> {
         let role = state.user(user).map(|user| user.role);
         self.reach(state, role)?;
+        self.respect_protection(state, permission, user)?;
         let shows_secret = match permission {
             Permission::ReplaceTokens | Permission::IdentifyCallers => true,
             // Scripts could always give a code to their own role, and may rely on it.
@@ -157,17 +181,61 @@ impl Actor {
         }
     }
 
+    /// Checks [`crate::Policy::protects_admins`]. It leaves an admin only what cannot lead into another admin's account:
+    /// reading, disabling the account and ending its sessions. Unlocking would allow unlimited guesses.
+    fn respect_protection(&self, state: &State, permission: Permission, user: UserId) -> Result<(), Refusal> {
+        let is_harmless =
+            permission.is_reading() || matches!(permission, Permission::DisableUsers | Permission::RevokeDevices);
+        let is_own = matches!(self, Actor::Session { user: own, .. } if *own == user);
+        if is_harmless || is_own {
+            return Ok(());
+        }
+        let is_protected = state.user(user).is_some_and(|user| state.policy().protects(user.role));
+        Refusal::ProtectedAdmin.unless(!is_protected || self.is_super_admin(state))?;
+        self.reach_dormant_role(state, user)
+    }
+
+    /// Checks that the actor may give this role to a user who does not have it. An admin who could make admins could
+    /// choose their passwords and factors beforehand.
+    ///
+    /// # Errors
+    /// As [`Actor::reach`], or [`Refusal::ProtectedAdmin`].
+    pub fn may_give(&self, state: &State, role: Role) -> Result<(), Refusal> {
+        self.reach(state, Some(role))?;
+        Refusal::ProtectedAdmin.unless(!state.policy().protects(role) || self.is_super_admin(state))
+    }
+
+    fn is_super_admin(&self, state: &State) -> bool {
+        self.role(state) == Some(Role::SuperAdmin)
+    }
+
+    /// What a change of access needs besides its permission.
+    fn may_set_access(&self, state: &State, change: &SetUserAccess) -> Result<(), Refusal> {
+        if change.scopes.is_some() {
+            self.permit(state, Permission::ManageScopes)?;
+        }
+        let user = state.user(change.user);
+        let current = user.map(|user| user.role);
+        let given = change.role.filter(|role| Some(*role) != current);
+        // Taking away a role that was set by hand can reveal a higher one from a group.
+        let given = given.map(|role| user.map_or(role, |user| state.role_in_force(user, role)));
+        given.map_or(Ok(()), |role| self.may_give(state, role))
+    }
+
     /// Checks that the actor may see the logins of this user. Those of higher roles are for readers of the audit.
     ///
     /// # Errors
     /// As [`Actor::permit`] and [`Actor::reach`].
     pub fn may_read_logins(&self, state: &State, user: UserId) -> Result<(), Refusal> {
-        self.permit(state, Permission::ReadAudit)
-            .or_else(|_| self.may_help(state, Permission::ReadLogins, user))
+        match self.permit(state, Permission::ReadAudit) {
+            Ok(()) => self.see(state, user),
+            Err(_) => self.may_help(state, Permission::ReadLogins, user),
+        }
     }
 
     /// Checks that the actor may make this change. Administrators may make every change that their role permits, except
-    /// those that only a directory can know; a directory changes only its own users.
+    /// those that only a directory can know; a directory changes only its own users. Scopes are checked for a command as
+    /// a whole, in `scoped.rs`.
     ///
     /// # Errors
     /// As [`Actor::permit`] and [`Actor::reach`].
@@ -183,7 +251,13 @@ impl Actor {
                     self.permit(state, Permission::OverridePolicy)?;
                 }
                 for user in &terms.users {
-                    self.may_help(state, terms.permission, *user)?;
+                    self.may_help_by_role(state, terms.permission, *user)?;
+                }
+                match change {
+                    Change::SetUserAccess(change) => self.may_set_access(state, change)?,
+                    // Also for the actor's own account, which the next login would create again.
+                    Change::DeleteUser(delete) => self.reach_dormant_role(state, delete.user)?,
+                    _ => {}
                 }
                 self.reach(state, terms.role)
             }

@@ -12,7 +12,8 @@ use crate::{
         verdict::{Subject, conclude, decide_verdict},
     },
     decide::Decided,
-    event::{Event, LoginEvent, MessageEvent, UserEvent},
+    event::{Event, LoginEvent, MessageEvent, UserEvent, evolve},
+    gate::Admission,
     ids::{Revision, TokenId},
     level::Level,
     limits,
@@ -33,6 +34,9 @@ pub struct ConsumeCode {
     /// One for each code that must be proven, in the order of the plan, each from a different token.
     #[n(1)]
     pub codes: Box<[CodeProof]>,
+    /// Whether the passkey among them can be synced, if its signature says something that is not stored yet.
+    #[n(2)]
+    pub is_synced: Option<bool>,
 }
 
 /// A code that was right.
@@ -51,6 +55,7 @@ pub struct CodeProof {
 impl ConsumeCode {
     pub(crate) fn required_level(&self) -> Level {
         match self.codes.iter().any(|code| matches!(code.used, Use::InStep(_))) {
+            _ if self.is_synced.is_some() => Level::FOURTH,
             true => Level::SECOND.max(self.judged.required_level()),
             false => self.judged.required_level(),
         }
@@ -70,9 +75,9 @@ impl ConsumeCode {
         let tokens = self.tokens(subject, user)?;
         let asks = subject.asks_for_code() && !subject.plan.enrols;
         require(asks && self.proves_all(subject, &tokens), Field::Judgement)?;
-        let admitted = subject.admit(user, &tokens);
+        let (noted, admitted) = self.admit(subject, user, &tokens);
         if let Some(reason) = admitted.err().or_else(|| self.refuse_codes(subject, user, &tokens)) {
-            return Ok(conclude(&self.judged, &self.codes, Err(reason), Vec::new()));
+            return Ok(conclude(&self.judged, &self.codes, Err(reason), Vec::from_iter(noted)));
         }
         let is_kept = |token: &Token| keeps_invitation(subject, token);
         let used = tokens.iter().zip(&self.codes).filter(|(token, _)| !is_kept(token));
@@ -85,6 +90,7 @@ impl ConsumeCode {
         // With room for the verdict.
         let mut events = Vec::with_capacity(tokens.len() + 1);
         events.extend(consumed);
+        events.extend(noted);
         let spent = tokens.iter().filter(|token| advance_code(subject, token).is_some());
         events.extend(spent.map(|token| Event::Message(MessageEvent::AdvanceCodeSpent(token.id))));
         let proofs = tokens.iter().zip(&self.codes);
@@ -98,6 +104,28 @@ impl ConsumeCode {
         events.extend(self.preference(subject.state, user, &tokens));
         events.extend(self.offer(subject, user, &tokens));
         Ok(conclude(&self.judged, &self.codes, admitted, events))
+    }
+
+    /// Asks the gate, which must already see what a passkey has just said about itself. The event stores that.
+    fn admit(
+        &self,
+        subject: &Subject<'_>,
+        user: &User,
+        tokens: &[&Arc<Token>],
+    ) -> (Option<Event>, Result<Admission, Reason>) {
+        let passkey = tokens.iter().find(|token| token.kind == TokenKind::Passkey);
+        let Some((token, is_synced)) = passkey.map(|it| it.id).zip(self.is_synced) else {
+            return (None, subject.admit(user, tokens));
+        };
+        let noted = Event::Login(LoginEvent::PasskeySyncNoted { token, is_synced });
+        let mut state = subject.state.clone();
+        evolve(&mut state, &noted);
+        let informed = Subject {
+            state: &state,
+            ..subject.clone()
+        };
+        let admitted = informed.admit(user, tokens);
+        (Some(noted), admitted)
     }
 
     /// By this record, a restore knows that codes far ahead of the backup's window may be used.

@@ -14,7 +14,7 @@ use crate::{
     state::State,
 };
 
-/// Replaces each name without keys in rules, reply rules, clients, applications and local groups.
+/// Replaces each name without keys in rules, reply rules, clients, applications, scopes and local groups.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct FoldGroups {
     /// The names with their keys.
@@ -38,6 +38,7 @@ impl FoldGroups {
                 None => &mut [],
             })
         });
+        let scopes = state.scopes().filter_map(|it| keys.applied(it, |it| &mut it.groups));
         let users = state.users_by_id().filter_map(|user| {
             let mut local = user.local.clone()?;
             keys.apply(&mut local.groups).then(|| {
@@ -46,7 +47,8 @@ impl FoldGroups {
                 Event::User(UserEvent::UserSaved(user))
             })
         });
-        let events = rules.chain(replies).chain(clients).chain(applications).chain(users);
+        let events = rules.chain(replies).chain(clients).chain(applications);
+        let events = events.chain(scopes).chain(users);
         Decided::done(state.revision(), events.collect())
     }
 }

@@ -62,6 +62,7 @@ mod report_message;
 mod reset_password;
 mod revocation_lists;
 mod revoking;
+mod scoped;
 mod session;
 mod set_wake_up;
 mod sign_head;
@@ -80,6 +81,7 @@ use minicbor::{Decode, Encode};
 
 use self::administer::answer_once;
 pub(crate) use self::approval::can_be_asked;
+pub use self::scoped::ScopeLimit;
 pub use self::{
     accept_single_factor::AcceptSingleFactor,
     administer::{Actor, Administer},
@@ -391,7 +393,7 @@ impl Command {
             Command::ChangeOwn(ChangeOwn {
                 change: OwnAction::AddPasskey(new),
                 ..
-            }) if new.relying_party.is_some() => Level::FOURTH,
+            }) if new.relying_party.is_some() || new.facts.is_some() => Level::FOURTH,
             Command::ChangeOwn(own) if matches!(own.change, OwnAction::SetTrip(_)) => Level::THIRD,
             Command::ChangeOwn(_) | Command::HoldTurn(_) | Command::TurnBackTime(_) => Level::SECOND,
             Command::BeginSession(begin) if begin.sso.is_some() => Level::THIRD,

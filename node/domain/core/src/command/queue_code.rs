@@ -25,7 +25,7 @@ use crate::{
     method,
     outcome::{Field, Outcome, Reason, Refusal},
     permissions::Permission,
-    records::{Dispatch, PhoneQuestion, Role, SentCode, Standing, StartedLogin, Token, TokenKind, User},
+    records::{Dispatch, PhoneQuestion, SentCode, Standing, StartedLogin, Token, TokenKind, User},
     state::{SendCount, State},
 };
 
@@ -124,8 +124,8 @@ impl QueueCode {
             CodeRequester::Advance(client) => self.in_advance(state, *client, now_ms),
             CodeRequester::Owner(actor) => self.for_owner(state, *actor, now_ms),
             CodeRequester::Administrator(actor) => {
-                actor.permit(state, Permission::SendCodes)?;
-                actor.reach(state, self.owner_role(state))?;
+                let owner = state.token(self.token).map(|token| token.user);
+                actor.may_help(state, Permission::SendCodes, owner.unwrap_or_default())?;
                 self.for_administrator(state, now_ms)
             }
         }
@@ -228,11 +228,6 @@ impl QueueCode {
         let counts = bounds.iter().map(|(count, _)| count.unconfirmed());
         decided.events.push(Event::counted(counts));
         Ok(decided)
-    }
-
-    fn owner_role(&self, state: &State) -> Option<Role> {
-        let token = state.token(self.token)?;
-        state.user(token.user).map(|user| user.role)
     }
 
     fn token<'a>(&self, state: &'a State) -> Result<&'a Token, Refusal> {

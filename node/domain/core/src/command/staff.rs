@@ -42,6 +42,13 @@ impl State {
         }
     }
 
+    /// Whether admins can change other admins only because no one has set [`crate::Policy::protects_admins`].
+    pub fn has_unprotected_admins(&self) -> bool {
+        self.level() >= Level::FOURTH
+            && self.policy().protects_admins.is_none()
+            && self.administrators().any(|user| user.role == Role::Admin)
+    }
+
     /// Whether an upstream may receive what this user enters. A password with an unused code opens the console.
     pub fn may_ask_upstream(&self, upstream: UpstreamId, user: &User) -> bool {
         #[cfg(feature = "mutants")]
@@ -83,7 +90,7 @@ fn is_guarded_record(state: &State, record: &ConfiguredRecord) -> bool {
         Saved::Application(application) => is_guarding_application(state, application.id),
         Saved::Rule(rule) => names_guarded_client(state, rule) || is_guarding_rule(state, rule.id),
         Saved::RiskPolicy(policy) => is_guarding_risk_policy(state, policy.id),
-        Saved::Directory(directory) => redirects_directory(state, directory),
+        Saved::Directory(directory) => redirects_directory(state, directory) || changes_roles(state, directory),
         Saved::Upstream(upstream) => redirects_upstream(state, upstream),
         Saved::TlsProfile(profile) => redirects_radsec(state, profile),
         // These decide who resets a password, how the console rates and locates a login, which program has a role, and
@@ -95,6 +102,10 @@ fn is_guarded_record(state: &State, record: &ConfiguredRecord) -> bool {
         | Saved::AlertRule(_)
         | Saved::AlertReceiver(_)
         | Saved::SyslogServer(_) => state.level() >= Level::FOURTH,
+        // A scope decides whom staff can take over.
+        Saved::Scope(_) | Saved::RoleMapping(_) => true,
+        // Its CAs could make any key pass for a model that the console requires.
+        Saved::AttestationSource(_) => true,
         // A gateway sees the codes that it sends. They never count without the password, nor in a password reset of
         // staff, nor for a super admin whose password is in a directory.
         Saved::Gateway(_) => false,
@@ -117,6 +128,7 @@ fn is_guarded_object(state: &State, deleted: Object) -> bool {
         | Object::AlertRule(_)
         | Object::AlertReceiver(_)
         | Object::SyslogServer(_) => state.level() >= Level::FOURTH,
+        Object::Scope(_) | Object::RoleMapping(_) | Object::AttestationSource(_) => true,
         // These cannot be deleted while a login depends on them.
         Object::RiskPolicy(_) | Object::Directory(_) | Object::Upstream(_) | Object::TlsProfile(_) => false,
         // See `is_guarded_record`.
@@ -195,7 +207,7 @@ fn is_guarding_risk_policy(state: &State, id: RiskPolicyId) -> bool {
 
 /// The controllers check the passwords of the directory's users, and say where their codes are sent. That includes a
 /// super admin who has left, because the controllers can bring that user back. A name that the directory gives up could
-/// be given to another one, which would then receive the password.
+/// be given to another one, which would then receive the password. The same holds for admins whom the policy protects.
 fn redirects_directory(state: &State, directory: &Directory) -> bool {
     let Some(previous) = state.directory(directory.id) else {
         return false;
@@ -203,7 +215,18 @@ fn redirects_directory(state: &State, directory: &Directory) -> bool {
     let loses_name = (previous.is_default() && !directory.is_default())
         || previous.naming.aliases.iter().any(|alias| !directory.is_called(alias));
     let is_changed = previous.adapter != directory.adapter || (loses_name && state.level() >= Level::FOURTH);
-    is_changed && state.people_of(directory.id).any(|user| user.role == Role::SuperAdmin)
+    let is_guarded = |role| role == Role::SuperAdmin || state.policy().protects(role);
+    is_changed && state.people_of(directory.id).any(|user| is_guarded(user.role))
+}
+
+/// The connection decides who is in a mapped group. While the directory is disabled, its staff are plain users, whom
+/// lesser staff could give a token.
+fn changes_roles(state: &State, directory: &Directory) -> bool {
+    let is_changed = |it: &Directory| it.adapter != directory.adapter || it.enabled != directory.enabled;
+    state
+        .directory(directory.id)
+        .is_some_and(|previous| is_changed(previous))
+        && state.role_mappings().any(|mapping| mapping.directory == directory.id)
 }
 
 /// An isolated node does not hear that a user was disabled, and at level 2 it accepts a code that was used elsewhere.

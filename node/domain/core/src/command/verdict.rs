@@ -23,12 +23,13 @@ use crate::{
     limits,
     outcome::{Field, Reason, Refusal, Verdict},
     plan::{LoginContext, Plan, PlanSummary, Waiver, plan},
-    records::{ClientKind, Policy, Proof, ProvenCode, Token, User},
+    records::{ClientKind, Policy, Proof, ProvenCode, Token, TokenKind, User},
     risk::RiskAction,
     state::{RememberedVerdict, State},
 };
 
 /// Everything that a verdict depends on, as it is now.
+#[derive(Clone)]
 pub(super) struct Subject<'a> {
     pub state: &'a State,
     pub judged: &'a Evaluation,
@@ -262,9 +263,10 @@ impl Subject<'_> {
 
     /// Asks the gate about the password, if it was checked, and codes of these tokens.
     pub fn admit(&self, user: &User, tokens: &[&Arc<Token>]) -> Result<Admission, Reason> {
-        // Whether each token can still be used is checked with its code, which has a more exact reason.
+        // Whether each token can still be used is checked with its code, which has a more exact reason. Only a passkey
+        // policy needs to know the token.
         let code = |token: &&Arc<Token>| ProvenCode {
-            token: None,
+            token: (self.plan.passkeys.is_some() && token.kind == TokenKind::Passkey).then_some(token.id),
             ..ProvenCode::of(token)
         };
         let proof = Proof {

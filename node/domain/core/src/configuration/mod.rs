@@ -13,7 +13,9 @@ use crate::{
     codec,
     command::Administer,
     digest::digest_16,
+    event::evolve,
     ids::{Fingerprint, Revision},
+    mapped_roles,
     outcome::Refusal,
     state::State,
 };
@@ -30,6 +32,9 @@ pub fn stage(state: &State, command: &Administer) -> Result<(State, Vec<Item>), 
     Refusal::LevelTooLow.unless(command.changes.iter().all(is_known))?;
     let mut draft = state.clone();
     let events = command.make(&mut draft, STAGED).map_err(|(_, refusal)| refusal)?;
+    for event in mapped_roles::review(state, &events, STAGED) {
+        evolve(&mut draft, &event);
+    }
     Ok((draft, events.iter().filter_map(Item::set_by).collect()))
 }
 

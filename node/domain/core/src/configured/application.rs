@@ -11,7 +11,7 @@ use crate::{
     limits,
     outcome::Field,
     permissions::Permission,
-    records::{Approval, CodeKind, CodeKinds, Group, Policy},
+    records::{Approval, CodeKind, CodeKinds, Group, PasskeyPolicy, Policy},
     reply::ReplyKind,
     state::State,
     violation::{Place, Violations},
@@ -171,6 +171,9 @@ pub struct ApplicationSettings {
     /// Its risk policy, and the factors of a step-up.
     #[n(8)]
     pub risk: Option<ApplicationRisk>,
+    /// Which passkeys count; none if all do.
+    #[n(9)]
+    pub passkeys: Option<PasskeyPolicy>,
 }
 
 impl Settings for ApplicationSettings {
@@ -186,7 +189,7 @@ impl Settings for ApplicationSettings {
         let takes_link = self.factors.iter().any(|factor| factor.takes(CodeKind::Link));
         let approvers = self.approval.iter().flat_map(|approval| &approval.group);
         match self.takes_passkey() || self.takes_qr() || takes_link || self.approval.is_some() {
-            _ if self.takes_passkey_after_code() => Level::FOURTH,
+            _ if self.takes_passkey_after_code() || self.passkeys.is_some() => Level::FOURTH,
             _ if self.refuses_trust || self.risk.is_some() => Level::THIRD,
             true => Level::SECOND.max(Group::required_level(approvers)),
             false => Level::FIRST,
@@ -214,6 +217,7 @@ impl Settings for ApplicationSettings {
             let hint = msg::enrol_at_portal_instead();
             found.add(Field::Enrolment, msg::cannot_be_combined_with_approval(), hint);
         }
+        self.passkeys.iter().for_each(|policy| policy.check(&mut found));
         self.own.over(state.policy()).check_judging(&mut found);
         if !self.replies.are_valid() {
             let hint = msg::use_single_lines(limits::PROMPT_BYTES);
@@ -241,6 +245,7 @@ impl Behavior for ApplicationId {
             approval,
             refuses_trust,
             risk,
+            passkeys,
         } = &application.settings;
         values.put("name", text(name));
         values.put("enabled", flag(application.enabled));
@@ -257,6 +262,10 @@ impl Behavior for ApplicationId {
         };
         values.put("enrolment", labels([enrolment]));
         values.put("refuses_trust", refuses_trust.then_some(true).and_then(flag));
+        if let Some(PasskeyPolicy { device_bound, models }) = passkeys {
+            values.put("device_bound_passkeys", device_bound.then_some(true).and_then(flag));
+            values.put("passkey_models", list(models.as_deref().unwrap_or_default()));
+        }
         if let Some(approval) = approval {
             values.put("approval.manager", flag(approval.manager));
             values.put("approval.group", list(&approval.group));

@@ -80,6 +80,9 @@ pub struct GroupChanges {
     /// Whether the search for users has changed since then, which the operator may want to preview.
     #[cbor(n(2), skip_if = "crate::codec::is_false")]
     pub changes_users: bool,
+    /// Whether the last change has turned the lookup of groups off.
+    #[cbor(n(3), skip_if = "crate::codec::is_false")]
+    pub are_off: bool,
 }
 
 impl Settings for DirectorySettings {
@@ -226,8 +229,12 @@ impl Behavior for DirectoryId {
     /// another change to them.
     fn undo(previous: &mut Directory, state: &State) {
         if let Some(current) = state.directory(previous.id).and_then(|it| it.group_changes) {
-            let restored = previous.settings.group_changes.replace(current);
-            if restored.unwrap_or_default().made != current.made {
+            let restored = previous.group_changes.unwrap_or_default();
+            previous.settings.group_changes = Some(GroupChanges {
+                are_off: restored.are_off,
+                ..current
+            });
+            if restored.made != current.made {
                 previous.settings.note_group_change();
             }
         }

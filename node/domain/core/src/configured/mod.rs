@@ -16,6 +16,7 @@ mod address_source;
 mod alert_receiver;
 mod alert_rule;
 mod application;
+mod attestation_source;
 mod captcha;
 mod client;
 mod directory;
@@ -29,7 +30,9 @@ mod reply_rule;
 mod reset_profile;
 mod revocation_lists;
 mod risk_policy;
+mod role_mapping;
 mod rule;
+mod scope;
 mod signing_key;
 mod syslog_profile;
 mod syslog_server;
@@ -43,6 +46,7 @@ pub use self::{
     alert_receiver::*,
     alert_rule::*,
     application::*,
+    attestation_source::*,
     behavior::{Configured, WithSecrets},
     captcha::*,
     client::*,
@@ -58,7 +62,9 @@ pub use self::{
     reset_profile::*,
     revocation_lists::*,
     risk_policy::*,
+    role_mapping::*,
     rule::*,
+    scope::*,
     signing_key::*,
     syslog_profile::*,
     syslog_server::*,
@@ -264,5 +270,29 @@ expand::kinds! {
         audit: [310, 311, 312, 313, 314],
         table: 162, object: 162, order: 29,
         secrets: { place: SyslogServer = 162, field: 151 },
+    }
+    Scope(ScopeId, ScopeSettings) {
+        state: [scope, scope_by_name, scopes],
+        changes: [CreateScope, ChangeScope, DisableScope, EnableScope, DeleteScope],
+        log: [610, 611, 612, 613, 614],
+        audit: [610, 611, 612, 613, 614],
+        table: 190, object: 190, order: 40,
+    }
+    RoleMapping(RoleMappingId, RoleMappingSettings) {
+        state: [role_mapping, role_mapping_by_name, role_mappings],
+        changes: [CreateRoleMapping, ChangeRoleMapping, DisableRoleMapping, EnableRoleMapping, DeleteRoleMapping],
+        log: [650, 651, 652, 653, 654],
+        audit: [650, 651, 652, 653, 654],
+        table: 192, object: 192, order: 42,
+    }
+    AttestationSource(AttestationSourceId, AttestationSourceSettings) {
+        state: [attestation_source, attestation_source_by_name, attestation_sources],
+        changes: [
+            CreateAttestationSource, ChangeAttestationSource, DisableAttestationSource, EnableAttestationSource,
+            DeleteAttestationSource
+        ],
+        log: [660, 661, 662, 663, 664],
+        audit: [660, 661, 662, 663, 664],
+        table: 195, object: 195, order: 45,
     }
 }

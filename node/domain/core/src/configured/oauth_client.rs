@@ -7,7 +7,7 @@ use quorate_message::msg;
 
 use crate::{
     audit::values::{Values, duration, flag, labels, list, name_or_id, number, text},
-    configured::{Behavior, ClientId, ConfiguredKind, Places, PortalId, Record, Reference, Settings},
+    configured::{Behavior, ClientId, ConfiguredKind, Places, PortalId, Record, Reference, ScopeId, Settings},
     federation::SecretDigests,
     ids::identifier,
     level::Level,
@@ -55,6 +55,9 @@ pub struct OauthClientSettings {
     /// At each node; 0 for no limit.
     #[n(8)]
     pub requests_per_second: u32,
+    /// The scopes that limit its role, sorted; none for no limit. These are not the scopes of OAuth.
+    #[n(9)]
+    pub scopes: Option<Box<[ScopeId]>>,
 }
 
 impl Default for OauthClientSettings {
@@ -69,6 +72,7 @@ impl Default for OauthClientSettings {
             networks: Box::default(),
             token_lifetime_ms: limits::DEFAULT_ACCESS_TOKEN_MS,
             requests_per_second: 100,
+            scopes: None,
         }
     }
 }
@@ -86,6 +90,10 @@ impl Settings for OauthClientSettings {
 
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn required_level(&self) -> Level {
+        self.scopes.as_ref().map_or(Level::FIRST, |_| Level::FOURTH)
     }
 
     fn check(&self, state: &State) -> Violations {
@@ -112,6 +120,7 @@ impl Settings for OauthClientSettings {
             ),
             _ => found.add(at("client"), msg::cannot_be_combined("portal"), msg::set_only_one()),
         }
+        found.scopes_of_program(self.scopes.as_deref(), self.role.unwrap_or_default(), state);
         self.secrets.check(&mut found);
         found.count(at("endpoints"), self.endpoints.len(), limits::OAUTH_ENDPOINTS);
         found.networks(Field::Networks, self.networks.iter());
@@ -135,6 +144,9 @@ impl Behavior for OauthClientId {
         (ConfiguredKind::Portal, |settings, id| {
             settings.portal == Some(PortalId(id))
         }),
+        (ConfiguredKind::Scope, |settings, id| {
+            settings.scopes.as_ref().is_some_and(|it| it.contains(&ScopeId(id)))
+        }),
     ];
 
     fn audit_values(record: &OauthClient, state: &State, values: &mut Values) {
@@ -148,10 +160,12 @@ impl Behavior for OauthClientId {
             networks,
             token_lifetime_ms,
             requests_per_second,
+            scopes,
         } = &record.settings;
         values.put("name", text(name));
         values.put("enabled", flag(record.enabled));
         values.put("role", role.and_then(|role| labels([role.into_str()])));
+        values.scopes(state, scopes.as_deref());
         values.put("client", list(client.map(|id| name_or_id(state, id))));
         values.put("portal", list(portal.map(|id| name_or_id(state, id))));
         secrets.audit_values(values);

@@ -211,7 +211,7 @@ impl ResetProfileSettings {
     }
 }
 
-fn check_list<Id: Configured>(found: &mut Violations, path: &'static str, ids: &[Id], state: &State) {
+pub(super) fn check_list<Id: Configured>(found: &mut Violations, path: &'static str, ids: &[Id], state: &State) {
     let is_good = |(place, id): (usize, &Id)| id.find(state).is_some() && !ids[..place].contains(id);
     if !ids.iter().enumerate().all(is_good) {
         found.add(Field::Settings.named(path), msg::has_duplicate_or_unknown_entry(), None);

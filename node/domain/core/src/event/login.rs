@@ -29,6 +29,8 @@ pub enum LoginEvent {
         /// What the token has used from now on.
         used: Used,
     },
+    /// A passkey has said whether it can be synced. One that has ever said so stays synced.
+    PasskeySyncNoted { token: TokenId, is_synced: bool },
     /// A right code reset the count of wrong ones.
     CodeFailuresForgotten { user: UserId },
     /// A wrong code was counted.
@@ -111,6 +113,9 @@ impl LoginEvent {
                 state.learn_from_verdict(judged, tokens, *verdict, grounds.risk);
                 state.append_audit(Entry::Login(login_entry(judged, tokens, *verdict, *grounds)));
             }
+            Self::PasskeySyncNoted { token, is_synced } => state.with_token(*token, |token| {
+                token.passkey.get_or_insert_default().is_synced |= *is_synced;
+            }),
             Self::CodeConsumed { token, used } => {
                 state.with_token(*token, |token| token.used = *used);
                 state.drop_sent_code(*token);

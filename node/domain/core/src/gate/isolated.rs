@@ -39,7 +39,8 @@ impl IsolatedAccess<'_> {
             ..LoginContext::of_facts(client, Some(user), Some(&user.name), &login.facts, now_ms)
         };
         let plan = plan(state, &context).ok_or(Reason::ApplicationDisabled)?;
-        plan.check_without_factors(Ok(()))
+        let mut tokens = login.tokens.iter().filter_map(|id| state.token(*id));
+        plan.check_without_factors(tokens.try_for_each(|token| plan.check_passkey(state, token)))
     }
 
     fn has_new_password(&self, user: &User, login: &LoginEntry) -> bool {

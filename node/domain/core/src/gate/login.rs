@@ -6,7 +6,7 @@ use crate::{
     configured::Client,
     outcome::Reason,
     plan::Plan,
-    records::{ApprovalStage, Policy, Proof, User, WaitingLogin},
+    records::{ApprovalStage, Policy, Proof, Standing, User, WaitingLogin},
     state::State,
 };
 
@@ -25,6 +25,10 @@ impl Login<'_> {
     pub(super) fn check(&self, state: &State, proof: &Proof, now_ms: u64) -> Result<(), Reason> {
         self.check_barred(state, now_ms)?;
         self.check_password_due(now_ms)?;
+        for token in proof.codes.iter().filter_map(|code| state.token(code.token?)) {
+            require(token.standing == Standing::Enabled, Reason::NoToken)?;
+            self.plan.check_passkey(state, token)?;
+        }
         require(self.plan.has_factors_in(state, proof), Reason::PlanChanged)
     }
 
@@ -35,6 +39,8 @@ impl Login<'_> {
             ApprovalStage::Void => Err(Reason::Voided),
             ApprovalStage::Approved => {
                 self.check_barred(state, now_ms)?;
+                let mut tokens = waiting.proven.tokens.iter().filter_map(|id| state.token(*id));
+                tokens.try_for_each(|token| self.plan.check_passkey(state, token))?;
                 require(
                     self.plan.application.id == waiting.question.application,
                     Reason::PlanChanged,

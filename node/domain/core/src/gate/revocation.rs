@@ -10,7 +10,7 @@ use super::RememberedKind;
 use crate::{
     ids::UserId,
     level::Level,
-    records::{Standing, TokenKind, User},
+    records::{Standing, Token, TokenKind, User},
     state::State,
 };
 
@@ -147,19 +147,15 @@ impl State {
         }
     }
 
-    /// They stay in the list of tokens, so that their user still counts as invited. Their end is earlier than any time
-    /// to which the cluster's clock could be turned back. The sessions that were opened with them end too.
+    /// They stay in the list of tokens, so that their user still counts as invited. The sessions that were opened with
+    /// them end too.
     pub(crate) fn expire_registration_codes(&mut self, user: UserId) {
         let now_ms = self.stamp().ms;
         let open = self
             .tokens_of(user)
             .filter(|it| it.kind == TokenKind::Registration && !it.expired_at(now_ms));
         for id in Vec::from_iter(open.map(|token| token.id)) {
-            self.with_token(id, |token| {
-                token.expires_ms = Some(0);
-                // Otherwise a reminder would make them valid again.
-                token.earlier_codes_ms = Some(Box::default());
-            });
+            self.with_token(id, Token::expire);
             self.end_sessions(user, Some(id));
         }
     }

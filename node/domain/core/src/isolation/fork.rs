@@ -188,8 +188,14 @@ impl Fork {
 
 /// No one can confirm a pending change at an isolated node.
 pub(super) fn take_back_pending(state: &mut State, node: NodeId) {
-    for pending in Vec::from_iter(state.pending().cloned()) {
+    let all = Vec::from_iter(state.pending().cloned());
+    for pending in &all {
         for event in pending.expire(state, node) {
+            evolve(state, &event);
+        }
+    }
+    if !all.is_empty() {
+        for event in crate::mapped_roles::review_all(state, state.revision(), node) {
             evolve(state, &event);
         }
     }

@@ -5,6 +5,19 @@ use super::DAY_MS;
 /// Tokens of one user: a phone, a spare, a tablet and some old ones.
 pub const TOKENS_PER_USER: usize = 16;
 
+/// Attestation sources: the FIDO metadata, and the CAs of a few vendors. A login with a list of models reads each.
+pub const ATTESTATION_SOURCES: usize = 32;
+
+/// Bytes of a stored attestation source, which must fit into one command, and in base64 into a form of the console. The
+/// FIDO metadata takes about a third of this.
+pub const ATTESTATION_SOURCE_BYTES: usize = 176 * 1024;
+
+/// Models in an application or beside uploaded CAs: every variant of a large vendor. The audit log lists them all.
+pub const LISTED_PASSKEY_MODELS: usize = 100;
+
+/// Certificates in an attestation, and anchors that it can lead to. The longest known chains have four certificates.
+pub const ATTESTATION_CHAIN: usize = 8;
+
 /// How long a user has to finish registering a factor, in ms: enough to install an app first.
 pub const AWAITED_MS: u64 = 1_800_000;
 

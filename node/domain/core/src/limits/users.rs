@@ -21,6 +21,19 @@ pub const DOMAIN_ALIASES: usize = 16;
 /// Bytes of a directory's sealed settings: names, filters, and certificates of its CA.
 pub const SETTINGS_BYTES: usize = 65_536;
 
+/// Scopes: several for each department of a large university.
+pub const SCOPES: usize = 1_000;
+
+/// Scopes of one user, API token or OAuth agent. Each one is checked for every row of a list.
+pub const SCOPES_PER_HOLDER: usize = 128;
+
+/// Role mappings: one for each role in each scope.
+pub const ROLE_MAPPINGS: usize = 3 * SCOPES;
+
+/// Known members of a group when it is mapped to a role. A larger one is a mistake, such as `Domain Users`, and all of
+/// its members would change in one log entry.
+pub const MAPPED_GROUP_MEMBERS: usize = 2_000;
+
 /// Local groups of one user.
 pub const GROUPS_PER_USER: usize = 256;
 

@@ -498,7 +498,11 @@ impl Attempt {
     pub fn succeed(self, proofs: &[Proven]) -> Step {
         let (judged, codes) = (self.judged(), self.codes(proofs));
         Step::propose(match codes.is_empty() {
-            false => Command::ConsumeCode(ConsumeCode { judged, codes }),
+            false => Command::ConsumeCode(ConsumeCode {
+                judged,
+                codes,
+                is_synced: None,
+            }),
             true => Command::AcceptSingleFactor(AcceptSingleFactor { judged }),
         })
     }

@@ -152,6 +152,7 @@ impl EnrolToken {
             proven: ConsumeCode {
                 judged: self.attempt.judged(),
                 codes: self.attempt.codes(&[]),
+                is_synced: None,
             },
             token,
             secret,

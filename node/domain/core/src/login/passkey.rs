@@ -8,6 +8,7 @@ use crate::{
     command::{CodeProof, Command, ConsumeCode, Evaluation, Failure, Method, RecordFailure},
     configured::{Client, ClientId, Factor},
     ids::{ConversationId, ProofDigest, TokenId},
+    level::Level,
     login::{OpenedState, Proven, Step, attempt::Attempt},
     method::Use,
     records::{CodeKind, Token, TokenKind},
@@ -21,6 +22,8 @@ pub struct PasskeyAnswer {
     pub ceremony: Option<ConversationId>,
     /// The passkey that has signed, with its signature counter.
     pub signed: Result<(TokenId, u32), Failure>,
+    /// Whether that passkey can be synced; none without a valid signature.
+    pub is_synced: Option<bool>,
 }
 
 /// Evaluates a login by a passkey alone. Only the same fingerprint makes it a repetition.
@@ -35,6 +38,7 @@ pub(super) fn begin(state: &State, mut attempt: Attempt, answer: PasskeyAnswer) 
         Ok(code) => Command::ConsumeCode(ConsumeCode {
             judged,
             codes: [code].into(),
+            is_synced: news_of_sync(state, code.token, answer),
         }),
         Err(failure) => Command::RecordFailure(RecordFailure {
             judged,
@@ -58,11 +62,21 @@ pub(super) fn resume(state: &State, attempt: Attempt, opened: OpenedState, answe
     super::resume(state, attempt, opened, |attempt| {
         let is_asked = matches!(attempt.due()[..], [only] if attempt.takes_passkey(only));
         match proof(state, &attempt, answer) {
-            Ok(code) if is_asked => attempt.succeed(&[Proven::Code(code)]),
+            Ok(code) if is_asked => Step::propose(Command::ConsumeCode(ConsumeCode {
+                judged: attempt.judged(),
+                codes: attempt.codes(&[Proven::Code(code)]),
+                is_synced: news_of_sync(state, code.token, answer),
+            })),
             Ok(_) => attempt.fail(Failure::PasskeyNotAccepted),
             Err(failure) => attempt.fail(failure),
         }
     })
+}
+
+/// What the answer adds to what is stored about its passkey. A password manager can start to sync a passkey later.
+fn news_of_sync(state: &State, token: TokenId, answer: PasskeyAnswer) -> Option<bool> {
+    let known = state.token(token)?.passkey.as_ref().map(|it| it.is_synced);
+    (answer.is_synced).filter(|said| state.level() >= Level::FOURTH && known < Some(*said))
 }
 
 impl State {

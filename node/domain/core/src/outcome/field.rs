@@ -233,4 +233,7 @@ pub enum Field {
     /// What it denies.
     #[n(103)]
     Deny,
+    /// The scopes of a user, an API token or an OAuth agent.
+    #[n(610)]
+    Scopes,
 }

@@ -311,12 +311,33 @@ pub enum Reason {
     #[error("the node is isolated, and cannot accept this factor")]
     #[n(531)]
     FactorNotInIsolation,
+    #[error("the application requires a device-bound passkey, and this one can be synced")]
+    #[n(660)]
+    PasskeySynced,
+    #[error("the application accepts only some models of passkeys, and no attestation proves this one's model")]
+    #[n(661)]
+    PasskeyModelUnknown,
+    #[error("the passkey's model is not on the application's list")]
+    #[n(662)]
+    PasskeyModelNotAllowed,
+    #[error("the FIDO metadata reports the passkey's model as compromised")]
+    #[n(663)]
+    PasskeyModelCompromised,
 }
 
 impl Reason {
     /// Whether it is a wrong code, which counts towards a lock.
     pub fn is_wrong_code(self) -> bool {
         matches!(self, Reason::WrongCode | Reason::ClockOff)
+    }
+
+    /// Whether a passkey policy has rejected a passkey whose signature was right.
+    pub fn is_passkey_policy(self) -> bool {
+        use Reason::{PasskeyModelCompromised, PasskeyModelNotAllowed, PasskeyModelUnknown, PasskeySynced};
+        matches!(
+            self,
+            PasskeySynced | PasskeyModelUnknown | PasskeyModelNotAllowed | PasskeyModelCompromised
+        )
     }
 
     /// Whether a risk policy has stopped the login.
@@ -328,7 +349,7 @@ impl Reason {
     }
 
     /// The text that a rejected user sees. It does not reveal whether the password is wrong or the user unknown. Only
-    /// those whose login has come as far as a phone, a link or its approval learn more.
+    /// those whose login has come as far as a phone, a link, a passkey or its approval learn more.
     pub fn reply_text(self) -> &'static str {
         match self {
             Reason::PhoneSilent => "The login was not approved on your phone in time. Please log in again.",
@@ -337,6 +358,7 @@ impl Reason {
             Reason::ApprovalDenied => "An approver has denied the login.",
             Reason::ApprovalExpired => "The login was not approved in time. Please log in again.",
             Reason::NoApprover => "The login needs approval, but no one can be asked. Please contact your helpdesk.",
+            _ if self.is_passkey_policy() => "This passkey is not accepted here. Use an approved security key.",
             _ => "Login failed.",
         }
     }

@@ -76,6 +76,15 @@ pub enum Refusal {
     NotOverdue,
     #[n(24)]
     LevelTooLow,
+    /// The user's role and scopes come from directory groups.
+    #[n(65)]
+    RoleIsMapped,
+    /// The change would reach beyond the actor's scopes.
+    #[n(62)]
+    BeyondScope(#[n(0)] crate::ScopeLimit),
+    /// The policy leaves other admins, and the admin role, to super admins.
+    #[n(61)]
+    ProtectedAdmin,
 }
 
 impl Refusal {
@@ -100,6 +109,7 @@ impl Refusal {
             Refusal::Spent => msg::request_already_used(),
             Refusal::NotYet => msg::replacement_too_soon(),
             Refusal::NoTriesLeft => msg::no_attempts_left(),
+            Refusal::RoleIsMapped => msg::role_comes_from_group(),
             Refusal::NotOverdue => msg::change_not_overdue(),
             Refusal::Stale => Message::verbatim("evaluated against a state that has changed since"),
             Refusal::Conflict => Message::verbatim("the object was changed meanwhile"),
@@ -115,6 +125,8 @@ impl Refusal {
                 Message::verbatim(format_args!("the permission {} is missing", permission.into_str()))
             }
             Refusal::AboveRole => Message::verbatim("its role is above that of the requester"),
+            Refusal::ProtectedAdmin => msg::admin_is_protected(),
+            Refusal::BeyondScope(limit) => limit.message(),
             Refusal::LastSuperAdmin => Message::verbatim("it is the last super admin"),
             Refusal::PasswordDelayed => Message::verbatim("there were too many wrong passwords: wait a while"),
             Refusal::Waits(id) => {

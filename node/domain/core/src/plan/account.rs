@@ -8,7 +8,7 @@ use crate::{
     configured::{ClientId, Enrolment, Factor},
     level::Level,
     plan::{LoginContext, Plan, Waiver, choice::both, is_newcomer, plan},
-    records::{CodeKind, CodeKinds, Role, Standing, TokenKind, User},
+    records::{CodeKind, CodeKinds, PasskeyPolicy, Role, Standing, TokenKind, User},
     state::State,
 };
 
@@ -41,10 +41,11 @@ impl Plan {
                 .filter(|kind| CodeKinds::HELD.contains(kind.of_token()))
                 .collect();
         }
-        let (needs_password, at_console) = match user.role {
-            Role::User => (false, Vec::new()),
+        let (needs_password, at_console, passkeys) = match user.role {
+            Role::User => (false, Vec::new(), None),
             _ => asked_at_console(state, context),
         };
+        self.passkeys = PasskeyPolicy::both(self.passkeys.as_ref(), passkeys.as_ref());
         let codes = match (is_newcomer(state, user), at_console.is_empty()) {
             (true, true) => self.newcomer_codes(state, asked),
             (true, false) => vec![CodeKinds::REGISTRATION],
@@ -80,8 +81,9 @@ impl Plan {
     }
 }
 
-/// Whether the application that the same login would get at the console asks for the password, and its codes.
-fn asked_at_console(state: &State, context: &LoginContext<'_>) -> (bool, Vec<CodeKinds>) {
+/// Whether the application that the same login would get at the console asks for the password, its codes, and its
+/// passkey policy.
+fn asked_at_console(state: &State, context: &LoginContext<'_>) -> (bool, Vec<CodeKinds>, Option<PasskeyPolicy>) {
     let client = state.client(ClientId::CONSOLE);
     match client.and_then(|client| plan(state, &LoginContext { client, ..*context })) {
         Some(Plan { application, base, .. }) => {
@@ -92,9 +94,9 @@ fn asked_at_console(state: &State, context: &LoginContext<'_>) -> (bool, Vec<Cod
             {
                 codes = both(risk.extra_codes.to_vec(), &codes);
             }
-            (application.asks_for_password(), codes)
+            (application.asks_for_password(), codes, application.passkeys.clone())
         }
-        None => (true, vec![CodeKinds::CARRIED_OR_PASSKEY]),
+        None => (true, vec![CodeKinds::CARRIED_OR_PASSKEY], None),
     }
 }
 

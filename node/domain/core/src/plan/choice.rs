@@ -10,7 +10,7 @@ use crate::{
     configured::{Application, ApplicationSettings, Enrolment, Factor, Rule, RuleAction, RuleId},
     level::Level,
     plan::{LoginContext, Mismatch, matching},
-    records::{ClientKind, CodeKind, CodeKinds},
+    records::{ClientKind, CodeKind, CodeKinds, PasskeyPolicy},
     state::State,
 };
 
@@ -86,6 +86,7 @@ fn tightened(base: &Arc<Application>, other: &Arc<Application>) -> Arc<Applicati
             enrolment,
             own: base.own,
             risk: base.risk.clone(),
+            passkeys: PasskeyPolicy::both(base.passkeys.as_ref(), other.passkeys.as_ref()),
             refuses_trust: base.refuses_trust || other.refuses_trust || !base.asks_for_password(),
             ..identity.settings.clone()
         },

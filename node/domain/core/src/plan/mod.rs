@@ -57,7 +57,7 @@ use crate::{
     level::Level,
     limits,
     outcome::Reason,
-    records::{ClientKind, CodeKind, CodeKinds, Group, Policy, SsoUse, Standing, TokenKind, User},
+    records::{ClientKind, CodeKind, CodeKinds, Group, PasskeyPolicy, Policy, SsoUse, Standing, TokenKind, User},
     risk::RiskAction,
     state::State,
 };
@@ -89,6 +89,9 @@ pub struct Plan {
     pub enrols: bool,
     /// Whether a passkey alone is a way in.
     pub takes_passkey: bool,
+    /// Which passkeys count; none if all do. Nothing else in a plan depends on it, so a user whose passkey is not
+    /// accepted is never treated like a user without one.
+    pub passkeys: Option<PasskeyPolicy>,
     /// Whether email addresses are sent links, in place of codes.
     pub mails_links: bool,
     /// Whether a trusted browser can replace the codes, and whether the browser can be trusted after this login.
@@ -439,6 +442,7 @@ fn guarded_plan<'a>(
         factors: Factor::in_order_of_judging(&application.factors),
         own: application.own,
         takes_passkey: application.takes_passkey(),
+        passkeys: application.passkeys.clone(),
         accepts_trust: may_trust && !application.refuses_trust && (kind.admits_trust() || state.level() < Level::THIRD),
         application,
         typed_before: 0,

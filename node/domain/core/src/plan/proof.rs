@@ -2,8 +2,9 @@
 
 use crate::{
     level::Level,
+    outcome::Reason,
     plan::{Plan, Waiver},
-    records::{CodeKind, CodeMethod, Proof, ProvenCode, Standing, Voucher},
+    records::{CodeKind, CodeMethod, Proof, ProvenCode, Standing, Token, Voucher},
     state::State,
 };
 
@@ -35,6 +36,7 @@ impl Plan {
             |code: &ProvenCode| code.method == Some(CodeMethod::Entered) && code.kinds.contains(CodeKind::Email);
         let counts = |code: &&ProvenCode| {
             code.token.is_none_or(is_in_use)
+                && self.meets_passkey_policy(state, code)
                 && (self.accepts_trust || !proof.is_from_trust)
                 && !(is_email_code(code) && needs_link())
         };
@@ -42,6 +44,23 @@ impl Plan {
         let codes = Vec::from_iter(proof.codes.iter().filter(counts));
         (proof.has_password || !self.asks_for_password())
             && has_one_for_each(&asked, &codes, |kinds, code| code.suits(kinds))
+    }
+
+    /// Checks a token against the passkey policy, if there is one.
+    ///
+    /// # Errors
+    /// Why it is a passkey that does not count here.
+    pub fn check_passkey(&self, state: &State, token: &Token) -> Result<(), Reason> {
+        self.passkeys.as_ref().map_or(Ok(()), |it| it.check_token(state, token))
+    }
+
+    /// A code whose token was not recorded fails if it may have been a passkey's.
+    pub(super) fn meets_passkey_policy(&self, state: &State, code: &ProvenCode) -> bool {
+        if self.passkeys.is_none() || !code.kinds.contains(CodeKind::Passkey) {
+            return true;
+        }
+        let token = code.token.and_then(|id| state.token(id));
+        token.is_some_and(|token| self.check_passkey(state, token).is_ok())
     }
 
     /// Whether the proof has the approval that is required now, and was checked by the upstream or the CA that would

@@ -30,7 +30,9 @@ impl Plan {
             .filter(|(claim, user)| claim.user == user.id)?;
         let session = state.claimed_sso(context.client.sso_portal()?, claim, context.now_ms)?;
         let usable = session.usable_factors(state, context.now_ms);
-        let proof = usable.with_codes_where(|code| self.accepts_method(code, &session.proof));
+        let proof = usable.with_codes_where(|code| {
+            self.accepts_method(code, &session.proof) && self.meets_passkey_policy(state, code)
+        });
         let mut plan = self.clone().by_passkey();
         if !plan.is_met_by(state, &proof.without_unverified_passkeys()) {
             plan = self.clone();

@@ -160,11 +160,13 @@ impl Plan {
         if had_temporary && (has_temporary || !is_invited) {
             return;
         }
-        // A token that staff enrol at another client would open the console.
+        // A token that staff enrol at another client would open the console. No one expects the first login of staff
+        // whose role comes from a group, so the password is not enough for them at the console either.
         let is_staff_elsewhere = user.role != Role::User && self.kind != ClientKind::Console;
         let needs_invitation = had_temporary
             || !state.lets_password_enrol()
             || state.is_super_admin_of_directory(user)
+            || user.mapped_role.is_some()
             || (is_staff_elsewhere && state.level() >= Level::THIRD);
         if way == Enrolment::ByPassword && !needs_invitation {
             // The password alone would lead to a token, and that token around the passkey.

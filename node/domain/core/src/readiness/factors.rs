@@ -146,10 +146,11 @@ fn missing_factor(state: &State, client: &Client, plan: &Plan, has: &Credentials
         return Some(origin.map_or(Obstacle::NoPassword, |it| Obstacle::DirectoryDisabled(it.directory)));
     }
     let codes = Vec::from_iter(plan.factors.iter().copied().filter(|it| *it != Factor::Password));
-    let suits = |factor: Factor, token: &Arc<Token>| {
+    let fits = |factor: Factor, token: &Arc<Token>| {
         let kind = token.kind.code_kind();
         can_carry(plan, kind) && factor.is_met(kind, client.shows_pictures())
     };
+    let suits = |factor: Factor, token: &Arc<Token>| fits(factor, token) && plan.check_passkey(state, token).is_ok();
     let missing = (0..codes.len()).find(|last| !has_one_for_each(&codes[..=*last], &has.tokens, suits))?;
     let mut undelivered = has.unusable.iter().filter(|token| suits(codes[missing], token));
     let mut kinds = enrollable(plan, codes[missing].code_kinds()?);
@@ -159,6 +160,9 @@ fn missing_factor(state: &State, client: &Client, plan: &Plan, has: &Credentials
     }
     Some(match undelivered.find_map(|token| token.kind.channel()) {
         Some(channel) => Obstacle::NoGateway(channel),
+        None if has_one_for_each(&codes[..=missing], &has.tokens, fits) => {
+            Obstacle::Token(Holdings::RejectedPasskey, kinds)
+        }
         None => Obstacle::Token(holdings(state, has), kinds),
     })
 }

@@ -13,6 +13,7 @@
 
 mod factors;
 mod obstacle;
+mod passkeys;
 mod profile;
 mod report;
 mod transport;
@@ -25,6 +26,7 @@ pub(crate) use self::{
 };
 pub use self::{
     obstacle::{Exclusion, Holdings, Obstacle},
+    passkeys::{passkey_policies, passkey_requirements},
     report::{Cause, ClientReadiness, ConfigurationVersion, Reports},
 };
 use crate::{
@@ -177,15 +179,17 @@ impl<'a> Assessor<'a> {
 
     /// The rules as they apply to a user who is wherever a rule allows the login.
     fn rules_without_locations(&self) -> &[Arc<Rule>] {
-        let anywhere = |rule: &Arc<Rule>| {
-            let mut rule = Rule::clone(rule);
-            if rule.then != RuleAction::Refuse {
-                let when = &mut rule.settings.when;
-                (when.networks, when.places, when.attributes) = Default::default();
-            }
-            Arc::new(rule)
-        };
         let all = || self.state.rules().map(anywhere).collect();
         self.rules_without_locations.get_or_init(all)
     }
+}
+
+/// The rule without its conditions on the user's location, unless it refuses logins.
+fn anywhere(rule: &Arc<Rule>) -> Arc<Rule> {
+    let mut rule = Rule::clone(rule);
+    if rule.then != RuleAction::Refuse {
+        let when = &mut rule.settings.when;
+        (when.networks, when.places, when.attributes) = Default::default();
+    }
+    Arc::new(rule)
 }

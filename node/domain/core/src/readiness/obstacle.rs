@@ -80,6 +80,8 @@ pub enum Holdings {
     OnlyPasskeys,
     /// The user's tokens are of other kinds, or too few.
     OtherTokens,
+    /// The user has a passkey that would do, but for the passkey policy.
+    RejectedPasskey,
 }
 
 /// Why a user is not meant to use a client.

@@ -34,6 +34,9 @@ pub struct ApiToken {
     /// Whether its bearer may read the metrics. Its role is then [`Role::User`], which allows nothing else.
     #[cbor(n(7), skip_if = "crate::codec::is_false")]
     pub metrics: bool,
+    /// The scopes that limit its role, sorted; none for no limit.
+    #[n(8)]
+    pub scopes: Option<Box<[crate::ScopeId]>>,
 }
 
 impl ApiToken {

@@ -3,7 +3,7 @@
 //! `decide` has no Unicode tables and reads no distinguished names. So the node that receives a group's name works out
 //! how it is compared, and stores that with the name as its [`GroupKeys`].
 
-use std::{fmt, ops::Deref};
+use std::{collections::BTreeMap, fmt, ops::Deref};
 
 use minicbor::{Decode, Decoder, Encode, Encoder, data::Type, decode, encode};
 
@@ -67,6 +67,12 @@ impl Group {
         (scope.is_none() || scope == directory) && entry.map_or_else(is_named, |_| entry == member.entry())
     }
 
+    /// The digest of its distinguished name; none if it has only a plain name, or names another directory.
+    pub fn entry_in(&self, directory: DirectoryId) -> Option<Fingerprint> {
+        let keys = self.keys.as_ref()?;
+        keys.entry.filter(|_| keys.directory.is_none_or(|id| id == directory))
+    }
+
     /// Approximate size in a command, in bytes.
     pub fn size(&self) -> usize {
         let keys = self
@@ -92,6 +98,43 @@ impl Group {
     fn entry(&self) -> Option<Fingerprint> {
         self.keys.as_ref()?.entry
     }
+}
+
+/// Many named groups, indexed so that testing a membership does not take longer with each of them.
+#[derive(Debug, Default)]
+pub(crate) struct GroupSet(BTreeMap<u64, Vec<Group>>);
+
+impl GroupSet {
+    pub fn new<'a>(groups: impl IntoIterator<Item = &'a Group>) -> Self {
+        let mut set = Self::default();
+        for group in groups {
+            let unqualified = group.folded().split_once('\\').map(|(_, name)| hash(name.as_bytes()));
+            for key in Self::keys(group).chain(unqualified) {
+                set.0.entry(key).or_default().push(group.clone());
+            }
+        }
+        set
+    }
+
+    /// Whether [`Group::means`] holds for one of them.
+    pub fn has(&self, member: &Group, directory: Option<DirectoryId>) -> bool {
+        let mut candidates = Self::keys(member).filter_map(|key| self.0.get(&key)).flatten();
+        candidates.any(|group| group.means(member, directory))
+    }
+
+    /// A hash of everything that groups are compared by.
+    fn keys(group: &Group) -> impl Iterator<Item = u64> {
+        let folded = group.keys.as_ref().and_then(|keys| keys.folded.as_deref());
+        let names = [Some(&*group.name), folded].into_iter().flatten();
+        let entry = group.entry().map(|entry| hash(&entry.0));
+        names.map(|name| hash(name.as_bytes())).chain(entry)
+    }
+}
+
+/// Ignores the case of ASCII letters. A collision costs only a comparison.
+fn hash(bytes: &[u8]) -> u64 {
+    let step = |hash: u64, byte: &u8| hash.wrapping_mul(31).wrapping_add(byte.to_ascii_lowercase().into());
+    bytes.iter().fold(0, step)
 }
 
 impl<T: Into<Box<str>>> From<T> for Group {
@@ -128,6 +171,41 @@ impl<'b, Ctx> Decode<'b, Ctx> for Group {
         match decoder.datatype()? {
             Type::String => Ok(decoder.str()?.into()),
             _ => <(Box<str>, GroupKeys)>::decode(decoder, ctx).map(|(name, keys)| Group::new(name, keys)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_set_finds_exactly_what_its_groups_mean() {
+        let (corp, lab) = (Some(DirectoryId(1)), Some(DirectoryId(2)));
+        let group = |name: &str, folded: Option<&str>, dn: Option<&str>, directory| {
+            let keys = GroupKeys {
+                entry: dn.map(GroupKeys::digest),
+                folded: folded.map(Into::into),
+                directory,
+            };
+            Group::new(name, keys)
+        };
+        let groups = [
+            Group::from("Staff"),
+            Group::from("staff"),
+            group("Ärzte", Some("ärzte"), None, None),
+            group("ärzte", None, Some("cn=ärzte"), None),
+            group("CORP\\Staff", None, None, corp),
+            group("CN=Ärzte", None, Some("cn=ärzte"), None),
+        ];
+        for (wanted, member) in groups
+            .iter()
+            .flat_map(|one| groups.iter().map(move |other| (one, other)))
+        {
+            for directory in [None, corp, lab] {
+                let found = GroupSet::new([wanted]).has(member, directory);
+                assert_eq!(found, wanted.means(member, directory), "{wanted} and {member}");
+            }
         }
     }
 }

@@ -24,6 +24,7 @@ mod machine_guesses;
 mod network;
 mod network_login;
 mod outline;
+mod passkey;
 mod password_rules;
 mod pending;
 mod policy;
@@ -45,6 +46,7 @@ mod user;
 
 pub(crate) use self::approval::Proven;
 pub(crate) use self::console::host_of;
+pub(crate) use self::group::GroupSet;
 pub(crate) use self::network_login::PlannedOptions;
 pub use self::{
     access::{ApiToken, JoinToken},
@@ -68,6 +70,7 @@ pub use self::{
     network::{Cidr, MalformedCidr, site_of},
     network_login::{NameOwner, NetworkLogin, NetworkSession, OuterName, SealedTlsSession},
     outline::Outline,
+    passkey::{Aaguid, AttestedModel, MalformedAaguid, PasskeyFacts, PasskeyPolicy},
     password_rules::PasswordRules,
     pending::{Pending, PreviousObject},
     policy::{Pins, Policy},
@@ -77,7 +80,7 @@ pub use self::{
     rare::Rare,
     reset::{Reset, ResetAddress, ResetClaim, ResetStage},
     retention::Retention,
-    role::{Mfa, Role, RoleRule, Trust, is_multi_factor},
+    role::{MappedRole, Mfa, Role, RoleRule, Trust, is_multi_factor},
     sent::{Channel, Dispatch, Report, SentCode, StartedLogin},
     session::{SessionOffer, SessionRecord, SpentForm},
     sso::{SharedProof, SsoClaim, SsoSession, SsoUse},

@@ -4,7 +4,10 @@ use crate::{
     audit::{ChangeKind, Object},
     command::Actor,
     configuration::Item,
-    configured::{AnyRecord, Application, Client, Directory, RiskPolicy, Rule, RuleId},
+    configured::{
+        AnyRecord, Application, AttestationSource, Client, Directory, RiskPolicy, RoleMapping, RoleMappingId, Rule,
+        RuleId,
+    },
     ids::{NodeId, PendingId, Revision},
     records::Policy,
 };
@@ -72,6 +75,17 @@ pub enum PreviousObject {
     /// Everything that a configuration file has changed.
     #[n(6)]
     Configuration(#[n(0)] Vec<Item>),
+    /// A role mapping; `former` is none if the change created it.
+    #[n(10)]
+    RoleMapping {
+        #[n(0)]
+        id: RoleMappingId,
+        #[n(1)]
+        former: Option<Box<RoleMapping>>,
+    },
+    /// An attestation source.
+    #[n(15)]
+    AttestationSource(#[n(0)] Box<AttestationSource>),
 }
 
 impl PreviousObject {
@@ -79,11 +93,13 @@ impl PreviousObject {
     pub fn object(&self) -> Object {
         match self {
             PreviousObject::Rule { id, .. } => Object::Rule(*id),
+            PreviousObject::RoleMapping { id, .. } => Object::RoleMapping(*id),
             PreviousObject::Policy(_) => Object::Policy,
             PreviousObject::Client(client) => Object::Client(client.id),
             PreviousObject::Application(application) => Object::Application(application.id),
             PreviousObject::Directory(directory) => Object::Directory(directory.id),
             PreviousObject::RiskPolicy(policy) => Object::RiskPolicy(policy.id),
+            PreviousObject::AttestationSource(source) => Object::AttestationSource(source.id),
             PreviousObject::Configuration(_) => Object::Configuration,
         }
     }
@@ -100,11 +116,13 @@ impl PreviousObject {
     pub(crate) fn record(&self) -> Option<&dyn AnyRecord> {
         match self {
             PreviousObject::Rule { former, .. } => Some(former.as_deref()?),
+            PreviousObject::RoleMapping { former, .. } => Some(former.as_deref()?),
             PreviousObject::Policy(_) | PreviousObject::Configuration(_) => None,
             PreviousObject::Client(client) => Some(&**client),
             PreviousObject::Application(application) => Some(&**application),
             PreviousObject::Directory(directory) => Some(&**directory),
             PreviousObject::RiskPolicy(policy) => Some(&**policy),
+            PreviousObject::AttestationSource(source) => Some(&**source),
         }
     }
 }

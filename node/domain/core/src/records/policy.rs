@@ -81,6 +81,10 @@ pub struct Policy {
     /// Whether administrators get no email about important alerts.
     #[cbor(n(21), skip_if = "crate::codec::is_false")]
     pub mutes_alerts: bool,
+    /// Whether only super admins may change other admins, and give the admin role. None means that no one has made the
+    /// choice: admins may, and administrators are warned.
+    #[n(22)]
+    pub protects_admins: Option<bool>,
 }
 
 impl Policy {
@@ -194,6 +198,7 @@ impl Default for Policy {
             mutes_notices: false,
             mutes_alerts: false,
             reminders: None,
+            protects_admins: None,
         }
     }
 }

@@ -1,7 +1,7 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    configured::Factor,
+    configured::{Factor, RoleMappingId, ScopeId},
     limits,
     records::{Policy, User},
 };
@@ -36,6 +36,17 @@ impl Role {
     pub fn has_mfa_by_default(self) -> bool {
         self != Role::User
     }
+}
+
+/// Where a role comes from that was not set by hand.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct MappedRole {
+    /// The mappings that give it, sorted.
+    #[n(0)]
+    pub mappings: Box<[RoleMappingId]>,
+    /// The scopes that were set by hand. The user has them again when the role ends.
+    #[n(1)]
+    pub own_scopes: Option<Box<[ScopeId]>>,
 }
 
 /// What the policy says for a role.
@@ -117,6 +128,11 @@ impl Policy {
         &self.roles[role as usize]
     }
 
+    /// Whether [`Policy::protects_admins`] leaves the users of this role to super admins.
+    pub fn protects(&self, role: Role) -> bool {
+        role == Role::Admin && self.protects_admins == Some(true)
+    }
+
     /// The setting for a new user of this role.
     pub fn default_mfa(&self, role: Role) -> Mfa {
         match self.role(role).mfa_by_default.unwrap_or(role.has_mfa_by_default()) {
@@ -127,6 +143,22 @@ impl Policy {
 }
 
 impl User {
+    /// Sets the role. One that rises brings [`Policy::default_mfa`], but never removes [`Mfa::Required`].
+    pub(crate) fn set_role(&mut self, role: Role, policy: &Policy) {
+        if role > self.role && self.mfa != Mfa::Required {
+            self.mfa = policy.default_mfa(role);
+        }
+        self.role = role;
+    }
+
+    /// The scopes that were set by hand, whether they are in force or not.
+    pub(crate) fn own_scopes(&self) -> Option<&[ScopeId]> {
+        match &self.mapped_role {
+            Some(mapped) => mapped.own_scopes.as_deref(),
+            None => self.scopes.as_deref(),
+        }
+    }
+
     /// Whether the user needs more than one factor to log in.
     pub fn needs_mfa(&self, policy: &Policy) -> bool {
         match self.mfa {

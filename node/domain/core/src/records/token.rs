@@ -3,7 +3,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     ids::{Revision, Sealed, SessionId, TokenId, UserId},
     level::Level,
-    records::{Channel, CodeKind, Invitation, Rare, rare::with_rare_fields},
+    records::{Channel, CodeKind, Invitation, PasskeyFacts, Rare, rare::with_rare_fields},
 };
 
 /// The hash in an HMAC-based one-time code (RFC 6238, section 1.2).
@@ -337,6 +337,8 @@ pub struct RareTokenFields {
     pub earlier_codes_ms: Option<Box<[u64]>>,
     /// The host name that a passkey is bound to. None for passkeys that were added before the fourth level.
     pub relying_party: Option<Box<str>>,
+    /// What is known about a passkey's authenticator. One from before the fourth level has none until it is used.
+    pub passkey: Option<Box<PasskeyFacts>>,
 }
 
 with_rare_fields! {
@@ -361,6 +363,7 @@ with_rare_fields! {
         15: returns_to,
         16: earlier_codes_ms,
         17: relying_party,
+        18: passkey,
     }
 }
 
@@ -467,6 +470,15 @@ impl Token {
     /// Whether its user has begun to register it and has not finished.
     pub fn is_awaited(&self) -> bool {
         self.awaited.is_some() && self.standing == Standing::Unverified
+    }
+
+    /// Ends its validity, earlier than any time to which the cluster's clock could be turned back.
+    pub(crate) fn expire(&mut self) {
+        self.expires_ms = Some(0);
+        if self.kind == TokenKind::Registration {
+            // Otherwise a reminder would make its codes valid again.
+            self.earlier_codes_ms = Some(Box::default());
+        }
     }
 
     /// Whether its validity has ended.

@@ -3,7 +3,7 @@ use std::fmt;
 use minicbor::{Decode, Encode};
 
 use crate::{
-    configured::{Origin, RememberedPassword},
+    configured::{Origin, RememberedPassword, ScopeId},
     ids::{Revision, Sealed, TokenId, UserId},
     records::{
         Channel, ClientKind, CodeKind, CodeKinds, Local, Mfa, PasswordRules, Pins, Policy, Rare, Role, Trust,
@@ -127,6 +127,11 @@ pub struct RareUserFields {
     /// Since when a new user of a directory waits for an automatic invitation, in ms since 1970. Any invitation or
     /// factor ends the wait.
     pub uninvited_since_ms: Option<u64>,
+    /// The scopes that limit the user's role, sorted; none for no limit. They stay when the user loses the role, so
+    /// that no one lifts the limit by taking the role and giving it back.
+    pub scopes: Option<Box<[ScopeId]>>,
+    /// Set while the role and the scopes come from directory groups.
+    pub mapped_role: Option<Box<super::MappedRole>>,
 }
 
 with_rare_fields! {
@@ -165,6 +170,8 @@ with_rare_fields! {
         29: guesses_by_machine,
         30: ldap_guesses,
         31: uninvited_since_ms,
+        32: scopes,
+        33: mapped_role,
     }
 }
 

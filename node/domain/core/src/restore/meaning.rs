@@ -62,6 +62,7 @@ impl ChangeKind {
             // The directory says so again when it is next asked.
             Kind::SyncPerson               => Nothing,
             Kind::LeaveDirectory           => Nothing,
+            Kind::MapRole                  => Nothing,
             Kind::SetUserAccess            => Changes,
             Kind::SetRoleRule              => Changes,
             Kind::RequirePasswordChange    => Changes,

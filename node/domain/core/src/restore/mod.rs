@@ -49,7 +49,7 @@ use crate::{
     event::evolve,
     ids::{NodeId, Stamp, TokenId, UserId},
     level::Level,
-    limits,
+    limits, mapped_roles,
     outcome::Refusal,
     records::{Authorities, ClientKind, Cluster, Endorsement, KeysInUse},
     state::State,
@@ -139,6 +139,7 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &LaterAudi
     };
     let (suspended, used_up) = tokens::invalidate_used_codes(&mut state, since, window);
     let (withdrawn, undone) = since.repeat(&mut state);
+    review_roles(&mut state, founding.node);
     let removed = since.remove_credentials(&mut state);
     let enrolled = since.mark_enrolled(&mut state);
     since.update_risk(&mut state);
@@ -195,6 +196,15 @@ fn take_back_all(state: &mut State, node: NodeId) -> usize {
         events.iter().for_each(|event| evolve(state, event));
     }
     waiting.len()
+}
+
+/// A role mapping or a directory may have been taken back or withdrawn.
+fn review_roles(state: &mut State, node: NodeId) {
+    let revision = state.next_revision();
+    for event in mapped_roles::review_all(state, revision, node) {
+        evolve(state, &event);
+        state.spend(revision);
+    }
 }
 
 fn forget_recent_activity(state: &mut State) {

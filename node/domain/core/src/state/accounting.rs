@@ -15,7 +15,8 @@ use crate::{
 impl State {
     /// A RADIUS session by ID. It may have ended.
     pub fn radius_session(&self, id: RadiusSessionId) -> Option<&Arc<RadiusSession>> {
-        self.memory.accounting.rows().get(&id)
+        let session = self.memory.accounting.rows().get(&id);
+        session.filter(|it| self.shows_owner(it.facts.user))
     }
 
     /// The RADIUS sessions that have not expired, the newest first, after the one with this start and ID.

@@ -32,6 +32,7 @@ mod recent_passwords;
 mod resets;
 mod risk;
 mod saved_codes;
+mod scope_filter;
 mod sealed;
 mod serial_blocks;
 mod sessions;
@@ -51,6 +52,7 @@ pub use self::image::{DamagedImage, DecodedRow, StateBuilder};
 pub(crate) use self::memory::{
     Delay, Memory, RememberedVerdict, SendCount, SourceDigest, TrustOffer, next_midnight_ms,
 };
+pub use self::scope_filter::ScopeFilter;
 pub use self::sealed::SealedPlace;
 use self::{devices::Devices, machines::Fleet, name_order::NameOrder, networks::Networks};
 pub(crate) use self::{expiring::Expiring, table::Table};
@@ -115,6 +117,8 @@ pub struct State {
     serial_blocks: serial_blocks::SerialBlocks,
     isolations: Arc<isolations::Isolations>,
     forked: Option<Arc<isolations::Forked>>,
+    /// Never set in the replicated state.
+    filter: Option<Arc<ScopeFilter>>,
 }
 
 impl State {
@@ -182,7 +186,7 @@ impl State {
 
     /// A user by ID.
     pub fn user(&self, id: UserId) -> Option<&Arc<User>> {
-        self.users.get(&id)
+        self.users.get(&id).filter(|user| self.shows_user(user))
     }
 
     /// A user by canonical name.
@@ -197,12 +201,12 @@ impl State {
 
     /// Users in the order of their IDs, which is much faster than that of their names.
     pub fn users_by_id(&self) -> impl Iterator<Item = &Arc<User>> + '_ {
-        self.users.values()
+        self.users.values().filter(|user| self.shows_user(user))
     }
 
     /// How many users there are.
     pub fn user_count(&self) -> usize {
-        self.users.len()
+        self.filter().map_or(self.users.len(), |_| self.users_by_id().count())
     }
 
     /// The users who may use the console, in the order of their IDs.
@@ -217,7 +221,7 @@ impl State {
 
     /// A token by ID.
     pub fn token(&self, id: TokenId) -> Option<&Arc<Token>> {
-        self.tokens.get(&id)
+        self.tokens.get(&id).filter(|token| self.shows_token(token))
     }
 
     /// The tokens of a user, oldest first.
@@ -236,7 +240,8 @@ impl State {
 
     /// How many tokens are in stock.
     pub fn stock_count(&self) -> usize {
-        self.stock.len()
+        self.filter()
+            .map_or(self.stock.len(), |_| self.stock_after(None).count())
     }
 
     /// Tokens in the order of their IDs, starting after `after`.
@@ -244,12 +249,13 @@ impl State {
         let tokens = self.tokens.range(after.unwrap_or_default()..=TokenId(u64::MAX));
         tokens
             .map(|(_, token)| token)
-            .filter(move |token| Some(token.id) != after)
+            .filter(move |token| Some(token.id) != after && self.shows_token(token))
     }
 
     /// How many tokens there are.
     pub fn token_count(&self) -> usize {
-        self.tokens.len()
+        self.filter()
+            .map_or(self.tokens.len(), |_| self.tokens_after(None).count())
     }
 
     /// How many clients there are.
@@ -330,7 +336,7 @@ impl State {
         users.take_while(move |user| *user.name.domain == *domain)
     }
 
-    /// The groups that rules, clients, applications, reply rules and directories name. Some may be repeated.
+    /// The groups that rules, clients, applications, reply rules, directories and scopes name. Some may be repeated.
     pub fn named_groups(&self) -> impl Iterator<Item = &crate::Group> {
         self.group_uses().map(|(_, group)| group)
     }
@@ -360,12 +366,18 @@ impl State {
         let invited = self
             .directories()
             .flat_map(|it| repeat(Object::Directory(it.id)).zip(it.invited_groups()));
+        let scopes = self
+            .scopes()
+            .flat_map(|it| repeat(Object::Scope(it.id)).zip(&it.groups));
+        let roles = self.role_mappings().map(|it| (Object::RoleMapping(it.id), &it.group));
         rules
             .chain(clients)
             .chain(mapped)
             .chain(approvers)
             .chain(replies)
             .chain(invited)
+            .chain(roles)
+            .chain(scopes)
     }
 
     /// What authenticator apps show above the codes of new tokens.

@@ -152,8 +152,10 @@ impl State {
                     items.iter_mut().for_each(|item| item.with_secrets(&swap));
                 }
                 PreviousObject::Rule { .. }
+                | PreviousObject::RoleMapping { .. }
                 | PreviousObject::Policy(_)
                 | PreviousObject::Application(_)
+                | PreviousObject::AttestationSource(_)
                 | PreviousObject::RiskPolicy(_) => {}
             });
         }

@@ -36,6 +36,8 @@ pub enum Capability {
     /// The admin role. Only the extended search lists this and the following things.
     #[strum(serialize = "admin_role")]
     Admin,
+    /// The right to add an account to a directory group that gives a role.
+    MappedGroup,
     /// The cookies of a browser that is signed in.
     Session,
     /// The OpenID Connect tokens that an application has for the user.

@@ -7,12 +7,12 @@ use std::{
 };
 
 use crate::{
-    configured::DirectoryId,
+    configured::{DirectoryId, RoleMappingId},
     ids::{Revision, Sealed, TokenId, UserId},
     method, plan,
-    records::{Channel, CodeKind, Group, Role, Token, User, UserName},
+    records::{Channel, CodeKind, Group, PasskeyPolicy, Role, Token, User, UserName},
     state::State,
-    weakest::Capability,
+    weakest::{Capability, staff::Holders},
 };
 
 /// The users that [`with_new_users`] adds. Real IDs are random.
@@ -71,10 +71,13 @@ pub(super) fn cohorts(states: &[&State], only: Option<&BTreeSet<UserId>>, now_ms
     cohorts.into_iter().map(|(_, cohort)| cohort).collect()
 }
 
-/// The groups and patterns of names that rules and clients ask about.
+/// The groups, patterns of names and passkeys that rules, clients and applications ask about, and the staff who can
+/// take users over.
 struct Named<'a> {
     groups: BTreeSet<&'a Group>,
     patterns: BTreeSet<&'a str>,
+    staff: [Holders<'a>; 2],
+    passkey_policies: Vec<&'a PasskeyPolicy>,
 }
 
 impl<'a> Named<'a> {
@@ -84,6 +87,8 @@ impl<'a> Named<'a> {
         Named {
             groups: of_rules.chain(of_clients).collect(),
             patterns: state.rules().filter_map(|rule| rule.when.user.as_deref()).collect(),
+            staff: [Role::Helpdesk, Role::Admin].map(|role| Holders::of(state, role)),
+            passkey_policies: state.applications().filter_map(|it| it.passkeys.as_ref()).collect(),
         }
     }
 }
@@ -93,11 +98,15 @@ impl<'a> Named<'a> {
 struct Look<'a> {
     role: Role,
     directory: Option<DirectoryId>,
-    flags: [bool; 13],
+    flags: [bool; 14],
+    reached_by: [(bool, Option<RoleMappingId>); 2],
     groups: Vec<&'a Group>,
     patterns: Vec<bool>,
-    tokens: Vec<(CodeKind, Capability, u8, [bool; 4])>,
+    tokens: Vec<TokenLook>,
 }
+
+/// A token's kind, what it takes, its standing, its flags, and which passkey policies accept it.
+type TokenLook = (CodeKind, Capability, u8, [bool; 4], Vec<bool>);
 
 impl<'a> Look<'a> {
     fn of(state: &State, named: &'a Named<'_>, user: &User, now_ms: u64) -> Self {
@@ -111,11 +120,17 @@ impl<'a> Look<'a> {
                 token.of_directory,
             ];
             let (kind, thing) = (token.kind.code_kind(), Capability::of_token(token));
-            (kind, thing, token.standing as u8, flags)
+            let policies = named.passkey_policies.iter();
+            let accepted = Vec::from_iter(policies.map(|it| it.check_token(state, token).is_ok()));
+            (kind, thing, token.standing as u8, flags, accepted)
         };
         let mut tokens = Vec::from_iter(state.tokens_of(user.id).map(look));
         tokens.sort();
         let is_member = |group: &&Group| plan::is_in_any(user, std::slice::from_ref(*group));
+        let reach = |staff: &Holders<'_>| match staff.reaching(user) {
+            Some(_) => (true, staff.mapping_reaching(user)),
+            None => (false, None),
+        };
         let enrol_by_ms = user.local.as_ref().and_then(|local| local.enrol_by_ms);
         Look {
             role: user.role,
@@ -134,7 +149,9 @@ impl<'a> Look<'a> {
                 user.listed_address(Channel::Email, now_ms).is_some(),
                 user.listed_address(Channel::Sms, now_ms).is_some(),
                 enrol_by_ms.is_some_and(|by_ms| by_ms <= now_ms),
+                user.mapped_role.is_some(),
             ],
+            reached_by: named.staff.each_ref().map(reach),
             groups: named.groups.iter().copied().filter(is_member).collect(),
             patterns: Vec::from_iter(named.patterns.iter().map(|it| plan::is_named_like(&user.name, it))),
             tokens,

@@ -1,17 +1,17 @@
-//! The ways in that no setting of a client closes: the admin role, and a remembered login that was stolen. Also
-//! those that remain for a while at an isolated node after they were closed.
+//! The ways in that no setting of a client closes: the admin role, a group that gives a role, and a remembered login
+//! that was stolen. Also those that remain for a while at an isolated node after they were closed.
 
 use std::collections::BTreeSet;
 
 use strum::IntoEnumIterator;
 
 use crate::{
-    configured::Client,
+    configured::{Client, RoleMappingId},
     gate::RememberedKind,
     ids::UserId,
-    records::Role,
+    records::{Role, User},
     state::State,
-    weakest::{Action, Capabilities, Capability, Fix, Step, Way},
+    weakest::{Action, Capabilities, Capability, Fix, Step, Way, staff::Holders},
 };
 
 /// The further ways in as a user who has these ordinary ones.
@@ -37,20 +37,55 @@ pub(super) fn ways(state: &State, user: UserId, ordinary: &[Way]) -> Vec<Way> {
             ..way.clone()
         }));
     }
-    clients.clear();
-    let is_open_to_admins = |way: &&Way| {
-        way.role < Role::SuperAdmin || state.client_kind(way.client).is_some_and(|kind| !kind.guards_staff())
-    };
-    let open = ordinary.iter().filter(is_open_to_admins);
-    ways.extend(open.filter(|way| clients.insert(way.client)).map(|way| Way {
-        things: Capabilities::from_iter([Capability::Admin]),
-        steps: vec![
-            step(Action::Administer, Some(Fix::AdminRole)),
-            step(Action::LogIn(way.client), None),
-        ],
-        ..way.clone()
-    }));
+    if let Some(user) = state.user(user) {
+        ways.extend(by_admins(state, user, ordinary));
+        ways.extend(by_helpdesk_groups(state, user, ordinary));
+    }
     ways
+}
+
+/// An admin replaces the credentials of a user within reach. One without scopes can also weaken a client.
+fn by_admins(state: &State, user: &User, ordinary: &[Way]) -> Vec<Way> {
+    let admins = Holders::of(state, Role::Admin);
+    let (is_reached, reaching_mapping) = (admins.reaching(user).is_some(), admins.mapping_reaching(user));
+    let (mut clients, mut ways) = (BTreeSet::new(), Vec::new());
+    for way in ordinary.iter().filter(|way| clients.insert(way.client)) {
+        let can_weaken = state.client_kind(way.client).is_some_and(|kind| !kind.guards_staff());
+        if !(is_reached || (can_weaken && admins.has_unlimited())) {
+            continue;
+        }
+        let way = Way {
+            things: Capabilities::from_iter([Capability::Admin]),
+            steps: vec![
+                step(Action::Administer, Some(Fix::AdminRole)),
+                step(Action::LogIn(way.client), None),
+            ],
+            ..way.clone()
+        };
+        let mapping = reaching_mapping.or(admins.unlimited_mapping().filter(|_| can_weaken));
+        ways.extend(mapping.map(|mapping| by_group(&way, Capability::Admin, mapping)));
+        ways.push(way);
+    }
+    ways
+}
+
+fn by_helpdesk_groups(state: &State, user: &User, ordinary: &[Way]) -> Vec<Way> {
+    let Some(mapping) = Holders::of(state, Role::Helpdesk).mapping_reaching(user) else {
+        return Vec::new();
+    };
+    let helped = ordinary.iter().filter(|way| way.things.contains(Capability::Helpdesk));
+    helped.map(|way| by_group(way, Capability::Helpdesk, mapping)).collect()
+}
+
+/// The same way for an intruder who gets its role by joining a group.
+fn by_group(way: &Way, role: Capability, mapping: RoleMappingId) -> Way {
+    let others = way.things.iter().filter(|thing| *thing != role);
+    let joining = step(Action::JoinGroup(mapping), Some(Fix::RoleMapping(mapping)));
+    Way {
+        things: others.chain([Capability::MappedGroup]).collect(),
+        steps: [joining].into_iter().chain(way.steps.iter().copied()).collect(),
+        ..way.clone()
+    }
 }
 
 fn step(action: Action, fix: Option<Fix>) -> Step {

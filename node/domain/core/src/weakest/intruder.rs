@@ -20,6 +20,7 @@ use crate::{
         Action, Capabilities, Capability, Fix, Step, Way,
         client_class::{Approach, ClientClass},
         login::{Gains, Login, logins, replays},
+        staff::{Holders, Limit},
     },
 };
 
@@ -58,6 +59,8 @@ struct Search<'a> {
     user: UserId,
     now_ms: u64,
     budget: &'a mut u64,
+    /// The scopes of a helpdesk that reaches the user, if there is one.
+    helpdesk: Option<Limit<'a>>,
     /// The most codes that any login asks for. The intruder takes that many tokens of a kind.
     copies: usize,
     /// Positions that are still to be explored, the one with the fewest things and steps first.
@@ -85,6 +88,7 @@ pub(super) fn ways(
         user: user.id,
         now_ms,
         budget,
+        helpdesk: Holders::of(state, Role::Helpdesk).reaching(user),
         copies: copies.unwrap_or(0).max(1),
         open: BTreeMap::new(),
         seen: BTreeMap::new(),
@@ -278,6 +282,7 @@ impl Search<'_> {
 
     /// Takes each action of the helpdesk that the chain does not have yet.
     fn try_helpdesk(&mut self, at: &Position, user: &User) {
+        let Some(scopes) = self.helpdesk else { return };
         let new = |kind, number| at.new_token(at.next_token(number), user.id, kind);
         let temporary = TokenKind::Temporary {
             uses: 1,
@@ -309,7 +314,8 @@ impl Search<'_> {
         }
         for (action, changes) in actions {
             let is_new = at.steps.iter().all(|step| step.action != action || step.fix.is_none());
-            if let Some(next) = is_new.then(|| at.as_helpdesk(user.id, action, &changes)).flatten() {
+            let next = is_new.then(|| at.as_helpdesk(scopes, user.id, action, &changes));
+            if let Some(next) = next.flatten() {
                 self.add(next);
             }
         }
@@ -388,13 +394,16 @@ impl Position {
                 .filter(|it| it.kind == kind && self.gains.tokens.contains(&it.id));
             // A new sheet of recovery codes replaces the previous one.
             let is_sheet = kind.code_kind() == CodeKind::Recovery;
-            let wanted = if is_sheet { 1 } else { copies };
-            for _ in held.count()..wanted {
-                let token = Arc::new(Token {
+            let keys = (kind == TokenKind::Passkey).then(|| super::passkeys::obtainable(&self.state));
+            let wanted = keys.as_ref().map_or(if is_sheet { 1 } else { copies }, Vec::len);
+            for place in held.count()..wanted {
+                let mut token = Token {
                     kind,
                     used: Used::nothing(kind.code_kind()),
                     ..Token::first(self.next_token(0), user, Sealed::default())
-                });
+                };
+                token.passkey = keys.as_ref().map(|keys| Box::new(keys[place].clone()));
+                let token = Arc::new(token);
                 self.gains.tokens.push(token.id);
                 self.state.put_token(token.clone());
                 tokens.push(token);
@@ -409,7 +418,7 @@ impl Position {
     }
 
     /// The position after these changes, if the helpdesk may make them. It holds the tokens that it creates.
-    fn as_helpdesk(&self, user: UserId, action: Action, changes: &[Change]) -> Option<Position> {
+    fn as_helpdesk(&self, scopes: Limit<'_>, user: UserId, action: Action, changes: &[Change]) -> Option<Position> {
         let (mut next, id, revision) = (self.clone(), ApiTokenId(u64::MAX), Revision::default());
         let (name, verifier, role) = (Box::default(), Sealed::default(), Role::Helpdesk);
         next.state.put_api_token(ApiToken {
@@ -421,6 +430,7 @@ impl Position {
             role,
             client: None,
             metrics: false,
+            scopes: scopes.map(Box::from),
         });
         let actor = Actor::ApiToken {
             id,

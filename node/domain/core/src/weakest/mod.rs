@@ -13,8 +13,9 @@
 //! - It assumes that the intruder is rated Safe, and can come from any place that a rule names, through a VPN or proxy.
 //! - It assumes that anyone can forge a remembered station, and that a migration upstream asks for a token.
 //! - It assumes that the intruder can cut off, or wait for the isolation of, any node that a client names.
-//! - The admin role and stolen sessions open almost every client whatever its settings, so only the extended search
-//!   lists them (`extended`).
+//! - A role counts only for the users whom one of its holders reaches (`staff`).
+//! - The admin role, mapped groups and stolen sessions open almost every client whatever its settings, so only the
+//!   extended search lists them (`extended`).
 
 mod capabilities;
 mod client_class;
@@ -22,7 +23,9 @@ mod cohort;
 mod extended;
 mod intruder;
 mod login;
+mod passkeys;
 mod relayed;
+mod staff;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,7 +33,7 @@ pub use self::capabilities::{Capabilities, Capability};
 use self::{client_class::ClientClass, cohort::Cohort};
 use crate::{
     command::{Administer, Command},
-    configured::{ApplicationId, ClientId, ResetProfileId, RuleId},
+    configured::{ApplicationId, ClientId, ResetProfileId, RoleMappingId, RuleId},
     decide::apply_decoded,
     ids::UserId,
     limits,
@@ -96,6 +99,8 @@ pub enum Action {
     ReplaceToken,
     /// Replaces the user's credentials or weakens the client, as an admin.
     Administer,
+    /// Joins the group of a role mapping, and so gets its role.
+    JoinGroup(RoleMappingId),
 }
 
 /// A setting that breaks a chain.
@@ -137,6 +142,8 @@ pub enum Fix {
     HelpdeskRole,
     /// Who has the admin role.
     AdminRole,
+    /// This role mapping, and who can change its group.
+    RoleMapping(RoleMappingId),
 }
 
 impl Way {
@@ -156,7 +163,7 @@ pub fn weakest(state: &State, user: Option<UserId>, now_ms: u64) -> Ways {
     search(state, user, now_ms, |_, _, _| Vec::new())
 }
 
-/// As [`weakest`], and also the ways that take the admin role or a stolen remembered login.
+/// As [`weakest`], and also the ways that take the admin role, a mapped group or a stolen remembered login.
 pub fn weakest_extended(state: &State, user: Option<UserId>, now_ms: u64) -> Ways {
     search(state, user, now_ms, extended::ways)
 }

@@ -7,7 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use data_encoding::HEXLOWER;
 use quorate_core::audit::{ChangeKind, Object};
-use quorate_core::{Change, Command, Level, Outcome, Refusal, ReplyAttribute, SealedPlace, State, UserId};
+use quorate_core::command::ConsumeCode;
+use quorate_core::{
+    Aaguid, Anchor, AttestedModel, Change, Command, Fingerprint, Level, Outcome, PasskeyFacts, PasskeyPolicy, Refusal,
+    ReplyAttribute, SealedPlace, State, UserId,
+};
 use strum::{EnumCount, IntoEnumIterator, VariantNames};
 
 use crate::{
@@ -59,6 +63,36 @@ fn every_command_and_change_keeps_its_bytes() {
     }
 }
 
+/// The usual samples of these changes were released without scopes.
+#[test]
+fn assigned_scopes_keep_their_bytes() {
+    let all = crate::script::scopes::assignments().map(|(name, change)| (name, samples::administer(change)));
+    let now = Vec::from_iter(all.iter().map(|(name, command)| (name.to_string(), command.to_bytes())));
+    let frozen = thaw("scopes.txt", &now);
+    for (name, command) in all {
+        assert_eq!(Command::from_bytes(&frozen[name]).unwrap(), command, "{name}");
+    }
+}
+
+#[test]
+fn mapped_roles_keep_their_bytes() {
+    let mut world = crate::script::World::founded(quorate_core::Level::FOURTH);
+    world.run_lines(&[
+        "admin create-directory hq domain=corp groups=on ; create-scope own ; create-scope clinic",
+        "sync hq hal groups=it/desk",
+        "admin set-access hal scopes=own ; create-role-mapping desk role=helpdesk scopes=clinic",
+        "try narrower 600s change-role-mapping desk role=auditor scopes=clinic",
+    ]);
+    let user = &**world.state.users_by_id().next().unwrap();
+    let pending = &**world.state.pending().next().unwrap();
+    let now = [("user", minicbor::to_vec(user)), ("pending", minicbor::to_vec(pending))];
+    let now = Vec::from(now.map(|(name, bytes)| (name.to_owned(), bytes.unwrap())));
+    let frozen = thaw("role_mappings.txt", &now);
+    assert_eq!(minicbor::decode::<quorate_core::User>(&frozen["user"]).unwrap(), *user);
+    let thawed = minicbor::decode::<quorate_core::Pending>(&frozen["pending"]);
+    assert_eq!(thawed.unwrap(), *pending);
+}
+
 #[test]
 fn every_change_kind_keeps_its_own_number() {
     let row = |kind: ChangeKind| (kind.into_str().to_owned(), minicbor::to_vec(kind).unwrap());
@@ -107,6 +141,32 @@ fn every_step_and_protocol_of_the_identity_provider_keeps_its_bytes() {
         assert_eq!(Command::from_bytes(&frozen[name]).unwrap(), command, "{name}");
         assert_eq!(command.required_level(), Level::THIRD, "{name}");
     }
+}
+
+#[test]
+fn passkey_policies_and_facts_keep_their_bytes() {
+    let (aaguid, anchors) = (Aaguid([7; 16]), [Fingerprint([8; 16])].into());
+    let policy = PasskeyPolicy {
+        device_bound: true,
+        models: Some([aaguid].into()),
+    };
+    let facts = PasskeyFacts {
+        is_synced: true,
+        attested: Some(AttestedModel { aaguid, anchors }),
+    };
+    let login = Command::ConsumeCode(ConsumeCode {
+        judged: samples::judged(),
+        codes: Box::default(),
+        is_synced: Some(false),
+    });
+    assert_eq!(login.required_level(), Level::FOURTH);
+    let now = [
+        ("policy".into(), minicbor::to_vec(policy).unwrap()),
+        ("facts".into(), minicbor::to_vec(facts).unwrap()),
+        ("anchor".into(), Anchor::digest_of(b"subject", b"key").0.into()),
+        ("login".into(), login.to_bytes()),
+    ];
+    thaw("passkey_policy.txt", &now);
 }
 
 #[test]

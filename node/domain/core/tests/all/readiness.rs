@@ -173,3 +173,33 @@ fn a_report_counts_every_user_once_and_lists_each_cause_in_full() {
         assert_eq!((causes, all.len()), (vec![(obstacle, 4, &all[..3])], 4));
     }
 }
+
+#[test]
+fn a_passkey_policy_is_named_as_the_cause_and_announced_where_it_can_apply() {
+    let mut world = site(&[
+        "admin change-application app factors=password,passkey ; set-access ann role=auditor",
+        "admin create-client home secrets=none networks=none modes=two ; create-portal home",
+        "admin create-application vault factors=passkey device-bound=yes",
+    ]);
+    world.run_line("passkey add laptop by=ann synced=yes");
+    let announced = |world: &World| {
+        let ann = world.state.user(UserId(id("ann"))).unwrap();
+        readiness::passkey_requirements(&world.state, ann, "home.example.org", world.now_ms).len()
+    };
+    change(
+        &mut world,
+        &["admin create-rule others client=home user=bob then=vault"],
+    );
+    assert_eq!((at(&world, "home"), announced(&world)), (Readiness::Ready, 0));
+    change(
+        &mut world,
+        &["admin create-rule lab client=home from=10.0.0.0/8 then=vault"],
+    );
+    assert_eq!((at(&world, "home"), announced(&world)), (Readiness::Ready, 1));
+    change(
+        &mut world,
+        &["admin change-application app factors=password,passkey device-bound=yes"],
+    );
+    let obstacle = at(&world, "home").obstacle();
+    assert!(matches!(obstacle, Some(Obstacle::Token(Holdings::RejectedPasskey, _))));
+}

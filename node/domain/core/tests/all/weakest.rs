@@ -288,6 +288,36 @@ fn only_the_extended_search_lists_the_admin_role_and_stolen_logins() {
 }
 
 #[test]
+fn a_role_counts_only_for_the_users_whom_a_holder_or_a_mapped_group_reaches() {
+    let mut world = site(&[
+        "admin create-directory hq domain=corp ; create-scope north groups=north ; create-scope south groups=south",
+        "admin create-user ann password=pw ; create-token a user=ann ; set-local ann groups=north",
+        "admin create-user bob password=pw ; create-token b user=bob ; set-local bob groups=south",
+        "admin create-api-token desk role=helpdesk scopes=north ; create-api-token ops role=admin scopes=north",
+    ]);
+    let by_staff = |world: &World, client: &str| {
+        let ways = weakest_extended(&world.state, None, world.now_ms).ways;
+        let ways = ways
+            .iter()
+            .filter(|way| way.client == ClientId(id(client)) && way.users > 0);
+        let lines = ways.map(|way| format!("{} {}", things(way), way.users));
+        Vec::from_iter(lines.filter(|line| line.contains("role") || line.contains("group")))
+    };
+    assert_eq!(by_staff(&world, "vpn"), ["admin_role 1", "password+helpdesk_role 1"]);
+
+    world.run_lines(&["admin create-role-mapping desk role=helpdesk scopes=south"]);
+    assert_eq!(
+        by_staff(&world, "vpn"),
+        ["admin_role 1", "password+helpdesk_role 2", "password+mapped_group 1"]
+    );
+
+    world.run_lines(&["admin set-access ann role=admin scopes=north"]);
+    assert_eq!(by_staff(&world, "console"), ["admin_role 1"]);
+    world.run_lines(&["admin set-policy protect-admins=yes"]);
+    assert_eq!(by_staff(&world, "console"), [""; 0]);
+}
+
+#[test]
 fn the_upgrade_names_super_admins_clients_of_directories_and_reminded_users() {
     let mut world = World::founded(Level::THIRD);
     world.run_lines(&[

@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use quorate_api::{ApiToken, CreateApiToken, CreatedApiToken, Nothing, Page, PageQuery, Role};
-use quorate_core::ClientId;
+use quorate_core::{ClientId, State};
 use quorate_message::msg;
 
+use super::configured::scopes;
 use super::mirror::Mirror;
 use super::paging;
 use crate::call::{Answer, Call, Reply};
@@ -21,19 +22,28 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<ApiToken>> {
         .api_tokens()
         .skip_while(|token| after.is_some_and(|after| &*token.name <= after));
     let page = paging::cut(tokens, &query, |token| token.name.to_string())?;
-    Ok(Reply::plain(page.map(shape)))
+    Ok(Reply::plain(page.map(|token| shape(&state, token))))
 }
 
 pub(crate) async fn create(call: Call<CreateApiToken>) -> Answer<CreatedApiToken> {
     let (administrator, asked) = (&call.site.administrator, call.body);
     let (access, name) = (&administrator.access, asked.name);
+    let limit = scopes::read_limit(&call.site, asked.scopes.as_deref(), None)?.and_then(|it| it.0);
     let issued = match (asked.role, asked.client) {
+        (None, _) if limit.is_some() => {
+            let hint = msg::remove_scopes_or_change_role();
+            return Err(Failure::field("scopes", msg::needs_staff_role(), hint));
+        }
         (None, None) if asked.metrics => access.create_metrics_token(call.actor, name).await?,
         _ if asked.metrics => {
             let wrong = msg::conflicts_with_role_and_client();
             return Err(Failure::field("metrics", wrong, msg::set_only_one()));
         }
-        (Some(role), None) => access.create_api_token(call.actor, name, role.internal()).await?,
+        (Some(role), None) => {
+            access
+                .create_api_token(call.actor, name, role.internal(), limit)
+                .await?
+        }
         (None, Some(client)) => {
             let client = administrator.configured.find::<ClientId>(&client)?.id;
             access.create_client_token(call.actor, name, client).await?
@@ -45,7 +55,7 @@ pub(crate) async fn create(call: Call<CreateApiToken>) -> Answer<CreatedApiToken
     };
     let revision = issued.token.revision.0;
     let created = CreatedApiToken {
-        api_token: shape(&issued.token),
+        api_token: shape(&call.site.replica.state(), &issued.token),
         bearer: secret::shown(&issued.text),
     };
     Ok(Reply::revised(created, revision))
@@ -53,7 +63,8 @@ pub(crate) async fn create(call: Call<CreateApiToken>) -> Answer<CreatedApiToken
 
 pub(crate) async fn show(call: Call<Nothing>) -> Answer<ApiToken> {
     let token = find(&call.site, call.name())?;
-    Ok(Reply::revised(shape(&token), token.revision.0))
+    let shown = shape(&call.site.replica.state(), &token);
+    Ok(Reply::revised(shown, token.revision.0))
 }
 
 pub(crate) async fn delete(call: Call<Nothing>) -> Answer<Nothing> {
@@ -70,12 +81,13 @@ fn find(site: &Site, text: &str) -> Result<Arc<quorate_core::ApiToken>, Failure>
     found.cloned().ok_or_else(|| Failure::not_found("API token", text))
 }
 
-fn shape(token: &Arc<quorate_core::ApiToken>) -> ApiToken {
+fn shape(state: &State, token: &Arc<quorate_core::ApiToken>) -> ApiToken {
     ApiToken {
         id: token.id.to_string(),
         name: token.name.to_string(),
         enabled: token.enabled,
         role: Role::from_internal(token.role),
+        scopes: scopes::shown(state, token.scopes.as_deref()),
         client: token.client.map(|client| client.to_string()),
         metrics: token.metrics,
         revision: token.revision.0,

@@ -120,6 +120,7 @@ fn label(fate: RowOutcome) -> &'static str {
         RowOutcome::HadFactor => "had_factor",
         RowOutcome::Disabled => "disabled",
         RowOutcome::AboveRole => "above_role",
+        RowOutcome::ProtectedAdmin => "protected_admin",
         RowOutcome::NoRoom => "too_many_tokens",
         RowOutcome::Changed | RowOutcome::Gone => "changed",
         // These belong to other bulk actions.

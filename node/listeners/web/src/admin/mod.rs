@@ -78,6 +78,9 @@ impl From<AdminError> for Failure {
             }
             AdminError::NotAllowed => Failure::new(ProblemKind::Forbidden),
             AdminError::Missing(permission) => Failure::missing(permission),
+            AdminError::BeyondScope(limit) => {
+                Failure::new(ProblemKind::Forbidden).detail(msg::request_refused(limit.message()))
+            }
             AdminError::AboveRole => Failure::new(ProblemKind::Forbidden).detail(msg::object_above_role()),
             AdminError::WouldLockOut(found) => {
                 // Only the handlers of such changes know the names; see `lockouts::reply`.
@@ -100,6 +103,9 @@ impl From<AdminError> for Failure {
             }
             AdminError::LevelTooLow => Failure::conflict(msg::level_too_low()),
             AdminError::Waits(id) => Failure::conflict(msg::change_pending(id)),
+            AdminError::Refused(quorate_core::Refusal::ProtectedAdmin) => {
+                Failure::new(ProblemKind::Forbidden).detail(msg::admin_is_protected())
+            }
             AdminError::Refused(refusal) => Failure::conflict(msg::request_refused(refusal.message())),
             AdminError::NoQuorum => Failure::new(ProblemKind::NoQuorum).because(said),
             AdminError::DiskFull => Failure::of_full_disk().because(said),

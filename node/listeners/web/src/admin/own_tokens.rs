@@ -14,11 +14,7 @@ const NOT_FOUND: AdminError = AdminError::NotFound { what: "token" };
 pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<Token>> {
     let ((account, session), state) = (own(&call)?, call.site.replica.state());
     let owner = account.as_owner(&state, session)?;
-    let all = Vec::from_iter(
-        owner
-            .tokens()
-            .map(|token| tokens::shape(token, call.site.clock.now_ms())),
-    );
+    let all = Vec::from_iter(owner.tokens().map(|token| tokens::shape_with_model(&call.site, token)));
     Ok(Reply::plain(paging::cut_after(all, &call.query()?, |token| &token.id)?))
 }
 

@@ -38,6 +38,7 @@ fn read(asked: ChangePolicy, Draft { settings, errors }: &mut Draft<quorate_core
     set(&mut settings.keeps_nt_hashes, asked.keep_nt_hashes);
     set_or_remove(&mut settings.issuer, asked.issuer);
     settings.password_enrolment = asked.password_enrolment.or(settings.password_enrolment);
+    settings.protects_admins = asked.protect_admins.or(settings.protects_admins);
     let wait_ms = asked.address_wait_ms.or(settings.address_wait_ms);
     settings.address_wait_ms = wait_ms.filter(|wait_ms| *wait_ms > 0);
     let mut reminders = settings.reminders.unwrap_or_default();
@@ -74,6 +75,7 @@ fn read_country(errors: &mut FieldErrors, typed: &str) -> Option<u16> {
 
 fn reply(site: &Site, policy: &quorate_core::Policy) -> Reply<Policy> {
     let mut shown = shape(policy);
+    shown.has_unprotected_admins = site.replica.state().has_unprotected_admins();
     if policy.issuer.is_none() {
         shown.issuer = site.replica.state().appearance().issuer();
     }
@@ -103,6 +105,8 @@ pub fn shape(policy: &quorate_core::Policy) -> Policy {
             .unwrap_or(quorate_core::Policy::ISSUER)
             .to_owned(),
         password_enrolment: policy.password_enrolment,
+        protect_admins: policy.protects_admins,
+        has_unprotected_admins: false,
         address_wait_ms: policy.address_wait_ms,
         default_country: policy.default_country.map(|code| code.to_string()),
         keep_nt_hashes: policy.keeps_nt_hashes,

@@ -1,12 +1,13 @@
 //! Roles, and the access rights of users.
 
 use quorate_api::{
-    ChangeAccess, ChangeRole, MfaRule, Nothing, Page, Previewed, Role, RoleRule, Safeguard, TrustRule, User,
+    ChangeAccess, ChangeRole, MfaRule, Nothing, OwnAccess, Page, Previewed, Role, RoleRule, Safeguard, TrustRule, User,
 };
 use quorate_app::AccessChange;
-use quorate_core::Policy;
+use quorate_core::{Permission, Policy};
 use strum::IntoEnumIterator;
 
+use super::configured::scopes;
 use super::mirror::Mirror;
 use super::{lockouts, strings, users};
 use crate::call::{Answer, Call, Reply};
@@ -50,11 +51,23 @@ pub(crate) async fn change_access(call: Call<ChangeAccess>) -> Answer<Previewed<
         role: call.body.role.map(Role::internal),
         mfa: call.body.mfa.map(MfaRule::internal),
         trust: call.body.trust.map(TrustRule::internal),
+        scopes: scopes::read_user_limit(&call.site, call.actor, call.body.scopes.as_deref(), call.body.unscoped)?,
     };
     let changed = access.change_access(call.actor, user, call.expected, change).await;
     lockouts::reply(&call.site, call.actor, changed, |user| {
         users::reply(&call.site, call.actor, &user)
     })
+}
+
+pub(crate) async fn own_access(call: Call<Nothing>) -> Answer<OwnAccess> {
+    let (state, actor) = (call.site.replica.state(), call.actor);
+    let permissions = Permission::iter().filter(|permission| actor.permit(&state, *permission).is_ok());
+    Ok(Reply::plain(OwnAccess {
+        name: actor.name(&state),
+        role: Role::from_internal(actor.role(&state).unwrap_or_default()),
+        scopes: scopes::shown(&state, actor.scopes(&state)),
+        permissions: strings(permissions.map(|permission| permission.into_str())),
+    }))
 }
 
 pub(super) fn shape(policy: &Policy, role: quorate_core::Role) -> RoleRule {

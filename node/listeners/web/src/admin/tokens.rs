@@ -58,7 +58,7 @@ fn page<'a>(
     query: &PageQuery,
 ) -> Answer<Page<Token>> {
     let page = paging::cut(tokens, query, |token| token.id.to_string())?;
-    Ok(Reply::plain(page.map(|token| shape(token, site.clock.now_ms()))))
+    Ok(Reply::plain(page.map(|token| shape_with_model(site, token))))
 }
 
 pub(crate) async fn create(call: Call<CreateToken>) -> Answer<CreatedToken> {
@@ -169,10 +169,21 @@ pub(crate) async fn assign(call: Call<AssignToken>) -> Answer<Token> {
 }
 
 fn reply(site: &Site, token: &quorate_core::Token) -> Answer<Token> {
-    Ok(Reply::revised(shape(token, site.clock.now_ms()), token.revision.0))
+    Ok(Reply::revised(shape_with_model(site, token), token.revision.0))
 }
 
-pub(super) fn shape(token: &quorate_core::Token, now_ms: u64) -> Token {
+/// A token that may be a passkey, whose model depends on the attestation sources.
+pub(super) fn shape_with_model(site: &Site, token: &quorate_core::Token) -> Token {
+    let state = site.replica.state();
+    let model = token.passkey.as_ref().and_then(|facts| state.proven_model(facts));
+    Token {
+        model: model.map(|it| it.name.to_string()),
+        aaguid: model.map(|it| it.aaguid.to_string()),
+        ..shape(token, site.clock.now_ms())
+    }
+}
+
+fn shape(token: &quorate_core::Token, now_ms: u64) -> Token {
     let mut shaped = Token {
         id: token.id.to_string(),
         user: (token.user != UserId(0)).then(|| token.user.to_string()),
@@ -189,6 +200,9 @@ pub(super) fn shape(token: &quorate_core::Token, now_ms: u64) -> Token {
         suspends_others: None,
         address: None,
         short_key: quorate_app::lists::has_short_key(token),
+        model: None,
+        aaguid: None,
+        synced: token.passkey.as_ref().map(|it| it.is_synced),
         state: state(token, now_ms),
         valid_from_ms: token.valid_from_ms,
         expires_ms: token.expires_ms,

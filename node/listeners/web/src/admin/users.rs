@@ -10,6 +10,7 @@ use quorate_api::{
 use quorate_app::{AccessChange, Contact, NewUser, OwnPasswordChange, UserChange};
 use quorate_core::{Actor, TokenKind, method};
 
+use super::configured::scopes;
 use super::mirror::Mirror;
 use super::{lockouts, paging, strings};
 use crate::call::{Answer, Call, Reply};
@@ -75,9 +76,11 @@ pub(crate) async fn create(call: Call<CreateUser>) -> Answer<User> {
         display_name: asked.display_name,
         password: asked.password.as_ref().map(clear),
         must_change_password: asked.must_change_password,
+        groups: asked.groups,
         token: None,
         access: AccessChange {
             role: asked.role.map(Role::internal),
+            scopes: scopes::read_user_limit(&call.site, call.actor, asked.scopes.as_deref(), None)?,
             ..AccessChange::default()
         },
     };
@@ -223,6 +226,8 @@ fn shape(site: &Site, actor: Actor, user: &Arc<quorate_core::User>) -> User {
         had_factor: user.had_factor,
         address_wait_until_ms: user.address_wait_at(now_ms),
         role: Role::from_internal(user.role),
+        scopes: scopes::shown(&state, user.scopes.as_deref()),
+        role_mappings: state.role_sources(user),
         mfa: MfaRule::from_internal(user.mfa),
         mfa_needed: user.needs_mfa(policy),
         trust: TrustRule::from_internal(user.trust),

@@ -3,7 +3,7 @@
 use axum::http::HeaderValue;
 use quorate_api::{Nothing, Role, WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing, WaysIn, WaysInQuery};
 use quorate_core::weakest::{Action, Capability, Fix, Step, Way, Ways};
-use quorate_core::{Actor, ApplicationId, ClientId, Permission, ResetProfileId, State};
+use quorate_core::{Actor, ApplicationId, ClientId, Permission, ResetProfileId, RoleMappingId, State};
 
 use super::mirror::Mirror;
 use super::paging;
@@ -90,6 +90,7 @@ fn thing(thing: Capability) -> WayThing {
         Capability::Pin => WayThing::Pin,
         Capability::Approval => WayThing::Approval,
         Capability::Admin => WayThing::AdminRole,
+        Capability::MappedGroup => WayThing::MappedGroup,
         Capability::Session => WayThing::Session,
         Capability::RefreshToken => WayThing::RefreshToken,
         Capability::TlsSession => WayThing::TlsSession,
@@ -109,6 +110,7 @@ fn step(state: &State, step: &Step) -> WayStep {
         Action::Invite => (WayAction::Invite, None),
         Action::ReplaceToken => (WayAction::ReplaceToken, None),
         Action::Administer => (WayAction::Administer, None),
+        Action::JoinGroup(mapping) => (WayAction::JoinGroup, Some(Named::role_mapping(state, mapping))),
     };
     WayStep {
         action,
@@ -139,6 +141,7 @@ fn chain(way: &Way, steps: &[WayStep]) -> String {
             WayAction::GiveTemporaryCode => "temporary code".to_owned(),
             WayAction::Invite => "invitation".to_owned(),
             WayAction::ReplaceToken => "replacement token".to_owned(),
+            WayAction::JoinGroup => format!("role from {at}"),
             WayAction::Administer => "new credentials or settings".to_owned(),
         }
     });
@@ -257,6 +260,12 @@ fn fix(state: &State, fix: Fix) -> WayFix {
             "Remove the helpdesk role from users who do not need it.",
             "user access USER --role user",
         ),
+        Fix::RoleMapping(id) => (
+            WaySetting::RoleMapping,
+            Some(Named::role_mapping(state, id)),
+            "Check who can change the group of the role mapping {}, or disable the mapping.",
+            "role-mapping disable {}",
+        ),
         Fix::AdminRole => (
             WaySetting::AdminRole,
             None,
@@ -300,6 +309,10 @@ impl Named {
 
     fn reset_profile(state: &State, id: ResetProfileId) -> Self {
         Self::new(id, state.reset_profile(id).map(|profile| &*profile.name))
+    }
+
+    fn role_mapping(state: &State, id: RoleMappingId) -> Self {
+        Self::new(id, state.role_mapping(id).map(|mapping| &*mapping.name))
     }
 
     /// The name, or the ID if the name is not safe to paste into a shell.

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
+use crate::attestation::{MODEL, vendor};
 use crate::support::Node;
 
 /// A kind: its path, the settings of a new object, and a change to one field.
@@ -22,6 +23,7 @@ fn kinds() -> Vec<Kind> {
         ("alert-receivers", json!({"email": "a@a.test"}), json!({"email": "b@a.test"})),
         ("alert-rules", json!({"rule": "lockouts"}), json!({"count": 3})),
         ("applications", json!({"factors": [["password"]]}), json!({"refuses_trust": true})),
+        ("attestation-sources", vendor(), json!({"models": {MODEL: "Blue key"}})),
         ("captchas", json!({"min_score_percent": 70}), json!({"effort": 2000})),
         ("clients", json!({"application": "vpn", "networks": ["192.0.2.0/24"]}), json!({"retry_tries": 5})),
         ("directories", json!({"domain": "a.test", "settings": connection}), json!({"remember_passwords_h": 2})),
@@ -32,7 +34,9 @@ fn kinds() -> Vec<Kind> {
         ("reply-rules", json!({"attributes": reply}), json!({"last": true})),
         ("reset-profiles", json!({"per_user": 3}), json!({"per_address": 9})),
         ("risk-policies", json!({"low": 7, "without_token": "allow"}), json!({"mode": "enforce"})),
+        ("role-mappings", json!({"directory": "corp", "group": "cn=a,o=a", "role": "admin"}), json!({"role": "auditor"})),
         ("rules", json!({"application": "vpn", "when": {"user": "adm-*"}}), json!({"position": 5})),
+        ("scopes", json!({"groups": ["nurses"]}), json!({"stock": true})),
         ("signing-keys", json!({"algorithm": "ES256"}), json!({"active_from_ms": 5})),
         ("syslog-profiles", json!({"address": "a.test:514", "transport": "udp"}), json!({"address": "b.test:514"})),
         ("syslog-servers", json!({"address": "a.test:514", "transport": "udp"}), json!({"facility": "local0"})),
@@ -58,6 +62,9 @@ async fn node() -> Node {
     let node = Node::upgraded().await;
     let vpn = json!({"name": "vpn", "factors": [["password"]]});
     node.post("applications", vpn).await;
+    let connection = json!({"controllers": ["ldaps://corp.test"], "base": "o=a", "account": "cn=a"});
+    let corp = json!({"name": "corp", "domain": "corp.test", "settings": connection});
+    node.post("directories", corp).await;
     node
 }
 
@@ -80,6 +87,16 @@ async fn every_kind_is_created_listed_changed_disabled_enabled_and_deleted() {
         let mut expected = node.get(&path).await;
         let by_id = kind.one(expected["id"].as_str().unwrap());
         assert_eq!(node.get(&by_id).await, expected);
+        if kind.path == "scopes" {
+            // Only a request for a single scope counts these.
+            expected
+                .as_object_mut()
+                .unwrap()
+                .retain(|field, _| field != "users" && field != "holders");
+        }
+        if kind.path == "role-mappings" {
+            assert_eq!(expected.as_object_mut().unwrap().remove("members"), Some(json!([])));
+        }
         let mut listed = expected.clone();
         listed.as_object_mut().unwrap().remove("device_setup");
         for (search, items) in [("IRS", json!([listed])), ("second", json!([]))] {

@@ -57,7 +57,15 @@ async fn trust(node: &Node, number: u64) {
         revision: token.revision,
         used: Use::Counter(otp::timestep(NOW_MS, 30) - 2 + number),
     }]);
-    let accepted = propose(node, &Command::ConsumeCode(ConsumeCode { judged, codes })).await;
+    let accepted = propose(
+        node,
+        &Command::ConsumeCode(ConsumeCode {
+            judged,
+            codes,
+            is_synced: None,
+        }),
+    )
+    .await;
     let verdict = Outcome::Verdict {
         verdict: Verdict::Accept,
         replayed: false,

@@ -4,6 +4,7 @@
 
 mod access;
 mod agents;
+mod attestation;
 mod captchas;
 mod client_options;
 mod configured;
@@ -29,6 +30,7 @@ mod request_log;
 mod risk_policies;
 mod rule_places;
 mod rules;
+mod scopes_assigned;
 mod sessions;
 mod short_keys;
 mod statistics;

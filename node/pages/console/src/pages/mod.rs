@@ -6,6 +6,7 @@ mod address_sources;
 mod alerts;
 mod appearance;
 mod applications;
+mod attestation_sources;
 mod audit;
 mod backups;
 mod bulk;
@@ -43,7 +44,9 @@ mod reply_rules;
 mod reports;
 mod reset_profiles;
 mod risk_policies;
+mod role_mappings;
 mod rules;
+mod scopes;
 mod search;
 mod sessions;
 pub mod setup;
@@ -101,6 +104,7 @@ static MENU: &Menu = &[
         Entry::Page(t("Policy"), "/policy", ReadConfiguration),
         Entry::Objects(&risk_policies::RISK_POLICIES),
         Entry::Objects(&address_sources::ADDRESS_SOURCES),
+        Entry::Objects(&attestation_sources::ATTESTATION_SOURCES),
         Entry::Page(t("Pending changes"), "/pending", ReadConfiguration),
     ]),
     Section(t("Portals"), "phone", &[
@@ -136,6 +140,8 @@ static MENU: &Menu = &[
     ]),
     Section(t("Access"), "shield", &[
         Entry::Page(t("Access"), "/access", ReadApiTokens),
+        Entry::Objects(&scopes::SCOPES),
+        Entry::Objects(&role_mappings::ROLE_MAPPINGS),
         Entry::Objects(&oauth_clients::OAUTH_CLIENTS),
     ]),
 ];
@@ -153,12 +159,12 @@ pub(crate) fn router(console: &Arc<Console>) -> Router {
         frame: Arc::new(frame),
         nodes: console.nodes.clone(),
     };
-    let pages = routes(console).otherwise(unknown::show).finish(&host);
+    let pages = routes().finish(console, unknown::show).finish(&host);
     protect::around(host.services.bundle, pages)
 }
 
-fn routes(console: &Arc<Console>) -> Routes {
-    let mut routes = Routes::new(console, MENU)
+fn routes() -> Routes {
+    let mut routes = Routes::new(MENU)
         .open("/sign-in", sign_in_or_setup)
         .shared(|shared| shared.open("/sign-in/link", sign_in::link))
         .shared(|shared| shared.open("/sign-out", sign_in::sign_out))

@@ -20,6 +20,8 @@ const FORMS: &[(&str, &str, &str)] = &[
     ("alerts/rules", "AlertRuleSettings", "AlertRule"),
     ("alerts/syslog", "SyslogServerSettings", "SyslogServer"),
     ("applications", "ApplicationSettings", "Application"),
+    ("attestation_sources/metadata", "AttestationSourceSettings", ""),
+    ("attestation_sources", "AttestationSourceSettings", "AttestationSource"),
     ("audit", "SetRetention", "Retention"),
     ("backups", "ChangeBackupSchedule", "BackupSchedule"),
     ("captchas", "CaptchaSettings ChangeConsole", "Captcha ConsoleSettings"),
@@ -49,7 +51,9 @@ const FORMS: &[(&str, &str, &str)] = &[
     ("reply_rules", "ReplyRuleSettings", "ReplyRule"),
     ("reset_profiles", "ResetProfileSettings", "ResetProfile"),
     ("risk_policies", "RiskPolicySettings", "RiskPolicy"),
+    ("role_mappings", "RoleMappingSettings", "RoleMapping"),
     ("rules", "RuleSettings", "Rule"),
+    ("scopes", "ScopeSettings", "Scope"),
     ("signing_keys", "SigningKeySettings", "SigningKey"),
     ("texts", "SetText SetDefaultLanguage", "MessageText DefaultLanguage"),
     ("tls_profiles", "TlsProfileSettings", "TlsProfile"),
@@ -186,4 +190,18 @@ fn paths(schemas: &Value, schema: &Value) -> Vec<String> {
     let inner = variants.chain(named).chain(schema.get("items"));
     found.extend(inner.flat_map(|inner| paths(schemas, inner)));
     found
+}
+
+/// The test of scopes in `cluster-tests` calls every route in this file.
+#[test]
+fn the_routes_are_those_that_were_reviewed() {
+    let (file, routes) = (
+        concat!(env!("CARGO_MANIFEST_DIR"), "/routes.txt"),
+        super::routes().describe(),
+    );
+    if std::env::var("QUORATE_GOLDEN").is_ok_and(|mode| mode == "write") {
+        std::fs::write(file, &routes).unwrap();
+    }
+    let reviewed = std::fs::read_to_string(file).unwrap();
+    assert_eq!(reviewed, routes, "QUORATE_GOLDEN=write updates the file");
 }

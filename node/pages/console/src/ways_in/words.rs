@@ -22,6 +22,7 @@ pub(crate) fn things(way: &WayIn) -> Vec<Text> {
         WayThing::Approval => t("Approval"),
         WayThing::Certificate => t("Certificate"),
         WayThing::AdminRole => t("Admin role"),
+        WayThing::MappedGroup => t("Control of a mapped group"),
         WayThing::Session => t("Stolen session"),
         WayThing::RefreshToken => t("Stolen refresh token"),
         WayThing::TlsSession => t("Stolen TLS session"),
@@ -45,6 +46,7 @@ pub(crate) fn step(step: &WayStep) -> Text {
         WayAction::Invite if step.fix.is_none() => t("Wait for an emailed invitation"),
         WayAction::Invite => t("Issue an invitation"),
         WayAction::ReplaceToken => t("Replace a token"),
+        WayAction::JoinGroup => t("Get a role from the mapping {name}"),
         WayAction::Administer => t("Change credentials or settings"),
     };
     let action = action.with("name", &step.at);
@@ -77,6 +79,7 @@ pub(crate) fn fix(fix: &WayFix) -> Link {
         WaySetting::RequireFactor => (t("Require a factor for resets at {name}"), "/reset-profiles/"),
         WaySetting::ResetProfile => (t("Disable the reset profile {name}"), "/reset-profiles/"),
         WaySetting::HelpdeskRole => (t("Review who has the helpdesk role"), "/people?role=helpdesk"),
+        WaySetting::RoleMapping => (t("Review the role mapping {name}"), "/role-mappings/"),
         WaySetting::AdminRole => (t("Review who has the admin role"), "/people?role=admin"),
     };
     let id = fix.id.as_deref().unwrap_or_default();

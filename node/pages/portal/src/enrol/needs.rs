@@ -5,9 +5,9 @@ use std::cmp::Reverse;
 use quorate_core::command::Owner;
 use quorate_core::{ClientId, CodeKind, readiness};
 use quorate_ui::prelude::*;
+use quorate_ui::{limits, words};
 
 use super::{ENROL, address, methods, passkey_button};
-use crate::limits;
 
 pub(crate) struct Needs(Vec<App>);
 
@@ -90,16 +90,7 @@ impl Needs {
     }
 
     fn names(&self, is_wanted: impl Fn(&App) -> bool) -> Option<Text> {
-        let mut names = Vec::from_iter(self.0.iter().filter(|app| is_wanted(app)).map(|app| app.name.clone()));
-        let more = names.len().saturating_sub(limits::APPS_NAMED);
-        names.truncate(limits::APPS_NAMED);
-        match more {
-            0 => (!names.is_empty()).then(|| Text::list(names)),
-            _ => Some(
-                t("{names} and {n} more")
-                    .with("names", Text::list(names))
-                    .with("n", Text::Number(more as u64)),
-            ),
-        }
+        let names = Vec::from_iter(self.0.iter().filter(|app| is_wanted(app)).map(|app| app.name.clone()));
+        (!names.is_empty()).then(|| words::shortened(names, limits::APPS_NAMED))
     }
 }

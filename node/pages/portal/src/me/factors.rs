@@ -49,6 +49,7 @@ fn item(visit: &Visit, owner: &Owner<'_>, token: &Token, used_ms: Option<u64>) -
     let details = [
         Some(methods::title(kind)).filter(adds_something),
         (!token.hint.is_empty()).then(|| token.hint.text()),
+        words::passkey_model(&visit.state(), token),
         unused_codes(token).map(codes_left),
         if is_active {
             used_ms.map(last_used)

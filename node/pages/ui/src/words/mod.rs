@@ -6,7 +6,7 @@ mod remembered;
 
 use quorate_api::TokenState;
 use quorate_core::plan::Waiver;
-use quorate_core::{CodeKind, Method, Reason, Role, Standing, Token, User, Verdict};
+use quorate_core::{CodeKind, Method, Reason, Role, Standing, State, Token, TokenKind, User, Verdict};
 
 pub use self::remembered::remembered_kind;
 use crate::prelude::*;
@@ -87,6 +87,32 @@ pub fn kind(kind: CodeKind) -> Text {
         CodeKind::Passkey => t("Passkey"),
         CodeKind::Push => t("Push approval"),
         CodeKind::Qr => t("QR code"),
+    }
+}
+
+/// The model of a passkey, and whether it is synced. None for other tokens.
+pub fn passkey_model(state: &State, token: &Token) -> Option<Text> {
+    let facts = token.passkey.as_deref();
+    let model = facts.and_then(|it| state.proven_model(it));
+    let details = [
+        Some(model.map_or(t("Unknown model"), |it| it.name.text())),
+        facts.map(|it| if it.is_synced { t("Synced") } else { t("Device-bound") }),
+        model
+            .filter(|it| state.is_compromised(it.aaguid))
+            .map(|_| t("Compromised")),
+    ];
+    (token.kind == TokenKind::Passkey).then(|| Text::Joined(details.into_iter().flatten().collect(), " · "))
+}
+
+/// The first of these names, and how many more there are.
+pub fn shortened(mut names: Vec<Text>, most: usize) -> Text {
+    let more = names.len().saturating_sub(most);
+    names.truncate(most);
+    match more {
+        0 => Text::list(names),
+        _ => t("{names} and {n} more")
+            .with("names", Text::list(names))
+            .with("n", Text::Number(more as u64)),
     }
 }
 

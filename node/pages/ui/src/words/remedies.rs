@@ -55,6 +55,10 @@ pub(super) fn remedy(reason: Reason) -> Text {
         NoPin => t("Set a PIN for the user."),
         PasskeyInvalid | PasskeyNotAccepted => t("Sign in with another factor."),
         PasskeyCopied => t("Block this passkey, and have the user add a new one."),
+        PasskeySynced | PasskeyModelNotAllowed | PasskeyModelCompromised => {
+            t("Give the user an approved security key, and have them add it.")
+        }
+        PasskeyModelUnknown => t("Have the user add an approved key again, and allow the browser to share its model."),
         ChapUsed | MsChapUsed | EapUsed | MethodNotAllowed => {
             t("Allow the method for the client, or choose an allowed method on the device.")
         }
@@ -114,6 +118,10 @@ pub(super) fn who(reason: Reason) -> Text {
         | Locked
         | PasswordDelayed
         | PasskeyCopied
+        | PasskeySynced
+        | PasskeyModelUnknown
+        | PasskeyModelNotAllowed
+        | PasskeyModelCompromised
         | HighRisk
         | NoStepUpToken
         | StepUpUnanswered

@@ -248,7 +248,12 @@ fn kind(token: &Token) -> String {
         TokenKind::Email => format!("email to {address}"),
         TokenKind::Voice => format!("call to {address}"),
         TokenKind::Push => "phone approval".to_owned(),
-        TokenKind::Passkey => "passkey".to_owned(),
+        TokenKind::Passkey => {
+            let synced = token
+                .synced
+                .map_or("", |it| if it { ", synced" } else { ", device-bound" });
+            format!("passkey, {}{synced}", token.model.as_deref().unwrap_or("unknown model"))
+        }
     }
 }
 

@@ -7,7 +7,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use quorate_core::change::{CreateApiToken, DeleteApiToken};
-use quorate_core::{Actor, ApiToken, ApiTokenId, Change, ClientId, ClientKind, Revision, Role, State};
+use quorate_core::{Actor, ApiToken, ApiTokenId, Change, ClientId, ClientKind, Revision, Role, ScopeId, State};
 use quorate_message::msg;
 use quorate_seal::{Field, constant_time_eq};
 use sha2::{Digest, Sha256};
@@ -38,12 +38,18 @@ pub enum BearerRefused {
 }
 
 impl Access {
-    /// Issues a bearer token with the permissions of a role.
+    /// Issues a bearer token with the permissions of a role, for the users in these scopes or else for all.
     ///
     /// # Errors
     /// [`AdminError`].
-    pub async fn create_api_token(&self, actor: Actor, name: String, role: Role) -> Result<IssuedApiToken, AdminError> {
-        self.issue_api_token(actor, name, role, None, false).await
+    pub async fn create_api_token(
+        &self,
+        actor: Actor,
+        name: String,
+        role: Role,
+        scopes: Option<Box<[ScopeId]>>,
+    ) -> Result<IssuedApiToken, AdminError> {
+        self.issue_api_token(actor, name, role, scopes, None, false).await
     }
 
     /// Issues a bearer token for an API client. It may only ask for logins to be verified.
@@ -56,7 +62,8 @@ impl Access {
         name: String,
         client: ClientId,
     ) -> Result<IssuedApiToken, AdminError> {
-        self.issue_api_token(actor, name, Role::User, Some(client), false).await
+        self.issue_api_token(actor, name, Role::User, None, Some(client), false)
+            .await
     }
 
     /// Issues a bearer token that may only read the metrics.
@@ -64,7 +71,7 @@ impl Access {
     /// # Errors
     /// [`AdminError`].
     pub async fn create_metrics_token(&self, actor: Actor, name: String) -> Result<IssuedApiToken, AdminError> {
-        self.issue_api_token(actor, name, Role::User, None, true).await
+        self.issue_api_token(actor, name, Role::User, None, None, true).await
     }
 
     async fn issue_api_token(
@@ -72,6 +79,7 @@ impl Access {
         actor: Actor,
         name: String,
         role: Role,
+        scopes: Option<Box<[ScopeId]>>,
         client: Option<ClientId>,
         metrics: bool,
     ) -> Result<IssuedApiToken, AdminError> {
@@ -81,19 +89,22 @@ impl Access {
         if client.is_some_and(|client| !state.client_kind(client).is_some_and(ClientKind::takes_api_tokens)) {
             errors.add("client", msg::is_not_an_api_client(), msg::choose_api_client());
         }
-        errors.finish()?;
         let id = ApiTokenId(self.submitter.random_id());
         let secret = Zeroizing::new(self.submitter.random::<SECRET_BYTES>());
         let digest = Sha256::digest(secret.as_slice());
         let verifier = self.submitter.seal(Field::ApiTokenVerifier, id.0, &digest);
-        let change = Change::CreateApiToken(CreateApiToken {
+        let create = CreateApiToken {
             id,
             name: name.into(),
             verifier,
             role,
             client,
             metrics,
-        });
+            scopes,
+        };
+        errors.add_violations(create.check_scopes(&state));
+        errors.finish()?;
+        let change = Change::CreateApiToken(create);
         self.submitter.administer(actor, vec![change]).await?;
         let text = secret_text::text(PREFIX, id.0, &secret);
         Ok(IssuedApiToken {

@@ -2,19 +2,23 @@
 
 use std::sync::Arc;
 
-use quorate_core::change::{SetRoleRule, SetUserAccess};
-use quorate_core::{Actor, Change, Mfa, Policy, Revision, Role, RoleRule, Trust, User, UserId, limits as core_limits};
+use quorate_core::change::{AssignedScopes, SetRoleRule, SetUserAccess};
+use quorate_core::{
+    Actor, Change, Mfa, Policy, Revision, Role, RoleRule, State, Trust, User, UserId, limits as core_limits,
+};
 use quorate_message::msg;
 
 use super::Access;
 use crate::administer::AdminError;
+use crate::fields::FieldErrors;
 
 /// Changes to a user's access; `None` leaves a setting unchanged.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct AccessChange {
     pub role: Option<Role>,
     pub mfa: Option<Mfa>,
     pub trust: Option<Trust>,
+    pub scopes: Option<AssignedScopes>,
 }
 
 impl Access {
@@ -29,7 +33,10 @@ impl Access {
         expected: Option<Revision>,
         change: AccessChange,
     ) -> Result<Arc<User>, AdminError> {
-        self.submitter.read_user(user)?;
+        let current = self.submitter.read_user(user)?;
+        let mut errors = FieldErrors::default();
+        change.check(&self.submitter.state(), current.role, &mut errors);
+        errors.finish()?;
         self.submitter
             .administer(actor, vec![change.of(user, expected)])
             .await?;
@@ -59,6 +66,13 @@ impl Access {
 }
 
 impl AccessChange {
+    /// Reports what is wrong with the scopes, for a user who has this role now.
+    pub(crate) fn check(&self, state: &State, current: Role, errors: &mut FieldErrors) {
+        if let Some(AssignedScopes(scopes)) = &self.scopes {
+            errors.add_violations(state.check_scopes(scopes.as_deref(), self.role.unwrap_or(current)));
+        }
+    }
+
     pub(crate) fn of(self, user: UserId, expected: Option<Revision>) -> Change {
         Change::SetUserAccess(SetUserAccess {
             user,
@@ -66,6 +80,7 @@ impl AccessChange {
             role: self.role,
             mfa: self.mfa,
             trust: self.trust,
+            scopes: self.scopes,
         })
     }
 }

@@ -3,13 +3,15 @@
 use std::sync::Arc;
 
 use quorate_core::plan::{LoginContext, Plan, Waiver};
-use quorate_core::{Factor, FactorKind, Reason, State, Token, TokenKind, method};
+use quorate_core::{CodeKind, Factor, FactorKind, Reason, State, Token, TokenKind, method};
 
 /// What a user could prove at this time.
 pub(crate) struct AvailableFactors<'a> {
     has_password: bool,
     may_scan: bool,
     tokens: Vec<&'a Arc<Token>>,
+    /// Why the passkey policy rejects a passkey of the user, if it does.
+    rejected_passkey: Option<Reason>,
 }
 
 impl<'a> AvailableFactors<'a> {
@@ -19,6 +21,7 @@ impl<'a> AvailableFactors<'a> {
                 has_password: false,
                 may_scan: false,
                 tokens: Vec::new(),
+                rejected_passkey: None,
             };
         };
         let mut tokens = method::ready(state.tokens_of(user.id), question.now_ms);
@@ -27,10 +30,13 @@ impl<'a> AvailableFactors<'a> {
             plan.application.takes_qr() && question.client.shows_pictures() && user.pin_by(state.policy()).is_none();
         tokens.retain(|token| token.kind != TokenKind::Push || may_ask_phone || may_scan);
         tokens.retain(|token| token.kind != TokenKind::Passkey || plan.kind.has_browser());
+        let rejected_passkey = tokens.iter().find_map(|token| plan.check_passkey(state, token).err());
+        tokens.retain(|token| plan.check_passkey(state, token).is_ok());
         AvailableFactors {
             has_password: user.password.is_some() || user.origin.is_some(),
             may_scan,
             tokens,
+            rejected_passkey: rejected_passkey.filter(|_| plan.factors.iter().any(|it| it.takes(CodeKind::Passkey))),
         }
     }
 
@@ -76,7 +82,7 @@ pub(super) fn factors(plan: &Plan, available: &AvailableFactors<'_>) -> Vec<(Fac
     let is_provable = |place: usize| match asked[place] {
         // What leads to the first token is proven instead of its code.
         Factor::Code(_) if plan.enrols => available.prove_all(&plan.factors),
-        factor if plan.mails_links && factor.takes(quorate_core::CodeKind::Link) => {
+        factor if plan.mails_links && factor.takes(CodeKind::Link) => {
             have_own_tokens(&plan.factors, &available.tokens, available.may_scan)
         }
         _ => available.prove_last(&asked[..=place]),
@@ -127,7 +133,8 @@ pub(crate) fn refusals(
         ),
         plan.refused.map(|refused| refused.reason()),
         when(lacks(Factor::Password), Reason::WrongPassword),
-        when(lacks(Factor::ANY_CODE), missing_code(state, plan, question)),
+        lacks(Factor::ANY_CODE)
+            .then(|| (available.rejected_passkey).unwrap_or_else(|| missing_code(state, plan, question))),
         when(
             user.is_some_and(|user| plan.lacks_approvers(state, user, question.now_ms)),
             Reason::NoApprover,

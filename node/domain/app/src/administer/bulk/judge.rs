@@ -4,7 +4,9 @@ use minicbor::{Decode, Encode};
 use quorate_core::change::{
     AssignToken, DeleteToken, DeleteUser, DisableToken, DisableUser, EnableToken, EnableUser, RevokeDevices, UnlockUser,
 };
-use quorate_core::{Actor, Change, Revision, Standing, State, Token, TokenId, TokenKind, User, UserId};
+use quorate_core::{
+    Actor, Change, Permission, Refusal, Revision, Standing, State, Token, TokenId, TokenKind, User, UserId,
+};
 
 use super::{BulkActions, BulkJob, BulkRow, invite};
 use crate::{Message, limits};
@@ -125,6 +127,9 @@ pub enum RowOutcome {
     /// Invited without an email: the mailbox alone has reset the password.
     #[n(480)]
     ResetByEmail,
+    /// The policy leaves other admins to super admins.
+    #[n(610)]
+    ProtectedAdmin,
 }
 
 impl RowOutcome {
@@ -169,6 +174,15 @@ impl BulkAction {
         }
     }
 
+    /// What the change to a single row needs, as far as that decides whom it can reach.
+    fn row_permission(self) -> Permission {
+        match self {
+            BulkAction::People(UserAction::Disable) => Permission::DisableUsers,
+            BulkAction::People(UserAction::RevokeDevices) => Permission::RevokeDevices,
+            _ => self.permission(),
+        }
+    }
+
     /// What to call a row once this action has deleted it.
     pub(super) fn former_name(self, state: &State, id: u64) -> Option<String> {
         let person = |id| state.user(id).map(|user| user.name.to_string());
@@ -208,11 +222,12 @@ impl BulkJob {
             return RowOutcome::Gone;
         };
         if owner == self.administrator && self.action.withdraws() {
-            RowOutcome::Own
-        } else if actor.reach(state, state.user(owner).map(|user| user.role)).is_err() {
-            RowOutcome::AboveRole
-        } else {
-            fate
+            return RowOutcome::Own;
+        }
+        match actor.may_help(state, self.action.row_permission(), owner) {
+            Err(Refusal::AboveRole | Refusal::BeyondScope(_)) => RowOutcome::AboveRole,
+            Err(Refusal::ProtectedAdmin) => RowOutcome::ProtectedAdmin,
+            _ => fate,
         }
     }
 

@@ -237,7 +237,8 @@ impl BulkActions {
             rows[place].fate = match refusal {
                 Refusal::IdTaken => rows[place].fate.repeated(),
                 Refusal::Conflict | Refusal::NotFound => RowOutcome::Changed,
-                Refusal::AboveRole => RowOutcome::AboveRole,
+                Refusal::AboveRole | Refusal::BeyondScope(_) => RowOutcome::AboveRole,
+                Refusal::ProtectedAdmin => RowOutcome::ProtectedAdmin,
                 Refusal::LimitReached => RowOutcome::NoRoom,
                 other => return Err(other.into()),
             };

@@ -1,10 +1,11 @@
 //! Portals. Each is created and deleted together with its client.
 
 use std::cmp::Reverse;
+use std::sync::Arc;
 
 use quorate_core::{
     Application, ApplicationId, ApplicationSettings, Change, ClientId, ClientSettings, CodeKind, CodeKinds, Configured,
-    Enrolment, Factor, Portal, PortalId, PortalSettings, State,
+    Enrolment, Factor, PasskeyPolicy, Portal, PortalId, PortalSettings, State,
 };
 use quorate_message::msg;
 
@@ -92,14 +93,16 @@ const HELD_CODE: Factor = Factor::Code(CodeKinds::of(&[
 /// The application of a new portal, without its name. It must not open a way around the existing portals, unless the
 /// policy allows enrolment by password.
 fn default_application(state: &State) -> ApplicationSettings {
+    let applications = || {
+        let portals = state.portals();
+        portals.filter_map(|portal| state.application(state.client(portal.client)?.application))
+    };
     let password_only = ApplicationSettings {
         factors: [Factor::Password].into(),
+        passkeys: applications().fold(None, stricter_passkeys),
         ..ApplicationSettings::default()
     };
-    let applications = state
-        .portals()
-        .filter_map(|portal| state.application(state.client(portal.client)?.application));
-    let strictest = applications.max_by_key(|application| strictness(application));
+    let strictest = applications().max_by_key(|application| strictness(application));
     let Some(strictest) = strictest.filter(|_| state.policy().password_enrolment != Some(true)) else {
         return password_only;
     };
@@ -115,8 +118,15 @@ fn default_application(state: &State) -> ApplicationSettings {
         enrolment,
         approval: strictest.approval.clone(),
         refuses_trust: strictest.refuses_trust,
-        ..ApplicationSettings::default()
+        ..password_only
     }
+}
+
+/// Accepts only the passkeys that both accept. If they have no model in common, the earlier policy stays.
+fn stricter_passkeys(earlier: Option<PasskeyPolicy>, next: &Arc<Application>) -> Option<PasskeyPolicy> {
+    let both = PasskeyPolicy::both(earlier.as_ref(), next.passkeys.as_ref());
+    both.filter(|it| it.models.as_ref().is_none_or(|models| !models.is_empty()))
+        .or(earlier)
 }
 
 /// Orders applications by what they ask of a newcomer, then by how few kinds of code they accept.

@@ -39,7 +39,10 @@ impl UserDirectories {
             let is_restricted = it.named_groups().any(|group| may_be_in(&state, directory, group));
             it.enabled && (sends_groups(it) || is_mapped || is_restricted)
         });
+        let mappings = state.role_mappings();
+        let mappings = mappings.filter(|it| it.enabled && it.directory == directory.id);
         let warnings = [
+            listed(mappings.map(|it| &*it.name)).map(msg::groups_off_for_role_mappings),
             listed(rules.map(|it| &*it.name)).map(msg::groups_off_for_rules),
             listed(clients.map(|it| &*it.name)).map(msg::groups_off_for_clients),
             listed(replies.map(|it| &*it.name)).map(msg::groups_off_for_reply_rules),

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use quorate_core::{Directory, Group, State, plan};
 use quorate_credentials::fold_text;
+use quorate_message::{Message, msg};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout_at};
 
@@ -84,6 +85,31 @@ impl UserDirectories {
         let answers = self.ask_all(&state, GroupQuery::Named(spellings)).await;
         let problem = |group: &Group| Some((str::to_owned(group), self.problem(&state, group, &answers)?));
         groups.iter().filter_map(problem).collect()
+    }
+
+    /// The group of a directory that has this name, by its distinguished name. A distinguished name is not looked up.
+    ///
+    /// # Errors
+    /// What is wrong with the name: no group has it, several do, or the directory cannot tell.
+    pub async fn resolve_group(&self, directory: &Directory, name: &str) -> Result<Group, Message> {
+        let state = self.submitter.state();
+        let typed = read_group(&state, name);
+        if typed.entry_in(directory.id).is_some() {
+            return Ok(typed);
+        }
+        if !self.directories.reads_groups(directory) {
+            return Err(msg::needs_group_lookup());
+        }
+        let (query, deadline) = (
+            GroupQuery::Named(vec![name.to_owned()]),
+            Instant::now() + limits::DIRECTORY_LOOKUP,
+        );
+        let found = self.directories.search_groups(directory, &query, deadline).await;
+        let found = found.ok_or_else(msg::could_not_be_looked_up)?;
+        match &found.groups[..] {
+            [only] if !found.is_cut => Ok(read_group(&state, &only.dn)),
+            _ => Err(msg::is_not_one_group()),
+        }
     }
 
     fn problem(&self, state: &State, group: &Group, answers: &[Answer]) -> Option<GroupProblem> {

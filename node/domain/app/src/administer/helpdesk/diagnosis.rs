@@ -111,7 +111,7 @@ impl Evidence<'_> {
         };
         let is_temporary = |token: &&Arc<Token>| token.kind.code_kind() == CodeKind::Temporary;
         let obstacle = readiness.obstacle().filter(|obstacle| match obstacle {
-            Obstacle::Token(Holdings::OnlyPasskeys | Holdings::OtherTokens, _) => {
+            Obstacle::Token(Holdings::OnlyPasskeys | Holdings::OtherTokens | Holdings::RejectedPasskey, _) => {
                 !self.factors().iter().any(is_temporary)
             }
             Obstacle::NoMschap(_) | Obstacle::NoChap | Obstacle::UpstreamDisabled(_) => true,

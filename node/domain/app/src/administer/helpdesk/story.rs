@@ -262,7 +262,7 @@ fn is_about_code(reason: Reason) -> bool {
             | Reason::PasskeyCopied
             | Reason::PasskeyNotAccepted
             | Reason::ClockOff
-    )
+    ) || reason.is_passkey_policy()
 }
 
 /// `older` are records of the same user, the newest first.

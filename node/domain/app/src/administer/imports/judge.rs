@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use quorate_core::change::{CreateUser, DisableToken, DisableUser, SetLocal};
-use quorate_core::{Actor, Change, Local, State, Token, TokenKind, UserId, UserName, limits as core_limits};
+use quorate_core::{
+    Actor, Change, Local, Permission, Refusal, State, Token, TokenKind, UserId, UserName, limits as core_limits,
+};
 use quorate_credentials::in_normal_form;
 use quorate_message::msg;
 use quorate_seal::Field;
@@ -12,7 +14,7 @@ use tokio::time::Instant;
 
 use super::{ImportRow, ImportedPassword, ImportedToken, ImportedUser, Imports, Planned, PlannedObject, RowVerdict};
 use crate::address;
-use crate::administer::users::local_attributes::{check_own_groups, check_own_language};
+use crate::administer::users::local_attributes::{check_own_groups, check_own_language, check_scope};
 use crate::administer::{AdminError, Material, TokenSpec};
 use crate::fields::FieldErrors;
 use crate::hash_queue::HashLane;
@@ -95,6 +97,9 @@ impl Imports {
         errors.check_label("display_name", &user.display_name, true);
         errors.check_groups("groups", &user.groups, core_limits::GROUPS_PER_USER);
         check_own_language(&mut errors, &user.language);
+        if let Some(name) = &name {
+            check_scope(state, &mut errors, name, &user.groups);
+        }
         if let (Some(name), Some(ImportedPassword::Clear(password))) = (&name, &user.password) {
             self.users.check_password(&mut errors, "password", name, password);
         }
@@ -152,7 +157,9 @@ impl Imports {
         if held.count >= room {
             errors.add("owner", msg::has_reached_token_limit(), msg::omit_some_tokens());
         }
-        if owner == UserId(0) && !token.spec.kind.is_device() {
+        if owner == UserId(0) && state.filter().is_some() {
+            errors.add("owner", msg::is_missing(), None);
+        } else if owner == UserId(0) && !token.spec.kind.is_device() {
             errors.add("owner", msg::is_missing(), msg::only_devices_can_be_unassigned());
         }
         match errors.finish() {
@@ -177,9 +184,12 @@ impl Imports {
         let hint = msg::create_owner_first();
         errors.require(found.is_some(), "owner", msg::does_not_exist(), hint);
         let (id, _) = found?;
-        let role = state.user(id).map(|user| user.role);
-        let reached = role.is_none() || actor.reach(state, role).is_ok();
-        errors.require(reached, "owner", msg::has_higher_role(), None);
+        match actor.may_help(state, Permission::ManageTokens, id) {
+            Err(Refusal::AboveRole | Refusal::BeyondScope(_)) => errors.add("owner", msg::has_higher_role(), None),
+            Err(Refusal::ProtectedAdmin) => errors.add("owner", msg::is_protected_admin(), None),
+            // An owner from an earlier row is not found yet.
+            _ => {}
+        }
         Some(id)
     }
 

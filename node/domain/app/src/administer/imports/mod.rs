@@ -175,6 +175,11 @@ impl Imports {
         }
     }
 
+    /// Uses the imports in progress of another instance, because an import takes several requests.
+    pub(super) fn share_with(&mut self, other: &Self) {
+        self.gathered = other.gathered.clone();
+    }
+
     /// Starts an import and returns its ID.
     ///
     /// # Errors

@@ -42,7 +42,8 @@ impl Submitter {
     /// The users that the changes would lock out. May check every user, so it runs on a blocking thread, away from
     /// logins.
     async fn lockouts(&self, actor: Actor, changes: &[Change]) -> Result<Lockouts, AdminError> {
-        let state = self.state();
+        // A decision needs the whole state. The result leaves out the users outside the actor's scopes.
+        let state = self.replica.replicated_state();
         let command = self.atomic_command(actor, changes.to_vec());
         let look = move || lockouts(&state, &command, limits::LOCKOUTS_NAMED);
         let found = crate::run_blocking(look).await;

@@ -20,9 +20,7 @@ impl Submitter {
     /// Checks whether the actor may manage this token's owner. Must be called before a code is compared: otherwise the
     /// answer would reveal to the actor which codes are right.
     pub(crate) fn check_owner(&self, actor: Actor, token: &Token) -> Result<(), AdminError> {
-        let state = self.state();
-        let owner = state.user(token.user).map(|user| user.role);
-        Ok(actor.reach(&state, owner)?)
+        Ok(actor.may_help(&self.state(), Permission::VerifyTokens, token.user)?)
     }
 
     pub(crate) fn read_user(&self, id: UserId) -> Result<Arc<User>, AdminError> {

@@ -59,6 +59,14 @@ impl Submitter {
         }
     }
 
+    /// A copy that reads this replica's state. Notices are still made from the whole state.
+    pub(super) fn on(&self, replica: Arc<dyn Replica>) -> Self {
+        Self {
+            replica,
+            ..self.clone()
+        }
+    }
+
     pub(super) fn with_options(&self, options: ChangeOptions) -> Self {
         Self {
             options,

@@ -6,7 +6,7 @@ use quorate_core::change::{
     AllowEnrolment, ChangeUser, CreateUser, DeleteUser, DisableUser, EnableUser, RequirePasswordChange, SetLocal,
     SetPassword, UnlockUser,
 };
-use quorate_core::{Actor, Change, Revision, Sealed, TokenId, User, UserId, UserName};
+use quorate_core::{Actor, Change, Local, Revision, Sealed, TokenId, User, UserId, UserName};
 use quorate_credentials::{broken_rules, fold_name, in_normal_form};
 use quorate_message::msg;
 use quorate_seal::Field;
@@ -14,7 +14,7 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::Users;
-use super::local_attributes::LocalAttributes;
+use super::local_attributes::{LocalAttributes, check_own_groups, check_scope};
 use crate::administer::{AccessChange, AdminError, Enrolment, TokenSpec};
 use crate::fields::FieldErrors;
 use crate::hash_queue::HashLane;
@@ -33,6 +33,8 @@ pub struct NewUser {
     pub password: Option<Zeroizing<String>>,
     /// Whether the password has to be changed at the first login.
     pub must_change_password: bool,
+    /// The names of local groups.
+    pub groups: Vec<String>,
     pub token: Option<TokenSpec>,
     /// The role, and exceptions from the policy for it.
     pub access: AccessChange,
@@ -92,6 +94,13 @@ impl Users {
             token.check(&mut of_token);
             errors.extend_under("token.", of_token.finish().err().unwrap_or_default());
         }
+        let state = self.submitter.state();
+        let groups = check_own_groups(&state, &mut errors, &new.groups);
+        if let Some(name) = &name {
+            check_scope(&state, &mut errors, name, &new.groups);
+        }
+        new.access
+            .check(&self.submitter.state(), quorate_core::Role::User, &mut errors);
         let name = errors.finish_with(name)?;
 
         let id = UserId(self.submitter.random_id());
@@ -105,9 +114,18 @@ impl Users {
             must_change_password: new.must_change_password,
             foreign_password: false,
         })];
+        if !groups.is_empty() {
+            changes.push(Change::SetLocal(SetLocal {
+                user: id,
+                expected: None,
+                local: Local {
+                    groups,
+                    ..Local::default()
+                },
+            }));
+        }
         if new.access != AccessChange::default() {
             // Otherwise the default of the role `user`, with which every user is created, could remain.
-            let state = self.submitter.state();
             let default_mfa = new.access.role.map(|role| state.policy().default_mfa(role));
             new.access.mfa = new.access.mfa.or(default_mfa);
             changes.push(new.access.of(id, None));

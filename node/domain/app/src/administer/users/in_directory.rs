@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use quorate_core::change::{AskDirectory, AskStage, DirectoryWrite};
 use quorate_core::command::OwnPassword;
-use quorate_core::{Actor, Change, Directory, Revision, User};
+use quorate_core::{Actor, Change, Directory, Permission, Revision, User};
 use quorate_credentials::unusable;
 use quorate_message::{Message, msg};
 use tokio::time::Instant;
@@ -44,7 +44,7 @@ impl Users {
         errors.finish()?;
         let what = DirectoryWrite::Password;
         let deadline = Instant::now() + limits::DIRECTORY_CHANGE_DEADLINE;
-        self.check_identity(&directory, user, deadline).await?;
+        let expected = self.check_identity(actor, &directory, user, expected, deadline).await?;
         self.order(actor, user, expected, what).await?;
         let asked = self
             .directory_passwords
@@ -122,7 +122,7 @@ impl Users {
         let directory = self.directory_that_allows(user, |allowed| allowed.write_contacts)?;
         let what = DirectoryWrite::Contact;
         let deadline = Instant::now() + limits::DIRECTORY_CHANGE_DEADLINE;
-        self.check_identity(&directory, user, deadline).await?;
+        let expected = self.check_identity(actor, &directory, user, expected, deadline).await?;
         self.order(actor, user, expected, what).await?;
         let name = user.directory_name();
         let asked = self
@@ -131,22 +131,44 @@ impl Users {
             .await;
         self.conclude(actor, user, what, &asked).await;
         asked.map_err(|why| not_changed(if contact.mobile.is_some() { "mobile" } else { "mail" }, why))?;
-        let synced = self.sync_one(&directory, user, deadline).await;
-        synced.map_err(|error| not_recorded(user, &error))
+        let sync = async {
+            self.sync_one(&directory, self.person(&directory, user, deadline).await?)
+                .await
+        };
+        sync.await.map_err(|error| not_recorded(user, &error))
     }
 
     /// Checks that the name still refers to the same person in the directory, and that the person may log in.
     /// Permission was granted for this user, but the directory may have given the name to someone else since.
-    async fn check_identity(&self, directory: &Directory, user: &User, deadline: Instant) -> Result<(), AdminError> {
+    ///
+    /// If groups decide who may change the user, they are brought up to date. Returns the revision to expect after that.
+    async fn check_identity(
+        &self,
+        actor: Actor,
+        directory: &Directory,
+        user: &User,
+        expected: Option<Revision>,
+        deadline: Instant,
+    ) -> Result<Option<Revision>, AdminError> {
         let person = self.person(directory, user, deadline).await?;
         let origin = user.origin.as_ref();
         let is_same = origin.is_some_and(|origin| *origin.unique_id == *person.unique_id);
-        match is_same && user.is_active() {
-            true => Ok(()),
-            false => Err(AdminError::DirectoryRefuses(
+        if !is_same || !user.is_active() {
+            return Err(AdminError::DirectoryRefuses(
                 "the user has lost access there, or the name is someone else's now; synchronise first".to_owned(),
-            )),
+            ));
         }
+        let state = self.submitter.state();
+        if state.filter().is_none() && state.role_mappings().next().is_none() {
+            return Ok(expected);
+        }
+        // The stored groups count too, because a lagging controller may not have the newest ones.
+        actor.may_help(&state, Permission::ManageUsers, user.id)?;
+        if expected.is_some_and(|it| state.user(user.id).is_none_or(|user| user.revision != it)) {
+            return Err(AdminError::Conflict);
+        }
+        self.sync_one(directory, person).await?;
+        Ok(None)
     }
 
     async fn person(&self, directory: &Directory, user: &User, deadline: Instant) -> Result<Person, AdminError> {
@@ -161,9 +183,9 @@ impl Users {
         })
     }
 
-    async fn sync_one(&self, directory: &Directory, user: &User, deadline: Instant) -> Result<(), AdminError> {
-        let person = self.person(directory, user, deadline).await?;
-        let sync = self.submitter.sync_person(&self.submitter.state(), directory, person);
+    async fn sync_one(&self, directory: &Directory, person: Person) -> Result<(), AdminError> {
+        let state = self.submitter.replica.replicated_state();
+        let sync = self.submitter.sync_person(&state, directory, person);
         let changes = vec![Change::SyncPerson(sync.map_err(AdminError::DirectoryRefuses)?)];
         let (actor, patience) = (Actor::Directory { id: directory.id }, limits::ADMINISTRATION_DEADLINE);
         self.submitter.apply_all(actor, changes, patience).await

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use quorate_core::federation::UserAttributes;
-use quorate_core::{Group, Local, State, User, UserId, limits as core_limits};
+use quorate_core::{Group, Local, ScopeLimit, State, User, UserId, UserName, limits as core_limits};
 use quorate_message::msg;
 
 use crate::fields::FieldErrors;
@@ -52,11 +52,14 @@ impl LocalAttributes {
             .flat_map(|(name, values)| values.iter().map(|value| (name.as_str(), value.trim())));
         let attributes = UserAttributes::new(untouched.chain(set));
         errors.add_violations(attributes.as_ref().map(UserAttributes::check).unwrap_or_default());
+        // Staff with scopes see no manager who is outside them, so their empty field does not mean to remove one.
+        let is_hidden = state.filter().is_some() && kept.manager.is_some_and(|id| state.user(id).is_none());
+        let manager = self.manager.filter(|new| new.is_some() || !is_hidden);
         Some(Local {
             attributes,
             groups,
             enrol_by_ms: self.enrol_by_ms.unwrap_or(kept.enrol_by_ms),
-            manager: self.manager.unwrap_or(kept.manager),
+            manager: manager.unwrap_or(kept.manager),
             language,
         })
     }
@@ -67,6 +70,16 @@ pub(crate) fn check_own_groups(state: &State, errors: &mut FieldErrors, typed: &
     errors.check_groups("groups", typed, core_limits::GROUPS_PER_USER);
     let sorted: std::collections::BTreeSet<Group> = typed.iter().map(|name| read_group(state, name)).collect();
     sorted.into_iter().collect()
+}
+
+/// For staff with scopes: whether they may create a local user with this name and these groups.
+pub(crate) fn check_scope(state: &State, errors: &mut FieldErrors, name: &UserName, typed: &[String]) {
+    let Some(filter) = state.filter() else { return };
+    let groups = Vec::from_iter(typed.iter().map(|name| read_group(state, name)));
+    if let Err(limit) = filter.check_new_user(state, name, &groups) {
+        let field = if limit == ScopeLimit::Name { "name" } else { "groups" };
+        errors.add(field, msg::is_outside_your_scopes(), limit.message());
+    }
 }
 
 /// The language in the form in which it is stored; empty for none.

@@ -46,7 +46,7 @@ impl Users {
         user: Arc<User>,
         change: OwnPasswordChange,
     ) -> Result<Arc<User>, AdminError> {
-        actor.reach(&self.submitter.state(), Some(user.role))?;
+        actor.may_help(&self.submitter.state(), quorate_core::Permission::ManageUsers, user.id)?;
         self.change_password_of(user, change).await
     }
 

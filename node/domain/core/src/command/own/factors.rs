@@ -19,7 +19,7 @@ use crate::{
     names,
     outcome::{Field, Refusal},
     plan::is_newcomer,
-    records::{Awaited, ClientKind, CodeKind, SessionRecord, Standing, Token, TokenKind, Used, User},
+    records::{Awaited, ClientKind, CodeKind, PasskeyFacts, SessionRecord, Standing, Token, TokenKind, Used, User},
     state::SendCount,
 };
 
@@ -70,6 +70,9 @@ pub struct NewPasskey {
     /// The host name that it is bound to, from the fourth level on.
     #[n(6)]
     pub relying_party: Option<Box<str>>,
+    /// What its authenticator has said and proven, from the fourth level on.
+    #[n(7)]
+    pub facts: Option<PasskeyFacts>,
 }
 
 impl Owner<'_> {
@@ -90,6 +93,11 @@ impl Owner<'_> {
         if let Some(host) = &new.relying_party {
             require(host.len() <= limits::HOST_BYTES, Field::Urls)?;
             token.relying_party = Some(host.clone());
+        }
+        if let Some(facts) = &new.facts {
+            let is_bounded = (facts.attested.iter()).all(|it| it.anchors.len() <= limits::ATTESTATION_CHAIN);
+            require(is_bounded, Field::Certificate)?;
+            token.passkey = Some(Box::new(facts.clone()));
         }
         self.check_new(&token)?;
         let mut events = self.put_into_use(token)?;

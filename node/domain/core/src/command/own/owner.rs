@@ -8,6 +8,7 @@ use crate::{
     ids::{NodeId, TokenId},
     outcome::Refusal,
     plan::{is_invited_again, is_newcomer},
+    readiness::passkey_policies,
     records::{ClientKind, CodeKind, Role, SessionRecord, Standing, Token, TokenKind, User},
     state::State,
 };
@@ -68,9 +69,15 @@ impl<'a> Owner<'a> {
     }
 
     /// Whether removing this token would leave the user without a factor, to whom a password is enough again. A passkey
-    /// stands in only for another one, because it is of no use over RADIUS.
+    /// stands in only for another one, because it is of no use over RADIUS, and only if it can sign in here.
     pub fn depends_on(&self, token: &Token) -> bool {
-        let stands_in = |other: &Token| other.kind != TokenKind::Passkey || token.kind == TokenKind::Passkey;
+        let client = self.state.client(self.session.client);
+        let policies = client.map(|it| passkey_policies(self.state, it, self.user, self.now_ms));
+        let is_accepted = |key: &Token| (policies.iter().flatten()).all(|it| it.check_token(self.state, key).is_ok());
+        let stands_in = |other: &Token| {
+            other.kind != TokenKind::Passkey
+                || (token.kind == TokenKind::Passkey && (is_accepted(other) || !is_accepted(token)))
+        };
         !self
             .daily_factors()
             .any(|other| other.id != token.id && stands_in(other))
@@ -145,7 +152,8 @@ impl<'a> Owner<'a> {
 }
 
 /// Whether a login with these tokens is enough to change factors. Whatever the login asked for, a password leads only
-/// to the first factor, and for staff only at the console. A lost or disabled token is a factor too.
+/// to the first factor, and for staff only at the console and with a role that was set by hand. A lost or disabled
+/// token is a factor too.
 pub(crate) fn is_enough_to_enrol<'a>(
     state: &State,
     kind: ClientKind,
@@ -153,7 +161,7 @@ pub(crate) fn is_enough_to_enrol<'a>(
     proven: impl Iterator<Item = &'a Token>,
 ) -> bool {
     let (invitations, factors): (Vec<_>, Vec<_>) = proven.partition(|token| token.kind == TokenKind::Registration);
-    let is_password_enough = user.role == Role::User || kind == ClientKind::Console;
+    let is_password_enough = user.role == Role::User || (kind == ClientKind::Console && user.mapped_role.is_none());
     let is_password_enough = is_password_enough && state.lets_password_enrol();
     #[cfg(feature = "mutants")]
     let is_password_enough =

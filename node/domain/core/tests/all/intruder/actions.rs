@@ -11,7 +11,7 @@ use super::{
     coverage::Case,
     doors::{Door, OFFICE, Shape, Visit},
     logins::{CODES, Credentials, Held, Login},
-    site::{LISTED_NUMBER, Layout, Site, victim},
+    site::{APPROVED_KEY, LISTED_NUMBER, Layout, Site, victim},
 };
 use crate::script::{World, words::id};
 
@@ -151,7 +151,10 @@ impl Intruder {
                 CodeKind::Sms,
                 &[&my("add NEW kind=sms"), &send, &my("confirm NEW code=SENT")],
             ),
-            self.gain(CodeKind::Passkey, &[&format!("passkey add NEW by=victim/{session}")]),
+            self.gain(
+                CodeKind::Passkey,
+                &[&format!("passkey add NEW by=victim/{session} {APPROVED_KEY}")],
+            ),
         ];
         tries.into_iter().flatten().collect()
     }

@@ -9,6 +9,7 @@
 //! - A forged MAC address or a computer's certificate never stands for the victim (`equipment`).
 //! - An isolated node opens nothing more, and accepts no code that works elsewhere (`isolation`).
 //! - An intruder with the admin role tries to become a super admin (`admin`).
+//! - Staff stay within their scopes, protected admins stay protected, and a role ends with its group (`staff`).
 //!
 //! The test also fails if a kind of client, credential, remembered login or event never occurs (`coverage`).
 //!
@@ -27,6 +28,7 @@ mod logins;
 mod promises;
 mod replays;
 mod site;
+mod staff;
 
 use std::{
     collections::BTreeMap,
@@ -90,6 +92,11 @@ fn an_intruder_reaches_what_is_listed_and_nothing_else() {
 fn experiment(site: &mut Site, seed: u64) -> Result<(), String> {
     site.generate(seed);
     promises::check_first_door(site)?;
+    if seed.is_multiple_of(7) {
+        let start = site.clone();
+        staff::check(site)?;
+        *site = start;
+    }
     match site.dice.roll(10) {
         0..2 => compare(site),
         2..4 => promises::check(site),

@@ -1,7 +1,7 @@
 //! What must hold on every site, stated without the planner.
 
 use quorate_core::{
-    ClientId, CodeKind, RadiusMethod,
+    Aaguid, ClientId, CodeKind, Configured, RadiusMethod,
     gate::{Basis, admit},
     plan::LoginContext,
     weakest::{
@@ -19,7 +19,7 @@ use super::{
     logins::Login,
     site::{Site, victim},
 };
-use crate::script::words::id;
+use crate::{samples, script::words::id};
 
 /// The promises of one shape of client. Few sites have it, so each of them is checked.
 pub fn check_first_door(site: &Site) -> Result<(), String> {
@@ -39,6 +39,7 @@ pub fn check(site: &mut Site) -> Result<(), String> {
     one_thing_enrols_only_where_allowed(site, Mailbox)?;
     an_invitation_outlasts_a_sign_in_and_its_sessions_end_with_it(site)?;
     general_rules_only_tighten(site)?;
+    a_passkey_policy_opens_nothing(site)?;
     a_mailbox_replaces_no_token(site)
 }
 
@@ -124,6 +125,35 @@ fn general_rules_only_tighten(site: &mut Site) -> Result<(), String> {
                 door.name
             )
         })?;
+    }
+    Ok(())
+}
+
+/// Every application starts to require a model that the victim does not have.
+fn a_passkey_policy_opens_nothing(site: &Site) -> Result<(), String> {
+    let Some(passkey) = site.tokens.iter().find(|it| it.kind == CodeKind::Passkey) else {
+        return Ok(());
+    };
+    let strict = |things: &[Capability]| {
+        let mut intruder = with(site, things);
+        let changes = site.world.state.applications().map(|application| {
+            let mut settings = application.settings.clone();
+            settings.passkeys.get_or_insert_default().models = Some([Aaguid([1; 16])].into());
+            application.id.configure(None, settings)
+        });
+        intruder.world.apply(&samples::several(changes.collect()));
+        intruder
+    };
+    let (holder, guesser) = (strict(&[Password, Capability::Passkey]), strict(&[Password]));
+    for door in &site.layout.doors {
+        let uses_it = |login: &Login| login.dialogue.tokens.contains(&passkey.id());
+        ensure(!holder.entries(door).iter().any(uses_it), || {
+            format!("an unlisted passkey opens {}", door.name)
+        })?;
+        ensure(
+            !enters(&guesser, door) || enters(&with(site, &[Password]), door),
+            || format!("a passkey policy opens {} to the password", door.name),
+        )?;
     }
     Ok(())
 }

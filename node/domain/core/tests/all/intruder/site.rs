@@ -20,7 +20,10 @@ use crate::script::{World, words::id};
 /// The token for the victim's number in the directory.
 pub const LISTED_NUMBER: &str = "victim-sms-4171";
 
-const APPLICATIONS: [&str; 22] = [
+/// A passkey that every policy accepts.
+pub const APPROVED_KEY: &str = "synced=no model=blue anchor=root";
+
+const APPLICATIONS: [&str; 24] = [
     "factors=password",
     "factors=password",
     "factors=password,code",
@@ -40,6 +43,8 @@ const APPLICATIONS: [&str; 22] = [
     "factors=password,link",
     "factors=password,email|sms|voice",
     "factors=password,totp|email|passkey",
+    "factors=password,totp|passkey device-bound=yes enrol=password",
+    "factors=password,passkey models=blue",
     "factors=password,totp,email|sms|temporary",
     "factors=code",
     "factors=totp|passkey enrol=code",
@@ -138,6 +143,7 @@ impl Site {
         site.run("admin create-directory hq domain=corp ; create-signing-key saml purpose=saml");
         site.run("admin create-upstream old ; create-upstream partner realms=partner.example");
         site.run("admin create-risk-policy staff ; create-application open factors=password");
+        site.run("admin create-attestation-source vendor anchor=root models=blue");
         for name in ["boss", "ann", "bob"] {
             site.run(format!(
                 "admin create-user {name} ; create-token {name} kind=email user={name}"
@@ -363,7 +369,8 @@ impl Site {
         if kind == CodeKind::Passkey {
             // A sign-in link lets staff register a passkey.
             self.run("admin set-access victim role=auditor");
-            self.run("passkey add passkey by=victim");
+            let key = self.dice.pick(&["synced=yes", "synced=no", APPROVED_KEY]);
+            self.run(format!("passkey add passkey by=victim {key}"));
         } else {
             self.run(format!("admin create-token {name} user=victim kind={name} {settings}"));
         }

@@ -126,6 +126,7 @@ impl Dice<'_> {
                         role: self.variant::<Role>(),
                         client: self.maybe(|dice| ClientId(dice.roll(3))),
                         metrics: false,
+                        scopes: None,
                     })
                 }
                 4 => {
@@ -147,6 +148,7 @@ impl Dice<'_> {
                     role: self.maybe(|dice| dice.variant::<Role>()),
                     mfa: self.maybe(|dice| dice.variant::<Mfa>()),
                     trust: self.maybe(|dice| dice.variant::<Trust>()),
+                    scopes: None,
                 }),
                 7 => Change::SetRoleRule(SetRoleRule {
                     expected,

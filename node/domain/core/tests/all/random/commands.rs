@@ -33,7 +33,11 @@ impl Dice<'_> {
                 let enrols = self.roll(6) == 0;
                 let count = if enrols { self.roll(2) } else { 1 + self.roll(20) / 19 };
                 let codes = (0..count).map(|_| self.code(state, &judged, now_ms)).collect();
-                let proven = ConsumeCode { judged, codes };
+                let proven = ConsumeCode {
+                    judged,
+                    codes,
+                    is_synced: None,
+                };
                 match enrols {
                     false => Command::ConsumeCode(proven),
                     true => Command::EnrolToken(EnrolToken {
@@ -252,7 +256,11 @@ impl Dice<'_> {
             used: Use::Pending(asked.id),
         };
         let codes = [code].into();
-        Some(Command::ConsumeCode(ConsumeCode { judged, codes }))
+        Some(Command::ConsumeCode(ConsumeCode {
+            judged,
+            codes,
+            is_synced: None,
+        }))
     }
 
     /// Mostly answers the question that the phone was asked.

@@ -122,6 +122,7 @@ pub fn changes() -> Vec<Change> {
             role: Role::Helpdesk,
             client: Some(ClientId(3)),
             metrics: false,
+            scopes: None,
         }),
         Change::DeleteApiToken(DeleteApiToken {
             token: ApiTokenId(5),
@@ -278,6 +279,7 @@ pub fn changes() -> Vec<Change> {
             role: Some(Role::Admin),
             mfa: Some(Mfa::Required),
             trust: Some(Trust::Denied),
+            scopes: None,
         }),
         Change::SetRoleRule(SetRoleRule {
             expected,
@@ -368,6 +370,9 @@ pub fn changes() -> Vec<Change> {
     .chain(crate::script::address_sources::samples())
     .chain(crate::script::upstreams::samples())
     .chain(crate::script::alerts::samples())
+    .chain(crate::script::passkeys::samples())
+    .chain(crate::script::scopes::samples())
+    .chain(crate::script::role_mappings::samples())
     .collect()
 }
 

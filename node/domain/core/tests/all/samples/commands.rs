@@ -23,6 +23,7 @@ pub fn commands() -> Vec<Command> {
             key_digest: [4; 32],
         }),
         Command::ConsumeCode(ConsumeCode {
+            is_synced: None,
             judged: judged(),
             codes: vec![
                 code(Use::Counter(58_667_040)),
@@ -234,6 +235,7 @@ pub fn commands() -> Vec<Command> {
         }),
         Command::EnrolToken(EnrolToken {
             proven: ConsumeCode {
+                is_synced: None,
                 judged: judged(),
                 codes: Box::default(),
             },
@@ -328,6 +330,7 @@ pub fn commands() -> Vec<Command> {
                 secret: vec![28; 4].into(),
                 counter: 29,
                 relying_party: None,
+                facts: None,
             }),
         }),
         Command::Maintain(Maintain {

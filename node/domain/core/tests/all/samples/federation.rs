@@ -4,7 +4,7 @@ use quorate_core::{
     audit::{FederationAct, FederationEntry, FederationProblem},
     change::SetLocal,
     command::*,
-    federation::*,
+    federation::{Scope, *},
     *,
 };
 
@@ -21,6 +21,7 @@ pub fn changes() -> Vec<Change> {
         networks: ["10.0.0.0/8".parse().unwrap()].into(),
         token_lifetime_ms: 60_000,
         requests_per_second: 7,
+        scopes: None,
     };
     [
         changes_of(SigningKeyId(1), signing_key()),

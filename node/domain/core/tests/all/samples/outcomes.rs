@@ -36,6 +36,9 @@ pub fn outcomes() -> Vec<Outcome> {
         Refusal::LevelTooLow,
         Refusal::NoTriesLeft,
         Refusal::ChangeLimit,
+        Refusal::RoleIsMapped,
+        Refusal::ProtectedAdmin,
+        Refusal::BeyondScope(quorate_core::ScopeLimit::Group),
     ];
     let mut outcomes = vec![
         verdict(Verdict::Accept),

@@ -2,11 +2,11 @@
 //! `delete-…`.
 
 use quorate_core::{
-    AddressSourceId, AlertReceiverId, AlertRuleId, ApplicationId, ApplicationSettings, CaptchaId, Change, ClientId,
-    ClientSettings, CodeKind, CodeKinds, Configured, DirectoryId, DirectorySettings, Enrolment, Factor, GatewayId,
-    GeoProfileId, LdapOptions, Modes, Naming, OauthClientId, OwnRules, PasscodeSplit, PasswordMemory, PortalId,
-    RadiusOptions, ReplyAttribute, ReplyRuleId, ReplyTexts, ResetProfileId, RiskPolicyId, RuleId, SigningKeyId,
-    SyslogProfileId, SyslogServerId, TlsProfileId, UpstreamId,
+    AddressSourceId, AlertReceiverId, AlertRuleId, ApplicationId, ApplicationSettings, AttestationSourceId, CaptchaId,
+    Change, ClientId, ClientSettings, CodeKind, CodeKinds, Configured, DirectoryId, DirectorySettings, Enrolment,
+    Factor, GatewayId, GeoProfileId, LdapOptions, Modes, Naming, OauthClientId, OwnRules, PasscodeSplit,
+    PasswordMemory, PortalId, RadiusOptions, ReplyAttribute, ReplyRuleId, ReplyTexts, ResetProfileId, RiskPolicyId,
+    RuleId, SigningKeyId, SyslogProfileId, SyslogServerId, TlsProfileId, UpstreamId,
 };
 
 use super::{
@@ -22,6 +22,7 @@ pub fn change(world: &World, words: &Words) -> Change {
         "alert-receiver" => change_of::<AlertReceiverId>(words, alerts::receiver(words, name)),
         "alert-rule" => change_of::<AlertRuleId>(words, alerts::rule(words, name)),
         "application" => change_of::<ApplicationId>(words, application(world, words, renamed)),
+        "attestation-source" => change_of::<AttestationSourceId>(words, super::passkeys::source(words, renamed)),
         "captcha" => change_of::<CaptchaId>(words, captchas::settings(words, name)),
         "client" => change_of::<ClientId>(words, client(words, renamed)),
         "directory" => change_of::<DirectoryId>(words, directory(words, renamed)),
@@ -32,7 +33,11 @@ pub fn change(world: &World, words: &Words) -> Change {
         "reply-rule" => change_of::<ReplyRuleId>(words, replies::settings(words, name)),
         "reset-profile" => change_of::<ResetProfileId>(words, resets::profile(words, name)),
         "risk-policy" => change_of::<RiskPolicyId>(words, risk::policy(words)),
+        "role-mapping" => {
+            change_of::<quorate_core::RoleMappingId>(words, super::role_mappings::settings(words, renamed))
+        }
         "rule" => change_of::<RuleId>(words, rules::settings(words, renamed)),
+        "scope" => change_of::<quorate_core::ScopeId>(words, super::scopes::settings(words, renamed)),
         "signing-key" => change_of::<SigningKeyId>(words, federation::signing_key(world, words)),
         "syslog-profile" => change_of::<SyslogProfileId>(words, portals::syslog_profile(words, name)),
         "syslog-server" => change_of::<SyslogServerId>(words, alerts::syslog_server(words, name)),
@@ -54,7 +59,7 @@ fn change_of<Id: Configured>(words: &Words, settings: Id::Settings) -> Change {
     }
 }
 
-/// `domain=corp aliases=corp,corp.local default=yes remember=24 invites=yes invited=staff`.
+/// `domain=corp aliases=corp,corp.local default=yes remember=24 invites=yes invited=staff groups=off`.
 fn directory(words: &Words, name: Box<str>) -> DirectorySettings {
     let (domain, adapter) = match words.word(0) {
         "create-directory" => (words.or("domain", ""), "settings"),
@@ -76,6 +81,11 @@ fn directory(words: &Words, name: Box<str>) -> DirectorySettings {
         invited_groups: words
             .key("invited")
             .map(|_| words.list("invited", |group| group.into())),
+        group_changes: words.key("groups").map(|word| quorate_core::GroupChanges {
+            made: 1,
+            are_off: word == "off",
+            ..Default::default()
+        }),
         ..DirectorySettings::default()
     }
 }
@@ -88,6 +98,7 @@ fn application(world: &World, words: &Words, name: Box<str>) -> ApplicationSetti
         factors: factors(words),
         approval: super::approvals::approval(words),
         risk: risk::switches(words),
+        passkeys: super::passkeys::policy(words),
         refuses_trust: words.key("trust") == Some("no"),
         passthru_until_ms: words.key("passthru").map(|lasts| world.now_ms + duration_ms(lasts)),
         enrolment: match words.key("enrol") {

@@ -71,6 +71,7 @@ pub fn oauth_client(words: &Words) -> OauthClientSettings {
     OauthClientSettings {
         name: words.word(1).into(),
         role: roles::role(words),
+        scopes: super::scopes::held(words),
         client: words.key("client").map(|name| ClientId(id(name))),
         portal: words.key("portal").map(|name| PortalId(id(name))),
         secrets: SecretDigests(words.list("secrets", fingerprint).into()),

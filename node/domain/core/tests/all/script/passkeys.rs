@@ -1,8 +1,10 @@
-//! `passkey add|rename|remove NAME by=USER`;
-//! `login CLIENT USER passkey=NAME ceremony=NAME [counter=N] [forged=yes]`.
+//! `passkey add|rename|remove NAME by=USER [synced=yes|no] [model=NAME anchor=NAME]`;
+//! `login CLIENT USER passkey=NAME ceremony=NAME [counter=N] [forged=yes] [synced=yes|no]`.
 
 use quorate_core::{
-    Actor, Command, ConversationId, Failure, NodeId, SessionId, TokenId, UserId,
+    Aaguid, Actor, Anchor, AttestationSourceId, AttestationSourceSettings, AttestedModel, Change, Command, Configured,
+    ConversationId, Failure, MetadataVersion, ModelCatalogue, NodeId, PasskeyFacts, PasskeyModel, PasskeyPolicy,
+    Revision, SessionId, TokenId, UserId,
     command::{BeginSession, ChangeOwn, IssueSignInLink, NewPasskey, OwnAction},
     login::PasskeyAnswer,
 };
@@ -29,6 +31,7 @@ impl World {
                 secret: sealed("a public key"),
                 counter: words.number("counter", 0) as u32,
                 relying_party: words.key("host").map(Into::into),
+                facts: facts(words),
             }),
             "rename" => OwnAction::Rename(token, words.or("to", "").into()),
             _ => OwnAction::Remove(token),
@@ -72,5 +75,72 @@ pub fn answer(words: &Words) -> PasskeyAnswer {
     PasskeyAnswer {
         ceremony: words.key("ceremony").map(|name| ConversationId(digest(name))),
         signed: words.key("forged").map_or(Ok(signed), |_| Err(Failure::PasskeyInvalid)),
+        is_synced: is_synced(words),
     }
+}
+
+fn is_synced(words: &Words) -> Option<bool> {
+    words.key("synced").map(|said| said == "yes")
+}
+
+fn facts(words: &Words) -> Option<PasskeyFacts> {
+    let attested = words.key("model").map(|model| AttestedModel {
+        aaguid: Aaguid(digest(model)),
+        anchors: words.list("anchor", fingerprint),
+    });
+    is_synced(words).map(|is_synced| PasskeyFacts { is_synced, attested })
+}
+
+/// `device-bound=yes models=blue,red`, of an application.
+pub fn policy(words: &Words) -> Option<PasskeyPolicy> {
+    let mut models: Box<[Aaguid]> = words.list("models", |model| Aaguid(digest(model)));
+    models.sort();
+    let policy = PasskeyPolicy {
+        device_bound: words.has("device-bound"),
+        models: words.has("models").then_some(models),
+    };
+    (policy != PasskeyPolicy::default()).then_some(policy)
+}
+
+/// `anchor=vendor models=blue,red [metadata=NUMBER] [compromised=red]`.
+pub fn source(words: &Words, name: Box<str>) -> AttestationSourceSettings {
+    let mut models: Box<[PasskeyModel]> = words.list("models", |model| PasskeyModel {
+        aaguid: Aaguid(digest(model)),
+        name: model.into(),
+        anchors: [0].into(),
+        is_compromised: words.key("compromised") == Some(model),
+    });
+    models.sort_by_key(|model| model.aaguid);
+    let catalogue = ModelCatalogue {
+        models,
+        anchors: words.list("anchor", |anchor| Anchor {
+            digest: fingerprint(anchor),
+            key: anchor.as_bytes().into(),
+        }),
+        metadata: words.parsed("metadata").map(|number| MetadataVersion {
+            number,
+            next_update: Some("2026-11-01".into()),
+        }),
+    };
+    AttestationSourceSettings {
+        name,
+        ca_pem: Box::default(),
+        catalogue,
+    }
+}
+
+/// One change of each kind, for the frozen bytes.
+pub fn samples() -> [Change; 5] {
+    let (id, expected) = (AttestationSourceId(9), Some(Revision(300)));
+    let settings = source(
+        &Words::parse("anchor=vendor models=blue,red metadata=291 compromised=red"),
+        "fido".into(),
+    );
+    [
+        id.create(settings.clone()),
+        id.configure(expected, settings),
+        id.disable(expected),
+        id.enable(expected),
+        id.delete(expected),
+    ]
 }

@@ -18,6 +18,7 @@ pub fn access(words: &Words, user: UserId, expected: Option<Revision>) -> Change
         role: role(words),
         mfa: words.key("mfa").map(mfa),
         trust: words.key("trust").map(trust),
+        scopes: words.has("scopes").then(|| AssignedScopes(super::scopes::held(words))),
     })
 }
 

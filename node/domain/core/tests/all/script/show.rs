@@ -114,7 +114,14 @@ impl World {
                 let (role, mfa, trust) = (user.role.into_str(), user.mfa.into_str(), user.trust.into_str());
                 let needed = if user.needs_mfa(policy) { "needed" } else { "not needed" };
                 let may = if user.may_trust(policy) { "may" } else { "may not" };
-                format!("{role} mfa={mfa} ({needed}) trust={trust} ({may})")
+                let scopes = user
+                    .scopes
+                    .as_ref()
+                    .map(|it| format!(" scopes={:?}", self.state.scope_names(it)));
+                let scopes = scopes.unwrap_or_default();
+                let from = user.mapped_role.as_ref().map(|_| self.state.role_sources(user));
+                let from = from.map(|names| format!(" from={names:?}")).unwrap_or_default();
+                format!("{role} mfa={mfa} ({needed}) trust={trust} ({may}){scopes}{from}")
             }),
             "devices" => self.show_devices(name),
             "history" => self.show_history(name),

@@ -20,7 +20,11 @@ impl World {
             "consume" => {
                 let used = tokens::used(self, &words.or("step", "now"));
                 let codes = words.plain[2..].iter().map(|name| self.proof(name, used)).collect();
-                Command::ConsumeCode(ConsumeCode { judged, codes })
+                Command::ConsumeCode(ConsumeCode {
+                    judged,
+                    codes,
+                    is_synced: None,
+                })
             }
             "accept" => Command::AcceptSingleFactor(AcceptSingleFactor { judged }),
             "fail" => Command::RecordFailure(RecordFailure {

@@ -328,7 +328,8 @@ impl Builder<'_> {
     }
 
     fn by<'a>(&mut self, actor: impl Into<Option<&'a Actor>>) -> &mut Self {
-        let Some(actor) = actor.into() else { return self };
+        let actor = actor.into().filter(|actor| **actor != quorate_app::HIDDEN_ACTOR);
+        let Some(actor) = actor else { return self };
         let (name, source) = match actor {
             Actor::Root { uid } => (format!("uid {uid}"), None),
             Actor::Directory { id } => (id.to_string(), None),

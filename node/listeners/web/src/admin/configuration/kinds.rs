@@ -18,6 +18,8 @@ use crate::site::Site;
 
 impl Declared for api::RiskPolicy {}
 
+impl Declared for api::Scope {}
+
 impl Declared for api::SyslogProfile {}
 
 impl Declared for api::AddressSource {
@@ -60,6 +62,22 @@ impl Declared for api::SyslogServer {
     fn adjust(_: &Site, server: &RecordOf<Self>, entry: &mut Value) -> Result<(), Failure> {
         entry["key_pem"] = server.certificate_pem.is_some().then(stored_secret).into();
         Ok(())
+    }
+}
+
+impl Declared for api::AttestationSource {
+    /// The uploaded metadata file is not kept, so its reduced form stands for it and for its models.
+    fn adjust(_: &Site, source: &RecordOf<Self>, entry: &mut Value) -> Result<(), Failure> {
+        entry["metadata"] = "".into();
+        if source.catalogue.metadata.is_some() {
+            entry["metadata"] = quorate_app::webauthn::reduced_metadata(&source.catalogue).into();
+            entry["models"] = json!({});
+        }
+        Ok(())
+    }
+
+    fn omitted(_: &Value) -> Omitted {
+        Omitted::kept(&[]).whole(&["models"])
     }
 }
 
@@ -140,8 +158,18 @@ impl Declared for api::GeoProfile {
 impl Declared for api::OauthClient {
     const ACTIONS: &'static [&'static str] = &["retire_previous_secrets"];
 
+    fn adjust(_: &Site, client: &RecordOf<Self>, entry: &mut Value) -> Result<(), Failure> {
+        entry["unscoped"] = client.scopes.is_none().then_some(true).into();
+        Ok(())
+    }
+
+    fn not_exported(_: &Value) -> Option<&'static str> {
+        Some("unscoped")
+    }
+
+    /// A document that does not mention the scopes must not lift their limit.
     fn omitted(_: &Value) -> Omitted {
-        Omitted::kept(&["client", "portal", "role"])
+        Omitted::kept(&["client", "portal", "role", "scopes", "unscoped"])
     }
 }
 
@@ -169,6 +197,22 @@ impl Declared for api::ResetProfile {
     fn complete(entry: &mut Value) {
         let is_local = entry["directories"].as_array().is_none_or(Vec::is_empty);
         tree::set_if_absent(entry, "local_users", is_local);
+    }
+}
+
+impl Declared for api::RoleMapping {
+    fn adjust(_: &Site, mapping: &RecordOf<Self>, entry: &mut Value) -> Result<(), Failure> {
+        entry["unscoped"] = mapping.scopes.is_none().then_some(true).into();
+        Ok(())
+    }
+
+    fn not_exported(_: &Value) -> Option<&'static str> {
+        Some("unscoped")
+    }
+
+    /// A document that does not mention the scopes must not lift their limit.
+    fn omitted(_: &Value) -> Omitted {
+        Omitted::kept(&["directory", "group", "role", "scopes", "unscoped"])
     }
 }
 

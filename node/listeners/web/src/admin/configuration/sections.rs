@@ -25,6 +25,8 @@ pub(super) const SECTIONS: &[&dyn Section] = &[
     // An uploaded certificate need not cover the portals that are added after it.
     &singles::HTTPS,
     &Objects::<api::Directory>::ALL,
+    &Objects::<api::Scope>::ALL,
+    &Objects::<api::RoleMapping>::ALL,
     &Objects::<api::Gateway>::ALL,
     &Objects::<api::GeoProfile>::ALL,
     &Objects::<api::SyslogProfile>::ALL,
@@ -32,6 +34,7 @@ pub(super) const SECTIONS: &[&dyn Section] = &[
     &Objects::<api::TlsProfile>::ALL,
     &Objects::<api::Upstream>::ALL,
     &Objects::<api::RiskPolicy>::ALL,
+    &Objects::<api::AttestationSource>::ALL,
     &Objects::<api::Application>::ALL,
     &Objects::<api::Client>::ALL,
     &Objects::<api::Portal>::ALL,

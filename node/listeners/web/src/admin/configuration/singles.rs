@@ -153,7 +153,8 @@ impl Section for Single {
     }
 
     fn omitted(&self, _: &Value) -> Omitted {
-        Omitted::kept(&[]).whole(self.whole)
+        // A document from before the policy had this setting must not turn it off.
+        Omitted::kept(&["protect_admins"]).whole(self.whole)
     }
 
     fn write(&self, job: &Job<'_>, entry: Value) -> Written {

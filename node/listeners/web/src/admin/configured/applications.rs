@@ -1,12 +1,14 @@
 //! Applications.
 
+use std::collections::BTreeSet;
+
 use quorate_api::{Application, ApplicationSettings, Approval, Enrolment, Factor, OwnRules, ReplyTexts, Way};
 use quorate_app::{Draft, Edit, FieldErrors};
-use quorate_core::{ApplicationId, CodeKind, CodeKinds, State};
+use quorate_core::{ApplicationId, CodeKind, CodeKinds, PasskeyPolicy, State};
 use quorate_message::msg;
 
 use super::read::{set, set_or_remove, set_reference};
-use super::{Served, application_risk};
+use super::{Served, application_risk, attestation_sources};
 use crate::admin::name_of;
 use crate::failure::Failure;
 use crate::site::Site;
@@ -38,6 +40,8 @@ impl Served for Application {
         set(&mut settings.passthru_until_ms, until_ms);
         set(&mut settings.enrolment, asked.enrolment.map(core_enrolment));
         set(&mut settings.refuses_trust, asked.refuses_trust);
+        let passkeys = settings.passkeys.take().unwrap_or_default();
+        settings.passkeys = read_passkeys(errors, asked.device_bound_passkeys, asked.passkey_models, passkeys);
         if let Some(asked) = asked.approval {
             settings.approval = read_approval(&site.replica.state(), errors, asked, settings.approval.take());
         }
@@ -52,6 +56,7 @@ impl Served for Application {
     fn shape(site: &Site, application: &quorate_core::Application) -> Result<Self, Failure> {
         let risk = application.risk.as_ref();
         let risk_factors = risk.map(|risk| risk.factors(application)).unwrap_or_default();
+        let passkeys = application.passkeys.clone().unwrap_or_default();
         Ok(Application {
             id: application.id.to_string(),
             name: application.name.to_string(),
@@ -64,6 +69,8 @@ impl Served for Application {
                 quorate_core::Enrolment::ByRegistrationCode => Enrolment::RegistrationCode,
             },
             refuses_trust: application.refuses_trust,
+            device_bound_passkeys: passkeys.device_bound,
+            passkey_models: passkeys.models.iter().flatten().map(ToString::to_string).collect(),
             risk_policy: risk.map(|risk| name_of(&site.replica.state(), risk.policy)),
             risk_factors: risk_factors.iter().map(api_factor).collect(),
             own: OwnRules {
@@ -78,6 +85,21 @@ impl Served for Application {
             revision: application.revision.0,
         })
     }
+}
+
+fn read_passkeys(
+    errors: &mut FieldErrors,
+    device_bound: Option<bool>,
+    models: Option<Vec<String>>,
+    mut policy: PasskeyPolicy,
+) -> Option<PasskeyPolicy> {
+    set(&mut policy.device_bound, device_bound);
+    if let Some(models) = models {
+        let read = |text: &String| attestation_sources::aaguid(errors, "passkey_models", text);
+        let models = BTreeSet::from_iter(models.iter().filter_map(read));
+        policy.models = (!models.is_empty()).then(|| models.into_iter().collect());
+    }
+    (policy != PasskeyPolicy::default()).then_some(policy)
 }
 
 fn read_approval(

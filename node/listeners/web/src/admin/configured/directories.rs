@@ -177,6 +177,7 @@ fn changed_connection(
     check_newer_settings(level, &next, errors);
     if group_search(&stored) != group_search(&next) && level >= Level::FOURTH {
         settings.note_group_change();
+        settings.group_changes.get_or_insert_default().are_off = next.groups.is_none();
     }
     if !finds_same_users(&stored, &next) && level >= Level::FOURTH {
         settings.group_changes.get_or_insert_default().changes_users = true;

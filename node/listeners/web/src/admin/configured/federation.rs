@@ -186,6 +186,9 @@ pub(super) fn identity_provider(state: &State, client: &Client) -> BTreeMap<Stri
 }
 
 pub(crate) async fn preview(call: Call<Nothing>) -> Answer<AttributePreview> {
+    // The result shows the client's rules, and is computed from all users.
+    let needed = quorate_core::Permission::ReadConfiguration;
+    call.site.administrator.permit(call.actor, needed)?;
     let (client, user) = (
         call.object::<ClientId>()?,
         call.site.administrator.users.find_user(call.second_name())?,

@@ -8,6 +8,7 @@ pub(crate) mod alert_receivers;
 mod alert_rules;
 mod application_risk;
 pub(crate) mod applications;
+mod attestation_sources;
 mod captchas;
 mod client_dependencies;
 mod client_isolation;
@@ -27,8 +28,10 @@ mod read;
 pub(crate) mod replies;
 mod reset_profiles;
 pub(crate) mod risk_policies;
+mod role_mappings;
 pub(crate) mod rules;
 mod saml;
+pub(crate) mod scopes;
 mod signing_keys;
 mod syslog_profiles;
 pub(crate) mod syslog_servers;
@@ -53,6 +56,7 @@ pub(crate) fn routes() -> Table {
     Table::default()
         .configured::<quorate_api::AddressSource>()
         .configured::<quorate_api::Application>()
+        .configured::<quorate_api::AttestationSource>()
         .configured::<quorate_api::Captcha>()
         .configured::<quorate_api::Client>()
         .configured::<quorate_api::Directory>()
@@ -63,7 +67,9 @@ pub(crate) fn routes() -> Table {
         .configured::<quorate_api::ReplyRule>()
         .configured::<quorate_api::ResetProfile>()
         .configured::<quorate_api::RiskPolicy>()
+        .configured::<quorate_api::RoleMapping>()
         .configured::<quorate_api::Rule>()
+        .configured::<quorate_api::Scope>()
         .configured::<quorate_api::SigningKey>()
         .configured::<quorate_api::SyslogProfile>()
         .configured::<quorate_api::AlertRule>()

@@ -9,7 +9,7 @@ use quorate_core::{OauthClientId, State};
 use quorate_message::msg;
 
 use super::read::{referenced, set, trimmed};
-use super::{Created, Served, save_with_secret};
+use super::{Created, Served, save_with_secret, scopes};
 use crate::admin::{mirror::Mirror, name_of, strings};
 use crate::call::{Answer, Call};
 use crate::{failure::Failure, site::Site};
@@ -23,6 +23,7 @@ impl Served for OauthClient {
 
     fn read(site: &Site, asked: OauthClientSettings, edit: &mut Edit<OauthClientId>) -> Result<(), Failure> {
         let first_secret = edit.is_new().then(|| site.identity_provider.generate_secret(edit));
+        let limit = scopes::read_limit(site, asked.scopes.as_deref(), asked.unscoped)?;
         let Draft { settings, errors } = &mut edit.draft;
         settings.secrets.0.extend(first_secret);
         if asked.retire_previous_secrets == Some(true) {
@@ -34,6 +35,7 @@ impl Served for OauthClient {
             settings.portal = asked.portal.map(|text| referenced(site, &text));
         }
         set(&mut settings.name, asked.name);
+        set(&mut settings.scopes, limit.map(|limit| limit.0));
         set(&mut settings.endpoints, asked.endpoints.map(trimmed));
         set(
             &mut settings.networks,
@@ -63,6 +65,7 @@ impl Served for OauthClient {
             name: client.name.to_string(),
             kind: client.portal.map_or("agent", |_| "user").to_owned(),
             role: client.role.map(Role::from_internal),
+            scopes: scopes::shown(&state, client.scopes.as_deref()),
             client: client.client.map(|id| name_of(&state, id)),
             portal: client.portal.map(|id| name_of(&state, id)),
             secrets: client.secrets.0.len(),

@@ -284,7 +284,7 @@ impl Node {
     pub async fn bearer_of(&self, role: quorate_core::Role) -> Confidential {
         let (access, name) = (&self.administrator.access, format!("test {}", role.into_str()));
         let issued = access
-            .create_api_token(Actor::Root { uid: 0 }, name, role)
+            .create_api_token(Actor::Root { uid: 0 }, name, role, None)
             .await
             .unwrap();
         Confidential::new(issued.text.as_str())

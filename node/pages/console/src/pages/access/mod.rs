@@ -9,10 +9,10 @@ use serde_json::json;
 use strum::IntoEnumIterator;
 
 use crate::api::core_role;
-use crate::limits;
 use crate::objects::{change::take, names};
 use crate::pages::policy;
 use crate::prelude::*;
+use crate::{limits, scopes};
 
 const NEW_TOKEN: &str = "/access/api-token";
 
@@ -35,7 +35,8 @@ async fn show(visit: Visit) -> Outcome {
     let page = Page::new(t("Access")).lead(t("The users and scripts that can administer Quorate."));
     let page = page.action(Link::new(t("Console settings"), "/access/console").class("button"));
     let cards = [administrators(&visit), roles, api_tokens(&visit, &tokens)];
-    visit.show(page.part(Html::all(cards)))
+    let warning = Html::all(policy::unprotected_admins_warning(&visit));
+    visit.show(page.part(warning).part(Html::all(cards)))
 }
 
 fn administrators(visit: &Visit) -> Card {
@@ -43,7 +44,7 @@ fn administrators(visit: &Visit) -> Card {
     let people = state.users_after(None).filter(|user| user.role != Role::User);
     let rows = people.take(limits::OBJECTS_PER_PAGE).map(|user| {
         let name = Link::new(&user.name, format!("/people/{}", user.id));
-        cells![name, words::role(user.role), user.needs_mfa(state.policy())]
+        cells![name, scopes::role_of(&state, user), user.needs_mfa(state.policy())]
     });
     let columns = [t("User"), t("Role"), t("Always requires two factors")];
     Card::new(t("Administrators"))
@@ -65,7 +66,7 @@ fn api_tokens(visit: &Visit, tokens: &[ApiToken]) -> Card {
         let rights = match &token.client {
             Some(client) => of_client(names::of(visit, client)),
             None if token.metrics => t("Metrics only"),
-            None => words::role(core_role(token.role)),
+            None => scopes::role(core_role(token.role), token.scopes.as_ref()),
         };
         let question = t("Revoke {name}? Anything that uses it will stop working immediately.");
         let revoke = Action::new(t("Revoke"), "/access/revoke").with("id", &token.id);
@@ -120,6 +121,7 @@ async fn create_token(visit: Visit) -> Outcome {
     }
     let created = async {
         let mut request = form.read()?;
+        scopes::complete(&mut request, false);
         if visit.form.get("role").parse::<ClientId>().is_ok() {
             request["client"] = take(&mut request, "role");
         } else if visit.form.get("role") == "metrics" {
@@ -146,10 +148,11 @@ fn token_form(visit: &Visit) -> Form {
     let rights = clients.map(|client| (client.id.to_string(), of_client(&client.name)));
     let rights = rights.chain(roles.map(|role| (role.into_str().to_owned(), words::role(role))));
     let rights = rights.chain([("metrics".to_owned(), t("Metrics only"))]);
-    let fields = vec![
+    let mut fields = vec![
         Field::line("name", t("Name")).required(),
         Field::choice("role", t("Permissions"), rights),
     ];
+    fields.extend(scopes::field(visit));
     Form::new(visit, NEW_TOKEN, t("Create"), fields)
 }
 

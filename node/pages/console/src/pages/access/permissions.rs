@@ -29,6 +29,7 @@ pub(super) fn name(permission: Permission) -> Text {
         Permission::ReadCluster => t("View the cluster"),
         Permission::ManageCluster => t("Manage the cluster"),
         Permission::ReadAudit => t("Read the audit log"),
+        Permission::ReadWholeAudit => t("Verify the audit log and view its statistics"),
         Permission::ManageAudit => t("Set audit log retention"),
         Permission::ReadMetrics => t("Read metrics"),
         Permission::SettleChanges => t("Confirm and undo changes"),
@@ -37,5 +38,6 @@ pub(super) fn name(permission: Permission) -> Text {
         Permission::RevokeDevices => t("Revoke trusted browsers and end sessions"),
         Permission::JudgeLogins => t("Submit logins"),
         Permission::TakeBackups => t("Take backups"),
+        Permission::ManageScopes => t("Manage scopes and role mappings"),
     }
 }

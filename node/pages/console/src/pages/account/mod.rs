@@ -26,6 +26,7 @@ fn page(visit: &Visit, form: Form) -> Outcome {
     };
     let page = Page::new(t("My account"))
         .lead(t("Signed in as {name}").with("name", &user.name))
+        .badge(Badge(Tone::Neutral, crate::scopes::role_of(&visit.state(), user)))
         .action(Link::new(t("My tokens and logins"), format!("/people/{}", user.id)).class("button"))
         .part(super::passkeys::card(visit))
         .part(sessions(visit))

@@ -1,5 +1,6 @@
 //! Applications: the factors that a login needs.
 
+mod passkeys;
 mod risk;
 pub(super) mod steps;
 
@@ -101,6 +102,7 @@ fn fields(visit: &Visit, application: Option<&Application>) -> Vec<Field> {
         steps,
         Field::switch("refuses_trust", t("Ignore trusted browsers"))
             .hint(t("Codes are required at every login, even in a trusted browser.")),
+        passkeys::section(visit, application),
         risk::section(visit, application),
         Field::folded(t("Approval by other users"), Field::all_under("approval", approval)).hint(t(
             "Approval is requested after all factors are verified. Users cannot approve their own logins.",

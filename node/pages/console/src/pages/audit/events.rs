@@ -262,6 +262,7 @@ fn named(actor: Actor, actor_name: Option<String>) -> Text {
     match (actor, actor_name) {
         (Actor::Root { .. }, _) => t("Local administrator"),
         (Actor::Visitor { source }, _) => t("Visitor from {address}").with("address", source.to_string()),
+        (quorate_app::HIDDEN_ACTOR, _) => t("Someone outside your scopes"),
         (_, None) => t("Deleted account"),
         (Actor::ApiToken { .. }, Some(name)) => t("API token {name}").with("name", name),
         (Actor::Agent { .. }, Some(name)) => t("OAuth client {name}").with("name", name),

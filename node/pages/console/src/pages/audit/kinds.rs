@@ -157,6 +157,7 @@ pub(crate) fn change_words(menu: &'static Menu, kind: ChangeKind) -> Text {
         ChangeKind::SyncPerson => t("User synchronised"),
         ChangeKind::LeaveDirectory => t("User removed from the directory"),
         ChangeKind::SetUserAccess => t("Role or access changed"),
+        ChangeKind::MapRole => t("Role changed by a directory group"),
         ChangeKind::SetRoleRule => t("Role policy changed"),
         ChangeKind::RequirePasswordChange => t("Password change required"),
         ChangeKind::ChangeOwnPassword => t("Password changed by the user"),

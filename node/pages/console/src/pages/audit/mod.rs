@@ -28,10 +28,10 @@ pub(crate) fn routes(routes: Routes) -> Routes {
         .page("/audit", Permission::ReadAudit, list)
         .page("/audit/{seq}", Permission::ReadAudit, record::show)
         .page("/audit/export.csv", Permission::ReadAudit, export::list)
-        .page("/audit/export.tar", Permission::ReadAudit, export::archive)
-        .page("/audit/heads.json", Permission::ReadAudit, export::heads)
-        .page("/audit/integrity", Permission::ReadAudit, integrity::show)
-        .ask("/audit/integrity/verify", Permission::ReadAudit, integrity::verify)
+        .page("/audit/export.tar", Permission::ReadWholeAudit, export::archive)
+        .page("/audit/heads.json", Permission::ReadWholeAudit, export::heads)
+        .page("/audit/integrity", Permission::ReadWholeAudit, integrity::show)
+        .ask("/audit/integrity/verify", Permission::ReadWholeAudit, integrity::verify)
         .dangerous("/audit/integrity/retention", Permission::ManageAudit, integrity::retain)
 }
 
@@ -64,9 +64,13 @@ async fn list(visit: Visit) -> Outcome {
     if visit.is_live() {
         return visit.fragment(Html::all(list));
     }
-    let page = Page::new(t("Audit log"))
-        .lead(t("All logins and changes, from all nodes."))
-        .action(Link::new(t("Integrity and retention"), "/audit/integrity").class("button"));
+    let page = Page::new(t("Audit log"));
+    let page = match visit.may(Permission::ReadWholeAudit) {
+        true => page
+            .lead(t("All logins and changes, from all nodes."))
+            .action(Link::new(t("Integrity and retention"), "/audit/integrity").class("button")),
+        false => page.lead(t("The records about the users in your scopes, and your own changes.")),
+    };
     visit.show(page.part(Html::of(filters)).part(Html::all(list)))
 }
 

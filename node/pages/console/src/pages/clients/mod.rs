@@ -67,7 +67,7 @@ async fn question(visit: &Visit, client: Option<&Client>, request: serde_json::V
 
 fn routes(routes: Routes) -> Routes {
     routes
-        .page("/clients/{id}/live", Permission::ReadAudit, live::update)
+        .page("/clients/{id}/live", Permission::ReadWholeAudit, live::update)
         .page("/clients/{id}/attributes", Permission::ExportUsers, federation::preview)
         .dangerous("/clients/{id}/secret", Permission::ManageClients, rotate)
 }

@@ -85,6 +85,8 @@ pub(super) fn of(visit: &Visit, survey: &Survey, failure_spike: Option<Finding>)
         false => found.remove(0),
     };
     found.extend(of_upkeep(survey));
+    let unprotected = crate::pages::policy::unprotected_admins(visit).filter(|_| visit.may(Permission::ManagePolicy));
+    found.extend(unprotected.map(|(what, remedy)| Finding::new(Tone::Warning, what, remedy, "/policy")));
     (first, found)
 }
 

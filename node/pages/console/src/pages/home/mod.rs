@@ -21,7 +21,7 @@ use crate::prelude::*;
 pub(super) fn routes(routes: Routes) -> Routes {
     routes
         .page("/", Permission::ReadUsers, show)
-        .page("/home/live", Permission::ReadAudit, headline::update)
+        .page("/home/live", Permission::ReadWholeAudit, headline::update)
 }
 
 /// A count of things that need attention.
@@ -46,7 +46,7 @@ fn tile(symbol: &'static str, label: Text, count: usize, address: &'static str) 
 async fn show(visit: Visit) -> Outcome {
     let page = Page::new(t("Home")).action(shortcuts(&visit));
     let disowned = super::login::disowned(&visit, None).await;
-    if !visit.may(Permission::ReadCluster) || !visit.may(Permission::ReadAudit) {
+    if !visit.may(Permission::ReadCluster) || !visit.may(Permission::ReadWholeAudit) {
         let (people, _) = people(&visit).await?;
         let page = page.part(Html::of(Headline::of_search())).part(disowned);
         return visit.show(page.part(people.within("home-tiles")));

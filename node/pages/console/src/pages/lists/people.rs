@@ -91,7 +91,7 @@ fn row(state: &State, ListedUser { user, last_login }: &ListedUser, now_ms: u64)
             Cell::Plain(user.display_name.text()),
             Cell::Badge(words::person_state(user, now_ms).unwrap_or(Badge(Tone::Good, t("Active")))),
             factors(state, user, now_ms),
-            Cell::Plain(words::role(user.role)),
+            Cell::Plain(crate::scopes::role_of(state, user)),
             Cell::Plain(directory.map_or(t("Local"), |directory| directory.name.text())),
             Cell::Plain(match *last_login {
                 LastLogin::At(at_ms) => Text::Time(at_ms),

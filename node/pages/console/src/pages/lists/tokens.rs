@@ -70,13 +70,16 @@ fn row(state: &State, ListedToken { token, used_ms }: &ListedToken, now_ms: u64)
     let owner = person.map_or(Cell::Plain(t("Unassigned")), |user| {
         Cell::Link(user.name.text(), format!("/people/{}", user.id))
     });
+    let name = [token.name.text()]
+        .into_iter()
+        .chain(words::passkey_model(state, token));
     Row {
         id: token.id.0,
         name: Text::list([&words::token(token), owner.text()]),
         person: person.map(|user| user.id),
         cells: vec![
             Cell::Link(words::kind(token.kind.code_kind()), format!("/tokens/{}", token.id)),
-            Cell::Plain(token.name.text()),
+            Cell::Plain(Text::Joined(name.collect(), " · ")),
             owner,
             Cell::Badge(words::token_state(token, now_ms)),
             Cell::Plain(used_ms.map_or(t("None recorded"), Text::Time)),

@@ -119,7 +119,11 @@ fn factor(symbol: &'static str, label: Text, outcome: FactorOutcome, note: Html)
 
 fn result(visit: &Visit, login: &LoginEntry) -> Step {
     let state = visit.state();
-    let name = |id: &UserId| state.user(*id).map_or(t("Deleted account"), |user| user.name.text());
+    let name = |id: &UserId| match state.user(*id) {
+        Some(user) => user.name.text(),
+        None if state.filter().is_some() => t("Someone outside your scopes"),
+        None => t("Deleted account"),
+    };
     let approvers = login.approvers.as_ref().map(|all| Text::list(all.iter().map(name)));
     let (tone, value) = match login.verdict {
         Verdict::Accept => (Tone::Good, t("Accepted")),

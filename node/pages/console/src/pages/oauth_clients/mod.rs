@@ -1,12 +1,13 @@
 //! OAuth clients of the API.
 
 use quorate_api::{OauthClient, ShownOauthClient, oauth_clients::TOKEN_PATH};
-use quorate_core::{ConfiguredKind, OauthClientSettings, Role};
+use quorate_core::{ConfiguredKind, OauthClientId, OauthClientSettings, Role};
 use quorate_ui::words;
 use strum::IntoEnumIterator;
 
 use crate::objects::{Hooks, Kind, Titles};
 use crate::prelude::*;
+use crate::scopes;
 
 pub(super) static OAUTH_CLIENTS: Kind<OauthClient> = Kind {
     stored: ConfiguredKind::OauthClient,
@@ -23,14 +24,14 @@ pub(super) static OAUTH_CLIENTS: Kind<OauthClient> = Kind {
     columns: &[
         (t("Client ID"), |_, client| client.id.text()),
         (t("Access"), |_, client| match client.role {
-            Some(role) => words::role(crate::api::core_role(role)),
+            Some(role) => scopes::role(crate::api::core_role(role), client.scopes.as_ref()),
             None => Text::list(client.client.iter().chain(&client.portal)),
         }),
     ],
     fields,
     hooks: Hooks {
         routes: |routes| routes.dangerous("/oauth-clients/{id}/secret", Permission::ManageApiTokens, rotate),
-        request: |_, _| {},
+        request: complete_request,
         overview: |visit, client| Box::pin(async { Ok(overview(visit, client)) }),
         created: |visit, shown| Box::pin(async { show_secret(visit, shown) }),
         trial: None,
@@ -62,7 +63,7 @@ fn fields(visit: &Visit, client: Option<&OauthClient>) -> Vec<Field> {
             "For the password grant. Users manage their own factors, as at this portal.",
         )),
     ];
-    let limits = vec![
+    let mut limits = vec![
         Field::list("endpoints", t("Allowed endpoints"))
             .example("listUsers")
             .hint(t("One operation ID per line. Leave empty to allow all.")),
@@ -72,6 +73,7 @@ fn fields(visit: &Visit, client: Option<&OauthClient>) -> Vec<Field> {
             .initially(default.requests_per_second)
             .if_empty(0),
     ];
+    limits.extend(scopes::field(visit));
     let mut fields = vec![
         Field::line("name", t("Name")).required(),
         Field::group(
@@ -86,6 +88,16 @@ fn fields(visit: &Visit, client: Option<&OauthClient>) -> Vec<Field> {
             .map(|_| Field::switch("retire_previous_secrets", t("Stop accepting the previous secrets"))),
     );
     fields
+}
+
+fn complete_request(visit: &Visit, request: &mut serde_json::Value) {
+    let client = visit
+        .services
+        .administrator
+        .configured
+        .find::<OauthClientId>(visit.segment(0));
+    let has_scopes = client.is_ok_and(|it| it.scopes.as_ref().is_some_and(|scopes| !scopes.is_empty()));
+    scopes::complete(request, has_scopes);
 }
 
 fn overview(visit: &Visit, client: &OauthClient) -> Html {

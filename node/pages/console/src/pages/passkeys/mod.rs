@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use quorate_app::AdminError;
 use quorate_core::{Token, TokenId, TokenKind, method};
-use quorate_ui::limits;
 use quorate_ui::passkeys::{self, PAGE, registration};
 use quorate_ui::recovery_codes::{codes_left, download, recovery_codes_left};
+use quorate_ui::{limits, words};
 
 use crate::pages::token;
 use crate::prelude::*;
@@ -37,22 +37,28 @@ async fn page(visit: &Visit, problem: Option<Notice>) -> Outcome {
     let read = tokio::task::spawn_blocking(move || Vec::from_iter(passkeys.into_iter().map(with_use))).await;
     let read = read.map_err(Refused::internal)?;
     let rows = read.into_iter().map(|(used_ms, token)| row(visit, token, used_ms));
-    let table = Table::new([t("Name"), t("Last used"), t("Actions")], rows).or(t("No passkeys yet"));
+    let table = Table::new([t("Name"), t("Last used"), t("Model"), t("Actions")], rows).or(t("No passkeys yet"));
     let page = Page::new(t("Passkeys")).under(t("My account"), "/account");
     let notices = Html::all(problem.into_iter().chain(second_way(visit)));
     let card = Card::new(t("Your passkeys")).part(table.html().and(registration(visit, PAGE)));
     visit.show(page.lead(purpose()).part(notices).part(card))
 }
 
-fn row(visit: &Visit, token: Arc<Token>, used_ms: Option<u64>) -> [Html; 3] {
+fn row(visit: &Visit, token: Arc<Token>, used_ms: Option<u64>) -> [Html; 4] {
     let used = used_ms.map(Text::Ago).html();
+    let model = words::passkey_model(&visit.state(), &token).html();
     if !token.active_at(visit.reader.now_ms) {
-        return cells![&token.name, used, Badge(Tone::Bad, t("Blocked by an administrator"))];
+        return cells![
+            &token.name,
+            used,
+            model,
+            Badge(Tone::Bad, t("Blocked by an administrator"))
+        ];
     }
     let question = t("Remove “{name}”? Sessions that were started with it will end.").with("name", &token.name);
     let remove = Action::new(t("Remove"), format!("{PAGE}/{}/remove", token.id));
     let remove = remove.class("small danger").confirmed(question);
-    cells![Html::of(Rename(token)), used, remove]
+    cells![Html::of(Rename(token)), used, model, remove]
 }
 
 /// For the account's page.

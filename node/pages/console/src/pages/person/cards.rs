@@ -22,7 +22,8 @@ pub(super) async fn tokens(visit: &Visit, user: &User) -> Result<Card, Refused> 
     let listed = visit.api(LIST_TOKENS).at(&user.id.to_string()).all().await?;
     let rows = listed.iter().rev().filter_map(|shown| {
         let stored = visit.services.administrator.tokens.find_token(&shown.id).ok()?;
-        let name = token::link(&stored).html().and(token::remarks(shown).within("muted"));
+        let remarks = token::remarks(shown, words::passkey_model(&visit.state(), &stored));
+        let name = token::link(&stored).html().and(remarks.within("muted"));
         Some(cells![name, words::state(shown.state), token::last_use(visit, &stored)])
     });
     let table = Table::new([t("Token"), t("Status"), t("Last login")], rows).or(t("No tokens yet"));
@@ -89,7 +90,7 @@ pub(super) fn account(visit: &Visit, user: &User) -> Card {
     let language = Some(user.language()).filter(|tag| !tag.is_empty()).map(languages::name);
     let waits_until_ms = user.address_wait_at(visit.reader.now_ms);
     let facts = Facts::default()
-        .with(t("Role"), words::role(user.role))
+        .with(t("Role"), super::role_with_source(&state, user))
         .with(t("Password"), password(visit, user))
         .with(t("Always requires two factors"), user.needs_mfa(state.policy()))
         .with(t("Can trust browsers"), user.may_trust(state.policy()))

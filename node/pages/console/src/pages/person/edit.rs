@@ -9,7 +9,7 @@ use strum::IntoEnumIterator;
 use super::{must_change_field, role_field};
 use crate::prelude::*;
 use crate::users::{address, may, of_path, page_under};
-use crate::{groups, languages};
+use crate::{groups, languages, scopes};
 
 #[derive(Clone, Copy, PartialEq, strum::EnumIter)]
 enum Section {
@@ -39,7 +39,8 @@ async fn show(visit: Visit, refused: Option<Refused>) -> Outcome {
         return Err(ProblemKind::Forbidden.into());
     }
     let known_groups = groups::known(&visit).await;
-    let cards = Section::iter().filter_map(|section| {
+    let sections = Section::iter().filter(|section| visit.may(section.row().1));
+    let cards = sections.filter_map(|section| {
         let mut form = section.form(&visit, &user);
         form.offer(groups::PATH, &known_groups, &[]);
         let form = match &refused {
@@ -118,6 +119,10 @@ async fn current(visit: &Visit) -> Result<Account, Refused> {
 /// Only what differs is sent: a higher role then brings its default of two factors, and a directory is not written to
 /// for nothing.
 fn changed(mut typed: Value, current: &Account) -> Option<Value> {
+    scopes::complete(
+        &mut typed,
+        current.user.scopes.as_ref().is_some_and(|it| !it.is_empty()),
+    );
     let (fields, shown) = (typed.as_object_mut()?, json!(current));
     fields.retain(|name, value| shown[name] != *value);
     if let Some(rows) = fields.remove(ATTRIBUTE_ROWS) {
@@ -140,7 +145,7 @@ impl Section {
     fn form(self, visit: &Visit, user: &User) -> Form {
         let (button, fields) = match self {
             Self::Details => (t("Save"), details(visit, user)),
-            Self::Access => (t("Save"), access(visit)),
+            Self::Access => (t("Save"), access(visit, user)),
             Self::Password => {
                 let password = Field::secret("password", t("New password")).required();
                 let rules = crate::users::password_rules(&visit.state(), Some(user));
@@ -215,7 +220,9 @@ fn details(visit: &Visit, user: &User) -> Vec<Field> {
         vec![name, Field::line("value", t("Value"))],
     );
     let hint = t("For OpenID Connect and SAML. They take precedence over attributes from a directory.");
-    fields.push(Field::folded(t("Attributes"), vec![rows]).hint(hint));
+    if visit.session.user.scopes.is_none() {
+        fields.push(Field::folded(t("Attributes"), vec![rows]).hint(hint));
+    }
     fields
 }
 
@@ -231,17 +238,28 @@ fn attributes(rows: &Value, current: &Account) -> Value {
     json!(all)
 }
 
-fn access(visit: &Visit) -> Vec<Field> {
+fn access(visit: &Visit, user: &User) -> Vec<Field> {
     let by_role = || ("by_role", t("Use the policy for the role"));
     let rule = |yes, no| [by_role(), (yes, t("Yes")), (no, t("No"))];
     let hint = || t("Only a super admin can relax the policy.");
-    vec![
-        role_field(visit),
+    let mut fields = match user.mapped_role {
+        Some(_) => {
+            let text = t("This role comes from a directory group. To change it, change the group or its role mapping.");
+            vec![Field::part(Notice::new(Tone::Neutral, text))]
+        }
+        None => Vec::from_iter(
+            [role_field(visit, Some(user.role))]
+                .into_iter()
+                .chain(scopes::field(visit)),
+        ),
+    };
+    fields.extend([
         Field::choice("mfa", t("Always requires two factors"), rule("required", "exempt"))
             .hint(hint())
             .by_default("by_role"),
         Field::choice("trust", t("Can trust browsers"), rule("allowed", "denied"))
             .hint(hint())
             .by_default("by_role"),
-    ]
+    ]);
+    fields
 }

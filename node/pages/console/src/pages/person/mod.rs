@@ -120,9 +120,21 @@ fn back(visit: &Visit, sentence: Text) -> Outcome {
     visit.done(&address(of_path(visit)?.id), sentence)
 }
 
-/// The roles that the visitor can give.
-fn role_field(visit: &Visit) -> Field {
-    let roles = Role::iter().filter(|role| visit.actor().reach(&visit.state(), Some(*role)).is_ok());
+/// The user's role and scopes, with the role mappings that give them.
+fn role_with_source(state: &quorate_core::State, user: &quorate_core::User) -> Text {
+    let (role, mappings) = (crate::scopes::role_of(state, user), state.role_sources(user));
+    match mappings.is_empty() {
+        true => role,
+        false => t("{role}, from the role mapping {names}")
+            .with("role", role)
+            .with("names", Text::list(&mappings)),
+    }
+}
+
+/// The user's current role, and those that the visitor can give.
+fn role_field(visit: &Visit, current: Option<Role>) -> Field {
+    let may_give = |role: Role| visit.actor().may_give(&visit.state(), role).is_ok();
+    let roles = Role::iter().filter(|role| current == Some(*role) || may_give(*role));
     let roles = roles.map(|role| (role.into_str(), words::role(role)));
     Field::choice("role", t("Role"), roles).by_default(Role::User.into_str())
 }

@@ -1,6 +1,8 @@
 //! A new local account.
 
+use crate::groups;
 use crate::prelude::*;
+use crate::scopes;
 
 pub(super) fn routes(routes: Routes) -> Routes {
     routes
@@ -9,13 +11,18 @@ pub(super) fn routes(routes: Routes) -> Routes {
 }
 
 async fn show(visit: Visit) -> Outcome {
-    visit.show(page(form(&visit)))
+    visit.show(page(form(&visit).await))
 }
 
 async fn create(visit: Visit) -> Outcome {
-    let form = form(&visit);
+    let form = form(&visit).await;
     let sentence = t("The account was created. Next, add a token.");
-    match visit.api(CREATE_USER).form(&form).await {
+    let created = async {
+        let mut request = form.read()?;
+        scopes::complete(&mut request, false);
+        visit.api(CREATE_USER).json(&request).await
+    };
+    match created.await {
         Ok(user) => visit.done(&format!("/people/{}", user.id), sentence),
         Err(refused) => visit.show(page(form.refused(&refused))),
     }
@@ -28,14 +35,22 @@ fn page(form: Form) -> Page {
         .part(form)
 }
 
-fn form(visit: &Visit) -> Form {
-    let fields = vec![
+async fn form(visit: &Visit) -> Form {
+    let mut fields = vec![
         Field::line("name", t("User name")).required().focused(),
         Field::line("display_name", t("Display name")),
         Field::secret("password", t("Password")).hint(t("Leave empty if the client checks the password.")),
         crate::users::password_rules(&visit.state(), None),
-        super::role_field(visit),
-        super::must_change_field(),
+        groups::several("groups", t("Groups")),
     ];
-    Form::new(visit, "/people/new", t("Create"), fields)
+    fields.extend(
+        visit
+            .may(Permission::AssignRoles)
+            .then(|| super::role_field(visit, None)),
+    );
+    fields.extend(scopes::field(visit));
+    fields.push(super::must_change_field());
+    let mut form = Form::new(visit, "/people/new", t("Create"), fields);
+    form.offer(groups::PATH, &groups::known(visit).await, &[]);
+    form
 }

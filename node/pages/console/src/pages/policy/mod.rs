@@ -88,6 +88,38 @@ pub(crate) fn password_enrolment_warning(visit: &Visit) -> Option<Notice> {
     })
 }
 
+/// Once the choice is made, it cannot be left open again.
+fn protection_field(policy: &Policy) -> Field {
+    let open = policy.protect_admins.is_none().then(|| ("", t("Not set")));
+    let choices = open.into_iter().chain([("true", t("Yes")), ("false", t("No"))]);
+    let hint = t("Covers passwords, tokens and the admin role. Admins can still disable each other and end sessions.");
+    Field::choice(
+        "protect_admins",
+        t("Only super admins can change other admins"),
+        choices,
+    )
+    .hint(hint)
+    .by_default(if policy.protect_admins.is_none() { "" } else { "false" })
+}
+
+/// What is wrong and what to do, while there are admins and the policy has not decided whether to protect them.
+pub(crate) fn unprotected_admins(visit: &Visit) -> Option<(Text, Text)> {
+    (visit.may(Permission::ReadConfiguration) && visit.state().has_unprotected_admins()).then(|| {
+        let advice = t("To prevent or explicitly allow this, set “{setting}” in the policy.");
+        let advice = advice.with("setting", t("Only super admins can change other admins"));
+        (t("Admins can change other admins’ passwords and tokens"), advice)
+    })
+}
+
+pub(crate) fn unprotected_admins_warning(visit: &Visit) -> Option<Notice> {
+    let (risk, advice) = unprotected_admins(visit)?;
+    Some(
+        Notice::warning(risk)
+            .part(advice)
+            .part(Link::new(t("Policy"), "/policy")),
+    )
+}
+
 pub(super) fn fields(policy: &Policy) -> Vec<Field> {
     let pins = [
         ("off", t("No one")),
@@ -148,6 +180,7 @@ pub(super) fn fields(policy: &Policy) -> Vec<Field> {
     let sections = vec![
         Field::group(t("New factors"), factors),
         Field::group(t("Codes"), codes),
+        Field::group(t("Administrators"), vec![protection_field(policy)]),
         Field::folded(t("Sent codes"), sent),
         Field::folded(t("Local passwords"), passwords),
         Field::folded(t("Names"), names),

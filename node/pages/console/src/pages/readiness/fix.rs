@@ -94,7 +94,8 @@ fn fix(state: &State, obstacle: Obstacle) -> Fix {
     let edit_application = |label, id| Fix::Edit(label, Application, format!("/applications/{id}"));
     match obstacle {
         Obstacle::Token(Holdings::NeverEnrolled | Holdings::OnlyPasskeys, _) => Fix::Invite,
-        Obstacle::Token(Holdings::Nothing | Holdings::OtherTokens, _) | Obstacle::SameChannel => Fix::AddToken,
+        Obstacle::Token(Holdings::Nothing | Holdings::OtherTokens | Holdings::RejectedPasskey, _)
+        | Obstacle::SameChannel => Fix::AddToken,
         Obstacle::NoPassword => Fix::EditAccount(t("Give the user a password")),
         Obstacle::PasswordDue => Fix::EditAccount(t("Set the password again")),
         Obstacle::NoPin => Fix::EditAccount(t("Give the user a PIN")),

@@ -47,6 +47,7 @@ pub(crate) fn cause(state: &State, obstacle: Obstacle) -> Text {
         Obstacle::Token(Holdings::Nothing, _) => t("All tokens are lost, disabled or not verified."),
         Obstacle::Token(Holdings::OnlyPasskeys, _) => t("Only a passkey is enrolled, and it cannot be used here."),
         Obstacle::Token(Holdings::OtherTokens, _) => t("A token that is accepted here is missing."),
+        Obstacle::Token(Holdings::RejectedPasskey, _) => t("No enrolled passkey meets the passkey policy."),
         Obstacle::NoGateway(channel) => {
             t("No message gateway can send: {kind}.").with("kind", words::kind(channel.code_kind()))
         }

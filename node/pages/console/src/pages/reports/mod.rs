@@ -7,9 +7,11 @@ use crate::pages::lists::{Extent, List};
 use crate::prelude::*;
 
 pub(super) fn routes(routes: Routes) -> Routes {
-    routes
-        .page("/reports", Permission::ReadAudit, show)
-        .page(active::EXPORT, Permission::ReadAudit, active::export)
+    routes.page("/reports", Permission::ReadAudit, show).page(
+        active::EXPORT,
+        Permission::ReadWholeAudit,
+        active::export,
+    )
 }
 
 #[derive(Template)]
@@ -43,7 +45,10 @@ async fn show(visit: Visit) -> Outcome {
     )?;
     let exports = Link::new(t("Export for another system"), "/reports/exports").class("button");
     let page = Page::new(t("Reports")).action(exports.only_if(visit.may(Permission::ExportUsers)));
-    let page = page.part(active::card(&visit).await?);
+    let page = match visit.may(Permission::ReadWholeAudit) {
+        true => page.part(active::card(&visit).await?),
+        false => page,
+    };
     visit.show(
         page.part(without)
             .part(awaited)

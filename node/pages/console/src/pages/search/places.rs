@@ -63,7 +63,7 @@ fn of_entry(visit: &Visit, entry: &Entry) -> Vec<Place> {
 fn subpages() -> [(Text, Text, &'static str, Permission); 4] {
     [
         (t("Access"), t("Console settings"), "/access/console", Permission::ReadConfiguration),
-        (t("Audit log"), t("Integrity and retention"), "/audit/integrity", Permission::ReadAudit),
+        (t("Audit log"), t("Integrity and retention"), "/audit/integrity", Permission::ReadWholeAudit),
         (t("Cluster"), t("Simulate an outage"), "/outages", Permission::ReadCluster),
         (t("Reports"), t("Export for another system"), "/reports/exports", Permission::ExportUsers),
     ]

@@ -103,7 +103,7 @@ fn first_rules(state: &State) -> PasswordRules {
     rules
 }
 
-/// Records the choice and the password rules. A cluster that an earlier release has founded cannot store them yet.
+/// Records the choice and the password rules, and protects admins. A cluster that an earlier release has founded cannot store them yet.
 async fn set_policy(console: &Console, root: Actor, is_password_enough: bool) -> Result<(), AdminError> {
     let state = console.services.administrator.state();
     if state.level() < Level::THIRD {
@@ -111,6 +111,10 @@ async fn set_policy(console: &Console, root: Actor, is_password_enough: bool) ->
     }
     let policy = Policy {
         password_enrolment: Some(is_password_enough),
+        protects_admins: state
+            .policy()
+            .protects_admins
+            .or((state.level() >= Level::FOURTH).then_some(true)),
         passwords: first_rules(&state),
         ..state.policy().clone()
     };

@@ -15,7 +15,7 @@ pub(crate) fn handover(visit: &Visit, created: &CreatedToken) -> Html {
         TokenKind::Yubikey => t("Write this to the YubiKey"),
         _ => t("Give this to the user"),
     };
-    let remarks = super::remarks(token).within("muted");
+    let remarks = super::remarks(token, None).within("muted");
     let card = Card::new(title)
         .lead(t("The token was saved. These details are shown only once."))
         .part(secrets(created))

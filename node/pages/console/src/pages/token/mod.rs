@@ -84,6 +84,8 @@ fn facts(visit: &Visit, token: &Token, shown: &quorate_api::Token) -> Facts {
         .optional(t("Counter"), shown.counter)
         .optional(t("Clock"), drift_s.filter(|it| *it != 0).map(words::clock_off))
         .optional(t("Public ID"), shown.public_id.as_ref())
+        .optional(t("Model"), words::passkey_model(&visit.state(), token))
+        .optional("AAGUID".text(), shown.aaguid.as_ref())
 }
 
 fn actions(visit: &Visit, token: &Token) -> Html {
@@ -190,10 +192,10 @@ pub(crate) fn last_use(visit: &Visit, token: &Token) -> Text {
 }
 
 /// What limits a token.
-pub(crate) fn remarks(token: &quorate_api::Token) -> Text {
+pub(crate) fn remarks(token: &quorate_api::Token, model: Option<Text>) -> Text {
     let end = |ms| t("Valid until {time}").with("time", Text::Time(ms));
     let uses = |uses| t("{n} use left|{n} uses left").with("n", uses);
     let clock = token.clock_ahead_s.map(words::clock_off);
-    let remarks = [token.expires_ms.map(end), token.uses_left.map(uses), clock];
+    let remarks = [model, token.expires_ms.map(end), token.uses_left.map(uses), clock];
     Text::Joined(remarks.into_iter().flatten().collect(), " · ")
 }

@@ -1,5 +1,7 @@
 //! The buttons that make and use a passkey, and the two requests behind each. In between, the ceremony is in a cookie.
 
+pub(crate) mod policy;
+
 use std::sync::Arc;
 
 use axum::http::StatusCode;
@@ -9,6 +11,7 @@ use quorate_app::{Challenge, PasskeyChallenge, PasskeyProof, passkey_json as jso
 use serde_json::Value;
 
 use crate::pages::sign_in::SignInContext;
+use crate::pages::trouble;
 use crate::prelude::*;
 use crate::{protect, routes};
 
@@ -52,13 +55,13 @@ impl Button {
 
 /// A button that adds a passkey and then goes to `next`; or why there is none.
 pub fn registration(visit: &Visit, next: &str) -> Html {
-    if is_possible(&visit.services, visit) {
-        return Html::of(Button {
+    if let Some(host) = relying_party_of(&visit.state(), visit.client(), &origin(visit)) {
+        return policy::requirements(visit, host).and(Html::of(Button {
             label: t("Add a passkey"),
             action: PAGE.to_owned(),
             adds: true,
             values: Values::default().with("next", next),
-        });
+        }));
     }
     if let Some(portal) = &visit.portal {
         return Notice::warning(t("Passkeys work only at {address}.").with("address", &portal.url)).html();
@@ -123,9 +126,25 @@ pub async fn add(visit: Visit) -> Outcome {
     let answer = json::attestation(visit.form.get("passkey")).ok_or(ProblemKind::Malformed)?;
     let (name, sealed) = (first_name(&visit), sealed(&visit, ADDING));
     let account = &visit.services.administrator.own_account;
-    account.add_passkey(&visit.session, &name, &sealed, &answer).await?;
+    let token = match account.add_passkey(&visit.session, &name, &sealed, &answer).await {
+        Ok(token) => token,
+        Err(error) => return not_added(&visit, error.into()),
+    };
+    if let Some(why) = policy::useless_here(&visit, token) {
+        let page = Page::new(t("The passkey was saved, but does not work here")).part(Notice::warning(why));
+        return visit.show(page.part(registration(&visit, visit.form.get("next"))));
+    }
     let sentence = t("The passkey was saved. You can now use it to sign in.");
     visit.done(visit.form.get("next"), sentence)
+}
+
+/// Says what is wrong with the passkey, and offers to try another one.
+fn not_added(visit: &Visit, refused: Refused) -> Outcome {
+    let Some(error) = refused.errors.iter().find(|error| error.field == "passkey") else {
+        return Err(refused);
+    };
+    let page = Page::new(t("The passkey was not added")).part(Notice::bad(trouble::about(t("Passkey"), error)));
+    visit.show(page.part(registration(visit, visit.form.get("next"))))
 }
 
 /// A name that none of the visitor's tokens has.

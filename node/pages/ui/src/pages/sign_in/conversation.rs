@@ -339,6 +339,9 @@ async fn judge(
         (SignInStep::Unanswered(silence), Some(asked)) => ask(&asked, Some(words::unanswered(browser, silence))),
         (SignInStep::Unanswered(silence), None) => again(words::unanswered(browser, silence)),
         (SignInStep::LacksToken(missing), _) => again(missing_token::notice(services, door.client, missing)),
+        (SignInStep::Rejected(reason), _) if reason.is_passkey_policy() && browser.form.has("passkey") => {
+            again(passkeys::policy::rejected(services, browser, door.client, reason))
+        }
         (SignInStep::Rejected(reason), None) if relies_on_sso || door.follows_first_factor => {
             again(words::sso_rejected(reason))
         }

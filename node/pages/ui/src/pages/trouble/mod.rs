@@ -78,6 +78,8 @@ pub fn sentence(refused: &Refused) -> Text {
         Forbidden if refused.message().code() == msg::object_above_role().code() => t(
             "Your role does not allow this, because it affects accounts with a higher role. Only a super admin can change the clients of the console and of password resets, their applications, rules that name them, and the directories and upstreams that receive passwords.",
         ),
+        Forbidden if refused.message().code() == msg::admin_is_protected().code() => Text::Message(refused.message()),
+        Forbidden if refused.message().code() == Some("request_refused") => Text::Message(refused.message()),
         Forbidden | Unauthorized => t("Your role does not allow this. Ask an administrator with a higher role."),
         Stale => t("Someone else has changed this item. Review it before you try again."),
         TooLarge => t("The request is too large. Go back and send less data."),
