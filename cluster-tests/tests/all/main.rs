@@ -93,6 +93,7 @@ mod resilience;
 mod restart_turn;
 mod role_mappings;
 mod runbook;
+mod scopes;
 mod sent_codes;
 mod single_use;
 mod sites;

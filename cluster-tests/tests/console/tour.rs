@@ -89,6 +89,7 @@ fn roles(stage: &mut Stage) -> Result<()> {
         }
         everything.extend(offered);
     }
+    findings.extend(dead_ends_with_a_scope(stage)?);
     stage.forget_cookies()?;
     for stop in one_of_each_kind(everything) {
         let response = stage.get(&stop.address)?;
@@ -101,6 +102,19 @@ fn roles(stage: &mut Stage) -> Result<()> {
     }
     ensure!(findings.is_empty(), "{}", findings.join("\n"));
     Ok(())
+}
+
+/// What an admin with a scope is offered and then refused.
+fn dead_ends_with_a_scope(stage: &Stage) -> Result<Vec<String>> {
+    let (node, admin) = (&stage.cluster.nodes[0], stage.user("admin")?);
+    node.cli(&format!("user set {GUEST} --group tour"))?;
+    node.cli("scope create tour-guests-only --group tour")?;
+    node.cli(&format!("user access {admin} --scope tour-guests-only"))?;
+    let refused = crawl(stage, "admin", SAMPLES)?
+        .into_iter()
+        .filter(|it| it.status >= 400);
+    let describe = |it: Stop| format!("with a scope, {} offers {}: {}", it.from, it.address, it.status);
+    Ok(refused.map(describe).collect())
 }
 
 fn pages(stage: &mut Stage) -> Result<()> {
@@ -185,7 +199,10 @@ fn furnish(stage: &Stage) -> Result<()> {
         "alert-receiver create tour-operators --email operators@tour.example",
         &format!("syslog-server create tour-siem --transport tcp --address {server}"),
         "portal create tour-staff --url https://selfservice.headquarters.corporate.tour.localhost",
+        "attestation-source create tour-fido",
         "captcha create tour-work",
+        "scope create tour-clinic --group nurses",
+        "role-mapping create tour-desk --directory tour-office --group cn=desk,dc=tour,dc=example --role helpdesk",
         "reset-profile create tour-reset --captcha tour-work",
         "geo-profile create tour-office --allow 10.0.0.0/8",
         "risk-policy create tour-risk",
