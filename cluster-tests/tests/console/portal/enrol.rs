@@ -1,7 +1,9 @@
 //! People register factors. Each one is then tried over RADIUS, where it has to work.
 
+use std::time::Duration;
+
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{otp, users::PASSWORD};
+use cluster_tests::{otp, users::PASSWORD, wait};
 use serde_json::json;
 
 use super::{Portal, Scenario};
@@ -140,6 +142,13 @@ fn wrong_phone(portal: &mut Portal) -> Result<()> {
 }
 
 fn addresses(portal: &mut Portal) -> Result<()> {
+    // The count of today's messages starts again at midnight.
+    let seconds_left = || 86_400 - otp::timestep() * otp::PERIOD_S % 86_400;
+    wait::until_true(
+        "midnight to pass",
+        Duration::from_secs(180),
+        || Ok(seconds_left() > 150),
+    )?;
     let (number, mailbox) = ("+491715550142", "marta@example.org");
     portal.enter(&mut portal.person("marta")?)?;
     portal.open("/enrol/address?method=sms")?;
