@@ -1,4 +1,4 @@
-//! How long the console's pages take with many users and tokens, also while a directory hangs.
+//! How long the console's pages take with many users and tokens, also for admins with scopes, and while a directory hangs.
 //!
 //! A time is that of the whole HTML over a new TLS connection. Caveat: no browser draws the page.
 
@@ -93,30 +93,44 @@ pub fn run(options: &Options) -> Result<()> {
         .api()?
         .get(&format!("/api/v1/users/{}", population::OF_DIRECTORY))?;
     let person = person["id"].as_str().context("a user without an ID")?;
-    let mut all = || -> Result<Vec<_>> {
+    let all = |visitor: &mut Visitor| -> Result<Vec<_>> {
         PAGES
             .iter()
-            .map(|page| measure(&mut visitor, &page.replace("PERSON", person), options.rounds))
+            .map(|page| measure(visitor, &page.replace("PERSON", person), options.rounds))
             .collect()
     };
-    let up = all()?;
+    let mut runs = vec![all(&mut visitor)?];
+    for (user, _) in population::SCOPED {
+        runs.push(all(&mut Visitor::sign_in(&cluster, user)?)?);
+    }
     office.slapd.pause()?;
-    let down = all()?;
+    runs.push(all(&mut visitor)?);
 
-    let mut table = Table::new(&["page", "median ms", "worst", "directory down: median", "worst"]);
-    for ((page, up), down) in PAGES.iter().zip(&up).zip(&down) {
-        let times = up.iter().chain(down).copied().map(milliseconds);
+    let mut table = Table::new(&[
+        "page",
+        "median ms",
+        "worst",
+        "one scope",
+        "worst",
+        "all scopes",
+        "worst",
+        "directory down",
+        "worst",
+    ]);
+    for (row, page) in PAGES.iter().enumerate() {
+        let times = runs.iter().flat_map(|run| run[row]).map(milliseconds);
         table.row([(*page).to_owned()].into_iter().chain(times).collect());
     }
     println!(
-        "{} users, {} tokens, {} logins; nodes: {}",
+        "{} users, {} tokens, {} scopes, {} logins; nodes: {}",
         sizes[0],
         sizes[1],
+        population::SCOPES,
         whole(logins as f64),
         options.nodes
     );
     table.print();
-    let worst = up.into_iter().chain(down).flatten().max().unwrap_or_default();
+    let worst = runs.into_iter().flatten().flatten().max().unwrap_or_default();
     let verdict = if worst <= TARGET { "met" } else { "missed" };
     println!(
         "  worst of all: {} ms; target of {} ms {verdict}",

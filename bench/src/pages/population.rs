@@ -3,13 +3,16 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
-use cluster_tests::{Cluster, Person, crowd::Login, limits, otp, users, wait};
+use cluster_tests::{Cluster, Person, api::Api, crowd::Login, limits, otp, users, wait};
 use serde_json::json;
 
 use super::Options;
 use crate::directory::{DOMAIN, Office, synchronise};
 
 pub const ADMINISTRATOR: &str = "u000000";
+/// Admins with one scope, and with all of them. Each scope has one team, and the first also has the directory.
+pub const SCOPED: [(&str, usize); 2] = [("u000001", 1), ("u000002", SCOPES)];
+pub const SCOPES: usize = 100;
 pub const OF_DIRECTORY: &str = "p0@example.org";
 
 /// How long logins may go on, so that a slow machine ends in time too.
@@ -51,12 +54,27 @@ pub fn create(cluster: &Cluster, office: &mut Office, options: &Options) -> Resu
     holders.retain(|holder| !holder.name.ends_with(DOMAIN));
     let logins = log_in(cluster, &mut holders)?;
     api.set_role(ADMINISTRATOR, "super_admin")?;
+    create_scopes(&api)?;
     cluster.converged()?;
     for node in &cluster.nodes {
         let is_counted = || (node.metric("quorate_statistics_behind_records").ok()? == 0.0).then_some(());
         wait::until("the statistics", limits::READY, is_counted)?;
     }
     Ok(logins)
+}
+
+fn create_scopes(api: &Api) -> Result<()> {
+    let names = Vec::from_iter((0..SCOPES).map(|number| format!("team-{number}")));
+    for (number, name) in names.iter().enumerate() {
+        let directories = Vec::from_iter((number == 0).then_some("office"));
+        let scope = json!({"name": name, "groups": [name], "directories": directories});
+        api.post("/api/v1/scopes", &scope)?;
+    }
+    for (user, count) in SCOPED {
+        let access = json!({"role": "admin", "scopes": names[..count]});
+        api.patch(&format!("/api/v1/users/{user}/access?allow_lockout=1"), &access)?;
+    }
+    Ok(())
 }
 
 /// One login with each token, so that the audit and the last uses are as large as in real life.
