@@ -1,4 +1,5 @@
-//! How long the console's pages take with many users and tokens, also for admins with scopes, and while a directory hangs.
+//! How long the console's pages take with many users and tokens, also for admins with scopes, and while a directory
+//! hangs.
 //!
 //! A time is that of the whole HTML over a new TLS connection. Caveat: no browser draws the page.
 

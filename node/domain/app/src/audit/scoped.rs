@@ -1,6 +1,7 @@
 //! The audit as staff with scopes see it: the records about the users in their scopes, and their own actions.
 //!
-//! Caveat: this follows the scopes as they are now. The records of a user who has left them, or was deleted, are hidden.
+//! Caveat: this follows the scopes as they are now. The records of a user who has left them, or was deleted, are
+//! hidden.
 
 use std::net::Ipv6Addr;
 

@@ -1,7 +1,8 @@
-//! Reads what administrators upload to an attestation source: CAs, or the FIDO metadata (Metadata Service 3.1, section 3.1).
+//! Reads what administrators upload to an attestation source: CAs, or the FIDO metadata (Metadata Service 3.1, section
+//! 3.1).
 //!
-//! The metadata has many megabytes, mostly icons. Only each model's name, anchors and status are kept. Exports have this
-//! reduced form as one line of text, which can be uploaded in place of the file.
+//! The metadata has many megabytes, mostly icons. Only each model's name, anchors and status are kept. Exports have
+//! this reduced form as one line of text, which can be uploaded in place of the file.
 //!
 //! Caveat: the file's signature is not verified, because its root changes. It is trusted like an uploaded CA.
 

@@ -1,7 +1,7 @@
 //! The attestation format `packed` (WebAuthn Level 3, section 8.2), and the certificate chain that proves a model.
 //!
-//! A statement that is damaged or forged is an error. One that is sound but proves nothing, such as another format, self
-//! attestation or a chain without an anchor, leaves the model unknown.
+//! A statement that is damaged or forged is an error. One that is sound but proves nothing, such as another format,
+//! self attestation or a chain without an anchor, leaves the model unknown.
 //!
 //! Caveat: revocation lists are not read. The FIDO metadata says which models are compromised.
 
@@ -112,8 +112,8 @@ fn is_attestation_certificate(leaf: &X509Certificate<'_>) -> bool {
     leaf.version() == X509Version::V3 && has_unit && !leaf.is_ca()
 }
 
-/// The anchors that have issued a certificate of the chain, as far up as the chain is valid. An anchor can be a root, an
-/// intermediate CA, or the attestation certificate itself.
+/// The anchors that have issued a certificate of the chain, as far up as the chain is valid. An anchor can be a root,
+/// an intermediate CA, or the attestation certificate itself.
 fn reached(chain: &[X509Certificate<'_>], anchors: &[&Anchor], now: ASN1Time) -> Box<[Fingerprint]> {
     let mut found = Vec::new();
     for (place, certificate) in chain.iter().enumerate() {

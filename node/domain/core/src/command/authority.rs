@@ -181,8 +181,8 @@ impl Actor {
         }
     }
 
-    /// Checks [`crate::Policy::protects_admins`]. It leaves an admin only what cannot lead into another admin's account:
-    /// reading, disabling the account and ending its sessions. Unlocking would allow unlimited guesses.
+    /// Checks [`crate::Policy::protects_admins`]. It leaves an admin only what cannot lead into another admin's
+    /// account: reading, disabling the account and ending its sessions. Unlocking would allow unlimited guesses.
     fn respect_protection(&self, state: &State, permission: Permission, user: UserId) -> Result<(), Refusal> {
         let is_harmless =
             permission.is_reading() || matches!(permission, Permission::DisableUsers | Permission::RevokeDevices);
@@ -234,8 +234,8 @@ impl Actor {
     }
 
     /// Checks that the actor may make this change. Administrators may make every change that their role permits, except
-    /// those that only a directory can know; a directory changes only its own users. Scopes are checked for a command as
-    /// a whole, in `scoped.rs`.
+    /// those that only a directory can know; a directory changes only its own users. Scopes are checked for a command
+    /// as a whole, in `scoped.rs`.
     ///
     /// # Errors
     /// As [`Actor::permit`] and [`Actor::reach`].

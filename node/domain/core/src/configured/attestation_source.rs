@@ -73,8 +73,8 @@ pub struct PasskeyModel {
     pub is_compromised: bool,
 }
 
-/// A trusted name and key (RFC 5280, section 6.1.1). The rest of its certificate does not matter, so a CA that is issued
-/// again stays the same anchor.
+/// A trusted name and key (RFC 5280, section 6.1.1). The rest of its certificate does not matter, so a CA that is
+/// issued again stays the same anchor.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct Anchor {
     /// See [`Anchor::digest_of`].

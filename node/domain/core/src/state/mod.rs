@@ -186,7 +186,7 @@ impl State {
 
     /// A user by ID.
     pub fn user(&self, id: UserId) -> Option<&Arc<User>> {
-        self.users.get(&id).filter(|user| self.shows_user(user))
+        self.shows_user(id).then(|| self.users.get(&id))?
     }
 
     /// A user by canonical name.
@@ -201,7 +201,9 @@ impl State {
 
     /// Users in the order of their IDs, which is much faster than that of their names.
     pub fn users_by_id(&self) -> impl Iterator<Item = &Arc<User>> + '_ {
-        self.users.values().filter(|user| self.shows_user(user))
+        self.prepare_scan();
+        let shown = self.users.iter().filter(|(id, _)| self.shows_user(**id));
+        shown.map(|(_, user)| user)
     }
 
     /// How many users there are.
@@ -246,6 +248,7 @@ impl State {
 
     /// Tokens in the order of their IDs, starting after `after`.
     pub fn tokens_after(&self, after: Option<TokenId>) -> impl Iterator<Item = &Arc<Token>> + '_ {
+        self.prepare_scan();
         let tokens = self.tokens.range(after.unwrap_or_default()..=TokenId(u64::MAX));
         tokens
             .map(|(_, token)| token)

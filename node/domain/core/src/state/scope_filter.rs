@@ -7,12 +7,15 @@
 //! Caveat: a filtered state is only for reading. The log decides every command on the whole state, where
 //! `command/scoped.rs` enforces the scopes.
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::{
+    collections::BTreeSet,
+    sync::{Arc, OnceLock},
+};
 
 use crate::{
     command::Actor,
     configured::{DirectoryId, ScopeId},
-    ids::UserId,
+    ids::{Revision, UserId},
     plan::memberships,
     records::{Group, GroupSet, Token, User},
     state::State,
@@ -27,6 +30,9 @@ pub struct ScopeFilter {
     groups: GroupSet,
     domains: BTreeSet<Box<str>>,
     stock: bool,
+    /// The users that it shows at one revision, sorted. A page reads all users and tokens several times, and testing
+    /// a user's groups takes much longer than a search here.
+    shown: OnceLock<(Revision, Vec<UserId>)>,
 }
 
 impl ScopeFilter {
@@ -38,6 +44,7 @@ impl ScopeFilter {
             groups: GroupSet::new(enabled().flat_map(|it| it.groups.iter())),
             domains: enabled().flat_map(|it| it.domains.iter().cloned()).collect(),
             stock: enabled().any(|it| it.stock),
+            shown: OnceLock::new(),
         }
     }
 
@@ -98,19 +105,32 @@ impl State {
         scopes.any(|scope| scope.enabled && scope.covers(user))
     }
 
-    pub(super) fn shows_user(&self, user: &User) -> bool {
-        self.filter().is_none_or(|filter| filter.shows(user))
+    /// Finds the users that the filter shows, before all users or tokens are read.
+    pub(super) fn prepare_scan(&self) {
+        let Some(filter) = self.filter() else { return };
+        filter.shown.get_or_init(|| {
+            let shown = self.users.values().filter(|user| filter.shows(user));
+            (self.revision, shown.map(|user| user.id).collect())
+        });
+    }
+
+    pub(super) fn shows_user(&self, id: UserId) -> bool {
+        self.filter().is_none_or(|filter| match filter.shown.get() {
+            // Every new user and every change of groups has a new revision.
+            Some((revision, shown)) if *revision == self.revision => shown.binary_search(&id).is_ok(),
+            _ => self.users.get(&id).is_some_and(|user| filter.shows(user)),
+        })
     }
 
     pub(super) fn shows_token(&self, token: &Token) -> bool {
         self.filter().is_none_or(|filter| match token.user {
             UserId(0) => filter.stock,
-            owner => self.user(owner).is_some(),
+            owner => self.shows_user(owner),
         })
     }
 
     /// For something that may belong to no user at all, which is outside every scope.
     pub(super) fn shows_owner(&self, owner: Option<UserId>) -> bool {
-        self.filter.is_none() || owner.is_some_and(|id| self.user(id).is_some())
+        self.filter.is_none() || owner.is_some_and(|id| self.shows_user(id))
     }
 }

@@ -141,7 +141,8 @@ impl Users {
     /// Checks that the name still refers to the same person in the directory, and that the person may log in.
     /// Permission was granted for this user, but the directory may have given the name to someone else since.
     ///
-    /// If groups decide who may change the user, they are brought up to date. Returns the revision to expect after that.
+    /// If groups decide who may change the user, they are brought up to date. Returns the revision to expect after
+    /// that.
     async fn check_identity(
         &self,
         actor: Actor,

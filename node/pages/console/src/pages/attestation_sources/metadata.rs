@@ -1,5 +1,5 @@
-//! Uploads the FIDO metadata in two steps. The first reduces the file and shows whom it would lock out. The second sends
-//! only the reduced form, which is small enough to survive a step-up.
+//! Uploads the FIDO metadata in two steps. The first reduces the file and shows whom it would lock out. The second
+//! sends only the reduced form, which is small enough to survive a step-up.
 
 use quorate_api::AttestationSource;
 use quorate_api::limits::FIDO_METADATA_MAX_BYTES;

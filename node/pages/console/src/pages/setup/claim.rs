@@ -103,7 +103,8 @@ fn first_rules(state: &State) -> PasswordRules {
     rules
 }
 
-/// Records the choice and the password rules, and protects admins. A cluster that an earlier release has founded cannot store them yet.
+/// Records the choice and the password rules, and protects admins. A cluster that an earlier release has founded cannot
+/// store them yet.
 async fn set_policy(console: &Console, root: Actor, is_password_enough: bool) -> Result<(), AdminError> {
     let state = console.services.administrator.state();
     if state.level() < Level::THIRD {
