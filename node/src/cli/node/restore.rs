@@ -53,8 +53,8 @@ pub struct Restore {
     #[command(flatten)]
     key: KeyOption,
     /// A newer export of the previous cluster's audit log. Anything that it shows as disabled, lost or deleted after
-    /// the backup is disabled again, replaced passwords and secrets are removed, and anything that was created or
-    /// changed is listed
+    /// the backup is disabled again, roles and scopes that were taken away are taken away again, replaced passwords and
+    /// secrets are removed, and anything that was created or changed is listed
     #[arg(long, value_name = "DIR")]
     audit: Option<PathBuf>,
     /// Replace the CA. Use this if a node or its disk was stolen, or for a test copy. All clients that trust the
@@ -84,6 +84,10 @@ pub(super) struct NewerAudit {
     /// How many records of the former cluster's audit were read.
     audit_records: Option<u64>,
     disabled_again: Vec<Change>,
+    /// Users, OAuth agents, role mappings and scopes that lost administrative access since, and have lost it again.
+    access_reduced: Vec<Change>,
+    /// How many active users and API tokens are super admins.
+    super_admins: usize,
     /// Changes made since, which are lost.
     undone: Vec<Change>,
     /// Objects created since, which are lost.
@@ -232,7 +236,7 @@ fn text(report: &Report, asked_for_new_ca: bool, has_export: bool) -> String {
         };
         parts.push(format!(
             "Anything disabled, lost or deleted after the backup is active again, and\n\
-             anything created after it is missing.\n{advice}"
+             anything created after it is missing. Roles and scopes are as in the backup.\n{advice}"
         ));
     }
     report.cluster.text("the backup", report.backup_ms, parts)
@@ -244,6 +248,8 @@ impl NewerAudit {
         NewerAudit {
             audit_records,
             disabled_again: changes(&made.restored.withdrawn),
+            access_reduced: changes(&made.restored.lowered),
+            super_admins: made.restored.state.super_admin_count(),
             undone: changes(&made.restored.undone),
             lost: made.restored.lost.iter().map(lost).collect(),
             credentials_removed: made.restored.removed.iter().map(removed).collect(),
@@ -273,6 +279,12 @@ impl NewerAudit {
         let missing = list(self.lost.len(), &missing, &objects.render(""));
         let undone = format!("changes lost: they were made after {source}; make them again");
         let disabled = of_changes(&self.disabled_again, "disabled again, based on the newer audit export");
+        let reduced = format!(
+            "with less access: roles or scopes were taken away after {source}; review\n\
+             these users, OAuth clients, role mappings and scopes"
+        );
+        let reduced = of_changes(&self.access_reduced, &reduced);
+        let vacancy = (reduced.is_some() && self.super_admins == 0).then(|| NO_SUPER_ADMIN.to_owned());
         let removed = format!(
             "removed: they were replaced after {source}; set these passwords, client\n\
              secrets, and CAs with their revocation lists again"
@@ -284,7 +296,8 @@ impl NewerAudit {
         );
         let users = Table::of(self.users_without_factor.iter().take(SHOWN)).column("USER", |name| name);
         let enrolled = list(self.users_without_factor.len(), &enrolled, &users.render(""));
-        [disabled, removed, enrolled, missing, of_changes(&self.undone, &undone)]
+        let undone = of_changes(&self.undone, &undone);
+        [disabled, reduced, vacancy, removed, enrolled, missing, undone]
             .into_iter()
             .flatten()
             .collect()
@@ -354,6 +367,10 @@ impl NewCluster {
         parts.join("\n\n")
     }
 }
+
+const NO_SUPER_ADMIN: &str = "\
+The cluster has no super admin. To appoint one, start the node and run as root:\n  \
+quorate user access NAME --role super_admin";
 
 pub(super) const CA_IS_KEPT: &str = "\
 The new cluster keeps the CA. Load balancers, Prometheus, scripts, PAM and\n\

@@ -11,13 +11,15 @@ use crate::{
     change::{Change, DeleteApiToken, DisableToken, DisableUser, LoseToken, RevokeMachine},
     configured::configured_object,
     event::evolve,
-    ids::{TokenId, UserId},
+    ids::{NodeId, TokenId, UserId},
     restore::{
+        later_access::LaterAccess,
         later_credentials::{LaterCredentials, RemovedCredential},
         later_factors::LaterFactors,
         later_objects::{LaterObjects, LostObject},
         later_risk::LaterRisk,
         meaning::Meaning,
+        review_roles,
     },
     state::State,
 };
@@ -36,6 +38,7 @@ pub struct LaterAudit {
     /// Keyed by object and kind, so that a password that was set twice is reported once.
     changed: BTreeMap<(Object, &'static str), ChangeEntry>,
     objects: LaterObjects,
+    access: LaterAccess,
     credentials: LaterCredentials,
     factors: LaterFactors,
     risk: LaterRisk,
@@ -76,6 +79,7 @@ impl LaterAudit {
         *self.records.get_or_insert(0) += 1;
         self.until_ms = self.until_ms.max(record.at_ms);
         self.objects.take(&record.entry);
+        self.access.take(&record.entry);
         self.credentials.take(&record.entry);
         self.factors.take(&record.entry);
         self.risk.take(record);
@@ -140,6 +144,19 @@ impl LaterAudit {
         let back_in_stock = self.reassigned.iter().filter(|(token, _)| is_in_stock(state, **token));
         let undone = known.chain(back_in_stock.map(|(_, change)| change)).cloned().collect();
         (by_name(withdrawn), by_name(undone))
+    }
+
+    /// Takes away the administrative access that was taken away since the backup, and brings the roles from directory
+    /// groups up to date. Returns a record about each object that has lost access, sorted by name.
+    pub(super) fn lower_access(&self, state: &mut State, node: NodeId) -> Vec<ChangeEntry> {
+        let mut lowered = self.access.lower(state);
+        // Only a review shows what the groups in the backup give under the remaining mappings.
+        review_roles(state, node);
+        lowered.extend(self.access.forget_groups(state));
+        review_roles(state, node);
+        let mut lowered = by_name(lowered);
+        lowered.dedup_by_key(|change| change.object);
+        lowered
     }
 
     /// Removes the passwords, secrets and CAs that were replaced since the backup.

@@ -24,9 +24,11 @@
 //! Caveats
 //! - A password, client secret, certificate, API token or machine that was withdrawn after the backup is valid again,
 //!   unless the newer audit is available and says so. Likewise, a device that a user has reported since is familiar again.
-//! - Other changes, such as those of roles, PINs and shared secrets, are only listed.
+//! - The same applies to roles and scopes that were taken away (`later_access.rs`).
+//! - Other changes, such as those of PINs and shared secrets, are only listed.
 //! - A static code is always the same, so no used code of it needs to be refused.
 
+mod later_access;
 mod later_audit;
 mod later_credentials;
 mod later_factors;
@@ -71,6 +73,9 @@ pub struct Restored {
     pub narrowed: Vec<ApplicationId>,
     /// What was withdrawn according to the newer audit, and is withdrawn again.
     pub withdrawn: Vec<ChangeEntry>,
+    /// Users, OAuth agents, role mappings and scopes that lost administrative access according to the newer audit, and
+    /// have lost it again.
+    pub lowered: Vec<ChangeEntry>,
     /// What was changed according to the newer audit, but is as it was in the backup.
     pub undone: Vec<ChangeEntry>,
     /// What was created according to the newer audit, and is missing.
@@ -139,7 +144,7 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &LaterAudi
     };
     let (suspended, used_up) = tokens::invalidate_used_codes(&mut state, since, window);
     let (withdrawn, undone) = since.repeat(&mut state);
-    review_roles(&mut state, founding.node);
+    let lowered = since.lower_access(&mut state, founding.node);
     let removed = since.remove_credentials(&mut state);
     let enrolled = since.mark_enrolled(&mut state);
     since.update_risk(&mut state);
@@ -152,6 +157,7 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &LaterAudi
         taken_back,
         narrowed,
         withdrawn,
+        lowered,
         undone,
         removed,
         enrolled,
@@ -198,7 +204,7 @@ fn take_back_all(state: &mut State, node: NodeId) -> usize {
     waiting.len()
 }
 
-/// A role mapping or a directory may have been taken back or withdrawn.
+/// A role mapping or a directory may have been taken back, withdrawn or changed.
 fn review_roles(state: &mut State, node: NodeId) {
     let revision = state.next_revision();
     for event in mapped_roles::review_all(state, revision, node) {

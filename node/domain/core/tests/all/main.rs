@@ -24,6 +24,7 @@ mod random;
 mod readiness;
 mod replies;
 mod restore;
+mod restore_access;
 mod samples;
 mod script;
 mod weakest;

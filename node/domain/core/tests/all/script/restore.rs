@@ -1,4 +1,4 @@
-//! Backups and restores in scripts: `back-up [by=TOKEN]`, `restore [audit=yes] [cluster=NAME]`. With
+//! Backups and restores in scripts: `back-up [by=TOKEN]`, `restore [audit=yes] [lowered=yes] [cluster=NAME]`. With
 //! `gone=NAME [strict=yes]`, the backup stands for a surviving node.
 
 use quorate_core::{
@@ -84,6 +84,9 @@ impl World {
         let narrowed = narrowed.map(|id| restored.state.application(*id).unwrap().name.to_string());
         if let Some(names) = show::joined(narrowed, " ") {
             self.say(format_args!("no more by password alone: {names}"));
+        }
+        if words.has("lowered") {
+            self.say(format_args!("lowered: {}", changes(&restored.lowered)));
         }
         self.state = restored.state;
     }
