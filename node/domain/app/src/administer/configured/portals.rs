@@ -1,7 +1,6 @@
 //! Portals. Each is created and deleted together with its client.
 
 use std::cmp::Reverse;
-use std::sync::Arc;
 
 use quorate_core::{
     Application, ApplicationId, ApplicationSettings, Change, ClientId, ClientSettings, CodeKind, CodeKinds, Configured,
@@ -99,7 +98,9 @@ fn default_application(state: &State) -> ApplicationSettings {
     };
     let password_only = ApplicationSettings {
         factors: [Factor::Password].into(),
-        passkeys: applications().fold(None, stricter_passkeys),
+        passkeys: applications()
+            .filter_map(|it| it.passkeys.as_ref())
+            .fold(None, stricter_passkeys),
         ..ApplicationSettings::default()
     };
     let strictest = applications().max_by_key(|application| strictness(application));
@@ -122,11 +123,14 @@ fn default_application(state: &State) -> ApplicationSettings {
     }
 }
 
-/// Accepts only the passkeys that both accept. If they have no model in common, the earlier policy stays.
-fn stricter_passkeys(earlier: Option<PasskeyPolicy>, next: &Arc<Application>) -> Option<PasskeyPolicy> {
-    let both = PasskeyPolicy::both(earlier.as_ref(), next.passkeys.as_ref());
-    both.filter(|it| it.models.as_ref().is_none_or(|models| !models.is_empty()))
-        .or(earlier)
+/// Accepts only the passkeys that both accept. If they have no model in common, the earlier models stay, because an
+/// application cannot have an empty list.
+fn stricter_passkeys(earlier: Option<PasskeyPolicy>, next: &PasskeyPolicy) -> Option<PasskeyPolicy> {
+    let mut both = PasskeyPolicy::both(earlier.as_ref(), Some(next))?;
+    if both.models.as_ref().is_some_and(|models| models.is_empty()) {
+        both.models = earlier.and_then(|it| it.models);
+    }
+    Some(both)
 }
 
 /// Orders applications by what they ask of a newcomer, then by how few kinds of code they accept.
@@ -158,4 +162,27 @@ pub(super) fn free_name(name: &str, is_free: impl Fn(&str) -> bool) -> String {
     let numbered = (2..u32::MAX).map(|number| format!("{name}-{number}"));
     let mut names = std::iter::once(name.to_owned()).chain(numbered);
     names.find(|name| is_free(name)).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_core::Aaguid;
+
+    use super::*;
+
+    fn policy(device_bound: bool, models: &[u8]) -> PasskeyPolicy {
+        let models = Some(models.iter().map(|model| Aaguid([*model; 16])).collect());
+        PasskeyPolicy { device_bound, models }
+    }
+
+    #[test]
+    fn device_bound_is_kept_with_or_without_a_common_model() {
+        for (earlier, next, expected) in [
+            (policy(false, &[1, 2]), policy(true, &[2, 3]), policy(true, &[2])),
+            (policy(false, &[1]), policy(true, &[2]), policy(true, &[1])),
+            (policy(true, &[1]), policy(false, &[2]), policy(true, &[1])),
+        ] {
+            assert_eq!(stricter_passkeys(Some(earlier), &next), Some(expected));
+        }
+    }
 }
