@@ -16,6 +16,7 @@ mod lockout;
 mod login;
 mod matrix;
 mod otp;
+mod own_passkeys;
 mod pending;
 mod permissions;
 mod plans;
