@@ -212,15 +212,21 @@ impl<'a> Mappings<'a> {
             return None;
         }
         let own_scopes = user.own_scopes().map(Box::from);
+        let own_mfa = user.mapped_role.as_ref().map_or(user.mfa, |mapped| mapped.own_mfa);
         let mut changed = user.clone();
         changed.set_role(winning.first().map_or(Role::User, |it| it.role), state.policy());
         if winning.is_empty() {
             changed.scopes = own_scopes;
+            changed.mfa = own_mfa;
             changed.mapped_role = None;
         } else {
             let mappings = winning.iter().map(|mapping| mapping.id).collect();
             changed.scopes = joined_scopes(&winning);
-            changed.mapped_role = Some(Box::new(MappedRole { mappings, own_scopes }));
+            changed.mapped_role = Some(Box::new(MappedRole {
+                mappings,
+                own_scopes,
+                own_mfa,
+            }));
         }
         (changed != *user).then_some(changed)
     }

@@ -76,6 +76,9 @@ impl Decide for SetUserAccess {
         Refusal::RoleIsMapped.unless(is_same || user.mapped_role.is_none())?;
         user.set_role(role, state.policy());
         user.mfa = self.mfa.unwrap_or(user.mfa);
+        if let Some(mapped) = user.mapped_role.as_deref_mut() {
+            mapped.own_mfa = self.mfa.unwrap_or(mapped.own_mfa);
+        }
         user.trust = self.trust.unwrap_or(user.trust);
         if let Some(AssignedScopes(scopes)) = &self.scopes {
             state.check_scopes(scopes.as_deref(), role).refuse()?;

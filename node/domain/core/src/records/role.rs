@@ -47,6 +47,9 @@ pub struct MappedRole {
     /// The scopes that were set by hand. The user has them again when the role ends.
     #[n(1)]
     pub own_scopes: Option<Box<[ScopeId]>>,
+    /// The user's setting without the role's default. The user has it again when the role ends.
+    #[n(2)]
+    pub own_mfa: Mfa,
 }
 
 /// What the policy says for a role.
