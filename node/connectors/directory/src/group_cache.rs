@@ -43,6 +43,10 @@ impl GroupCache {
         (now.saturating_duration_since(*at) < self.age).then(|| groups.clone())
     }
 
+    pub(crate) fn forget(&self, person: &str) {
+        self.known.lock().remove(&dn::spelling(person));
+    }
+
     pub(crate) fn clear(&self) {
         self.known.lock().clear();
     }

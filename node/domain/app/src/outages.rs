@@ -198,6 +198,18 @@ impl Directories for WatchedDirectories {
         self.noted(directory, self.directories.find(directory, name, deadline).await)
     }
 
+    async fn find_uncached(
+        &self,
+        directory: &Directory,
+        name: &str,
+        deadline: Instant,
+    ) -> Result<Person, DirectoryRefused> {
+        self.noted(
+            directory,
+            self.directories.find_uncached(directory, name, deadline).await,
+        )
+    }
+
     async fn find_computer(
         &self,
         directory: &Directory,

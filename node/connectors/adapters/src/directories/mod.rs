@@ -259,6 +259,17 @@ impl Directories for LdapDirectories {
         adapter.answer(found.map_err(|error| self.settle(directory, &[name], error)))
     }
 
+    async fn find_uncached(
+        &self,
+        directory: &Directory,
+        name: &str,
+        deadline: Instant,
+    ) -> Result<Person, DirectoryRefused> {
+        let adapter = self.adapter(directory).map_err(DirectoryRefused::Unavailable)?;
+        let found = adapter.find_uncached(name, deadline).await;
+        adapter.answer(found.map_err(|error| self.settle(directory, &[name], error)))
+    }
+
     async fn find_computer(
         &self,
         directory: &Directory,

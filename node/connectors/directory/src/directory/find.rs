@@ -70,21 +70,49 @@ impl Hit {
     }
 }
 
+/// Where a person's groups may come from.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum GroupSource {
+    Cache,
+    Directory,
+}
+
 impl Directory {
     /// Finds a person by login name, with groups.
     ///
     /// # Errors
     /// [`FindError`].
     pub async fn find(&self, name: &str, deadline: Instant) -> Result<Person, FindError> {
+        self.read_person(name, GroupSource::Cache, deadline).await
+    }
+
+    /// Like [`Directory::find`], but reads the groups even if they are cached.
+    ///
+    /// # Errors
+    /// [`FindError`].
+    pub async fn find_uncached(&self, name: &str, deadline: Instant) -> Result<Person, FindError> {
+        self.read_person(name, GroupSource::Directory, deadline).await
+    }
+
+    pub(crate) async fn find_at(&self, attempt: Attempt, name: &str) -> Result<Result<Person, FindError>, Failure> {
+        self.read_person_at(attempt, name, GroupSource::Cache).await
+    }
+
+    async fn read_person(&self, name: &str, source: GroupSource, deadline: Instant) -> Result<Person, FindError> {
         if !is_name(name) {
             return Err(FindError::NotFound);
         }
         self.endpoints
-            .run(deadline, |attempt| Box::pin(self.find_at(attempt, name)))
+            .run(deadline, |attempt| Box::pin(self.read_person_at(attempt, name, source)))
             .await?
     }
 
-    pub(crate) async fn find_at(&self, attempt: Attempt, name: &str) -> Result<Result<Person, FindError>, Failure> {
+    async fn read_person_at(
+        &self,
+        attempt: Attempt,
+        name: &str,
+        source: GroupSource,
+    ) -> Result<Result<Person, FindError>, Failure> {
         let mut connection = attempt.service().await?;
         let mut hit = match self.seek(&mut connection, &attempt, name).await? {
             Ok(hit) => hit,
@@ -96,6 +124,9 @@ impl Directory {
         // The search for the lock's duration is allowed to time out, but its connection cannot be used again.
         if !connection.is_fit() {
             connection = attempt.service().await?;
+        }
+        if source == GroupSource::Directory {
+            self.group_cache.forget(&hit.person.dn);
         }
         self.with_groups(hit, &mut connection, &attempt).await.map(Ok)
     }

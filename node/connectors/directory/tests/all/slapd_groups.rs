@@ -98,6 +98,8 @@ async fn groups_are_cached_as_long_as_configured() {
     slapd.add(&group("y", &["uid=bob1,ou=people"])).unwrap();
     assert_eq!(names(&long.find("bob1", soon()).await.unwrap()), ["x"]);
     assert_eq!(names(&never.find("bob1", soon()).await.unwrap()), ["x", "y"]);
+    assert_eq!(names(&long.find_uncached("bob1", soon()).await.unwrap()), ["x", "y"]);
+    assert_eq!(names(&long.find("bob1", soon()).await.unwrap()), ["x", "y"]);
 }
 
 #[tokio::test]

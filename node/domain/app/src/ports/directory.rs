@@ -84,6 +84,19 @@ pub trait Directories: Send + Sync + 'static {
     /// [`DirectoryRefused`].
     async fn find(&self, directory: &Directory, name: &str, deadline: Instant) -> Result<Person, DirectoryRefused>;
 
+    /// Like [`Directories::find`], but the groups never come from a cache.
+    ///
+    /// # Errors
+    /// [`DirectoryRefused`].
+    async fn find_uncached(
+        &self,
+        directory: &Directory,
+        name: &str,
+        deadline: Instant,
+    ) -> Result<Person, DirectoryRefused> {
+        self.find(directory, name, deadline).await
+    }
+
     /// Finds a computer account by its DNS name, or by its own name if that ends with `$`.
     ///
     /// # Errors

@@ -35,6 +35,8 @@ pub(crate) struct TestDirectories {
     /// What the settings allow.
     pub(crate) allowed: Mutex<Allowed>,
     pub(crate) reads_groups: Mutex<bool>,
+    /// The groups that a search for one user returns, unless it bypasses the cache.
+    pub(crate) cached_groups: Mutex<Option<Vec<ListedGroup>>>,
     /// Searches for one user are refused, as if too many were waiting.
     pub(crate) is_busy: Mutex<bool>,
     /// A password that works beside the current one, as in Active Directory.
@@ -221,7 +223,21 @@ impl Directories for TestDirectories {
             return Err(DirectoryRefused::Wrong);
         }
         let (person, ..) = people.get(name).ok_or(DirectoryRefused::NotFound)?;
-        Ok(person.clone())
+        let mut person = person.clone();
+        if let Some(cached) = &*self.cached_groups.lock() {
+            person.groups.clone_from(cached);
+        }
+        Ok(person)
+    }
+
+    async fn find_uncached(
+        &self,
+        directory: &Directory,
+        name: &str,
+        deadline: Instant,
+    ) -> Result<Person, DirectoryRefused> {
+        *self.cached_groups.lock() = None;
+        self.find(directory, name, deadline).await
     }
 
     /// The computer `pc1.example.org` has the account `pc1$`.

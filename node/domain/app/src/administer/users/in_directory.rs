@@ -172,8 +172,12 @@ impl Users {
         Ok(None)
     }
 
+    /// Bypasses the group cache, which may still show a user in a scope that the user has left.
     async fn person(&self, directory: &Directory, user: &User, deadline: Instant) -> Result<Person, AdminError> {
-        let found = self.directories.find(directory, user.directory_name(), deadline).await;
+        let found = self
+            .directories
+            .find_uncached(directory, user.directory_name(), deadline)
+            .await;
         found.map_err(|why| match why {
             DirectoryRefused::Unavailable(why) | DirectoryRefused::Down(why) => {
                 AdminError::Directory(Message::verbatim(why))

@@ -225,3 +225,26 @@ async fn contact_details_are_written_to_the_directory_and_synchronised_from_it()
         .await;
     assert_eq!(invalid_fields(nothing)[0], "mobile");
 }
+
+#[tokio::test]
+async fn a_write_reads_the_groups_from_the_directory_and_not_from_the_cache() {
+    let (world, alice) = office().await;
+    world.directories.allowed.lock().write_contacts = true;
+    let previous = world.directories.put("alice", "former", None).groups;
+    *world.directories.cached_groups.lock() = Some(previous);
+    world.directories.change("alice", |person| person.groups.truncate(1));
+    let change = UserChange {
+        contact: Contact {
+            mobile: Some("+491711111111".to_owned()),
+            mail: None,
+        },
+        ..UserChange::default()
+    };
+    let after = world
+        .admin
+        .users
+        .change_user(ROOT, alice.id, None, change)
+        .await
+        .unwrap();
+    assert_eq!(Vec::from_iter(quorate_core::plan::groups_of(&after)), ["vpn"]);
+}
