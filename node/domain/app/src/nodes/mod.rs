@@ -18,7 +18,7 @@ mod restart_turn;
 mod roles;
 mod test_alerts;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 mod upgrades;
 
 use std::sync::Arc;

@@ -35,7 +35,7 @@ impl Peers for Other {
     }
 }
 
-fn nodes(world: &World, other: Option<&World>) -> Nodes {
+pub(crate) fn nodes(world: &World, other: Option<&World>) -> Nodes {
     Nodes {
         replica: world.replica.clone(),
         audit: world.audit_reader(TestArchive::of(&world.replica)),

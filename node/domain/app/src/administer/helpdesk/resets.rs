@@ -2,6 +2,7 @@
 //!
 //! Caveat: a reset that found no user is recorded only with the name that was entered. It is attributed to the user
 //! who has that name or directory email address, if it is among the latest [`limits::RESETS_LOOK_BACK`] of its kind.
+//! Staff with scopes do not see such records.
 
 use quorate_core::audit::{AuditRecord, ChangeEntry, ChangeKind, Entry, Object};
 use quorate_core::{Actor, ResetProfileId, State, User};

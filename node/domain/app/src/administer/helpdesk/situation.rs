@@ -56,18 +56,16 @@ impl Helpdesk {
         let (answers, directories) = tokio::join!(nodes.observations(&ids), self.probe_directories(&state, users));
         let gateways = Vec::from_iter(answers.iter().flatten().flat_map(|it| it.gateways.iter().copied()));
         let logins = Vec::from_iter(answers.iter().flatten().flat_map(|it| it.logins.iter().copied()));
-        let resets = RecentResets::read(&state, &nodes.audit, self.submitter.clock.now_ms()).await?;
+        // The nodes' own reader is not limited to the actor's scopes.
+        let audit = nodes.audit.on(self.submitter.replica.clone());
+        let resets = RecentResets::read(&state, &audit, self.submitter.clock.now_ms()).await?;
         let mut attempts = Vec::new();
         for user in users {
             if actor.may_read_logins(&state, user.id).is_err() {
                 attempts.push(None);
                 continue;
             }
-            let last = self
-                .recent_logins(actor, &nodes.audit, user.id, None, 1)
-                .await?
-                .stories
-                .pop();
+            let last = self.recent_logins(actor, &audit, user.id, None, 1).await?.stories.pop();
             let own = logins.iter().filter(|(id, _)| *id == user.id).map(|(_, login)| *login);
             let later = own.filter(|login| last.as_ref().is_none_or(|last| last.seq < login.next_seq));
             let unfinished = later.max_by_key(|login| login.at_ms);

@@ -164,6 +164,25 @@ async fn a_story_says_where_a_code_was_used_to_those_who_may_know() {
 }
 
 #[tokio::test]
+async fn a_filtered_helpdesk_reads_only_the_filtered_audit() {
+    let desk = Desk::open().await;
+    let alice = desk.person("alice", "", Role::User).await;
+    let (_, codes) = desk.token(alice, of_kind(SHEET)).await;
+    let office = desk.client("office", "192.0.2.0/24").await;
+    desk.log_in(&office, "alice", &codes[0]).await;
+
+    let (whole, nodes) = (&desk.world.admin, crate::nodes::tests::nodes(&desk.world, None));
+    let state = whole.state();
+    let users: [&quorate_core::User; 1] = [state.user(alice).unwrap()];
+    // Root may read all logins, so only the filter can hide this one.
+    let filtered = whole.filtered(quorate_core::ScopeFilter::new(&state, ROOT, &[]));
+    for (admin, is_shown) in [(whole, true), (&filtered, false)] {
+        let situations = admin.helpdesk.situations(ROOT, &nodes, &users).await.unwrap();
+        assert_eq!(situations[0].as_ref().unwrap().last.is_some(), is_shown);
+    }
+}
+
+#[tokio::test]
 async fn a_sent_code_identifies_once_and_guesses_run_out() {
     let desk = Desk::open().await;
     let admin = &desk.world.admin;
