@@ -99,6 +99,7 @@ pub fn a_node_is_demoted_and_promoted_again(browser: &Browser, company: &mut Com
     browser.click_and_confirm("Demote to replica")?;
     browser.see("mfa-3 is now a replica.")?;
     browser.see("One more node failure will stop logins.")?;
+    browser.see("Promote a replica or add a node until the cluster has three voters.")?;
     comes_to_show(browser, &address, "Promote to voter")?;
     browser.click_and_confirm("Promote to voter")?;
     browser.see("mfa-3 is now a voter.")?;

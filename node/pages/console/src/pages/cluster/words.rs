@@ -114,7 +114,12 @@ pub(crate) fn margin(survey: &Survey) -> Text {
 
 /// A prominent warning if no node may fail.
 pub(crate) fn margin_warning(survey: &Survey) -> Html {
+    let has_replicas = survey.status.members.iter().any(|it| it.kind == MemberKind::Replica);
     let (tone, remedy) = match survey.status.count_without_replicas() {
+        ..3 if has_replicas => (
+            Tone::Warning,
+            t("Replicas do not vote. Promote a replica or add a node until the cluster has three voters."),
+        ),
         ..3 => (
             Tone::Warning,
             t("Run three nodes so that logins continue if one fails."),
