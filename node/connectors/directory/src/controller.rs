@@ -52,6 +52,8 @@ struct Down {
     since: Instant,
     last: Instant,
     failures: u32,
+    /// The failures in which it refused the service account. Only these can lock the account.
+    refusals: u32,
     /// An operation is checking whether it is healthy again.
     is_probed: bool,
 }
@@ -154,11 +156,14 @@ impl Endpoint {
         state.was_tried = true;
         let former = state.down.take();
         let was_well = former.is_none();
+        let is_refusal = matches!(reason, Failure::ServiceAccount { .. });
+        let refusals = former.as_ref().map_or(0, |former| former.refusals);
         state.down = Some(Down {
             reason,
             since: former.as_ref().map_or(now, |former| former.since),
             last: now,
             failures: former.as_ref().map_or(0, |former| former.failures).saturating_add(1),
+            refusals: refusals.saturating_add(u32::from(is_refusal)),
             is_probed: false,
         });
         was_well
@@ -225,11 +230,11 @@ impl Endpoint {
 impl Down {
     /// When it may be tried again.
     fn again(&self, alone: bool) -> Instant {
-        let doubled = |longest| Backoff::new(BACKOFF_FIRST, longest).nth(self.failures.saturating_sub(1));
+        let doubled = |count: u32, longest| Backoff::new(BACKOFF_FIRST, longest).nth(count.saturating_sub(1));
         let most = if alone { BACKOFF_ALONE_MAX } else { BACKOFF_MAX };
         let pause = match self.reason {
-            Failure::ServiceAccount { .. } => doubled(BACKOFF_CREDENTIALS_MAX).max(BACKOFF_CREDENTIALS),
-            _ => doubled(most),
+            Failure::ServiceAccount { .. } => doubled(self.refusals, BACKOFF_CREDENTIALS_MAX).max(BACKOFF_CREDENTIALS),
+            _ => doubled(self.failures, most),
         };
         self.last + pause
     }
@@ -340,5 +345,24 @@ mod tests {
         endpoint.failed(Failure::ServiceAccount { account, answer }, begun);
         assert!(endpoint.try_permit(begun + BACKOFF_MAX, true).is_none());
         assert!(endpoint.try_permit(begun + BACKOFF_CREDENTIALS, true).is_some());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn only_refusals_lengthen_the_pause_after_a_refused_password() {
+        let (endpoint, now) = (endpoint(), Instant::now());
+        let refused = || Failure::ServiceAccount {
+            account: "cn=quorate".to_owned(),
+            answer: crate::failure::Diagnostic::new(49, ""),
+        };
+        for _ in 0..100 {
+            endpoint.failed(dead(), now);
+        }
+        endpoint.failed(refused(), now);
+        assert!(endpoint.try_permit(now + BACKOFF_CREDENTIALS, true).is_some());
+        for _ in 0..20 {
+            endpoint.failed(dead(), now);
+            endpoint.failed(refused(), now);
+        }
+        assert!(endpoint.try_permit(now + BACKOFF_CREDENTIALS_MAX / 2, true).is_none());
     }
 }
