@@ -95,10 +95,10 @@ impl Imports {
             return RowVerdict::There;
         }
         errors.check_label("display_name", &user.display_name, true);
-        errors.check_groups("groups", &user.groups, core_limits::GROUPS_PER_USER);
+        let groups = check_own_groups(state, &mut errors, &user.groups);
         check_own_language(&mut errors, &user.language);
         if let Some(name) = &name {
-            check_scope(state, &mut errors, name, &user.groups);
+            check_scope(state, &mut errors, name, &groups);
         }
         if let (Some(name), Some(ImportedPassword::Clear(password))) = (&name, &user.password) {
             self.users.check_password(&mut errors, "password", name, password);

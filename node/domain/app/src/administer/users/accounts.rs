@@ -97,7 +97,7 @@ impl Users {
         let state = self.submitter.state();
         let groups = check_own_groups(&state, &mut errors, &new.groups);
         if let Some(name) = &name {
-            check_scope(&state, &mut errors, name, &new.groups);
+            check_scope(&state, &mut errors, name, &groups);
         }
         new.access
             .check(&self.submitter.state(), quorate_core::Role::User, &mut errors);

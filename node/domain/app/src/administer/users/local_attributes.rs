@@ -73,10 +73,9 @@ pub(crate) fn check_own_groups(state: &State, errors: &mut FieldErrors, typed: &
 }
 
 /// For staff with scopes: whether they may create a local user with this name and these groups.
-pub(crate) fn check_scope(state: &State, errors: &mut FieldErrors, name: &UserName, typed: &[String]) {
+pub(crate) fn check_scope(state: &State, errors: &mut FieldErrors, name: &UserName, groups: &[Group]) {
     let Some(filter) = state.filter() else { return };
-    let groups = Vec::from_iter(typed.iter().map(|name| read_group(state, name)));
-    if let Err(limit) = filter.check_new_user(state, name, &groups) {
+    if let Err(limit) = filter.check_new_user(state, name, groups) {
         let field = if limit == ScopeLimit::Name { "name" } else { "groups" };
         errors.add(field, msg::is_outside_your_scopes(), limit.message());
     }
