@@ -293,6 +293,26 @@ async fn with_a_default_directory_a_reject_costs_the_same_hashes_for_every_name(
     assert!(!office.world.directories.asked.lock().contains(&"local".to_owned()));
 }
 
+#[tokio::test]
+async fn with_a_default_directory_a_full_hash_queue_gives_silence_for_every_name() {
+    let office = Office::new().await;
+    office.world.raise_level();
+    office.change_settings(|it| it.naming.is_default = true).await;
+    office.world.add_user(user_with_password("local", None)).await;
+    office.hire("known", 1).await;
+    let (node, silent) = (
+        office.world.overloaded_authenticator(),
+        Decision::Silent(Silence::Overloaded),
+    );
+    tokio::time::pause();
+    let begun = tokio::time::Instant::now();
+    assert_eq!(office.ask_at(&node, "local", "guess").await, silent);
+    assert!(begun.elapsed() >= limits::COMMIT_DELAY_FIRST, "by the paused clock");
+    for name in ["known1", "invented"] {
+        assert_eq!(office.ask_at(&node, name, "guess").await, silent, "{name}");
+    }
+}
+
 fn remembered(office: &Office) -> usize {
     let commands = office.world.replica.take_commands();
     let remembering = |command: &&Command| matches!(command, Command::RememberPassword(_));

@@ -9,6 +9,7 @@
 //! Caveats:
 //! - The directory must not see a local user's password, so the reject waits as long as the directory takes on average.
 //! - While the directory is down, its names get no reply, and local names do.
+//! - While the hash queue has no room, local and unknown names get no reply, and users of a migration upstream do.
 
 use std::sync::Arc;
 
@@ -50,6 +51,15 @@ impl Authenticator {
             Ok(()) | Err(HashRefused::LaneFull) => reject,
             // A local user gets no reply either.
             Err(HashRefused::Overloaded) => Answer::silent(Silence::Overloaded),
+        }
+    }
+
+    /// Delays the end of a login whose local password found no room in the hash queue. A directory's name finds that
+    /// out only after the directory's answer and a commit, and an HTTP client can see the difference.
+    pub(super) async fn after_overload(&self, login: &Login) {
+        let is_local = login.checks.lock().local > 0;
+        if is_local && self.may_be_local_or_default(login) {
+            sleep(self.directory_time.duration() + self.local_rejects.commit_time.duration()).await;
         }
     }
 

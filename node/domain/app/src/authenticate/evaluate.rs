@@ -50,7 +50,7 @@ impl From<DeadlineExceeded> for Interrupted {
     }
 }
 
-/// A full lane is caused by its own user, address or client and leads to a reject; any other overload is the node's.
+/// Only a flood for one name leads to a reject. Under overload, the NAS asks again or asks another node.
 impl From<HashRefused> for Interrupted {
     fn from(refused: HashRefused) -> Self {
         match refused {

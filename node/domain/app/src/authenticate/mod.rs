@@ -15,7 +15,7 @@
 //! An unknown user takes the same steps as a known one, with stand-ins that are sealed, opened and compared in the same
 //! way. With a default directory, local and directory names also take the same time; see [`equal_work`].
 //!
-//! Caveat: rejects beyond a budget, and those caused by a full hash queue, are not committed one by one; see
+//! Caveat: rejects beyond a budget, and those of a flood of passwords for one name, are not committed one by one; see
 //! [`budget`].
 
 mod account;
@@ -279,6 +279,8 @@ impl Authenticator {
         if matches!(answer.decision, Decision::Reject(_)) {
             answer = Box::pin(self.after_reject(login, answer)).await;
             Box::pin(self.reject_times.wait(login)).await;
+        } else if answer.decision == Decision::Silent(Silence::Overloaded) {
+            Box::pin(self.after_overload(login)).await;
         }
         // A silence keeps its cause, such as a directory that did not answer until the deadline.
         if Instant::now() >= login.deadline && !matches!(answer.decision, Decision::Silent(_)) {

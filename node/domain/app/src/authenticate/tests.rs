@@ -458,6 +458,23 @@ async fn a_flood_from_one_address_does_not_fill_its_clients_share_of_the_hash_qu
 }
 
 #[tokio::test]
+async fn a_full_share_of_the_hash_queue_gives_silence_for_every_name() {
+    let gateway = Gateway::new(INTERACTIVE).await;
+    let node = gateway.world.overloaded_authenticator();
+    // With the user's address, the share of that address is full. Without it, the client's share is.
+    for station in [Some(b"203.0.113.9".to_vec()), None] {
+        for name in ["alice", "nobody"] {
+            let packet = AccessRequest {
+                calling_station_id: station.clone(),
+                ..gateway.packet(name, PASSWORD, None)
+            };
+            let answer = node.authenticate(packet).await;
+            assert_eq!(answer.decision, Decision::Silent(Silence::Overloaded), "{name}");
+        }
+    }
+}
+
+#[tokio::test]
 async fn an_unknown_user_takes_the_same_port_calls_as_a_known_one() {
     let observe = async |gateway: &Gateway, name: &str, field: &str, state: Option<&[u8]>| {
         let hashed = gateway.world.hashes.figures().computed_total;

@@ -84,7 +84,7 @@ impl<T> FairQueue<T> {
         self.out.len()
     }
 
-    /// Checks the narrowest bound first, so that a flood is rejected as such even if it has filled the whole queue.
+    /// Checks the narrowest bound first, so that a flood for one name is rejected even if the whole queue is full.
     fn make_room(&mut self, lane: HashLane) -> Result<Option<(Full, T)>, Full> {
         let sources = self.clients.lanes.get(&lane.client);
         let users = sources.and_then(|sources| sources.lanes.get(&lane.source));

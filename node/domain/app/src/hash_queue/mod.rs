@@ -67,10 +67,11 @@ impl HashSource {
 /// Why a password was not hashed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum HashRefused {
-    /// Too much is waiting for this user, address or client; answered with a reject.
-    #[error("too many passwords of this user, address or client are waiting")]
+    /// Too many passwords of this user are waiting from this source. That is a flood, and is answered with a reject.
+    #[error("too many passwords of this user are waiting from this source")]
     LaneFull,
-    /// The whole queue is full, or the deadline passed before the job was done: the node is overloaded.
+    /// The queue or the share of an address or client is full, or the deadline passed before the job was done. Valid
+    /// logins alone can cause that, so it is answered with silence.
     #[error("the hash queue is overloaded")]
     Overloaded,
 }
@@ -284,7 +285,8 @@ impl Shared {
     /// Counts a job that found no room or lost its place.
     fn refused(&self, full: Full) -> HashRefused {
         let (count, refused) = match full {
-            Full::User | Full::Address | Full::Client => (&self.refused_lane, HashRefused::LaneFull),
+            Full::User => (&self.refused_lane, HashRefused::LaneFull),
+            Full::Address | Full::Client => (&self.refused_lane, HashRefused::Overloaded),
             Full::Total => (&self.refused_overload, HashRefused::Overloaded),
         };
         count.fetch_add(1, Ordering::Relaxed);

@@ -39,7 +39,7 @@ async fn a_password_is_computed_and_verified() {
 
 /// A queue without threads does not process anything, so waiting items can be counted.
 #[tokio::test]
-async fn a_full_lane_is_distinguished_from_a_full_queue() {
+async fn only_a_full_lane_of_one_user_is_not_overload() {
     let queue = without_threads();
     let submit = |client: u64, user: u64| {
         let client = ClientId(client);
@@ -56,7 +56,7 @@ async fn a_full_lane_is_distinguished_from_a_full_queue() {
     }
     assert_eq!(
         submit(1, user).err(),
-        Some(HashRefused::LaneFull),
+        Some(HashRefused::Overloaded),
         "the client's share is full"
     );
     // The second client fills the queue, and then displaces the first until both have half of it.
@@ -89,9 +89,13 @@ fn a_displaced_job_is_refused_and_a_user_at_another_address_gets_its_place() {
     };
     let _first = submit("2001:db8::1").unwrap();
     let mut second = submit("2001:db8::2").unwrap();
-    assert_eq!(submit("2001:db8::3").err(), Some(HashRefused::LaneFull), "the same /64");
+    assert_eq!(
+        submit("2001:db8::3").err(),
+        Some(HashRefused::LaneFull),
+        "the same user and /64"
+    );
     submit("2001:db8:0:1::1").unwrap();
-    assert_eq!(second.try_recv().unwrap().err(), Some(HashRefused::LaneFull));
+    assert_eq!(second.try_recv().unwrap().err(), Some(HashRefused::Overloaded));
 }
 
 #[tokio::test]

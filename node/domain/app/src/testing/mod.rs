@@ -165,6 +165,14 @@ impl World {
         Authenticator::new(self.deps(node, self.directories.clone()))
     }
 
+    /// An authenticator whose hash queue has no room for any address or client.
+    pub(crate) fn overloaded_authenticator(&self) -> Authenticator {
+        Authenticator::new(Deps {
+            hashes: Arc::new(HashQueue::with_threads(0).unwrap()),
+            ..self.deps(NodeId(1), self.directories.clone())
+        })
+    }
+
     /// The sessions of the console on a node.
     pub(crate) fn sessions_at(&self, node: NodeId) -> crate::Sessions {
         let authenticator = Arc::new(self.authenticator_at(node));

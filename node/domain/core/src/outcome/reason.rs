@@ -75,8 +75,8 @@ pub enum Reason {
     #[error("too many rejects from this client and source")]
     #[n(18)]
     OverBudget,
-    /// The hash queue is full for this user or source; judged locally, audited in a summary.
-    #[error("too many logins of this user or source are waiting")]
+    /// The hash queue is full for this user and source; judged locally, audited in a summary.
+    #[error("too many logins of this user are waiting from this source")]
     #[n(19)]
     QueueFull,
     #[error("the application asks for no factor that users of this client could prove")]

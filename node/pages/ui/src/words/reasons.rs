@@ -129,7 +129,7 @@ pub(super) fn sentence(reason: Reason) -> Text {
         Reason::ConversationSpent => t("A different answer had already been submitted for this login."),
         Reason::Voided => t("The account, its token or the client was blocked during the login."),
         Reason::OverBudget => t("Too many logins from this client and address had failed."),
-        Reason::QueueFull => t("Too many logins were in progress for this user or address."),
+        Reason::QueueFull => t("Too many logins were in progress for this user from one address."),
         Reason::NothingToProve => t("The application does not require any factor that this client can send."),
         Reason::DisabledInDirectory => t("The directory has disabled the account, or no longer lists it."),
         Reason::LockedInDirectory => t("The directory has locked the account."),
