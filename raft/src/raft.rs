@@ -415,6 +415,15 @@ impl Raft {
         }
     }
 
+    /// Whether a node has answered a probe on its own link, which [`Self::ask`] uses, within `time`. A node that is far
+    /// away or seldom probed gets as much longer as it needs.
+    #[must_use]
+    pub fn has_answered_within(&self, node: u64, time: Duration) -> bool {
+        let peers = &self.owner.shared.peers;
+        let is_recent = peers.of(node, |heard| Some(heard.direct()?.age() < time.max(heard.reach())));
+        is_recent.unwrap_or(false)
+    }
+
     /// Other voters that answer and whose clocks are in time, the leader first; no witnesses.
     #[must_use]
     pub fn peers_in_time(&self) -> Vec<u64> {

@@ -58,7 +58,7 @@ mod socket;
 pub use accounting::{RadiusAccounting, read_report};
 pub use app_logins::AppLogins;
 pub use drops::DropReason;
-pub use eap::{Eap, EapDeps};
+pub use eap::{Eap, EapDeps, EapOwners};
 pub use metrics::Metrics;
 pub use port::{Candidate, Logins};
 pub use proxy::Proxy;

@@ -92,8 +92,12 @@ pub const EAP_HANDSHAKES_PER_CLIENT: usize = 512;
 /// EAP packets being forwarded to one node at once: a quarter of the streams of the connection, which Raft also uses.
 pub const EAP_FORWARDED_PER_NODE: usize = 64;
 
-/// The owner of an EAP conversation counts as dead after this time, which is shorter than a NAS's usual timeout.
+/// How long a forwarded EAP packet waits for the owner of its conversation: less than a NAS's usual timeout.
 pub const EAP_OWNER_PATIENCE: Duration = Duration::from_secs(2);
+
+/// An owner counts as dead if it has answered no probe for this long. It is shorter than [`EAP_OWNER_PATIENCE`], so
+/// that the first packet after the owner's death is already rejected.
+pub const EAP_OWNER_SILENCE: Duration = Duration::from_millis(1_500);
 
 /// How long the first packet of a conversation waits while this node cannot commit. An election is then usually over,
 /// and costs no retransmission.

@@ -1,6 +1,7 @@
 //! Connects the EAP conversations of this node to those of the other nodes.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
@@ -8,7 +9,7 @@ use quorate_app::nodes::Peers;
 use quorate_core::NodeId;
 use quorate_member::SystemEntropy;
 use quorate_monitoring::metrics::Metrics;
-use quorate_net::{Eap, EapDeps};
+use quorate_net::{Eap, EapDeps, EapOwners};
 use quorate_raft::{PeerService, Raft};
 use quorate_replica::{Published, Topic};
 use tokio::time::Instant;
@@ -49,6 +50,12 @@ impl Peers for Asking {
             .ask(node.0, Topic::Eap.question(question), deadline)
             .await
             .map(Vec::from)
+    }
+}
+
+impl EapOwners for Asking {
+    fn has_answered_within(&self, owner: NodeId, time: Duration) -> bool {
+        self.1.state().is_full_node(owner) && self.0.has_answered_within(owner.0, time)
     }
 }
 

@@ -2,6 +2,9 @@
 //!
 //! These requests share a connection's streams with Raft, so they are few and short. An owner that needs longer, as for
 //! a push, answers that it is busy, and the other node asks again.
+//!
+//! An owner that does not answer in time may be dead or only overloaded. The probes between the nodes tell which,
+//! because they do not wait behind logins.
 
 use std::net::{IpAddr, Ipv6Addr};
 use std::sync::Arc;
@@ -18,20 +21,26 @@ use super::state::EapState;
 use super::{Eap, EapRequest, Outcome};
 use crate::Logins;
 use crate::drops::DropReason;
-use crate::limits::{EAP_FORWARDED_PER_NODE, EAP_OWNER_PATIENCE, EAP_POLL};
+use crate::limits::{EAP_FORWARDED_PER_NODE, EAP_OWNER_PATIENCE, EAP_OWNER_SILENCE, EAP_POLL};
 
 /// Answers of one byte. An empty answer means that the conversation is lost, and a longer one is the reply.
 const BUSY: u8 = 1;
 const DUPLICATE: u8 = 2;
 const NO_VERDICT: u8 = 3;
 
+/// The other full nodes, as the owners of conversations.
+pub trait EapOwners: Peers {
+    /// Whether this node has heard from `owner` within `time`, on the link that forwarded packets take.
+    fn has_answered_within(&self, owner: NodeId, time: Duration) -> bool;
+}
+
 pub(super) struct Forwarder {
-    peers: Arc<dyn Peers>,
+    peers: Arc<dyn EapOwners>,
     streams: Lanes<NodeId>,
 }
 
 impl Forwarder {
-    pub(super) fn new(peers: Arc<dyn Peers>) -> Self {
+    pub(super) fn new(peers: Arc<dyn EapOwners>) -> Self {
         Self {
             peers,
             streams: Lanes::new(EAP_FORWARDED_PER_NODE),
@@ -44,11 +53,17 @@ impl Forwarder {
             return Outcome::Dropped(DropReason::Crowded);
         };
         let deadline = Instant::now() + EAP_OWNER_PATIENCE;
-        let answer = self
-            .peers
-            .ask(owner, &pack(request), deadline)
-            .await
-            .unwrap_or_default();
+        self.ask(owner, &pack(request), deadline).await
+    }
+
+    async fn ask(&self, owner: NodeId, question: &[u8], deadline: Instant) -> Outcome {
+        let Some(answer) = self.peers.ask(owner, question, deadline).await else {
+            return match self.peers.has_answered_within(owner, EAP_OWNER_SILENCE) {
+                // The owner still has the conversation, so a retransmission can continue it.
+                true => Outcome::Dropped(DropReason::NoVerdict),
+                false => Outcome::Lost,
+            };
+        };
         match answer[..] {
             [] => Outcome::Lost,
             [BUSY] => Outcome::Busy,
@@ -125,5 +140,45 @@ impl Eap {
         secrets
             .find(|secret| packet.message_authenticator(secret) == MessageAuthenticator::Valid)
             .cloned()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use async_trait::async_trait;
+
+    use super::*;
+
+    struct Owner {
+        answer: Option<Vec<u8>>,
+        is_alive: bool,
+    }
+
+    #[async_trait]
+    impl Peers for Owner {
+        async fn ask(&self, _node: NodeId, _question: &[u8], _deadline: Instant) -> Option<Vec<u8>> {
+            self.answer.clone()
+        }
+    }
+
+    impl EapOwners for Owner {
+        fn has_answered_within(&self, _owner: NodeId, _time: Duration) -> bool {
+            self.is_alive
+        }
+    }
+
+    async fn outcome(answer: Option<Vec<u8>>, is_alive: bool) -> Outcome {
+        let forwarder = Forwarder::new(Arc::new(Owner { answer, is_alive }));
+        forwarder.ask(NodeId(2), b"packet", Instant::now()).await
+    }
+
+    #[tokio::test]
+    async fn a_conversation_is_lost_only_if_its_owner_says_so_or_is_unreachable() {
+        assert!(matches!(
+            outcome(None, true).await,
+            Outcome::Dropped(DropReason::NoVerdict)
+        ));
+        assert!(matches!(outcome(None, false).await, Outcome::Lost));
+        assert!(matches!(outcome(Some(Vec::new()), true).await, Outcome::Lost));
     }
 }

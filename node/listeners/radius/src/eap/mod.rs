@@ -28,12 +28,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::Mutex;
 use prometheus::Registry;
-use quorate_app::nodes::Peers;
 use quorate_app::{Entropy, TlsProfiles};
 use quorate_core::{Client, NodeId};
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::sleep;
 
+pub use self::forward::EapOwners;
 use self::forward::Forwarder;
 use self::handshakes::Handshakes;
 use self::metrics::EapMetrics;
@@ -58,7 +58,7 @@ pub struct EapDeps {
     pub profiles: Arc<TlsProfiles>,
     pub entropy: Arc<dyn Entropy>,
     /// Reaches [`Eap::answer`] on the other full nodes.
-    pub peers: Arc<dyn Peers>,
+    pub peers: Arc<dyn EapOwners>,
     /// The listener's metrics, which count EAP logins with all others.
     pub metrics: Metrics,
 }
