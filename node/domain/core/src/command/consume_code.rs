@@ -247,7 +247,21 @@ fn moment(subject: &Subject<'_>, token: &Token, used: Use) -> Moment {
     Moment {
         is_approved: sent.filter(is_its_own).and_then(says) == Some(PhoneVerdict::Yes)
             && is_asked_so(subject, token, sent),
-        ..Moment::new(subject.now_ms, &subject.policy).after(sent)
+        ..moment_of_use(subject, token, used).after(sent)
+    }
+}
+
+/// The log's time, or the time of receipt for a TOTP code that has left its window while the login waited. The receipt
+/// is at most [`limits::JUDGEMENT_MS`] earlier, or the verdict would have been refused. A later time of receipt never
+/// counts, so a node whose clock is ahead cannot use up future timesteps.
+pub(super) fn moment_of_use(subject: &Subject<'_>, token: &Token, used: Use) -> Moment {
+    let now = Moment::new(subject.now_ms, &subject.policy);
+    let has_left_window = subject.state.level() >= Level::FOURTH
+        && token.kind.code_kind() == CodeKind::Totp
+        && method::of_token(token).refuse(token, used, now) == Some(Reason::CodeExpired);
+    match has_left_window {
+        true => Moment::new(subject.judged.received_ms.min(subject.now_ms), &subject.policy),
+        false => now,
     }
 }
 

@@ -11,13 +11,14 @@ use crate::{
     change::{is_sealed, require},
     command::{
         Actor, ConsumeCode,
+        consume_code::moment_of_use,
         verdict::{Subject, conclude, decide_verdict},
     },
     decide::Decided,
     event::{AdminEvent, Event, UserEvent},
     ids::{Revision, Sealed, TokenId},
     limits,
-    method::{self, Moment, Use},
+    method::{self, Use},
     outcome::{Field, Refusal},
     records::{Token, User},
     state::State,
@@ -55,7 +56,7 @@ impl EnrolToken {
         require(was_shown && self.proven.proves_all(subject, &proven), Field::Judgement)?;
         Refusal::IdTaken.unless(self.token != TokenId(0) && subject.state.token(self.token).is_none())?;
         let mut token = Token::first(self.token, user.id, self.secret.clone());
-        let at = Moment::new(subject.now_ms, &subject.policy);
+        let at = moment_of_use(subject, &token, self.used);
         let method = method::of_token(&token);
         let admitted = subject.admit(user, &proven);
         if let Some(reason) = admitted

@@ -1,6 +1,6 @@
-//! A phone whose clock is off.
+//! A phone whose clock is off, and codes at the edge of their window.
 
-use quorate_core::Used;
+use quorate_core::{Level, Used};
 
 use super::*;
 
@@ -60,4 +60,37 @@ async fn a_flood_is_not_compared_with_clocks() {
     assert_eq!(gateway.ask("alice", &late).await, rejected(Reason::WrongCode));
     gateway.world.clock.advance_ms(1_000);
     assert_eq!(gateway.enter_code(-15).await, rejected(Reason::ClockOff));
+}
+
+/// Alice's code is received in the last second in which it is valid, and is evaluated after this delay.
+async fn last_moment_code(level: Level, delay_ms: u64) -> Decision {
+    let gateway = Gateway::new(PASSCODE_ONLY).await;
+    gateway.world.raise_level_to(level);
+    gateway.world.clock.advance_ms(29_000);
+    let packet = gateway.packet("alice", &gateway.code(-1), None);
+    gateway.world.clock.advance_ms(delay_ms);
+    gateway.node.authenticate(packet).await.decision
+}
+
+#[tokio::test]
+async fn a_code_that_leaves_its_window_while_the_login_waits_is_accepted_from_level_4() {
+    assert_eq!(
+        last_moment_code(Level::THIRD, 2_000).await,
+        rejected(Reason::CodeExpired)
+    );
+    assert_eq!(last_moment_code(Level::FOURTH, 2_000).await, Decision::ACCEPT);
+    assert_eq!(
+        last_moment_code(Level::FOURTH, 10_001).await,
+        Decision::Silent(Silence::Late)
+    );
+}
+
+#[tokio::test]
+async fn a_node_whose_clock_is_ahead_cannot_use_a_future_timestep() {
+    let gateway = Gateway::current(PASSCODE_ONLY).await;
+    gateway.world.clock.advance_ms(29_000);
+    let mut packet = gateway.packet("alice", &gateway.code(2), None);
+    packet.received_ms += 2_000;
+    let answer = gateway.node.authenticate(packet).await;
+    assert_eq!(answer.decision, rejected(Reason::CodeExpired));
 }
