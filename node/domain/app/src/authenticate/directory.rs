@@ -53,7 +53,7 @@ impl Authenticator {
         }
         if !self.may_guess_at_directory(login) {
             login.checks.lock().skipped += 1;
-            return Err(Interrupted::RejectedLocally(Reason::OverBudget, None));
+            return Err(Interrupted::RejectedLocally(Reason::OverBudget));
         }
         let password = Zeroizing::new(typed.to_owned());
         let deadline = match check.recalled().filter(|_| login.response().is_none()) {

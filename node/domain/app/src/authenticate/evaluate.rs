@@ -24,7 +24,7 @@ use crate::sessions::WelcomeLink;
 pub(super) enum Interrupted {
     Silent(Silence),
     /// The login is rejected without a log entry of its own.
-    RejectedLocally(Reason, Option<Method>),
+    RejectedLocally(Reason),
     /// The state has changed since the evaluation started. The local state is up to date again.
     StateChanged,
     /// The login has waited for a phone or an upstream for longer than a verdict may take. To end, this conversation has to be
@@ -54,7 +54,7 @@ impl From<DeadlineExceeded> for Interrupted {
 impl From<HashRefused> for Interrupted {
     fn from(refused: HashRefused) -> Self {
         match refused {
-            HashRefused::LaneFull => Self::RejectedLocally(Reason::QueueFull, None),
+            HashRefused::LaneFull => Self::RejectedLocally(Reason::QueueFull),
             HashRefused::Overloaded => Self::Silent(Silence::Overloaded),
         }
     }
@@ -85,10 +85,7 @@ impl Authenticator {
         propose: Propose,
         seal: Box<SealState>,
     ) -> Result<Answer, Interrupted> {
-        let answer = match self.propose(state, login, propose).await {
-            Err(Interrupted::RejectedLocally(reason, method)) => self.reject_locally(login, reason, method).await,
-            other => other?,
-        };
+        let answer = self.propose(state, login, propose).await?;
         if !matches!(answer.decision, Decision::Reject(_)) {
             return Ok(answer);
         }
@@ -333,12 +330,16 @@ impl Authenticator {
         }
     }
 
-    async fn propose(&self, state: Arc<State>, login: &Login, propose: Propose) -> Result<Answer, Interrupted> {
+    async fn propose(&self, mut state: Arc<State>, login: &Login, propose: Propose) -> Result<Answer, Interrupted> {
         let evaluation = propose.command().evaluation();
         let method = evaluation.map(|it| it.facts.method);
         login.checks.lock().skipped += propose.skipped_checks();
         if !self.may_commit(&state, login, propose.command()) {
-            return Err(Interrupted::RejectedLocally(Reason::OverBudget, method));
+            drop(state);
+            if let Some(reject) = Box::pin(self.reject_over_budget(login, propose.command(), method)).await? {
+                return Ok(reject);
+            }
+            state = self.deps.state();
         }
         let begun = Instant::now();
         if begun >= login.deadline {

@@ -2,11 +2,12 @@
 
 use parking_lot::Mutex;
 use quorate_core::command::SummarizeRejects;
-use quorate_core::{Command, Failure, Fingerprint, Method, Reason, State};
-use tokio::time::{Instant, interval, sleep};
+use quorate_core::{Command, Failure, Fingerprint, Method, Outcome, Reason, Refusal, Stamp, State, Verdict};
+use tokio::time::{Instant, interval, sleep_until};
 
 use super::average::Average;
 use super::budget::{BudgetKey, Budgets, Uncommitted};
+use super::evaluate::{Interrupted, refused};
 use super::{Answer, Authenticator, Decision, Login};
 use crate::limits;
 
@@ -50,11 +51,45 @@ impl Authenticator {
         counts || within_budget
     }
 
-    /// Rejects without a log entry, but not sooner than with a commit: response times must not tell the two apart.
-    pub(super) async fn reject_locally(&self, login: &Login, reason: Reason, method: Option<Method>) -> Answer {
+    /// Rejects a failure that may not be committed, but only if the log would reject it too: this node may be behind.
+    /// Returns `None` for a repetition of an accepted login, which has to be committed like any accept.
+    ///
+    /// A recent barrier usually needs no round trip, so a flood causes no traffic between the nodes.
+    pub(super) async fn reject_over_budget(
+        &self,
+        login: &Login,
+        command: &Command,
+        method: Option<Method>,
+    ) -> Result<Option<Answer>, Interrupted> {
+        let begun = Instant::now();
+        self.deps.replica.recent_barrier(login.deadline).await?;
+        let stamp = Stamp { ms: self.deps.now_ms() };
+        let outcome = quorate_core::decide(&self.deps.state(), stamp, command).map(|decided| decided.outcome);
+        match outcome {
+            Ok(Outcome::Verdict {
+                verdict: Verdict::Accept,
+                ..
+            }) => Ok(None),
+            Ok(_) => Ok(Some(
+                self.reject_locally(login, Reason::OverBudget, method, begun).await,
+            )),
+            Err(Refusal::Stale) => Err(Interrupted::StateChanged),
+            Err(refusal) => Err(refused(refusal).into()),
+        }
+    }
+
+    /// Rejects without a log entry, but not before a commit that started at `begun` would end: response times must not
+    /// tell the two apart.
+    pub(super) async fn reject_locally(
+        &self,
+        login: &Login,
+        reason: Reason,
+        method: Option<Method>,
+        begun: Instant,
+    ) -> Answer {
         let (rejects, now_ms) = (&self.local_rejects, self.deps.now_ms());
         rejects.budgets.lock().note_uncommitted(key_of(login), now_ms);
-        sleep(rejects.commit_time.duration()).await;
+        sleep_until(begun + rejects.commit_time.duration()).await;
         Answer::new(Decision::Reject(reason), method)
     }
 

@@ -114,6 +114,12 @@ impl TestReplica {
         self.inner.lock().lagging = true;
     }
 
+    /// The same, starting from an earlier state.
+    pub(crate) fn fall_back_to(&self, earlier: State) {
+        self.fall_behind();
+        self.inner.lock().local = Arc::new(earlier);
+    }
+
     /// The cluster considers this node's clock wrong.
     pub(crate) fn lose_time(&self) {
         self.inner.lock().is_clock_wrong = true;

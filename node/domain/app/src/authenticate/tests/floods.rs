@@ -92,3 +92,42 @@ async fn a_bind_can_be_repeated_after_the_application_key_has_changed() {
     world.keys.select(KeyId(2));
     assert_eq!(bind().await, Decision::ACCEPT);
 }
+
+async fn use_up_the_reject_budget(gateway: &Gateway) {
+    // A forged State is rejected without hashing a password.
+    for _ in 0..limits::REJECT_BURST {
+        gateway.answer("nobody", "123456", b"forged").await;
+    }
+    let answer = gateway.answer("nobody", "123456", b"forged").await;
+    assert_eq!(answer.decision, rejected(Reason::OverBudget));
+}
+
+#[tokio::test]
+async fn over_budget_a_node_that_is_behind_accepts_a_new_user() {
+    let gateway = Gateway::current(PASSCODE_ONLY).await;
+    let (world, seed) = (&gateway.world, b"09876543210987654321");
+    use_up_the_reject_budget(&gateway).await;
+    let earlier = world.replica.leader();
+    let mut bob = new_user("bob");
+    bob.token = Some(totp(seed));
+    world.add_user(bob).await;
+    world.replica.fall_back_to(earlier);
+    assert_eq!(gateway.ask("bob", &world.totp_code(seed, 0)).await, Decision::ACCEPT);
+}
+
+#[tokio::test]
+async fn over_budget_a_retransmission_of_an_accepted_login_is_accepted() {
+    let gateway = Gateway::current(INTERACTIVE).await;
+    let state = gateway.challenge().await;
+    gateway.world.clock.advance_ms(Policy::default().challenge_ms - 1_000);
+    let mut packet = gateway.packet("alice", &gateway.code(0), Some(&state));
+    let first = gateway.node.authenticate(again(&packet)).await;
+    assert_eq!(first.decision, Decision::ACCEPT);
+
+    // The challenge has expired by now, so only the remembered verdict can accept the packet.
+    gateway.world.clock.advance_ms(2_000);
+    packet.received_ms += 2_000;
+    use_up_the_reject_budget(&gateway).await;
+    let second = gateway.node.authenticate(again(&packet)).await;
+    assert_eq!((second.decision, second.replayed), (Decision::ACCEPT, true));
+}
