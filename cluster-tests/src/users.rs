@@ -35,6 +35,8 @@ pub struct Person {
     pub seed: [u8; 20],
     /// The last timestep whose code was handed out.
     given: u64,
+    /// That code; empty if none was handed out.
+    given_code: String,
 }
 
 impl Person {
@@ -50,20 +52,31 @@ impl Person {
             name: name.to_owned(),
             seed,
             given: 0,
+            given_code: String::new(),
         }
     }
 
     /// An unused code with its timestep; `None` if both codes that are certain to stay valid were handed out.
     pub fn fresh_code(&mut self) -> Option<(u64, String)> {
-        let now = otp::timestep();
-        let step = now.max(self.given + 1);
-        (step <= now + 1).then(|| {
-            self.given = step;
-            (step, otp::code(&self.seed, step))
-        })
+        self.fresh_code_at(otp::timestep())
     }
 
-    /// How many codes [`Person::fresh_code`] would return now: 0 to 2.
+    fn fresh_code_at(&mut self, now: u64) -> Option<(u64, String)> {
+        let (step, code) = (now.max(self.given + 1)..=now + 1)
+            .map(|step| (step, otp::code(&self.seed, step)))
+            .find(|(step, code)| !self.may_be_used(*step, code))?;
+        self.given = step;
+        self.given_code.clone_from(&code);
+        Some((step, code))
+    }
+
+    /// One code in a million equals that of a given other timestep. The server then uses up the later timestep and all
+    /// before it, and its window can reach two timesteps beyond the one that was handed out.
+    fn may_be_used(&self, step: u64, code: &str) -> bool {
+        code == self.given_code || (step == self.given + 1 && otp::code(&self.seed, step + 1) == self.given_code)
+    }
+
+    /// How many codes [`Person::fresh_code`] would return now at most: 0 to 2.
     pub fn fresh_codes(&self) -> usize {
         let now = otp::timestep();
         usize::from(self.given <= now) + usize::from(self.given < now)
@@ -174,3 +187,28 @@ pub fn create_client(api: &Api, name: &str, address: IpAddr, secret: &str, passc
 
 /// The application of all clients here: a local password, then a code.
 pub const APPLICATION: &str = "gateway";
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const SEED: [u8; 20] = *b"12345678901234567890";
+
+    #[test]
+    fn a_timestep_with_the_code_of_the_previous_one_is_skipped() {
+        let (mut person, step) = (Person::with_seed("alice", SEED), 62_075_368);
+        assert_eq!(otp::code(&SEED, step + 1), "235522");
+        assert_eq!(person.fresh_code_at(step), Some((step, "235522".to_owned())));
+        assert_eq!(person.fresh_code_at(step), None);
+        assert_eq!(person.fresh_code_at(step + 1), Some((step + 2, "368665".to_owned())));
+    }
+
+    #[test]
+    fn a_timestep_between_two_equal_codes_is_skipped_too() {
+        let (mut person, step) = (Person::with_seed("alice", SEED), 61_331_809);
+        assert_eq!(otp::code(&SEED, step + 2), "768734");
+        assert_eq!(person.fresh_code_at(step), Some((step, "768734".to_owned())));
+        assert_eq!(person.fresh_code_at(step + 1), None);
+        assert_eq!(person.fresh_code_at(step + 2), Some((step + 3, "366456".to_owned())));
+    }
+}

@@ -144,11 +144,15 @@ impl Gateway {
 impl Client for Gateway {
     fn take_code(&mut self) -> Result<()> {
         let mut reserve = self.reserve.lock().expect("invariant: no holder panics");
-        let at = reserve.next % reserve.people.len();
-        reserve.next += 1;
-        let person = &mut reserve.people[at];
-        let (_, code) = person.fresh_code().context("no fresh code is left")?;
-        let name = person.name.clone();
+        // A user has one code fewer if two timesteps share a code, so the next user is tried too.
+        let taken = (0..2).find_map(|_| {
+            let at = reserve.next % reserve.people.len();
+            reserve.next += 1;
+            let person = &mut reserve.people[at];
+            let (_, code) = person.fresh_code()?;
+            Some((person.name.clone(), code))
+        });
+        let (name, code) = taken.context("no fresh code is left")?;
         drop(reserve);
         self.login = Some(self.login(name, code));
         Ok(())

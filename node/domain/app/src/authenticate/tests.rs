@@ -21,7 +21,7 @@ use zeroize::Zeroizing;
 use super::testing::challenge;
 use super::*;
 use crate::administer::{Material, TokenSpec};
-use crate::ports::aad;
+use crate::ports::{Clock, aad};
 use crate::testing::{Call, Fault, HOME, INTERACTIVE, PASSCODE_ONLY, ROOT, SEED, World, client, new_user, totp};
 
 const PASSWORD: &str = "correct horse";
@@ -165,6 +165,16 @@ async fn a_code_is_accepted_once_and_a_repeated_packet_gets_the_same_answer() {
     assert_eq!(gateway.enter_code(-1).await, rejected(Reason::CodeUsed));
     assert_eq!(gateway.ask("ALICE@", &gateway.code(1)).await, Decision::ACCEPT);
     assert_eq!(gateway.user().code_failures, 0, "a used code does not count as a guess");
+}
+
+#[tokio::test]
+async fn a_code_that_two_timesteps_of_the_window_share_is_accepted_once() {
+    let gateway = Gateway::current(PASSCODE_ONLY).await;
+    let clock = &gateway.world.clock;
+    clock.advance_ms(62_075_368 * 30_000 - clock.now_ms());
+    assert_eq!([gateway.code(0), gateway.code(1)], ["235522"; 2]);
+    assert_eq!(gateway.enter_code(0).await, Decision::ACCEPT);
+    assert_eq!(gateway.enter_code(1).await, rejected(Reason::CodeUsed));
 }
 
 /// The NAS gets no reply and asks the next node, with a new Identifier and Authenticator.
