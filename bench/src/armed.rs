@@ -1,6 +1,6 @@
 //! A cluster, its people, and their logins signed beforehand.
 
-use std::{collections::BTreeSet, path::Path, time::Duration};
+use std::{collections::BTreeMap, path::Path, time::Duration};
 
 use anyhow::{Context, Result};
 use cluster_tests::cluster::{SECRET, Sources, audit_of};
@@ -55,10 +55,8 @@ impl Armed {
     pub fn round(&mut self, logins: impl FnOnce(&mut Self) -> Result<Outcome>) -> Result<Figures> {
         let (pids, before) = (usage::pids(&self.cluster)?, self.commands()?);
         let measured = rounds::measure(pids.clone(), || logins(self));
-        if !measured.as_ref().is_ok_and(|(_, outcome)| outcome.refused == 0) {
-            let records = audit_of(&self.cluster.api()?, "result=rejected")?;
-            let reasons = BTreeSet::from_iter(records.iter().filter_map(|it| it["reason"].as_str()));
-            eprintln!("  … reasons for refusals so far: {reasons:?}");
+        if measured.is_err() {
+            eprintln!("  … reasons for refusals so far: {:?}", reject_reasons(&self.cluster)?);
         }
         let (mut figures, outcome) = measured?;
         figures.push((
@@ -105,6 +103,16 @@ impl Armed {
             std::thread::sleep(Duration::from_millis(200));
         }
     }
+}
+
+/// How many rejects the audit log has for each reason.
+pub fn reject_reasons(cluster: &Cluster) -> Result<BTreeMap<String, usize>> {
+    let records = audit_of(&cluster.api()?, "result=rejected")?;
+    let mut counts = BTreeMap::new();
+    for reason in records.iter().filter_map(|it| it["reason"].as_str()) {
+        *counts.entry(reason.to_owned()).or_insert(0) += 1;
+    }
+    Ok(counts)
 }
 
 /// The environment in which nodes run this program, or the one under test.

@@ -1,16 +1,17 @@
-//! Three times what the cluster can do, for a minute: what is answered has to be answered in time, and when it is over
-//! it has to be over.
+//! Three times what the cluster can do, for a minute: no login may be rejected, answers must arrive in time, and the
+//! cluster must recover as soon as the load ends.
 
 use std::time::{Duration, Instant};
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use clap::Args;
 use cluster_tests::{Cluster, cluster::SECRET, figures::percentile, process::Usage, wire::Secret};
 
+use crate::armed::{Armed, reject_reasons};
 use crate::flood::{Flood, Nas, Second};
+use crate::generator::Pace;
 use crate::table::{Table, milliseconds, whole};
 use crate::usage::{self, Watch};
-use crate::{armed::Armed, generator::Pace};
 
 /// What a NAS does by default: FreeRADIUS, Cisco and pam_radius wait for 3 to 5 s and send three times.
 const NAS: Nas = Nas {
@@ -42,7 +43,8 @@ pub fn run(options: &Options) -> Result<()> {
     let mut armed = Armed::new(cluster, people);
     let lasts = Duration::from_secs(6);
     armed.load(20_000.0, lasts);
-    let capacity = armed.fire(Pace::Closed { in_flight: 1024 }, lasts)?.per_second();
+    let saturated = armed.fire(Pace::Closed { in_flight: 1024 }, lasts)?;
+    let capacity = saturated.per_second();
     println!("the cluster accepts {} logins/s, 1,024 in flight", whole(capacity));
     armed.wait_for_codes(options.users);
 
@@ -92,6 +94,9 @@ pub fn run(options: &Options) -> Result<()> {
         Some(after) => println!("  nobody is left without an answer from {after} s after the overload on"),
         None => println!("  it did not end with the load"),
     }
+    println!("  rejects in the audit log: {:?}", reject_reasons(&armed.cluster)?);
+    let refused = saturated.refused + seconds.iter().map(|second| second.refused).sum::<usize>();
+    ensure!(refused == 0, "{refused} valid logins were refused");
     Ok(())
 }
 

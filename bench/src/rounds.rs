@@ -46,9 +46,8 @@ pub fn measure(pids: Vec<u32>, logins: impl FnOnce() -> Result<Outcome>) -> Resu
     let Outcome {
         sent, refused, lost, ..
     } = outcome;
-    // About one code in a million equals its neighbour, and then counts as already used.
     ensure!(
-        refused + lost <= sent.div_ceil(10_000),
+        refused == 0 && lost <= sent.div_ceil(10_000),
         "{refused} of {sent} logins were refused, and {lost} were lost"
     );
     ensure!(outcome.accepted > 0, "there were too few logins to measure a rate");
