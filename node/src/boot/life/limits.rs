@@ -1,6 +1,13 @@
-//! How long a stop may take.
+//! How long a start and a stop may take.
 
 use std::time::Duration;
+
+/// How long a starting node waits for the lock of its data directory: enough for a child of a killed node to start its
+/// program on a busy machine, and short enough that a second node in the same directory is reported promptly.
+pub const LOCK_RELEASE: Duration = Duration::from_secs(2);
+
+/// Pause between attempts to take that lock, which is usually free within milliseconds.
+pub const LOCK_RETRY: Duration = Duration::from_millis(20);
 
 /// How long a stopping node tries to write its last summaries of rejects: enough for an election and a few hundred
 /// commits, and short, because the quorum may be gone.

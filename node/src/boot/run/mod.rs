@@ -1,5 +1,6 @@
 //! `quorate run`: starts every part of a node in the order of their dependencies, and stops them in reverse.
 
+mod data_dir;
 mod eap;
 mod jobs;
 mod ldap;
@@ -22,7 +23,6 @@ use quorate_monitoring::report::Restart;
 use quorate_monitoring::resilience;
 use quorate_monitoring::syslog::Reporting;
 use quorate_net::RadiusServer;
-use quorate_storage::DataDir;
 use tokio::sync::watch;
 use tokio::task::{self, JoinSet};
 use tokio::time::{sleep, timeout};
@@ -150,7 +150,7 @@ struct Node {
 
 impl Node {
     async fn start(config: &Config, restart: &Restart) -> Result<Node, BootError> {
-        let data_dir = DataDir::open(&config.node.data_dir)?;
+        let data_dir = data_dir::open(&config.node.data_dir).await?;
         let (keys, store) = key_store::Store::open(&config.key, data_dir.root())?;
         let keys = Arc::new(keys);
         let metrics = Metrics::new()?;
