@@ -218,16 +218,23 @@ impl Node {
         self.ready_within(limits::READY)
     }
 
-    /// The same with another time limit.
+    /// The same with another time limit. Fails at once if the process has ended.
     pub fn ready_within(&self, limit: Duration) -> Result<()> {
-        wait::until_ok(&format!("{} to be ready", self.name), limit, || {
+        let end = wait::until_ok(&format!("{} to be ready", self.name), limit, || {
+            if let Some(end) = self.child.as_ref().and_then(process::end_of) {
+                return Ok(Some(end));
+            }
             let answer = self.readiness()?;
             let is_fine = |check: &Value| check["ok"] == true || check["name"] == "witness";
             let checks = answer.body["checks"].as_array().filter(|_| self.is_witness());
             let is_ready = answer.status == 200 || checks.is_some_and(|checks| checks.iter().all(is_fine));
             ensure!(is_ready, "/readyz returned {answer}");
-            Ok(())
-        })
+            Ok(None)
+        })?;
+        match end {
+            Some(end) => bail!("{} ended with {end} before it was ready", self.name),
+            None => Ok(()),
+        }
     }
 
     /// The response to `/readyz`, with the result of each check.

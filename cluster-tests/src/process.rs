@@ -14,7 +14,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail};
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::{Pid, Signal, WaitId, WaitIdOptions, kill_process, waitid};
 
 use crate::{limits, wait};
 
@@ -128,6 +128,14 @@ pub fn signal(pid: u32, signal: Signal) -> Result<()> {
         .and_then(Pid::from_raw)
         .context("not a process ID")?;
     kill_process(pid, signal).with_context(|| format!("cannot send {signal:?} to {pid:?}"))
+}
+
+/// How a child has ended, if it has. Unlike [`Child::try_wait`], this leaves the child to be waited for.
+pub fn end_of(child: &Child) -> Option<String> {
+    let options = WaitIdOptions::EXITED | WaitIdOptions::NOHANG | WaitIdOptions::NOWAIT;
+    let status = waitid(WaitId::Pid(Pid::from_child(child)), options).ok()??;
+    let exited = status.exit_status().map(|code| format!("exit status {code}"));
+    exited.or_else(|| status.terminating_signal().map(|signal| format!("signal {signal}")))
 }
 
 /// Processor time and memory of a process, from /proc.
