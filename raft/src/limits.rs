@@ -34,12 +34,11 @@ pub const PIPELINE: usize = 2;
 pub const BATCHES_PER_ROUND_TRIP: u32 = 20;
 /// Most bytes of commands in one entry. Copying and checksumming a larger one would make a heartbeat late.
 pub const MAX_BATCH_BYTES: usize = 256 << 10;
-/// Once a batch of a follower or a single node has this many commands, the next one gathers for all of [`GATHER_MS`].
-/// With fewer, waiting would leave the processors idle.
-pub const GATHER_FROM_COMMANDS: usize = 32;
+/// Batches whose sizes say how many commands the next one waits for: few, so that a burst is soon forgotten.
+pub const RECENT_BATCHES: usize = 4;
 
-/// How long commands are gathered at most while a batch is in flight within a site, in milliseconds: longer than a
-/// commit takes there.
+/// How long commands are gathered at most after a batch was sent within a site, in milliseconds: longer than a commit
+/// takes there.
 pub const GATHER_MS: u64 = 3;
 /// Most commands in one entry, so that applying it does not hold up readers for long.
 pub const MAX_BATCH_COMMANDS: usize = 4_096;

@@ -47,7 +47,7 @@ impl Timers {
         self.election_min + self.lease(round_trip)
     }
 
-    /// How long commands are gathered while a batch is in flight.
+    /// How long commands are gathered at most after a batch was sent.
     pub fn gather(&self, round_trip: Duration) -> Duration {
         Duration::from_millis(limits::GATHER_MS).max(round_trip / limits::BATCHES_PER_ROUND_TRIP)
     }

@@ -10,6 +10,7 @@
 //! log.
 
 mod queue;
+mod sizes;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -22,11 +23,12 @@ use openraft::impls::ProgressResponder;
 use openraft::raft::AppendEntriesRequest;
 use quorate_storage::{LogId, Vote};
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep, sleep_until, timeout_at};
+use tokio::time::{Instant, sleep, timeout_at};
 
 pub use queue::{Group, GroupResult};
 
 use self::queue::{Position, Queue};
+use self::sizes::RecentSizes;
 use crate::errors::ProposeError;
 use crate::fence::Fence;
 use crate::ports::CallError;
@@ -185,7 +187,7 @@ impl Proposer {
     /// Sends batches along the current route. Never returns.
     pub async fn run(self: Arc<Self>) {
         let mut routes = self.route.subscribe();
-        let (mut gather_until, mut gathers_longer) = (Instant::now(), false);
+        let (mut gather_until, mut sizes) = (Instant::now(), RecentSizes::default());
         loop {
             let route = routes.borrow_and_update().clone();
             let Some(leader) = route.leader.filter(|_| !route.held) else {
@@ -196,8 +198,8 @@ impl Proposer {
             };
             // Room for it first, then the batch, so that the batch is as full as possible.
             let next = async {
-                self.queue.until_filled().await;
-                self.gather(&route, gather_until, gathers_longer).await;
+                self.queue.until_holds(1).await;
+                self.gather(&route, sizes.expected(), gather_until).await;
                 let round_trip = self.peers.farthest();
                 route.until_fewer_than(self.peers.timers.window(round_trip)).await;
                 (self.queue.take().await, round_trip)
@@ -207,7 +209,7 @@ impl Proposer {
                 _ = routes.changed() => continue,
             };
             gather_until = Instant::now() + self.peers.timers.gather(round_trip);
-            gathers_longer = self.gathers_longer_after(&groups, leader);
+            sizes.note(groups.iter().map(|group| group.commands.len()).sum());
             let flight = Flight {
                 groups,
                 slot: Slot::take(&route),
@@ -226,22 +228,16 @@ impl Proposer {
         }
     }
 
-    /// Commands gather until the batches before them are answered, and longer while many users log in at once. A lone
-    /// command never waits.
-    async fn gather(&self, route: &Route, until: Instant, gathers_longer: bool) {
-        if Instant::now() >= until {
-            return;
+    /// Waits until the expected commands have arrived and the previous batches are answered, but not beyond `until`. A
+    /// command that follows a pause never waits.
+    async fn gather(&self, route: &Route, expected: usize, until: Instant) {
+        if Instant::now() < until {
+            let gathered = async {
+                self.queue.until_holds(expected).await;
+                route.until_fewer_than(1).await;
+            };
+            let _ = timeout_at(until, gathered).await;
         }
-        match gathers_longer {
-            true => sleep_until(until).await,
-            false => drop(timeout_at(until, route.until_fewer_than(1)).await),
-        }
-    }
-
-    /// Never at a leader with followers: what they forward has waited there already.
-    fn gathers_longer_after(&self, batch: &[Group], leader: u64) -> bool {
-        let commands: usize = batch.iter().map(|group| group.commands.len()).sum();
-        commands >= limits::GATHER_FROM_COMMANDS && (leader != self.id || self.peers.known().is_empty())
     }
 
     /// Proposes a batch as the leader.

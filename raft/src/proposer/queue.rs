@@ -104,6 +104,8 @@ struct Backlog {
     groups: VecDeque<Group>,
     commands: usize,
     bytes: usize,
+    /// The proposer is not woken for fewer commands than this.
+    awaited: usize,
 }
 
 impl Backlog {
@@ -160,8 +162,11 @@ impl Queue {
         }
         waiting.count(&group);
         waiting.groups.push_back(group);
+        let is_enough = waiting.commands >= waiting.awaited;
         drop(waiting);
-        self.arrived.notify_one();
+        if is_enough {
+            self.arrived.notify_one();
+        }
         Ok(())
     }
 
@@ -177,9 +182,10 @@ impl Queue {
         self.arrived.notify_one();
     }
 
-    /// Waits until there are groups.
-    pub async fn until_filled(&self) {
-        while self.waiting.lock().groups.is_empty() {
+    /// Waits until there are this many commands. Only one task may wait at a time.
+    pub async fn until_holds(&self, commands: usize) {
+        self.waiting.lock().awaited = commands;
+        while self.len() < commands {
             self.arrived.notified().await;
         }
     }
@@ -187,7 +193,7 @@ impl Queue {
     /// Waits until there are groups, then takes as many as fit into one entry.
     pub async fn take(&self) -> Vec<Group> {
         loop {
-            self.until_filled().await;
+            self.until_holds(1).await;
             let batch = self.take_waiting();
             if !batch.is_empty() {
                 return batch;
@@ -248,6 +254,8 @@ impl Queue {
 mod tests {
     use std::time::Duration;
 
+    use futures_util::FutureExt;
+
     use super::*;
 
     fn group(bytes: usize) -> (Group, Ticket, oneshot::Receiver<GroupResult>) {
@@ -288,6 +296,24 @@ mod tests {
         assert!(!second_ticket.withdraw());
         queue.put_back(batch);
         assert!(second_ticket.withdraw());
+    }
+
+    #[tokio::test]
+    async fn a_wait_ends_with_the_last_awaited_command_and_leaves_no_threshold_behind() {
+        let queue = Queue::default();
+        let push = || assert!(queue.push(group(1).0).is_ok());
+        let mut two = Box::pin(queue.until_holds(2));
+        assert!(two.as_mut().now_or_never().is_none());
+        push();
+        assert!(two.as_mut().now_or_never().is_none());
+        push();
+        assert!(two.now_or_never().is_some());
+        assert!(queue.until_holds(9).now_or_never().is_none());
+        assert_eq!(queue.take().await.len(), 2);
+        let mut next = Box::pin(queue.take());
+        assert!(next.as_mut().now_or_never().is_none());
+        push();
+        assert_eq!(next.now_or_never().map(|batch| batch.len()), Some(1));
     }
 
     #[test]
