@@ -16,6 +16,8 @@
 mod read;
 mod write;
 
+use std::cmp::Reverse;
+use std::collections::BinaryHeap;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -129,18 +131,18 @@ impl PostingStore {
         };
         let mut writer = self.create(whole)?;
         let mut sources = Vec::with_capacity(parts.len());
-        for part in parts {
-            let mut pieces = self.read(*part)?.into_pieces();
-            let head = pieces.next().transpose()?;
-            sources.push(((part.first - whole.first) as u32, head, pieces));
+        // The next piece of each part. Pieces with the same key come in the order of their parts.
+        let mut heads = BinaryHeap::with_capacity(parts.len());
+        let head_of = |part: usize| move |(key, postings): (u64, Vec<u32>)| Reverse((key, part, postings));
+        for (part, span) in parts.iter().enumerate() {
+            let mut pieces = self.read(*span)?.into_pieces();
+            heads.extend(pieces.next().transpose()?.map(head_of(part)));
+            sources.push(pieces);
         }
-        while let Some(key) = sources.iter().filter_map(|(_, head, _)| Some(head.as_ref()?.0)).min() {
-            for (shift, head, pieces) in &mut sources {
-                while let Some((_, postings)) = head.take_if(|(found, _)| *found == key) {
-                    writer.add(key, postings.into_iter().map(|posting| posting + *shift))?;
-                    *head = pieces.next().transpose()?;
-                }
-            }
+        while let Some(Reverse((key, part, postings))) = heads.pop() {
+            let shift = (parts[part].first - whole.first) as u32;
+            writer.add(key, postings.into_iter().map(|posting| posting + shift))?;
+            heads.extend(sources[part].next().transpose()?.map(head_of(part)));
         }
         writer.finish()?;
         Ok(whole)
