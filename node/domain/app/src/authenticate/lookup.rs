@@ -9,6 +9,8 @@
 //!
 //! Caveat: the search for an unknown address takes one round trip that a local user with a domain does not pay.
 
+use std::cell::LazyCell;
+use std::ops::Deref;
 use std::sync::Arc;
 
 use quorate_core::change::SyncPerson;
@@ -24,6 +26,11 @@ use crate::limits;
 use crate::names::is_address;
 use crate::ports::DirectoryRefused;
 use crate::received::received_text;
+
+/// A login's plan that is made once, when it is first read. Most logins need none before their conversation starts.
+trait LazyPlan: Deref<Target = Option<Plan>> {}
+
+impl<F: FnOnce() -> Option<Plan>> LazyPlan for LazyCell<Option<Plan>, F> {}
 
 impl Authenticator {
     /// May change the login's user name, or rule the login out.
@@ -41,14 +48,12 @@ impl Authenticator {
             Some(user)
                 if user.origin.is_none()
                     && typed.domain.is_empty()
-                    && self.bypasses_directory(&state, login, Some(&user)) =>
+                    && bypasses_directory(&state, login, &self.lazy_plan(&state, login, Some(&user))) =>
             {
                 self.rule_out_namesake(&state, login, &user).await
             }
             Some(user) if user.enabled => self.read_again(&state, login, &user).await,
-            None if login.client.allows_logon_without_code() || self.bypasses_directory(&state, login, None) => {
-                self.read_newcomer(login).await
-            }
+            None if self.needs_newcomer(&state, login) => self.read_newcomer(login).await,
             Some(_) | None => Ok(()),
         }
     }
@@ -74,11 +79,18 @@ impl Authenticator {
         Ok(())
     }
 
+    /// Whether a name that no user has must be looked up, because no password check will do that.
+    fn needs_newcomer(&self, state: &State, login: &Login) -> bool {
+        let plan = self.lazy_plan(state, login, None);
+        (login.client.allows_logon_without_code() || bypasses_directory(state, login, &plan))
+            && self.may_look_up(login, &plan)
+    }
+
     /// Creates a user of a directory who has never logged in.
     async fn read_newcomer(&self, login: &mut Login) -> Result<(), Silence> {
         let state = self.deps.state();
         let name = login.request.user.as_ref().map(|name| state.meant(name));
-        let name = name.filter(|name| state.user_by_name(name).is_none() && self.may_look_up(&state, login, None));
+        let name = name.filter(|name| state.user_by_name(name).is_none());
         let directory = name.as_ref().and_then(|name| state.directory_of_domain(&name.domain));
         let Some((name, directory)) = name.zip(directory.filter(|it| it.enabled)) else {
             return Ok(());
@@ -113,7 +125,7 @@ impl Authenticator {
             return Ok(None);
         }
         // Each packet of a conversation is resolved again: its sender may have changed the name.
-        if !self.may_look_up(state, login, None) {
+        if !self.may_look_up(login, &self.lazy_plan(state, login, None)) {
             return Ok(None);
         }
         match identify(state, &*self.deps.directories, typed, lookup_deadline(login)).await {
@@ -141,15 +153,7 @@ impl Authenticator {
         let Some(directory) = directory_of(state, user) else {
             return Ok(());
         };
-        let is_needed = match user.is_active() {
-            // The budget for guesses does not apply here, or using it up would turn the directory's check off.
-            true => {
-                let is_due = self.is_read_due(state, directory, user) && !self.checks_password(state, login, user);
-                (is_due || self.bypasses_directory(state, login, Some(user))) && !is_blocked(state, login, Some(user))
-            }
-            false => self.may_look_up(state, login, Some(user)),
-        };
-        if !is_needed {
+        if !self.needs_read(state, login, directory, user) {
             return Ok(());
         }
         let reading = self.read_account(state, directory, user, login.deadline).await?;
@@ -193,26 +197,23 @@ impl Authenticator {
         }
     }
 
-    /// Whether the directory will check the password in this login, and so read the user.
-    fn checks_password(&self, state: &State, login: &Login, user: &User) -> bool {
-        let plan = login::plan_for(state, &self.rated(state, login), Some(user));
-        let is_passkey = matches!(login.request.credential, Credential::Passkey { .. });
-        plan.is_none_or(|plan| plan.checks_own_password() && !is_passkey)
+    fn needs_read(&self, state: &State, login: &Login, directory: &Directory, user: &User) -> bool {
+        let plan = self.lazy_plan(state, login, Some(user));
+        if !user.is_active() {
+            return self.may_look_up(login, &plan);
+        }
+        // The budget for guesses does not apply here, or using it up would turn the directory's check off.
+        let is_due = self.is_read_due(state, directory, user) && !checks_password(login, &plan);
+        (is_due || bypasses_directory(state, login, &plan)) && !is_blocked(&plan)
     }
 
-    /// Whether a resumed session, a certificate or an upstream takes the place of the directory's password check.
-    fn bypasses_directory(&self, state: &State, login: &Login, user: Option<&User>) -> bool {
-        let options = login.client.radius();
-        let has_upstream = options.password_upstream.or(options.migration_upstream).is_some();
-        // With the location, because a rule about places can choose the application.
-        let plan = || login::plan_for(state, &self.rated(state, login), user);
-        let is_bypass = |plan: Plan| plan.has_certificate || plan.upstream.is_some();
-        resumed(state, login).is_some()
-            || ((has_upstream || login.request.network.is_some()) && plan().is_some_and(is_bypass))
+    /// The plan with the login's location, because a rule about places can choose the application.
+    fn lazy_plan(&self, state: &State, login: &Login, user: Option<&User>) -> impl LazyPlan {
+        LazyCell::new(move || login::plan_for(state, &self.rated(state, login), user))
     }
 
-    fn may_look_up(&self, state: &State, login: &Login, user: Option<&User>) -> bool {
-        !is_blocked(state, login, user) && self.may_guess_at_directory(login)
+    fn may_look_up(&self, login: &Login, plan: &impl LazyPlan) -> bool {
+        !is_blocked(plan) && self.may_guess_at_directory(login)
     }
 
     /// Stores what the directory has said, and continues the login as that user.
@@ -253,8 +254,24 @@ fn resumed<'a>(state: &'a State, login: &Login) -> Option<&'a Proof> {
     Some(&session.proof)
 }
 
-fn is_blocked(state: &State, login: &Login, user: Option<&User>) -> bool {
-    login::plan_for(state, &login.request, user).is_none_or(|plan| plan.refused == Some(Refused::NetworkBlocked))
+/// Whether the directory will check the password in this login, and so read the user.
+fn checks_password(login: &Login, plan: &impl LazyPlan) -> bool {
+    let is_passkey = matches!(login.request.credential, Credential::Passkey { .. });
+    plan.as_ref()
+        .is_none_or(|plan| plan.checks_own_password() && !is_passkey)
+}
+
+/// Whether a resumed session, a certificate or an upstream takes the place of the directory's password check.
+fn bypasses_directory(state: &State, login: &Login, plan: &impl LazyPlan) -> bool {
+    let options = login.client.radius();
+    let has_upstream = options.password_upstream.or(options.migration_upstream).is_some();
+    let has_certificate = (login.request.network.as_ref()).is_some_and(|it| it.certificate.is_some());
+    let is_bypass = |plan: &Plan| plan.has_certificate || plan.upstream.is_some();
+    resumed(state, login).is_some() || ((has_upstream || has_certificate) && plan.as_ref().is_some_and(is_bypass))
+}
+
+fn is_blocked(plan: &impl LazyPlan) -> bool {
+    (plan.as_ref()).is_none_or(|plan| plan.refused == Some(Refused::NetworkBlocked))
 }
 
 fn lookup_deadline(login: &Login) -> Instant {
