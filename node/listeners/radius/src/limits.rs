@@ -96,7 +96,7 @@ pub const EAP_FORWARDED_PER_NODE: usize = 64;
 pub const EAP_OWNER_PATIENCE: Duration = Duration::from_secs(2);
 
 /// An owner counts as dead if it has answered no probe for this long. It is shorter than [`EAP_OWNER_PATIENCE`], so
-/// that the first packet after the owner's death is already rejected.
+/// that the first packet after the owner's death is usually rejected. Otherwise a retransmission is.
 pub const EAP_OWNER_SILENCE: Duration = Duration::from_millis(1_500);
 
 /// How long the first packet of a conversation waits while this node cannot commit. An election is then usually over,

@@ -9,10 +9,11 @@
 //! Caveats:
 //! - The directory must not see a local user's password, so the reject waits as long as the directory takes on average.
 //! - While the directory is down, its names get no reply, and local names do.
-//! - While the hash queue has no room, local and unknown names get no reply, and users of a migration upstream do.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
+use quorate_core::login::Credential;
 use quorate_seal::PasswordVerifier;
 use tokio::time::sleep;
 use zeroize::Zeroizing;
@@ -45,13 +46,24 @@ impl Authenticator {
             self.read_refused_account(login).await;
         }
         if checks == PasswordChecks::default() || !self.may_be_local_or_default(login) {
-            return reject;
+            return match self.would_find_no_room(login) {
+                true => Answer::silent(Silence::Overloaded),
+                false => reject,
+            };
         }
         match self.do_remaining_work(login, checks).await {
             Ok(()) | Err(HashRefused::LaneFull) => reject,
             // A local user gets no reply either.
             Err(HashRefused::Overloaded) => Answer::silent(Silence::Overloaded),
         }
+    }
+
+    /// Whether a login that needed no hash would have found no room for one. Its reject would then show that the name
+    /// is not a local user's, for example at a client with a migration upstream.
+    fn would_find_no_room(&self, login: &Login) -> bool {
+        matches!(login.request.credential, Credential::Typed(_))
+            && !login.has_hashed.load(Ordering::Relaxed)
+            && self.deps.hashes.is_overloaded(self.lane(login))
     }
 
     /// Delays the end of a login whose local password found no room in the hash queue. A directory's name finds that

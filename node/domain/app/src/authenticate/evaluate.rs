@@ -2,6 +2,7 @@
 
 use std::ops::ControlFlow;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use quorate_core::login::{self, CheckPassword, EnrolToken, MatchCode, Opening, Propose, SealState, SendCode, Step};
 use quorate_core::{
@@ -163,8 +164,13 @@ impl Authenticator {
         verifier: Arc<PasswordVerifier>,
         password: Zeroizing<Vec<u8>>,
     ) -> Result<bool, HashRefused> {
-        let lane = self.lane(login);
-        self.deps.hashes.verify(lane, verifier, password, login.deadline).await
+        let (hashes, lane) = (&self.deps.hashes, self.lane(login));
+        if login.has_hashed.load(Ordering::Relaxed) {
+            return hashes.verify_further(lane, verifier, password, login.deadline).await;
+        }
+        let is_right = hashes.verify(lane, verifier, password, login.deadline).await?;
+        login.has_hashed.store(true, Ordering::Relaxed);
+        Ok(is_right)
     }
 
     /// A node with a wrong clock does not know the timestep. It stays silent, and the NAS asks another node.
@@ -197,7 +203,7 @@ impl Authenticator {
         }
         login.has_code_after_due_password.store(
             matched.is_some_and(|it| code.follows_due_password(it)),
-            std::sync::atomic::Ordering::Relaxed,
+            Ordering::Relaxed,
         );
         let is_affordable = || self.clock_searches.lock().take(login.client.id, self.deps.now_ms());
         code.look_at_clocks(matched, is_affordable, |opening| self.open(opening));

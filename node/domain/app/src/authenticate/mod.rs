@@ -358,6 +358,7 @@ impl Authenticator {
             upstream_replies: Mutex::default(),
             ruled_out: None,
             foreign: Mutex::new(None),
+            has_hashed: AtomicBool::new(false),
             is_down: AtomicBool::new(false),
             is_held: AtomicBool::new(false),
             has_code_after_due_password: AtomicBool::new(false),
@@ -454,6 +455,8 @@ struct Login {
     ruled_out: Option<Failure>,
     /// An accepted password that still has another product's hash.
     foreign: Mutex<Option<ForeignPassword>>,
+    /// The hash queue has had room for a password of this login.
+    has_hashed: AtomicBool,
     /// No controller of the directory answered, so it is not asked again.
     is_down: AtomicBool,
     /// The login has waited for a phone.

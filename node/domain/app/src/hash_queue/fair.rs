@@ -6,6 +6,8 @@
 //!
 //! A flood cannot keep others out either. If a client's share or the whole queue is full, a new item displaces the
 //! newest item of the party that has the most, unless that is the new item's own party.
+//!
+//! A further item of a login that has already had its turn goes first, and is never refused or displaced.
 
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::hash::Hash;
@@ -37,6 +39,8 @@ pub(crate) enum Full {
 pub(crate) struct FairQueue<T> {
     bounds: Bounds,
     clients: Turns<ClientId, Turns<HashSource, Users<T>>>,
+    /// It stays short, because each of these follows an item that was processed, and they are processed first.
+    further: VecDeque<Waiting<T>>,
     /// The users who have an item in progress.
     out: HashSet<u64>,
 }
@@ -52,21 +56,33 @@ impl<T> FairQueue<T> {
         Self {
             bounds,
             clients: Turns::default(),
+            further: VecDeque::new(),
             out: HashSet::new(),
         }
     }
 
     /// Adds an item, and returns the item that it displaced, if any.
     pub(crate) fn push(&mut self, lane: HashLane, item: T) -> Result<Option<(Full, T)>, Full> {
-        let displaced = self.make_room(lane)?;
+        let displaced = self.room_for(lane)?.and_then(|(full, client)| {
+            let (_, item) = self.clients.shrink(client, Lane::displace)?;
+            Some((full, item))
+        });
         let users = self.clients.grow(lane.client).grow(lane.source);
         users.grow(lane.user).push_back((lane.user, item));
         Ok(displaced)
     }
 
+    /// Adds an item that follows a processed item of the same login.
+    pub(crate) fn push_further(&mut self, lane: HashLane, item: T) {
+        self.further.push_back((lane.user, item));
+    }
+
     /// The next item of a user who has none in progress. The caller must call [`done`](Self::done) when it is finished.
     pub(crate) fn pop(&mut self) -> Option<Waiting<T>> {
-        let (user, item) = self.clients.pop(&self.out)?;
+        let (user, item) = match self.further.iter().position(|(user, _)| !self.out.contains(user)) {
+            Some(place) => self.further.remove(place),
+            None => self.clients.pop(&self.out),
+        }?;
         self.out.insert(user);
         Some((user, item))
     }
@@ -77,15 +93,17 @@ impl<T> FairQueue<T> {
     }
 
     pub(crate) fn waiting(&self) -> usize {
-        self.clients.waiting
+        self.clients.waiting + self.further.len()
     }
 
     pub(crate) fn out(&self) -> usize {
         self.out.len()
     }
 
+    /// Whether a new item has room, and which client has to lose an item for it, if any.
+    ///
     /// Checks the narrowest bound first, so that a flood for one name is rejected even if the whole queue is full.
-    fn make_room(&mut self, lane: HashLane) -> Result<Option<(Full, T)>, Full> {
+    pub(crate) fn room_for(&self, lane: HashLane) -> Result<Option<(Full, ClientId)>, Full> {
         let sources = self.clients.lanes.get(&lane.client);
         let users = sources.and_then(|sources| sources.lanes.get(&lane.source));
         let of_user = users
@@ -105,8 +123,7 @@ impl<T> FairQueue<T> {
         } else {
             return Ok(None);
         };
-        let displaced = client.and_then(|client| self.clients.shrink(client, Lane::displace));
-        displaced.map(|(_, item)| Some((full, item))).ok_or(full)
+        client.map(|client| Some((full, client))).ok_or(full)
     }
 }
 

@@ -135,7 +135,26 @@ impl HashQueue {
         deadline: Instant,
     ) -> Result<bool, HashRefused> {
         let work = move |memory: &mut HashMemory| verifier.matches(&password, memory);
-        self.run(lane, deadline, work).await
+        self.run(Turn::First(lane), deadline, work).await
+    }
+
+    /// Like [`HashQueue::verify`], for a login that has had a password hashed. It always has room: a wrong password can
+    /// need more hashes than the right one, so a refusal would tell them apart without counting the guess.
+    pub(crate) async fn verify_further(
+        &self,
+        lane: HashLane,
+        verifier: Arc<PasswordVerifier>,
+        password: Zeroizing<Vec<u8>>,
+        deadline: Instant,
+    ) -> Result<bool, HashRefused> {
+        let work = move |memory: &mut HashMemory| verifier.matches(&password, memory);
+        self.run(Turn::Further(lane), deadline, work).await
+    }
+
+    /// Whether a password in this lane would now be refused with [`HashRefused::Overloaded`].
+    pub(crate) fn is_overloaded(&self, lane: HashLane) -> bool {
+        let room = self.shared.inner.lock().queue.room_for(lane);
+        room.is_err_and(|full| full != Full::User)
     }
 
     /// Computes the verifier of a new password.
@@ -150,7 +169,7 @@ impl HashQueue {
         deadline: Instant,
     ) -> Result<PasswordVerifier, HashRefused> {
         let work = move |memory: &mut HashMemory| PasswordVerifier::compute(&password, salt, memory);
-        self.run(lane, deadline, work).await
+        self.run(Turn::First(lane), deadline, work).await
     }
 
     /// Computes the verifier that wraps another product's hash.
@@ -165,7 +184,7 @@ impl HashQueue {
         deadline: Instant,
     ) -> Result<PasswordVerifier, HashRefused> {
         let work = move |memory: &mut HashMemory| PasswordVerifier::wrap(foreign, salt, memory);
-        self.run(lane, deadline, work).await
+        self.run(Turn::First(lane), deadline, work).await
     }
 
     /// Figures for the metrics.
@@ -189,12 +208,12 @@ impl HashQueue {
     /// Runs `work` on a hash thread when it is its turn, and returns its result.
     async fn run<T: Send + 'static>(
         &self,
-        lane: HashLane,
+        turn: Turn,
         deadline: Instant,
         work: impl FnOnce(&mut HashMemory) -> T + Send + 'static,
     ) -> Result<T, HashRefused> {
         let (send_result, mut result) = oneshot::channel();
-        let ended = self.submit(lane, Box::new(move |memory| drop(send_result.send(work(memory)))))?;
+        let ended = self.submit(turn, Box::new(move |memory| drop(send_result.send(work(memory)))))?;
         match timeout_at(deadline, ended).await {
             Ok(Ok(ended)) => ended.and_then(|()| result.try_recv().map_err(|_| HashRefused::Overloaded)),
             // The deadline has passed, the job has panicked, or the queue is shutting down.
@@ -202,11 +221,17 @@ impl HashQueue {
         }
     }
 
-    fn submit(&self, lane: HashLane, work: Work) -> Result<oneshot::Receiver<Result<(), HashRefused>>, HashRefused> {
+    fn submit(&self, turn: Turn, work: Work) -> Result<oneshot::Receiver<Result<(), HashRefused>>, HashRefused> {
         let (caller, ended) = oneshot::channel();
-        let pushed = self.shared.inner.lock().queue.push(lane, Job { work, caller });
-        if let Some((full, displaced)) = pushed.map_err(|full| self.shared.refused(full))? {
-            let _ = displaced.caller.send(Err(self.shared.refused(full)));
+        let job = Job { work, caller };
+        match turn {
+            Turn::First(lane) => {
+                let pushed = self.shared.inner.lock().queue.push(lane, job);
+                if let Some((full, displaced)) = pushed.map_err(|full| self.shared.refused(full))? {
+                    let _ = displaced.caller.send(Err(self.shared.refused(full)));
+                }
+            }
+            Turn::Further(lane) => self.shared.inner.lock().queue.push_further(lane, job),
         }
         if self.in_place {
             self.shared.work_off();
@@ -237,6 +262,12 @@ pub struct HashFigures {
     pub refused_lane_total: u64,
     /// Refused because the whole queue was full.
     pub refused_overload_total: u64,
+}
+
+/// Whether a job is the first of its login.
+enum Turn {
+    First(HashLane),
+    Further(HashLane),
 }
 
 type Work = Box<dyn FnOnce(&mut HashMemory) + Send>;

@@ -12,12 +12,25 @@ fn soon() -> Instant {
     Instant::now() + Duration::from_secs(30)
 }
 
-/// Has the bounds of a queue with one thread.
-fn without_threads() -> HashQueue {
-    HashQueue {
-        shared: Arc::new(Shared::new(1)),
-        threads: 0,
-        in_place: false,
+impl HashQueue {
+    /// Has the bounds of a queue with one thread.
+    pub(crate) fn without_threads() -> Self {
+        Self {
+            shared: Arc::new(Shared::new(1)),
+            threads: 0,
+            in_place: false,
+        }
+    }
+
+    pub(crate) fn work_off(&self) {
+        self.shared.work_off();
+    }
+
+    /// Fills the share of the lane's source with jobs of other users.
+    pub(crate) fn flood(&self, lane: HashLane) {
+        for user in 0..limits::HASHES_WAITING_PER_THREAD as u64 {
+            let _ = self.submit(Turn::First(HashLane { user, ..lane }), Box::new(|_| ()));
+        }
     }
 }
 
@@ -40,10 +53,10 @@ async fn a_password_is_computed_and_verified() {
 /// A queue without threads does not process anything, so waiting items can be counted.
 #[tokio::test]
 async fn only_a_full_lane_of_one_user_is_not_overload() {
-    let queue = without_threads();
+    let queue = HashQueue::without_threads();
     let submit = |client: u64, user: u64| {
         let client = ClientId(client);
-        queue.submit(HashLane { client, user, ..ALICE }, Box::new(|_| ()))
+        queue.submit(Turn::First(HashLane { client, user, ..ALICE }), Box::new(|_| ()))
     };
     for _ in 0..limits::HASHES_WAITING_PER_USER {
         submit(1, 1).unwrap();
@@ -85,7 +98,7 @@ fn a_displaced_job_is_refused_and_a_user_at_another_address_gets_its_place() {
     });
     let submit = |address: &str| {
         let source = HashSource::user_at(address.parse().unwrap());
-        queue.submit(HashLane { source, ..ALICE }, Box::new(|_| ()))
+        queue.submit(Turn::First(HashLane { source, ..ALICE }), Box::new(|_| ()))
     };
     let _first = submit("2001:db8::1").unwrap();
     let mut second = submit("2001:db8::2").unwrap();
@@ -100,7 +113,7 @@ fn a_displaced_job_is_refused_and_a_user_at_another_address_gets_its_place() {
 
 #[tokio::test]
 async fn abandoned_jobs_are_not_hashed() {
-    let queue = without_threads();
+    let queue = HashQueue::without_threads();
     let shared = Arc::clone(&queue.shared);
     let verifier = Arc::new(PasswordVerifier::dummy());
     let late = queue.verify(ALICE, verifier.clone(), bytes("x"), Instant::now()).await;

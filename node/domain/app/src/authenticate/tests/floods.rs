@@ -1,8 +1,10 @@
 //! Devices and strangers that keep sending something wrong.
 
+use futures_util::FutureExt;
 use quorate_core::{LdapOptions, NetworkLogin, RadiusMethod, RadiusOptions};
 
 use super::*;
+use crate::hash_queue::HashQueue;
 use crate::testing;
 
 #[tokio::test]
@@ -130,4 +132,24 @@ async fn over_budget_a_retransmission_of_an_accepted_login_is_accepted() {
     use_up_the_reject_budget(&gateway).await;
     let second = gateway.node.authenticate(again(&packet)).await;
     assert_eq!((second.decision, second.replayed), (Decision::ACCEPT, true));
+}
+
+/// The field reads as a password alone, and as a password with a code. Only a wrong password needs both hashes.
+#[tokio::test]
+async fn a_share_that_fills_up_between_two_hashes_does_not_hide_a_wrong_password() {
+    let gateway = Gateway::current(INTERACTIVE).await;
+    let hashes = Arc::new(HashQueue::without_threads());
+    let node = Authenticator::new(Deps {
+        hashes: hashes.clone(),
+        ..gateway.node.deps.clone()
+    });
+    let packet = || gateway.packet("alice", "guess000000", None);
+    let mut login = Box::pin(node.authenticate(packet()));
+    for _ in 0..2 {
+        assert!(login.as_mut().now_or_never().is_none());
+        hashes.work_off();
+        hashes.flood(node.lane(&node.prepare(packet())));
+    }
+    assert_eq!(login.await.decision, rejected(Reason::WrongPassword));
+    assert_eq!(hashes.figures().computed_total, 2);
 }

@@ -73,4 +73,12 @@ async fn an_upstream_has_as_long_as_the_device_waits_and_all_rejects_take_its_ti
         1,
         "the upstream is not asked about an enrolled user"
     );
+
+    let overloaded = world.overloaded_authenticator().with_upstreams(Arc::new(Slow));
+    for name in ["alice", "bob", "unknown"] {
+        let answer = overloaded
+            .authenticate(world.packet(&client, name, "wrong", None))
+            .await;
+        assert_eq!(answer.decision, Decision::Silent(Silence::Overloaded), "{name}");
+    }
 }
