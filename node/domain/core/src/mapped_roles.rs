@@ -55,6 +55,23 @@ pub(crate) fn review_all(state: &State, revision: Revision, node: NodeId) -> Vec
     updates(state, users, revision, node, |id| Actor::Directory { id })
 }
 
+/// Roles with their scopes, by user. None is no limit.
+pub(crate) type Grants = BTreeMap<UserId, (Role, Option<Box<[ScopeId]>>)>;
+
+/// What the staff from directories have after the next review, or once their accounts are active there again.
+pub(crate) fn grants(state: &State) -> Grants {
+    let mappings = Mappings::of(state);
+    let granted = state.users_by_id().filter_map(|user| {
+        let origin = user.origin.as_deref()?;
+        if user.role != Role::User && user.mapped_role.is_none() {
+            return Some((user.id, (user.role, user.scopes.clone())));
+        }
+        let winning = mappings.of_groups(origin);
+        Some((user.id, (winning.first()?.role, joined_scopes(&winning))))
+    });
+    granted.collect()
+}
+
 impl State {
     /// The role that a user has once this one is set by hand.
     pub(crate) fn role_in_force(&self, user: &User, by_hand: Role) -> Role {

@@ -284,6 +284,8 @@ impl NewerAudit {
              these users, OAuth clients, role mappings and scopes"
         );
         let reduced = of_changes(&self.access_reduced, &reduced);
+        let has_promoted = self.access_reduced.iter().any(|it| it.kind == "disable_user");
+        let promoted = has_promoted.then(|| PROMOTED_BY_GROUPS.to_owned());
         let vacancy = (reduced.is_some() && self.super_admins == 0).then(|| NO_SUPER_ADMIN.to_owned());
         let removed = format!(
             "removed: they were replaced after {source}; set these passwords, client\n\
@@ -297,7 +299,7 @@ impl NewerAudit {
         let users = Table::of(self.users_without_factor.iter().take(SHOWN)).column("USER", |name| name);
         let enrolled = list(self.users_without_factor.len(), &enrolled, &users.render(""));
         let undone = of_changes(&self.undone, &undone);
-        [disabled, reduced, vacancy, removed, enrolled, missing, undone]
+        [disabled, reduced, promoted, vacancy, removed, enrolled, missing, undone]
             .into_iter()
             .flatten()
             .collect()
@@ -367,6 +369,10 @@ impl NewCluster {
         parts.join("\n\n")
     }
 }
+
+const PROMOTED_BY_GROUPS: &str = "\
+Users listed with disable_user are disabled, because their directory groups now\n\
+give them access that they did not have. Check their roles before you enable them.";
 
 const NO_SUPER_ADMIN: &str = "\
 The cluster has no super admin. To appoint one, start the node and run as root:\n  \

@@ -6,7 +6,10 @@
 //!
 //! The last super admin is no exception. Root on a node, who runs the restore, can appoint another.
 //!
+//! Taking one role away can uncover another that the user's groups give. A user who gains access that way is disabled.
+//!
 //! Caveats
+//! - An uncovered role that the backup allows, but the end of the audit does not, returns with the user's groups.
 //! - The audit has names, not IDs, and shortens long lists. What cannot be found in a list is taken away.
 //! - Records of the first level have no values, and neither has the confirmation of a change that the backup has as
 //!   pending.
@@ -18,9 +21,12 @@ use std::{
 
 use crate::{
     audit::{ChangeEntry, ChangeKind, Entry, Object, Value, evolve_and_compare},
+    change::{Change, DisableUser},
+    command::Actor,
     configured::{ConfiguredRecord, DirectoryId, OauthClient, RoleMapping, Scope, ScopeId},
     event::{Event, evolve},
-    ids::{Revision, UserId},
+    ids::{NodeId, Revision, UserId},
+    mapped_roles::{self, Grants},
     records::{Role, User},
     restore::later_credentials::difference,
     state::State,
@@ -231,11 +237,7 @@ impl Latest {
             Some(Some(Value::Labels(label))) => label.parse::<Role>().unwrap_or(Role::User),
             Some(_) => Role::User,
         };
-        match (role.min(last), role.max(last)) {
-            // Each of these has permissions that the other lacks.
-            (Role::Helpdesk, Role::Auditor) => Role::User,
-            (lower, _) => lower,
-        }
+        role_within(role, last)
     }
 
     /// Whether the setting has changed, and has a value at the end.
@@ -256,6 +258,43 @@ impl Latest {
             Some(_) => false,
         }
     }
+}
+
+/// Disables the users who have a role or a scope that they lacked in the backup, and returns a record about each.
+/// Forgetting their groups would not be enough, because the next read of the directory brings the groups back.
+pub(super) fn disable_promoted(state: &mut State, in_backup: &Grants, node: NodeId) -> Vec<ChangeEntry> {
+    let mut disabled = Vec::new();
+    for (user, (role, scopes)) in mapped_roles::grants(state) {
+        let was_held = in_backup.get(&user).is_some_and(|(held_role, held_scopes)| {
+            role_within(role, *held_role) == role && are_within(scopes.as_deref(), held_scopes.as_deref())
+        });
+        if was_held {
+            continue;
+        }
+        let change = Change::DisableUser(DisableUser { user, expected: None });
+        if let Ok(effect) = change.decide(state, state.revision()) {
+            let root = Actor::Root { uid: 0 };
+            let mut record = ChangeEntry::new(root, node, ChangeKind::DisableUser, effect.object, effect.name);
+            record.differences = evolve_and_compare(state, record.object, &effect.events);
+            state.append_audit(Entry::Changed(record.clone()));
+            disabled.push(record);
+        }
+    }
+    disabled
+}
+
+/// The highest role that allows nothing beyond either of these.
+fn role_within(one: Role, other: Role) -> Role {
+    match (one.min(other), one.max(other)) {
+        // Each of these has permissions that the other lacks.
+        (Role::Helpdesk, Role::Auditor) => Role::User,
+        (lower, _) => lower,
+    }
+}
+
+/// None stands for all users, on both sides.
+fn are_within(scopes: Option<&[ScopeId]>, limit: Option<&[ScopeId]>) -> bool {
+    limit.is_none_or(|limit| scopes.is_some_and(|scopes| scopes.iter().all(|id| limit.contains(id))))
 }
 
 fn retained<T: Clone>(items: &[T], is_kept: impl Fn(&T) -> bool) -> Box<[T]> {

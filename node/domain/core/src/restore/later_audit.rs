@@ -12,8 +12,9 @@ use crate::{
     configured::configured_object,
     event::evolve,
     ids::{NodeId, TokenId, UserId},
+    mapped_roles::Grants,
     restore::{
-        later_access::LaterAccess,
+        later_access::{LaterAccess, disable_promoted},
         later_credentials::{LaterCredentials, RemovedCredential},
         later_factors::LaterFactors,
         later_objects::{LaterObjects, LostObject},
@@ -148,8 +149,10 @@ impl LaterAudit {
 
     /// Takes away the administrative access that was taken away since the backup, and brings the roles from directory
     /// groups up to date. Returns a record about each object that has lost access, sorted by name.
-    pub(super) fn lower_access(&self, state: &mut State, node: NodeId) -> Vec<ChangeEntry> {
+    pub(super) fn lower_access(&self, state: &mut State, in_backup: &Grants, node: NodeId) -> Vec<ChangeEntry> {
         let mut lowered = self.access.lower(state);
+        // These records come first, because only the first about each user is returned.
+        lowered = [disable_promoted(state, in_backup, node), lowered].concat();
         // Only a review shows what the groups in the backup give under the remaining mappings.
         review_roles(state, node);
         lowered.extend(self.access.forget_groups(state));

@@ -74,7 +74,7 @@ pub struct Restored {
     /// What was withdrawn according to the newer audit, and is withdrawn again.
     pub withdrawn: Vec<ChangeEntry>,
     /// Users, OAuth agents, role mappings and scopes that lost administrative access according to the newer audit, and
-    /// have lost it again.
+    /// have lost it again. Also the users who are disabled because their groups give more than they had before.
     pub lowered: Vec<ChangeEntry>,
     /// What was changed according to the newer audit, but is as it was in the backup.
     pub undone: Vec<ChangeEntry>,
@@ -143,8 +143,10 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &LaterAudi
         false => waiting.max(state.widest_totp_window()),
     };
     let (suspended, used_up) = tokens::invalidate_used_codes(&mut state, since, window);
+    // Withdrawing a role mapping can uncover another one, as lowering it can.
+    let in_backup = mapped_roles::grants(&state);
     let (withdrawn, undone) = since.repeat(&mut state);
-    let lowered = since.lower_access(&mut state, founding.node);
+    let lowered = since.lower_access(&mut state, &in_backup, founding.node);
     let removed = since.remove_credentials(&mut state);
     let enrolled = since.mark_enrolled(&mut state);
     since.update_risk(&mut state);

@@ -23,10 +23,14 @@ fn user<'a>(world: &'a World, name: &str) -> &'a User {
     world.state.user(UserId(id(name))).unwrap()
 }
 
-/// The role of the only user of the directory.
-fn mapped_role(world: &World) -> Role {
+/// The only user of the directory.
+fn member(world: &World) -> &User {
     let mut users = world.state.users_after(None);
-    users.find(|user| user.origin.is_some()).unwrap().role
+    users.find(|user| user.origin.is_some()).unwrap()
+}
+
+fn mapped_role(world: &World) -> Role {
+    member(world).role
 }
 
 fn only(scope: &str) -> Option<Box<[ScopeId]>> {
@@ -142,4 +146,44 @@ fn a_role_from_a_group_follows_the_mapping_and_the_membership() {
     assert_eq!(mapped_role(&world), Role::User);
     world.run_line("sync hq ida groups=it/desk");
     assert_eq!(mapped_role(&world), Role::Admin);
+}
+
+#[test]
+fn a_user_is_disabled_if_a_demotion_uncovers_a_higher_mapped_role() {
+    let before = [
+        "sync hq ida groups=it/ops",
+        "admin set-access ida role=helpdesk",
+        "admin create-role-mapping ops role=admin",
+    ];
+    for after in ["admin set-access ida role=user", "admin set-access ida role=auditor"] {
+        let mut world = restored(&before, &[after]);
+        let listed = format!("lowered: disable_user {}", member(&world).name);
+        assert_eq!(world.last_words(), listed, "{after}");
+        world.run_line("sync hq ida groups=it/ops");
+        assert!(!member(&world).enabled, "{after}");
+    }
+}
+
+#[test]
+fn a_user_is_disabled_only_if_an_uncovered_mapping_has_wider_scopes() {
+    for after in [
+        "admin change-role-mapping ops role=admin scopes=labs group=it/other",
+        "admin delete-role-mapping ops",
+    ] {
+        for (desk, stays_enabled) in [
+            ("admin create-role-mapping desk role=helpdesk", false),
+            ("admin create-role-mapping desk role=helpdesk scopes=clinic", false),
+            ("admin create-role-mapping desk role=helpdesk scopes=labs", true),
+        ] {
+            let before = [
+                "admin create-role-mapping ops role=admin scopes=labs",
+                desk,
+                "sync hq ida groups=it/desk,it/ops,it/other",
+            ];
+            let world = restored(&before, &[after]);
+            let is_listed = world.last_words().contains("disable_user");
+            assert_eq!(member(&world).enabled, stays_enabled, "{desk}, then {after}");
+            assert_ne!(is_listed, stays_enabled, "{desk}, then {after}");
+        }
+    }
 }
