@@ -19,7 +19,7 @@ use crate::{
     event::{AdminEvent, Event, UserEvent, evolve},
     ids::{Fingerprint, NodeId, Revision, UserId},
     level::Level,
-    records::{MappedRole, Role, Token, TokenKind, User},
+    records::{MappedRole, Mfa, Role, Token, TokenKind, User},
     state::State,
 };
 
@@ -229,9 +229,13 @@ impl<'a> Mappings<'a> {
             return None;
         }
         let own_scopes = user.own_scopes().map(Box::from);
-        let own_mfa = user.mapped_role.as_ref().map_or(user.mfa, |mapped| mapped.own_mfa);
         let mut changed = user.clone();
         changed.set_role(winning.first().map_or(Role::User, |it| it.role), state.policy());
+        let own_mfa = match user.mapped_role.as_ref().map_or(user.mfa, |mapped| mapped.own_mfa) {
+            // A promotion ends an exemption permanently, as one by hand does. No one could see that it would return.
+            Mfa::Exempt if changed.mfa != Mfa::Exempt => Mfa::ByRole,
+            own => own,
+        };
         if winning.is_empty() {
             changed.scopes = own_scopes;
             changed.mfa = own_mfa;
