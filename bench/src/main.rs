@@ -40,6 +40,7 @@ mod site;
 mod size;
 mod sockets;
 mod table;
+mod train;
 mod usage;
 
 use std::process::Command;
@@ -93,6 +94,8 @@ enum Work {
     ForwardAuth(forward_auth::Options),
     /// An hour of mixed load, during which memory, file descriptors and disk must level off
     Endurance(endurance::Options),
+    /// The mixed load from which ops/optimise takes its profile
+    Train,
     /// UDP echo, batched fdatasync and Argon2id: what this machine can do at all
     Ceilings,
 }
@@ -106,7 +109,7 @@ impl Work {
             Work::Noise(_) | Work::Ldap(_) | Work::Sync(_) | Work::Pages(_) | Work::Enrolments(_) | Work::Radius(_) => {
                 true
             }
-            Work::ForwardAuth(_) | Work::Endurance(_) | Work::Sites(_) => true,
+            Work::ForwardAuth(_) | Work::Endurance(_) | Work::Sites(_) | Work::Train => true,
             Work::Compare(options) => options.needs_quorate(),
             Work::Risk(options) => options.rate,
             Work::Audit(_) | Work::Ceilings => false,
@@ -138,6 +141,7 @@ fn main() -> Result<()> {
         Work::Risk(options) => risk::run(&options),
         Work::ForwardAuth(options) => forward_auth::run(&options),
         Work::Endurance(options) => endurance::run(&options),
+        Work::Train => train::run(),
         Work::Ceilings => ceilings::run().map(drop),
     }
 }

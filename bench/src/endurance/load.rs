@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 
 /// Requests that are later than this are skipped, so that no long burst follows a stall.
 const BACKLOG: Duration = Duration::from_secs(1);
@@ -83,8 +83,14 @@ impl<'a> Load<'a> {
     }
 
     /// Whether more than 99 % of the requests have succeeded.
-    pub fn is_served(&self) -> bool {
+    fn is_served(&self) -> bool {
         let (succeeded, failed) = self.counts();
         succeeded > 99 * failed
     }
+}
+
+pub fn require_served(loads: &[Load<'_>]) -> Result<()> {
+    let failing = Vec::from_iter(loads.iter().filter(|load| !load.is_served()).map(|load| load.name));
+    ensure!(failing.is_empty(), "too many requests failed: {}", failing.join(", "));
+    Ok(())
 }

@@ -4,8 +4,8 @@
 //! describes the method.
 
 mod accounting;
-mod load;
-mod mix;
+pub mod load;
+pub mod mix;
 mod resources;
 
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -16,7 +16,7 @@ use anyhow::{Result, ensure};
 use clap::{Args, value_parser};
 use cluster_tests::{Cluster, Environment, cluster::Sources};
 
-use self::load::Load;
+use self::load::{Load, require_served};
 use self::resources::{History, SNAPSHOT_AFTER_LOG_MIB};
 use crate::site::Site;
 use crate::table::{Table, whole};
@@ -60,8 +60,7 @@ fn endure(cluster: &Cluster, options: &Options) -> Result<()> {
     let (table, growing) = history.evaluate();
     table.print();
     // Nodes that do no work would level off too.
-    let failing = Vec::from_iter(loads.iter().filter(|load| !load.is_served()).map(|load| load.name));
-    ensure!(failing.is_empty(), "too many requests failed: {}", failing.join(", "));
+    require_served(&loads)?;
     if options.minutes < CONCLUSIVE_MINUTES {
         println!("It takes a run of {CONCLUSIVE_MINUTES} minutes to tell whether the nodes level off.");
         return Ok(());

@@ -5,7 +5,7 @@
 
 mod csv;
 mod evaluation;
-mod rate;
+pub mod rate;
 mod replay;
 mod report;
 mod simulation;

@@ -35,7 +35,7 @@ pub fn run(users: usize, rounds: u8) -> Result<()> {
     Ok(())
 }
 
-fn enforce(cluster: &Cluster) -> Result<()> {
+pub fn enforce(cluster: &Cluster) -> Result<()> {
     let api = cluster.api()?;
     api.post("/api/v1/risk-policies", &json!({"name": "bench", "mode": "enforce"}))?;
     let application = format!("/api/v1/applications/{}", users::APPLICATION);
@@ -69,7 +69,7 @@ fn with_passwords(armed: &mut Armed, round: u8, rounds: u8) -> Result<Figures> {
 }
 
 /// The Calling-Station-Id, in 80.0.0.0/4. A fifth of the users have a new one in each round.
-fn address(user: u32, round: u32) -> Ipv4Addr {
+pub fn address(user: u32, round: u32) -> Ipv4Addr {
     let lease = (user + round) / 5;
     Ipv4Addr::from_bits(80 << 24 | user.wrapping_mul(0x9e37_79b9).wrapping_add(lease << 4) >> 4)
 }
