@@ -88,7 +88,10 @@ impl LaterAccess {
     pub(super) fn forget_groups(&self, state: &mut State) -> Vec<ChangeEntry> {
         let mut lowered = Vec::new();
         for (id, latest) in &self.in_force {
-            let mapped = state.user(*id).filter(|user| user.mapped_role.is_some());
+            // A disabled user keeps the role, so that the operator sees it before enabling the user.
+            let mapped = state
+                .user(*id)
+                .filter(|user| user.enabled && user.mapped_role.is_some());
             let Some(stored) = mapped.filter(|user| self.lowered_user(state, user, latest).is_some()) else {
                 continue;
             };

@@ -159,6 +159,7 @@ fn a_user_is_disabled_if_a_demotion_uncovers_a_higher_mapped_role() {
         let mut world = restored(&before, &[after]);
         let listed = format!("lowered: disable_user {}", member(&world).name);
         assert_eq!(world.last_words(), listed, "{after}");
+        assert_eq!(member(&world).role, Role::Admin, "{after}");
         world.run_line("sync hq ida groups=it/ops");
         assert!(!member(&world).enabled, "{after}");
     }
