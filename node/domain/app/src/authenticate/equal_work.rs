@@ -9,6 +9,7 @@
 //! Caveats:
 //! - The directory must not see a local user's password, so the reject waits as long as the directory takes on average.
 //! - While the directory is down, its names get no reply, and local names do.
+//! - Someone who fills and drains their own share of the hash queue can tell which users a migration upstream checks.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -46,7 +47,7 @@ impl Authenticator {
             self.read_refused_account(login).await;
         }
         if checks == PasswordChecks::default() || !self.may_be_local_or_default(login) {
-            return match self.would_find_no_room(login) {
+            return match self.stands_out_in_overload(login, checks) {
                 true => Answer::silent(Silence::Overloaded),
                 false => reject,
             };
@@ -58,10 +59,11 @@ impl Authenticator {
         }
     }
 
-    /// Whether a login that needed no hash would have found no room for one. Its reject would then show that the name
-    /// is not a local user's, for example at a client with a migration upstream.
-    fn would_find_no_room(&self, login: &Login) -> bool {
-        matches!(login.request.credential, Credential::Typed(_))
+    /// Whether a login needed no hash where other names need one, and would find no room for it. Its reject would then
+    /// reveal something about the name.
+    fn stands_out_in_overload(&self, login: &Login, checks: PasswordChecks) -> bool {
+        (checks.skipped > 0 || login.client.radius().migration_upstream.is_some())
+            && matches!(login.request.credential, Credential::Typed(_))
             && !login.has_hashed.load(Ordering::Relaxed)
             && self.deps.hashes.is_overloaded(self.lane(login))
     }
@@ -94,8 +96,19 @@ impl Authenticator {
             sleep(self.directory_time.duration()).await;
         }
         let hashes_per_check = usize::from(login.response().is_none()) + usize::from(login.is_converted);
-        let verifier = Arc::new(PasswordVerifier::dummy());
-        for _ in 0..(checks.directory + checks.skipped) * hashes_per_check {
+        let hashes = (checks.directory + checks.skipped) * hashes_per_check;
+        self.hash_in_vain(login, &Arc::new(PasswordVerifier::dummy()), hashes)
+            .await
+    }
+
+    /// Hashes the input only for the time that it takes.
+    pub(super) async fn hash_in_vain(
+        &self,
+        login: &Login,
+        verifier: &Arc<PasswordVerifier>,
+        hashes: usize,
+    ) -> Result<(), HashRefused> {
+        for _ in 0..hashes {
             let password = Zeroizing::new(login.request.credential.typed().to_vec());
             self.verify_password(login, verifier.clone(), password).await?;
         }

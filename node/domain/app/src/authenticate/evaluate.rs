@@ -16,6 +16,7 @@ use zeroize::Zeroizing;
 
 use super::{Answer, Authenticator, Decision, Login, Silence, machine_of};
 use crate::hash_queue::HashRefused;
+use crate::limits;
 use crate::phones::qr_link;
 use crate::ports::{DeadlineExceeded, ProposeError, Proposed, aad};
 use crate::received::as_received;
@@ -140,8 +141,14 @@ impl Authenticator {
         // Another product may have hashed a password in the device's own character set. Both are tried for every name,
         // so that the response time reveals nothing.
         let as_sent = login.is_converted.then(|| as_received(check.candidate()));
-        for candidate in [in_normal_form(check.candidate())].into_iter().chain(as_sent) {
+        let hashes_per_check = 1 + usize::from(as_sent.is_some());
+        for (hashed, candidate) in (1..).zip([in_normal_form(check.candidate())].into_iter().chain(as_sent)) {
             if self.verify_password(login, verifier.clone(), candidate).await? {
+                if let Some(checks) = check.checks_to_imitate() {
+                    login.checks.lock().local += checks;
+                    let hashes = (1 + checks) * hashes_per_check - hashed;
+                    self.hash_in_vain(login, &verifier, hashes).await?;
+                }
                 login.note_foreign(state, &check, &verifier);
                 return Ok(check.answer(true));
             }
@@ -168,7 +175,8 @@ impl Authenticator {
         if login.has_hashed.load(Ordering::Relaxed) {
             return hashes.verify_further(lane, verifier, password, login.deadline).await;
         }
-        let is_right = hashes.verify(lane, verifier, password, login.deadline).await?;
+        let deadline = login.deadline - limits::FURTHER_HASHES_RESERVE;
+        let is_right = hashes.verify(lane, verifier, password, deadline).await?;
         login.has_hashed.store(true, Ordering::Relaxed);
         Ok(is_right)
     }

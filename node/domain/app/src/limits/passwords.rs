@@ -23,6 +23,10 @@ pub const HASHES_WAITING_PER_ADDRESS_AND_THREAD: usize = 60;
 /// queued Argon2id and the verdict.
 pub const RECALL_RESERVE: Duration = Duration::from_secs(3);
 
+/// The part of a login's time that its first hash must leave for the others and the verdict. Otherwise a wrong password,
+/// which can need six hashes, could run out of time and remain uncounted where the right one gets a reply.
+pub const FURTHER_HASHES_RESERVE: Duration = Duration::from_secs(1);
+
 /// How long a login's background task tries to replace an imported password hash. The next login tries again.
 pub const REHASH_DEADLINE: Duration = Duration::from_secs(10);
 

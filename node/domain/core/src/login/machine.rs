@@ -117,6 +117,11 @@ impl Machine {
         Some(self.readings.front()?.first()?.range.clone())
     }
 
+    /// How many readings are left after the current one.
+    pub fn later_readings(&self) -> usize {
+        self.readings.len().saturating_sub(1)
+    }
+
     /// Whether that part is hidden in a response, and so has no bytes.
     pub fn is_hidden(&self) -> bool {
         self.attempt.is_hidden && self.proofs.is_empty()

@@ -134,6 +134,12 @@ impl CheckPassword {
         self.machine.typed()
     }
 
+    /// While the source has to wait: in how many further readings a wrong password would be checked. The right one must
+    /// cost the same work, or the time of the reject would reveal it, and guessing could continue during the delay.
+    pub fn checks_to_imitate(&self) -> Option<usize> {
+        (self.machine.attempt.password_delayed).then(|| self.machine.later_readings())
+    }
+
     /// Continues with the result of the comparison. Without a verifier, the password is always wrong.
     pub fn answer(self, right: bool) -> Step {
         let right = right && self.verifier().is_some() && self.directory().is_none();

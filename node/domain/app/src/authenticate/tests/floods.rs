@@ -153,3 +153,22 @@ async fn a_share_that_fills_up_between_two_hashes_does_not_hide_a_wrong_password
     assert_eq!(login.await.decision, rejected(Reason::WrongPassword));
     assert_eq!(hashes.figures().computed_total, 2);
 }
+
+#[tokio::test]
+async fn during_a_delay_the_right_password_costs_as_many_hashes_as_a_wrong_one() {
+    let gateway = Gateway::current(INTERACTIVE).await;
+    while gateway.ask("alice", PASSWORD).await != rejected(Reason::PasswordDelayed) {
+        for guess in 0..5 {
+            gateway.ask("alice", &format!("guess-{guess}")).await;
+        }
+    }
+    let hashes_of = async |password: &str| {
+        let before = gateway.world.hashes.figures().computed_total;
+        let decision = gateway.ask("alice", &format!("{password} 000000")).await;
+        assert!(matches!(decision, Decision::Reject(_)));
+        gateway.world.hashes.figures().computed_total - before
+    };
+    let wrong = hashes_of("guess").await;
+    assert!(wrong > 1);
+    assert_eq!(hashes_of(PASSWORD).await, wrong);
+}
