@@ -1,7 +1,7 @@
 //! A change that is not confirmed in time is reverted on every node, whatever happens to the node that made it.
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Cluster, cluster::audit_of, limits, users::PASSWORD, wait, with_cluster};
+use cluster_tests::{Cluster, Expect, cluster::audit_of, limits, process, users::PASSWORD, wait, with_cluster};
 use serde_json::{Value, json};
 
 /// Access-Accept, Access-Reject (RFC 2865 section 4).
@@ -59,6 +59,28 @@ fn an_unconfirmed_change_is_reverted_even_if_the_leader_dies() {
             audit_of(&api, "kind=change_not_confirmed")?.len() == 1,
             "not reverted exactly once"
         );
+        Ok(())
+    });
+}
+
+#[test]
+fn a_command_announces_only_its_own_pending_change() {
+    with_cluster(1, |cluster| {
+        let node = &cluster.nodes[0];
+        let run = |line: &str| -> Result<String> {
+            let arguments = Vec::from_iter(line.split(' ').chain(["--confirm-within", "1h"]));
+            let output = node.try_quorate(&arguments)?;
+            ensure!(output.status.success(), "{line}: {}", process::text(&output));
+            Ok(process::words(&output))
+        };
+        let said = run("policy set --issuer Example")?;
+        let id = only_pending(&node.api().get("/api/v1/pending-changes")?)?;
+        said.must_have([format!("quorate pending confirm {id}").as_str()])?;
+        ensure!(!said.contains("is permanent"), "{said}");
+
+        let said = run("application create light --factor password")?;
+        ensure!(said.matches("is permanent").count() == 1, "{said}");
+        ensure!(!said.contains(&id), "{said}");
         Ok(())
     });
 }

@@ -135,6 +135,17 @@ impl Api {
         read(self.succeed(endpoint.method, &path, Some(encode(body)?)).await?)
     }
 
+    /// Like [`Api::tell`], for a change that can be pending. With `--confirm-within`, tells how to confirm it.
+    pub(crate) async fn tell_and_announce<B: Serialize, T: DeserializeOwned>(
+        &self,
+        endpoint: Endpoint<B, T>,
+        names: &[&str],
+        body: &B,
+    ) -> Done<T> {
+        let path = endpoint.path_with(names);
+        read(self.succeed_and_announce(endpoint.method, &path, encode(body)?).await?)
+    }
+
     /// Sends a body to an endpoint that returns nothing.
     pub async fn tell_silent<B: Serialize>(&self, endpoint: Endpoint<B, Nothing>, names: &[&str], body: &B) -> Done {
         let path = endpoint.path_with(names);
@@ -157,7 +168,12 @@ impl Api {
                 self.check_previews(endpoint.id, endpoint.safeguard).await?;
                 self.answer(endpoint.method, &path, Some(encode(body)?)).await?
             }
-            false => self.succeed(endpoint.method, &path, Some(encode(body)?)).await?,
+            false if endpoint.safeguard == Some(Safeguard::Preview) => {
+                let answer = self.succeed(endpoint.method, &path, Some(encode(body)?)).await?;
+                self.warn_of_permanent_change();
+                answer
+            }
+            false => self.succeed_and_announce(endpoint.method, &path, encode(body)?).await?,
         };
         match read(answer)? {
             Previewed::Made(made) => Ok(Some(made)),
@@ -238,24 +254,39 @@ impl Api {
         };
         let sign = if path.contains('?') { '&' } else { '?' };
         let path = format!("{path}{sign}confirm_within_ms={within_ms}");
-        let answer = self.answer(method, &path, body).await?;
-        self.announce().await;
-        Ok(answer)
+        self.answer(method, &path, body).await
     }
 
     async fn answer(&self, method: Method, path: &str, body: Option<Bytes>) -> Done<Bytes> {
         successful(self.send(self.request(method, path, body)?, read_answer).await?)
     }
 
-    /// Tells how to confirm the newest pending change. The change has already been made, so errors are ignored here.
-    async fn announce(&self) {
+    /// Makes a change that can be pending, and tells how to confirm it. Responses do not name the pending change, so
+    /// the list is compared before and after.
+    async fn succeed_and_announce(&self, method: Method, path: &str, body: Bytes) -> Done<Bytes> {
+        let earlier = self.pending_changes().await;
+        let answer = self.succeed(method, path, Some(body)).await?;
+        if let Some(announcement) = pending::announcement(&earlier, &self.pending_changes().await) {
+            eprintln!("{announcement}");
+        }
+        Ok(answer)
+    }
+
+    /// The pending changes; empty without `--confirm-within`. Errors are ignored, so that a note cannot fail a command.
+    async fn pending_changes(&self) -> Vec<PendingChange> {
+        if self.confirm_within_ms.is_none() {
+            return Vec::new();
+        }
         let list = endpoints::LIST_PENDING_CHANGES;
-        let Ok(answer) = self.answer(list.method, &list.path_with(&[]), None).await else {
-            return;
-        };
-        let waiting = read::<Page<PendingChange>>(answer).map_or(Vec::new(), |page| page.items);
-        if let Some(newest) = waiting.iter().max_by_key(|pending| pending.revision) {
-            eprintln!("{}", pending::announcement(newest));
+        let answer = self.answer(list.method, &list.path_with(&[]), None).await;
+        let page = answer.and_then(read::<Page<PendingChange>>);
+        page.map_or(Vec::new(), |page| page.items)
+    }
+
+    /// With `--confirm-within`, warns that the change that was just made cannot be pending.
+    pub(crate) fn warn_of_permanent_change(&self) {
+        if self.confirm_within_ms.is_some() {
+            remark("warning: --confirm-within does not apply to this change; it is permanent and will not be undone");
         }
     }
 

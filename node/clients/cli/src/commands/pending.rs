@@ -127,8 +127,48 @@ fn time_left(pending: &PendingChange) -> String {
     duration(pending.until_ms.saturating_sub(now_ms()))
 }
 
-/// Tells how to confirm a change that was just made.
-pub fn announcement(pending: &PendingChange) -> String {
-    let (left, id) = (time_left(pending), &pending.id);
-    format!("note: this change will be undone in {left} unless you confirm it: quorate pending confirm {id}")
+/// Tells how to confirm a change that was just made, given the changes that were pending before and after it.
+pub fn announcement(before: &[PendingChange], after: &[PendingChange]) -> Option<String> {
+    let is_new = |pending: &&PendingChange| before.iter().all(|earlier| earlier.id != pending.id);
+    match Vec::from_iter(after.iter().filter(is_new)).as_slice() {
+        [] => None,
+        [own] => {
+            let (left, id) = (time_left(own), &own.id);
+            Some(format!(
+                "note: this change will be undone in {left} unless you confirm it: quorate pending confirm {id}"
+            ))
+        }
+        // Someone else made a change at the same time.
+        _ => {
+            Some("note: this change will be undone unless you confirm it; to find its ID: quorate pending list".into())
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn pending(id: &str) -> PendingChange {
+        PendingChange {
+            id: id.to_owned(),
+            change: "change_rule".into(),
+            object: "r-1".into(),
+            name: "guests".into(),
+            actor: "uid 0".into(),
+            changed_ms: 0,
+            until_ms: 0,
+            revision: 1,
+        }
+    }
+
+    #[test]
+    fn only_a_change_that_was_not_pending_before_is_announced() {
+        let all = ["p-1", "p-2"].map(pending);
+        assert_eq!(announcement(&all, &all), None);
+        let own = announcement(&all[1..], &all).unwrap();
+        assert!(own.ends_with("quorate pending confirm p-1"), "{own}");
+        let unclear = announcement(&[], &all).unwrap();
+        assert!(unclear.ends_with("quorate pending list"), "{unclear}");
+    }
 }

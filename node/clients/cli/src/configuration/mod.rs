@@ -143,7 +143,7 @@ impl Apply {
         confirm(self.yes, "Apply this plan?")?;
         self.within
             .over(api)
-            .tell(endpoints::APPLY_CONFIGURATION, &[], &request)
+            .tell_and_announce(endpoints::APPLY_CONFIGURATION, &[], &request)
             .await
     }
 }

@@ -152,7 +152,9 @@ impl Extras for ClientExtras {
         let secret = terminal::secret_if(secret_stdin, "shared secret")?;
         let rotate = RotateSecret { secret, keep_current };
         let api = session.api()?;
-        let mut shown = api.tell(endpoints::ROTATE_SECRET, &[&client], &rotate).await?;
+        let mut shown = api
+            .tell_and_announce(endpoints::ROTATE_SECRET, &[&client], &rotate)
+            .await?;
         session.show::<Client>(&mut shown).await
     }
 }

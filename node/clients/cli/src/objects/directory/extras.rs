@@ -92,6 +92,7 @@ impl Extras for DirectoryExtras {
             }
             Self::ForgetPasswords { directory } => {
                 let mut directory = api.ask(endpoints::FORGET_PASSWORDS, &[&directory]).await?;
+                api.warn_of_permanent_change();
                 return session.show::<Directory>(&mut directory).await;
             }
             Self::Test {
@@ -112,6 +113,9 @@ impl Extras for DirectoryExtras {
                 let sync = SyncDirectory { dry_run, allow_leavers };
                 let api = api.with_timeout(limits::SYNC_TIMEOUT);
                 let synced = api.tell(endpoints::SYNC_DIRECTORY, &[&directory], &sync).await?;
+                if !dry_run {
+                    api.warn_of_permanent_change();
+                }
                 format.show(&synced, |synced| sync_text(synced, dry_run));
                 return Ok(());
             }

@@ -42,6 +42,9 @@ impl Relink {
         };
         let api = api.with_timeout(limits::SYNC_TIMEOUT);
         let relinked = api.tell(endpoints::RELINK_USERS, &[&self.directory], &ask).await?;
+        if relinked.linked {
+            api.warn_of_permanent_change();
+        }
         context.format.show(&relinked, text);
         Ok(())
     }
