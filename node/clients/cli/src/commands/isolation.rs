@@ -15,7 +15,7 @@ use crate::{
     confirm::Confirm,
     exit::{Done, Exit, Failure},
     names::Nodes,
-    output::{Table, facts, joined_or, shown_or},
+    output::{Format, Table, facts, joined_or, shown_or},
 };
 
 /// Monitor and control nodes that serve clients without a quorum
@@ -71,7 +71,11 @@ impl IsolationCommand {
     pub async fn perform(self, context: &Context) -> Done {
         let (api, format) = (self.at.api(context)?, context.format);
         match self.action {
-            Action::Status => format.show(&api.ask(endpoints::SHOW_ISOLATION, &[]).await?, status_text),
+            Action::Status => {
+                let status = api.ask(endpoints::SHOW_ISOLATION, &[]).await?;
+                let knows_others = format == Format::Text && knows_other_nodes(&api, &status).await;
+                format.show(&status, |status| status_text(status, knows_others));
+            }
             Action::List => format.show(&reports(&api).await?, |all| list_text(all)),
             Action::Report { isolation } => {
                 let (report, nodes) = (report(&api, isolation).await?, Nodes::for_output(&api).await);
@@ -92,6 +96,16 @@ impl IsolationCommand {
         }
         Ok(())
     }
+}
+
+/// Whether this node's state is current enough to describe the other nodes. A node that is cut off loses its quorum
+/// 30 seconds before it is isolated.
+async fn knows_other_nodes(api: &Api, status: &IsolationStatus) -> bool {
+    if status.isolation.is_some() || status.allowances.is_empty() {
+        return false;
+    }
+    let cluster = api.ask(endpoints::SHOW_CLUSTER, &[]).await;
+    cluster.is_ok_and(|cluster| cluster.quorum && !cluster.behind)
 }
 
 async fn reports(api: &Api) -> Done<Vec<IsolationReport>> {
@@ -140,11 +154,11 @@ pub(crate) fn unheard_warning(nodes: &[IsolatedNode]) -> String {
     String::from_iter(lines) + "  root there can run: quorate isolation bar USER, or: quorate isolation end"
 }
 
-fn status_text(status: &IsolationStatus) -> String {
+fn status_text(status: &IsolationStatus, knows_others: bool) -> String {
     let own = status.isolation.as_ref();
     let state = |it: &IsolationAllowance| match (it.may_be_isolated, it.has_all_changes) {
         _ if it.node == status.node => "this node",
-        _ if own.is_some() => "unknown",
+        _ if !knows_others => "unknown",
         (true, _) => "MAY BE ISOLATED",
         (false, true) => "has all changes",
         (false, false) => "lacks changes",
@@ -240,15 +254,18 @@ mod tests {
             isolation: None,
             allowances: vec![allowance(2, false), allowance(3, true)],
         };
-        let text = status_text(&status);
+        let text = status_text(&status, true);
         assert!(text.starts_with("This node is not isolated."), "{text}");
         assert!(text.contains("n2    has all changes"), "{text}");
         assert!(text.contains("n3    MAY BE ISOLATED  1970-01-01 01:00:00"), "{text}");
+        let text = status_text(&status, false);
+        assert!(text.contains("n2    unknown"), "{text}");
+        assert!(text.contains("n3    unknown"), "{text}");
         status.isolation = Some(Isolation {
             stopped_text: Some("the journal is full".into()),
             ..Isolation::default()
         });
-        let text = status_text(&status);
+        let text = status_text(&status, false);
         assert!(text.contains("not serving: the journal is full"), "{text}");
         assert!(!text.contains("has all changes"), "{text}");
     }
