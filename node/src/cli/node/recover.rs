@@ -184,7 +184,8 @@ impl Report {
             format!("Codes of authenticator apps are accepted again in about {wait}."),
             "Empty the data directory of each old node before you start it again. An old node\n\
              stops if it reaches this node. But if a majority of old nodes cannot reach it,\n\
-             they answer logins with their old data."
+             they answer logins with their old data. A single old node that may serve in\n\
+             isolation does so too, until its allowance ends."
                 .to_owned(),
         ]);
         self.cluster.text("this node's data", self.findings.state_ms, remarks)
