@@ -28,7 +28,8 @@ pub const ROUTER_FROM: &str = "127.0.0.4";
 pub enum OutageCommand {
     /// Cut a node of the running demo off from the other nodes
     ///
-    /// The node still hears its clients. After 30 seconds, it serves the client demo-router in isolation.
+    /// The node still hears its clients. After 30 seconds, it serves those that allow it in isolation. The demo sets
+    /// this up for the client demo-router.
     #[command(after_help = "Examples:\n  quorate demo cut-off node3")]
     CutOff(Site),
     /// Reconnect a node of the running demo
@@ -68,7 +69,8 @@ impl OutageCommand {
         say(match (format, cut_off) {
             (Format::Json, _) => json(&Changed { node: &node, cut_off }),
             (Format::Text, true) => format!(
-                "{node} is cut off. In 30 seconds it starts to serve {ROUTER} ({ROUTER_FROM}) in isolation.\n\
+                "{node} is cut off. In 30 seconds it starts to serve the clients that allow it in isolation.\n\
+                 The demo sets this up for {ROUTER} ({ROUTER_FROM}).\n\
                  To reconnect it: quorate demo reconnect {node}"
             ),
             (Format::Text, false) => format!("{node} is connected. To see what it served: quorate isolation report"),
