@@ -48,12 +48,12 @@ impl Kind {
 }
 
 /// Faults that take a good part of a run. Each occurs in every fourth or eighth one.
-pub const PROCEDURES: [&str; 7] = [RECOVER, UPGRADE, DISTANCE, BROKEN_LINK, CLONE, REVERT, ISOLATION];
+pub const PROCEDURES: [&str; 7] = [RECOVER, UPGRADE, DISTANCE, BROKEN_LINK, CLONE, REVERT, ISOLATED_SITE];
 pub const DISTANCE: &str = "Distance";
 pub const BROKEN_LINK: &str = "BrokenLink";
 pub const CLONE: &str = "Clone";
 pub const REVERT: &str = "Revert";
-pub const ISOLATION: &str = "Isolation";
+pub const ISOLATED_SITE: &str = "IsolatedSite";
 pub const RECOVER: &str = "Recover";
 pub const UPGRADE: &str = "Upgrade";
 
@@ -283,4 +283,16 @@ impl Faults {
 fn others(world: &World, id: u64) -> Vec<u64> {
     let ids = world.hosts.iter().map(|host| host.id);
     ids.filter(|other| *other != id).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_procedure_shares_its_counter_with_a_kind() {
+        for name in Kind::iter().map(Kind::name) {
+            assert!(!PROCEDURES.contains(&name.as_str()), "{name}");
+        }
+    }
 }

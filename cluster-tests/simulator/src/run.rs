@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::clients::{Clients, USERS, timestep_at};
 use crate::dice::Dice;
-use crate::faults::{Faults, ISOLATION, RECOVER, UPGRADE};
+use crate::faults::{Faults, ISOLATED_SITE, RECOVER, UPGRADE};
 use crate::history::{Action, Answered, Payload};
 use crate::invariants::{self, Evidence, Watch};
 use crate::journeys::Journeys;
@@ -144,7 +144,7 @@ pub fn run(seed: u64, folder: &Path, traced: bool) -> Result<Report> {
         found = found.and_then(|()| own_cluster().map_err(|found| format!("{found:#}")));
     }
     if seed % 8 == 1 {
-        faults.count(ISOLATION);
+        faults.count(ISOLATED_SITE);
         let own_cluster = || isolation::run(seed, seed / 8, &folder.join("isolation"));
         found = found.and_then(|()| own_cluster().map_err(|found| format!("{found:#}")));
     }
