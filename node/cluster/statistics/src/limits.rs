@@ -36,8 +36,9 @@ pub const SEGMENTS_PER_BATCH: u64 = 32;
 /// How often the newest counts are written. Writing all [`USE_ROWS`] takes up to half a second.
 pub const WRITE_EVERY: Duration = Duration::from_secs(60);
 
-/// Last uses and active users from which they are written sooner: about 4 MB, and a dozen for each row.
-pub const UNWRITTEN_USES: usize = 200_000;
+/// Last uses and active users from which they are written sooner: about 20 MB, or those of 330,000 users. Each write
+/// rewrites nearly all rows, so a lower limit would repeat that every few seconds under full load.
+pub const UNWRITTEN_USES: usize = 1_000_000;
 
 /// Pause while this node fetches missing audit records from others.
 pub const FETCHING: Duration = Duration::from_secs(5);
