@@ -36,6 +36,13 @@ pub(super) struct PasswordChecks {
     pub(super) is_account_refused: bool,
 }
 
+impl Login {
+    /// How many hashes one check of a wrong local password costs.
+    pub(super) fn hashes_per_check(&self) -> usize {
+        usize::from(self.response().is_none()) + usize::from(self.is_converted)
+    }
+}
+
 impl Authenticator {
     /// Charges a reject to its address's budget for directory guesses, and does the work that would set it apart.
     pub(super) async fn after_reject(&self, login: &Login, reject: Answer) -> Answer {
@@ -95,8 +102,7 @@ impl Authenticator {
         for _ in 0..checks.local + checks.skipped {
             sleep(self.directory_time.duration()).await;
         }
-        let hashes_per_check = usize::from(login.response().is_none()) + usize::from(login.is_converted);
-        let hashes = (checks.directory + checks.skipped) * hashes_per_check;
+        let hashes = (checks.directory + checks.skipped) * login.hashes_per_check();
         self.hash_in_vain(login, &Arc::new(PasswordVerifier::dummy()), hashes)
             .await
     }

@@ -141,12 +141,11 @@ impl Authenticator {
         // Another product may have hashed a password in the device's own character set. Both are tried for every name,
         // so that the response time reveals nothing.
         let as_sent = login.is_converted.then(|| as_received(check.candidate()));
-        let hashes_per_check = 1 + usize::from(as_sent.is_some());
         for (hashed, candidate) in (1..).zip([in_normal_form(check.candidate())].into_iter().chain(as_sent)) {
             if self.verify_password(login, verifier.clone(), candidate).await? {
                 if let Some(checks) = check.checks_to_imitate() {
                     login.checks.lock().local += checks;
-                    let hashes = (1 + checks) * hashes_per_check - hashed;
+                    let hashes = (1 + checks) * login.hashes_per_check() - hashed;
                     self.hash_in_vain(login, &verifier, hashes).await?;
                 }
                 login.note_foreign(state, &check, &verifier);
