@@ -3,14 +3,13 @@
 //! The compiler optimises code that never ran for size, so the load is as wide as that of `endurance`. Bursts of logins,
 //! a risk policy and a restart are added to it.
 
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::{thread, time::Duration};
 
 use anyhow::{Result, ensure};
 use cluster_tests::wire::{Request, Secret};
 use cluster_tests::{Cluster, Node, cluster::SECRET};
 
-use crate::endurance::load::{Load, require_served};
+use crate::endurance::load::{Load, repeat_all, require_served};
 use crate::endurance::mix;
 use crate::generator::{self, LOST_AFTER, Pace};
 use crate::risk::rate::{address, enforce};
@@ -38,16 +37,11 @@ pub fn run() -> Result<()> {
 
 fn exercise(cluster: &Cluster) -> Result<()> {
     let site = Site::of(cluster)?;
-    let (mut loads, is_over) = (mix::prepare(cluster, &site)?, AtomicBool::new(false));
+    let mut loads = mix::prepare(cluster, &site)?;
     loads.push(bursts(cluster)?);
-    thread::scope(|scope| {
-        for load in &loads {
-            scope.spawn(|| load.repeat(SCALE, &is_over));
-        }
+    repeat_all(&loads, SCALE, || {
         thread::sleep(PHASE);
-        let enforced = enforce(cluster).inspect(|()| thread::sleep(PHASE));
-        is_over.store(true, Ordering::Relaxed);
-        enforced
+        enforce(cluster).inspect(|()| thread::sleep(PHASE))
     })?;
     require_served(&loads)
 }

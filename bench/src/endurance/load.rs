@@ -57,7 +57,7 @@ impl<'a> Load<'a> {
         })
     }
 
-    pub fn repeat(&self, scale: f64, is_over: &AtomicBool) {
+    fn repeat(&self, scale: f64, is_over: &AtomicBool) {
         let mut request = self.request.lock().expect("invariant: only one thread repeats a load");
         let interval = Duration::from_secs(1).div_f64(self.per_second * scale);
         let (mut due, mut quiet_until) = (Instant::now(), Instant::now());
@@ -87,6 +87,19 @@ impl<'a> Load<'a> {
         let (succeeded, failed) = self.counts();
         succeeded > 99 * failed
     }
+}
+
+/// Repeats each load on its own thread until `meanwhile` returns.
+pub fn repeat_all<T>(loads: &[Load<'_>], scale: f64, meanwhile: impl FnOnce() -> T) -> T {
+    let is_over = AtomicBool::new(false);
+    thread::scope(|scope| {
+        for load in loads {
+            scope.spawn(|| load.repeat(scale, &is_over));
+        }
+        let result = meanwhile();
+        is_over.store(true, Relaxed);
+        result
+    })
 }
 
 pub fn require_served(loads: &[Load<'_>]) -> Result<()> {

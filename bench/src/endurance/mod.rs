@@ -8,7 +8,6 @@ pub mod load;
 pub mod mix;
 mod resources;
 
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -16,7 +15,7 @@ use anyhow::{Result, ensure};
 use clap::{Args, value_parser};
 use cluster_tests::{Cluster, Environment, cluster::Sources};
 
-use self::load::{Load, require_served};
+use self::load::{Load, repeat_all, require_served};
 use self::resources::{History, SNAPSHOT_AFTER_LOG_MIB};
 use crate::site::Site;
 use crate::table::{Table, whole};
@@ -48,15 +47,8 @@ pub fn run(options: &Options) -> Result<()> {
 
 fn endure(cluster: &Cluster, options: &Options) -> Result<()> {
     let site = Site::of(cluster)?;
-    let (loads, is_over) = (mix::prepare(cluster, &site)?, AtomicBool::new(false));
-    let history = thread::scope(|scope| {
-        for load in &loads {
-            scope.spawn(|| load.repeat(options.scale, &is_over));
-        }
-        let history = observe(cluster, &loads, options.minutes);
-        is_over.store(true, Ordering::Relaxed);
-        history
-    })?;
+    let loads = mix::prepare(cluster, &site)?;
+    let history = repeat_all(&loads, options.scale, || observe(cluster, &loads, options.minutes))?;
     let (table, growing) = history.evaluate();
     table.print();
     // Nodes that do no work would level off too.
