@@ -85,13 +85,15 @@ impl LaterAccess {
 
     /// Forgets the groups that give users more than they last had, until the directory is read again. The audit has too
     /// little to tell which group a user has left. Returns the last audit record about each of these users.
-    pub(super) fn forget_groups(&self, state: &mut State) -> Vec<ChangeEntry> {
+    ///
+    /// The users of [`disable_promoted`] keep their roles, so that the operator sees them before enabling these users.
+    pub(super) fn forget_groups(&self, state: &mut State, promoted: &[ChangeEntry]) -> Vec<ChangeEntry> {
+        let promoted = BTreeSet::from_iter(promoted.iter().map(|record| record.object));
         let mut lowered = Vec::new();
         for (id, latest) in &self.in_force {
-            // A disabled user keeps the role, so that the operator sees it before enabling the user.
             let mapped = state
                 .user(*id)
-                .filter(|user| user.enabled && user.mapped_role.is_some());
+                .filter(|user| user.mapped_role.is_some() && !promoted.contains(&Object::User(*id)));
             let Some(stored) = mapped.filter(|user| self.lowered_user(state, user, latest).is_some()) else {
                 continue;
             };

@@ -151,13 +151,13 @@ impl LaterAudit {
     /// groups up to date. Returns a record about each object that has lost access, sorted by name.
     pub(super) fn lower_access(&self, state: &mut State, in_backup: &Grants, node: NodeId) -> Vec<ChangeEntry> {
         let mut lowered = self.access.lower(state);
-        // These records come first, because only the first about each user is returned.
-        lowered = [disable_promoted(state, in_backup, node), lowered].concat();
+        let promoted = disable_promoted(state, in_backup, node);
         // Only a review shows what the groups in the backup give under the remaining mappings.
         review_roles(state, node);
-        lowered.extend(self.access.forget_groups(state));
+        lowered.extend(self.access.forget_groups(state, &promoted));
         review_roles(state, node);
-        let mut lowered = by_name(lowered);
+        // The promoted come first, because only the first record about each user is returned.
+        let mut lowered = by_name([promoted, lowered].concat());
         lowered.dedup_by_key(|change| change.object);
         lowered
     }

@@ -142,6 +142,9 @@ fn a_role_from_a_group_follows_the_mapping_and_the_membership() {
     assert!(!world.state.role_mapping(RoleMappingId(id("desk"))).unwrap().enabled);
     assert_eq!(mapped_role(&world), Role::User);
 
+    let world = restored(&before, &["sync hq ida groups=it/other", "admin disable-user ida"]);
+    assert_eq!((mapped_role(&world), member(&world).enabled), (Role::User, false));
+
     let mut world = restored(&before, &["sync hq ida groups=it/other"]);
     assert_eq!(mapped_role(&world), Role::User);
     world.run_line("sync hq ida groups=it/desk");
