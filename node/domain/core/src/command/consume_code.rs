@@ -240,27 +240,30 @@ fn moment(subject: &Subject<'_>, token: &Token, used: Use) -> Moment {
     let (state, judged) = (subject.state, subject.judged);
     let advance = advance_code(subject, token).filter(|code| used == Use::Pending(code.id));
     let sent = advance.or(state.sent_code(token.id)).map(|sent| &**sent);
-    let says = |sent: &SentCode| state.phone_says(token.id, sent.id, subject.now_ms);
+    let at = moment_of_use(subject, token, used, sent);
+    let says = |sent: &SentCode| state.phone_says(token.id, sent.id, at.now_ms);
     // The approval is for this login, and not for another one with the same password.
     let leads_here = |asker| Conversation::is_continued_by(state, asker, Conversation::id_in(judged));
     let is_its_own = |sent: &&SentCode| sent.conversation.is_some_and(leads_here);
     Moment {
         is_approved: sent.filter(is_its_own).and_then(says) == Some(PhoneVerdict::Yes)
             && is_asked_so(subject, token, sent),
-        ..moment_of_use(subject, token, used).after(sent)
+        ..at
     }
 }
 
-/// The log's time, or the time of receipt for a TOTP code that has left its window while the login waited. The receipt
+/// The log's time, or the time of receipt for a code or an approval that has expired while the login waited. The receipt
 /// is at most [`limits::JUDGEMENT_MS`] earlier, or the verdict would have been refused. A later time of receipt never
 /// counts, so a node whose clock is ahead cannot use up future timesteps.
-pub(super) fn moment_of_use(subject: &Subject<'_>, token: &Token, used: Use) -> Moment {
-    let now = Moment::new(subject.now_ms, &subject.policy);
-    let has_left_window = subject.state.level() >= Level::FOURTH
-        && token.kind.code_kind() == CodeKind::Totp
-        && method::of_token(token).refuse(token, used, now) == Some(Reason::CodeExpired);
-    match has_left_window {
-        true => Moment::new(subject.judged.received_ms.min(subject.now_ms), &subject.policy),
+pub(super) fn moment_of_use(subject: &Subject<'_>, token: &Token, used: Use, sent: Option<&SentCode>) -> Moment {
+    let at = |ms| Moment::new(ms, &subject.policy).after(sent);
+    let now = at(subject.now_ms);
+    let has_expired = || match token.kind.code_kind() {
+        CodeKind::Totp => method::of_token(token).refuse(token, used, now) == Some(Reason::CodeExpired),
+        _ => sent.is_some_and(|sent| used == Use::Pending(sent.id) && sent.expires_ms <= subject.now_ms),
+    };
+    match subject.state.level() >= Level::FOURTH && has_expired() {
+        true => at(subject.judged.received_ms.min(subject.now_ms)),
         false => now,
     }
 }

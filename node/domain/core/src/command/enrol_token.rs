@@ -56,7 +56,7 @@ impl EnrolToken {
         require(was_shown && self.proven.proves_all(subject, &proven), Field::Judgement)?;
         Refusal::IdTaken.unless(self.token != TokenId(0) && subject.state.token(self.token).is_none())?;
         let mut token = Token::first(self.token, user.id, self.secret.clone());
-        let at = moment_of_use(subject, &token, self.used);
+        let at = moment_of_use(subject, &token, self.used, None);
         let method = method::of_token(&token);
         let admitted = subject.admit(user, &proven);
         if let Some(reason) = admitted

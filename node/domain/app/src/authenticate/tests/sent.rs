@@ -1,7 +1,7 @@
 //! Codes that are sent: one message per request, whichever node is asked, and none if the node that queued it has
 //! failed.
 
-use quorate_core::{Channel, Report, Token, TokenKind};
+use quorate_core::{Channel, Level, Report, Token, TokenKind};
 
 use super::*;
 use crate::SendReason;
@@ -98,6 +98,25 @@ async fn a_lost_answer_sends_once_and_a_lost_node_not_at_all() {
     assert_eq!(letters.len(), 1);
     let answer = gateway.answer("alice", &letters[0].code, &state).await;
     assert_eq!(answer.decision, Decision::ACCEPT);
+}
+
+#[tokio::test]
+async fn a_sent_code_that_expires_while_the_login_waits_is_accepted_from_level_4() {
+    let lifetime_ms = Policy::default().sent_code_ms;
+    for (level, age_ms, expected) in [
+        (Level::THIRD, lifetime_ms - 1, rejected(Reason::CodeExpired)),
+        (Level::FOURTH, lifetime_ms - 1, Decision::ACCEPT),
+        (Level::FOURTH, lifetime_ms, rejected(Reason::CodeExpired)),
+    ] {
+        let (gateway, _) = with_mobile().await;
+        gateway.world.raise_level_to(level);
+        gateway.answer("alice", "sms", &gateway.challenge().await).await;
+        let letter = gateway.world.letters.take().await.remove(0);
+        gateway.world.clock.advance_ms(age_ms);
+        let packet = gateway.packet("alice", &format!("{PASSWORD}{}", letter.code.as_str()), None);
+        gateway.world.clock.advance_ms(2_000);
+        assert_eq!(gateway.node.authenticate(packet).await.decision, expected);
+    }
 }
 
 #[tokio::test]
