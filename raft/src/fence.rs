@@ -8,6 +8,9 @@
 //! A node out of tolerance judges no time-based codes, does not campaign, and hands leadership over. A stamp is never
 //! further from the anchor than the tolerance, whatever the wall clock shows.
 //!
+//! The anchor does not follow a pause of the machine. If no majority can be asked after one, the cluster's time is
+//! unknown, as after a restart. Stamps still keep to the anchor.
+//!
 //! Caveat: a node that has just started has no anchor. It does not campaign until it has one, unless it is the only
 //! voter.
 
@@ -46,6 +49,10 @@ struct Anchor {
     cluster_ms: u64,
     /// Whether a majority agreed on it at that instant.
     agreed: bool,
+    /// The length of the pauses that `cluster_ms` has left out since a majority last agreed.
+    paused_ms: u64,
+    /// For how long no majority has answered, not counting the time before the last pause.
+    alone_ms: u64,
 }
 
 impl Anchor {
@@ -59,12 +66,18 @@ impl Anchor {
 
     /// The same time, anchored at the last whole millisecond. The fraction is left for the next step: dropping it at
     /// every check would make the cluster's time fall behind a correct clock.
-    fn moved_on(&self) -> Self {
+    fn moved_on(&self, is_alone: bool) -> Self {
         let passed_ms = u64::try_from(self.at.elapsed().as_millis()).unwrap_or(u64::MAX);
+        let step_ms = passed_ms.min(limits::ANCHOR_STEP_MS);
         Self {
             at: self.at + Duration::from_millis(passed_ms),
-            cluster_ms: self.cluster_ms.saturating_add(passed_ms.min(limits::ANCHOR_STEP_MS)),
+            cluster_ms: self.cluster_ms.saturating_add(step_ms),
             agreed: false,
+            paused_ms: self.paused_ms.saturating_add(passed_ms - step_ms),
+            alone_ms: match is_alone && step_ms == passed_ms {
+                true => self.alone_ms + step_ms,
+                false => 0,
+            },
         }
     }
 }
@@ -94,13 +107,16 @@ impl Fence {
     /// it votes. Must be called again well within [`limits::ANCHOR_STEP_MS`].
     pub fn compare(&self, clocks_ms: Vec<u64>, voters: usize) {
         let mut anchor = self.anchor.lock();
+        let is_alone = clocks_ms.len() <= voters / 2;
         *anchor = match agreed(clocks_ms, voters, self.tolerance_ms) {
             Some(cluster_ms) => Some(Anchor {
                 at: Instant::now(),
                 cluster_ms,
                 agreed: true,
+                paused_ms: 0,
+                alone_ms: 0,
             }),
-            None => anchor.as_ref().map(Anchor::moved_on),
+            None => anchor.map(|anchor| anchor.moved_on(is_alone)),
         };
     }
 
@@ -119,24 +135,25 @@ impl Fence {
         }
     }
 
-    fn is_agreed(&self) -> bool {
-        self.anchor.lock().is_some_and(|anchor| anchor.agreed)
-    }
-
     /// Whether the cluster's time is known.
     pub fn is_anchored(&self) -> bool {
-        self.anchor.lock().is_some()
+        self.standing().ahead_ms.is_some()
     }
 
     pub fn standing(&self) -> ClockStatus {
-        let Some(cluster_ms) = self.cluster_ms() else {
+        let Some(anchor) = *self.anchor.lock() else {
             return ClockStatus::UNKNOWN;
         };
-        let ahead_ms = self.wall_ms().wrapping_sub(cluster_ms).cast_signed();
+        let ahead_ms = self.wall_ms().wrapping_sub(anchor.now_ms()).cast_signed();
+        let is_due_to_pauses =
+            anchor.paused_ms > 0 && ahead_ms.abs_diff(anchor.paused_ms.cast_signed()) <= self.tolerance_ms;
+        if is_due_to_pauses && anchor.alone_ms >= limits::ALONE_AFTER_PAUSE_MS {
+            return ClockStatus::UNKNOWN;
+        }
         ClockStatus {
             in_time: ahead_ms.unsigned_abs() <= self.tolerance_ms,
             ahead_ms: Some(ahead_ms),
-            agreed: self.is_agreed(),
+            agreed: anchor.agreed,
         }
     }
 
@@ -260,6 +277,30 @@ mod tests {
         assert!(fence.stamp_ms() <= most && !fence.standing().in_time);
         fence.compare(vec![1_090_000, 1_000_100, 1_000_100], 3);
         assert_eq!(fence.standing().ahead_ms, Some(89_900));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_node_that_stays_alone_after_a_pause_no_longer_knows_the_clusters_time() {
+        let (watch, fence) = fence(1_000_000);
+        fence.compare(vec![1_000_000; 3], 3);
+        let pass_alone = async |ms| {
+            watch.0.fetch_add(ms, Ordering::Relaxed);
+            tokio::time::advance(Duration::from_millis(ms)).await;
+            fence.compare(vec![watch.now_ms()], 3);
+        };
+        pass_alone(90_000).await;
+        for _ in 0..limits::ALONE_AFTER_PAUSE_MS / 100 {
+            assert!(!fence.standing().in_time);
+            pass_alone(100).await;
+        }
+        assert_eq!(fence.standing(), ClockStatus::UNKNOWN);
+        assert!(!fence.is_anchored() && fence.stamp_ms() < 1_020_000);
+
+        watch.0.fetch_add(30_000, Ordering::Relaxed);
+        assert!(!fence.standing().in_time, "the pause does not explain this jump");
+        watch.0.fetch_sub(30_000, Ordering::Relaxed);
+        fence.compare(vec![watch.now_ms(), 1_005_000], 3);
+        assert!(!fence.standing().in_time, "another voter disagrees");
     }
 
     #[tokio::test(start_paused = true)]

@@ -213,6 +213,10 @@ pub const REROUTE_MS: u64 = 20;
 /// Most time, in milliseconds, by which the cluster's time advances between two checks of the clocks, which are
 /// [`STANDING_CHECK_MS`] apart: much more than a busy machine delays that task, and below the default tolerance.
 pub const ANCHOR_STEP_MS: u64 = 2_000;
+
+/// How long a node waits for the other voters' clocks after a pause, in ms, before it relies on its own. That is enough
+/// to connect again to a distant site.
+pub const ALONE_AFTER_PAUSE_MS: u64 = 3_000;
 /// How often reachability and membership are checked, in milliseconds: well within the minimum election time.
 pub const STANDING_CHECK_MS: u64 = 30;
 /// How long a restarted node waits for all answers before a quorum's are enough, in milliseconds: long enough for every

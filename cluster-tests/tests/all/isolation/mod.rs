@@ -3,6 +3,8 @@
 
 mod branch;
 
+use std::time::Duration;
+
 use anyhow::{Context, Result, ensure};
 use cluster_tests::cluster::audit_of;
 use cluster_tests::relay::{Conditions, with_relay};
@@ -35,6 +37,7 @@ fn a_site_serves_while_it_is_cut_off_and_its_logins_reach_the_audit_once() {
         sent_codes(cluster, &mut branch, &sent_before)?;
         branch.other_protocols(cluster)?;
         is_shown_on_both_sides(cluster)?;
+        pause(&cluster.nodes[SITE], &mut branch)?;
         restart(cluster, &mut branch, &isolation)?;
         end(cluster, &branch)?;
 
@@ -106,6 +109,16 @@ fn is_shown_on_both_sides(cluster: &Cluster) -> Result<()> {
     other.cli("isolation status")?.must_have(["MAY BE ISOLATED"])?;
     site.wait_for_log("rule=\"node_isolated\" phase=\"begun\"")?;
     other.wait_for_log("rule=\"member_isolated\" phase=\"begun\" subject=\"n1\"")
+}
+
+/// A hypervisor stops the machine for longer than the tolerance between clocks, as it may for a backup.
+fn pause(site: &Node, branch: &mut Branch) -> Result<()> {
+    site.pause()?;
+    std::thread::sleep(Duration::from_secs(9));
+    site.resume()?;
+    site.wait_for_log("continues to serve clients in isolation")?;
+    site.api().until_isolated()?;
+    branch.accepts(ROUTER, "bob", PASSWORD)
 }
 
 /// Used codes, wrong codes, barred users and the end of the allowance survive a crash.

@@ -324,7 +324,7 @@ impl Sessions {
         self.commit(&Command::EndSession(end)).await.map(drop)
     }
 
-    /// The cluster's time in ms since 1970: a node whose clock is wrong neither ends sessions nor prolongs them.
+    /// The cluster's time in ms since 1970. While that is known, a wrong clock neither ends sessions nor prolongs them.
     #[must_use]
     pub fn now_ms(&self) -> u64 {
         let ahead_ms = self.deps.replica.clock().ahead_ms.unwrap_or(0);
