@@ -59,7 +59,11 @@ impl Eap {
     /// Processes a packet of a conversation that this node owns. The future must run to its end.
     pub(super) async fn present(&self, state: EapState, request: &Arc<EapRequest>) -> Outcome {
         let Some(slot) = self.table.lock().get((request.client.id, state.conversation)).cloned() else {
-            return Outcome::Lost;
+            // Overload never causes a reject, which many devices take for a wrong password.
+            return match self.table.lock().may_have_evicted(request.client.id, Instant::now()) {
+                true => Outcome::Dropped(DropReason::Crowded),
+                false => Outcome::Lost,
+            };
         };
         slot.copies.note(request.received);
         let Ok(dialogue) = slot.dialogue.try_lock_owned() else {

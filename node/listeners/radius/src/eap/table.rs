@@ -60,6 +60,8 @@ pub(super) struct Table<T> {
 struct Share {
     ranks: BTreeSet<Rank>,
     bytes: usize,
+    /// When the last of its evicted conversations would have expired.
+    evicted_until: Option<Instant>,
 }
 
 impl<T> Table<T> {
@@ -86,6 +88,14 @@ impl<T> Table<T> {
         entry.is_some_and(|entry| entry.stage != Stage::Finished || entry.heard.elapsed() < EAP_OWNER_PATIENCE)
     }
 
+    /// Whether a conversation of this client that is not in the table may have been evicted, and would otherwise still
+    /// be there. The evicted keys are not kept, because a flood could make any number of them.
+    pub(super) fn may_have_evicted(&self, client: ClientId, now: Instant) -> bool {
+        self.shares
+            .get(&client)
+            .is_some_and(|share| share.evicted_until > Some(now))
+    }
+
     /// Adds or replaces a conversation. Returns how many unfinished ones were evicted for it.
     pub(super) fn put(&mut self, key @ (client, id): Key, entry: Entry<T>) -> u64 {
         self.remove(key);
@@ -108,7 +118,8 @@ impl<T> Table<T> {
         let due = self.entries.iter().filter(|(_, entry)| entry.expires() <= now);
         let due: Vec<Key> = due.map(|(key, _)| *key).collect();
         let expired = due.into_iter().filter_map(|key| self.remove(key)).collect();
-        self.shares.retain(|_, share| !share.ranks.is_empty());
+        self.shares
+            .retain(|_, share| !share.ranks.is_empty() || share.evicted_until > Some(now));
         expired
     }
 
@@ -118,9 +129,11 @@ impl<T> Table<T> {
     }
 
     fn evict(&mut self) -> Option<Entry<T>> {
-        let (client, share) = self.shares.iter().max_by_key(|(_, share)| share.bytes)?;
+        let (client, share) = self.shares.iter_mut().max_by_key(|(_, share)| share.bytes)?;
         let (_, _, id) = share.ranks.first()?;
-        self.remove((*client, *id))
+        let key = (*client, *id);
+        share.evicted_until = share.evicted_until.max(self.entries.get(&key).map(Entry::expires));
+        self.remove(key)
     }
 
     fn remove(&mut self, key @ (client, id): Key) -> Option<Entry<T>> {
@@ -160,6 +173,21 @@ mod tests {
         assert_eq!((evicted, table.usage()), (9_901, (100, 1_000)));
         assert!(table.get(key(1, 0)).is_some() && table.get(key(2, 9_901)).is_some());
         assert!(table.get(key(2, 9_900)).is_none());
+    }
+
+    #[test]
+    fn an_eviction_is_remembered_for_its_client_until_the_conversation_would_have_expired() {
+        let mut table = Table::new(10);
+        let evicted = entry(Stage::Login, 10);
+        let (earlier, end) = (evicted.heard, evicted.expires());
+        table.put(key(1, 0), evicted);
+        assert!(!table.may_have_evicted(ClientId(1), earlier));
+        table.put(key(2, 0), entry(Stage::Open, 10));
+        table.expire(earlier);
+        assert!(table.may_have_evicted(ClientId(1), earlier) && !table.may_have_evicted(ClientId(2), earlier));
+        assert!(!table.may_have_evicted(ClientId(1), end));
+        table.expire(end);
+        assert!(table.shares.is_empty());
     }
 
     #[test]
