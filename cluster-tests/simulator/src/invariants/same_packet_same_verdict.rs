@@ -15,7 +15,7 @@ pub fn check(evidence: &Evidence<'_>) -> Result<(), String> {
     let history = evidence.history;
     for answer in &history.answers {
         // Not a verdict of the cluster, or one that was withdrawn.
-        if let Decision::Reject(Reason::Voided | Reason::OverBudget | Reason::QueueFull) = answer.decision {
+        if let Decision::Reject(Reason::Voided | Reason::OverBudget) = answer.decision {
             continue;
         }
         // A challenge is void once its key is retired.

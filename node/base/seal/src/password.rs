@@ -121,6 +121,12 @@ impl PasswordVerifier {
         constant_time_eq(&*computed, &*self.hash)
     }
 
+    /// Whether this wraps another product's hash.
+    #[must_use]
+    pub fn is_foreign(&self) -> bool {
+        self.foreign.is_some()
+    }
+
     /// Whether this wraps another product's hash and should be replaced by a verifier of `password`, which matched. Not
     /// if the other product read only a part of the password.
     #[must_use]

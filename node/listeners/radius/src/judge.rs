@@ -167,12 +167,19 @@ impl<L: Logins> fmt::Display for Unanswered<'_, L> {
     }
 }
 
-/// Whether the login was rejected for what was typed, which the other secret reveals differently. Unknown users are
-/// treated like others, so that the time until the reply does not tell them apart.
+/// Whether the login was rejected for what was typed, which the other secret reveals differently. Unknown users, delays
+/// and floods are treated alike, so that the reply reveals neither which users exist nor which password is right.
 fn may_be_misread(answer: &Answer) -> bool {
     matches!(
         answer.decision,
-        Decision::Reject(Reason::UnknownUser | Reason::WrongPassword | Reason::WrongCode | Reason::MalformedCode)
+        Decision::Reject(
+            Reason::UnknownUser
+                | Reason::WrongPassword
+                | Reason::PasswordDelayed
+                | Reason::OverBudget
+                | Reason::WrongCode
+                | Reason::MalformedCode
+        )
     )
 }
 

@@ -36,13 +36,6 @@ pub(super) struct PasswordChecks {
     pub(super) is_account_refused: bool,
 }
 
-impl Login {
-    /// How many hashes one check of a wrong local password costs.
-    pub(super) fn hashes_per_check(&self) -> usize {
-        usize::from(self.response().is_none()) + usize::from(self.is_converted)
-    }
-}
-
 impl Authenticator {
     /// Charges a reject to its address's budget for directory guesses, and does the work that would set it apart.
     pub(super) async fn after_reject(&self, login: &Login, reject: Answer) -> Answer {
@@ -60,9 +53,9 @@ impl Authenticator {
             };
         }
         match self.do_remaining_work(login, checks).await {
-            Ok(()) | Err(HashRefused::LaneFull) => reject,
+            Ok(()) => reject,
             // A local user gets no reply either.
-            Err(HashRefused::Overloaded) => Answer::silent(Silence::Overloaded),
+            Err(HashRefused) => Answer::silent(Silence::Overloaded),
         }
     }
 
@@ -102,19 +95,9 @@ impl Authenticator {
         for _ in 0..checks.local + checks.skipped {
             sleep(self.directory_time.duration()).await;
         }
-        let hashes = (checks.directory + checks.skipped) * login.hashes_per_check();
-        self.hash_in_vain(login, &Arc::new(PasswordVerifier::dummy()), hashes)
-            .await
-    }
-
-    /// Hashes the input only for the time that it takes.
-    pub(super) async fn hash_in_vain(
-        &self,
-        login: &Login,
-        verifier: &Arc<PasswordVerifier>,
-        hashes: usize,
-    ) -> Result<(), HashRefused> {
-        for _ in 0..hashes {
+        let hashes_per_check = usize::from(login.response().is_none()) + usize::from(login.is_converted);
+        let verifier = Arc::new(PasswordVerifier::dummy());
+        for _ in 0..(checks.directory + checks.skipped) * hashes_per_check {
             let password = Zeroizing::new(login.request.credential.typed().to_vec());
             self.verify_password(login, verifier.clone(), password).await?;
         }

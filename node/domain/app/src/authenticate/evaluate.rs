@@ -52,13 +52,9 @@ impl From<DeadlineExceeded> for Interrupted {
     }
 }
 
-/// Only a flood for one name leads to a reject. Under overload, the NAS asks again or asks another node.
 impl From<HashRefused> for Interrupted {
-    fn from(refused: HashRefused) -> Self {
-        match refused {
-            HashRefused::LaneFull => Self::RejectedLocally(Reason::QueueFull),
-            HashRefused::Overloaded => Self::Silent(Silence::Overloaded),
-        }
+    fn from(_: HashRefused) -> Self {
+        Self::Silent(Silence::Overloaded)
     }
 }
 
@@ -141,18 +137,15 @@ impl Authenticator {
         // Another product may have hashed a password in the device's own character set. Both are tried for every name,
         // so that the response time reveals nothing.
         let as_sent = login.is_converted.then(|| as_received(check.candidate()));
-        for (hashed, candidate) in (1..).zip([in_normal_form(check.candidate())].into_iter().chain(as_sent)) {
-            if self.verify_password(login, verifier.clone(), candidate).await? {
-                if let Some(checks) = check.checks_to_imitate() {
-                    login.checks.lock().local += checks;
-                    let hashes = (1 + checks) * login.hashes_per_check() - hashed;
-                    self.hash_in_vain(login, &verifier, hashes).await?;
-                }
+        let mut is_right = false;
+        for candidate in [in_normal_form(check.candidate())].into_iter().chain(as_sent) {
+            is_right |= self.verify_password(login, verifier.clone(), candidate).await?;
+            if is_right && !check.is_delayed() {
                 login.note_foreign(state, &check, &verifier);
-                return Ok(check.answer(true));
+                break;
             }
         }
-        Ok(check.answer(false))
+        Ok(check.answer(is_right))
     }
 
     pub(super) fn open_verifier(
@@ -174,7 +167,10 @@ impl Authenticator {
         if login.has_hashed.load(Ordering::Relaxed) {
             return hashes.verify_further(lane, verifier, password, login.deadline).await;
         }
-        let deadline = login.deadline - limits::FURTHER_HASHES_RESERVE;
+        let deadline = match verifier.is_foreign() {
+            true => login.deadline - limits::FURTHER_FOREIGN_HASHES_RESERVE * (1 + u32::from(login.is_converted)),
+            false => login.deadline - limits::FURTHER_HASHES_RESERVE,
+        };
         let is_right = hashes.verify(lane, verifier, password, deadline).await?;
         login.has_hashed.store(true, Ordering::Relaxed);
         Ok(is_right)

@@ -416,12 +416,12 @@ async fn parallel_guesses_lock_exactly_and_the_right_code_is_refused_then() {
 async fn wrong_passwords_lock_no_codes() {
     let gateway = Arc::new(Gateway::new(INTERACTIVE).await);
     let mut guesses = JoinSet::new();
-    for number in 0..40 {
+    for number in 0..limits::HASHES_WAITING_PER_USER {
         let gateway = Arc::clone(&gateway);
         guesses.spawn(async move { gateway.ask("alice", &format!("guess {number}")).await });
     }
     for decision in guesses.join_all().await {
-        let wrong = [Reason::WrongPassword, Reason::PasswordDelayed, Reason::QueueFull];
+        let wrong = [Reason::WrongPassword, Reason::PasswordDelayed];
         assert!(wrong.map(rejected).contains(&decision), "{decision:?}");
     }
     let alice = gateway.user();
@@ -457,7 +457,7 @@ async fn right_password_during_a_flood(names: impl Iterator<Item = String>) -> D
 
 #[tokio::test]
 async fn guesses_at_a_name_do_not_keep_its_user_out_of_the_hash_queue() {
-    let names = std::iter::repeat_n("alice".to_owned(), 8);
+    let names = std::iter::repeat_n("alice".to_owned(), 2 * limits::HASHES_WAITING_PER_USER);
     assert_eq!(right_password_during_a_flood(names).await, Decision::ACCEPT);
 }
 

@@ -101,8 +101,6 @@ impl<T> FairQueue<T> {
     }
 
     /// Whether a new item has room, and which client has to lose an item for it, if any.
-    ///
-    /// Checks the narrowest bound first, so that a flood for one name is rejected even if the whole queue is full.
     pub(crate) fn room_for(&self, lane: HashLane) -> Result<Option<(Full, ClientId)>, Full> {
         let sources = self.clients.lanes.get(&lane.client);
         let users = sources.and_then(|sources| sources.lanes.get(&lane.source));

@@ -64,17 +64,11 @@ impl HashSource {
     }
 }
 
-/// Why a password was not hashed.
+/// A password was not hashed, because the queue or a share of it is full, or the deadline has passed. Valid logins alone
+/// can cause that, so it is answered with silence.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum HashRefused {
-    /// Too many passwords of this user are waiting from this source. That is a flood, and is answered with a reject.
-    #[error("too many passwords of this user are waiting from this source")]
-    LaneFull,
-    /// The queue or the share of an address or client is full, or the deadline passed before the job was done. Valid
-    /// logins alone can cause that, so it is answered with silence.
-    #[error("the hash queue is overloaded")]
-    Overloaded,
-}
+#[error("the hash queue is overloaded")]
+pub struct HashRefused;
 
 /// The queue and its threads, which end when it is dropped.
 pub struct HashQueue {
@@ -151,10 +145,9 @@ impl HashQueue {
         self.run(Turn::Further(lane), deadline, work).await
     }
 
-    /// Whether a password in this lane would now be refused with [`HashRefused::Overloaded`].
+    /// Whether a password in this lane would now be refused.
     pub(crate) fn is_overloaded(&self, lane: HashLane) -> bool {
-        let room = self.shared.inner.lock().queue.room_for(lane);
-        room.is_err_and(|full| full != Full::User)
+        self.shared.inner.lock().queue.room_for(lane).is_err()
     }
 
     /// Computes the verifier of a new password.
@@ -215,9 +208,9 @@ impl HashQueue {
         let (send_result, mut result) = oneshot::channel();
         let ended = self.submit(turn, Box::new(move |memory| drop(send_result.send(work(memory)))))?;
         match timeout_at(deadline, ended).await {
-            Ok(Ok(ended)) => ended.and_then(|()| result.try_recv().map_err(|_| HashRefused::Overloaded)),
+            Ok(Ok(ended)) => ended.and_then(|()| result.try_recv().map_err(|_| HashRefused)),
             // The deadline has passed, the job has panicked, or the queue is shutting down.
-            Ok(Err(_)) | Err(_) => Err(HashRefused::Overloaded),
+            Ok(Err(_)) | Err(_) => Err(HashRefused),
         }
     }
 
@@ -315,13 +308,12 @@ impl Shared {
 
     /// Counts a job that found no room or lost its place.
     fn refused(&self, full: Full) -> HashRefused {
-        let (count, refused) = match full {
-            Full::User => (&self.refused_lane, HashRefused::LaneFull),
-            Full::Address | Full::Client => (&self.refused_lane, HashRefused::Overloaded),
-            Full::Total => (&self.refused_overload, HashRefused::Overloaded),
+        let count = match full {
+            Full::User | Full::Address | Full::Client => &self.refused_lane,
+            Full::Total => &self.refused_overload,
         };
         count.fetch_add(1, Ordering::Relaxed);
-        refused
+        HashRefused
     }
 
     /// The loop of one thread. Before a caller gets its result, the figures are updated and the user's next item may

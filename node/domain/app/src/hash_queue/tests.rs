@@ -52,7 +52,7 @@ async fn a_password_is_computed_and_verified() {
 
 /// A queue without threads does not process anything, so waiting items can be counted.
 #[tokio::test]
-async fn only_a_full_lane_of_one_user_is_not_overload() {
+async fn a_user_a_client_and_the_whole_queue_each_have_a_bound() {
     let queue = HashQueue::without_threads();
     let submit = |client: u64, user: u64| {
         let client = ClientId(client);
@@ -61,17 +61,13 @@ async fn only_a_full_lane_of_one_user_is_not_overload() {
     for _ in 0..limits::HASHES_WAITING_PER_USER {
         submit(1, 1).unwrap();
     }
-    assert_eq!(submit(1, 1).err(), Some(HashRefused::LaneFull));
+    assert_eq!(submit(1, 1).err(), Some(HashRefused));
     let mut user = 2;
     while queue.figures().waiting < limits::HASHES_WAITING_PER_CLIENT_AND_THREAD {
         submit(1, user).unwrap();
         user += 1;
     }
-    assert_eq!(
-        submit(1, user).err(),
-        Some(HashRefused::Overloaded),
-        "the client's share is full"
-    );
+    assert_eq!(submit(1, user).err(), Some(HashRefused), "the client's share is full");
     // The second client fills the queue, and then displaces the first until both have half of it.
     for _ in 0..limits::HASHES_WAITING_PER_THREAD / 2 {
         submit(2, user).unwrap();
@@ -79,7 +75,7 @@ async fn only_a_full_lane_of_one_user_is_not_overload() {
     }
     let displaced = queue.figures().refused_overload_total;
     assert_eq!(queue.figures().waiting, limits::HASHES_WAITING_PER_THREAD);
-    assert_eq!(submit(2, user).err(), Some(HashRefused::Overloaded));
+    assert_eq!(submit(2, user).err(), Some(HashRefused));
     let figures = queue.figures();
     assert_eq!(
         (figures.refused_lane_total, figures.refused_overload_total),
@@ -102,13 +98,9 @@ fn a_displaced_job_is_refused_and_a_user_at_another_address_gets_its_place() {
     };
     let _first = submit("2001:db8::1").unwrap();
     let mut second = submit("2001:db8::2").unwrap();
-    assert_eq!(
-        submit("2001:db8::3").err(),
-        Some(HashRefused::LaneFull),
-        "the same user and /64"
-    );
+    assert_eq!(submit("2001:db8::3").err(), Some(HashRefused), "the same user and /64");
     submit("2001:db8:0:1::1").unwrap();
-    assert_eq!(second.try_recv().unwrap().err(), Some(HashRefused::Overloaded));
+    assert_eq!(second.try_recv().unwrap().err(), Some(HashRefused));
 }
 
 #[tokio::test]
@@ -117,7 +109,7 @@ async fn abandoned_jobs_are_not_hashed() {
     let shared = Arc::clone(&queue.shared);
     let verifier = Arc::new(PasswordVerifier::dummy());
     let late = queue.verify(ALICE, verifier.clone(), bytes("x"), Instant::now()).await;
-    assert_eq!(late, Err(HashRefused::Overloaded));
+    assert_eq!(late, Err(HashRefused));
     // A thread only starts now: the first job is abandoned, the second is not.
     std::thread::spawn(move || shared.work());
     assert_eq!(queue.verify(ALICE, verifier, bytes("x"), soon()).await, Ok(false));

@@ -5,9 +5,9 @@ use std::time::Duration;
 /// How long an idle hash thread keeps its 19 MiB: throughout a busy hour, but not overnight.
 pub const HASH_MEMORY_KEPT: Duration = Duration::from_secs(5);
 
-/// Passwords of one user from one source that may wait to be hashed, in addition to the one in progress. A user has
-/// one; a NAS that retries too eagerly has a few.
-pub const HASHES_WAITING_PER_USER: usize = 4;
+/// Passwords of one user from one source that may wait to be hashed, in addition to the one in progress: a second of
+/// work, enough for an application that opens a pool of connections with one account.
+pub const HASHES_WAITING_PER_USER: usize = 30;
 
 /// Passwords that may wait per hash thread: at 30 to 40 ms each, the last one is answered shortly before its login's
 /// ten seconds have passed.
@@ -26,6 +26,10 @@ pub const RECALL_RESERVE: Duration = Duration::from_secs(3);
 /// The part of a login's time that its first hash must leave for the others and the verdict. Otherwise a wrong password,
 /// which can need six hashes, could run out of time and remain uncounted where the right one gets a reply.
 pub const FURTHER_HASHES_RESERVE: Duration = Duration::from_secs(1);
+
+/// The same for an imported hash, for each character set that is tried. Each of three readings can take half a second,
+/// after waiting as long for another login's hash.
+pub const FURTHER_FOREIGN_HASHES_RESERVE: Duration = Duration::from_secs(3);
 
 /// How long a login's background task tries to replace an imported password hash. The next login tries again.
 pub const REHASH_DEADLINE: Duration = Duration::from_secs(10);

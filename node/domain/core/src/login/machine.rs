@@ -35,6 +35,8 @@ pub(super) struct Machine {
     pub proofs: Vec<Proven>,
     /// Whether codes of previous packets were appended to the field.
     is_put_together: bool,
+    /// Whether the password was right in some reading, but its source has to wait.
+    has_delayed_password: bool,
 }
 
 impl Machine {
@@ -85,6 +87,7 @@ impl Machine {
             readings,
             proofs: Vec::new(),
             is_put_together: !kept.is_empty(),
+            has_delayed_password: false,
         }
         .next()
     }
@@ -98,6 +101,14 @@ impl Machine {
             None => return self.fail_part(),
         }
         self.next()
+    }
+
+    /// Continues with the result for a local password. During a delay, the right one takes the same steps as a wrong one.
+    /// Otherwise the time of the reject would reveal it, and guessing could continue.
+    pub fn settle_password(mut self, is_right: bool) -> Step {
+        let is_delayed = self.attempt.password_delayed;
+        self.has_delayed_password |= is_right && is_delayed;
+        self.settle((is_right && !is_delayed).then_some(Proven::Password))
     }
 
     /// The part that is being checked, or was checked last.
@@ -115,11 +126,6 @@ impl Machine {
     pub fn proven_password(&self) -> Option<Range<usize>> {
         self.proofs.first().filter(|proof| proof.is_password())?;
         Some(self.readings.front()?.first()?.range.clone())
-    }
-
-    /// How many readings are left after the current one.
-    pub fn later_readings(&self) -> usize {
-        self.readings.len().saturating_sub(1)
     }
 
     /// Whether that part is hidden in a response, and so has no bytes.
@@ -192,6 +198,7 @@ impl Machine {
             return self.attempt.fail(Failure::NothingToProve);
         };
         let failure = match factor::failure(part.factor, self.attempt.account.as_ref(), self.codes().0) {
+            _ if self.has_delayed_password => Failure::PasswordDelayed,
             // Any response can be a guess at the code.
             Failure::MalformedCode if self.is_hidden() => Failure::WrongCode,
             failure => failure,

@@ -134,16 +134,15 @@ impl CheckPassword {
         self.machine.typed()
     }
 
-    /// While the source has to wait: in how many further readings a wrong password would be checked. The right one must
-    /// cost the same work, or the time of the reject would reveal it, and guessing could continue during the delay.
-    pub fn checks_to_imitate(&self) -> Option<usize> {
-        (self.machine.attempt.password_delayed).then(|| self.machine.later_readings())
+    /// Whether the source has to wait after wrong passwords. The right one must then cost the same work as a wrong one.
+    pub fn is_delayed(&self) -> bool {
+        self.machine.attempt.password_delayed
     }
 
     /// Continues with the result of the comparison. Without a verifier, the password is always wrong.
     pub fn answer(self, right: bool) -> Step {
         let right = right && self.verifier().is_some() && self.directory().is_none();
-        self.machine.settle(right.then_some(Proven::Password))
+        self.machine.settle_password(right)
     }
 
     /// The remembered password. Use it if no controller of the directory answers, and only then.

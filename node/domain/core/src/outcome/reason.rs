@@ -75,7 +75,7 @@ pub enum Reason {
     #[error("too many rejects from this client and source")]
     #[n(18)]
     OverBudget,
-    /// The hash queue is full for this user and source; judged locally, audited in a summary.
+    /// The hash queue was full for this user and source. Only versions up to 0.3 reject a login for that.
     #[error("too many logins of this user are waiting from this source")]
     #[n(19)]
     QueueFull,

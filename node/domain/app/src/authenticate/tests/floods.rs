@@ -67,7 +67,7 @@ async fn wrong_passwords_from_many_stations_neither_fill_the_log_nor_delay_a_kno
         send(station, "wrong").await;
     }
     assert!(world.replica.leader().audit().next_seq() - before <= u64::from(limits::REJECT_BURST) + 1);
-    assert_eq!(send(1, testing::PASSWORD).await, rejected(Reason::PasswordDelayed));
+    assert_eq!(send(1, testing::PASSWORD).await, rejected(Reason::OverBudget));
     assert_eq!(send(0, testing::PASSWORD).await, Decision::ACCEPT);
 }
 
@@ -134,15 +134,50 @@ async fn over_budget_a_retransmission_of_an_accepted_login_is_accepted() {
     assert_eq!((second.decision, second.replayed), (Decision::ACCEPT, true));
 }
 
-/// The field reads as a password alone, and as a password with a code. Only a wrong password needs both hashes.
-#[tokio::test]
-async fn a_share_that_fills_up_between_two_hashes_does_not_hide_a_wrong_password() {
-    let gateway = Gateway::current(INTERACTIVE).await;
+fn node_without_hash_threads(gateway: &Gateway) -> (Authenticator, Arc<HashQueue>) {
     let hashes = Arc::new(HashQueue::without_threads());
     let node = Authenticator::new(Deps {
         hashes: hashes.clone(),
         ..gateway.node.deps.clone()
     });
+    (node, hashes)
+}
+
+#[tokio::test]
+async fn valid_logins_of_one_user_at_once_are_served_or_get_no_reply() {
+    let gateway = Gateway::current(INTERACTIVE).await;
+    let (node, hashes) = node_without_hash_threads(&gateway);
+    tokio::time::pause();
+    let log_in = || Box::pin(node.authenticate(gateway.packet("alice", PASSWORD, None)));
+    let mut waiting = Vec::from_iter(std::iter::repeat_with(log_in).take(limits::HASHES_WAITING_PER_USER));
+    for login in &mut waiting {
+        assert!(login.now_or_never().is_none());
+    }
+    assert_eq!(log_in().await.decision, Decision::Silent(Silence::Overloaded));
+    hashes.work_off();
+    for login in waiting {
+        assert!(matches!(login.await.decision, Decision::Challenge { .. }));
+    }
+}
+
+#[tokio::test]
+async fn a_first_hash_that_leaves_no_time_for_further_ones_is_not_computed() {
+    let gateway = Gateway::current(INTERACTIVE).await;
+    let (node, hashes) = node_without_hash_threads(&gateway);
+    tokio::time::pause();
+    let packet = gateway.packet("alice", PASSWORD, None);
+    let too_late = node.prepare(again(&packet)).deadline - limits::FURTHER_HASHES_RESERVE / 2;
+    let answer = tokio::time::timeout_at(too_late, node.authenticate(packet)).await;
+    assert_eq!(answer.unwrap().decision, Decision::Silent(Silence::Overloaded));
+    hashes.work_off();
+    assert_eq!(hashes.figures().computed_total, 0);
+}
+
+/// The field reads as a password alone, and as a password with a code. Only a wrong password needs both hashes.
+#[tokio::test]
+async fn a_share_that_fills_up_between_two_hashes_does_not_hide_a_wrong_password() {
+    let gateway = Gateway::current(INTERACTIVE).await;
+    let (node, hashes) = node_without_hash_threads(&gateway);
     let packet = || gateway.packet("alice", "guess000000", None);
     let mut login = Box::pin(node.authenticate(packet()));
     for _ in 0..2 {
