@@ -4,7 +4,7 @@
 use anyhow::{Context, Result, ensure};
 use cluster_tests::http::{Client, Request};
 use cluster_tests::{Cluster, api::Api, limits, otp, radclient, wait, with_cluster};
-use quorate_directories::{PASSWORD, SUFFIX, Slapd, person};
+use quorate_directories::{PASSWORD, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd, person};
 use serde_json::{Value, json};
 
 const ACCEPT: &str = "accept";
@@ -151,8 +151,14 @@ fn every_group_counts_beyond_the_size_limit_of_the_server_and_beyond_our_own() {
         let login = json!({"user": "alice@example.org", "client": "gateway"});
         let members = office.api.post("/api/v1/explain", &login)?;
         ensure!(members["groups"].as_array().map(Vec::len) == Some(600), "{members}");
+        office.slapd.add(&groups(600..601))?;
+        office.require("g0600")?;
+        office.expect("alice@example.org", PASSWORD, ACCEPT)?;
 
-        office.slapd.add(&groups(600..2_060))?;
+        // This account has no size limit. Otherwise slapd would compare each group with all that it has returned, which
+        // takes longer than a login may on a busy machine.
+        office.change(&json!({"account": SERVICE, "account_password": SERVICE_PASSWORD}))?;
+        office.slapd.add(&groups(601..2_060))?;
         office.require("g2058")?;
         refuse("strangers")?;
         office.expect("alice@example.org", PASSWORD, ACCEPT)?;
