@@ -150,8 +150,9 @@ fn run_all(arguments: &Arguments) -> Vec<Report> {
     })
 }
 
-/// A run takes a second or two. A run that hangs is a finding; one that merely gets no processor time is not.
-const PROCESSOR_PATIENCE: Duration = Duration::from_secs(60);
+/// A run can take half a minute of a slow processor. A run that hangs is a finding; one that merely gets no processor time
+/// is not.
+const PROCESSOR_PATIENCE: Duration = Duration::from_secs(180);
 const PATIENCE: Duration = Duration::from_secs(1_200);
 
 /// The processor time of all threads of a process: the first field of `schedstat` (proc(5)), in ns.
