@@ -10,6 +10,9 @@ use quorate_radius::{
 
 const SECRET: &[u8] = b"shared with the upstream";
 
+/// MS-MPPE-Encryption-Policy and MS-MPPE-Encryption-Types, of which a reply keeps only the last (RFC 2548 §4).
+const LINK_ENCRYPTION: [(u32, u8); 2] = [(311, 7), (311, 8)];
+
 pub fn run(attributes: &[u8]) -> bool {
     let request = request();
     let request = Packet::decode(&request).expect("a request");
@@ -39,8 +42,15 @@ pub fn run(attributes: &[u8]) -> bool {
 fn pass_on(received: &ReceivedReply, request: &Packet<'_>) {
     let (to, secret, mut reply) = (ReplyTo::of(request), SharedSecret::radsec(), Reply::accept());
     let parts = |it: &ReceivedAttribute| (it.vendor, it.kind, it.value.to_vec());
-    let mut added = Vec::from_iter(received.attributes.iter().take(100).map(parts));
-    added.retain(|(vendor, kind, value)| reply.try_add(&to, &secret, *vendor, *kind, value).is_ok());
+    let mut added: Vec<(u32, u8, Vec<u8>)> = Vec::new();
+    for (vendor, kind, value) in received.attributes.iter().take(100).map(parts) {
+        if reply.try_add(&to, &secret, vendor, kind, &value).is_ok() {
+            if LINK_ENCRYPTION.contains(&(vendor, kind)) {
+                added.retain(|earlier| (earlier.0, earlier.1) != (vendor, kind));
+            }
+            added.push((vendor, kind, value));
+        }
+    }
     let reply = reply.encode_signed(&to, &secret).expect("what was added fits");
     let again = ReceivedReply::verify(&Packet::decode(&reply).expect("a reply"), request, &secret).expect("signed");
     assert_eq!(Vec::from_iter(again.attributes[1..].iter().map(parts)), added);
@@ -67,5 +77,7 @@ pub fn seeds() -> Vec<Vec<u8>> {
             .expect("it fits");
     }
     // Without the header and the Message-Authenticator.
-    vec![reply.encode_signed(&to, &secret).expect("it fits").split_off(38)]
+    let usual = reply.encode_signed(&to, &secret).expect("it fits").split_off(38);
+    let repeated_policy = [26, 12, 0, 0, 1, 55, 7, 6, 0, 0, 0, 1].repeat(2);
+    vec![usual, repeated_policy]
 }
