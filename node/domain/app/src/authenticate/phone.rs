@@ -114,6 +114,8 @@ impl Authenticator {
         let begun = login.waits_since(awaited.asked_ms);
         let mut until = login.waits_until(begun, verdict_by);
         let mut applied = self.deps.replica.applied();
+        // A new evaluation has a later time of receipt, by which an approval that was already there may have expired.
+        let may_begin_anew = login.nas.is_some() && answer(&self.deps.state()).is_none();
         loop {
             applied.mark_unchanged();
             let says = answer(&self.deps.state());
@@ -127,9 +129,9 @@ impl Authenticator {
             }
             if is_over {
                 login.is_held.store(true, Ordering::Relaxed);
-                return match Instant::now() < verdict_by || login.nas.is_none() {
-                    true => Ok(says),
-                    false => Err(Interrupted::Waited(awaited.conversation)),
+                return match may_begin_anew && Instant::now() >= verdict_by {
+                    true => Err(Interrupted::Waited(awaited.conversation)),
+                    false => Ok(says),
                 };
             }
             if let Ok(Err(_)) = timeout_at(until, applied.changed()).await {

@@ -258,10 +258,7 @@ fn moment(subject: &Subject<'_>, token: &Token, used: Use) -> Moment {
 pub(super) fn moment_of_use(subject: &Subject<'_>, token: &Token, used: Use, sent: Option<&SentCode>) -> Moment {
     let at = |ms| Moment::new(ms, &subject.policy).after(sent);
     let now = at(subject.now_ms);
-    let has_expired = || match token.kind.code_kind() {
-        CodeKind::Totp => method::of_token(token).refuse(token, used, now) == Some(Reason::CodeExpired),
-        _ => sent.is_some_and(|sent| used == Use::Pending(sent.id) && sent.expires_ms <= subject.now_ms),
-    };
+    let has_expired = || method::of_token(token).refuse(token, used, now) == Some(Reason::CodeExpired);
     match subject.state.level() >= Level::FOURTH && has_expired() {
         true => at(subject.judged.received_ms.min(subject.now_ms)),
         false => now,

@@ -146,7 +146,7 @@ fn resume(state: &State, mut attempt: Attempt, opened: OpenedState, judge: impl 
     let outdated = outdated.or(is_over.then_some(Failure::Voided));
     let (renewal, enrolling) = (conversation.renewal.clone(), conversation.enrolling.clone());
     if attempt.client.shows_pictures() {
-        attempt.scan = Scan::of(state, conversation.id, attempt.now_ms);
+        attempt.scan = Scan::of(state, conversation.id, attempt.request.received_ms);
     }
     attempt.conversation = Some(conversation);
     approval::take_over(state, attempt, |attempt| match (outdated, enrolling, renewal) {

@@ -77,8 +77,8 @@ impl AwaitPhone {
     /// The phone's answer according to this state; none while it may still answer. The state must already contain the
     /// question.
     pub fn says(&self, state: &State) -> Option<PhoneVerdict> {
-        let now_ms = state.stamp().ms.max(self.asked.attempt.now_ms);
-        state.phone_says(self.asked.token.id, self.question, now_ms)
+        let received_ms = self.asked.attempt.request.received_ms;
+        verdict(state, self.asked.token.id, self.question, received_ms)
     }
 
     /// The question that the phone was asked.
@@ -110,6 +110,15 @@ impl AwaitPhone {
             PhoneVerdict::No => attempt.fail(Failure::PhoneDenied),
             PhoneVerdict::Nothing => attempt.fail(unanswered(&token)),
         }
+    }
+}
+
+/// A phone's answer for a packet that arrived at `received_ms`. An approval that has expired since then is passed on to
+/// the log, which decides whether it still counts.
+pub(super) fn verdict(state: &State, phone: TokenId, question: CodeId, received_ms: u64) -> Option<PhoneVerdict> {
+    match state.phone_says(phone, question, received_ms) {
+        None => state.phone_says(phone, question, state.stamp().ms),
+        known => known,
     }
 }
 

@@ -117,13 +117,13 @@ pub(super) struct Scan {
 
 impl Scan {
     /// None while the login has to wait.
-    pub fn of(state: &State, conversation: ConversationId, now_ms: u64) -> Option<Scan> {
+    pub fn of(state: &State, conversation: ConversationId, received_ms: u64) -> Option<Scan> {
         let dispatch = state.dispatch(QrOffer::request(conversation))?;
         Some(Scan {
             user: dispatch.user,
             phone: dispatch.token,
             question: dispatch.code,
-            says: state.phone_says(dispatch.token, dispatch.code, now_ms)?,
+            says: super::phone::verdict(state, dispatch.token, dispatch.code, received_ms)?,
         })
     }
 }
@@ -156,7 +156,7 @@ pub(super) fn resume(state: &State, mut attempt: Attempt, conversation: Conversa
     if conversation.client != attempt.client.id || state.challenge_scope() != Some(conversation.cluster) {
         return end(Reason::ConversationMismatch);
     }
-    let Some(scan) = Scan::of(state, conversation.id, attempt.now_ms) else {
+    let Some(scan) = Scan::of(state, conversation.id, attempt.request.received_ms) else {
         return match conversation.is_open_at(attempt.request.received_ms) {
             true => show(&attempt, conversation),
             false => end(Reason::ConversationExpired),

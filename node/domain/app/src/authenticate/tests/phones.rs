@@ -3,7 +3,7 @@
 
 use data_encoding::{HEXLOWER, HEXLOWER_PERMISSIVE};
 use quorate_core::phone::{self, Shown};
-use quorate_core::{PhoneAnswer, TokenId, TokenKind};
+use quorate_core::{Level, PhoneAnswer, TokenId, TokenKind};
 use quorate_seal::enrolment_proof;
 use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair};
@@ -222,6 +222,40 @@ async fn the_number_in_a_challenge_has_to_be_entered_on_the_phone() {
     }
     assert_eq!(outcomes, [Decision::ACCEPT, rejected(Reason::PhoneDenied)]);
     assert_eq!(gateway.user().code_failures, 1, "it counts as a wrong code");
+}
+
+#[tokio::test]
+async fn an_approval_that_expires_while_the_login_waits_is_accepted_from_level_4() {
+    let lifetime_ms = quorate_core::limits::QUESTION_MS;
+    for (level, age_ms, is_accepted) in [
+        (Level::THIRD, lifetime_ms - 1, false),
+        (Level::FOURTH, lifetime_ms - 1, true),
+        (Level::FOURTH, lifetime_ms, false),
+    ] {
+        let gateway = Gateway::new(INTERACTIVE).await;
+        gateway.world.raise_level_to(level);
+        let phone = Phone::enrolled(&gateway).await;
+        let (state, prompt) = challenge(gateway.ask("alice", &format!("{PASSWORD}push")).await);
+        let (_, number) = prompt.split_once("on your phone with ").unwrap();
+        let shown = phone.listen(gateway.world.clock.now_ms()).await.unwrap().unwrap();
+        phone.say(&shown, true, &number[..2]).await.unwrap();
+        gateway.world.clock.advance_ms(age_ms);
+        let mut packet = gateway.packet("alice", "", Some(&state));
+        packet.nas = Some(Arc::new(Nas(Duration::from_secs(5))));
+        gateway.world.clock.advance_ms(2_000);
+        // Another login moves the log's time past the expiry before the node looks at this one.
+        gateway.ask("alice", "wrong password 123456").await;
+        tokio::time::pause();
+        packet.received = Instant::now();
+        tokio::time::advance(limits::LOGIN_DEADLINE.saturating_sub(limits::PHONE_RESERVE)).await;
+        let decision = gateway.node.authenticate(packet).await.decision;
+        tokio::time::resume();
+        assert_eq!(
+            decision.is_accept(),
+            is_accepted,
+            "{level:?}, {age_ms} ms: {decision:?}"
+        );
+    }
 }
 
 #[tokio::test(start_paused = true)]
