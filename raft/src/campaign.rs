@@ -110,7 +110,8 @@ fn scattered(id: u64, draw: u64) -> u64 {
 /// Whether this node is fit to lead and does not lead yet.
 fn may_campaign(shared: &Shared) -> bool {
     let votes = shared.membership().voter_ids().any(|voter| voter == shared.id);
-    let in_time = shared.fence.is_anchored() && shared.fence.standing().in_time;
+    let clock = shared.fence.standing();
+    let in_time = clock.in_time && clock.ahead_ms.is_some();
     let last = shared.log.last();
     #[cfg(feature = "mutants")]
     let last = claimed(last);

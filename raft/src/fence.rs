@@ -135,11 +135,6 @@ impl Fence {
         }
     }
 
-    /// Whether the cluster's time is known.
-    pub fn is_anchored(&self) -> bool {
-        self.standing().ahead_ms.is_some()
-    }
-
     pub fn standing(&self) -> ClockStatus {
         let Some(anchor) = *self.anchor.lock() else {
             return ClockStatus::UNKNOWN;
@@ -231,7 +226,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_clock_that_jumps_is_noticed_without_anybody_else() {
         let (watch, fence) = fence(1_000_000);
-        assert!(fence.standing().in_time && !fence.is_anchored());
+        assert_eq!(fence.standing(), ClockStatus::UNKNOWN);
         fence.compare(vec![1_000_010, 999_990, 1_000_000], 3);
         watch.0.fetch_add(3_600_000, Ordering::Relaxed);
         // Only one other clock is left, and two clocks alone do not show which is wrong.
@@ -294,7 +289,7 @@ mod tests {
             pass_alone(100).await;
         }
         assert_eq!(fence.standing(), ClockStatus::UNKNOWN);
-        assert!(!fence.is_anchored() && fence.stamp_ms() < 1_020_000);
+        assert!(fence.stamp_ms() < 1_020_000);
 
         watch.0.fetch_add(30_000, Ordering::Relaxed);
         assert!(!fence.standing().in_time, "the pause does not explain this jump");
