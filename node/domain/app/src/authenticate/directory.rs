@@ -9,7 +9,7 @@ use std::sync::atomic::Ordering;
 
 use quorate_chap::Response;
 use quorate_core::login::{CheckPassword, DirectoryVerdict};
-use quorate_core::{Directory, Failure, Level, Reason, Role, State};
+use quorate_core::{Directory, Failure, Level, Role, State};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -53,7 +53,7 @@ impl Authenticator {
         }
         if !self.may_guess_at_directory(login) {
             login.checks.lock().skipped += 1;
-            return Err(Interrupted::RejectedLocally(Reason::OverBudget));
+            return Err(Interrupted::OverBudget);
         }
         let password = Zeroizing::new(typed.to_owned());
         let deadline = match check.recalled().filter(|_| login.response().is_none()) {

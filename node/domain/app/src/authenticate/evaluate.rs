@@ -25,8 +25,8 @@ use crate::sessions::WelcomeLink;
 /// Why an evaluation ends before the conversation has an answer.
 pub(super) enum Interrupted {
     Silent(Silence),
-    /// The login is rejected without a log entry of its own.
-    RejectedLocally(Reason),
+    /// Too many logins have failed, so this one is rejected without a log entry of its own.
+    OverBudget,
     /// The state has changed since the evaluation started. The local state is up to date again.
     StateChanged,
     /// The login has waited for a phone or an upstream for longer than a verdict may take. To end, this conversation has to be

@@ -264,8 +264,8 @@ impl Authenticator {
             answer = match self.evaluate(login).await {
                 Ok(answer) => answer,
                 Err(Interrupted::Silent(cause)) => Answer::silent(cause),
-                Err(Interrupted::RejectedLocally(reason)) => {
-                    Box::pin(self.reject_locally(login, reason, None, Instant::now())).await
+                Err(Interrupted::OverBudget) => {
+                    Box::pin(self.reject_locally(login, quorate_core::Reason::OverBudget, None, Instant::now())).await
                 }
                 Err(Interrupted::StateChanged) => continue,
                 Err(Interrupted::Waited(conversation)) => {
