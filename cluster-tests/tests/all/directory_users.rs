@@ -1,5 +1,5 @@
-//! Groups, names and accounts of OpenLDAP users, as a gateway sees them. The service account has the server's default
-//! size limit.
+//! Groups, names and accounts of OpenLDAP users, as a gateway sees them. Unless a test changes it, the service account
+//! has the server's default size limit.
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::http::{Client, Request};

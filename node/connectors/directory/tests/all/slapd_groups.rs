@@ -1,8 +1,8 @@
 //! Against OpenLDAP: nested groups, cycles, members by distinguished name and by login name.
 use std::time::Duration;
 
-use crate::support::{settings, slapd, soon};
-use quorate_directories::{SUFFIX, Slapd};
+use crate::support::{secret, settings, slapd, soon};
+use quorate_directories::{PASSWORD, SUFFIX, Slapd, person};
 use quorate_directory::{Directory, Groups, Kind, MemberFormat, Person};
 
 fn group(name: &str, members: &[&str]) -> String {
@@ -61,6 +61,21 @@ async fn a_deep_chain_is_cut_and_marked_as_cut() {
     let person = directory.find("p1", soon()).await.unwrap();
     assert_eq!(person.groups.len(), quorate_directory::limits::GROUP_DEPTH_MAX);
     assert!(person.groups_are_cut);
+}
+
+#[tokio::test]
+async fn groups_beyond_twice_the_servers_size_limit_are_found() {
+    let (authority, slapd) = slapd();
+    slapd.add(&person("reader", "")).unwrap();
+    let groups = (0..1_010).map(|number| group(&format!("g{number}"), &["uid=reader,ou=people"]));
+    slapd.add(&groups.collect::<String>()).unwrap();
+    // Unlike the service account, a user gets at most 500 entries from a search.
+    let mut limited = settings(&authority, &[&slapd]);
+    limited.account.name = format!("uid=reader,ou=people,{SUFFIX}");
+    limited.account.password = secret(PASSWORD);
+    limited.groups.as_mut().unwrap().nested = false;
+    let reader = Directory::new(limited).unwrap().find("reader", soon()).await.unwrap();
+    assert_eq!((reader.groups.len(), reader.groups_are_cut), (1_010, false));
 }
 
 #[tokio::test]
