@@ -6,14 +6,13 @@
 use std::{thread, time::Duration};
 
 use anyhow::{Result, ensure};
-use cluster_tests::wire::{Request, Secret};
-use cluster_tests::{Cluster, Node, cluster::SECRET};
+use cluster_tests::{Cluster, Node, cluster::SECRET, wire::Secret};
 
 use crate::endurance::load::{Load, repeat_all, require_served};
 use crate::endurance::mix;
 use crate::generator::{self, LOST_AFTER, Pace};
-use crate::risk::rate::{address, enforce};
-use crate::{magazine::Magazine, site::Site};
+use crate::risk::rate::{enforce, logins_with_addresses};
+use crate::site::Site;
 
 /// As a multiple of the rates of `endurance`. Two processors can still serve that with an instrumented program.
 const SCALE: f64 = 5.0;
@@ -50,13 +49,8 @@ fn bursts(cluster: &Cluster) -> Result<Load<'_>> {
     let (mut users, secret) = (cluster.add_users("burst", BURST_USERS)?, Secret::new(SECRET));
     Ok(Load::new("RADIUS bursts", BURSTS_PER_SECOND, move |number| {
         let first = number * BURST_LOGINS % BURST_USERS;
-        let mut requests = Vec::new();
-        for (place, user) in (first as u32..).zip(&mut users[first..][..BURST_LOGINS]) {
-            let Some((_, code)) = user.fresh_code() else { continue };
-            let (id, from) = (requests.len() as u8, address(place, 0).into());
-            requests.push(Request::calling_from(&secret, id, &user.name, code.as_bytes(), from));
-        }
-        let (logins, pace) = (Magazine::of(requests), Pace::Closed { in_flight: 100 });
+        let logins = logins_with_addresses((first as u32..).zip(&mut users[first..][..BURST_LOGINS]), 0);
+        let pace = Pace::Closed { in_flight: 100 };
         let (source, servers) = (cluster.sources.passcode, cluster.servers());
         let outcome = generator::fire(&logins, &secret, source, &servers, pace, LOST_AFTER)?;
         ensure!(outcome.refused + outcome.lost == 0, "logins were refused or lost");

@@ -8,7 +8,7 @@ use std::{net::Ipv4Addr, time::Duration};
 
 use anyhow::{Result, ensure};
 use cluster_tests::wire::{Request, Secret};
-use cluster_tests::{Cluster, cluster::SECRET, users};
+use cluster_tests::{Cluster, Person, cluster::SECRET, users};
 use serde_json::json;
 
 use crate::rounds::{Figures, compare};
@@ -44,20 +44,20 @@ pub fn enforce(cluster: &Cluster) -> Result<()> {
 }
 
 fn with_passcodes(armed: &mut Armed, round: u8) -> Result<Figures> {
-    let secret = Secret::new(SECRET);
     armed.wait_for_codes(armed.people.len());
-    let requests = (0..).zip(&mut armed.people).map(|(user, person)| {
-        let code = person.code();
-        Request::calling_from(
-            &secret,
-            user as u8,
-            &person.name,
-            code.as_bytes(),
-            address(user, round.into()).into(),
-        )
-    });
-    let magazine = Magazine::of(requests.collect());
+    let magazine = logins_with_addresses((0..).zip(&mut armed.people), round);
     armed.round(|armed| armed.fire_all(&magazine))
+}
+
+/// A login for each of these numbered users. A few in a million are left out, because their next code equals a used one.
+pub fn logins_with_addresses<'a>(users: impl Iterator<Item = (u32, &'a mut Person)>, round: u8) -> Magazine {
+    let (secret, mut requests) = (Secret::new(SECRET), Vec::new());
+    for (number, user) in users {
+        let Some((_, code)) = user.fresh_code() else { continue };
+        let (id, from) = (requests.len() as u8, address(number, round.into()).into());
+        requests.push(Request::calling_from(&secret, id, &user.name, code.as_bytes(), from));
+    }
+    Magazine::of(requests)
 }
 
 /// Each round has its own share of the users, whose addresses follow those of the last round with passcodes.
@@ -69,7 +69,7 @@ fn with_passwords(armed: &mut Armed, round: u8, rounds: u8) -> Result<Figures> {
 }
 
 /// The Calling-Station-Id, in 80.0.0.0/4. A fifth of the users have a new one in each round.
-pub fn address(user: u32, round: u32) -> Ipv4Addr {
+fn address(user: u32, round: u32) -> Ipv4Addr {
     let lease = (user + round) / 5;
     Ipv4Addr::from_bits(80 << 24 | user.wrapping_mul(0x9e37_79b9).wrapping_add(lease << 4) >> 4)
 }
