@@ -227,10 +227,10 @@ async fn the_number_in_a_challenge_has_to_be_entered_on_the_phone() {
 #[tokio::test]
 async fn an_approval_that_expires_while_the_login_waits_is_accepted_from_level_4() {
     let lifetime_ms = quorate_core::limits::QUESTION_MS;
-    for (level, age_ms, is_accepted) in [
-        (Level::THIRD, lifetime_ms - 1, false),
-        (Level::FOURTH, lifetime_ms - 1, true),
-        (Level::FOURTH, lifetime_ms, false),
+    for (level, age_ms, expected) in [
+        (Level::THIRD, lifetime_ms - 1, rejected(Reason::CodeExpired)),
+        (Level::FOURTH, lifetime_ms - 1, Decision::ACCEPT),
+        (Level::FOURTH, lifetime_ms, rejected(Reason::PhoneSilent)),
     ] {
         let gateway = Gateway::new(INTERACTIVE).await;
         gateway.world.raise_level_to(level);
@@ -250,11 +250,7 @@ async fn an_approval_that_expires_while_the_login_waits_is_accepted_from_level_4
         tokio::time::advance(limits::LOGIN_DEADLINE.saturating_sub(limits::PHONE_RESERVE)).await;
         let decision = gateway.node.authenticate(packet).await.decision;
         tokio::time::resume();
-        assert_eq!(
-            decision.is_accept(),
-            is_accepted,
-            "{level:?}, {age_ms} ms: {decision:?}"
-        );
+        assert_eq!(decision, expected, "{level:?}, {age_ms} ms");
     }
 }
 
