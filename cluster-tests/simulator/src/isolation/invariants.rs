@@ -42,7 +42,12 @@ pub fn check(outage: &Outage, logins: &[Login], users: &[UserId], audit: &[Audit
     }));
     let began_ms = isolation_is_bounded(outage, &recorded, &acts).context("isolation_is_bounded")?;
     let reused = codes_in_isolation(outage, began_ms, &recorded).context("codes_in_isolation")?;
-    reuse_is_reported(outage, &reused, users, &acts).context("reuse_is_reported")?;
+    ensure!(
+        reused.contains(&ON_BOTH_SIDES) == (outage.level == IsolationLevel::Totp),
+        "codes_in_isolation: it began at {began_ms} ms, and the code that was sent to both sides got {:?}",
+        Vec::from_iter(logins.iter().filter(|login| login.user == ON_BOTH_SIDES))
+    );
+    reuse_is_reported(&reused, users, &acts).context("reuse_is_reported")?;
     guesses_are_limited(&recorded).context("guesses_are_limited")
 }
 
@@ -131,12 +136,7 @@ fn codes_in_isolation(outage: &Outage, began_ms: u64, recorded: &[Recorded<'_>])
 }
 
 /// The audit reports each code that both sides have accepted, and no other.
-fn reuse_is_reported(
-    outage: &Outage,
-    reused: &[usize],
-    users: &[UserId],
-    acts: &[(&IsolationAct, Option<Isolated>)],
-) -> Result<()> {
+fn reuse_is_reported(reused: &[usize], users: &[UserId], acts: &[(&IsolationAct, Option<Isolated>)]) -> Result<()> {
     let mut reported = Vec::from_iter(acts.iter().filter_map(|(act, _)| match act {
         IsolationAct::CodeReused { user, .. } => users.iter().position(|it| it == user),
         _ => None,
@@ -145,10 +145,6 @@ fn reuse_is_reported(
     ensure!(
         reported == reused,
         "codes of the users {reused:?} were reused, and {reported:?} are reported"
-    );
-    ensure!(
-        reused.contains(&ON_BOTH_SIDES) == (outage.level == IsolationLevel::Totp),
-        "the code that was sent to both sides has the wrong result"
     );
     Ok(())
 }

@@ -266,7 +266,9 @@ impl Run {
     fn until_serving(&mut self) -> Result<()> {
         self.until("isolation_serves: the site does not serve", |run| {
             run.host(run.site).parts().is_some_and(|it| it.isolator.is_serving())
-        })
+        })?;
+        // A login from the millisecond of the switch gets no answer, because it may have arrived before the switch.
+        self.tick()
     }
 
     fn until(&mut self, otherwise: &str, holds: impl Fn(&Self) -> bool) -> Result<()> {
