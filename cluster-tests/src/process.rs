@@ -143,6 +143,8 @@ pub fn end_of(child: &Child) -> Option<String> {
 pub struct Usage {
     pub processor: Duration,
     pub resident_bytes: u64,
+    /// The resident memory without pages of files, which the kernel loads and drops as it sees fit.
+    pub anonymous_bytes: u64,
     pub peak_bytes: u64,
 }
 
@@ -160,6 +162,7 @@ impl Usage {
         Ok(Self {
             processor,
             resident_bytes: kilobytes(&status, "VmRSS:"),
+            anonymous_bytes: kilobytes(&status, "RssAnon:"),
             peak_bytes: kilobytes(&status, "VmHWM:"),
         })
     }

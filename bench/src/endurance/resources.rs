@@ -87,7 +87,7 @@ fn row<'a>(name: &str, values: impl IntoIterator<Item = &'a f64>) -> Vec<String>
 
 fn measure(node: &Node) -> Result<Sample> {
     let pid = node.pid()?;
-    let memory = Usage::of(pid)?.resident_bytes as f64 / 1e6;
+    let memory = Usage::of(pid)?.anonymous_bytes as f64 / 1e6;
     let descriptors = fs::read_dir(format!("/proc/{pid}/fd"))?.count() as f64;
     let [mut log, mut snapshots, mut statistics, mut other] = [0.0; 4];
     for entry in fs::read_dir(node.data_dir())? {
