@@ -21,6 +21,9 @@ pub const VOTER: Duration = Duration::from_secs(60);
 /// For a node that was cut off to serve in isolation, which takes 30 s.
 pub const ISOLATION: Duration = Duration::from_secs(90);
 
+/// For the next TOTP code of a user, which takes up to 30 s.
+pub const CODE: Duration = Duration::from_secs(60);
+
 /// For a balancer to start, which may be a machine in software emulation.
 pub const BOOT: Duration = Duration::from_secs(180);
 

@@ -51,26 +51,25 @@ impl Shop {
     }
 
     /// Does `work` during the load. Fails if a login does.
-    pub fn under_load(&self, mut people: Vec<Person>, work: impl FnOnce(Accepted<'_>) -> Result<()>) -> Result<()> {
+    pub fn under_load(&self, people: Vec<Person>, work: impl FnOnce(Accepted<'_>) -> Result<()>) -> Result<()> {
         wait::until_ok("an answer through the balancer", limits::READY, || {
-            self.ask(Request::get("/readyz"), "true")
+            self.ask(|| Request::get("/readyz"), "true")
         })?;
+        let users = &Vec::from_iter(people.into_iter().map(Mutex::new));
         let account = Mutex::new(Account::default());
         let account = || account.lock().expect("no holder panics");
         let worked = thread::scope(|scope| {
             let (_working, ended) = mpsc::channel::<()>();
             scope.spawn(move || {
                 let mut due = Instant::now();
-                for at in (0..people.len()).cycle() {
+                for user in users.iter().cycle() {
                     due += Duration::from_secs(1) / LOGINS_PER_SECOND;
                     let pause = due.saturating_duration_since(Instant::now());
                     if ended.recv_timeout(pause) != Err(RecvTimeoutError::Timeout) {
                         return;
                     }
-                    let code = people[at].code();
-                    let login = Request::post("/api/v1/logins").json(&json!({"user": people[at].name, "typed": code}));
                     account().sent += 1;
-                    scope.spawn(move || match self.ask(login, "\"accepted\"") {
+                    scope.spawn(move || match self.log_in(user) {
                         Ok(()) => account().latencies.push(due.elapsed()),
                         Err(error) => account().lost.push(error.to_string()),
                     });
@@ -81,11 +80,25 @@ impl Shop {
         worked.and(rolling::none_failed(&account()))
     }
 
-    fn ask(&self, request: Request, expected: &str) -> Result<()> {
+    /// On a busy machine, a login can wait for a connection for longer than a code is valid, so the code is made last.
+    /// The lock keeps a user's later code from overtaking an earlier one, which would make that invalid.
+    fn log_in(&self, user: &Mutex<Person>) -> Result<()> {
+        let mut user = user.lock().expect("no holder panics");
+        wait::until("an unused code", limits::CODE, || {
+            (user.fresh_codes() > 0).then_some(())
+        })?;
+        let request = || {
+            let code = user.code();
+            Request::post("/api/v1/logins").json(&json!({"user": user.name, "typed": code}))
+        };
+        self.ask(request, "\"accepted\"")
+    }
+
+    fn ask(&self, request: impl FnOnce() -> Request, expected: &str) -> Result<()> {
         let pool = || self.idle.lock().expect("no holder panics");
         let filled = self.returned.wait_while(pool(), |idle| idle.is_empty());
         let idle = filled.expect("no holder panics").pop_front().flatten();
-        let (kept, result) = match self.exchange(idle, request, expected) {
+        let (kept, result) = match self.exchange(idle, request(), expected) {
             Ok(connection) => (Some(connection), Ok(())),
             Err(error) => (None, Err(error)),
         };
