@@ -6,7 +6,8 @@ use std::sync::mpsc::{Receiver, channel};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::http::{Pairs, Request, respond};
-use cluster_tests::{Cluster, Node, limits::READY, process, wait, with_cluster};
+use cluster_tests::limits::{CHORE, READY};
+use cluster_tests::{Cluster, Node, process, wait, with_cluster};
 use quorate_gateways::{Certificates, tls_in_front_of};
 use serde_json::{Value, json};
 
@@ -22,8 +23,11 @@ fn is_listed(node: &Node, address: &str) -> Result<bool> {
     Ok(look_up(node, address)?["lists"] == json!(["tor"]))
 }
 
+/// A node loads address data at low priority.
 fn until_listed(node: &Node, address: &str) -> Result<()> {
-    wait::until_true(address, READY, || is_listed(node, address))
+    wait::for_command(address, CHORE, || {
+        is_listed(node, address)?.then_some(()).context("not listed")
+    })
 }
 
 fn doctor_says(node: &Node, words: &[&str]) -> Result<()> {
