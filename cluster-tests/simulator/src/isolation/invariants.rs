@@ -42,11 +42,6 @@ pub fn check(outage: &Outage, logins: &[Login], users: &[UserId], audit: &[Audit
     }));
     let began_ms = isolation_is_bounded(outage, &recorded, &acts).context("isolation_is_bounded")?;
     let reused = codes_in_isolation(outage, began_ms, &recorded).context("codes_in_isolation")?;
-    ensure!(
-        reused.contains(&ON_BOTH_SIDES) == (outage.level == IsolationLevel::Totp),
-        "codes_in_isolation: it began at {began_ms} ms, and the code that was sent to both sides got {:?}",
-        Vec::from_iter(logins.iter().filter(|login| login.user == ON_BOTH_SIDES))
-    );
     reuse_is_reported(&reused, users, &acts).context("reuse_is_reported")?;
     guesses_are_limited(&recorded).context("guesses_are_limited")
 }
@@ -132,7 +127,13 @@ fn codes_in_isolation(outage: &Outage, began_ms: u64, recorded: &[Recorded<'_>])
         ensure!(*count == 1, "the code of {login:?} was accepted twice on one side");
     }
     let reused = accepted.into_iter().filter(|(_, counts)| *counts == [1, 1]);
-    Ok(reused.map(|((user, _), _)| user).collect())
+    let reused = Vec::from_iter(reused.map(|((user, _), _)| user));
+    ensure!(
+        reused.contains(&ON_BOTH_SIDES) == (outage.level == IsolationLevel::Totp),
+        "it began at {began_ms} ms, and the code that was sent to both sides has the records {:?}",
+        Vec::from_iter(recorded.iter().filter(|it| it.login.user == ON_BOTH_SIDES))
+    );
+    Ok(reused)
 }
 
 /// The audit reports each code that both sides have accepted, and no other.
