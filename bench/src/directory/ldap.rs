@@ -176,7 +176,10 @@ impl Bench {
     /// Password and code in one field: one packet, one bind, one command in the log.
     fn with_codes(&mut self, people: &mut [Person], pace: Pace, lasts: Duration) -> Result<f64> {
         let twice = (0..people.len()).chain(0..people.len());
-        let magazine = self.sign(twice.map(|at| (people[at].name.clone(), format!("{PASSWORD}{}", people[at].code()))));
+        let magazine = self.sign(twice.filter_map(|at| {
+            let (_, code) = people[at].fresh_code()?;
+            Some((people[at].name.clone(), format!("{PASSWORD}{code}")))
+        }));
         self.measure("password and code", pace, |bench| {
             bench.fire(&magazine, ONE_FIELD, pace, lasts)
         })
