@@ -65,9 +65,14 @@ impl FakeClock {
         Ok(clock)
     }
 
-    /// The environment variables that make a process use this clock.
-    pub fn environment(&self) -> impl Iterator<Item = (&str, &str)> {
-        self.environment.iter().map(|(name, value)| (*name, &value[..]))
+    /// The words to put before a command, so that it uses this clock.
+    ///
+    /// The library ends a process if the file for its process ID exists. [`FakeClock::tidy`] does not prevent that,
+    /// because the child of a killed node can create the file again.
+    pub fn command_prefix(&self) -> impl Iterator<Item = String> {
+        let shell = ["sh", "-c", r#"rm -f /dev/shm/faketime_shm_$$; exec env "$@""#, "sh"];
+        let variables = self.environment.iter().map(|(name, value)| format!("{name}={value}"));
+        shell.into_iter().map(String::from).chain(variables)
     }
 
     /// From now on, the clock is ahead by this much.
@@ -107,5 +112,25 @@ impl FakeClock {
         fs::write(&new, shift)
             .and_then(|()| fs::rename(&new, &self.file))
             .context("cannot set a node's clock")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::process::Command;
+
+    use super::*;
+    use crate::process;
+
+    #[test]
+    fn a_file_left_under_the_same_process_id_does_not_prevent_a_start() -> Result<()> {
+        let home = tempfile::tempdir()?;
+        let clock = FakeClock::new(home.path(), Clocks::Realtime)?;
+        clock.write("2001-02-03 04:05:06")?;
+        let mut command = Command::new("sh");
+        command.args(["-c", r#"touch /dev/shm/faketime_shm_$$; exec "$@""#, "sh"]);
+        command.args(clock.command_prefix()).args(["date", "+%F"]);
+        assert_eq!(process::succeed(command)?, "2001-02-03\n");
+        Ok(())
     }
 }

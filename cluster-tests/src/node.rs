@@ -11,7 +11,7 @@ use rustix::process::Signal;
 use serde_json::Value;
 
 use crate::api::{Answer, Api};
-use crate::{Expect, disk::Disk, faketime::FakeClock, limits, ports, process, radclient, wait};
+use crate::{Expect, disk::Disk, faketime::FakeClock, limits, ports, process, radclient, released, wait};
 
 /// A node under test. Its process is killed when this is dropped.
 pub struct Node {
@@ -127,15 +127,13 @@ impl Node {
     }
 
     /// The same with this clock, which only `quorate` gets, and not the programs that start it.
-    fn command_by(&self, clock: Option<&FakeClock>, arguments: &[&str]) -> Result<Command> {
+    pub fn command_by(&self, clock: Option<&FakeClock>, arguments: &[&str]) -> Result<Command> {
         let mut words: Vec<OsString> = Vec::new();
         if let Some(namespace) = &self.namespace {
             words.extend(["ip", "netns", "exec", namespace].map(OsString::from));
         }
         if let Some(clock) = clock {
-            words.push("env".into());
-            let variables = clock.environment();
-            words.extend(variables.map(|(name, value)| format!("{name}={value}").into()));
+            words.extend(clock.command_prefix().map(OsString::from));
         }
         words.push(match &self.program {
             Some(program) => program.into(),
@@ -202,6 +200,9 @@ impl Node {
         if self.child.is_some() {
             bail!("{} is running already", self.name);
         }
+        if let Some(program) = &self.program {
+            released::prevent_port_race(program, &self.data_dir())?;
+        }
         let mut log = File::options().create(true).append(true).open(self.log_file())?;
         writeln!(log, "--- started by the test")?;
         let mut command = self.command_by(self.clock.as_ref(), &["run"])?;
@@ -232,7 +233,11 @@ impl Node {
             Ok(None)
         })?;
         match end {
-            Some(end) => bail!("{} ended with {end} before it was ready", self.name),
+            Some(end) => bail!(
+                "{} ended with {end} before it was ready:\n{}",
+                self.name,
+                self.log_tail()
+            ),
             None => Ok(()),
         }
     }

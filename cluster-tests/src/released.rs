@@ -1,6 +1,7 @@
 //! The released versions that this one has to work with: their programs, and specimens of what they stored.
 
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
 use crate::optional;
 
@@ -42,13 +43,29 @@ pub const CURRENT_LEVEL: u64 = 4;
 impl Release {
     /// Its program, which `ops/dev/released` provides. A test that does not get it is [`optional`].
     pub fn program(self) -> Option<PathBuf> {
-        let Self { commit, version, .. } = self;
+        let version = self.version;
         let what = format!("the program of release {version}, which ops/dev/released --build builds");
-        optional::find(&format!("released/{commit}/quorate"), &what)
+        optional::find(&self.path(), &what)
+    }
+
+    /// The path of its program below `target`.
+    fn path(self) -> String {
+        format!("released/{}/quorate", self.commit)
     }
 
     /// The archive of its specimen.
     pub fn specimen(self) -> PathBuf {
         Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("released/{}.tar.gz", self.commit))
     }
+}
+
+/// Prevents a race in release 0.2, which makes about one restart in a thousand fail with "the port is used by another
+/// process". The child process that checks existing statistics can inherit the socket that probes the RADIUS port.
+/// Without statistics there is no such child, and the node rebuilds them from its audit log.
+pub(crate) fn prevent_port_race(program: &Path, data_dir: &Path) -> io::Result<()> {
+    let statistics = data_dir.join("statistics");
+    if program.ends_with(V0_2.path()) && statistics.exists() {
+        fs::remove_dir_all(statistics)?;
+    }
+    Ok(())
 }

@@ -88,8 +88,7 @@ fn a_wrong_clock_is_named(node: &Node, join: &[&str]) -> Result<()> {
         (2_000, "expired by this machine's clock"),
     ] {
         clock.ahead(Duration::from_secs(hours * 3_600))?;
-        let mut command = node.command(join)?;
-        command.envs(clock.environment());
+        let command = node.command_by(Some(&clock), join)?;
         process::words(&process::finish(command)?).must_have([words])?;
     }
     Ok(())

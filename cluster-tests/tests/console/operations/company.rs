@@ -107,9 +107,7 @@ impl Company {
             let clock = FakeClock::new(&node.home, Clocks::Realtime)?;
             clock.behind(Duration::from_secs(ago * DAY_S))?;
             if ago == days_ago[0] {
-                let mut init = node.command(&["init"])?;
-                init.envs(clock.environment());
-                process::succeed(init)?;
+                process::succeed(node.command_by(Some(&clock), &["init"])?)?;
             }
             node.clock = Some(clock);
             self.cluster.restart(0)?;
