@@ -30,8 +30,11 @@ pub const BOOT: Duration = Duration::from_secs(180);
 /// For a process to exit on request, before it is killed.
 pub const STOP: Duration = Duration::from_secs(15);
 
-/// For one command of the CLI. Importing 50,000 users can take over a minute in a development build.
-pub const COMMAND: Duration = Duration::from_secs(180);
+/// For one command of the CLI.
+pub const COMMAND: Duration = Duration::from_secs(60);
+
+/// For an import of 50,000 users, which can take over a minute in a development build.
+pub const LARGE_IMPORT: Duration = Duration::from_secs(180);
 
 /// For a page of the console to show something, which may need an election first.
 pub const PAGE: Duration = Duration::from_secs(20);

@@ -39,11 +39,16 @@ pub fn finish(command: Command) -> Result<Output> {
 }
 
 /// The same, with bytes on its standard input. They must fit into a pipe's buffer.
-pub fn finish_with_input(mut command: Command, input: Option<&[u8]>) -> Result<Output> {
+pub fn finish_with_input(command: Command, input: Option<&[u8]>) -> Result<Output> {
+    finish_within(limits::COMMAND, command, input)
+}
+
+/// The same with another time limit.
+pub fn finish_within(limit: Duration, mut command: Command, input: Option<&[u8]>) -> Result<Output> {
     let child = spawn(&mut command, input)?;
     let (pid, (sender, ended)) = (child.id(), mpsc::channel());
     std::thread::spawn(move || sender.send(child.wait_with_output()));
-    if let Ok(output) = ended.recv_timeout(limits::COMMAND) {
+    if let Ok(output) = ended.recv_timeout(limit) {
         return Ok(output?);
     }
     signal(pid, Signal::KILL)?;

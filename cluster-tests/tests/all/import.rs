@@ -4,7 +4,7 @@ use std::process::{Command, Stdio};
 use std::{fs, os::unix::fs::PermissionsExt};
 
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{Expect, Node, otp, repository, with_cluster};
+use cluster_tests::{Expect, Node, limits, otp, process, repository, with_cluster};
 use serde_json::{Value, json};
 
 /// The seed of RFC 6238's test vectors, which all these files use.
@@ -116,17 +116,15 @@ fn an_invalid_row_50_001_is_named_and_nothing_is_written() {
         (1..=51_000).for_each(|row| text += &format!("{},staff\n", name(row)));
         fs::write(&file, text)?;
         let file = file.to_string_lossy().into_owned();
-        for look in [
-            &["import", "--json", "--dry-run", &file][..],
-            &["import", "--json", &file],
-        ] {
-            let refused = node.try_quorate(look)?;
-            ensure!(
-                refused.status.code() == Some(3),
-                "{}",
-                String::from_utf8_lossy(&refused.stderr)
-            );
-            let report: Value = serde_json::from_slice(&refused.stdout)?;
+        let import = |options: &[&str], code: i32| -> Result<Value> {
+            let command = node.command(&[&["import", "--json", &file], options].concat())?;
+            let output = process::finish_within(limits::LARGE_IMPORT, command, None)?;
+            let (status, errors) = (output.status, String::from_utf8_lossy(&output.stderr));
+            ensure!(status.code() == Some(code), "{status}: {errors}");
+            Ok(serde_json::from_slice(&output.stdout)?)
+        };
+        for options in [&["--dry-run"][..], &[]] {
+            let report = import(options, 3)?;
             let rows = report["rows"].as_array().context("no rows")?;
             let wrong: Vec<&Value> = rows.iter().filter(|row| row["outcome"] == "wrong").collect();
             ensure!(rows.len() == 51_000 && wrong.len() == 1, "{wrong:?}");
@@ -136,9 +134,9 @@ fn an_invalid_row_50_001_is_named_and_nothing_is_written() {
                 "a refused import wrote something"
             );
         }
-        let taken = node.json(&["import", "--json", "--partial", &file])?;
+        let taken = import(&["--partial"], 0)?;
         ensure!(taken["users_created"] == 50_999 && taken["rows_wrong"] == 1, "{taken}");
-        let again = node.json(&["import", "--json", "--partial", &file])?;
+        let again = import(&["--partial"], 0)?;
         again.must_have(json!({"users_created": 0, "users_there_before": 51_000}))?;
         Ok(())
     });
