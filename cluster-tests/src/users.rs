@@ -62,12 +62,21 @@ impl Person {
     }
 
     fn fresh_code_at(&mut self, now: u64) -> Option<(u64, String)> {
-        let (step, code) = (now.max(self.given + 1)..=now + 1)
-            .map(|step| (step, otp::code(&self.seed, step)))
-            .find(|(step, code)| !self.may_be_used(*step, code))?;
+        let (step, code) = self.next_code_at(now)?;
         self.given = step;
         self.given_code.clone_from(&code);
         Some((step, code))
+    }
+
+    /// Whether [`Person::fresh_code`] would return a code now.
+    pub fn has_fresh_code(&self) -> bool {
+        self.next_code_at(otp::timestep()).is_some()
+    }
+
+    fn next_code_at(&self, now: u64) -> Option<(u64, String)> {
+        (now.max(self.given + 1)..=now + 1)
+            .map(|step| (step, otp::code(&self.seed, step)))
+            .find(|(step, code)| !self.may_be_used(*step, code))
     }
 
     /// One code in a million equals that of a given other timestep. The server then uses up the later timestep and all

@@ -84,9 +84,7 @@ impl Shop {
     /// The lock keeps a user's later code from overtaking an earlier one, which would make that invalid.
     fn log_in(&self, user: &Mutex<Person>) -> Result<()> {
         let mut user = user.lock().expect("no holder panics");
-        wait::until("an unused code", limits::CODE, || {
-            (user.fresh_codes() > 0).then_some(())
-        })?;
+        wait::until_true("an unused code", limits::CODE, || Ok(user.has_fresh_code()))?;
         let request = || {
             let code = user.code();
             Request::post("/api/v1/logins").json(&json!({"user": user.name, "typed": code}))
