@@ -41,7 +41,7 @@ pub fn check(outage: &Outage, logins: &[Login], users: &[UserId], audit: &[Audit
         _ => None,
     }));
     let began_ms = isolation_is_bounded(outage, &recorded, &acts).context("isolation_is_bounded")?;
-    let reused = codes_in_isolation(outage, began_ms, &recorded).context("codes_in_isolation")?;
+    let reused = codes_in_isolation(outage, began_ms, logins, &recorded).context("codes_in_isolation")?;
     reuse_is_reported(&reused, users, &acts).context("reuse_is_reported")?;
     guesses_are_limited(&recorded).context("guesses_are_limited")
 }
@@ -114,7 +114,12 @@ fn isolation_is_bounded(
 
 /// At level 1, the site accepts no code. At level 2, it accepts TOTP codes from after the start, once each. The cluster
 /// accepts each code once. Returns the user of each code that both sides have accepted.
-fn codes_in_isolation(outage: &Outage, began_ms: u64, recorded: &[Recorded<'_>]) -> Result<Vec<usize>> {
+fn codes_in_isolation(
+    outage: &Outage,
+    began_ms: u64,
+    logins: &[Login],
+    recorded: &[Recorded<'_>],
+) -> Result<Vec<usize>> {
     let mut accepted: BTreeMap<(usize, u64), [u32; 2]> = BTreeMap::new();
     for Recorded { login, isolated, .. } in recorded.iter().filter(|it| it.verdict == Verdict::Accept) {
         ensure!(login.typed != Typed::Guess, "{login:?} was accepted");
@@ -130,7 +135,8 @@ fn codes_in_isolation(outage: &Outage, began_ms: u64, recorded: &[Recorded<'_>])
     let reused = Vec::from_iter(reused.map(|((user, _), _)| user));
     ensure!(
         reused.contains(&ON_BOTH_SIDES) == (outage.level == IsolationLevel::Totp),
-        "it began at {began_ms} ms, and the code that was sent to both sides has the records {:?}",
+        "it began at {began_ms} ms, and the code for both sides was sent in {:?} and recorded as {:?}",
+        Vec::from_iter(logins.iter().filter(|it| it.user == ON_BOTH_SIDES)),
         Vec::from_iter(recorded.iter().filter(|it| it.login.user == ON_BOTH_SIDES))
     );
     Ok(reused)
