@@ -190,6 +190,12 @@ impl Node {
         self.ready()
     }
 
+    /// Starts a node that will not become ready, and waits for its API. Its peers may hear from it earlier.
+    pub fn start_and_wait_for_api(&mut self) -> Result<()> {
+        self.start()?;
+        wait::until_ok(&format!("the API of {}", self.name), limits::READY, || self.readiness()).map(drop)
+    }
+
     /// Runs `quorate run`. Returns as soon as the process exists; [`Node::ready`] waits until it serves.
     pub fn start(&mut self) -> Result<()> {
         self.start_with(&[])

@@ -50,9 +50,8 @@ fn two_reverted_nodes_do_not_overrule_the_third() {
     with_cluster(3, |cluster| {
         let used = use_a_code_after_an_image(cluster)?;
         cluster.nodes.iter_mut().try_for_each(Node::kill)?;
-        cluster.nodes[2].start()?;
         // It answers the others from now on.
-        wait::until_ok("n3 to run", limits::READY, || cluster.nodes[2].readiness())?;
+        cluster.nodes[2].start_and_wait_for_api()?;
         revert_two(cluster)?;
         cluster.nodes.iter().try_for_each(Node::ready)?;
         let mut client = cluster.passcode_client();
@@ -72,7 +71,7 @@ fn a_node_that_meets_another_history_keeps_its_own_and_all_nodes_report_it() {
         cluster.nodes[2].stop()?;
         revert_two(cluster)?;
         cluster.nodes[0].ready()?;
-        cluster.nodes[2].start()?;
+        cluster.nodes[2].start_and_wait_for_api()?;
         for node in &cluster.nodes {
             node.wait_for_log("rule=\"node_conflict\" phase=\"begun\" subject=\"n3\"")?;
             ensure!(node.metric("quorate_raft_nodes_in_conflict")? == 1.0);
@@ -104,7 +103,7 @@ fn a_snapshot_does_not_replace_another_history() {
                 Ok(node.metric("quorate_raft_snapshot_index")? > f64::from(ENTRIES_FOR_A_PURGE))
             })?;
         }
-        cluster.nodes[2].start()?;
+        cluster.nodes[2].start_and_wait_for_api()?;
         for node in &cluster.nodes {
             node.wait_for_log("rule=\"node_conflict\" phase=\"begun\" subject=\"n3\"")?;
         }
@@ -134,7 +133,7 @@ fn a_reverted_majority_that_repeats_its_last_term_is_noticed() {
         for number in 0..20 {
             cluster.nodes[0].cli(&format!("user create other{number} --no-password"))?;
         }
-        cluster.nodes[2].start()?;
+        cluster.nodes[2].start_and_wait_for_api()?;
         wait::until_true("a conflict", limits::READY, || {
             Ok(cluster.nodes[0].metric("quorate_raft_nodes_in_conflict")? >= 1.0)
         })?;
