@@ -39,6 +39,9 @@ pub const LARGE_IMPORT: Duration = Duration::from_secs(180);
 /// For a page of the console to show something, which may need an election first.
 pub const PAGE: Duration = Duration::from_secs(20);
 
+/// For a script in the browser. The longest requests every page and form of the console.
+pub const SCRIPT: Duration = Duration::from_secs(180);
+
 /// The usual settings of a NAS: retry after one second, three times, each time at the next server.
 pub const NAS_RETRY: Duration = Duration::from_secs(1);
 pub const NAS_TRIES: u32 = 4;

@@ -53,7 +53,7 @@ impl Driver {
         command.stdout(Stdio::null()).stderr(Stdio::null());
         let mut driver = Self {
             _process: Background::start(&mut command).context("install the package chromium-driver")?,
-            client: Client::plain(address),
+            client: Client::plain(address).with_timeout(limits::SCRIPT),
             session: String::new(),
             _home: home,
         };
@@ -73,7 +73,7 @@ impl Driver {
             "browserName": name,
             "goog:chromeOptions": {"binary": binary, "args": switches, "prefs": preferences},
             "goog:loggingPrefs": {"browser": "SEVERE"},
-            "timeouts": {"script": limits::COMMAND.as_millis()},
+            "timeouts": {"script": limits::SCRIPT.as_millis()},
         });
         let made = driver.post("/session", json!({"capabilities": {"alwaysMatch": wanted}}))?;
         driver.session = format!("/session/{}", string(&made["sessionId"])?);
