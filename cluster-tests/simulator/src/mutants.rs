@@ -1,9 +1,11 @@
 //! `simulate --mutants`: whether, and how soon, the simulator finds planted bugs.
 
+use std::collections::BTreeSet;
+
 use anyhow::{Context, Result, bail};
 use quorate_mutants::Mutant;
 
-use super::{Arguments, run_all};
+use super::{Arguments, run_all, run_one};
 
 /// A bug that is not found within this many seeds has escaped.
 const SEEDS: u64 = 200;
@@ -20,15 +22,25 @@ pub fn plant(name: Option<&str>) -> Result<()> {
 pub fn hunt(arguments: &Arguments) -> Result<()> {
     println!("| Planted bug | What is wrong | First seed | Found by |");
     println!("|---|---|---|---|");
-    let mut escaped = Vec::new();
+    let (mut escaped, mut seeds) = (Vec::new(), BTreeSet::new());
     for mutant in Mutant::ALL {
         let (name, what) = (mutant.name(), mutant.what());
         match first_violation(mutant, arguments) {
-            Some((seed, violation)) => println!("| {name} | {what} | {seed} | {} |", named(&violation)),
+            Some((seed, violation)) => {
+                println!("| {name} | {what} | {seed} | {} |", named(&violation));
+                seeds.insert(seed);
+            }
             None => {
                 println!("| {name} | {what} | none in {SEEDS} | |");
                 escaped.push(name);
             }
+        }
+    }
+    // A seed that fails anyway proves nothing about a planted bug.
+    for seed in seeds {
+        let failure = run_one(seed, &[]).map_or_else(|error| Some(format!("{error:#}")), |report| report.violation);
+        if let Some(failure) = failure {
+            bail!("seed {seed} also fails without a planted bug: {failure}");
         }
     }
     if escaped.is_empty() {
