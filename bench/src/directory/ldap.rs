@@ -48,7 +48,7 @@ const BINDS_IN_FLIGHT: usize = 8;
 
 #[derive(Args)]
 pub struct Options {
-    /// A look instead of a measurement: 300 users, 50 logins a second, two seconds
+    /// A look instead of a measurement: 5,000 users, 50 logins a second, two seconds
     #[arg(long)]
     quick: bool,
     /// Users in the directory
@@ -74,7 +74,7 @@ struct Bench {
 
 pub fn run(options: &Options) -> Result<()> {
     let (count, per_second, lasts) = match options.quick {
-        true => (300, 50.0, Duration::from_secs(2)),
+        true => (5_000, 50.0, Duration::from_secs(2)),
         false => (
             options.people,
             options.rate.into(),
@@ -83,6 +83,10 @@ pub fn run(options: &Options) -> Result<()> {
     };
     let share = count / (options.in_flight.len() + 2);
     ensure!(share > 0 && per_second > 0.0, "too few users or logins");
+    ensure!(
+        options.in_flight.iter().all(|in_flight| 4 * in_flight <= share),
+        "too few users for this many logins in flight: a user's second code could overtake the first"
+    );
     ensure!(lasts.as_secs() <= 20, "codes would expire after 20 s");
     let mut people = Vec::from_iter((1..=count).map(|number| Person::new(format!("p{number}@{DOMAIN}"))));
     let mut bench = Bench::open(&people)?;
