@@ -76,12 +76,9 @@ fn a_lost_replica_is_a_warning_and_holds_up_no_maintenance() {
         refused(voter, &["key", "rotate"], "lack the current key: n2")?;
         voter.cli("key rotate --force --grace 0")?;
 
-        cluster.nodes[branch].start()?;
+        cluster.nodes[branch].start_and_wait_for_api()?;
         cluster.nodes[branch].wait_for_log("this node lacks application key 2")?;
-        let readiness = wait::until_ok("the replica to listen", limits::READY, || {
-            cluster.nodes[branch].readiness()
-        })?;
-        ensure!(readiness.status == 503);
+        ensure!(cluster.nodes[branch].readiness()?.status == 503);
         wait::until_true("the key's status to name the replica", limits::READY, || {
             Ok(cluster.nodes[0].cli_json("key status")?["nodes"][1]["state"] == "outdated")
         })?;
