@@ -35,6 +35,10 @@ const NAP: Duration = Duration::from_millis(50);
 /// but shorter than a heartbeat.
 const OVERTAKEN: Duration = Duration::from_millis(8);
 
+/// On a link with [`Conditions::late_bursts`], how long datagrams are gathered, and how much later they are delivered.
+const BURST: Duration = Duration::from_millis(100);
+const BURST_LATE: Duration = Duration::from_millis(40);
+
 /// The buffer of the router in front of a slow line.
 const LINE_QUEUE: Duration = Duration::from_millis(100);
 
@@ -52,6 +56,9 @@ pub struct Conditions {
     pub duplicate_percent: u8,
     /// Percentage of datagrams that later ones overtake.
     pub reorder_percent: u8,
+    /// Whether the datagrams to a node are held, overtaken by the next one, and then delivered all at once. Their sender
+    /// takes them for lost, so the node gets them together with their retransmissions.
+    pub late_bursts: bool,
     /// The speed of a line that all links with such a limit share, in both directions; 0 for none.
     pub kilobits_per_second: u32,
 }
@@ -64,6 +71,7 @@ impl Conditions {
         loss_percent: 100,
         duplicate_percent: 0,
         reorder_percent: 0,
+        late_bursts: false,
         kilobits_per_second: 0,
     };
 
@@ -135,6 +143,8 @@ impl Relay {
             later: BinaryHeap::new(),
             sequence: 0,
             line_free: Instant::now(),
+            started: Instant::now(),
+            overtaken: BTreeMap::new(),
         };
         for (at, socket) in sockets.into_iter().enumerate() {
             event_loop.add(socket, Role::Front(at))?;
@@ -237,6 +247,9 @@ struct EventLoop {
     sequence: u64,
     /// When the shared line will have sent everything that waits for it.
     line_free: Instant,
+    started: Instant,
+    /// For each socket and destination, the last burst that a datagram has overtaken.
+    overtaken: BTreeMap<(usize, SocketAddr), u128>,
 }
 
 impl EventLoop {
@@ -311,6 +324,12 @@ impl EventLoop {
                     counts.reordered += 1;
                     late += OVERTAKEN;
                 }
+                if conditions.late_bursts
+                    && let Some(held) = self.hold_for_burst((leaves, address))
+                {
+                    counts.reordered += 1;
+                    late += held;
+                }
                 counts.delayed += u64::from(!late.is_zero());
                 self.dispatch(late, leaves, address, bytes);
             }
@@ -329,6 +348,14 @@ impl EventLoop {
         let queued = Some(self.line_free.saturating_duration_since(now)).filter(|queued| *queued < LINE_QUEUE)?;
         self.line_free = now + queued + Duration::from_millis(8 * bytes as u64) / conditions.kilobits_per_second;
         Some(self.line_free - now)
+    }
+
+    /// How long a datagram is held; none for the first one after [`BURST`], which overtakes the others.
+    fn hold_for_burst(&mut self, flow: (usize, SocketAddr)) -> Option<Duration> {
+        let (elapsed, period) = (self.started.elapsed().as_micros(), (BURST + BURST_LATE).as_micros());
+        let (round, into) = (elapsed / period, Duration::from_micros((elapsed % period) as u64));
+        let overtakes = into >= BURST && self.overtaken.insert(flow, round) != Some(round);
+        (!overtakes).then(|| BURST + BURST_LATE - into)
     }
 
     fn dispatch(&mut self, late: Duration, leaves: usize, address: SocketAddr, bytes: &[u8]) {

@@ -74,6 +74,9 @@ pub const MAX_APPEND_PATIENCE_MS: u64 = 30_000;
 pub const OVERTAKEN_PATIENCE_MS: u64 = 5_000;
 /// Most bytes of one frame that is read as a whole: the largest AppendEntries, with headroom.
 pub const MAX_FRAME_BYTES: usize = 4 << 20;
+/// How long the next bytes of a request may take, in milliseconds. Until then, it holds one of [`MAX_STREAMS`]. No
+/// sender of entries waits longer.
+pub const STALLED_REQUEST_MS: u64 = MAX_APPEND_PATIENCE_MS;
 /// Most bytes of a head that is read separately from its tail.
 pub const MAX_HEAD_BYTES: usize = 64 << 10;
 /// Bytes of a snapshot read, sent and stored at a time.
@@ -153,6 +156,9 @@ pub const LEARNER_PROBE_MS: u64 = 2_000;
 /// How long one probe may take, in milliseconds. Probes measure the round trip, so this does not depend on it. QUIC
 /// gives a connection up after the same time.
 pub const PROBE_TIMEOUT_MS: u64 = IDLE_TIMEOUT_MS;
+/// A connection is replaced once its probes have failed for this long, in milliseconds. QUIC's keep-alives would hold
+/// it open even if no request gets through. Longer than [`FAREWELL_MS`], during which a removed node's probes fail.
+pub const FAILING_CONNECTION_MS: u64 = 5_000;
 /// Probes whose median sets the timers: they follow a change at once, but ignore a single retransmission.
 pub const RECENT_PROBES: usize = 3;
 /// Probes whose median operators see: three seconds.

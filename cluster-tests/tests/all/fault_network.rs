@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use cluster_tests::relay::{Conditions, Counts, with_relay};
-use cluster_tests::trial::{PER_SECOND, costs_no_login};
+use cluster_tests::trial::{PER_SECOND, costs_no_login, wait_for_recovery};
 use cluster_tests::{Cluster, namespaces::Network, rolling::with_machines};
 
 #[test]
@@ -36,6 +36,24 @@ fn lost_datagrams_cost_no_login() {
         ..Conditions::default()
     };
     under_conditions("datagrams lost", conditions, |counts| counts.lost > 100);
+}
+
+/// A request that arrives together with its retransmission must not keep its stream. Each connection has 256.
+#[test]
+fn forty_seconds_of_late_datagrams_leave_no_damage() {
+    with_relay(3, |cluster| {
+        let mut users = cluster.add_users("u", 3)?;
+        let relay = cluster.relay()?;
+        relay.set_all(Conditions {
+            late_bursts: true,
+            ..Conditions::default()
+        });
+        // This is the length of the fault, not a wait for a result.
+        std::thread::sleep(Duration::from_secs(40));
+        relay.clear();
+        ensure!(relay.counts().reordered > 1_000, "{:?}", relay.counts());
+        wait_for_recovery(cluster, &mut users).map(drop)
+    });
 }
 
 /// First no node hears the leader, then the leader hears no node.

@@ -1,7 +1,8 @@
 //! Keeps the connection to one member open, and probes it.
 //!
 //! Probes go out at a fixed interval, whether the earlier ones were answered or not. So they measure a round trip of
-//! any length, and a longer round trip makes no gap between the answers.
+//! any length, and a longer round trip makes no gap between the answers. A connection on which they keep failing is
+//! replaced.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -17,6 +18,8 @@ use super::probe::ProbeResult;
 use super::wire::{Request, Response};
 use crate::ports::{Link, Network};
 use crate::{absence, limits, previous_cluster};
+
+const FAILING: Duration = Duration::from_millis(limits::FAILING_CONNECTION_MS);
 
 pub struct Dialer {
     pub network: Arc<dyn Network>,
@@ -75,11 +78,21 @@ impl Dialer {
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut probes = FuturesUnordered::new();
         let mut last: Option<Instant> = None;
+        let mut answered = Instant::now();
         loop {
             tokio::select! {
                 biased;
                 reason = link.closed() => return reason,
-                Some(()) = probes.next() => {}
+                Some(probe) = probes.next() => match probe {
+                    Probe::Answered => answered = Instant::now(),
+                    // By when it was sent, so that a pause of this process does not count as failures.
+                    Probe::Failed { asked } if asked >= answered + FAILING => {
+                        tracing::warn!(peer = self.peer, "replacing a connection on which probes get no answer");
+                        link.close();
+                        return "its probes failed".to_owned();
+                    }
+                    Probe::Failed { .. } => {}
+                },
                 tick = ticks.tick() => {
                     // The interval changes with the membership, so it is read at each tick.
                     let interval = self.path.heard().probe_interval();
@@ -92,7 +105,7 @@ impl Dialer {
         }
     }
 
-    async fn probe(&self, link: &Arc<dyn Link>) {
+    async fn probe(&self, link: &Arc<dyn Link>) -> Probe {
         let asked = Instant::now();
         let patience = Duration::from_millis(limits::PROBE_TIMEOUT_MS);
         match timeout(patience, exchange(&**link, &Request::Probe, &mut [])).await {
@@ -101,7 +114,86 @@ impl Dialer {
                     .note_direct(link, ProbeResult::new(asked, answer, introduction));
             }
             Ok(Ok((Response::Cloned, _))) => _ = self.farewell.get_or_init(|| callers::farewell(&self.name)),
-            _ => {}
+            _ => return Probe::Failed { asked },
+        }
+        Probe::Answered
+    }
+}
+
+enum Probe {
+    Answered,
+    Failed { asked: Instant },
+}
+
+#[cfg(test)]
+mod tests {
+    use std::future::pending;
+    use std::net::SocketAddr;
+
+    use bytes::Bytes;
+    use quorate_storage::SnapshotFile;
+    use tokio::sync::mpsc;
+
+    use super::*;
+    use crate::Config;
+    use crate::ports::CallError;
+    use crate::timers::Timers;
+
+    #[tokio::test(start_paused = true)]
+    async fn an_open_connection_that_carries_no_request_is_replaced() {
+        let (events, mut seen) = mpsc::unbounded_channel();
+        let dialer = Dialer {
+            network: Arc::new(Stuck(events)),
+            peer: 2,
+            name: "n2".to_owned(),
+            address: "n2:7443".to_owned(),
+            path: Arc::new(Path::new(Timers::of(&Config::default()))),
+            farewell: Arc::default(),
+        };
+        tokio::spawn(dialer.run());
+        assert_eq!(seen.recv().await, Some("connected"));
+        assert!(timeout(FAILING, seen.recv()).await.is_err(), "given up too early");
+        assert_eq!(timeout(FAILING, seen.recv()).await, Ok(Some("closed")));
+        assert_eq!(seen.recv().await, Some("connected"));
+    }
+
+    /// A network whose connections stay open, but have no stream left.
+    struct Stuck(mpsc::UnboundedSender<&'static str>);
+
+    #[async_trait::async_trait]
+    impl Network for Stuck {
+        async fn connect(&self, _: u64, _: &str) -> Result<Arc<dyn Link>, String> {
+            self.0.send("connected").unwrap();
+            Ok(Arc::new(Self(self.0.clone())))
+        }
+
+        fn local_addr(&self) -> SocketAddr {
+            ([127, 0, 0, 1], 7443).into()
+        }
+
+        async fn close(&self) {}
+    }
+
+    #[async_trait::async_trait]
+    impl Link for Stuck {
+        async fn exchange(&self, _: Vec<Bytes>) -> Result<Bytes, CallError> {
+            pending().await
+        }
+
+        async fn exchange_with_file(&self, _: Bytes, _: &SnapshotFile) -> Result<Bytes, String> {
+            pending().await
+        }
+
+        async fn closed(&self) -> String {
+            pending().await
+        }
+
+        fn id(&self) -> u64 {
+            1
+        }
+
+        fn close(&self) {
+            self.0.send("closed").unwrap();
         }
     }
 }

@@ -20,6 +20,7 @@ pub mod peers;
 mod pipeline;
 pub mod probe;
 pub mod quic;
+mod receive;
 pub mod relay;
 pub mod serve;
 pub mod snapshot;

@@ -17,7 +17,7 @@ use tokio::time::{Instant, timeout};
 use super::handshakes::PendingHandshakes;
 use super::quic::{self, Quic};
 use super::wire::{self, BadFrame, Change, ChangeDeclined, Declined, Request, Response};
-use super::{append, callers, probe, relay, snapshot, tls};
+use super::{append, callers, probe, receive, relay, snapshot, tls};
 use crate::errors::ProposeError;
 use crate::ports::{Caller, Waiting};
 use crate::shared::Shared;
@@ -118,18 +118,18 @@ async fn answer_all(connection: Connection, peer: u64, shared: Arc<Shared>) {
 
 async fn answer_one(
     mut send: SendStream,
-    mut receive: RecvStream,
+    mut stream: RecvStream,
     caller: Caller,
     shared: &Arc<Shared>,
 ) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
-    let request: Request = wire::receive_head(&mut receive).await?;
+    let request = receive::head(&mut stream).await?;
     let (response, mut tail) = match request {
         Request::Snapshot { vote, last } => (
-            Box::pin(take_snapshot(&mut receive, vote, last, shared)).await,
+            Box::pin(take_snapshot(&mut stream, vote, last, shared)).await,
             Vec::new(),
         ),
         request => {
-            let tail = Bytes::from(receive.read_to_end(limits::MAX_FRAME_BYTES).await?);
+            let tail = receive::tail(&mut stream).await?;
             answer(request, tail, caller, shared).await
         }
     };
@@ -269,28 +269,24 @@ async fn ask(shared: &Shared, peer: u64, request: Bytes) -> (Response, Vec<Bytes
     }
 }
 
-async fn take_snapshot(receive: &mut RecvStream, vote: Vote, last: Option<LogId>, shared: &Shared) -> Response {
+async fn take_snapshot(stream: &mut RecvStream, vote: Vote, last: Option<LogId>, shared: &Shared) -> Response {
     if let Err(why) = history::check_leader(shared, vote, last.into_iter(), iter::empty()) {
         return Response::Failed(why.to_owned());
     }
-    match write_snapshot(receive, shared).await {
+    match write_snapshot(stream, shared).await {
         Ok(incoming) => install(incoming, vote, shared).await,
         Err(problem) => Response::Failed(problem),
     }
 }
 
-async fn write_snapshot(receive: &mut RecvStream, shared: &Shared) -> Result<quorate_storage::Incoming, String> {
+async fn write_snapshot(stream: &mut RecvStream, shared: &Shared) -> Result<quorate_storage::Incoming, String> {
     let words = |error: &dyn std::fmt::Display| error.to_string();
     let snapshots = shared.snapshots.clone();
     let begin = move || snapshots.receive().map_err(io::Error::other);
     let mut incoming = Waiting::OnThreads.run(begin).await.map_err(|e| words(&e))?;
-    while let Some(chunk) = receive
-        .read_chunk(limits::SNAPSHOT_CHUNK_BYTES, true)
-        .await
-        .map_err(|e| words(&e))?
-    {
+    while let Some(piece) = receive::piece(stream).await.map_err(|e| words(&e))? {
         let write = move || {
-            incoming.write(&chunk.bytes).map_err(io::Error::other)?;
+            incoming.write(&piece).map_err(io::Error::other)?;
             Ok(incoming)
         };
         incoming = Waiting::OnThreads.run(write).await.map_err(|e| words(&e))?;

@@ -8,7 +8,7 @@
 //! the tail, so that it is copied as little as possible. The version of this format is the ALPN, `quorate/1`.
 
 use bytes::Bytes;
-use quinn::{RecvStream, SendStream};
+use quinn::SendStream;
 use quorate_storage::{LogId, Vote};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -16,7 +16,6 @@ use serde::{Deserialize, Serialize};
 use super::probe::ProbeAnswer;
 use crate::NodeInfo;
 use crate::join::Successor;
-use crate::limits;
 
 /// A request from one node to another.
 #[derive(Debug, Serialize, Deserialize)]
@@ -223,15 +222,6 @@ pub enum ChangeDeclined {
 #[error("the peer sent an invalid frame: {0}")]
 pub struct BadFrame(pub &'static str);
 
-/// Why no frame was received.
-#[derive(Debug, thiserror::Error)]
-pub enum ReceiveError {
-    #[error(transparent)]
-    Cut(#[from] quinn::ReadExactError),
-    #[error(transparent)]
-    Bad(#[from] BadFrame),
-}
-
 /// Sends one frame and ends the stream.
 ///
 /// # Errors
@@ -262,22 +252,6 @@ pub fn frame<H: Serialize>(head: &H, tail: &mut [Bytes]) -> Vec<Bytes> {
     let mut frame = vec![encode_head(head)];
     frame.extend(tail.iter_mut().map(std::mem::take));
     frame
-}
-
-/// Receives only the head; the tail stays in the stream.
-///
-/// # Errors
-/// When the stream breaks, or the head is too long or unknown.
-pub async fn receive_head<H: DeserializeOwned>(stream: &mut RecvStream) -> Result<H, ReceiveError> {
-    let mut length = [0; 4];
-    stream.read_exact(&mut length).await?;
-    let length = u32::from_le_bytes(length) as usize;
-    if length > limits::MAX_HEAD_BYTES {
-        return Err(BadFrame("the head is too long").into());
-    }
-    let mut head = vec![0; length];
-    stream.read_exact(&mut head).await?;
-    postcard::from_bytes(&head).map_err(|_| BadFrame("unknown head").into())
 }
 
 /// Splits a whole frame into its decoded head and its tail.
