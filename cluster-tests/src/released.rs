@@ -37,8 +37,15 @@ pub const V0_3: Release = Release {
     level: 3,
 };
 
+/// Release 0.4.
+pub const V0_4: Release = Release {
+    commit: "1bd93e2",
+    version: "0.4.0",
+    level: 4,
+};
+
 /// The highest cluster level that this build knows.
-pub const CURRENT_LEVEL: u64 = 4;
+pub const CURRENT_LEVEL: u64 = 5;
 
 impl Release {
     /// Its program, which `ops/dev/released` provides. A test that does not get it is [`optional`].

@@ -5,7 +5,7 @@ use std::{fs, os::unix::fs::symlink, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::faketime::{Clocks, FakeClock};
-use cluster_tests::released::{V0_1, V0_2, V0_3};
+use cluster_tests::released::{V0_1, V0_2, V0_3, V0_4};
 use cluster_tests::{Cluster, Environment, Expect, Node, process, with_cluster, with_cluster_on};
 use serde_json::json;
 
@@ -129,7 +129,7 @@ fn the_check_of_the_address_can_be_skipped() {
 
 #[test]
 fn this_version_and_every_release_admit_each_other() {
-    for program in [V0_1, V0_2, V0_3].into_iter().filter_map(|release| release.program()) {
+    for program in [V0_1, V0_2, V0_3, V0_4].into_iter().filter_map(|release| release.program()) {
         let ground = Environment {
             program: Some(program.clone()),
             ..Environment::default()

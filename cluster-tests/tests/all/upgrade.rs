@@ -112,6 +112,11 @@ fn release_0_3_is_upgraded_without_losing_a_login() {
     upgrade_under_load(released::V0_3);
 }
 
+#[test]
+fn release_0_4_is_upgraded_without_losing_a_login() {
+    upgrade_under_load(released::V0_4);
+}
+
 /// Upgrades a cluster of this release, takes it back, upgrades it again, and finalizes the upgrade.
 fn upgrade_under_load(release: Release) {
     let Some(former) = release.program() else { return };
@@ -234,6 +239,11 @@ fn this_release_follows_release_0_3() {
 }
 
 #[test]
+fn this_release_follows_release_0_4() {
+    side_by_side(released::V0_4, Newcomer::Current);
+}
+
+#[test]
 fn release_0_1_follows_this_one() {
     side_by_side(released::V0_1, Newcomer::Released);
 }
@@ -246,6 +256,11 @@ fn release_0_2_follows_this_one() {
 #[test]
 fn release_0_3_follows_this_one() {
     side_by_side(released::V0_3, Newcomer::Released);
+}
+
+#[test]
+fn release_0_4_follows_this_one() {
+    side_by_side(released::V0_4, Newcomer::Released);
 }
 
 /// The program of the node that joins last.

@@ -30,9 +30,11 @@ impl Level {
     /// Release 0.4: every access passes one gate, and a change of a node's address is audited. [`crate::tightening`]
     /// lists what is stricter.
     pub const FOURTH: Level = Level(4);
+    /// Release 0.5.
+    pub const FIFTH: Level = Level(5);
 
     /// The highest level that this build knows.
-    pub const CURRENT: Level = Level::FOURTH;
+    pub const CURRENT: Level = Level::FIFTH;
 
     /// Checks that a program that knows the levels up to `known` can continue at this one.
     ///
