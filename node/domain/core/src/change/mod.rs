@@ -365,6 +365,11 @@ impl Terms {
 }
 
 impl Change {
+    /// Its size in a command, in bytes.
+    pub fn encoded_len(&self) -> usize {
+        crate::codec::to_bytes(self).len()
+    }
+
     /// See [`Decide::terms`].
     pub(crate) fn terms(&self, state: &State) -> Terms {
         self.stated().terms(state)

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate_core::{Actor, State, UserId, limits as core_limits};
+use quorate_core::{Actor, Change, State, UserId, limits as core_limits};
 use tokio::time::Instant;
 
 use super::{CheckedRows, ImportStatus, Imports, Planned, PlannedObject, Staged};
@@ -173,8 +173,7 @@ impl Planned {
 
     /// Size in a command, in bytes.
     fn size(&self) -> usize {
-        let bytes = |change| minicbor::to_vec(change).map_or(limits::IMPORT_BYTES_PER_COMMAND, |bytes| bytes.len());
-        self.changes.iter().map(bytes).sum()
+        self.changes.iter().map(Change::encoded_len).sum()
     }
 
     fn announce(&self, coming: &mut BTreeSet<UserId>) {
