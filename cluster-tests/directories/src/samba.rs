@@ -1,14 +1,14 @@
 //! Samba as an Active Directory domain controller.
 //!
 //! Its ports cannot be changed, so it runs in its own network namespace, which goes away with it; a [`Forwarder`]
-//! connects the test to it. The domain is created in a temporary folder. A second controller is a [copy](Samba::copy)
-//! of the first: it starts with the same data and does not replicate.
+//! connects the test to it. Each test gets a copy of a new domain in a temporary folder. A second controller is a
+//! [copy](Samba::copy) of the first: it starts with the same data and does not replicate.
 
 use std::{
     fs::{self, File},
     net::{SocketAddr, TcpListener},
     os::unix::fs::PermissionsExt,
-    path::Path,
+    path::{Path, PathBuf},
     process::{Command, Stdio},
     sync::Arc,
     time::{Duration, Instant},
@@ -36,6 +36,9 @@ pub const ADMINISTRATOR_PASSWORD: &str = "Admin-Passw0rd";
 /// How long Samba may take until it serves.
 const READY: Duration = Duration::from_secs(90);
 
+/// How long a provisioned domain is used again. Its passwords expire, and Samba may be upgraded.
+const DOMAIN_REUSE: Duration = Duration::from_secs(6 * 3_600);
+
 const LDAP: u16 = 389;
 const LDAPS: u16 = 636;
 const MAPPER: u16 = 135;
@@ -53,42 +56,31 @@ struct Running {
 }
 
 impl Samba {
-    /// Creates a domain and starts its controller with this certificate. Takes about half a minute, and needs root.
+    /// Starts the controller of a new domain with this certificate. Needs root.
     ///
     /// # Errors
     /// If Samba is not installed or fails.
     pub fn start(certified: &Certified) -> Result<Self> {
-        let folder = tempfile::Builder::new().prefix("samba-").tempdir()?;
-        let mut provision = Command::new("samba-tool");
-        provision.args([
-            "domain",
-            "provision",
-            "--realm=QUORATE.TEST",
-            "--domain=QUORATE",
-            "--server-role=dc",
-        ]);
-        provision.args(["--dns-backend=NONE", "--host-name=dc1", "--host-ip=127.0.0.1"]);
-        provision.arg(format!("--adminpass={ADMINISTRATOR_PASSWORD}"));
-        provision.arg(format!("--targetdir={}", folder.path().display()));
-        provision.args(["--option=interfaces=lo", "--option=bind interfaces only=yes"]);
-        run(provision, "")?;
-        let mut samba = Self { folder, running: None };
-        samba.certify(certified)?;
-        samba.start_again()?;
-        Ok(samba)
+        let (domain, _lock) = provisioned()?;
+        Self::start_from(&domain, certified)
     }
 
     /// Starts another controller with a copy of the present data.
     pub fn copy(&mut self, certified: &Certified) -> Result<Self> {
-        let folder = tempfile::Builder::new().prefix("samba-").tempdir()?;
         let was_running = self.running.take().is_some();
-        for part in ["private", "state"] {
-            let mut copy = Command::new("cp");
-            copy.arg("-a").arg(self.folder.path().join(part)).arg(folder.path());
-            run(copy, "")?;
-        }
+        let copy = Self::start_from(self.folder.path(), certified)?;
         if was_running {
             self.start_again()?;
+        }
+        Ok(copy)
+    }
+
+    fn start_from(data: &Path, certified: &Certified) -> Result<Self> {
+        let folder = tempfile::Builder::new().prefix("samba-").tempdir()?;
+        for part in ["private", "state"] {
+            let mut copy = Command::new("cp");
+            copy.arg("-a").arg(data.join(part)).arg(folder.path());
+            run(copy, "")?;
         }
         let mut samba = Self { folder, running: None };
         samba.certify(certified)?;
@@ -236,6 +228,34 @@ impl Samba {
         let log = fs::read_to_string(self.folder.path().join("log")).unwrap_or_default();
         bail!("Samba does not serve: {log}")
     }
+}
+
+/// The folder of a new domain, and a lock that keeps it unchanged. Provisioning takes far longer than a copy, so all
+/// tests share one domain below `target`.
+fn provisioned() -> Result<(PathBuf, File)> {
+    let shared = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../target/samba");
+    fs::create_dir_all(&shared)?;
+    let (domain, finished) = (shared.canonicalize()?.join("domain"), shared.join("finished"));
+    let lock = File::create(shared.join("lock"))?;
+    lock.lock()?;
+    let age = fs::metadata(&finished)
+        .ok()
+        .and_then(|it| it.modified().ok()?.elapsed().ok());
+    if age.is_none_or(|age| age > DOMAIN_REUSE) {
+        if domain.exists() {
+            fs::remove_dir_all(&domain)?;
+        }
+        let mut provision = Command::new("samba-tool");
+        provision.args(["domain", "provision", "--realm=QUORATE.TEST", "--domain=QUORATE"]);
+        provision.args(["--server-role=dc", "--dns-backend=NONE"]);
+        provision.args(["--host-name=dc1", "--host-ip=127.0.0.1"]);
+        provision.arg(format!("--adminpass={ADMINISTRATOR_PASSWORD}"));
+        provision.arg(format!("--targetdir={}", domain.display()));
+        provision.args(["--option=interfaces=lo", "--option=bind interfaces only=yes"]);
+        run(provision, "")?;
+        File::create(finished)?;
+    }
+    Ok((domain, lock))
 }
 
 /// LDIF for a person or service account in CN=Users, with the additional lines `more`.
