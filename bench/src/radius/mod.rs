@@ -95,10 +95,11 @@ fn split_processors() -> Result<[CpuSet; 2]> {
 }
 
 #[cfg(test)]
-mod tests {
+mod programs {
     use super::*;
 
     #[test]
+    #[ignore = "needs FreeRADIUS: run ops/test programs"]
     fn both_servers_complete_conversations_with_matching_keys() -> Result<()> {
         let (certificate, users) = (Certificate::generate(Key::Rsa)?, ["alice".to_owned()]);
         let cluster = servers::quorate(&certificate, &users)?;

@@ -7,6 +7,6 @@ mod cluster;
 mod common;
 mod former;
 mod join;
+mod measurements;
 mod replacement;
 mod strangers;
-mod throughput;

@@ -3,6 +3,5 @@
 #![allow(clippy::unwrap_used, reason = "a panic is a failing test")]
 
 mod datadir;
-mod full_disk;
 mod postings;
 mod segments;

@@ -63,7 +63,7 @@ impl Options {
 }
 
 #[cfg(test)]
-mod tests {
+mod programs {
     use super::*;
 
     #[test]

@@ -238,7 +238,9 @@ mod tests {
     async fn child_processes_do_not_make_a_free_port_look_used() {
         let reserved = std::net::UdpSocket::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
         let port = reserved.local_addr().unwrap().port();
-        let children = std::thread::spawn(|| (0..200).all(|_| Command::new("true").status().unwrap().success()));
+        let mut child = Command::new(std::env::current_exe().unwrap());
+        child.arg("--help");
+        let children = std::thread::spawn(move || (0..200).all(|_| child.output().unwrap().status.success()));
         // A new address each time, because a child may still hold the previous sockets.
         for host in Ipv4Addr::new(127, 1, 0, 0)..Ipv4Addr::new(127, 2, 0, 0) {
             open((host, port).into(), 2, DATAGRAM_BYTES).unwrap();

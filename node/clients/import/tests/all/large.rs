@@ -51,14 +51,19 @@ fn an_unclosed_quote_in_the_middle_spoils_one_row() {
     assert_eq!(report.totals().ok, 99_999);
 }
 
-#[test]
-fn more_rows_than_a_report_holds_are_refused_with_the_line() {
-    let mut text = String::from("name\n");
-    for row in 0..=limits::ROWS {
-        writeln!(text, "u{row}").expect("a string grows");
+mod extended {
+    use super::*;
+
+    #[test]
+    #[ignore = "reads a million rows: run ops/test --all"]
+    fn more_rows_than_a_report_holds_are_refused_with_the_line() {
+        let mut text = String::from("name\n");
+        for row in 0..=limits::ROWS {
+            writeln!(text, "u{row}").expect("a string grows");
+        }
+        let error = dry_run(text.as_bytes(), &Options::default()).err().unwrap();
+        assert!(error.to_string().starts_with("line 1000002:"), "{error}");
     }
-    let error = dry_run(text.as_bytes(), &Options::default()).err().unwrap();
-    assert!(error.to_string().starts_with("line 1000002:"), "{error}");
 }
 
 /// A dump is read in one pass, whatever is between its tables.

@@ -9,7 +9,7 @@ mod keys;
 mod large;
 mod members;
 mod mutations;
-mod oathtool;
+mod programs;
 mod round_trip;
 mod short_keys;
 mod shown;

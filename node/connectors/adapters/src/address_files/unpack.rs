@@ -87,7 +87,7 @@ fn only_database(archive: &[u8]) -> Option<Range<usize>> {
 }
 
 #[cfg(test)]
-mod tests {
+mod programs {
     use std::process::Command;
 
     use super::*;
@@ -100,6 +100,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs gzip and tar: run ops/test programs"]
     fn gzip_is_unpacked_completely_or_not_at_all() {
         let joined = output("seq 50000 > list; gzip -c list; echo 50001 | gzip");
         assert_eq!(unpack(joined, 1 << 20), Ok(output("seq 50001")));
@@ -114,6 +115,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs gzip and tar: run ops/test programs"]
     fn an_archive_must_have_exactly_one_database() {
         let unpacked = |names| {
             let script = format!("for name in {names}; do echo $name > $name; done; tar czf - {names}");

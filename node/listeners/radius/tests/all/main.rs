@@ -4,6 +4,5 @@
 
 mod dropping;
 mod house;
-mod radclient;
-mod replies;
+mod programs;
 mod serving;

@@ -2,7 +2,7 @@
 //! configuration files. Links to other sites are not followed.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::{fs, path::Path, process::Command};
+use std::{fs, path::Path};
 
 use pulldown_cmark::{Event, Tag};
 use quorate_message::manual::{ROOT, path_of};
@@ -108,6 +108,19 @@ fn mentions<'a>(text: &'a str, start: &'a str) -> impl Iterator<Item = &'a str> 
     })
 }
 
+/// Adds the files below a folder, without those of Git and Cargo. A source archive has no Git to list them.
+fn collect(folder: &str, files: &mut BTreeSet<String>) {
+    for entry in fs::read_dir(Path::new(REPOSITORY).join(folder)).expect("a folder") {
+        let entry = entry.expect("an entry");
+        let name = entry.file_name().display().to_string();
+        if !entry.path().is_dir() {
+            files.insert(format!("{folder}{name}"));
+        } else if name != ".git" && name != "target" {
+            collect(&format!("{folder}{name}/"), files);
+        }
+    }
+}
+
 struct Repository {
     files: BTreeSet<String>,
     /// The files that are text.
@@ -116,21 +129,9 @@ struct Repository {
 
 impl Repository {
     fn read() -> Self {
-        let mut git = Command::new("git");
-        git.args([
-            "-C",
-            REPOSITORY,
-            "ls-files",
-            "-z",
-            "--cached",
-            "--others",
-            "--exclude-standard",
-        ]);
-        let listed = git.output().expect("git runs");
-        assert!(listed.status.success(), "{listed:?}");
+        let mut files = BTreeSet::new();
+        collect("", &mut files);
         let path = |file: &str| Path::new(REPOSITORY).join(file);
-        let listed = String::from_utf8_lossy(&listed.stdout);
-        let files = BTreeSet::from_iter(listed.split('\0').filter(|it| path(it).is_file()).map(str::to_owned));
         let read = |file: &String| Some((file.clone(), fs::read_to_string(path(file)).ok()?));
         let texts = files.iter().filter_map(read).collect();
         Self { files, texts }

@@ -1,6 +1,6 @@
 //! The dictionary: names, numbers and types of the attributes that an accept can carry, of the RFCs and of vendors.
 //!
-//! Each table names its source. `node/listeners/radius/tests/all/replies.rs` sends every attribute to FreeRADIUS's radclient, which
+//! Each table names its source. `node/listeners/radius/tests/all/programs/replies.rs` sends every attribute to FreeRADIUS's radclient, which
 //! has to understand it alike.
 //!
 //! Replicated state holds only names, and `decide` never depends on this dictionary: a release may add to it.

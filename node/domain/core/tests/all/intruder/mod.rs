@@ -11,7 +11,7 @@
 //! - An intruder with the admin role tries to become a super admin (`admin`).
 //! - Staff stay within their scopes, protected admins stay protected, and a role ends with its group (`staff`).
 //!
-//! The test also fails if a kind of client, credential, remembered login or event never occurs (`coverage`).
+//! The extended test also fails if a kind of client, credential, remembered login or event never occurs (`coverage`).
 //!
 //! `QUORATE_SEEDS=10000` searches longer, and `QUORATE_VIOLATIONS=20` continues after the first violation. The report
 //! of a violation is a golden script. `ops/dev/mutants` plants known faults with `QUORATE_MUTANT`.
@@ -48,17 +48,28 @@ use quorate_core::{
 use self::{actions::Intruder, coverage::Coverage, doors::Door, site::Site};
 use crate::script::words::id;
 
-const SEEDS: u64 = 1_000;
-
 #[test]
 fn an_intruder_reaches_what_is_listed_and_nothing_else() {
+    search(100);
+}
+
+mod extended {
+    #[test]
+    #[ignore = "takes minutes: run ops/test --all"]
+    fn a_thousand_sites_have_every_kind_of_client_credential_and_event() {
+        assert_eq!(super::search(1_000).missing(), [""; 0], "never generated");
+    }
+}
+
+/// Fails at a violation in one of the first `seeds` sites.
+fn search(seeds: u64) -> Coverage {
     #[cfg(feature = "mutants")]
     if let Ok(name) = std::env::var("QUORATE_MUTANT") {
         let mut known = quorate_mutants::Mutant::WEAK_WAYS.into_iter();
         quorate_mutants::plant(known.find(|mutant| mutant.name() == name).unwrap());
     }
     let number = |name, default| std::env::var(name).map_or(default, |it| it.parse().unwrap());
-    let (seeds, most) = (number("QUORATE_SEEDS", SEEDS), number("QUORATE_VIOLATIONS", 1));
+    let (seeds, most) = (number("QUORATE_SEEDS", seeds), number("QUORATE_VIOLATIONS", 1));
     let (next, violations, seen) = (AtomicU64::new(1), Mutex::new(BTreeMap::new()), Coverage::default());
     let work = || {
         let empty = Site::empty(seen.clone());
@@ -81,12 +92,8 @@ fn an_intruder_reaches_what_is_listed_and_nothing_else() {
         }
     });
     let reports = Vec::from_iter(violations.into_inner().unwrap().into_values().take(most as usize));
-    let missing = seen.missing();
-    assert!(
-        reports.is_empty() && missing.is_empty(),
-        "\n{}\n\nnever generated: {missing:?}",
-        reports.join("\n\n")
-    );
+    assert!(reports.is_empty(), "\n{}", reports.join("\n\n"));
+    seen
 }
 
 fn experiment(site: &mut Site, seed: u64) -> Result<(), String> {

@@ -1,4 +1,4 @@
-//! A measurement, not a test: `cargo test -p quorate-raft --release --test all throughput -- --ignored --nocapture`.
+//! A measurement, not a test: `cargo test -p quorate-raft --release --test all measurements -- --ignored --nocapture`.
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};

@@ -9,7 +9,7 @@ use quorate_directory::Outcome::{Failed, Passed};
 use quorate_directory::{AuthenticateError, Denied, Directory, Health, MsChap, Security, Settings, Step};
 use quorate_netlogon::Account;
 
-use crate::samba::{certified, populate, settings};
+use super::samba::{certified, populate, settings};
 use crate::support::mschap::{log_in, response, test_ends_with};
 use crate::support::{controller, recheck_after, secret, soon};
 

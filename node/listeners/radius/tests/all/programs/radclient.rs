@@ -30,6 +30,7 @@ pub async fn radclient(harness: &Harness, command: &str, secret: &[u8], attribut
 }
 
 #[tokio::test]
+#[ignore = "needs radclient: run ops/test programs"]
 async fn radclient_is_carried_through_a_challenge() {
     let harness = Harness::open(vpn(), |login| match login.state.as_deref() {
         None => challenge(b"opaque", "Code?"),
@@ -54,6 +55,7 @@ async fn radclient_is_carried_through_a_challenge() {
 }
 
 #[tokio::test]
+#[ignore = "needs radclient: run ops/test programs"]
 async fn radclient_reads_the_longest_password_to_the_last_octet() {
     let password = "0123456789abcdef".repeat(8);
     let expected = password.clone();
@@ -67,6 +69,7 @@ async fn radclient_reads_the_longest_password_to_the_last_octet() {
 }
 
 #[tokio::test]
+#[ignore = "needs radclient: run ops/test programs"]
 async fn radclient_gets_an_answer_to_status_server_and_silence_with_a_wrong_secret() {
     let harness = Harness::open(vpn(), |_| ACCEPT).await;
     let status = radclient(&harness, "status", SECRET, "Message-Authenticator = 0x00").await;
@@ -77,6 +80,7 @@ async fn radclient_gets_an_answer_to_status_server_and_silence_with_a_wrong_secr
 }
 
 #[tokio::test]
+#[ignore = "needs radclient: run ops/test programs"]
 async fn radclient_reveals_the_session_keys_of_an_accept_and_a_reject_has_none() {
     let harness = Harness::open(vpn(), |login| accept_if(login.user_name == b"ada")).await;
     let ask = async |user: &str| {

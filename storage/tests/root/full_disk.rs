@@ -1,7 +1,6 @@
 //! A full disk and a read-only one, for real: small file systems in a mount namespace of their own.
 //!
-//! Each test runs itself again inside `unshare --mount`. Where the kernel forbids that, the test says so and proves
-//! nothing.
+//! Each test runs itself again inside `unshare --mount`.
 
 use std::env;
 use std::fs;
@@ -27,21 +26,9 @@ fn on_small_disk(test: &str, kilobytes: u32) -> Option<PathBuf> {
     let root = tempfile::tempdir().expect("a temporary directory");
     let script =
         format!("mount -t tmpfs -o size={kilobytes}k none \"${INSIDE}\" && exec \"$0\" --exact \"$1\" --nocapture");
-    let unshare = || {
-        let mut command = Command::new("unshare");
-        command.args(["--mount", "--map-root-user"]).env(INSIDE, root.path());
-        command
-    };
-    if !unshare()
-        .args(["sh", "-c", "mount -t tmpfs none \"$QUORATE_TEST_SMALL_DISK\""])
-        .status()
-        .is_ok_and(|it| it.success())
-    {
-        eprintln!("skipped: this system allows no mount namespace, so no small disk can be made");
-        return None;
-    }
-    let status = unshare()
-        .args(["sh", "-c", &script])
+    let status = Command::new("unshare")
+        .env(INSIDE, root.path())
+        .args(["--mount", "sh", "-c", &script])
         .arg(env::current_exe().expect("the path of this test"))
         .arg(format!("full_disk::{test}"))
         .status()

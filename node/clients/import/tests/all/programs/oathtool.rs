@@ -81,6 +81,7 @@ fn tool_code(token: &ImportedToken, secret: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs oathtool: run ops/test programs"]
 fn codes_agree_with_oathtool() {
     let mut compared = 0;
     for (name, _, key) in FIXTURES {

@@ -3,8 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "a panic is a failing test")]
 
 mod hostile;
-mod samba;
-mod samba_netlogon;
+mod root;
 mod slapd_examine;
 mod slapd_failover;
 mod slapd_forest;

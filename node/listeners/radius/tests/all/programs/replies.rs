@@ -8,8 +8,8 @@ use quorate_core::{
 };
 use quorate_nas::{Request, rfc2865};
 
+use super::radclient::radclient;
 use crate::house::{ACCEPT, Harness, Nas, SECRET, client, vpn};
-use crate::radclient::radclient;
 
 const REQUEST: &str = "User-Name = ada, User-Password = x, Message-Authenticator = 0x00";
 
@@ -67,6 +67,7 @@ fn example(one: &Definition) -> (String, String) {
 }
 
 #[tokio::test]
+#[ignore = "needs radclient: run ops/test programs"]
 async fn radclient_knows_every_attribute_of_every_vendor_by_the_same_name_and_type() {
     let harness = Harness::open(vpn(), |_| ACCEPT).await;
     let known: Vec<Definition> = dictionary::all()
@@ -91,6 +92,7 @@ async fn radclient_knows_every_attribute_of_every_vendor_by_the_same_name_and_ty
 }
 
 #[tokio::test]
+#[ignore = "needs radclient: run ops/test programs"]
 async fn tags_order_and_repeated_attributes_arrive_as_they_were_set() {
     let harness = Harness::open(vpn(), |_| ACCEPT).await;
     let tagged = |tag, name, value| ReplyAttribute {
@@ -121,6 +123,7 @@ async fn tags_order_and_repeated_attributes_arrive_as_they_were_set() {
 }
 
 #[tokio::test]
+#[ignore = "needs radclient: run ops/test programs"]
 async fn what_a_packet_has_no_room_for_is_left_out() {
     let harness = Harness::open(vpn(), |_| ACCEPT).await;
     let long = "x".repeat(200);

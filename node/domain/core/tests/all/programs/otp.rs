@@ -33,6 +33,7 @@ fn ours(algorithm: OtpAlgorithm, seed: &[u8], first: u64, digits: u8) -> Vec<Str
 }
 
 #[test]
+#[ignore = "needs oathtool: run ops/test programs"]
 fn every_hash_and_length_gives_the_codes_of_oathtool() {
     let first = otp::timestep(1_800_000_000_000, 45);
     for (algorithm, mode) in ALGORITHMS {
@@ -51,6 +52,7 @@ fn every_hash_and_length_gives_the_codes_of_oathtool() {
 }
 
 #[test]
+#[ignore = "needs oathtool: run ops/test programs"]
 fn counters_of_any_size_give_the_codes_of_oathtool() {
     for first in [0, u64::from(u32::MAX), u64::MAX - (CODES - 1)] {
         let theirs = oathtool(&["--hotp", &format!("--counter={first}")], b"a seed", 6);

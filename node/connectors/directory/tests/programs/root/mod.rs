@@ -1,0 +1,4 @@
+//! Samba runs in its own network namespace, which needs root.
+
+mod samba;
+mod samba_netlogon;

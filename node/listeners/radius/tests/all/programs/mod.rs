@@ -1,0 +1,4 @@
+//! Tests that need radclient.
+
+mod radclient;
+mod replies;
