@@ -1,4 +1,4 @@
-//! The simulation implements `getrandom` itself (`src/entropy.rs`). Exporting the symbol also covers code that looks it
+//! The simulation implements `getrandom` itself (`src/process/entropy.rs`). Exporting the symbol also covers code that looks it
 //! up at run time.
 
 fn main() {

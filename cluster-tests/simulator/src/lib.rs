@@ -6,7 +6,7 @@
 //! Simulated: the network ([`network`]), the disk below the log ([`disk`]), clocks and entropy ([`clock`]), and the
 //! faults ([`faults`]). Each node has its own runtime with a paused clock; the world ([`world`]) advances the nodes in
 //! turn, one millisecond at a time. All randomness comes from the seed, including what libraries ask of the system (see
-//! `main.rs`), so a seed can be rerun exactly.
+//! `process/`), so a seed can be rerun exactly.
 //!
 //! Not simulated: QUIC and TLS, the files of log, snapshots and segments, RADIUS and EAP packets, and HTTP. They have
 //! their own tests.

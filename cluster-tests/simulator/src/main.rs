@@ -9,12 +9,12 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, bail};
 use clap::Parser;
 use quorate_simulator::faults::{Kind, PROCEDURES};
-use quorate_simulator::run::{self, Report};
+use quorate_simulator::run::Report;
 use strum::IntoEnumIterator;
 
-mod entropy;
 #[cfg(feature = "mutants")]
 mod mutants;
+mod process;
 
 /// Simulate a whole cluster under faults
 ///
@@ -74,10 +74,7 @@ fn main() -> Result<()> {
     #[cfg(feature = "mutants")]
     mutants::plant(arguments.mutant.as_deref())?;
     if let Some(seed) = arguments.one {
-        exit_on_panic();
-        entropy::begin(seed);
-        let folder = tempfile::tempdir()?;
-        let report = run::run(seed, folder.path(), arguments.trace)?;
+        let report = process::run(seed, arguments.trace)?;
         println!("{}", serde_json::to_string(&report)?);
         return Ok(());
     }
@@ -96,15 +93,6 @@ fn main() -> Result<()> {
         check_coverage(&reports)?;
     }
     Ok(())
-}
-
-/// Otherwise the runtime would catch a node's panic, and the next simulated crash would hide it.
-fn exit_on_panic() {
-    let print = std::panic::take_hook();
-    std::panic::set_hook(Box::new(move |panic| {
-        print(panic);
-        std::process::exit(1);
-    }));
 }
 
 fn run_all(arguments: &Arguments) -> Vec<Report> {

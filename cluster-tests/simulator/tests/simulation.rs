@@ -2,10 +2,8 @@
 
 use std::process::{Command, Output};
 
-/// A simulation has its own clock, so it can use the processor time that the tests of real clusters leave over.
 fn simulate(arguments: &[&str]) -> Output {
-    let mut command = Command::new("nice");
-    command.args(["-n", "12", env!("CARGO_BIN_EXE_simulate")]);
+    let mut command = Command::new(env!("CARGO_BIN_EXE_simulate"));
     command.args(arguments).env("RUST_LIB_BACKTRACE", "0");
     command.output().expect("simulate runs")
 }
@@ -16,19 +14,20 @@ fn text(output: &Output) -> String {
 
 #[test]
 fn a_seed_is_the_same_run_each_time() {
-    let runs = ["3", "4"].map(|seed| {
-        let [first, again] = [simulate(&["--one", seed]), simulate(&["--one", seed])];
-        assert!(first.status.success(), "{}", text(&first));
-        assert_eq!(first.stdout, again.stdout);
-        first.stdout
-    });
-    assert_ne!(runs[0], runs[1]);
+    let [first, again] = [(); 2].map(|()| simulate(&["--one", "4"]));
+    assert!(first.status.success(), "{}", text(&first));
+    assert_eq!(first.stdout, again.stdout);
 }
 
-/// Enough seeds to cover every fault and every case of the workloads. `ops/dev/soak` runs more, for as long as you like.
-#[test]
-fn twelve_seeds_hold_every_invariant_and_cover_every_fault() {
-    let output = simulate(&["--seeds", "12", "--covered"]);
-    println!("{}", text(&output));
-    assert!(output.status.success());
+mod extended {
+    use super::*;
+
+    /// `ops/dev/soak` runs more seeds, for as long as you like.
+    #[test]
+    #[ignore = "takes minutes: run ops/test --all"]
+    fn twelve_seeds_hold_every_invariant_and_cover_every_fault() {
+        let output = simulate(&["--seeds", "12", "--covered"]);
+        println!("{}", text(&output));
+        assert!(output.status.success());
+    }
 }

@@ -79,47 +79,52 @@ impl Scenario {
     }
 }
 
-#[test]
-fn twenty_replicas_on_poor_links_delay_neither_logins_nor_failover() {
-    let mut alone = Scenario::with_replicas(0);
-    let usual_ms = alone.six_logins_ms(alone.leader().0);
+mod extended {
+    use super::*;
 
-    let mut scenario = Scenario::with_replicas(20);
-    let replicas = Vec::from_iter(4..24);
-    let poor = Conditions {
-        delay_ms: 280..320,
-        lost_permille: 10,
-        ..Conditions::default()
-    };
-    for &replica in &replicas {
-        VOTERS
-            .iter()
-            .for_each(|voter| scenario.set_link(replica, *voter, &poor));
-        // Branches reach only the data centres.
-        replicas.iter().for_each(|other| scenario.cut(replica, *other, true));
+    #[test]
+    #[ignore = "simulates 23 nodes: run ops/test --all"]
+    fn twenty_replicas_on_poor_links_delay_neither_logins_nor_failover() {
+        let mut alone = Scenario::with_replicas(0);
+        let usual_ms = alone.six_logins_ms(alone.leader().0);
+
+        let mut scenario = Scenario::with_replicas(20);
+        let replicas = Vec::from_iter(4..24);
+        let poor = Conditions {
+            delay_ms: 280..320,
+            lost_permille: 10,
+            ..Conditions::default()
+        };
+        for &replica in &replicas {
+            VOTERS
+                .iter()
+                .for_each(|voter| scenario.set_link(replica, *voter, &poor));
+            // Branches reach only the data centres.
+            replicas.iter().for_each(|other| scenario.cut(replica, *other, true));
+        }
+        let (led, elections) = (scenario.leader(), scenario.elections());
+        scenario.pass(8_000);
+        assert_eq!(scenario.roles(), (VOTERS.to_vec(), replicas.clone()));
+        for status in scenario.world.statuses() {
+            assert!(status.has_quorum && status.down_since_ms.is_empty(), "{status:?}");
+            let is_between_replicas = |link: &LinkStatus| link.from > 3 && link.to > 3;
+            assert!(!status.links.iter().any(is_between_replicas));
+        }
+        let took_ms = scenario.six_logins_ms(led.0);
+        assert!(took_ms <= usual_ms + usual_ms / 5, "{took_ms} ms instead of {usual_ms}");
+        assert_eq!((scenario.leader(), scenario.elections()), (led, elections));
+
+        scenario.world.crash(scenario.index(led.0));
+        scenario.pass(500);
+        let (successor, _) = scenario.leader();
+        scenario.pass(3_000);
+        assert!(scenario.can_write(23));
+
+        // Twenty-one of twenty-three nodes are no quorum.
+        scenario.world.crash(scenario.index(successor));
+        assert_eq!(scenario.next_leaders(led), BTreeSet::new());
+        assert!(!scenario.can_write(23));
     }
-    let (led, elections) = (scenario.leader(), scenario.elections());
-    scenario.pass(8_000);
-    assert_eq!(scenario.roles(), (VOTERS.to_vec(), replicas.clone()));
-    for status in scenario.world.statuses() {
-        assert!(status.has_quorum && status.down_since_ms.is_empty(), "{status:?}");
-        let is_between_replicas = |link: &LinkStatus| link.from > 3 && link.to > 3;
-        assert!(!status.links.iter().any(is_between_replicas));
-    }
-    let took_ms = scenario.six_logins_ms(led.0);
-    assert!(took_ms <= usual_ms + usual_ms / 5, "{took_ms} ms instead of {usual_ms}");
-    assert_eq!((scenario.leader(), scenario.elections()), (led, elections));
-
-    scenario.world.crash(scenario.index(led.0));
-    scenario.pass(500);
-    let (successor, _) = scenario.leader();
-    scenario.pass(3_000);
-    assert!(scenario.can_write(23));
-
-    // Twenty-one of twenty-three nodes are no quorum.
-    scenario.world.crash(scenario.index(successor));
-    assert_eq!(scenario.next_leaders(led), BTreeSet::new());
-    assert!(!scenario.can_write(23));
 }
 
 #[test]

@@ -12,8 +12,7 @@ mod tape;
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::path::Path;
-use std::process::Command;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Instant;
@@ -156,14 +155,13 @@ fn nothing_is_thrown_away(ops: &[Op], root: &Path, dice: &mut Dice) -> Result<()
         let home = root.join(folder(node));
         let loss = Loss::Lies(dice.of(1..40) as usize);
         image::restore(ops, &folder(node), &home, loss, dice)?;
-        let (log, before) = (home.join("log"), tempfile::tempdir()?);
-        copy_all(&log, before.path())?;
+        let log = home.join("log");
+        let before = files_in(&log)?;
         match DurableLog::open(&log, LogOptions::default()) {
             Ok(opened) => opened.close()?,
             Err(refused) if refused.is_quarantine() => {
-                let same = Command::new("diff").arg("-r").args([before.path(), &log]).status()?;
                 ensure!(
-                    same.success(),
+                    files_in(&log)? == before,
                     "node {node}'s log was refused, but changed all the same"
                 );
             }
@@ -209,6 +207,20 @@ fn promises_are_kept(root: &Path, acks: &[&Ack]) -> Result<()> {
         opened.close()?;
     }
     Ok(())
+}
+
+/// The content of each file below a folder.
+fn files_in(folder: &Path) -> Result<BTreeMap<PathBuf, Vec<u8>>> {
+    let mut files = BTreeMap::new();
+    for entry in fs::read_dir(folder)? {
+        let path = entry?.path();
+        if path.is_dir() {
+            files.extend(files_in(&path)?);
+        } else {
+            files.insert(path.clone(), fs::read(path)?);
+        }
+    }
+    Ok(files)
 }
 
 fn copy_all(from: &Path, to: &Path) -> Result<()> {
