@@ -51,6 +51,8 @@ pub struct Environment {
     pub disks: bool,
     /// Whether each node gets a [`FakeClock`], and for which clocks.
     pub clocks: Option<Clocks>,
+    /// Additional lines for each node's section `[https]`.
+    pub https: String,
     /// Additional sections for each node's configuration.
     pub sections: String,
     /// The program that each node runs, if not the one under test.
@@ -185,6 +187,7 @@ impl Cluster {
         if let Some(which) = self.ground.clocks {
             node.clock = Some(FakeClock::new(&node.home, which)?);
         }
+        node.https_lines.clone_from(&self.ground.https);
         node.sections.clone_from(&self.ground.sections);
         node.program.clone_from(&self.ground.program);
         node.write_config()?;

@@ -116,13 +116,14 @@ impl FakeClock {
 }
 
 #[cfg(test)]
-mod tests {
+mod programs {
     use std::process::Command;
 
     use super::*;
     use crate::process;
 
     #[test]
+    #[ignore = "needs libfaketime: run ops/test programs"]
     fn a_file_left_under_the_same_process_id_does_not_prevent_a_start() -> Result<()> {
         let home = tempfile::tempdir()?;
         let clock = FakeClock::new(home.path(), Clocks::Realtime)?;

@@ -1,13 +1,13 @@
 //! MinIO as an S3 server on loopback, with curl as a client that shares nothing with ours.
 
-use std::{net::SocketAddr, path::Path, process::Command};
+use std::{net::SocketAddr, process::Command};
 
 use anyhow::{Context, Result};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::process::{self, Background};
-use crate::{limits, ports, wait};
+use crate::{limits, ports, provided, wait};
 
 pub const KEY_ID: &str = "quorate";
 pub const SECRET: &str = "only/for+this-test";
@@ -21,10 +21,10 @@ pub struct Minio {
 }
 
 impl Minio {
-    /// Starts this program, and creates a bucket.
-    pub fn with_bucket(program: &Path, name: &str) -> Result<Minio> {
+    /// Starts MinIO, and creates a bucket.
+    pub fn with_bucket(name: &str) -> Result<Minio> {
         let (folder, address) = (TempDir::new()?, ports::free());
-        let mut command = Command::new(program);
+        let mut command = Command::new(provided::minio()?);
         command
             .args(["server", "--quiet", "--address", &address.to_string()])
             .arg(folder.path().join("data"))

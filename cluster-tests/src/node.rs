@@ -34,6 +34,8 @@ pub struct Node {
     pub namespace: Option<String>,
     /// Whether the node may continue under a new number when its files are damaged.
     pub replace_damaged: bool,
+    /// Additional lines for its section `[https]`.
+    pub https_lines: String,
     /// Additional sections for its configuration.
     pub sections: String,
     child: Option<Child>,
@@ -56,6 +58,7 @@ impl Node {
             program: None,
             namespace,
             replace_damaged: true,
+            https_lines: String::new(),
             sections: String::new(),
             child: None,
         };
@@ -79,12 +82,13 @@ impl Node {
         let (radius, https, cluster) = (self.radius, self.https, self.cluster);
         let (name, replace_damaged, sections) = (&self.name, self.replace_damaged, &self.sections);
         let site = String::from_iter(self.site.iter().map(|site| format!("site = \"{site}\"\n")));
+        let https_lines = &self.https_lines;
         let dialled = self.advertise.unwrap_or(cluster);
         // A simulated disk is in memory, and so is its reserve.
         let limits = self.disk.as_ref().map_or("", |_| "\n[limits]\ndisk_reserve_mib = 8\n");
         format!(
             "[node]\nname = \"{name}\"\n{site}data_dir = \"{home}/data\"\n\n\
-             [radius]\nlisten = [\"{radius}\"]\n\n[https]\nlisten = [\"{https}\"]\n\n\
+             [radius]\nlisten = [\"{radius}\"]\n\n[https]\nlisten = [\"{https}\"]\n{https_lines}\n\
              [cluster]\nlisten = \"{cluster}\"\nadvertise = \"{dialled}\"\nreplace_damaged = {replace_damaged}\n\n\
              [key]\nfile = \"{home}/application.key\"\n\n\
              [api]\nsocket = \"{home}/quorate.sock\"\n{limits}{sections}"

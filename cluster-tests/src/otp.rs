@@ -1,5 +1,5 @@
 //! One-time codes for tests. They come from totp-rs, as the server's do, so they are no independent check of the
-//! arithmetic. `tests/all/oathtool.rs` is.
+//! arithmetic. `tests/clusters/programs/oathtool.rs` is.
 
 use std::process::Command;
 use std::time::{SystemTime, UNIX_EPOCH};

@@ -3,7 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use crate::optional;
+use anyhow::Result;
+
+use crate::{Environment, provided};
 
 /// A released version.
 #[derive(Debug, Clone, Copy)]
@@ -48,11 +50,22 @@ pub const V0_4: Release = Release {
 pub const CURRENT_LEVEL: u64 = 5;
 
 impl Release {
-    /// Its program, which `ops/dev/released` provides. A test that does not get it is [`optional`].
-    pub fn program(self) -> Option<PathBuf> {
+    /// Its program, which `ops/dev/released` provides.
+    pub fn program(self) -> Result<PathBuf> {
         let version = self.version;
         let what = format!("the program of release {version}, which ops/dev/released --build builds");
-        optional::find(&self.path(), &what)
+        provided::find(&self.path(), &what)
+    }
+
+    /// For a cluster whose nodes run this release.
+    ///
+    /// # Panics
+    /// If its program is missing.
+    pub fn environment(self) -> Environment {
+        Environment {
+            program: Some(self.program().expect("the released program")),
+            ..Environment::default()
+        }
     }
 
     /// The path of its program below `target`.

@@ -1,0 +1,38 @@
+//! Tests that need only `quorate`, and the shell and tools that every Linux has.
+
+mod audit;
+pub mod backup;
+pub mod backup_schedule;
+pub mod bad_input;
+pub mod cluster_settings;
+mod configuration;
+pub mod cut_off;
+pub mod damaged;
+mod demo;
+mod disable;
+mod distance;
+pub mod doctor;
+pub mod enrolment;
+mod example_config;
+mod fault_network;
+pub mod first_hour;
+mod group_policy;
+pub mod joining;
+pub mod keys;
+pub mod life;
+mod lockout;
+mod logins;
+mod machine_accidents;
+mod manual;
+mod newer_level;
+mod objects;
+mod partial_changes;
+mod paused_login;
+mod recover;
+mod replicas;
+pub mod resilience;
+mod restart_turn;
+mod single_use;
+pub mod specimen;
+mod statistics;
+mod witness;

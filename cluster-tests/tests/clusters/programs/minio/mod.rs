@@ -1,0 +1,4 @@
+//! Tests that need MinIO, which Debian does not package.
+
+mod backup;
+mod settings;

@@ -1,0 +1,9 @@
+//! Tests that need the programs of earlier releases.
+
+mod cluster_settings;
+mod joining;
+mod quiet;
+mod recover;
+mod recover_clients;
+mod resilience;
+pub mod upgrade;

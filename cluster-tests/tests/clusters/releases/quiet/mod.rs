@@ -1,0 +1,3 @@
+//! Tests under load that need earlier releases. They run one at a time.
+
+mod upgrade;

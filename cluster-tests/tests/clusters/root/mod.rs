@@ -1,0 +1,16 @@
+//! Tests that need root, for network namespaces, mounts, FUSE or other users. Most also need outside programs.
+
+mod bad_input;
+mod cut_off;
+pub mod directory_mschap;
+mod directory_previous_password;
+mod doctor;
+mod host_names;
+mod namespaces;
+mod openvpn;
+mod outages;
+mod package;
+pub mod pam;
+pub mod quiet;
+pub mod repairs;
+mod role_mappings;

@@ -1,0 +1,6 @@
+//! Tests under load that need root. They run one at a time.
+
+pub mod balancers;
+mod fault_disk;
+mod fault_network;
+mod sites;
