@@ -4,9 +4,9 @@ on:
   push:
     branches: [main]
   pull_request:
-  # New advisories appear without any change to the code.
+  # For the extended tests, and for advisories, which appear without any change to the code.
   schedule:
-    - cron: "17 5 * * 1"
+    - cron: "17 5 * * *"
   workflow_dispatch:
 
 permissions:
@@ -18,7 +18,6 @@ concurrency:
 
 jobs:
   test:
-    if: github.event_name != 'schedule'
     runs-on: ubuntu-24.04
     # Without a cache, the programs of all earlier releases are built first.
     timeout-minutes: 180
@@ -81,8 +80,8 @@ jobs:
           path: target/nextest
           key: nextest-bookworm-${{ hashFiles('ops/test') }}
 
-      - name: Run all tests
-        run: docker exec debian ops/test
+      - name: Run the tests
+        run: docker exec debian ops/test ${{ github.event_name == 'schedule' && '--all' || '' }}
 
   advisories:
     runs-on: ubuntu-24.04

@@ -1,9 +1,10 @@
 //! A fault of the network leaves no damage behind.
 
+use std::time::Duration;
+
 use anyhow::ensure;
 use cluster_tests::relay::{Conditions, with_relay};
 use cluster_tests::trial::wait_for_recovery;
-use std::time::Duration;
 
 /// A request that arrives together with its retransmission must not keep its stream. Each connection has 256.
 #[test]

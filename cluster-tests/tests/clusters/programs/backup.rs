@@ -1,12 +1,13 @@
 //! A restore with a newer audit log, for users from a directory too.
 
+use std::fs;
+
 use anyhow::{Context, Result, ensure};
 use cluster_tests::cluster::{Sources, audit_of};
 use cluster_tests::users::{self};
 use cluster_tests::{Cluster, Expect, api::Api, with_cluster};
 use quorate_directories::{PASSWORD, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
 use serde_json::json;
-use std::fs;
 
 use crate::product::backup::{kinds, new_machine, path, start};
 use crate::programs::directory::failures;

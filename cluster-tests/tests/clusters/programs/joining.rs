@@ -1,12 +1,13 @@
 //! Mistakes on a new machine, including its clock, cost no join token.
 
+use std::net::{Ipv4Addr, UdpSocket};
+use std::{fs, os::unix::fs::symlink, time::Duration};
+
 use crate::product::joining::{new_machine, unused_tokens};
 use anyhow::{Context, Result, ensure};
 use cluster_tests::faketime::{Clocks, FakeClock};
 use cluster_tests::{Expect, Node, process, with_cluster};
 use serde_json::json;
-use std::net::{Ipv4Addr, UdpSocket};
-use std::{fs, os::unix::fs::symlink, time::Duration};
 
 #[test]
 fn one_join_token_outlasts_every_mistake_on_the_new_machine() {

@@ -1,10 +1,11 @@
 //! Reloading the configuration of a running node.
 
+use std::fs;
+
 use anyhow::ensure;
 use cluster_tests::{limits, process, rsyslog::Rsyslog, wait, with_cluster};
 use rustix::process::Signal;
 use serde_json::json;
-use std::fs;
 
 use crate::product::life::Systemd;
 use crate::programs::alerts::{Receiver, lockouts};

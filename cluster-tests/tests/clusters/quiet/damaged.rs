@@ -1,11 +1,12 @@
 //! Damaged nodes replace themselves under load.
 
+use std::fs;
+
 use crate::product::damaged::{Damage, has_logged, knows_the_others, replaced};
 use anyhow::{Context, ensure};
 use cluster_tests::cluster::role_of;
 use cluster_tests::trial::{PER_SECOND, costs_no_login};
 use cluster_tests::with_cluster;
-use std::fs;
 
 /// The first damaged node is replaced under load. A second one within the hour is not: if one node after another gets
 /// damaged, an operator has to look at it.

@@ -1,10 +1,11 @@
 //! Distance, loss and jitter cost no login.
 
+use std::time::Duration;
+
 use anyhow::ensure;
 use cluster_tests::load::Load;
 use cluster_tests::relay::{Conditions, with_relay};
 use cluster_tests::trial::{PER_SECOND, costs_no_login};
-use std::time::Duration;
 
 #[test]
 fn a_jump_to_300_ms_and_back_costs_no_login() {

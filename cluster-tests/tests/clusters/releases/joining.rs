@@ -1,9 +1,10 @@
 //! Nodes of different releases join each other.
 
+use std::net::Ipv4Addr;
+
 use crate::product::joining::new_machine;
 use cluster_tests::released::{V0_1, V0_2, V0_3, V0_4};
 use cluster_tests::with_cluster_on;
-use std::net::Ipv4Addr;
 
 #[test]
 fn this_version_and_every_release_admit_each_other() {

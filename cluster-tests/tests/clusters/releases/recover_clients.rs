@@ -1,12 +1,13 @@
 //! Clients that were set up with an earlier release keep working after a recovery and a restore.
 
+use std::net::SocketAddr;
+use std::{fs, process::Command};
+
 use anyhow::{Context, Result, ensure};
 use cluster_tests::http::{self, Client};
 use cluster_tests::process::Background;
 use cluster_tests::users::{self, PASSWORD};
 use cluster_tests::{Cluster, Expect, Node, Person, limits, otp, ports, released, repository, wait, with_cluster_on};
-use std::net::SocketAddr;
-use std::{fs, process::Command};
 
 use crate::programs::prometheus::{Prometheus, bearer};
 use crate::programs::recover_clients::{back_up, restore};

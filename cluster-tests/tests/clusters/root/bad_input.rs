@@ -1,13 +1,14 @@
 //! What a node says when it lacks a permission or disk space.
 
-use crate::product::bad_input::{explains, with_prepared_node};
-use anyhow::{Context, Result};
-use cluster_tests::{Cluster, Node, process};
 use std::{
     fs,
     os::unix::fs::{PermissionsExt, chown},
     process::{Command, Output},
 };
+
+use crate::product::bad_input::{explains, with_prepared_node};
+use anyhow::{Context, Result};
+use cluster_tests::{Cluster, Node, process};
 
 /// Debian's user `nobody`, for operations that root would be allowed.
 const NOBODY: u32 = 65534;

@@ -1,11 +1,12 @@
 //! `quorate doctor` on machines that really have the faults: it names each, with its remedy.
 
-use crate::product::doctor::names;
-use anyhow::Result;
-use cluster_tests::{Cluster, Person, namespaces::Network, process};
 use std::fs::{self, Permissions};
 use std::net::UdpSocket;
 use std::os::unix::fs::{PermissionsExt, chown};
+
+use crate::product::doctor::names;
+use anyhow::Result;
+use cluster_tests::{Cluster, Person, namespaces::Network, process};
 
 #[test]
 fn every_fault_is_named_with_its_remedy() -> Result<()> {

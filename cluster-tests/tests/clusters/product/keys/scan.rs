@@ -1,9 +1,10 @@
 //! Reads every byte of a node and of its backups, as a thief would.
 
-use anyhow::bail;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
+
+use anyhow::bail;
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{otp, released};

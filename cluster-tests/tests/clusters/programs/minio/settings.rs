@@ -1,5 +1,7 @@
 //! The secret for S3 as a setting that all nodes share.
 
+use std::fs;
+
 use anyhow::ensure;
 use cluster_tests::Expect;
 use cluster_tests::cluster::audit_of;
@@ -7,7 +9,6 @@ use cluster_tests::limits::VOTER;
 use cluster_tests::minio::{KEY_ID, Minio, REGION, SECRET};
 use cluster_tests::{process, wait, with_cluster};
 use serde_json::json;
-use std::fs;
 
 use crate::product::cluster_settings::until_stored;
 

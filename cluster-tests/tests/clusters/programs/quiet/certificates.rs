@@ -1,11 +1,12 @@
 //! The CA is rotated under load.
 
+use std::{fs, net::Ipv4Addr};
+
 use crate::programs::certificates::{file, is_refused, is_renewed, serves_https};
 use anyhow::ensure;
 use cluster_tests::cluster::audit_of;
 use cluster_tests::trial::{PER_SECOND, costs_no_login};
 use cluster_tests::{limits, wait, with_cluster};
-use std::{fs, net::Ipv4Addr};
 
 #[test]
 fn the_authority_is_rotated_without_losing_a_login() {

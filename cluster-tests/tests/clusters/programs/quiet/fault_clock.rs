@@ -1,11 +1,12 @@
 //! Clocks that jump under load.
 
+use std::time::Duration;
+
 use anyhow::{Result, ensure};
 use cluster_tests::trial::{PER_SECOND, costs_no_login};
 use cluster_tests::{
     Cluster, Environment, crowd::Login, faketime::Clocks, limits, load::Load, users, wait, with_cluster_on,
 };
-use std::time::Duration;
 
 #[test]
 fn a_leader_whose_wall_clock_jumps_judges_nothing_until_it_is_corrected() {

@@ -1,12 +1,13 @@
 //! An upgrade from each release, one node at a time, with the two real programs and under logins.
 
+use std::{net::Ipv4Addr, path::PathBuf};
+
 use anyhow::{Result, ensure};
 use cluster_tests::cluster::Environment;
 use cluster_tests::released::{self, CURRENT_LEVEL, Release};
 use cluster_tests::trial::{PER_SECOND, costs_no_login};
 use cluster_tests::{Cluster, Expect, Node, limits, load::Load, process, wait, with_cluster_on};
 use serde_json::json;
-use std::{net::Ipv4Addr, path::PathBuf};
 
 use crate::programs::certificates::{is_renewed, lasts};
 use crate::releases::upgrade::states_are_equal;
