@@ -75,12 +75,17 @@ mod tests {
         }
     }
 
-    #[tokio::test]
-    async fn plain_http_is_refused_unless_the_client_allows_it() {
-        let client = crate::peers::https_client(None, None, ADDRESS_SERVER_SILENCE).unwrap();
-        let own = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
-        let url = format!("http://{}/db", own.local_addr().unwrap());
-        let error = download(&client, &url, 1).await.unwrap_err();
-        assert!(error.to_string().contains("without HTTPS"), "{error}");
+    mod programs {
+        use super::*;
+
+        #[tokio::test]
+        #[ignore = "needs the system's CA certificates: run ops/test programs"]
+        async fn plain_http_is_refused_unless_the_client_allows_it() {
+            let client = crate::peers::https_client(None, None, ADDRESS_SERVER_SILENCE).unwrap();
+            let own = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+            let url = format!("http://{}/db", own.local_addr().unwrap());
+            let error = download(&client, &url, 1).await.unwrap_err();
+            assert!(error.to_string().contains("without HTTPS"), "{error}");
+        }
     }
 }

@@ -555,29 +555,35 @@ mod tests {
             .collect()
     }
 
-    #[test]
-    fn every_preset_makes_settings_that_pass() {
-        for preset in &PRESETS {
-            let gateway = preset.fill("g", &filled(preset));
-            assert!(gateway.is_ok(), "{}: {:?}", preset.id, gateway.err());
-            assert!(Preset::find(preset.id).is_some());
-        }
-        assert!(Preset::find("unheard_of").is_none());
-    }
+    mod programs {
+        use super::*;
 
-    #[test]
-    fn no_secret_stands_in_what_is_serialised() {
-        for preset in &PRESETS {
-            let mut gateway = preset.fill("g", &filled(preset)).ok().unwrap();
-            let text = serde_json::to_string(&gateway).unwrap();
-            let secrets: Vec<_> = preset.fields.iter().filter(|field| field.secret).collect();
-            for field in &secrets {
-                assert!(!text.contains(&format!("my-{}", field.name)), "{}: {text}", preset.id);
+        #[test]
+        #[ignore = "needs the system's CA certificates: run ops/test programs"]
+        fn every_preset_makes_settings_that_pass() {
+            for preset in &PRESETS {
+                let gateway = preset.fill("g", &filled(preset));
+                assert!(gateway.is_ok(), "{}: {:?}", preset.id, gateway.err());
+                assert!(Preset::find(preset.id).is_some());
             }
-            let mut visited = Vec::new();
-            gateway.secrets(&mut |path, secret| visited.push((path.to_owned(), secret.expose().to_owned())));
-            assert_eq!(visited.len(), secrets.len(), "{}: {visited:?}", preset.id);
-            assert!(visited.iter().all(|(_, value)| value.starts_with("my-")), "{visited:?}");
+            assert!(Preset::find("unheard_of").is_none());
+        }
+
+        #[test]
+        #[ignore = "needs the system's CA certificates: run ops/test programs"]
+        fn no_secret_stands_in_what_is_serialised() {
+            for preset in &PRESETS {
+                let mut gateway = preset.fill("g", &filled(preset)).ok().unwrap();
+                let text = serde_json::to_string(&gateway).unwrap();
+                let secrets: Vec<_> = preset.fields.iter().filter(|field| field.secret).collect();
+                for field in &secrets {
+                    assert!(!text.contains(&format!("my-{}", field.name)), "{}: {text}", preset.id);
+                }
+                let mut visited = Vec::new();
+                gateway.secrets(&mut |path, secret| visited.push((path.to_owned(), secret.expose().to_owned())));
+                assert_eq!(visited.len(), secrets.len(), "{}: {visited:?}", preset.id);
+                assert!(visited.iter().all(|(_, value)| value.starts_with("my-")), "{visited:?}");
+            }
         }
     }
 

@@ -16,12 +16,15 @@ use crate::tally::{HOUR_MS, Hour};
 
 const DIR: &str = "QUORATE_TEST_EXAMINE";
 
-/// The process that may die: [`examiner`] starts this very test. Without the variable there is nothing to examine.
+/// The process that may die: [`examiner`] starts this very test. Otherwise it examines an intact store.
 #[test]
 fn examined_store() {
     if let Some(dir) = std::env::var_os(DIR) {
-        examine(dir.as_ref()).unwrap();
+        return examine(dir.as_ref()).unwrap();
     }
+    let dir = tempfile::tempdir().unwrap();
+    fill(dir.path(), &three_days());
+    examine(dir.path()).unwrap();
 }
 
 fn examiner(dir: &Path) -> Command {

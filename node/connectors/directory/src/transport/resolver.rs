@@ -119,7 +119,8 @@ mod tests {
 
     #[tokio::test]
     async fn names_are_resolved_and_cached() {
-        let resolver = Arc::new(Resolver::new("localhost", 389));
+        // The system's resolver knows this name even without /etc/hosts.
+        let resolver = Arc::new(Resolver::new("127.1", 389));
         let found = resolver.addresses(soon()).await.unwrap();
         assert!(found.iter().all(|address| address.ip().is_loopback()));
         assert!(resolver.cached_or_pending(Instant::now()).is_ok());
