@@ -14,9 +14,13 @@ fn text(output: &Output) -> String {
 
 #[test]
 fn a_seed_is_the_same_run_each_time() {
-    let [first, again] = [(); 2].map(|()| simulate(&["--one", "4"]));
-    assert!(first.status.success(), "{}", text(&first));
-    assert_eq!(first.stdout, again.stdout);
+    let runs = ["3", "4"].map(|seed| {
+        let [first, again] = [simulate(&["--one", seed]), simulate(&["--one", seed])];
+        assert!(first.status.success(), "{}", text(&first));
+        assert_eq!(first.stdout, again.stdout);
+        first.stdout
+    });
+    assert_ne!(runs[0], runs[1]);
 }
 
 mod extended {
