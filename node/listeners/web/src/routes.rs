@@ -395,35 +395,15 @@ async fn no_such_method() -> Response {
 mod tests {
     use std::collections::BTreeSet;
 
-    use quorate_api::endpoint::Shape;
-    use quorate_api::endpoints::{Visitor, visit_all};
-
     use super::*;
-
-    /// The IDs of all endpoints, and of the open ones.
-    #[derive(Default)]
-    struct Ids {
-        all: BTreeSet<&'static str>,
-        open: BTreeSet<&'static str>,
-    }
-
-    impl Visitor for Ids {
-        fn visit<Req: Shape, Res: Shape>(&mut self, endpoint: &Endpoint<Req, Res>) {
-            self.all.insert(endpoint.id);
-            if endpoint.is_open {
-                self.open.insert(endpoint.id);
-            }
-        }
-    }
 
     #[test]
     fn every_endpoint_of_the_contract_has_one_handler() {
-        let mut contract = Ids::default();
-        visit_all(&mut contract);
-        let open = super::phones().listed;
-        assert_eq!(open.iter().copied().collect::<BTreeSet<_>>(), contract.open);
-        let listed = [administrators().listed, open].concat();
-        assert_eq!(listed.iter().copied().collect::<BTreeSet<_>>(), contract.all);
-        assert_eq!(listed.len(), contract.all.len(), "none twice");
+        let contract = quorate_api::endpoints::all();
+        for (listed, is_open) in [(phones().listed, true), (administrators().listed, false)] {
+            let ids = BTreeSet::from_iter(contract.iter().filter(|it| it.is_open == is_open).map(|it| it.id));
+            assert_eq!(BTreeSet::from_iter(listed.iter().copied()), ids);
+            assert_eq!(listed.len(), ids.len(), "none twice");
+        }
     }
 }

@@ -1,7 +1,6 @@
 //! Address sources: location databases, ASN databases and address lists, and their state on each node.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::configured::configured;
 use crate::{CodedMessage, Confidential};
@@ -20,7 +19,8 @@ configured!(AddressSource {
 
 /// An address source, without its URL. `AddressSourceSettings` explains the fields.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AddressSource {
     /// `source-` and 16 hexadecimal digits.
     pub id: String,
@@ -44,7 +44,8 @@ pub struct AddressSource {
 /// What can be set about an address source. Absent fields keep their value. A new source needs `name`, `kind`, and one
 /// of `url`, `file` and `entries`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AddressSourceSettings {
     pub name: Option<String>,
@@ -66,7 +67,8 @@ pub struct AddressSourceSettings {
 }
 
 /// The data of one source in the cluster.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AddressSourceStatus {
     pub state: AddressSourceState,
     /// Says that invalid lines were ignored.
@@ -77,7 +79,8 @@ pub struct AddressSourceStatus {
 
 /// The state of a source on the nodes that answer. `missing`: no node has data. `different`: not all nodes have the
 /// newest data. `failed`: the last refresh failed, and the previous data is still in use.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum AddressSourceState {
     Current,
@@ -88,7 +91,8 @@ pub enum AddressSourceState {
 }
 
 /// One node's copy of a source.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AddressCopy {
     /// The node's name.
     pub node: String,
@@ -103,7 +107,8 @@ pub struct AddressCopy {
 }
 
 /// How a node's copy compares with the newest one in the cluster.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum AddressCopyState {
     Current,
@@ -113,7 +118,8 @@ pub enum AddressCopyState {
 }
 
 /// The address data of the whole cluster, and what the configuration needs.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AddressData {
     /// The enabled sources, with their status.
     pub sources: Vec<AddressSource>,
@@ -126,7 +132,8 @@ pub struct AddressData {
 }
 
 /// Kinds of address data, besides the countries that every node has.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AddressCoverage {
     pub regions: bool,
     pub coordinates: bool,
@@ -134,7 +141,8 @@ pub struct AddressCoverage {
 }
 
 /// What one node can look up.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct NodeAddressData {
     /// The node's name.
     pub node: String,
@@ -146,15 +154,17 @@ pub struct NodeAddressData {
 }
 
 /// An address to look up.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct LookUpAddress {
-    #[schema(example = "192.0.2.1")]
+    #[cfg_attr(test, schema(example = "192.0.2.1"))]
     pub address: String,
 }
 
 /// What the answering node knows about an address.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AddressFacts {
     /// Its region or country, such as `US-CA` or `DE`.
     pub place: Option<String>,

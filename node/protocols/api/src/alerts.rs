@@ -1,7 +1,6 @@
 //! Alert rules, alert receivers and syslog servers.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Confidential;
 use crate::configured::configured;
@@ -20,7 +19,8 @@ configured!(AlertRule {
 
 /// An alert rule. `AlertRuleSettings` explains the fields.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AlertRule {
     /// `alert-` and 16 hexadecimal digits.
     pub id: String,
@@ -40,7 +40,8 @@ pub struct AlertRule {
 /// What can be set about an alert rule. Absent fields keep their value.
 /// A new one needs `name` and `rule`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AlertRuleSettings {
     pub name: Option<String>,
@@ -75,7 +76,8 @@ configured!(AlertReceiver {
 });
 
 /// An alert receiver. `AlertReceiverSettings` explains the fields.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AlertReceiver {
     /// `receiver-` and 16 hexadecimal digits.
     pub id: String,
@@ -92,7 +94,8 @@ pub struct AlertReceiver {
 /// What can be set about an alert receiver. Absent fields keep their value.
 /// A new one needs `name` and either `email` or `url`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AlertReceiverSettings {
     pub name: Option<String>,
@@ -119,7 +122,8 @@ configured!(SyslogServer {
 });
 
 /// A syslog server. `SyslogServerSettings` explains the fields.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct SyslogServer {
     /// `syslog-` and 16 hexadecimal digits.
     pub id: String,
@@ -137,7 +141,8 @@ pub struct SyslogServer {
 /// What can be set about a syslog server. Absent fields keep their value.
 /// A new one needs `name` and `address`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SyslogServerSettings {
     pub name: Option<String>,

@@ -1,15 +1,15 @@
 //! API tokens: bearer tokens for scripts and applications that use the API over TLS.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::{Confidential, Role};
 
 /// An API token. The bearer token itself is shown only when it is created.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ApiToken {
     /// `k-` and 16 hexadecimal digits.
-    #[schema(example = "k-00c0ffee00c0ffee")]
+    #[cfg_attr(test, schema(example = "k-00c0ffee00c0ffee"))]
     pub id: String,
     /// What the token is used for.
     pub name: String,
@@ -31,7 +31,8 @@ pub struct ApiToken {
 
 /// An API token to create. Set one of `role`, `client` and `metrics`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateApiToken {
     pub name: String,
@@ -48,7 +49,8 @@ pub struct CreateApiToken {
 }
 
 /// A new API token. The bearer token is shown **only in this response**.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct CreatedApiToken {
     pub api_token: ApiToken,
     /// Send it as `Authorization: Bearer …`.

@@ -1,7 +1,6 @@
 //! Applications: the factors that a login needs, in order.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::configured::configured;
 
@@ -19,10 +18,11 @@ configured!(Application {
 
 /// An application.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Application {
     /// `a-` and 16 hexadecimal digits.
-    #[schema(example = "a-00c0ffee00c0ffee")]
+    #[cfg_attr(test, schema(example = "a-00c0ffee00c0ffee"))]
     pub id: String,
     pub name: String,
     /// The factors, in the order in which they are requested.
@@ -59,7 +59,8 @@ pub struct Application {
 
 /// Who approves a login after its factors are proven. In a change, absent fields keep their value.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Approval {
     /// Whether the user's manager is asked.
@@ -74,7 +75,8 @@ pub struct Approval {
 
 /// An application's own settings. Absent fields: the policy applies.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct OwnRules {
     /// Number of wrong one-time codes that locks a user's second factor. Counted per user, over all applications.
@@ -100,7 +102,8 @@ impl OwnRules {
 /// Texts that users see through the clients of an application: one line of at most 253 bytes each. An empty text counts
 /// as absent.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ReplyTexts {
     /// Shown when a login is accepted.
@@ -120,7 +123,8 @@ impl ReplyTexts {
 }
 
 /// Whether users who never had an active token can enrol their first one during a login.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Enrolment {
     /// They cannot.
@@ -138,7 +142,8 @@ pub enum Enrolment {
 pub type Factor = Vec<Way>;
 
 /// A way to prove a factor.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Way {
     /// The user's password.
@@ -178,7 +183,8 @@ pub enum Way {
 /// What can be set about an application. Absent fields keep their value; those of a new application have a default,
 /// except `name` and `factors`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ApplicationSettings {
     pub name: Option<String>,

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::configured::configured;
 
@@ -21,7 +20,8 @@ configured!(AttestationSource {
 
 /// CAs with the models that they sign, or a FIDO metadata file.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AttestationSource {
     /// `attestation-` and 16 hexadecimal digits.
     pub id: String,
@@ -43,7 +43,8 @@ pub struct AttestationSource {
 /// What can be set about an attestation source: either `ca_pem` and `models`, or `metadata`. Absent fields keep their
 /// value; a new source needs `name`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AttestationSourceSettings {
     pub name: Option<String>,

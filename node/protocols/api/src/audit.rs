@@ -1,13 +1,13 @@
 //! The audit trail: every verdict and every change, in a hash chain.
 
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 
 use crate::{Isolated, LoginRating};
 
 /// An audit record.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AuditRecord {
     /// Position in the chain, from 0 and without gaps.
     pub seq: u64,
@@ -42,7 +42,8 @@ pub struct AuditRecord {
 
 /// A page of audit records, in order.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AuditPage {
     pub items: Vec<AuditRecord>,
     /// Send it as `after` to get the following records. Always present: after the last record, it is the position at
@@ -65,7 +66,8 @@ fn is_zero(number: &u64) -> bool {
 }
 
 /// Progress of the index over closed segments.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct IndexProgress {
     /// Segments in the index.
     pub indexed: u64,
@@ -74,7 +76,8 @@ pub struct IndexProgress {
 }
 
 /// The result of a login.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum LoginResult {
     Accepted,
@@ -83,26 +86,27 @@ pub enum LoginResult {
 
 /// Which records to return. A record must match all given filters.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
 #[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
+#[cfg_attr(test, into_params(parameter_in = Query))]
 pub struct AuditQuery {
     /// Only records after this `seq`. Default: from the oldest one.
     pub after: Option<u64>,
     /// Return this many of the newest records, instead of the oldest. Cannot be combined with `after`.
-    #[param(minimum = 1, maximum = 1000)]
+    #[cfg_attr(test, param(minimum = 1, maximum = 1000))]
     pub last: Option<u32>,
     /// With `last`: return the newest records before this `seq`.
     pub before: Option<u64>,
     /// Maximum number of records, 1 to 1,000. Default: 100.
-    #[param(minimum = 1, maximum = 1000)]
+    #[cfg_attr(test, param(minimum = 1, maximum = 1000))]
     pub limit: Option<u32>,
     /// Only records of this user, by ID or name. The name need not belong to an existing user.
     pub user: Option<String>,
     /// Only records of this client, by name, or by ID if it no longer exists.
     pub client: Option<String>,
     /// Only logins with this result.
-    #[param(inline)]
+    #[cfg_attr(test, param(inline))]
     pub result: Option<LoginResult>,
     /// Only logins rejected for this reason, such as `wrong_code`.
     pub reason: Option<String>,
@@ -122,14 +126,15 @@ pub struct AuditQuery {
     pub until_ms: Option<u64>,
     /// If there is no matching record yet, wait for one for up to this many seconds (at most 30). Use it to follow the
     /// audit.
-    #[param(maximum = 30)]
+    #[cfg_attr(test, param(maximum = 30))]
     pub wait_s: Option<u64>,
 }
 
 /// What to compare the chain with.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
 #[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
+#[cfg_attr(test, into_params(parameter_in = Query))]
 pub struct VerifyQuery {
     /// The head at which the chain must end, from another node or an earlier export, as 64 hexadecimal digits. Default:
     /// this node's own head.
@@ -138,7 +143,8 @@ pub struct VerifyQuery {
 }
 
 /// The result of verifying the audit.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AuditVerification {
     /// Whether the chain is intact and all signatures are valid.
     pub ok: bool,
@@ -156,7 +162,8 @@ pub struct AuditVerification {
 }
 
 /// A head signed by a node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct SignedHead {
     pub node: u64,
     /// Number of records covered by the head.
@@ -168,7 +175,8 @@ pub struct SignedHead {
 }
 
 /// The state of the audit on the responding node.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AuditStatus {
     pub node: u64,
     /// The oldest retained record.
@@ -194,7 +202,8 @@ pub struct AuditStatus {
 
 /// How much of the audit is retained. Only whole segments of 8,192 records are deleted, the oldest first.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Retention {
     /// Maximum age of records, in milliseconds. Absent: no limit.
     pub max_age_ms: Option<u64>,
@@ -205,7 +214,8 @@ pub struct Retention {
 
 /// The new retention rule. It replaces the current one completely: absent fields mean no limit.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SetRetention {
     /// At least one day.
@@ -215,7 +225,8 @@ pub struct SetRetention {
 }
 
 /// The current head and all signed ones, with everything that an auditor needs to verify them elsewhere.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AuditHeads {
     /// As 32 hexadecimal digits.
     pub cluster_id: String,
@@ -235,7 +246,8 @@ pub struct AuditHeads {
 }
 
 /// A head with a node's signature.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct HeadSignature {
     pub node: u64,
     /// Number of records covered by the head.
@@ -250,7 +262,8 @@ pub struct HeadSignature {
 }
 
 /// An audit segment; identical on every node.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AuditSegment {
     pub number: u64,
     /// Number of records in it: 8,192, or fewer in the open segment.

@@ -1,10 +1,10 @@
 //! The cluster's certificate authority, and the certificates of its nodes.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 /// The CAs that the cluster trusts, each named by the SHA-256 of its certificate in hexadecimal.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AuthorityStatus {
     /// The CA that signs.
     pub signing: String,
@@ -17,7 +17,8 @@ pub struct AuthorityStatus {
 }
 
 /// The certificate of a node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct NodeCertificate {
     pub id: u64,
     pub name: String,
@@ -29,7 +30,8 @@ pub struct NodeCertificate {
 }
 
 /// Finishes a rotation of the CA.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct FinishAuthority {
     /// Do not wait for nodes that are down. Each then needs a certificate by hand.
@@ -38,7 +40,8 @@ pub struct FinishAuthority {
 }
 
 /// Asks for a certificate for a member that cannot renew its own.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CertifyNode {
     /// The output of `quorate certificate request` on that node.
@@ -46,7 +49,8 @@ pub struct CertifyNode {
 }
 
 /// A member's new certificate. It contains no secret.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct CertifiedNode {
     pub node: u64,
     /// The input of `quorate certificate install` on that node.

@@ -1,7 +1,6 @@
 //! CAPTCHA profiles, which guard sign-ins and password resets.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Confidential;
 use crate::configured::configured;
@@ -19,7 +18,8 @@ configured!(Captcha {
 });
 
 /// A CAPTCHA profile, without its secret key. `CaptchaSettings` explains the fields.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Captcha {
     /// `h-` and 16 hexadecimal digits.
     pub id: String,
@@ -38,7 +38,8 @@ pub struct Captcha {
 
 /// What can be set about a CAPTCHA profile. Absent fields keep their value; a new profile needs `name`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CaptchaSettings {
     pub name: Option<String>,

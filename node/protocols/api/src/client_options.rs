@@ -1,14 +1,14 @@
 //! The options of RADIUS and LDAP clients, device presets, and what to enter on a device.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Modes;
 
 /// The options of a RADIUS client. In a request, absent fields keep their value, an empty text removes a value, and
 /// other objects can be given by ID or name. Responses have their names.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RadiusSettings {
     /// The ID of a device preset. Choosing another preset also sets the device type, modes, methods, retries and group
@@ -56,7 +56,8 @@ pub struct RadiusSettings {
 
 /// The options of an LDAP client. In a request, absent fields keep their value.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct LdapSettings {
     /// ID or name of the directory that searches are passed to. Empty: only binds are answered.
@@ -72,9 +73,10 @@ pub struct LdapSettings {
 
 /// The client settings that suit one kind of device.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct DevicePreset {
-    #[schema(example = "fortigate")]
+    #[cfg_attr(test, schema(example = "fortigate"))]
     pub id: String,
     /// The product's name.
     pub title: String,
@@ -94,7 +96,8 @@ pub struct DevicePreset {
 
 /// What to enter on the device of a RADIUS client.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct DeviceSetup {
     /// `HOST:PORT` of every node that answers logins. For a RadSec client, only the hosts.
     pub servers: Vec<String>,
@@ -116,7 +119,8 @@ impl DeviceSetup {
 }
 
 /// One form to fill in on a device, or one block of commands.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct SetupStep {
     /// A menu path, a file name or `CLI`.
     pub path: String,
@@ -127,14 +131,16 @@ pub struct SetupStep {
 }
 
 /// A field on a device, and what to enter in it.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct SetupField {
     pub name: String,
     pub value: String,
 }
 
 /// The name and the CA of a server certificate.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ServerIdentity {
     /// The name of the TLS profile.
     pub profile: String,

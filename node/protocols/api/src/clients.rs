@@ -1,7 +1,6 @@
 //! Clients: VPN gateways, firewalls and switches that use RADIUS, and applications that use LDAP or this API.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::configured::configured;
 use crate::{
@@ -23,10 +22,11 @@ configured!(Client {
 
 /// A client. Its secrets are never shown.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Client {
     /// `c-` and 16 hexadecimal digits.
-    #[schema(example = "c-00c0ffee00c0ffee")]
+    #[cfg_attr(test, schema(example = "c-00c0ffee00c0ffee"))]
     pub id: String,
     pub name: String,
     /// Whether the client uses this API, with its own API tokens, instead of RADIUS.
@@ -36,7 +36,7 @@ pub struct Client {
     pub device_type: String,
     /// Source addresses of its requests, as addresses or CIDR networks. If several clients match, the longest prefix
     /// wins. An API client without networks can send requests from anywhere.
-    #[schema(example = json!(["192.0.2.1", "2001:db8::/64"]))]
+    #[cfg_attr(test, schema(example = json!(["192.0.2.1", "2001:db8::/64"])))]
     pub networks: Vec<String>,
     /// The NAS-Identifier that it must send. Needed if several clients share an address.
     pub nas_identifier: Option<String>,
@@ -117,23 +117,28 @@ pub struct Client {
 }
 
 /// What is wrong with the settings of a device.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct DeviceProblem {
     /// The reason in the audit.
-    #[schema(example = "ms_chap_used")]
+    #[cfg_attr(test, schema(example = "ms_chap_used"))]
     pub reason: String,
     /// The same in words.
-    #[schema(example = "the device used MS-CHAP")]
+    #[cfg_attr(test, schema(example = "the device used MS-CHAP"))]
     pub text: String,
     /// What to change.
-    #[schema(example = "set its authentication method to PAP, or allow its method for the client")]
+    #[cfg_attr(
+        test,
+        schema(example = "set its authentication method to PAP, or allow its method for the client")
+    )]
     pub advice: String,
     /// How many logins failed for it.
     pub logins: u64,
 }
 
 /// A network from which one kind of factor is not required, as long as another factor remains.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct TrustedNetwork {
     pub network: String,
@@ -141,7 +146,8 @@ pub struct TrustedNetwork {
 }
 
 /// The factor that is not required.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Waives {
     Password,
@@ -150,7 +156,8 @@ pub enum Waives {
 }
 
 /// How users can log in through this client.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Modes {
     /// Password and code are typed in one field.
@@ -164,7 +171,8 @@ pub struct Modes {
 /// What can be set about a client. Absent fields keep their value; those of a new client have a default, except `name`
 /// and `application`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ClientSettings {
     pub name: Option<String>,
@@ -246,7 +254,8 @@ pub struct ClientSettings {
 }
 
 /// A client. If its shared secret was generated, it is shown **only in this response**.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ShownClient {
     pub client: Client,
     /// Present only if the secret was generated.
@@ -255,7 +264,8 @@ pub struct ShownClient {
 }
 
 /// A new shared secret.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RotateSecret {
     /// The new secret, in printable ASCII. If absent, one is generated and shown once.

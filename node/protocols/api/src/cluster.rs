@@ -1,7 +1,6 @@
 //! The cluster as seen from one of its nodes.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::{BackupStatus, GatewayHealth, IsolatedNode, Isolation, PendingChange};
 
@@ -10,7 +9,8 @@ pub const UNCONFIRMED_HEADER: &str = "quorate-unconfirmed";
 
 /// The current state of the cluster. Compare the responses of several nodes to see where they differ.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ClusterStatus {
     /// 32 hexadecimal digits.
     pub cluster_id: String,
@@ -88,7 +88,8 @@ pub struct ClusterStatus {
 
 /// The link between two nodes.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct LinkStatus {
     /// The end with the lower ID.
     pub from: u64,
@@ -104,7 +105,8 @@ pub struct LinkStatus {
 }
 
 /// The condition of a link between two nodes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum LinkCondition {
     Working,
@@ -117,7 +119,8 @@ pub enum LinkCondition {
 }
 
 /// A node that has used a join token.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AdmittedNode {
     pub id: u64,
     pub name: String,
@@ -126,7 +129,8 @@ pub struct AdmittedNode {
 }
 
 /// How far the log's time is ahead of the clocks.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct TimeAhead {
     /// By how many milliseconds.
     pub by_ms: u64,
@@ -137,7 +141,8 @@ pub struct TimeAhead {
 }
 
 /// How much of the audit the responding node has and can search.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AuditExtent {
     /// Number of records ever written.
     pub records: u64,
@@ -150,7 +155,8 @@ pub struct AuditExtent {
 
 /// A node of the cluster.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct NodeStatus {
     pub id: u64,
     pub name: String,
@@ -176,7 +182,8 @@ pub struct NodeStatus {
 }
 
 /// The role of a node in the cluster.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum NodeRole {
     /// The voter that currently leads.

@@ -4,12 +4,12 @@
 //! absent secret is kept. Responses never contain secrets.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Confidential;
 
 /// The backups that each node takes.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct BackupSchedule {
     pub enabled: bool,
     pub every_hours: u32,
@@ -21,7 +21,8 @@ pub struct BackupSchedule {
 
 /// Changes to the backup schedule. Absent fields keep their value.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangeBackupSchedule {
     pub enabled: Option<bool>,
@@ -31,7 +32,8 @@ pub struct ChangeBackupSchedule {
 }
 
 /// Where backups are stored.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum BackupStorage {
     Directory(BackupDirectory),
@@ -39,7 +41,8 @@ pub enum BackupStorage {
 }
 
 /// A directory on each node.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct BackupDirectory {
     /// An absolute path; absent for each node's default.
@@ -49,7 +52,8 @@ pub struct BackupDirectory {
 
 /// S3-compatible storage.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct S3Storage {
     /// Such as `s3://backups/quorate`.
@@ -68,7 +72,8 @@ pub struct S3Storage {
 }
 
 /// The scheduled backups in the responding node's directory or bucket.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct StoredBackups {
     pub place: String,
     /// Paths or `s3://` addresses, the oldest first.
@@ -76,7 +81,8 @@ pub struct StoredBackups {
 }
 
 /// The names and the certificate of the HTTPS listeners.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct HttpsSettings {
     /// Host names and addresses for certificates from the cluster's CA or ACME.
     pub names: Vec<String>,
@@ -88,7 +94,8 @@ pub struct HttpsSettings {
 
 /// Changes to the HTTPS settings. Absent fields keep their value.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangeHttps {
     pub names: Option<Vec<String>>,
@@ -96,7 +103,8 @@ pub struct ChangeHttps {
 }
 
 /// Where the certificate comes from. Clients that ask for a name that it lacks get one from the cluster's CA.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum HttpsCertificate {
     ClusterCa,
@@ -105,7 +113,8 @@ pub enum HttpsCertificate {
 }
 
 /// A certificate from your own CA or a commercial one.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct UploadedCertificate {
     /// The certificate and its issuers, in any order. In a change, it may also contain the key.
@@ -116,7 +125,8 @@ pub struct UploadedCertificate {
 }
 
 /// What the uploaded certificate says.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct CertificateSummary {
     pub names: Vec<String>,
     pub issuer: String,
@@ -126,7 +136,8 @@ pub struct CertificateSummary {
 
 /// A certificate authority that supports ACME.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AcmeSettings {
     /// The URL of its directory.
@@ -148,7 +159,8 @@ pub struct AcmeSettings {
 
 /// The push services that nodes may contact.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct WebPushSettings {
     /// `HOST` or `*.DOMAIN`, with `:PORT` unless that is 443. If it is empty, no phone is notified.
     pub services: Vec<String>,
@@ -163,7 +175,8 @@ pub struct WebPushSettings {
 
 /// Changes to the Web Push settings. Absent fields keep their value, and an empty text removes it.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangeWebPush {
     pub services: Option<Vec<String>>,
@@ -175,7 +188,8 @@ pub struct ChangeWebPush {
 }
 
 /// Where the leader should be, and whether other nodes answer without it.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct SiteSettings {
     /// The best site first.
     pub preferred: Vec<String>,
@@ -186,7 +200,8 @@ pub struct SiteSettings {
 }
 
 /// Changes to the settings for sites.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangeSites {
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -196,7 +211,8 @@ pub struct ChangeSites {
 }
 
 /// The settings that should be the same on all nodes, as each running node uses them.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct NodeSettings {
     pub settings: Vec<ComparedSetting>,
     /// The nodes that did not answer, or run a release that does not report its settings.
@@ -204,7 +220,8 @@ pub struct NodeSettings {
 }
 
 /// One setting on all nodes. Values are descriptions for display, and contain no secrets.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ComparedSetting {
     /// Its section or key in the configuration file.
     pub name: String,
@@ -218,7 +235,8 @@ pub struct ComparedSetting {
 }
 
 /// A value, and the nodes that have it.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct NodeValue {
     pub value: String,
     pub nodes: Vec<String>,

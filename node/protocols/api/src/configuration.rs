@@ -2,15 +2,15 @@
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
-use utoipa::ToSchema;
 
 use crate::{Confidential, FieldProblem, Lockouts, PendingChange};
 
 /// The configuration by section. A section is an object, such as `policy`, or a list of named objects, such as `client`.
 /// Their fields are those of the requests that change them. `{"stored": true}` stands for a secret that the cluster has.
 // There is no `Debug`, because a request can contain secrets.
-#[derive(Clone, Default, PartialEq, Serialize, Deserialize, ToSchema)]
-#[schema(value_type = Object)]
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+#[cfg_attr(test, schema(value_type = Object))]
 pub struct Configuration(pub Map<String, Value>);
 
 /// What a [`Configuration`] has in place of a secret.
@@ -18,20 +18,9 @@ pub fn stored_secret() -> Value {
     json!({"stored": true})
 }
 
-/// The names of the fields of a request.
-pub fn fields_of<T: ToSchema>() -> Vec<String> {
-    let schema = json!(T::schema());
-    Vec::from_iter(
-        schema["properties"]
-            .as_object()
-            .into_iter()
-            .flat_map(Map::keys)
-            .cloned(),
-    )
-}
-
 /// A configuration to compare with that of the cluster.
-#[derive(Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PlanConfiguration {
     pub configuration: Configuration,
@@ -41,7 +30,8 @@ pub struct PlanConfiguration {
 }
 
 /// A configuration to apply, all or nothing.
-#[derive(Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ApplyConfiguration {
     pub configuration: Configuration,
@@ -56,7 +46,8 @@ pub struct ApplyConfiguration {
 }
 
 /// What applying a configuration does.
-#[derive(Clone, Debug, Default, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ConfigurationPlan {
     /// Empty if there are mistakes.
     pub id: String,
@@ -70,7 +61,8 @@ pub struct ConfigurationPlan {
 }
 
 /// An object or a group of settings in a configuration.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ConfigurationEntry {
     pub section: String,
     /// Empty if the section is not a list.
@@ -87,14 +79,16 @@ impl std::fmt::Display for ConfigurationEntry {
 }
 
 /// What a plan does to one entry.
-#[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct PlannedChange {
     pub action: PlannedAction,
     pub entry: ConfigurationEntry,
     pub settings: Vec<PlannedSetting>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum PlannedAction {
     Create,
@@ -103,7 +97,8 @@ pub enum PlannedAction {
 }
 
 /// A setting that a plan changes. A secret that is replaced has `{"stored": true}` as both values.
-#[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct PlannedSetting {
     /// Its path in the entry, such as `radius.methods`.
     pub setting: String,
@@ -114,7 +109,8 @@ pub struct PlannedSetting {
 }
 
 /// The result of applying a configuration.
-#[derive(Clone, Debug, Default, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AppliedConfiguration {
     /// The secrets that were generated for new objects. They are shown only this once.
     pub secrets: Vec<GeneratedSecret>,
@@ -122,7 +118,8 @@ pub struct AppliedConfiguration {
     pub pending: Option<PendingChange>,
 }
 
-#[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct GeneratedSecret {
     pub entry: ConfigurationEntry,
     pub secret: Confidential,

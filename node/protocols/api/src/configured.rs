@@ -7,9 +7,9 @@ use std::fmt::Debug;
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 
-use crate::endpoint::{Endpoint, Nothing, Shape};
+use crate::described::{Named, Shape};
+use crate::endpoint::{Endpoint, Nothing};
 use crate::endpoints::Visitor;
 use crate::{Page, Previewed};
 
@@ -45,9 +45,9 @@ pub trait ConfiguredObject: Body {
 }
 
 /// A type that is sent as the JSON body of a request or response.
-pub trait Body: Clone + Debug + Serialize + DeserializeOwned + ToSchema + Send + Sync + 'static {}
+pub trait Body: Clone + Debug + Serialize + DeserializeOwned + Named + Send + Sync + 'static {}
 
-impl<T: Clone + Debug + Serialize + DeserializeOwned + ToSchema + Send + Sync + 'static> Body for T {}
+impl<T: Clone + Debug + Serialize + DeserializeOwned + Named + Send + Sync + 'static> Body for T {}
 
 /// How an endpoint protects administrators from a mistaken change. Each level includes the ones before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -62,12 +62,13 @@ pub enum Safeguard {
 
 /// Which configured objects to return.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
 #[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
+#[cfg_attr(test, into_params(parameter_in = Query))]
 pub struct ListQuery {
     /// Maximum number of items, 1 to 1,000. Default: 100.
-    #[param(minimum = 1, maximum = 1000)]
+    #[cfg_attr(test, param(minimum = 1, maximum = 1000))]
     pub limit: Option<u32>,
     /// The `next` of the previous page. Absent for the first page.
     pub after: Option<String>,

@@ -1,12 +1,12 @@
 //! The web console: its settings, and sign-in links.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Confidential;
 
 /// Where the console is, and how long its sessions last.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ConsoleSettings {
     /// The public addresses, such as `https://mfa.example.com`. Links use the first.
     pub urls: Vec<String>,
@@ -24,7 +24,8 @@ pub struct ConsoleSettings {
 
 /// Changes to the console's settings. Absent fields keep their value. Shorter limits also apply to existing sessions.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangeConsole {
     pub urls: Option<Vec<String>>,
@@ -36,7 +37,8 @@ pub struct ChangeConsole {
 }
 
 /// A link that signs a user in to the console, once and without factors.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct SignInLink {
     pub url: Confidential,
     /// In ms since 1970.

@@ -1,13 +1,13 @@
 //! Trusted devices: browsers from which a user can log in without a code.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 /// A device that a user trusts. The secret stored in its browser is never shown.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Device {
     /// `b-` and 16 hexadecimal digits.
-    #[schema(example = "b-00c0ffee00c0ffee")]
+    #[cfg_attr(test, schema(example = "b-00c0ffee00c0ffee"))]
     pub id: String,
     /// A name for the device; may be empty.
     pub name: String,

@@ -1,7 +1,6 @@
 //! External user directories: LDAP and Active Directory.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Confidential;
 use crate::configured::configured;
@@ -19,10 +18,11 @@ configured!(Directory {
 });
 
 /// A directory. Passwords and private keys are never shown.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Directory {
     /// `d-` and 16 hexadecimal digits.
-    #[schema(example = "d-00c0ffee00c0ffee")]
+    #[cfg_attr(test, schema(example = "d-00c0ffee00c0ffee"))]
     pub id: String,
     pub name: String,
     /// The domain of its users; empty for the default one.
@@ -54,7 +54,8 @@ pub struct Directory {
 }
 
 /// A domain controller or LDAP server as seen from one node.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ControllerState {
     pub controller: String,
     pub well: bool,
@@ -67,17 +68,18 @@ pub struct ControllerState {
 
 /// How to reach and search a directory.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct DirectoryConnection {
     #[serde(default)]
     pub kind: DirectoryKind,
     /// Servers in order of preference: `ldaps://host`, `starttls://host` or `plain://host`, each with `:port` unless it
     /// uses the default port.
-    #[schema(example = json!(["ldaps://dc1.example.org", "ldaps://dc2.example.org"]))]
+    #[cfg_attr(test, schema(example = json!(["ldaps://dc1.example.org", "ldaps://dc2.example.org"])))]
     pub controllers: Vec<String>,
     /// The base DN for searches for users.
-    #[schema(example = "ou=people,dc=example,dc=org")]
+    #[cfg_attr(test, schema(example = "ou=people,dc=example,dc=org"))]
     pub base: String,
     /// The service account, as a distinguished name or, in Active Directory, a user principal name.
     pub account: String,
@@ -143,12 +145,13 @@ pub struct DirectoryConnection {
 }
 
 /// How the nodes log in to the Netlogon service of the controllers.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct DirectoryNetlogon {
     /// The NetBIOS name of the domain.
     #[serde(default)]
-    #[schema(example = "CORP")]
+    #[cfg_attr(test, schema(example = "CORP"))]
     pub domain: String,
     /// One account for each node. A node without one does not answer MS-CHAPv2 logins of the directory's users.
     #[serde(default)]
@@ -159,13 +162,14 @@ pub struct DirectoryNetlogon {
 }
 
 /// The computer account of one node in an Active Directory domain.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ComputerAccount {
     /// The name of the node. It does not have to be in the cluster yet.
     pub node: String,
     /// The name of the computer, with or without the final `$`.
-    #[schema(example = "QUORATE1")]
+    #[cfg_attr(test, schema(example = "QUORATE1"))]
     pub computer: String,
     /// Never shown. If absent in a change, the current password of this computer is kept. An admin must send it again
     /// to add a controller or to change `mapper_port`.
@@ -174,7 +178,8 @@ pub struct ComputerAccount {
 }
 
 /// The type of directory server.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum DirectoryKind {
     /// OpenLDAP, 389 Directory Server and similar servers.
@@ -185,7 +190,8 @@ pub enum DirectoryKind {
 
 /// Attribute names. An empty name means that the directory has no such attribute.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct DirectoryAttributes {
     pub name: Option<String>,
@@ -209,7 +215,8 @@ pub struct DirectoryAttributes {
 
 /// How to find groups. Absent fields have the defaults for the kind of directory.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct DirectoryGroups {
     pub base: Option<String>,
@@ -230,7 +237,8 @@ pub struct DirectoryGroups {
 
 /// What can be set about a directory. Absent fields keep their value; a new directory needs `name` and `settings`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct DirectorySettings {
     pub name: Option<String>,
@@ -253,13 +261,14 @@ pub struct DirectorySettings {
     pub settings: Option<DirectoryConnection>,
     /// Changes single fields of `settings` and keeps the others, as a JSON merge patch (RFC 7396): `null` restores a
     /// field's default, and a list is replaced as a whole. Cannot be combined with `settings`.
-    #[schema(value_type = Option<Object>, example = json!({"sync_every_s": 600, "member_filter": null}))]
+    #[cfg_attr(test, schema(value_type = Option<Object>, example = json!({"sync_every_s": 600, "member_filter": null})))]
     pub settings_patch: Option<serde_json::Map<String, serde_json::Value>>,
 }
 
 /// The login to test. Without a user, only the controllers, the service account and the search settings are tested.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ExamineDirectory {
     /// The user name as it is typed at a login. A name without a domain is taken to be in this directory.
@@ -268,13 +277,15 @@ pub struct ExamineDirectory {
 }
 
 /// The result of testing a directory or a gateway.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Examination {
     pub steps: Vec<ExaminedStep>,
 }
 
 /// One step of a test.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ExaminedStep {
     pub step: String,
     /// `ok`, `warning`, `failed` or `skipped`.
@@ -287,7 +298,8 @@ pub struct ExaminedStep {
 }
 
 /// How to synchronise.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SyncDirectory {
     /// Only report what would change.
@@ -301,7 +313,8 @@ pub struct SyncDirectory {
 }
 
 /// What a synchronisation changed, or would change.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct DirectorySync {
     /// Users in the directory who can log in.
     pub seen: u64,

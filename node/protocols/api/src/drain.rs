@@ -1,10 +1,10 @@
 //! Taking one node out of service.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 /// The drain of the node that answers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct DrainStatus {
     /// The node's ID.
     pub node: u64,
@@ -12,7 +12,8 @@ pub struct DrainStatus {
 }
 
 /// How far a drain is. In every stage, the node answers the logins that reach it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum DrainStage {
     /// In service.

@@ -5,10 +5,8 @@ use std::marker::PhantomData;
 
 use quorate_address::url::percent_encode;
 use serde::{Deserialize, Serialize};
-use utoipa::openapi::path::{Parameter, ParameterIn};
-use utoipa::openapi::{RefOr, Schema};
-use utoipa::{IntoParams, ToSchema};
 
+use crate::described::Query;
 use crate::{Previewed, Safeguard};
 
 /// The root of all API paths.
@@ -41,30 +39,6 @@ impl Method {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Nothing;
 
-/// The named schemas collected for a document so far.
-pub(crate) type Schemas = Vec<(String, RefOr<Schema>)>;
-
-/// A type that can be a body, or [`Nothing`].
-pub trait Shape {
-    /// The schema of this body. Adds every named schema that it needs to `schemas`.
-    #[doc(hidden)]
-    fn describe(schemas: &mut Vec<(String, RefOr<Schema>)>) -> Option<RefOr<Schema>>;
-}
-
-impl Shape for Nothing {
-    fn describe(_: &mut Schemas) -> Option<RefOr<Schema>> {
-        None
-    }
-}
-
-impl<T: ToSchema> Shape for T {
-    fn describe(schemas: &mut Schemas) -> Option<RefOr<Schema>> {
-        schemas.push((T::name().into_owned(), T::schema()));
-        T::schemas(schemas);
-        Some(RefOr::Ref(utoipa::openapi::Ref::from_schema_name(T::name())))
-    }
-}
-
 /// An endpoint that takes a `Req` and returns a `Res`.
 pub struct Endpoint<Req, Res> {
     /// The operation ID, such as `createUser`.
@@ -85,9 +59,13 @@ pub struct Endpoint<Req, Res> {
     pub binary: bool,
     /// For a change to a configured object: the safeguards that its query offers.
     pub safeguard: Option<Safeguard>,
-    pub(crate) query: Option<fn() -> Vec<Parameter>>,
+    #[cfg(test)]
+    pub(crate) query: Option<fn() -> Vec<utoipa::openapi::path::Parameter>>,
     shape: PhantomData<fn(Req) -> Res>,
 }
+
+/// An endpoint without its types.
+pub type AnyEndpoint = Endpoint<(), ()>;
 
 impl<Req, Res> Clone for Endpoint<Req, Res> {
     fn clone(&self) -> Self {
@@ -116,6 +94,7 @@ impl<Req, Res> Endpoint<Req, Res> {
             is_open: false,
             binary: false,
             safeguard: None,
+            #[cfg(test)]
             query: None,
             shape: PhantomData,
         }
@@ -147,9 +126,14 @@ impl<Req, Res> Endpoint<Req, Res> {
         self
     }
 
-    pub(crate) const fn query<Q: IntoParams>(mut self) -> Self {
-        self.query = Some(query_parameters::<Q>);
-        self
+    /// Names the type of the query, for the OpenAPI document.
+    #[cfg_attr(not(test), allow(clippy::extra_unused_type_parameters))]
+    pub(crate) const fn query<Q: Query>(self) -> Self {
+        Self {
+            #[cfg(test)]
+            query: Some(crate::openapi::shapes::query_parameters::<Q>),
+            ..self
+        }
     }
 
     /// The path with `{names}` replaced by `segments`, in order and escaped.
@@ -173,6 +157,7 @@ impl<Req, Res> Endpoint<Req, Res> {
             is_open: self.is_open,
             binary: self.binary,
             safeguard: self.safeguard,
+            #[cfg(test)]
             query: self.query,
             shape: PhantomData,
         }
@@ -201,10 +186,6 @@ impl<Req, Res> Endpoint<Req, Previewed<Res>> {
     }
 }
 
-pub(crate) fn query_parameters<Q: IntoParams>() -> Vec<Parameter> {
-    Q::into_params(|| Some(ParameterIn::Query))
-}
-
 #[cfg(test)]
 mod tests {
     use crate::endpoints;
@@ -213,5 +194,11 @@ mod tests {
     fn a_hostile_name_stays_one_segment() {
         let path = endpoints::DELETE_USER.path_with(&["../clients/x?y#z"]);
         assert_eq!(path, "/api/v1/users/..%2Fclients%2Fx%3Fy%23z");
+    }
+
+    #[test]
+    fn a_path_escapes_the_names_in_it() {
+        let path = endpoints::SHOW_USER.path_with(&["EXAMPLE\\alice"]);
+        assert_eq!(path, "/api/v1/users/EXAMPLE%5Calice");
     }
 }

@@ -7,26 +7,21 @@
 use crate::configuration::{
     AppliedConfiguration, ApplyConfiguration, Configuration, ConfigurationPlan, PlanConfiguration,
 };
-use crate::endpoint::{Endpoint, Method, Nothing, Shape};
+use crate::described::Shape;
+use crate::endpoint::{AnyEndpoint, Endpoint, Method, Nothing};
 use crate::*;
 
 /// Passes every endpoint to `visitor`.
-pub fn visit_all(visitor: &mut impl Visitor) {
+pub(crate) fn visit_all(visitor: &mut impl Visitor) {
     visit_kinds(visitor);
     visit_constants(visitor);
 }
 
-/// The operation IDs of all endpoints.
-pub fn operation_ids() -> Vec<&'static str> {
-    struct Ids(Vec<&'static str>);
-    impl Visitor for Ids {
-        fn visit<Req: Shape, Res: Shape>(&mut self, endpoint: &Endpoint<Req, Res>) {
-            self.0.push(endpoint.id);
-        }
-    }
-    let mut ids = Ids(Vec::new());
-    visit_all(&mut ids);
-    ids.0
+/// Every endpoint.
+pub fn all() -> Vec<AnyEndpoint> {
+    let mut all = Vec::new();
+    visit_all(&mut all);
+    all
 }
 
 macro_rules! endpoints {
@@ -48,8 +43,14 @@ macro_rules! endpoints {
 }
 
 /// Visits endpoints of all types.
-pub trait Visitor {
+pub(crate) trait Visitor {
     fn visit<Req: Shape, Res: Shape>(&mut self, endpoint: &Endpoint<Req, Res>);
+}
+
+impl Visitor for Vec<AnyEndpoint> {
+    fn visit<Req: Shape, Res: Shape>(&mut self, endpoint: &Endpoint<Req, Res>) {
+        self.push(endpoint.cast());
+    }
 }
 
 endpoints! {

@@ -2,12 +2,12 @@
 //! sent.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::{Algorithm, Argon2idHash, Confidential, TokenKind};
 
 /// Which users to export.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ExportUsers {
     /// The `next` of the previous response. Absent for the first request.
@@ -19,7 +19,8 @@ pub struct ExportUsers {
 }
 
 /// One page of exported users.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ExportedUsers {
     pub users: Vec<ExportedUser>,
     /// Send it as `after` to get the next page. Absent on the last page.
@@ -29,7 +30,8 @@ pub struct ExportedUsers {
 
 /// An exported user.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ExportedUser {
     /// The canonical name, without domain.
     pub name: String,
@@ -52,7 +54,8 @@ pub struct ExportedUser {
 
 /// Which tokens to export.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ExportTokens {
     /// Only the tokens of this user. Default: the tokens of all users, and those in stock.
@@ -62,7 +65,8 @@ pub struct ExportTokens {
 }
 
 /// One page of exported tokens.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ExportedTokens {
     pub tokens: Vec<ExportedToken>,
     /// Number of tokens that were skipped: suspended ones, and those without a secret that another product could use.
@@ -74,7 +78,8 @@ pub struct ExportedTokens {
 
 /// A token with its secret.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ExportedToken {
     pub id: String,
     /// The name of its owner; absent for a token in stock.

@@ -4,13 +4,13 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::CodedMessage;
 
 /// The settings of an OpenID Connect client.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct OidcSettings {
     /// Compared exactly, except for the port of a loopback address.
@@ -52,7 +52,8 @@ pub struct OidcSettings {
 
 /// The settings of a SAML service provider. A template is applied first, then the other fields, and the metadata last.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SamlSettings {
     /// Only for a new client: `microsoft_365`, `adfs`, `google_workspace`, `salesforce`, `aws`, `globalprotect`,
@@ -105,7 +106,8 @@ pub struct SamlSettings {
 
 /// The settings for Microsoft Entra ID, which uses Quorate as an external MFA method.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct EntraSettings {
     pub tenant_id: Option<String>,
@@ -116,7 +118,8 @@ pub struct EntraSettings {
 }
 
 /// Adds values to one claim or SAML attribute. Several rules can have the same name.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AttributeRule {
     pub name: String,
@@ -139,13 +142,14 @@ pub struct AttributeRule {
 }
 
 /// What a user would send to a client, with all scopes, after signing in with a password and a one-time code.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AttributePreview {
     /// The claim `sub`, or the NameID. Absent if the user has no value for it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub subject: Option<String>,
     /// The claims or SAML attributes.
-    #[schema(value_type = Object)]
+    #[cfg_attr(test, schema(value_type = Object))]
     pub attributes: BTreeMap<String, serde_json::Value>,
     pub warnings: Vec<CodedMessage>,
 }

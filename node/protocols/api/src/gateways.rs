@@ -1,7 +1,6 @@
 //! Gateways: services that deliver codes to users.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::FieldProblem;
 use crate::configured::configured;
@@ -19,10 +18,11 @@ configured!(Gateway {
 });
 
 /// A gateway.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Gateway {
     /// `g-` and 16 hexadecimal digits.
-    #[schema(example = "g-00c0ffee00c0ffee")]
+    #[cfg_attr(test, schema(example = "g-00c0ffee00c0ffee"))]
     pub id: String,
     pub name: String,
     /// The channels that it delivers: `sms`, `email`, `voice`.
@@ -37,7 +37,7 @@ pub struct Gateway {
     pub at_once: Option<u16>,
     pub enabled: bool,
     /// Fields with secrets are present, but empty.
-    #[schema(value_type = Object)]
+    #[cfg_attr(test, schema(value_type = Object))]
     pub settings: serde_json::Value,
     /// Settings that are valid but not recommended.
     pub warnings: Vec<FieldProblem>,
@@ -47,7 +47,8 @@ pub struct Gateway {
 }
 
 /// The state of a gateway since a node started, as seen from that node.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct GatewayStanding {
     /// Whether it accepted the last message, or has not been used yet.
     pub well: bool,
@@ -67,7 +68,8 @@ pub struct GatewayStanding {
 }
 
 /// The state of a gateway in one word.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum GatewayState {
     /// It accepted the last message.
@@ -84,7 +86,8 @@ pub enum GatewayState {
 
 /// Summary of a gateway since the responding node started, as seen from that node.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct GatewayHealth {
     pub name: String,
     /// `smtp`, `smpp`, `http` or `console`.
@@ -109,7 +112,8 @@ pub struct GatewayHealth {
 /// with its `fields`. Optional settings are `country_codes`, `mail_domains`, `rate`, `retries`, `retry_unknown`,
 /// `connect_timeout_ms` and `timeout_ms`. The guide describes every field.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct GatewaySettings {
     pub name: Option<String>,
@@ -125,18 +129,19 @@ pub struct GatewaySettings {
     pub at_once: Option<u16>,
     /// Replaced as a whole, except for secrets that are absent or empty.
     /// An admin must send a secret again if its destination changes: a server, URL, header, TLS mode, CA or proxy.
-    #[schema(value_type = Option<Object>, example = json!({"kind": {"smtp": {
+    #[cfg_attr(test, schema(value_type = Option<Object>, example = json!({"kind": {"smtp": {
         "servers": [{"host": "mail.example.org", "port": 587}], "from": "quorate@example.org",
-    }}}))]
+    }}})))]
     pub settings: Option<serde_json::Value>,
     /// Changes single fields of `settings` and keeps the others, as a JSON merge patch (RFC 7396): `null` restores a
     /// field's default, and a list is replaced as a whole. Cannot be combined with `settings`.
-    #[schema(value_type = Option<Object>, example = json!({"timeout_ms": 5000}))]
+    #[cfg_attr(test, schema(value_type = Option<Object>, example = json!({"timeout_ms": 5000})))]
     pub settings_patch: Option<serde_json::Map<String, serde_json::Value>>,
 }
 
 /// Where to send a test message without a code.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct TestGateway {
     /// `sms`, `email` or `voice`. Default: the first channel of the gateway.

@@ -1,10 +1,10 @@
 //! Whether a node is alive and ready, for load balancers and operators.
 
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 
 /// Whether this node can verify logins now.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Readiness {
     pub ready: bool,
     /// The individual checks, if requested with `verbose`.
@@ -13,7 +13,8 @@ pub struct Readiness {
 }
 
 /// Whether this node serves any logins now. It does if one of the two fields is true.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Serving {
     /// It has a quorum, and serves all clients.
     pub ready: bool,
@@ -22,7 +23,8 @@ pub struct Serving {
 }
 
 /// The result of a check.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Check {
     /// `quorum`, `state`, …
     pub name: String,
@@ -34,9 +36,10 @@ pub struct Check {
 }
 
 /// How much detail to return.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
 #[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
+#[cfg_attr(test, into_params(parameter_in = Query))]
 pub struct ReadinessQuery {
     /// Present, with or without a value: return every check.
     #[serde(default, skip_serializing_if = "Option::is_none")]

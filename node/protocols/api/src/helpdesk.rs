@@ -1,12 +1,12 @@
 //! What a helpdesk does for a caller.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Confidential;
 
 /// What a user has lost.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ReplaceTokens {
     /// The ID of one of the user's tokens. Absent: all that may be on a phone, of the kinds totp, push, sms, voice
@@ -16,7 +16,8 @@ pub struct ReplaceTokens {
 }
 
 /// A code that was sent to a caller, or a question to the caller's phone.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AskedCaller {
     /// Its ID.
     pub question: String,
@@ -27,7 +28,8 @@ pub struct AskedCaller {
 
 /// The proof of a caller: one of the two fields.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct IdentifyCaller {
     /// The code that the caller reads out, without the PIN. It is used up if it is right, and counted if it is wrong.
@@ -37,7 +39,8 @@ pub struct IdentifyCaller {
 }
 
 /// What is known about a caller.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Identification {
     pub outcome: CallerOutcome,
     /// The ID of the token that has identified the caller.
@@ -46,7 +49,8 @@ pub struct Identification {
 }
 
 /// Whether a caller is the user. Only `identified` says so.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum CallerOutcome {
     Identified,

@@ -5,12 +5,12 @@
 //! go to the same node.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::{Confidential, CreateToken, FieldProblem};
 
 /// An import and its progress.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Import {
     /// `i-` and 16 hexadecimal digits.
     pub id: String,
@@ -31,7 +31,8 @@ pub struct Import {
 }
 
 /// A row that could not be imported.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct LeftOut {
     /// The user or token in question.
     pub subject: String,
@@ -39,7 +40,8 @@ pub struct LeftOut {
 }
 
 /// Rows of an import, in order: users must come before their tokens.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct GatherRows {
     /// Validate the rows without keeping them, for a dry run.
@@ -50,7 +52,8 @@ pub struct GatherRows {
 }
 
 /// One row: a user or a token.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ImportRow {
     User(ImportedUser),
@@ -59,7 +62,8 @@ pub enum ImportRow {
 
 /// A user to import.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ImportedUser {
     /// `alice`, `alice@example.org` or `EXAMPLE\alice`.
@@ -89,7 +93,8 @@ pub struct ImportedUser {
 
 /// A password hash from another product. It is wrapped in Argon2id, and replaced by a hash of the password itself after
 /// the first login with the correct password.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ForeignHash {
     pub scheme: ForeignScheme,
@@ -106,7 +111,8 @@ pub struct ForeignHash {
 }
 
 /// The algorithm of a password hash from another product.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum ForeignScheme {
     /// MD5 of the password followed by the salt, if there is one. The SHA-1 and SHA-2 variants below work the same way.
@@ -135,7 +141,8 @@ pub enum ForeignScheme {
 }
 
 /// An Argon2id hash, version 19 (RFC 9106), with 16 bytes of salt and 32 bytes of hash.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Argon2idHash {
     /// Memory in KiB, at most 65,536.
@@ -150,7 +157,8 @@ pub struct Argon2idHash {
 }
 
 /// A token to import.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ImportedToken {
     /// The name of its owner, who must exist or come in an earlier row. Absent: the token goes to stock.
@@ -162,7 +170,8 @@ pub struct ImportedToken {
 }
 
 /// The result for a page of rows. Rows that are not listed here will be imported.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct GatheredRows {
     /// Positions, from 0, of rows whose user or token already exists.
     pub there: Vec<u32>,
@@ -170,7 +179,8 @@ pub struct GatheredRows {
 }
 
 /// An invalid row.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct WrongRow {
     /// Its position in the page, from 0.
     pub row: u32,
@@ -178,7 +188,8 @@ pub struct WrongRow {
 }
 
 /// How to import the collected rows.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CommitImport {
     /// Import the valid rows even if others are invalid.

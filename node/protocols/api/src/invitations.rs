@@ -1,12 +1,12 @@
 //! Invitations to enrol a first factor, and reminders.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Confidential;
 
 /// A user who was invited and has no factor yet, or only passkeys.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Invitation {
     pub user: String,
     pub user_id: String,
@@ -23,7 +23,8 @@ pub struct Invitation {
 /// Whom to invite: exactly one of `users`, `group` and `everybody`. Each request does a part; repeat it with the
 /// response's `next` as `after` until there is none.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Invite {
     /// Names or IDs.
@@ -44,7 +45,8 @@ pub struct Invite {
 }
 
 /// The result for one user.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Invited {
     pub user: String,
     /// `mailed`. With a code to hand over: `mail_unconfirmed`, `no_address`, `address_waiting`, `no_gateway`,
@@ -59,7 +61,8 @@ pub struct Invited {
 
 /// What to block before an enrolment link is sent. Leave both fields out for a user who has no token yet, or whose
 /// token is already reported lost.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SendEnrolmentLink {
     /// Report all tokens on the user's phone lost.
@@ -72,7 +75,8 @@ pub struct SendEnrolmentLink {
 
 /// An enrolment link. It works with the user's password until the user has enrolled, and replaces any earlier link.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct EnrolmentLink {
     /// `mailed`, or why you must hand it over: `mail_unconfirmed`, `no_address`, `address_waiting`, `no_gateway`,
     /// `no_password`, `has_pin`, `reset_by_email`.

@@ -1,7 +1,6 @@
 //! Isolation: nodes that serve chosen clients for a limited time while they have no quorum.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 /// The header that reports the nodes that have not received a change that withdraws access, and may serve without it.
 /// Its value is an array of [`IsolatedNode`] as JSON. A response has it only if there is such a node.
@@ -9,14 +8,15 @@ pub const UNHEARD_HEADER: &str = "quorate-unheard";
 
 /// Which nodes may serve a client without a quorum. Only a super admin can change this. Absent fields keep their value.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct IsolationSettings {
     /// The names of the nodes. An empty list turns isolation off, whatever the other fields say.
     pub nodes: Option<Vec<String>>,
     /// 1 accepts only what cannot be reused elsewhere: passwords, certificates, passkeys, and codes that the isolated
     /// node sends. 2 also accepts TOTP codes, once at each isolated node. Default: 1.
-    #[schema(minimum = 1, maximum = 2)]
+    #[cfg_attr(test, schema(minimum = 1, maximum = 2))]
     pub level: Option<u8>,
     /// For how long after a node's last contact with a quorum, in milliseconds. Default: 8 hours.
     pub lasts_ms: Option<u64>,
@@ -26,7 +26,8 @@ pub struct IsolationSettings {
 
 /// Isolation as the responding node sees it. Needs no quorum.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct IsolationStatus {
     /// The responding node.
     pub node: u64,
@@ -38,7 +39,8 @@ pub struct IsolationStatus {
 
 /// The isolation of the responding node. Times are in milliseconds since 1970.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Isolation {
     /// `i-` and 16 hexadecimal digits.
     pub id: String,
@@ -62,7 +64,8 @@ pub struct Isolation {
 }
 
 /// A client that an isolated node may serve.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct IsolatedClient {
     pub name: String,
     /// When its time ends, in milliseconds since 1970.
@@ -70,7 +73,8 @@ pub struct IsolatedClient {
 }
 
 /// What a node may do without a quorum. Times are in milliseconds since 1970.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct IsolationAllowance {
     pub node: u64,
     pub name: String,
@@ -87,7 +91,8 @@ pub struct IsolationAllowance {
 }
 
 /// A node that may be serving in isolation.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct IsolatedNode {
     pub id: u64,
     pub name: String,
@@ -97,7 +102,8 @@ pub struct IsolatedNode {
 
 /// What happened in one isolation. Times are in milliseconds since 1970.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct IsolationReport {
     /// Send it as `isolation` to `/audit` to get the records.
     pub id: String,
@@ -124,7 +130,8 @@ pub struct IsolationReport {
 }
 
 /// Marks an audit record that an isolated node has made. The record's own `at_ms` is the time of the node's return.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Isolated {
     pub node: u64,
     /// The ID of the isolation.

@@ -1,15 +1,15 @@
 //! Join tokens, with which new nodes join the cluster.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Confidential;
 
 /// A join token. Its secret is shown only when it is created.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct JoinToken {
     /// `j-` and 16 hexadecimal digits.
-    #[schema(example = "j-00c0ffee00c0ffee")]
+    #[cfg_attr(test, schema(example = "j-00c0ffee00c0ffee"))]
     pub id: String,
     pub expires_ms: u64,
     /// The node that joined with it, if any. A join token can be used once.
@@ -19,7 +19,8 @@ pub struct JoinToken {
 
 /// A join token to create.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateJoinToken {
     /// How long it is valid, in seconds, at most 604,800 (one week). Default: one hour.
@@ -32,7 +33,8 @@ pub struct CreateJoinToken {
 }
 
 /// A new join token. Its secret is shown **only in this response**.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct CreatedJoinToken {
     pub join_token: JoinToken,
     /// The token itself.

@@ -1,12 +1,12 @@
 //! The application key. No request or response contains it.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Confidential;
 
 /// Which application key is in use, and how far its rotation has come.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct KeyStatus {
     /// The number of the key that seals.
     pub key: u32,
@@ -17,7 +17,8 @@ pub struct KeyStatus {
 }
 
 /// A rotation goes through these in their order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum KeyPhase {
     /// Secrets are being sealed anew.
@@ -31,7 +32,8 @@ pub enum KeyPhase {
 }
 
 /// One node, as far as the key is concerned.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct NodeKey {
     pub id: u64,
     pub name: String,
@@ -46,7 +48,8 @@ pub struct NodeKey {
 }
 
 /// Whether a node has the key.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum NodeKeyState {
     Unsealed,
@@ -61,7 +64,8 @@ pub enum NodeKeyState {
 }
 
 /// Rotates the application key.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RotateKey {
     /// How long logins in progress may still use the previous key; at most an hour. Default: as long as a challenge can
@@ -74,7 +78,8 @@ pub struct RotateKey {
 }
 
 /// Gives a sealed node its passphrase.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Unseal {
     /// Name or number. Default: the node that receives the request.

@@ -2,7 +2,7 @@
 //! no behaviour: the handlers are in `quorate-web`; the command line and any other client use the same [`endpoints`].
 //!
 //! Start with [`endpoints`]: the whole API as one table of typed constants. Each defines its method, path, query,
-//! request and response, so that a client cannot send the wrong type, and the OpenAPI document ([`openapi::document`])
+//! request and response, so that a client cannot send the wrong type, and the OpenAPI document (`docs/openapi.json`)
 //! always describes the API that is served. Objects that administrators manage by name share one set of
 //! endpoints, [`ConfiguredObject`]. The other modules contain the types, one file per kind of object.
 //!
@@ -39,6 +39,7 @@ pub mod cluster_settings;
 pub mod configuration;
 mod configured;
 pub mod console;
+mod described;
 pub mod devices;
 pub mod directories;
 pub mod drain;
@@ -60,7 +61,8 @@ pub mod logins;
 pub mod machines;
 mod message;
 pub mod oauth_clients;
-pub mod openapi;
+#[cfg(test)]
+mod openapi;
 pub mod page;
 pub mod password_rules;
 pub mod pending;

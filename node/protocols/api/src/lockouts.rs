@@ -3,25 +3,22 @@
 use std::borrow::Cow;
 
 use serde::{Deserialize, Deserializer, Serialize};
-use utoipa::openapi::schema::OneOfBuilder;
-use utoipa::openapi::{Ref, RefOr, Schema};
-use utoipa::{IntoParams, PartialSchema, ToSchema};
 
 use crate::WaysIn;
-use crate::endpoint::{Nothing, Schemas, Shape};
 
 /// How to handle a change that could lock out users. By default it is refused if it would.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
 #[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
+#[cfg_attr(test, into_params(parameter_in = Query))]
 pub struct LockoutQuery {
     /// `1`: change nothing; return the users whom the change would lock out, and the ways in that it would weaken.
     #[serde(default, deserialize_with = "flag", skip_serializing_if = "std::ops::Not::not")]
-    #[param(value_type = Option<u8>)]
+    #[cfg_attr(test, param(value_type = Option<u8>))]
     pub preview: bool,
     /// `1`: make the change even if it locks out users.
     #[serde(default, deserialize_with = "flag", skip_serializing_if = "std::ops::Not::not")]
-    #[param(value_type = Option<u8>)]
+    #[cfg_attr(test, param(value_type = Option<u8>))]
     pub allow_lockout: bool,
     /// Undo the change after this time, in milliseconds (1000 to 86400000), unless it is confirmed
     /// (`/pending-changes`). Not supported for changes to users.
@@ -30,13 +27,14 @@ pub struct LockoutQuery {
 }
 
 /// Whether to preview a change that is never refused for locking out users.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
-#[into_params(parameter_in = Query)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
+#[cfg_attr(test, into_params(parameter_in = Query))]
 pub struct PreviewQuery {
     /// `1`: change nothing. The response then has status 200 and the schema `Lockouts`: the users whom the change would
     /// lock out, and the ways in that it would weaken.
     #[serde(default, deserialize_with = "flag", skip_serializing_if = "std::ops::Not::not")]
-    #[param(value_type = Option<u8>)]
+    #[cfg_attr(test, param(value_type = Option<u8>))]
     pub preview: bool,
 }
 
@@ -50,7 +48,8 @@ fn flag<'de, D: Deserializer<'de>>(deserializer: D) -> Result<bool, D::Error> {
 }
 
 /// The users whom a change would lock out: those who can log in somewhere now, but could not after the change.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Lockouts {
     /// Number of users.
@@ -64,7 +63,8 @@ pub struct Lockouts {
 }
 
 /// A user who would be locked out.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Lockout {
     /// The user's name.
     pub user: String,
@@ -78,32 +78,4 @@ pub struct Lockout {
 pub enum Previewed<T> {
     Preview(Lockouts),
     Made(T),
-}
-
-impl Shape for Previewed<Nothing> {
-    fn describe(schemas: &mut Schemas) -> Option<RefOr<Schema>> {
-        Lockouts::describe(schemas)
-    }
-}
-
-impl<T: ToSchema> ToSchema for Previewed<T> {
-    fn name() -> Cow<'static, str> {
-        Cow::Owned(format!("{}OrLockouts", T::name()))
-    }
-
-    fn schemas(schemas: &mut Vec<(String, RefOr<Schema>)>) {
-        schemas.push((T::name().into_owned(), T::schema()));
-        T::schemas(schemas);
-        schemas.push((Lockouts::name().into_owned(), Lockouts::schema()));
-        Lockouts::schemas(schemas);
-    }
-}
-
-impl<T: ToSchema> PartialSchema for Previewed<T> {
-    fn schema() -> RefOr<Schema> {
-        let either = OneOfBuilder::new()
-            .item(Ref::from_schema_name(T::name()))
-            .item(Ref::from_schema_name(Lockouts::name()));
-        RefOr::T(Schema::OneOf(either.build()))
-    }
 }

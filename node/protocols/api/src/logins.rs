@@ -4,17 +4,17 @@ use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Confidential;
 
 /// A login to verify. Needs an API token that belongs to a client; the login is verified for that client.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct JudgeLogin {
     /// The user name, as typed. It may be empty with a `passkey`, or if `typed` is `qr`.
-    #[schema(example = "alice")]
+    #[cfg_attr(test, schema(example = "alice"))]
     pub user: String,
     /// What the user typed: the password, the code, or both in one field; after a challenge, the answer to it. At most
     /// 128 bytes.
@@ -25,27 +25,28 @@ pub struct JudgeLogin {
     pub state: Option<String>,
     /// The user's own IP address. Rules and networks are compared with it, and after wrong passwords the user is
     /// delayed only from there; without it, from everywhere.
-    #[schema(value_type = Option<String>, example = "198.51.100.7")]
+    #[cfg_attr(test, schema(value_type = Option<String>, example = "198.51.100.7"))]
     pub address: Option<IpAddr>,
     /// RADIUS attributes for use in rules, by name, with addresses and numbers in their usual notation.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    #[schema(example = json!({"Called-Station-Id": "intranet"}))]
+    #[cfg_attr(test, schema(example = json!({"Called-Station-Id": "intranet"})))]
     pub attributes: BTreeMap<String, String>,
     /// Set if the login comes from a browser, which can be remembered.
     pub browser: Option<LoginBrowser>,
     /// An identifier for this request, 16 to 128 bytes that no one can guess, such as a random UUID. Repeating the same
     /// request with the same key returns the same verdict on every node, and does not use up another code. Without a
     /// key, every request is a new login.
-    #[schema(example = "5bd7b0f6-1d4b-4c36-9d2c-0f7d3a2f6c11")]
+    #[cfg_attr(test, schema(example = "5bd7b0f6-1d4b-4c36-9d2c-0f7d3a2f6c11"))]
     pub idempotency_key: Option<String>,
 }
 
 /// Asks what a browser needs to use a passkey.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AskForPasskey {
     /// The origin of the page. Its host name is that of the portal where the passkey was made, or below it.
-    #[schema(example = "https://shop.login.example.org")]
+    #[cfg_attr(test, schema(example = "https://shop.login.example.org"))]
     pub origin: String,
     /// The `state` of the challenge that the passkey answers. Without it, the passkey logs in alone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -53,17 +54,19 @@ pub struct AskForPasskey {
 }
 
 /// The beginning of a passkey's ceremony. It can end once, at any node.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct PasskeyOptions {
     /// Keep it for this browser alone, and send it with the answer.
     pub ceremony: String,
     /// For `PublicKeyCredential.parseRequestOptionsFromJSON`.
-    #[schema(value_type = Object)]
+    #[cfg_attr(test, schema(value_type = Object))]
     pub options: serde_json::Value,
 }
 
 /// The end of a passkey's ceremony.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct LoginPasskey {
     /// As it came with the options.
@@ -74,14 +77,15 @@ pub struct LoginPasskey {
 
 /// The browser that a login comes from.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct LoginBrowser {
     /// The `secret` from an earlier response, if the browser was remembered.
     pub device: Option<Confidential>,
     /// Remember the browser under this name, which may be empty, if the login succeeds with a code. Set it only if the
     /// user agrees.
-    #[schema(example = "Firefox on Linux")]
+    #[cfg_attr(test, schema(example = "Firefox on Linux"))]
     pub remember_as: Option<String>,
     /// The browser's User-Agent header, for the risk rating.
     pub user_agent: Option<String>,
@@ -92,7 +96,8 @@ pub struct LoginBrowser {
 
 /// The result of a login. The reason for a rejection is recorded only in the audit.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct JudgedLogin {
     pub result: LoginVerdict,
     /// Only for a challenge: send it with the user's answer, to any node.
@@ -116,7 +121,8 @@ pub struct JudgedLogin {
 }
 
 /// The verdict on a login.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum LoginVerdict {
     /// The user is logged in.
@@ -128,7 +134,8 @@ pub enum LoginVerdict {
 }
 
 /// What the browser has to store to be recognised again.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RememberedBrowser {
     /// Store it in a cookie that scripts cannot read and that is only sent over TLS. It is not shown again.
     pub secret: Confidential,

@@ -1,13 +1,13 @@
 //! Windows machines and AD FS farms, and the machine tokens with which they enrol.
 
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 
 use crate::Confidential;
 
 /// The settings of a machine client. Absent fields keep their value. Offline logon needs both limits.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct MachineSettings {
     /// For how many days after an online logon a user can log on offline. Default: 0, no offline logon.
@@ -20,7 +20,8 @@ pub struct MachineSettings {
 }
 
 /// An enrolled machine. Times are in milliseconds since 1970.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Machine {
     pub id: String,
     /// The host name that it reported when it enrolled. It need not be unique.
@@ -40,12 +41,13 @@ pub struct Machine {
 
 /// Which machines to list.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
 #[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
+#[cfg_attr(test, into_params(parameter_in = Query))]
 pub struct MachineQuery {
     /// Maximum number of items, 1 to 1,000. Default: 100.
-    #[param(minimum = 1, maximum = 1000)]
+    #[cfg_attr(test, param(minimum = 1, maximum = 1000))]
     pub limit: Option<u32>,
     /// The `next` of the previous page. Absent for the first page.
     pub after: Option<String>,
@@ -58,7 +60,8 @@ pub struct MachineQuery {
 }
 
 /// A machine token. Its secret is shown only when it is created.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct MachineToken {
     pub id: String,
     /// The name of the client that its machines belong to.
@@ -71,7 +74,8 @@ pub struct MachineToken {
 
 /// A machine token to create.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateMachineToken {
     /// The name or ID of a machine client.
@@ -86,7 +90,8 @@ pub struct CreateMachineToken {
 }
 
 /// A new machine token. Its secret is shown **only in this response**.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct CreatedMachineToken {
     pub machine_token: MachineToken,
     /// The token itself.

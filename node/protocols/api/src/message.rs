@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use quorate_message::Message;
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 /// A text with its code and arguments. The English text may be reworded in any release, but a code keeps its meaning
 /// and the names of its arguments. New codes may be added.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct CodedMessage {
     /// Identifies the message, such as `use_at_most`.
     pub code: String,
@@ -20,13 +20,14 @@ pub struct CodedMessage {
 }
 
 /// A value in a message.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(untagged)]
 pub enum MessageArgument {
     /// A name, a number, or a text from another system.
     Value(String),
     /// Another message.
-    #[schema(no_recursion)]
+    #[cfg_attr(test, schema(no_recursion))]
     Message(CodedMessage),
 }
 

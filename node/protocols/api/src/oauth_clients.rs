@@ -1,7 +1,6 @@
 //! OAuth clients, which get access tokens for this API at [`TOKEN_PATH`].
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::configured::configured;
 use crate::{Confidential, Role};
@@ -26,7 +25,8 @@ configured!(OauthClient {
 
 /// An OAuth client, without its secrets. `OauthClientSettings` explains the fields.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct OauthClient {
     /// The client ID: `oauth-` and 16 hexadecimal digits.
     pub id: String,
@@ -50,7 +50,8 @@ pub struct OauthClient {
 
 /// What can be set about an OAuth client. It needs exactly one of `role`, `client` and `portal`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct OauthClientSettings {
     pub name: Option<String>,
@@ -79,7 +80,8 @@ pub struct OauthClientSettings {
 }
 
 /// An OAuth client with its new secret, which is shown **only in this response**.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ShownOauthClient {
     pub client: OauthClient,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -87,7 +89,8 @@ pub struct ShownOauthClient {
 }
 
 /// Asks for a new secret.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RotateOauthSecret {
     /// Whether the current secrets stay valid too, until they are retired.

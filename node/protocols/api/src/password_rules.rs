@@ -1,10 +1,10 @@
 //! The rules for local passwords.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 /// The rules for local passwords. A password that violates them is rejected, with one field error per violated rule.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct PasswordRules {
     /// Minimum length in characters. The maximum is always 120 bytes of UTF-8.
     pub min_chars: u8,
@@ -31,7 +31,8 @@ pub struct PasswordRules {
 
 /// Changes to the password rules. Absent fields keep their value. Existing passwords are not checked again.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangePasswordRules {
     pub min_chars: Option<u8>,

@@ -1,12 +1,12 @@
 //! Pending changes, which wait to be confirmed.
 
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 
 /// Whether the change has to be confirmed.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
 #[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
+#[cfg_attr(test, into_params(parameter_in = Query))]
 pub struct ConfirmQuery {
     /// Undo the change after this time, in milliseconds (1000 to 86400000), unless it is confirmed
     /// (`/pending-changes`). Until then no one else can change the object.
@@ -15,7 +15,8 @@ pub struct ConfirmQuery {
 }
 
 /// A change that is undone automatically unless it is confirmed in time.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PendingChange {
     pub id: String,

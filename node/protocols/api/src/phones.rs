@@ -14,12 +14,12 @@
 //! Keys, proofs and signatures are in lower-case hexadecimal.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Confidential;
 
 /// A phone to enrol, with the link `quorate-phone:ID?secret=…` that its user received.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct EnrolPhone {
     /// Its public key: 65 bytes, the first of which is 04.
@@ -30,7 +30,8 @@ pub struct EnrolPhone {
 }
 
 /// A phone that waits for a question.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ListenPhone {
     /// The phone's time, in milliseconds since 1970; at most one minute off.
@@ -44,7 +45,8 @@ pub struct ListenPhone {
 /// A question for the phone, if there is one. The response is sent as soon as there is one, or after some seconds
 /// without.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct HeardPhone {
     pub question: Option<PhoneQuestion>,
     /// Whether the login comes from the phone's own address; absent if it has none.
@@ -58,7 +60,8 @@ pub struct HeardPhone {
 }
 
 /// The QR code of a login, which a phone has scanned. The response has the question about that login.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ScanLogin {
     /// What follows `quorate-login:` in it.
@@ -69,7 +72,8 @@ pub struct ScanLogin {
 }
 
 /// How a phone is woken when it has a question.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SubscribePhone {
     /// Without one, it is no longer woken.
@@ -81,7 +85,8 @@ pub struct SubscribePhone {
 }
 
 /// A subscription to Web Push, restricted to a P-256 key pair that the phone has made for nothing else (RFC 8292).
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PushSubscription {
     /// A URL at one of the push services that the operator allows. Append the browser's keys as `#P256DH.AUTH`, in
@@ -94,7 +99,8 @@ pub struct PushSubscription {
 }
 
 /// The question whether this login is the user's own. Show all fields to the user.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PhoneQuestion {
     pub id: String,
@@ -115,7 +121,8 @@ pub struct PhoneQuestion {
 }
 
 /// The user's answer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum PhoneWord {
     /// The login is the user's own.
@@ -127,7 +134,8 @@ pub enum PhoneWord {
 }
 
 /// An answer, signed together with everything that was shown.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AnswerPhone {
     /// The question, exactly as received.
@@ -140,7 +148,8 @@ pub struct AnswerPhone {
 }
 
 /// The recorded result.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum PhoneOutcome {
     Approved,
@@ -150,7 +159,8 @@ pub enum PhoneOutcome {
 }
 
 /// The result of an answer.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AnsweredPhone {
     pub outcome: PhoneOutcome,
 }

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::applications::Factor;
 use crate::replies::ExplainedReply;
@@ -11,7 +10,8 @@ use crate::rules::RuleSettings;
 
 /// A login to explain. No login takes place, and no code is used up.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Explain {
     /// ID or name of the client.
@@ -28,7 +28,8 @@ pub struct Explain {
 
 /// The factors that a login would need, and why.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Explanation {
     /// The client's name.
     pub client: String,
@@ -64,7 +65,8 @@ pub struct Explanation {
 }
 
 /// An evaluated rule.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct AskedRule {
     pub id: String,
     pub name: String,
@@ -76,9 +78,10 @@ pub struct AskedRule {
 }
 
 /// A factor of the application.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct PlannedFactor {
-    #[schema(value_type = Vec<crate::applications::Way>)]
+    #[cfg_attr(test, schema(value_type = Vec<crate::applications::Way>))]
     pub factor: Factor,
     /// Why it is not required: `checked_by_client`, `trusted_network`, `migration`. Absent if it is required.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -89,7 +92,8 @@ pub struct PlannedFactor {
 
 /// Draft rules to test against past logins.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct WhatIf {
     /// The complete list of rules, which replaces the current ones for the test. Rules without a position follow the
@@ -104,7 +108,8 @@ pub struct WhatIf {
 }
 
 /// What the draft rules would change, for one part of the audit.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct WhatIfAnswer {
     pub changes: Vec<WhatIfChange>,
     /// Number of logins examined.
@@ -119,7 +124,8 @@ pub struct WhatIfAnswer {
 }
 
 /// Logins of one user through one client whose result would change. Both results are computed with the current state.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct WhatIfChange {
     pub user: String,
     pub client: String,

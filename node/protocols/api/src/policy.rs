@@ -1,13 +1,13 @@
 //! The policy for all logins.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::{ChangePasswordRules, PasswordRules};
 
 /// The policy.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Policy {
     /// Number of wrong one-time codes that locks a user's second factor.
     pub max_code_failures: u32,
@@ -74,7 +74,8 @@ fn usual_issuer() -> String {
 }
 
 /// Whether users have to type a PIN in front of every code.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Pins {
     /// No one has to.
@@ -87,7 +88,8 @@ pub enum Pins {
 
 /// Changes to the policy. Absent fields keep their value.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangePolicy {
     pub max_code_failures: Option<u32>,
@@ -132,7 +134,8 @@ pub struct ChangePolicy {
 }
 
 /// The domain of users who are in no directory.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct LocalDomain {
     /// What they may type with their name, such as a NetBIOS name or an email domain; at most 16. A change replaces the

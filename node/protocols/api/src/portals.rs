@@ -1,7 +1,6 @@
 //! Portals and their profiles.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::configured::configured;
 
@@ -19,7 +18,8 @@ configured!(Portal {
 
 /// A public address at which users help themselves.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Portal {
     /// `o-` and 16 hexadecimal digits.
     pub id: String,
@@ -52,7 +52,8 @@ pub struct Portal {
 
 /// What can be set about a portal. Absent fields keep their value; a new one needs `name` and `url`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PortalSettings {
     pub name: Option<String>,
@@ -92,7 +93,8 @@ configured!(GeoProfile {
 });
 
 /// From where a portal may be entered. The narrowest area that contains an address decides.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct GeoProfile {
     /// `z-` and 16 hexadecimal digits.
     pub id: String,
@@ -109,7 +111,8 @@ pub struct GeoProfile {
 
 /// What can be set about a geographic profile. Absent fields keep their value; a new one needs `name`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct GeoProfileSettings {
     pub name: Option<String>,
@@ -134,7 +137,8 @@ configured!(SyslogProfile {
 });
 
 /// A syslog server for the events of portals.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct SyslogProfile {
     /// `l-` and 16 hexadecimal digits.
     pub id: String,
@@ -151,7 +155,8 @@ pub struct SyslogProfile {
 
 /// What can be set about a syslog profile. Absent fields keep their value; a new one needs `name` and `address`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SyslogProfileSettings {
     pub name: Option<String>,
@@ -164,16 +169,18 @@ pub struct SyslogProfileSettings {
 }
 
 /// An address to try a geographic profile on.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct TestGeoProfile {
-    #[schema(example = "192.0.2.1")]
+    #[cfg_attr(test, schema(example = "192.0.2.1"))]
     pub address: String,
 }
 
 /// What a geographic profile makes of an address, with the data of the node that answers.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Admission {
     pub allowed: bool,
     /// Its region or country, if that is known.

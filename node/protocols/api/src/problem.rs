@@ -6,7 +6,6 @@
 
 use quorate_message::Message;
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::{CodedMessage, Lockouts};
 
@@ -15,7 +14,8 @@ pub const CONTENT_TYPE: &str = "application/problem+json";
 
 /// An error response.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Problem {
     #[serde(rename = "type")]
     pub kind: ProblemKind,
@@ -44,7 +44,8 @@ pub struct Problem {
 
 /// An invalid field.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct FieldProblem {
     /// The path of the field: `name`, `networks[1]`, `users[17].token.secret_base32`.
     pub field: String,
@@ -81,7 +82,8 @@ impl FieldProblem {
 }
 
 /// The types of error. Programs should rely only on these.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub enum ProblemKind {
     /// 400: the body is not JSON, or does not match this endpoint.
     #[serde(rename = "urn:quorate:problem:malformed")]

@@ -1,13 +1,13 @@
 //! The sessions that RADIUS devices report by accounting.
 
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 
 /// A session at a VPN gateway, a Wi-Fi controller or another RADIUS device. Times are in milliseconds since 1970.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RadiusSession {
     /// `acct-` and 16 hexadecimal digits.
-    #[schema(example = "acct-00c0ffee00c0ffee")]
+    #[cfg_attr(test, schema(example = "acct-00c0ffee00c0ffee"))]
     pub id: String,
     /// User-Name as the device reports it, without a code.
     pub user_name: String,
@@ -38,7 +38,8 @@ pub struct RadiusSession {
 }
 
 /// Whether a session is active, and the result of a request to disconnect it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum RadiusSessionStatus {
     Active,
@@ -55,12 +56,13 @@ pub enum RadiusSessionStatus {
 
 /// Which sessions to list.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
 #[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
+#[cfg_attr(test, into_params(parameter_in = Query))]
 pub struct RadiusSessionQuery {
     /// Maximum number of items, 1 to 1,000. Default: 100.
-    #[param(minimum = 1, maximum = 1000)]
+    #[cfg_attr(test, param(minimum = 1, maximum = 1000))]
     pub limit: Option<u32>,
     /// The `next` of the previous page. Absent for the first page.
     pub after: Option<String>,

@@ -1,13 +1,13 @@
 //! The risk ratings of logins, and what the risk model knows about a user.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::CodedMessage;
 
 /// How a risk policy rated a login.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct LoginRating {
     /// The name of the policy, or its ID if it no longer exists.
     pub policy: String,
@@ -27,7 +27,8 @@ pub struct LoginRating {
 }
 
 /// One finding about a login.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RatingSignal {
     /// A stable name, such as `new_country`. New names may be added.
     pub signal: String,
@@ -38,7 +39,8 @@ pub struct RatingSignal {
 
 /// Where a login came from.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct LoginOrigin {
     /// An IPv4 address, or the /64 network of an IPv6 address.
     pub address: String,
@@ -50,7 +52,8 @@ pub struct LoginOrigin {
 
 /// What a user's logins are compared with.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RiskProfile {
     /// The most recent one comes first.
     pub networks: Vec<KnownNetwork>,
@@ -66,7 +69,8 @@ pub struct RiskProfile {
 }
 
 /// An address from which a user has completed a login.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct KnownNetwork {
     pub origin: LoginOrigin,
     /// The count restarts at zero when the user reports someone else's login.
@@ -75,7 +79,8 @@ pub struct KnownNetwork {
 }
 
 /// A browser in which a user has completed a login.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct KnownBrowser {
     /// Such as `Firefox, Linux`. Absent if neither the browser nor the operating system was recognised.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -86,7 +91,8 @@ pub struct KnownBrowser {
 }
 
 /// A recent event that can raise the score of a user's logins.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RiskIncident {
     /// `reported`, `denied_push`, `password_reset` or `new_factor`.
     pub kind: String,
@@ -95,7 +101,8 @@ pub struct RiskIncident {
 }
 
 /// An announced trip. Its countries do not count as new, and getting there is not impossible travel.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Trip {
     /// Codes of ISO 3166-1, such as `PT`.
     pub countries: Vec<String>,
@@ -104,7 +111,8 @@ pub struct Trip {
 }
 
 /// A trip that replaces the user's current one.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SetTrip {
     /// One to five codes of ISO 3166-1, such as `PT`.

@@ -1,12 +1,12 @@
 //! Linking users again whose entry in a directory has a new unique ID.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Role;
 
 /// Which users to link again. Without `confirm`, the request is a preview and changes nothing.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RelinkUsers {
     /// Only these users, by name or ID. Default: all users of the directory.
@@ -22,7 +22,8 @@ pub struct RelinkUsers {
 }
 
 /// The users who were linked again, or would be.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RelinkedUsers {
     /// At most 5,000 users, in the order of their names.
     pub users: Vec<RelinkedUser>,
@@ -35,7 +36,8 @@ pub struct RelinkedUsers {
 }
 
 /// A user whose entry is gone while a new entry has the same name.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RelinkedUser {
     pub id: String,
     pub name: String,
@@ -49,7 +51,8 @@ pub struct RelinkedUser {
 }
 
 /// What identifies the holder of a directory entry. A missing value is empty.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct LinkedEntry {
     pub unique_id: String,
     pub display_name: String,

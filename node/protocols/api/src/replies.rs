@@ -1,7 +1,6 @@
 //! Reply rules, which add RADIUS attributes and texts to the replies of some logins.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::applications::ReplyTexts;
 use crate::configured::configured;
@@ -19,10 +18,11 @@ configured!(ReplyRule {
 });
 
 /// A reply rule.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ReplyRule {
     /// `y-` and 16 hexadecimal digits.
-    #[schema(example = "y-00c0ffee00c0ffee")]
+    #[cfg_attr(test, schema(example = "y-00c0ffee00c0ffee"))]
     pub id: String,
     pub name: String,
     /// Rules with a lower position are evaluated first. All matching rules add to the reply.
@@ -41,7 +41,8 @@ pub struct ReplyRule {
 }
 
 /// The conditions of a reply rule, all of which must be met. An absent or empty condition is always met.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ReplyConditions {
     /// The login comes through one of these clients: IDs or names in requests, IDs in responses.
@@ -59,11 +60,12 @@ pub struct ReplyConditions {
 }
 
 /// A RADIUS attribute of an accept.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ReplyAttribute {
     /// The name, as `GET /reply-attributes` lists it. For other vendors: `Attr-26.VENDOR.NUMBER`.
-    #[schema(example = "Tunnel-Private-Group-Id")]
+    #[cfg_attr(test, schema(example = "Tunnel-Private-Group-Id"))]
     pub name: String,
     /// Groups the attributes of one tunnel: 1 to 31.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -72,7 +74,7 @@ pub struct ReplyAttribute {
     /// `{name}`, `{domain}`, `{display_name}`, `{mail}`, `{mobile}`, `{language}`, `{group}` (one attribute for each
     /// group), `{groups}`, `{client}`, `{application}`. A Tunnel-Password has no placeholders and is returned as
     /// `********`; send that back to keep it.
-    #[schema(example = "20")]
+    #[cfg_attr(test, schema(example = "20"))]
     pub value: String,
     /// Send it even if an earlier rule has set the same attribute.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -82,7 +84,8 @@ pub struct ReplyAttribute {
 /// What can be set about a reply rule. Absent fields keep their value; a new rule needs `name`, and `attributes` or
 /// `messages`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ReplyRuleSettings {
     pub name: Option<String>,
@@ -101,7 +104,8 @@ pub struct ReplyRuleSettings {
 }
 
 /// A RADIUS attribute that reply rules can set.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct KnownAttribute {
     pub name: String,
     /// Who defined it; absent for a standard attribute.
@@ -116,7 +120,8 @@ pub struct KnownAttribute {
 }
 
 /// What a reply would carry.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ExplainedReply {
     /// The text for the user.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -130,7 +135,8 @@ pub struct ExplainedReply {
 }
 
 /// An attribute of a reply, and the rule that sets it.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ExplainedAttribute {
     pub name: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -141,7 +147,8 @@ pub struct ExplainedAttribute {
 }
 
 /// An attribute that cannot be sent.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct OmittedAttribute {
     pub name: String,
     /// The name of the reply rule.

@@ -1,7 +1,6 @@
 //! Reset profiles: who can reset a forgotten password at a portal, and how.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::configured::configured;
 
@@ -18,7 +17,8 @@ configured!(ResetProfile {
 });
 
 /// A reset profile. Other objects are given by name.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ResetProfile {
     /// `w-` and 16 hexadecimal digits.
     pub id: String,
@@ -57,7 +57,8 @@ pub struct ResetProfile {
 /// What can be set about a reset profile. Absent fields keep their value; a new one needs `name`. Other objects are
 /// given by ID or name.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ResetProfileSettings {
     /// Users choose by it where a portal offers several profiles.

@@ -1,7 +1,6 @@
 //! Risk policies, which rate logins as Safe, Low, Moderate or High.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::configured::configured;
 
@@ -18,7 +17,8 @@ configured!(RiskPolicy {
 });
 
 /// A risk policy. `RiskPolicySettings` explains the fields.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RiskPolicy {
     /// `risk-` and 16 hexadecimal digits.
     pub id: String,
@@ -36,7 +36,8 @@ pub struct RiskPolicy {
 }
 
 /// Whether ratings affect logins.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum RiskMode {
     /// Logins are rated and audited, and continue as usual.
@@ -47,7 +48,8 @@ pub enum RiskMode {
 
 /// What can be set about a risk policy. Absent fields keep their value; a new policy needs `name`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RiskPolicySettings {
     pub name: Option<String>,

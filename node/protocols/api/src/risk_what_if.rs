@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::{RatingSignal, RiskPolicySettings};
 
 /// Draft settings to test against the logins that a policy has rated. Nothing is changed.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RiskWhatIf {
     /// Absent fields have the policy's current value. The draft is always tested as if it were enforced.
@@ -24,7 +24,8 @@ pub struct RiskWhatIf {
 }
 
 /// What the draft would have done, given today's tokens, clients and rules.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RiskWhatIfAnswer {
     /// All replayed logins.
     pub total: RiskOutcomes,
@@ -54,7 +55,8 @@ pub struct RiskWhatIfAnswer {
 }
 
 /// Numbers of logins, by what would have happened to them.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RiskOutcomes {
     pub unchanged: u64,
     pub stepped_up: u64,
@@ -69,14 +71,16 @@ impl RiskOutcomes {
 }
 
 /// The logins with one score.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RiskScoreCount {
     pub score: u8,
     pub outcomes: RiskOutcomes,
 }
 
 /// A user whose logins would have been stepped up or refused.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RiskAffectedUser {
     pub id: String,
     pub name: String,
@@ -85,7 +89,8 @@ pub struct RiskAffectedUser {
 }
 
 /// The user's login with the most severe outcome, and among those the highest score.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RiskExample {
     /// The number of its audit record.
     pub seq: u64,

@@ -1,7 +1,6 @@
 //! Role mappings: roles and scopes that come from directory groups.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Role;
 use crate::configured::configured;
@@ -20,7 +19,8 @@ configured!(RoleMapping {
 
 /// A role mapping. `RoleMappingSettings` explains the fields.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RoleMapping {
     /// `mapping-` and 16 hexadecimal digits.
     pub id: String,
@@ -40,7 +40,8 @@ pub struct RoleMapping {
 /// What can be set about a role mapping. Absent fields keep their value; a new one needs `name`, `directory`, `group`
 /// and `role`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RoleMappingSettings {
     pub name: Option<String>,
@@ -57,7 +58,8 @@ pub struct RoleMappingSettings {
 }
 
 /// A member of a mapped group.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct MappedMember {
     pub id: String,
     pub name: String,

@@ -1,11 +1,11 @@
 //! Roles: what users and API tokens may do, and what the policy requires of users with a role.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 /// What a user or API token may do, from the least to the most. No one can change an account or API token with a higher
 /// role than their own.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema, strum::Display)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, strum::Display)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum Role {
@@ -22,7 +22,8 @@ pub enum Role {
 }
 
 /// Whether a user needs more than one factor.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum MfaRule {
     /// As the policy specifies for the user's role.
@@ -34,7 +35,8 @@ pub enum MfaRule {
 }
 
 /// Whether a user may trust devices.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum TrustRule {
     /// As the policy specifies for the user's role.
@@ -46,7 +48,8 @@ pub enum TrustRule {
 }
 
 /// A role with its permissions and policy settings.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RoleRule {
     pub role: Role,
     /// The permissions of the role; they cannot be changed.
@@ -66,7 +69,8 @@ pub struct RoleRule {
 
 /// Changes to the policy settings for a role. Absent fields keep their value.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangeRole {
     pub mfa_required: Option<bool>,
@@ -79,7 +83,8 @@ pub struct ChangeRole {
 
 /// Changes to a user's role and rules. Absent fields keep their value.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangeAccess {
     /// At most your own role. A user who gets a higher role then needs more than one factor if that role has

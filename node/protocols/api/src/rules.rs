@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::configured::configured;
 
@@ -21,10 +20,11 @@ configured!(Rule {
 });
 
 /// A rule.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Rule {
     /// `r-` and 16 hexadecimal digits.
-    #[schema(example = "r-00c0ffee00c0ffee")]
+    #[cfg_attr(test, schema(example = "r-00c0ffee00c0ffee"))]
     pub id: String,
     pub name: String,
     /// Rules with a lower position are evaluated first; the first match applies.
@@ -42,7 +42,8 @@ pub struct Rule {
 
 /// The conditions of a rule, all of which must be met. An absent or empty condition is always met.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RuleConditions {
     /// The client: ID or name in requests, ID in responses.
@@ -52,7 +53,7 @@ pub struct RuleConditions {
     pub groups: Vec<String>,
     /// A pattern for the user name: `*` matches any characters, `?` one character. A pattern with an `@` is compared
     /// with `name@domain`.
-    #[schema(example = "adm-*")]
+    #[cfg_attr(test, schema(example = "adm-*"))]
     pub user: Option<String>,
     /// The user's own address is in one of these networks. It is taken from Calling-Station-Id if that is an address,
     /// else from Framed-IP-Address.
@@ -60,19 +61,20 @@ pub struct RuleConditions {
     pub networks: Vec<String>,
     /// The user's own address is in one of these countries, regions or autonomous systems. An unknown location matches
     /// none. If a change has other conditions and omits this one, the rule keeps its places; send `[]` to remove them.
-    #[schema(example = json!(["DE", "US-CA", "AS3320"]))]
+    #[cfg_attr(test, schema(example = json!(["DE", "US-CA", "AS3320"])))]
     pub places: Option<Vec<String>>,
     /// The request has all of these attributes and values. Addresses and numbers are written in their usual notation;
     /// texts may contain `*` and `?`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    #[schema(example = json!({"NAS-Port-Type": "19", "Called-Station-Id": "*:guests"}))]
+    #[cfg_attr(test, schema(example = json!({"NAS-Port-Type": "19", "Called-Station-Id": "*:guests"})))]
     pub attributes: BTreeMap<String, String>,
 }
 
 /// What can be set about a rule, or a rule of a draft. Absent fields keep their value; a new rule needs `name`, and
 /// either `application` or `refuse`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct RuleSettings {
     pub name: Option<String>,

@@ -1,7 +1,6 @@
 //! Scopes: whom staff, API tokens and OAuth agents may see and manage.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Role;
 use crate::configured::configured;
@@ -20,7 +19,8 @@ configured!(Scope {
 
 /// A scope. `ScopeSettings` explains the fields.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Scope {
     /// `scope-` and 16 hexadecimal digits.
     pub id: String,
@@ -39,7 +39,8 @@ pub struct Scope {
 
 /// What can be set about a scope. Absent fields keep their value; a new one needs `name`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ScopeSettings {
     pub name: Option<String>,
@@ -54,7 +55,8 @@ pub struct ScopeSettings {
 }
 
 /// Something that has a scope.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ScopeHolder {
     /// `user`, `api_token`, `oauth_client` or `role_mapping`.
     pub kind: String,
@@ -64,7 +66,8 @@ pub struct ScopeHolder {
 
 /// What the caller may do, and for whom.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct OwnAccess {
     /// The name of the user, API token or OAuth agent. Absent on the local socket.
     pub name: Option<String>,

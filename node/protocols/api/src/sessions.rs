@@ -1,13 +1,13 @@
 //! The sessions of users, and their other remembered logins.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 /// A session or another remembered login that has not ended. It is listed until it expires, even if it has been idle for too long to be used.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct UserSession {
     /// `e-` and 16 hexadecimal digits.
-    #[schema(example = "e-00c0ffee00c0ffee")]
+    #[cfg_attr(test, schema(example = "e-00c0ffee00c0ffee"))]
     pub id: String,
     /// `session`, `single_sign_on`, `offline_grant`, `trusted_browser`, `station`, `tls_session`, `advance_code`,
     /// `registration_code`, `challenge` or `approval`.

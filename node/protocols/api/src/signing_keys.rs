@@ -1,7 +1,6 @@
 //! The keys that sign ID tokens and SAML messages.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::configured::configured;
 
@@ -18,7 +17,8 @@ configured!(SigningKey {
 });
 
 /// A signing key. Its private part never leaves the cluster, except sealed in a backup.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct SigningKey {
     /// `key-` and 16 hexadecimal digits. It is also the `kid`.
     pub id: String,
@@ -41,7 +41,8 @@ pub struct SigningKey {
 
 /// What can be set about a signing key. The key itself is generated.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SigningKeySettings {
     pub name: Option<String>,

@@ -1,15 +1,15 @@
 //! Statistics: how many logins there were, and when tokens and clients were last used.
 
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 
 use crate::LoginResult;
 
 /// Which logins to count, and how to group them.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
 #[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
+#[cfg_attr(test, into_params(parameter_in = Query))]
 pub struct StatisticsQuery {
     /// Only logins from this time on, in milliseconds since 1970, rounded down to a full hour. Default: 30 days before
     /// `until_ms`.
@@ -25,7 +25,8 @@ pub struct StatisticsQuery {
 
 /// Counts of logins. While `behind` is 0, each count equals the number of matching records in the audit; counts stay
 /// for two years, even if the retention rule deletes the records earlier.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Statistics {
     /// The start of the period.
     pub from_ms: u64,
@@ -43,7 +44,8 @@ pub struct Statistics {
 
 /// The number of logins in a group. Only fields that the request groups by are present.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct LoginCount {
     /// The start of the hour or day.
     pub at_ms: Option<u64>,
@@ -60,9 +62,10 @@ pub struct LoginCount {
 
 /// Which tokens to list.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
 #[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
+#[cfg_attr(test, into_params(parameter_in = Query))]
 pub struct TokenUseQuery {
     /// Only tokens of this user, by ID or name.
     pub user: Option<String>,
@@ -70,14 +73,15 @@ pub struct TokenUseQuery {
     pub unused_since_ms: Option<u64>,
     /// Maximum number of items, 1 to 1,000. Default: 100. If few tokens match, a page can have fewer items and still
     /// not be the last one.
-    #[param(minimum = 1, maximum = 1000)]
+    #[cfg_attr(test, param(minimum = 1, maximum = 1000))]
     pub limit: Option<u32>,
     /// The `next` of the previous page. Absent for the first page.
     pub after: Option<String>,
 }
 
 /// When a token was last used.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct TokenUse {
     /// The ID of the token.
     pub token: String,
@@ -89,7 +93,8 @@ pub struct TokenUse {
 }
 
 /// When a client was last used.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ClientUse {
     /// The name of the client.
     pub client: String,

@@ -1,12 +1,12 @@
 //! The texts of messages: the built-in ones, and those set by operators.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::FieldProblem;
 
 /// The current text of messages for a channel and language.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct MessageText {
     /// `sms`, `email` or `voice`.
     pub channel: String,
@@ -15,7 +15,7 @@ pub struct MessageText {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub purpose: Option<String>,
     /// The language tag, in lower case.
-    #[schema(example = "pt-br")]
+    #[cfg_attr(test, schema(example = "pt-br"))]
     pub language: String,
     /// Whether this is a built-in text; otherwise an operator has set it.
     pub built_in: bool,
@@ -46,19 +46,21 @@ impl MessageText {
 /// Placeholders: `{code}` or `<%TOKEN%>`, `{code_spoken}` (digit by digit, for calls), `{user}`, `{application}`,
 /// `{client}`, `{minutes}`. The text must contain one of the three for the code. Write `{{` for a literal brace.
 /// Texts for other purposes than login codes have their own placeholders, which a preview lists.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SetText {
     /// Required for email, and only allowed there; one line of at most 512 bytes.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub subject: String,
     /// At most 4,096 bytes. SMS: at most ten segments.
-    #[schema(example = "Ihr Code ist <%TOKEN%>.")]
+    #[cfg_attr(test, schema(example = "Ihr Code ist <%TOKEN%>."))]
     pub text: String,
 }
 
 /// A message to preview. Without `text`, the current text for this language is used; with it, the given one.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct PreviewText {
     /// `sms`, `email` or `voice`, or a channel with a purpose, such as `email.invitation`.
@@ -72,7 +74,8 @@ pub struct PreviewText {
 
 /// A message with sample values.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct TextPreview {
     pub channel: String,
     /// The language of the text that is used: the closest one available.
@@ -92,7 +95,8 @@ pub struct TextPreview {
 }
 
 /// The length of an SMS in segments, which determines its cost.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct TextSegments {
     /// Number of messages on the phone network.
     pub count: u32,
@@ -104,16 +108,18 @@ pub struct TextSegments {
 
 /// The language of messages to users whose own language has no text. English is used if this language has no text
 /// either.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct DefaultLanguage {
     pub language: String,
     pub revision: u64,
 }
 
 /// A new default language. It must have a text for at least one channel.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SetDefaultLanguage {
-    #[schema(example = "de")]
+    #[cfg_attr(test, schema(example = "de"))]
     pub language: String,
 }

@@ -1,7 +1,6 @@
 //! TLS profiles: the certificates for EAP and RadSec.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::configured::configured;
 use crate::{CodedMessage, Confidential};
@@ -19,7 +18,8 @@ configured!(TlsProfile {
 });
 
 /// A TLS profile, without its private keys. `TlsProfileSettings` explains the fields that can be set.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct TlsProfile {
     /// `tls-` and 16 hexadecimal digits.
     pub id: String,
@@ -67,7 +67,8 @@ fn offers_rsa_pss() -> bool {
 }
 
 /// A CA that a TLS profile trusts for its peers.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct PeerCa {
     pub subject: String,
     /// In ms since 1970.
@@ -75,7 +76,8 @@ pub struct PeerCa {
 }
 
 /// A certificate revocation list.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RevocationList {
     pub issuer: String,
     /// The number of revoked certificates.
@@ -87,7 +89,8 @@ pub struct RevocationList {
 /// What can be set about a TLS profile. Absent fields keep their value. A new profile needs `name`, and either
 /// `server_name`, to get its own CA, or `certificate_pem` with its key. That choice cannot be changed later.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct TlsProfileSettings {
     pub name: Option<String>,

@@ -1,15 +1,15 @@
 //! Tokens: devices, apps, sheets and addresses that provide users with codes.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Confidential;
 
 /// A token. Its secret is shown only when it is created; later it can only be exported, which is audited.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Token {
     /// `t-` and 16 hexadecimal digits.
-    #[schema(example = "t-00c0ffee00c0ffee")]
+    #[cfg_attr(test, schema(example = "t-00c0ffee00c0ffee"))]
     pub id: String,
     /// The ID of its owner; absent for a token in stock.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -71,7 +71,8 @@ pub struct Token {
 }
 
 /// A token whose key is shorter than RFC 4226 requires.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct ShortKey {
     /// The name of its owner; absent for a token in stock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -80,7 +81,8 @@ pub struct ShortKey {
 }
 
 /// The kind of token.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum TokenKind {
     /// Time-based one-time codes (RFC 6238).
@@ -111,7 +113,8 @@ pub enum TokenKind {
 }
 
 /// Whether the codes of a token are accepted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum TokenState {
     /// Created, but not yet activated with a first code.
@@ -129,7 +132,8 @@ pub enum TokenState {
 }
 
 /// The hash algorithm for HMAC (RFC 6238 section 1.2).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "lowercase")]
 pub enum Algorithm {
     /// Supported by every authenticator app.
@@ -141,7 +145,8 @@ pub enum Algorithm {
 
 /// A token to create. Absent secrets are generated; other absent fields have the defaults for the kind.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateToken {
     #[serde(default)]
@@ -156,7 +161,7 @@ pub struct CreateToken {
     /// TOTP and HOTP. Default: SHA-1.
     pub algorithm: Option<Algorithm>,
     /// TOTP and HOTP: number of digits of a code, 6 to 8. Default: 6.
-    #[schema(minimum = 6, maximum = 8)]
+    #[cfg_attr(test, schema(minimum = 6, maximum = 8))]
     pub digits: Option<u8>,
     /// TOTP: length of a timestep in seconds, 15 to 300. Default: 30.
     pub period_s: Option<u32>,
@@ -169,7 +174,7 @@ pub struct CreateToken {
     /// session counter. Default: 0.
     pub counter: Option<u64>,
     /// TOTP: how many timesteps the device's clock is ahead, -60 to 60, as another product found. Default: 0.
-    #[schema(minimum = -60, maximum = 60)]
+    #[cfg_attr(test, schema(minimum = -60, maximum = 60))]
     pub drift: Option<i8>,
     /// YubiKey: the public identity at the start of its codes, 12 characters in modhex. Required.
     pub public_id: Option<String>,
@@ -200,7 +205,8 @@ pub struct CreateToken {
 
 /// A new token with everything that its owner needs, shown **only in this response**.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct CreatedToken {
     pub token: Token,
     /// `otpauth://…`: show it as a QR code for an authenticator app.
@@ -220,7 +226,8 @@ pub struct CreatedToken {
 
 /// Changes to a token. Absent fields keep their value.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangeToken {
     pub name: Option<String>,
@@ -231,7 +238,8 @@ pub struct ChangeToken {
 }
 
 /// The first code of a token.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct VerifyToken {
     /// The code that the device shows now.
@@ -239,7 +247,8 @@ pub struct VerifyToken {
 }
 
 /// Two consecutive codes.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ResyncToken {
     /// The older one first. Neither may have been used before.
@@ -247,7 +256,8 @@ pub struct ResyncToken {
 }
 
 /// The new owner of a token.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct AssignToken {
     /// ID or name of a user. Absent: the token returns to stock.

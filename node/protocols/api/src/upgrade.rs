@@ -1,11 +1,11 @@
 //! Upgrades: the releases of the nodes, and the cluster level.
 
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 
 /// How far an upgrade of the cluster has come.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct UpgradeStatus {
     /// The cluster level in force. Every node must know it. It never falls.
     pub level: u16,
@@ -21,9 +21,10 @@ pub struct UpgradeStatus {
 
 /// How to finalize an upgrade.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, IntoParams)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
 #[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
+#[cfg_attr(test, into_params(parameter_in = Query))]
 pub struct FinalizeQuery {
     /// Continue without replicas that do not answer. One that returns with an earlier release stops until it is
     /// upgraded.
@@ -31,9 +32,10 @@ pub struct FinalizeQuery {
 }
 
 /// A rule of the next level that rejects logins that work today, or asks for more.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct StricterRule {
-    #[schema(example = "upstream_code")]
+    #[cfg_attr(test, schema(example = "upstream_code"))]
     pub code: String,
     /// What changes, and what to do about it.
     pub text: String,
@@ -45,7 +47,8 @@ pub struct StricterRule {
 
 /// The release that a node runs.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct NodeRelease {
     pub id: u64,
     pub name: String,
@@ -57,14 +60,16 @@ pub struct NodeRelease {
 
 /// The node that may restart now. Both fields are absent while the turn is free.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RestartTurn {
     pub node: Option<u64>,
     pub name: Option<String>,
 }
 
 /// Ends the turn of the node that is asked, if it is healthy.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct EndRestartTurn {
     /// End the turn whichever node has it, healthy or not.

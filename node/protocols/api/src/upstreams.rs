@@ -1,7 +1,6 @@
 //! Upstreams: other RADIUS servers that check passwords, or receive proxied requests.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 use crate::Confidential;
 use crate::configured::configured;
@@ -19,7 +18,8 @@ configured!(Upstream {
 });
 
 /// A group of equivalent RADIUS servers, without its shared secret. `UpstreamSettings` explains the fields.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Upstream {
     /// `up-` and 16 hexadecimal digits.
     pub id: String,
@@ -41,7 +41,8 @@ pub struct Upstream {
 /// What can be set about an upstream. Absent fields keep their value. A new upstream needs `name`, `servers`, and
 /// either `secret` or `radsec_profile`.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct UpstreamSettings {
     pub name: Option<String>,

@@ -3,19 +3,19 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 
 use crate::{Confidential, MfaRule, Role, TrustRule};
 
 /// A user.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct User {
     /// `u-` and 16 hexadecimal digits; never reused.
-    #[schema(example = "u-00c0ffee00c0ffee")]
+    #[cfg_attr(test, schema(example = "u-00c0ffee00c0ffee"))]
     pub id: String,
     /// The canonical name, or `name@domain` if the user has a domain. Names of logins are compared with it.
-    #[schema(example = "alice")]
+    #[cfg_attr(test, schema(example = "alice"))]
     pub name: String,
     pub display_name: String,
     /// `false` if an administrator has disabled the user in Quorate. See also `disabled_in_directory`.
@@ -91,12 +91,13 @@ pub struct User {
 
 /// Which users to return.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
 #[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
+#[cfg_attr(test, into_params(parameter_in = Query))]
 pub struct UserQuery {
     /// Maximum number of items, 1 to 1,000. Default: 100.
-    #[param(minimum = 1, maximum = 1000)]
+    #[cfg_attr(test, param(minimum = 1, maximum = 1000))]
     pub limit: Option<u32>,
     /// The `next` of the previous page. Absent for the first page.
     pub after: Option<String>,
@@ -107,7 +108,8 @@ pub struct UserQuery {
 
 /// A user to create.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct CreateUser {
     /// `alice`, `alice@example.org` or `EXAMPLE\alice`.
@@ -132,7 +134,8 @@ pub struct CreateUser {
 
 /// Changes to a user. Absent fields keep their value.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangeUser {
     pub name: Option<String>,
@@ -164,7 +167,8 @@ pub struct ChangeUser {
 
 /// A new password. `null` or absent removes the local password. The password of a directory user is set in the
 /// directory, if its settings permit it, and must follow the directory's rules.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SetPassword {
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -175,7 +179,8 @@ pub struct SetPassword {
 }
 
 /// A new PIN of 4 to 12 digits. `null` or absent removes it.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct SetPin {
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -183,7 +188,8 @@ pub struct SetPin {
 }
 
 /// A user's own new password. The current one must be correct; wrong ones cause a delay, as in a login.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangeOwnPassword {
     pub old_password: Confidential,

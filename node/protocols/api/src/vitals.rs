@@ -1,10 +1,10 @@
 //! What every node reports about itself, and the logins of the last moments.
 
 use serde::{Deserialize, Serialize};
-use utoipa::ToSchema;
 
 /// How the whole cluster is doing. Needs no quorum, and names no user.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Vitals {
     /// The nodes that have reported; not those that are down, late, or of release 0.1.
     pub nodes: Vec<NodeVitals>,
@@ -23,14 +23,16 @@ pub struct Vitals {
 }
 
 /// How many failures the cluster survives, now and without each of its members.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Resilience {
     pub now: Tolerance,
     pub nodes: Vec<NodeTolerance>,
 }
 
 /// What the cluster would survive without one member.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct NodeTolerance {
     pub id: u64,
     pub if_stopped: Tolerance,
@@ -38,7 +40,8 @@ pub struct NodeTolerance {
 }
 
 /// Either a number of failures, or the reason why logins stop.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Tolerance {
     /// Logins continue if this many more nodes fail, whichever they are. A drained node counts as failed.
@@ -48,7 +51,8 @@ pub enum Tolerance {
 }
 
 /// What one node reports.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct NodeVitals {
     pub id: u64,
     /// Whether it answers logins.
@@ -74,7 +78,8 @@ pub struct NodeVitals {
 }
 
 /// When a certificate expires.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct CertificateExpiry {
     /// For a node: `node`, `authority` or `https`. For the cluster: `directory:NAME`, `syslog_server:NAME`,
     /// `saml_key:NAME` or `tls_profile:NAME`.
@@ -84,7 +89,8 @@ pub struct CertificateExpiry {
 }
 
 /// Requests that failed in the same way.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct RecentFailure {
     /// Such as `wrong_code` or `unknown_client`.
     pub reason: String,

@@ -1,7 +1,6 @@
 //! The weakest ways in: the smallest sets of things with which an intruder can log in to each client.
 
 use serde::{Deserialize, Serialize};
-use utoipa::{IntoParams, ToSchema};
 
 use crate::Role;
 
@@ -13,14 +12,15 @@ use crate::Role;
 pub const WEAKENED_HEADER: &str = "quorate-weakened";
 
 /// Which ways in to list.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, IntoParams)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
 #[serde(deny_unknown_fields)]
-#[into_params(parameter_in = Query)]
+#[cfg_attr(test, into_params(parameter_in = Query))]
 pub struct WaysInQuery {
     /// Only the ways into this client, by ID or name.
     pub client: Option<String>,
     /// Only the ways in as users with this role.
-    #[param(inline)]
+    #[cfg_attr(test, param(inline))]
     pub role: Option<Role>,
     /// Only the ways in as this user, by ID or name. Needs the permission `read_users`.
     pub user: Option<String>,
@@ -33,7 +33,8 @@ pub struct WaysInQuery {
 }
 
 /// Ways in, the weakest first.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct WaysIn {
     /// The listed ways. There may be more; see `total`.
     pub ways: Vec<WayIn>,
@@ -47,7 +48,8 @@ pub struct WaysIn {
 
 /// A set of things that opens a client for some users of a role. For those users, no part of the set is enough.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct WayIn {
     /// The client's name.
     pub client: String,
@@ -70,7 +72,8 @@ pub struct WayIn {
 }
 
 /// Something that an intruder has taken from a user, or has access to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum WayThing {
     Password,
@@ -111,7 +114,8 @@ pub enum WayThing {
 
 /// One step of a chain.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct WayStep {
     pub action: WayAction,
     /// The name of the client, reset profile or role mapping. Absent for actions of the helpdesk and of admins.
@@ -125,7 +129,8 @@ pub struct WayStep {
 }
 
 /// What an intruder does in one step.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum WayAction {
     LogIn,
@@ -147,7 +152,8 @@ pub enum WayAction {
 
 /// A setting that breaks a chain.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct WayFix {
     pub setting: WaySetting,
     /// The ID of the application, client, rule, reset profile or role mapping that has the setting.
@@ -161,7 +167,8 @@ pub struct WayFix {
 }
 
 /// The kinds of settings that break chains.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum WaySetting {
     /// The factors of an application.

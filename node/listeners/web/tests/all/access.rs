@@ -63,7 +63,7 @@ async fn a_deleted_bearer_opens_nothing() {
 #[tokio::test]
 async fn every_endpoint_is_guarded() {
     let node = Node::start().await;
-    let document: serde_json::Value = serde_json::from_str(&quorate_api::openapi::document()).unwrap();
+    let document: serde_json::Value = serde_json::from_str(include_str!("../../../../../docs/openapi.json")).unwrap();
     let mut tried = 0;
     for (path, item) in document["paths"].as_object().unwrap() {
         for (method, operation) in item.as_object().unwrap() {

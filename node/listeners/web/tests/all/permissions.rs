@@ -3,9 +3,8 @@
 use std::fmt::Write;
 
 use crate::support::{Node, endless_body, request, stranger, with_bearer};
-use quorate_api::endpoint::{ROOT, Shape};
-use quorate_api::endpoints::{Visitor, visit_all};
-use quorate_api::{Confidential, Endpoint, ProblemKind};
+use quorate_api::endpoint::ROOT;
+use quorate_api::{Confidential, ProblemKind, endpoints};
 use quorate_core::{Permission, Role};
 use serde_json::json;
 use strum::IntoEnumIterator;
@@ -19,20 +18,16 @@ struct Routes {
     open: Vec<(&'static str, &'static str, String)>,
 }
 
-impl Visitor for Routes {
-    fn visit<Req: Shape, Res: Shape>(&mut self, endpoint: &Endpoint<Req, Res>) {
-        let path = ROOT.to_owned() + &endpoint.path.replace(['{', '}'], "");
-        let routes = match endpoint.is_open {
-            true => &mut self.open,
-            false => &mut self.guarded,
-        };
-        routes.push((endpoint.id, endpoint.method.as_str(), path));
-    }
-}
-
 fn routes() -> Routes {
     let mut routes = Routes::default();
-    visit_all(&mut routes);
+    for endpoint in endpoints::all() {
+        let path = ROOT.to_owned() + &endpoint.path.replace(['{', '}'], "");
+        let list = match endpoint.is_open {
+            true => &mut routes.open,
+            false => &mut routes.guarded,
+        };
+        list.push((endpoint.id, endpoint.method.as_str(), path));
+    }
     routes
 }
 

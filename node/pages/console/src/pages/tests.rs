@@ -119,7 +119,7 @@ fn imports_between_pages_form_no_cycle() {
 /// A field may be nested in a group that is declared elsewhere, so its path only has to be the end of a known path.
 #[test]
 fn every_form_field_has_a_path_that_the_api_knows() {
-    let document: Value = serde_json::from_str(&quorate_api::openapi::document()).unwrap();
+    let document: Value = serde_json::from_str(include_str!("../../../../../docs/openapi.json")).unwrap();
     let schemas = &document["components"]["schemas"];
     let has = |names: &str, path: &str| {
         let mut known = names.split(' ').flat_map(|name| paths(schemas, &schemas[name]));

@@ -7,6 +7,7 @@ mod appearance;
 mod clients;
 mod defaults;
 mod entry;
+mod fields;
 mod kinds;
 mod objects;
 mod plan;

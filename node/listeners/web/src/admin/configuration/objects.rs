@@ -1,16 +1,14 @@
 //! The section of a kind of configured object.
 
-use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
-use parking_lot::Mutex;
-use quorate_api::configuration::fields_of;
 use quorate_app::{Edit, Stored};
-use quorate_core::{Actor, Configured, ConfiguredKind, Permission, Record, State};
+use quorate_core::{Actor, Configured, Permission, Record, State};
 use quorate_message::msg;
 use serde_json::{Value, json};
 
 use super::defaults::Omitted;
+use super::fields::fields_of;
 use super::sections::{Job, Section, Written};
 use super::{tree, wait};
 use crate::admin::configured::{Order, Served, StoredSettings};
@@ -65,16 +63,7 @@ impl<K: Declared> Objects<K> {
     pub(super) const ALL: Self = Self(PhantomData);
 
     fn entry(site: &Site, record: &RecordOf<K>) -> Result<Value, Failure> {
-        // Building a schema takes longer than everything else here.
-        static FIELDS: Mutex<BTreeMap<ConfiguredKind, Vec<String>>> = Mutex::new(BTreeMap::new());
-        let shown = json!(K::shape(site, record)?);
-        let mut entry = tree::settings_of(
-            shown,
-            FIELDS
-                .lock()
-                .entry(K::Id::KIND)
-                .or_insert_with(fields_of::<K::Settings>),
-        );
+        let mut entry = tree::settings_of(json!(K::shape(site, record)?), fields_of::<K::Settings>());
         entry["enabled"] = record.enabled.into();
         K::adjust(site, record, &mut entry)?;
         tree::remove_nulls(&mut entry);

@@ -1,6 +1,6 @@
 //! The settings that exist only once, and the roles. They are read and changed through the handlers of their endpoints.
 
-use quorate_api::configuration::{fields_of, stored_secret};
+use quorate_api::configuration::stored_secret;
 use quorate_api::{self as api, Nothing};
 use quorate_core::{Actor, Permission, Role};
 use quorate_message::msg;
@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use strum::IntoEnumIterator;
 
 use super::defaults::Omitted;
+use super::fields::fields_of;
 use super::sections::{Job, Section, Written};
 use super::{tree, wait};
 use crate::admin::{audit, cluster_settings, console, policy, roles, texts};
@@ -32,7 +33,7 @@ pub(super) const POLICY: Single = Single {
     permission: Permission::ManagePolicy,
     whole: &[],
     show: |site| {
-        let mut entry = get(site, policy::show, &fields_of::<api::ChangePolicy>())?;
+        let mut entry = get(site, policy::show, fields_of::<api::ChangePolicy>())?;
         entry["issuer"] = site.replica.state().policy().issuer.as_deref().into();
         Ok(entry)
     },
@@ -43,7 +44,7 @@ pub(super) const CONSOLE: Single = Single {
     key: "console",
     permission: Permission::ManagePolicy,
     whole: &[],
-    show: |site| get(site, console::show, &fields_of::<api::ChangeConsole>()),
+    show: |site| get(site, console::show, fields_of::<api::ChangeConsole>()),
     write: |job, entry| send(job, console::change, &entry),
 };
 
@@ -70,7 +71,7 @@ pub(super) const MESSAGES: Single = Single {
         get(
             site,
             texts::show_default_language,
-            &fields_of::<api::SetDefaultLanguage>(),
+            fields_of::<api::SetDefaultLanguage>(),
         )
     },
     write: |job, entry| send(job, texts::set_default_language, &entry),
@@ -84,7 +85,7 @@ pub(super) const BACKUP: Single = Single {
         let mut entry = get(
             site,
             cluster_settings::show_backup,
-            &fields_of::<api::ChangeBackupSchedule>(),
+            fields_of::<api::ChangeBackupSchedule>(),
         )?;
         tree::set(&mut entry, "storage.s3.secret", stored_secret());
         Ok(entry)
@@ -97,7 +98,7 @@ pub(super) const HTTPS: Single = Single {
     permission: Permission::ManageCluster,
     whole: &["certificate"],
     show: |site| {
-        let mut entry = get(site, cluster_settings::show_https, &fields_of::<api::ChangeHttps>())?;
+        let mut entry = get(site, cluster_settings::show_https, fields_of::<api::ChangeHttps>())?;
         tree::set(&mut entry, "certificate.uploaded.key_pem", stored_secret());
         if entry.pointer("/certificate/acme/eab_key_id").is_some() {
             tree::set(&mut entry, "certificate.acme.eab_key", stored_secret());
@@ -111,13 +112,7 @@ pub(super) const WEB_PUSH: Single = Single {
     key: "web_push",
     permission: Permission::ManageCluster,
     whole: &[],
-    show: |site| {
-        get(
-            site,
-            cluster_settings::show_web_push,
-            &fields_of::<api::ChangeWebPush>(),
-        )
-    },
+    show: |site| get(site, cluster_settings::show_web_push, fields_of::<api::ChangeWebPush>()),
     write: |job, entry| send(job, cluster_settings::change_web_push, &entry),
 };
 
@@ -125,7 +120,7 @@ pub(super) const SITES: Single = Single {
     key: "sites",
     permission: Permission::ManageCluster,
     whole: &[],
-    show: |site| get(site, cluster_settings::show_sites, &fields_of::<api::ChangeSites>()),
+    show: |site| get(site, cluster_settings::show_sites, fields_of::<api::ChangeSites>()),
     write: |job, entry| send(job, cluster_settings::change_sites, &entry),
 };
 
@@ -180,7 +175,7 @@ impl Section for Roles {
     fn show(&self, site: &Site, name: &str) -> Result<Option<Value>, Failure> {
         Ok(Role::iter().find(|role| role.into_str() == name).map(|role| {
             let shown = json!(roles::shape(site.replica.state().policy(), role));
-            let mut entry = tree::settings_of(shown, &fields_of::<api::ChangeRole>());
+            let mut entry = tree::settings_of(shown, fields_of::<api::ChangeRole>());
             entry["name"] = name.into();
             entry
         }))
@@ -203,7 +198,7 @@ impl Section for Roles {
 pub(super) fn get<Res: Serialize>(
     site: &Site,
     handler: impl AsyncFnOnce(Call<Nothing>) -> Answer<Res>,
-    request_fields: &[String],
+    request_fields: &[&str],
 ) -> Result<Value, Failure> {
     let reader = Actor::Visitor {
         source: std::net::Ipv6Addr::UNSPECIFIED.into(),

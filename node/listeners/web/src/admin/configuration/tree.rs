@@ -69,9 +69,9 @@ pub(super) fn take<T: DeserializeOwned>(entry: &mut Value, key: &str) -> Result<
 }
 
 /// The settings in a response: those of its fields that are set, and that a request has too.
-pub(super) fn settings_of(mut shown: Value, request_fields: &[String]) -> Value {
+pub(super) fn settings_of(mut shown: Value, request_fields: &[&str]) -> Value {
     if let Value::Object(fields) = &mut shown {
-        fields.retain(|name, _| request_fields.contains(name));
+        fields.retain(|name, _| request_fields.contains(&name.as_str()));
     }
     remove_nulls(&mut shown);
     shown

@@ -43,7 +43,7 @@ impl Served for OauthClient {
         );
         set(&mut settings.token_lifetime_ms, asked.token_lifetime_ms);
         set(&mut settings.requests_per_second, asked.requests_per_second);
-        let known = endpoints::operation_ids();
+        let known = Vec::from_iter(endpoints::all().iter().map(|endpoint| endpoint.id));
         if let Some(place) = settings
             .endpoints
             .iter()

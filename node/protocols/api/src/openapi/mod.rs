@@ -1,7 +1,10 @@
 //! The OpenAPI document, generated from [`crate::endpoints`] and committed as `docs/openapi.json`.
 //!
 //! Nothing is written by hand: paths, parameters and types come from the constants and the derived schemas,
-//! descriptions from the doc comments.
+//! descriptions from the doc comments. Only the tests build this module. Nodes serve the committed file.
+
+pub mod shapes;
+mod tests;
 
 use std::collections::BTreeMap;
 
@@ -17,7 +20,8 @@ use utoipa::openapi::{
     Required, Response, ResponseBuilder, Schema, SecurityRequirement,
 };
 
-use crate::endpoint::{Endpoint, Method, ROOT, Schemas, Shape, query_parameters};
+use self::shapes::{Schemas, Shape, query_parameters};
+use crate::endpoint::{AnyEndpoint, Endpoint, Method, ROOT};
 use crate::endpoints::{Visitor, visit_all};
 use crate::problem::{self, Problem};
 use crate::{ConfirmQuery, LockoutQuery, PreviewQuery, Safeguard};
@@ -26,14 +30,14 @@ const BEARER: &str = "bearer";
 const MACHINE: &str = "machine";
 
 /// The document as committed: pretty-printed JSON with a final line break.
-pub fn document() -> String {
+fn document() -> String {
     let mut text = serde_json::to_string_pretty(&describe()).expect("invariant: the document is plain data");
     text.push('\n');
     text
 }
 
 /// The document as a value.
-pub fn describe() -> OpenApi {
+fn describe() -> OpenApi {
     let mut gathered = Gathered {
         paths: Paths::new(),
         schemas: Vec::new(),
@@ -108,9 +112,6 @@ impl Visitor for Gathered {
         self.add(&endpoint.cast(), request, response);
     }
 }
-
-/// An endpoint without its types, so that the code below is compiled once instead of once for each endpoint.
-type AnyEndpoint = Endpoint<(), ()>;
 
 impl Gathered {
     /// Adds an endpoint of the agent API, which has its own root and its own bearer tokens.

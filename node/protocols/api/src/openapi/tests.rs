@@ -9,7 +9,7 @@ const COMMITTED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/open
 
 #[test]
 fn the_committed_document_is_current() {
-    let current = quorate_api::openapi::document();
+    let current = super::document();
     if std::env::var("QUORATE_GOLDEN").is_ok_and(|mode| mode == "write") {
         std::fs::write(COMMITTED, &current).expect("docs/openapi.json is writable");
     }
@@ -17,7 +17,7 @@ fn the_committed_document_is_current() {
     assert!(
         committed == current,
         "docs/openapi.json does not match the code; refresh it with\n  \
-         QUORATE_GOLDEN=write cargo test -p quorate-api --test openapi"
+         QUORATE_GOLDEN=write cargo test -p quorate-api openapi"
     );
 }
 
@@ -49,7 +49,7 @@ fn operation_ids_are_unique() {
 }
 
 fn parsed() -> Value {
-    serde_json::from_str(&quorate_api::openapi::document()).expect("the document is JSON")
+    serde_json::from_str(&super::document()).expect("the document is JSON")
 }
 
 fn gather(value: &Value, into: &mut BTreeSet<String>) {
@@ -63,10 +63,4 @@ fn gather(value: &Value, into: &mut BTreeSet<String>) {
         Value::Array(items) => items.iter().for_each(|item| gather(item, into)),
         _ => {}
     }
-}
-
-#[test]
-fn a_path_escapes_the_names_in_it() {
-    let path = quorate_api::endpoints::SHOW_USER.path_with(&["EXAMPLE\\alice"]);
-    assert_eq!(path, "/api/v1/users/EXAMPLE%5Calice");
 }
