@@ -112,7 +112,7 @@ impl<Req, Res: DeserializeOwned> Call<'_, Req, Res> {
     }
 
     pub(crate) async fn json(self, body: &Value) -> Result<Res, Refused> {
-        serde_json::from_slice(&self.untyped.read(body).await?).map_err(Refused::internal)
+        quorate_api::response::decode(&self.untyped.read(body).await?).map_err(Refused::internal)
     }
 }
 
@@ -122,7 +122,7 @@ impl<Req, Item: DeserializeOwned> Call<'_, Req, Page<Item>> {
         let (mut call, mut items) = (self.query("limit", PAGE_MAX), Vec::new());
         loop {
             let bytes = call.untyped.read(&Value::Null).await?;
-            let page: Page<Item> = serde_json::from_slice(&bytes).map_err(Refused::internal)?;
+            let page: Page<Item> = quorate_api::response::decode(&bytes).map_err(Refused::internal)?;
             items.extend(page.items);
             let Some(next) = page.next else { return Ok(items) };
             call = call.query("after", next);

@@ -208,8 +208,10 @@ pub(crate) fn visit<K: ConfiguredObject>(visitor: &mut impl Visitor) {
 
 /// Only endpoints with a lockout check were released with "the object or a preview" as their response. The others
 /// keep their plain schema, because clients that were generated from it rely on its required fields.
-fn visit_change<Req: Shape, Res: Shape>(visitor: &mut impl Visitor, endpoint: Endpoint<Req, Previewed<Res>>)
-where
+fn visit_change<Req: Shape, Res: Shape + DeserializeOwned>(
+    visitor: &mut impl Visitor,
+    endpoint: Endpoint<Req, Previewed<Res>>,
+) where
     Previewed<Res>: Shape,
 {
     match endpoint.safeguard {

@@ -4,6 +4,8 @@
 //! To add an endpoint: write its constant here with the types of request and response, add a handler and a permission
 //! in `quorate-web` (a test there fails until both exist), and refresh `docs/openapi.json` (the failing test says how).
 
+use serde::de::DeserializeOwned;
+
 use crate::configuration::{
     AppliedConfiguration, ApplyConfiguration, Configuration, ConfigurationPlan, PlanConfiguration,
 };
@@ -44,7 +46,7 @@ macro_rules! endpoints {
 
 /// Visits endpoints of all types.
 pub(crate) trait Visitor {
-    fn visit<Req: Shape, Res: Shape>(&mut self, endpoint: &Endpoint<Req, Res>);
+    fn visit<Req: Shape, Res: Shape + DeserializeOwned>(&mut self, endpoint: &Endpoint<Req, Res>);
 }
 
 impl Visitor for Vec<AnyEndpoint> {

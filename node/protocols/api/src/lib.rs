@@ -76,6 +76,7 @@ mod ratings;
 pub mod relink;
 pub mod replies;
 mod reset_profiles;
+pub mod response;
 pub mod risk_policies;
 mod risk_what_if;
 mod role_mappings;

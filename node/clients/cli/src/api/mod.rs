@@ -447,7 +447,7 @@ pub(crate) fn encode(body: &impl Serialize) -> Done<Bytes> {
 /// Parses an answer; an empty one counts as `null`.
 pub(crate) fn read<T: DeserializeOwned>(answer: Bytes) -> Done<T> {
     let text: &[u8] = if answer.is_empty() { b"null" } else { &answer };
-    serde_json::from_slice(text).map_err(|e| {
+    quorate_api::response::decode(text).map_err(|e| {
         Failure::system("cannot understand the node's response", e)
             .advise("the node may run a different version; compare it with: quorate --version")
     })
