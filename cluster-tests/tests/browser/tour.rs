@@ -23,7 +23,12 @@ fn roles_are_offered_what_they_may_do_and_refused_the_rest() {
 /// One page of each design: the dashboard, a list, an object, a form, and the pages without a session.
 #[test]
 fn the_main_pages_are_accessible() {
-    play(|stage| pages(stage, |kind| MAIN_PAGES.contains(&kind)));
+    play(|stage| {
+        let mut missing = BTreeSet::from_iter(MAIN_PAGES.iter().copied());
+        pages(stage, |kind| missing.remove(kind))?;
+        ensure!(missing.is_empty(), "the tour did not find {missing:?}");
+        Ok(())
+    });
 }
 
 mod extended {
@@ -141,7 +146,7 @@ fn dead_ends_with_a_scope(stage: &Stage) -> Result<Vec<String>> {
     Ok(refused.map(describe).collect())
 }
 
-fn pages(stage: &mut Stage, is_wanted: impl Fn(&str) -> bool) -> Result<()> {
+fn pages(stage: &mut Stage, mut is_wanted: impl FnMut(&str) -> bool) -> Result<()> {
     stage.check_accessibility();
     let pages = one_of_each_kind(crawl(stage, "super_admin", 1)?);
     let mut findings = Vec::new();
