@@ -40,7 +40,7 @@ fn a_mail_link_then_an_approval() {
 
 #[test]
 fn a_mail_link_for_a_long_page() {
-    play_on_three_nodes(wanted_pages::mail_link);
+    play(wanted_pages::mail_link);
 }
 
 #[test]
@@ -50,17 +50,17 @@ fn a_wrong_code_after_a_push_request() {
 
 #[test]
 fn a_wrong_code_after_a_qr_code_without_scripts() {
-    play_on_three_nodes(retries::after_scan);
+    play(retries::after_scan);
 }
 
 #[test]
 fn a_wrong_code_after_an_email_link() {
-    play_on_three_nodes(retries::after_link);
+    play(retries::after_link);
 }
 
 #[test]
 fn a_wrong_code_before_the_password() {
-    play_on_three_nodes(retries::before_password);
+    play(retries::before_password);
 }
 
 #[test]
@@ -90,7 +90,7 @@ fn set_up_in_the_console() {
 
 #[test]
 fn an_address_counts_once_it_is_confirmed() {
-    play_on_three_nodes(proxies::own_address);
+    play(proxies::own_address);
 }
 
 #[test]
@@ -100,7 +100,7 @@ fn single_sign_on_while_a_node_dies() {
 
 #[test]
 fn single_sign_on_sessions_are_listed_and_ended() {
-    play_on_three_nodes(sso::sessions);
+    play(sso::sessions);
 }
 
 #[test]

@@ -90,7 +90,8 @@ pub fn register(portal: &Portal, name: &str, mut application: Value, return_urls
 fn configure(portal: &Portal, folder: &Path, name: &str, front: SocketAddr) -> Result<()> {
     fs::create_dir(folder)?;
     self_signed(folder, "wiki")?;
-    let node = |place: usize| portal.cluster.nodes[place].https.to_string();
+    let nodes = &portal.cluster.nodes;
+    let node = |place: usize| nodes[place % nodes.len()].https.to_string();
     let mut changes = vec![
         ("127.0.0.1:8080", application()?.to_string()),
         ("127.0.0.1:9091", free().to_string()),
