@@ -12,19 +12,20 @@ fn text(output: &Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr)
 }
 
-#[test]
-fn a_seed_is_the_same_run_each_time() {
-    let runs = ["3", "4"].map(|seed| {
-        let [first, again] = [simulate(&["--one", seed]), simulate(&["--one", seed])];
-        assert!(first.status.success(), "{}", text(&first));
-        assert_eq!(first.stdout, again.stdout);
-        first.stdout
-    });
-    assert_ne!(runs[0], runs[1]);
-}
-
 mod extended {
     use super::*;
+
+    #[test]
+    #[ignore = "takes a minute: run ops/test --all"]
+    fn a_seed_is_the_same_run_each_time() {
+        let runs = ["3", "4"].map(|seed| {
+            let [first, again] = [simulate(&["--one", seed]), simulate(&["--one", seed])];
+            assert!(first.status.success(), "{}", text(&first));
+            assert_eq!(first.stdout, again.stdout);
+            first.stdout
+        });
+        assert_ne!(runs[0], runs[1]);
+    }
 
     /// `ops/dev/soak` runs more seeds, for as long as you like.
     #[test]

@@ -35,9 +35,13 @@ fn the_ca_is_rotated() {
     play(authority::is_rotated);
 }
 
-#[test]
-fn a_company_at_three_sites() {
-    play(company);
+mod extended {
+    use super::*;
+
+    #[test]
+    fn a_company_at_three_sites() {
+        play(company);
+    }
 }
 
 type Part = (&'static str, fn(&Browser, &mut Company) -> Result<()>);

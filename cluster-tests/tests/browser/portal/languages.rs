@@ -6,9 +6,13 @@ use serde_json::json;
 use super::{Portal, play_on_three_nodes, reset};
 use crate::sign_in::{answer, enter};
 
-#[test]
-fn each_page_is_translated_and_fits() {
-    play_on_three_nodes(each_page);
+mod extended {
+    use super::*;
+
+    #[test]
+    fn each_page_is_translated_and_fits() {
+        play_on_three_nodes(each_page);
+    }
 }
 
 fn each_page(portal: &mut Portal) -> Result<()> {

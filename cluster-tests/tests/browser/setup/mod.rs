@@ -24,9 +24,13 @@ fn after_init_without_scripts_a_directory_or_email() {
     play(|stage| on_machines(stage, after_init));
 }
 
-#[test]
-fn client_forms_create_what_they_need_and_wifi_takes_six_steps() {
-    play(|stage| on_machines(stage, new_clients::after_init));
+mod extended {
+    use super::*;
+
+    #[test]
+    fn client_forms_create_what_they_need_and_wifi_takes_six_steps() {
+        play(|stage| on_machines(stage, new_clients::after_init));
+    }
 }
 
 #[test]

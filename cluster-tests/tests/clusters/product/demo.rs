@@ -47,39 +47,43 @@ fn the_demo_serves_logins_survives_its_leader_and_restarts() -> Result<()> {
     again.stop()
 }
 
-#[test]
-fn a_site_of_the_demo_serves_its_router_while_it_is_cut_off() -> Result<()> {
-    let folder = tempfile::Builder::new().prefix("quorate-demo-").tempdir()?;
-    let directory = folder.path().join("demo").display().to_string();
-    let outage = |words: [&str; 2]| {
-        let mut command = Command::new(process::quorate()?);
-        command.arg("demo").args(words).args(["--dir", &directory]);
-        anyhow::Ok(process::words(&process::finish(command)?))
-    };
-    outage(["cut-off", "node3"])?.must_have(["no demo is running"])?;
-    let mut demo = Demo::start(&directory, &["--round-trip", "10ms"])?;
-    outage(["cut-off", "node4"])?.must_have(["no node named node4"])?;
-    let text = |value: &Value| value.as_str().map(str::to_owned).context("not a text");
-    let site = Api::at(text(&demo.said["nodes"][2]["socket"])?.as_ref());
-    site.until_allowed("node3")?;
+mod extended {
+    use super::*;
 
-    outage(["cut-off", "node3"])?.must_have(["node3 is cut off"])?;
-    site.until_isolated()?;
-    let seed = otp::seed_from_base32(&text(&demo.said["seed_base32"])?).context("the seed is not base32")?;
-    let typed = text(&demo.said["password"])? + &otp::code(&seed, otp::timestep() + 1);
-    let mut router = Crowd::new(
-        &text(&demo.said["secret"])?,
-        text(&demo.said["source_router"])?.parse()?,
-    );
-    let request = Request::access(router.secret(), "demo", typed.as_bytes(), None);
-    let reply = router.ask(Login::once(request, demo.servers()?[2]))?;
-    ensure!(reply.as_ref().is_some_and(|it| it.is_accept()), "{reply:?}");
+    #[test]
+    fn a_site_of_the_demo_serves_its_router_while_it_is_cut_off() -> Result<()> {
+        let folder = tempfile::Builder::new().prefix("quorate-demo-").tempdir()?;
+        let directory = folder.path().join("demo").display().to_string();
+        let outage = |words: [&str; 2]| {
+            let mut command = Command::new(process::quorate()?);
+            command.arg("demo").args(words).args(["--dir", &directory]);
+            anyhow::Ok(process::words(&process::finish(command)?))
+        };
+        outage(["cut-off", "node3"])?.must_have(["no demo is running"])?;
+        let mut demo = Demo::start(&directory, &["--round-trip", "10ms"])?;
+        outage(["cut-off", "node4"])?.must_have(["no node named node4"])?;
+        let text = |value: &Value| value.as_str().map(str::to_owned).context("not a text");
+        let site = Api::at(text(&demo.said["nodes"][2]["socket"])?.as_ref());
+        site.until_allowed("node3")?;
 
-    outage(["reconnect", "node3"])?.must_have(["node3 is connected"])?;
-    site.until_returned()?;
-    let reports = site.get("/api/v1/cluster/isolation/reports")?;
-    reports["items"][0].must_have(json!({"name": "node3", "accepted": 1}))?;
-    demo.stop()
+        outage(["cut-off", "node3"])?.must_have(["node3 is cut off"])?;
+        site.until_isolated()?;
+        let seed = otp::seed_from_base32(&text(&demo.said["seed_base32"])?).context("the seed is not base32")?;
+        let typed = text(&demo.said["password"])? + &otp::code(&seed, otp::timestep() + 1);
+        let mut router = Crowd::new(
+            &text(&demo.said["secret"])?,
+            text(&demo.said["source_router"])?.parse()?,
+        );
+        let request = Request::access(router.secret(), "demo", typed.as_bytes(), None);
+        let reply = router.ask(Login::once(request, demo.servers()?[2]))?;
+        ensure!(reply.as_ref().is_some_and(|it| it.is_accept()), "{reply:?}");
+
+        outage(["reconnect", "node3"])?.must_have(["node3 is connected"])?;
+        site.until_returned()?;
+        let reports = site.get("/api/v1/cluster/isolation/reports")?;
+        reports["items"][0].must_have(json!({"name": "node3", "accepted": 1}))?;
+        demo.stop()
+    }
 }
 
 struct Demo {

@@ -82,23 +82,23 @@ fn logins_that_the_new_level_rejects_are_named_before_it_rises() {
 }
 
 #[test]
-fn this_release_follows_release_0_1() {
-    side_by_side(released::V0_1, Newcomer::Current);
-}
-
-#[test]
 fn this_release_follows_release_0_4() {
     side_by_side(released::V0_4, Newcomer::Current);
 }
 
-#[test]
-fn release_0_1_follows_this_one() {
-    side_by_side(released::V0_1, Newcomer::Released);
-}
-
-/// The releases between the oldest and the newest.
+/// All releases but the newest. `quiet/upgrade.rs` also upgrades from the oldest.
 mod extended {
     use super::*;
+
+    #[test]
+    fn this_release_follows_release_0_1() {
+        side_by_side(released::V0_1, Newcomer::Current);
+    }
+
+    #[test]
+    fn release_0_1_follows_this_one() {
+        side_by_side(released::V0_1, Newcomer::Released);
+    }
 
     #[test]
     fn this_release_follows_release_0_2() {
@@ -137,14 +137,13 @@ enum Newcomer {
 fn side_by_side(release: Release, third: Newcomer) {
     let former = release.program().expect("the released program");
     let (of_most, of_third) = match third {
-        Newcomer::Current => (Some(former.clone()), None),
-        Newcomer::Released => (None, Some(former.clone())),
+        Newcomer::Current => (Some(former), None),
+        Newcomer::Released => (None, Some(former)),
     };
     let ground = Environment {
-        program: Some(former),
         clocks: Some(Clocks::Realtime),
         sections: "\n[limits]\nsnapshot_after_log_mib = 1\n".to_owned(),
-        ..Environment::default()
+        ..release.environment()
     };
     with_cluster_on(ground, 1, |cluster| {
         lengthen_log(cluster, WORTH_A_PURGE)?;

@@ -23,13 +23,13 @@ fn a_device_with_openid_client() {
     play_on_three_nodes(libraries::device);
 }
 
-#[test]
-fn set_up_in_the_console() {
-    play(console::set_up);
-}
-
 mod extended {
     use super::*;
+
+    #[test]
+    fn set_up_in_the_console() {
+        play(console::set_up);
+    }
 
     #[test]
     fn openid_client_and_node_saml() {

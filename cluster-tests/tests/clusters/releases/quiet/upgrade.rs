@@ -3,7 +3,6 @@
 use std::{net::Ipv4Addr, path::PathBuf};
 
 use anyhow::{Result, ensure};
-use cluster_tests::cluster::Environment;
 use cluster_tests::released::{self, CURRENT_LEVEL, Release};
 use cluster_tests::trial::{PER_SECOND, costs_no_login};
 use cluster_tests::{Cluster, Expect, Node, limits, load::Load, process, wait, with_cluster_on};
@@ -79,11 +78,7 @@ fn release_0_4_is_upgraded_without_losing_a_login() {
 /// Upgrades a cluster of this release, takes it back, upgrades it again, and finalizes the upgrade.
 fn upgrade_under_load(release: Release) {
     let former = release.program().expect("the released program");
-    let ground = Environment {
-        program: Some(former.clone()),
-        ..Environment::default()
-    };
-    with_cluster_on(ground, 3, |cluster| {
+    with_cluster_on(release.environment(), 3, |cluster| {
         costs_no_login(
             cluster,
             "upgraded, taken back, upgraded and finalized",
