@@ -146,6 +146,9 @@ fn machines_follow_rotations_of_the_ca_even_if_they_miss_them(cluster: &mut Clus
     finish()?;
     for node in &cluster.nodes {
         wait::until_ok("the new certificates", limits::READY, || {
+            // While the file still has the previous CA, the previous certificate would pass too.
+            let authorities = std::fs::read_to_string(node.ca_file())?;
+            ensure!(authorities.matches("BEGIN CERTIFICATE").count() == 1, "{authorities}");
             serves_https(node, &node.ca_file())
         })?;
     }
