@@ -22,7 +22,7 @@ fn a_cluster_with_a_witness_and_every_protocol_holds_every_invariant() -> Result
 /// A seed needs a process of its own, so the test runs itself again.
 fn holds(seed: u64) -> Result<()> {
     if env::var_os(INSIDE).is_some() {
-        let report = process::run(seed, false)?;
+        let report = process::run(quorate_simulator::run::run, seed, false)?;
         ensure!(report.violation.is_none(), "{report:?}");
         println!("{} accepts, trace {}", report.accepts, report.trace);
         return Ok(());

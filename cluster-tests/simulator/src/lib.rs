@@ -24,6 +24,7 @@ pub mod invariants;
 pub mod isolation;
 pub mod journeys;
 pub mod keys;
+pub mod liveness;
 pub mod network;
 pub mod oidc;
 pub mod operator;

@@ -9,7 +9,8 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, bail};
 use clap::Parser;
 use quorate_simulator::faults::{Kind, PROCEDURES};
-use quorate_simulator::run::Report;
+use quorate_simulator::liveness;
+use quorate_simulator::run::{self, Report};
 use strum::IntoEnumIterator;
 
 #[cfg(feature = "mutants")]
@@ -38,6 +39,9 @@ struct Arguments {
     /// Also fail if some kind of fault, or some case of OpenID Connect or of a journey, did not occur
     #[arg(long)]
     covered: bool,
+    /// Heal only one majority, make all other faults permanent, and require logins
+    #[arg(long, conflicts_with = "covered")]
+    liveness: bool,
     /// Run only this seed, in this process, and print its report as JSON
     #[arg(long)]
     one: Option<u64>,
@@ -57,11 +61,10 @@ struct Arguments {
 impl Arguments {
     /// Arguments for each run's process, besides its seed.
     fn child_arguments(&self) -> Vec<String> {
+        let mode = self.liveness.then(|| "--liveness".to_owned()).into_iter();
         #[cfg(feature = "mutants")]
-        if let Some(mutant) = &self.mutant {
-            return vec!["--mutant".to_owned(), mutant.clone()];
-        }
-        Vec::new()
+        let mode = mode.chain(self.mutant.iter().map(|mutant| format!("--mutant={mutant}")));
+        mode.collect()
     }
 }
 
@@ -74,7 +77,8 @@ fn main() -> Result<()> {
     #[cfg(feature = "mutants")]
     mutants::plant(arguments.mutant.as_deref())?;
     if let Some(seed) = arguments.one {
-        let report = process::run(seed, arguments.trace)?;
+        let mode = if arguments.liveness { liveness::run } else { run::run };
+        let report = process::run(mode, seed, arguments.trace)?;
         println!("{}", serde_json::to_string(&report)?);
         return Ok(());
     }
@@ -87,7 +91,8 @@ fn main() -> Result<()> {
     }
     if let Some((seed, _)) = wrong.first() {
         let (failed, runs) = (wrong.len(), reports.len());
-        bail!("{failed} of {runs} runs failed; reproduce with: simulate --one {seed} --trace");
+        let mode = if arguments.liveness { " --liveness" } else { "" };
+        bail!("{failed} of {runs} runs failed; reproduce with: simulate{mode} --one {seed} --trace");
     }
     if arguments.covered {
         check_coverage(&reports)?;

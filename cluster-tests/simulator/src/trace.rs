@@ -21,6 +21,12 @@ impl Trace {
         }
     }
 
+    pub fn print(&self, world: &World, event: std::fmt::Arguments<'_>) {
+        if self.wanted {
+            eprintln!("{:>6} {event}", world.now_ms());
+        }
+    }
+
     pub fn print_changes(&mut self, world: &World) {
         if !self.wanted {
             return;

@@ -12,6 +12,12 @@ fn text(output: &Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned() + &String::from_utf8_lossy(&output.stderr)
 }
 
+#[test]
+fn one_healed_majority_serves_while_all_other_faults_last() {
+    let output = simulate(&["--liveness", "--seeds", "12"]);
+    assert!(output.status.success(), "{}", text(&output));
+}
+
 mod extended {
     use super::*;
 
