@@ -187,7 +187,7 @@ impl Confirmed {
 
 /// On a leader that can commit: what a quorum has confirmed last.
 pub fn confirmed_here(shared: &Shared) -> Option<Confirmed> {
-    if !shared.leads() || shared.proposer.is_held() || shared.gate.is_stuck() {
+    if !shared.leads() || shared.proposer.is_held() || crate::progress::is_stuck(shared) {
         return None;
     }
     let (term, age) = (shared.metrics(|it| it.current_term), shared.acknowledged_ago()?);

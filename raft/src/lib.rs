@@ -18,6 +18,8 @@
 //! | `disk` | free space and write latency, and stepping aside when either is bad |
 //! | `fence` | whether this node's clock can be trusted, and the cluster's time |
 //! | `standing`, `ledger` | who may vote (not a node that lost acknowledged data), and when a leader must keep silent |
+//! | `progress` | whether this node can commit, and why not |
+//! | `learned` | the membership as others know it, for a node that has missed changes |
 //! | `membership` | learner, voter, demotion, removal |
 //! | `reconcile` | the leader completes changes that were interrupted |
 //! | `barrier` | reads that a quorum has confirmed |
@@ -48,6 +50,7 @@ mod fence;
 mod hand_over;
 mod history;
 pub mod join;
+mod learned;
 mod leases;
 mod ledger;
 pub mod limits;
@@ -57,6 +60,7 @@ mod node;
 pub mod pki;
 pub mod ports;
 pub mod previous_cluster;
+mod progress;
 mod proposer;
 mod raft;
 mod rank;
@@ -85,6 +89,7 @@ pub use join::{
 pub use leases::{LeaseSetting, LeaseStatus};
 pub use machine::{Frozen, History, Machine, PeerService, Routine, WallClock};
 pub use node::{Identity, NodeInfo};
+pub use progress::Blocked;
 pub use quorate_storage::LogId;
 pub use raft::{Committed, Deps, PromotionProgress, Raft};
 pub use rank::{Rank, ReluctanceGuard};

@@ -68,14 +68,18 @@ pub const APPEND_WINDOW_BYTES: usize = 1 << 20;
 /// A request that waits to be sent takes up later ones until it has this many entries, so that its head stays below
 /// [`MAX_HEAD_BYTES`].
 pub const MERGED_ENTRIES: usize = 512;
-/// The longest deadline of an AppendEntries on a slow line or disk, in milliseconds: the largest one at 300 kbit/s.
+/// The longest deadline of an AppendEntries on a slow line or disk, in milliseconds: the largest one at 300 kbit/s. A
+/// paced replica gets longer.
 pub const MAX_APPEND_PATIENCE_MS: u64 = 30_000;
 /// How long a follower keeps a request that has overtaken the previous one, in milliseconds: many retransmissions.
 pub const OVERTAKEN_PATIENCE_MS: u64 = 5_000;
 /// Most bytes of one frame that is read as a whole: the largest AppendEntries, with headroom.
 pub const MAX_FRAME_BYTES: usize = 4 << 20;
-/// How long the next bytes of a request may take, in milliseconds. Until then, it holds one of [`MAX_STREAMS`]. No
-/// sender of entries waits longer.
+
+/// A larger request is no longer sent once its caller has given up. Cancelling a smaller one would cost as much.
+pub const ABANDONED_BYTES: usize = 2 << 10;
+/// How long the next bytes of a request or an answer may take, in milliseconds. Until then, it holds one of
+/// [`MAX_STREAMS`].
 pub const STALLED_REQUEST_MS: u64 = MAX_APPEND_PATIENCE_MS;
 /// Most bytes of a head that is read separately from its tail.
 pub const MAX_HEAD_BYTES: usize = 64 << 10;
@@ -83,7 +87,7 @@ pub const MAX_HEAD_BYTES: usize = 64 << 10;
 pub const SNAPSHOT_CHUNK_BYTES: usize = 256 << 10;
 /// Pause before retrying a snapshot that could not be written, in milliseconds.
 pub const SNAPSHOT_RETRY_MS: u64 = 10_000;
-/// How long a peer may take to verify and install a snapshot that it has received, in milliseconds: a million users
+/// How long a peer may take for a chunk of a snapshot, or to install all of it, in milliseconds: a million users
 /// take seconds. Nothing else goes to that peer meanwhile, so a lost answer must not be waited for forever.
 pub const SNAPSHOT_ANSWER_MS: u64 = 60_000;
 /// How long a leader waits for a relay to deliver a snapshot, in milliseconds: a million users over 10 Mbit/s.
@@ -138,6 +142,14 @@ pub const CONNECT_TIMEOUT_MS: u64 = 2_000;
 /// Pause between attempts to connect to a peer, in milliseconds: a restarted node is found again within about this
 /// time.
 pub const RECONNECT_MS: u64 = 100;
+
+/// Entries or snapshots that a peer may refuse in a row before the pauses grow: a peer that has restarted refuses them
+/// for about a second.
+pub const QUICK_RETRIES: u32 = 15;
+
+/// The longest pause before a peer is sent what it has refused, in milliseconds: the largest request then costs
+/// 140 kbit/s at most, and a typical one nothing.
+pub const REFUSED_PAUSE_MAX_MS: u64 = 30_000;
 /// A write that waits longer than this, in milliseconds, means that the disk is out of order: far above the slowest
 /// flush of a disk that is merely busy, and shorter than a NAS waits for its answer.
 pub const DISK_STALL_MS: u64 = 1_500;
@@ -153,6 +165,60 @@ pub const QUORUM_FRESH_MS: u64 = 2_000;
 pub const PROBE_MS: u64 = 100;
 /// The same between two learners, in milliseconds. Nothing waits for these probes, and twenty replicas have 380 such paths.
 pub const LEARNER_PROBE_MS: u64 = 2_000;
+
+/// Interval of probes between a paced replica and a voter, in milliseconds. Each costs about 500 bytes.
+pub const PACED_PROBE_MS: u64 = 2_000;
+
+/// Interval of a paced replica's probes to the leader, in milliseconds. What they confirm is then usually younger than
+/// [`RECENTLY_CONFIRMED_MS`].
+pub const PACED_LEADER_PROBE_MS: u64 = 600;
+
+/// Interval of probes between two paced replicas, in milliseconds: NAT devices keep an idle mapping for 30 s.
+pub const RARE_PROBE_MS: u64 = 25_000;
+
+/// Interval of heartbeats to a paced replica, in milliseconds. It starts no election when they stop.
+pub const PACED_HEARTBEAT_MS: u64 = 1_000;
+
+/// [`INITIAL_RTT_MS`] for a paced replica. On a narrow line, early retransmissions would crowd out the handshake.
+pub const PACED_INITIAL_RTT_MS: u64 = 100;
+
+/// [`CONNECT_TIMEOUT_MS`] for a paced replica: the six handshakes with three voters take 4 s at 64 kbit/s.
+pub const PACED_CONNECT_TIMEOUT_MS: u64 = 5_000;
+
+/// The longest pause between attempts to connect to or from a paced replica, in probe intervals. An attempt costs as
+/// much as twenty probes.
+pub const PACED_RECONNECT_PROBES: u32 = 10;
+
+/// The slowest line on which a request to a paced replica does not time out, in bytes per second.
+pub const PACED_BYTES_PER_SECOND: u32 = 4_000;
+
+/// The share of lost bytes from which a line counts as too narrow for [`MIN_WINDOW_BYTES`], in a hundred. Lines that
+/// are merely lossy lose less.
+pub const CONGESTED_PERCENT: u64 = 10;
+
+/// Bytes over which that share is measured: a few windows.
+pub const CONGESTION_SAMPLE_BYTES: u64 = 128 << 10;
+
+/// How long an answer or an entry may take before a node counts as unable to commit, in milliseconds, besides the round
+/// trips. Several retransmissions fit into it, and a RADIUS client waits 3 s.
+pub const PROGRESS_MS: u64 = 2_000;
+
+/// How long a node is unable to commit before it logs why, in milliseconds: longer than an election.
+pub const BLOCKED_LOG_MS: u64 = 5_000;
+
+/// The first pause between two attempts of a stalled leader to have another one elected, in milliseconds. It doubles.
+pub const YIELD_PAUSE_MS: u64 = 2_000;
+
+/// The longest such pause, in milliseconds.
+pub const YIELD_PAUSE_MAX_MS: u64 = 60_000;
+
+/// How recently a voter must have answered a stalled leader to count as a possible voter for its successor, in
+/// milliseconds. On a bad link, many probes in a row fail.
+pub const YIELD_HEARD_MS: u64 = 30_000;
+
+/// How often a node looks for members that do not know the membership, in milliseconds: a quarter of
+/// [`ASK_GRACE_MS`], so that a restarted node hears of it before it is satisfied with an earlier quorum.
+pub const TELL_CHECK_MS: u64 = 250;
 /// How long one probe may take, in milliseconds. Probes measure the round trip, so this does not depend on it. QUIC
 /// gives a connection up after the same time.
 pub const PROBE_TIMEOUT_MS: u64 = IDLE_TIMEOUT_MS;

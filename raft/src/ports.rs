@@ -11,6 +11,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use quorate_storage::{Done, DurableLog, FreeSpace, LogId, Reserve, SnapshotFile, Vote};
 
+pub use crate::transport::pace::Pace;
 use crate::{Identity, StartError};
 
 /// Why a call got no answer, by whether the peer may have received the request.
@@ -31,7 +32,7 @@ pub trait Network: Send + Sync + 'static {
     ///
     /// # Errors
     /// A description for the log.
-    async fn connect(&self, node: u64, address: &str) -> Result<Arc<dyn Link>, String>;
+    async fn connect(&self, node: u64, address: &str, pace: Pace) -> Result<Arc<dyn Link>, String>;
 
     /// Takes another certificate and other authorities. A simulated network has none.
     ///
@@ -47,6 +48,11 @@ pub trait Network: Send + Sync + 'static {
     /// Whether a connection has just failed because one side did not know the CA of the other.
     fn meets_another_ca(&self) -> bool {
         false
+    }
+
+    /// The streams, in both directions, on which a request is under way.
+    fn open_streams(&self) -> usize {
+        0
     }
 
     /// The address at which others reach this node, with the port that the system chose.
@@ -85,11 +91,11 @@ pub trait Link: Send + Sync + 'static {
     /// See [`CallError`].
     async fn exchange(&self, request: Vec<Bytes>) -> Result<Bytes, CallError>;
 
-    /// Like [`Link::exchange`], with a snapshot's bytes after the request.
+    /// Like [`Link::exchange`], with a snapshot's bytes from `offset` on after the request.
     ///
     /// # Errors
     /// A description; whether the request was received is unknown.
-    async fn exchange_with_file(&self, request: Bytes, file: &SnapshotFile) -> Result<Bytes, String>;
+    async fn exchange_with_file(&self, request: Bytes, file: &SnapshotFile, offset: u64) -> Result<Bytes, String>;
 
     /// Completes when the connection ends, with the reason.
     async fn closed(&self) -> String;

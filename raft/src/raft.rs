@@ -462,7 +462,7 @@ impl Raft {
     /// This node's current view.
     #[must_use]
     pub fn status(&self) -> RaftStatus {
-        status::collect(&self.owner.shared)
+        status::collect(&self.owner.shared, self.owner.handle.metrics().num_alive_tasks())
     }
 
     /// This node's clock compared with the cluster's time, now.

@@ -16,7 +16,7 @@ use tokio::task::JoinSet;
 use tokio::time::timeout;
 
 use crate::errors::StartError;
-use crate::ports::{Link, Log, Network};
+use crate::ports::{Link, Log, Network, Pace};
 use crate::transport::quic::{self, Quic};
 use crate::transport::tls;
 use crate::{Identity, NodeInfo, batch, limits, previous_cluster};
@@ -132,7 +132,7 @@ async fn call(network: &Quic, id: u64, address: &str) -> Presence {
     if quic::resolve(address).await.is_err() {
         return Presence::Silent;
     }
-    match network.connect(id, address).await {
+    match network.connect(id, address, Pace::Full).await {
         Ok(link) if was_recovered(&*link).await => Presence::Other("it was recovered".to_owned()),
         Ok(_) => Presence::Running,
         Err(why) if why == quic::NO_ANSWER => Presence::Silent,

@@ -25,7 +25,7 @@ use crate::errors::StartError;
 use crate::join::{AdmissionError, Successor};
 use crate::membership::{is_joint, not_leader};
 use crate::node::Identity;
-use crate::ports::{CallError, Network};
+use crate::ports::{CallError, Network, Pace};
 use crate::shared::Shared;
 use crate::transport::quic::Quic;
 use crate::transport::tls;
@@ -116,7 +116,7 @@ async fn ask_one(
     address: &str,
     request: &Request,
 ) -> Result<Result<Successor, ChangeDeclined>, String> {
-    let link = network.connect(id, address).await?;
+    let link = network.connect(id, address, Pace::Full).await?;
     let patience = Duration::from_millis(limits::CHANGE_PATIENCE_MS);
     let answer = timeout(patience, link.exchange(vec![wire::encode_head(request)])).await;
     let answer = answer.unwrap_or_else(|_| Err(CallError::Lost("no answer in time".into())));

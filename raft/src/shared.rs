@@ -16,20 +16,23 @@ use crate::digest::Digests;
 use crate::disk::Disk;
 use crate::fence::Fence;
 use crate::history::Comparer;
+use crate::learned::Learned;
 use crate::leases::Leases;
 use crate::ledger::Ledger;
 use crate::node::Identity;
-use crate::ports::{Log, Network, Waiting};
+use crate::ports::{Log, Network, Pace, Waiting};
+use crate::progress::Awaited;
 use crate::proposer::Proposer;
 use crate::standing::{Gate, is_quorum};
 use crate::status::Tally;
 use crate::store::{Driver, LogGauges};
 use crate::timers::Timers;
 use crate::transport::callers::Callers;
+use crate::transport::incoming::Partial;
 use crate::transport::peers::Peers;
 use crate::transport::probe::ProbeResult;
 use crate::types::{Engine, EngineMembership, EngineMetrics};
-use crate::{Admission, Config, NodeInfo, PeerService};
+use crate::{Admission, Config, NodeInfo, PeerService, limits};
 
 pub struct Shared {
     pub id: u64,
@@ -43,6 +46,9 @@ pub struct Shared {
     pub callers: Callers,
     pub barriers: Rounds,
     pub leases: Leases,
+    pub learned: Learned,
+    pub awaited: Awaited,
+    pub partial: Partial,
     pub ledger: Arc<Ledger>,
     pub gate: Arc<Gate>,
     pub fence: Arc<Fence>,
@@ -93,7 +99,12 @@ impl Shared {
     fn lease_of(&self, leader: Option<u64>) -> Duration {
         let other = leader.filter(|leader| *leader != self.id);
         let round_trip = other.map_or_else(|| self.peers.farthest(), |leader| self.peers.round_trip(leader));
-        self.timers().lease(round_trip)
+        match other.map_or(Pace::Full, |leader| self.peers.pace(leader)) {
+            Pace::Full => self.timers().lease(round_trip),
+            Pace::Slow | Pace::Rare => {
+                self.timers().lease(round_trip) + Duration::from_millis(limits::PACED_HEARTBEAT_MS)
+            }
+        }
     }
 
     pub fn timers(&self) -> Timers {

@@ -4,7 +4,8 @@
 //!
 //! - *It has just restarted.* It cannot know what its disk lost (a flush that never happened, or a revert of the whole
 //!   machine), but other nodes do. So it first asks every other voter what it had acknowledged to them, and what they
-//!   know to be committed. All must answer or, after a grace period, enough to form a quorum with it.
+//!   know to be committed. All must answer or, after a grace period, enough to form a quorum with it. If it has
+//!   missed a change of the membership, the present voters count ([`crate::learned`]).
 //! - *Its log ends before an entry that it had acknowledged*, or its vote is older than one it gave. It campaigns again
 //!   once the leader has given it back what it lost. Meanwhile it votes as if it had lost nothing.
 //! - *It reaches no quorum* in both directions. Then it cannot win an election. As a leader it keeps silent, so that
@@ -27,14 +28,15 @@ use tokio::time::{Instant, sleep};
 
 use crate::fence::Fence;
 use crate::ledger::Acknowledged;
-use crate::limits;
 use crate::ports::Log;
+use crate::progress::Observer;
 use crate::shared::Shared;
 use crate::status::Standing;
 use crate::transport::peers::Peers;
 use crate::transport::probe::ProbeResult;
 use crate::transport::wire::{Request, Response};
-use crate::types::{EngineMembership, stored_log_id, stored_vote};
+use crate::types::{EngineMembership, stored_vote};
+use crate::{learned, limits};
 
 /// What currently keeps this node from taking part in elections.
 pub struct Gate {
@@ -47,7 +49,7 @@ struct State {
     in_conflict: bool,
     alone: bool,
     out_of_touch: bool,
-    stuck: bool,
+
     floor: Acknowledged,
     heard: Instant,
     voted: Instant,
@@ -65,7 +67,7 @@ impl Gate {
                 in_conflict: false,
                 alone: false,
                 out_of_touch: false,
-                stuck: false,
+
                 floor: Acknowledged::default(),
                 // A node that starts waits for a leader first.
                 heard: Instant::now(),
@@ -161,15 +163,10 @@ impl Gate {
         self.state.lock().hand_over = Some(Instant::now());
     }
 
-    /// Whether this node, as a leader, must keep silent: no quorum has acknowledged it or answers its probes.
+    /// Whether this node, as a leader, must keep silent: no quorum has acknowledged it or answers its probes, or it
+    /// yields ([`Observer::yields`]).
     pub fn is_out_of_touch(&self) -> bool {
         self.state.lock().out_of_touch
-    }
-
-    /// Whether an entry has waited long for its commit. A quorum may still answer heartbeats meanwhile, for example
-    /// while a follower receives a snapshot.
-    pub fn is_stuck(&self) -> bool {
-        self.state.lock().stuck
     }
 
     fn raise_floor(&self, by: Acknowledged) {
@@ -185,16 +182,10 @@ pub async fn watch(shared: Arc<Shared>) {
     let Shared {
         id, gate, disk, peers, ..
     } = &*shared;
-    let mut known: Option<Option<LogId>> = None;
-    let mut awaited = (None, Instant::now());
+    let (mut roles, mut observer) = (Roles::default(), Observer::default());
     loop {
         let membership = shared.membership();
-        let at = membership.log_id().as_ref().map(stored_log_id);
-        if known != Some(at) && membership.nodes().next().is_some() {
-            known = Some(at);
-            peers.keep(&shared.nodes());
-            peers.note_learners(&membership.membership().non_write_voter_ids().collect());
-        }
+        roles.update(&shared);
         let reachable = peers.reachable();
         compare_clocks(&shared.fence, &membership, &reachable, *id);
         let with_space = reachable
@@ -206,15 +197,10 @@ pub async fn watch(shared: Arc<Shared>) {
         disk.set_majority_short(!alone && !is_quorum(&membership, &with_space));
         let reach = shared.timers().reach(peers.farthest());
         let unheard = shared.acknowledged_ago().is_none_or(|age| age > reach);
-        if !shared.leads() || shared.committed() >= awaited.0 {
-            awaited = (shared.log.last(), Instant::now());
-        }
-        {
-            let mut state = gate.state.lock();
-            state.stuck = awaited.1.elapsed() > Duration::from_millis(limits::RECENTLY_CONFIRMED_MS) + peers.farthest();
-            state.alone = alone;
-            state.out_of_touch = alone && unheard;
-        }
+        gate.state.lock().alone = alone;
+        observer.look(&shared);
+        let is_silent = observer.yields(&shared) || (alone && unheard);
+        gate.state.lock().out_of_touch = is_silent;
         if shared.leads() && has_forgotten(shared.metrics(|it| stored_vote(&it.vote)), &*shared.log, peers) {
             let why = "another node has entries that this leader wrote and no longer has, so this machine was \
                        probably reverted to a snapshot; it has to start again";
@@ -222,6 +208,36 @@ pub async fn watch(shared: Arc<Shared>) {
             let _ = shared.engine.shutdown().await;
         }
         sleep(Duration::from_millis(limits::STANDING_CHECK_MS)).await;
+    }
+}
+
+/// The members as [`Peers`] was last told.
+#[derive(Default)]
+struct Roles {
+    /// The entries that hold the memberships, and whether this node ignored a learned one because it led.
+    basis: Option<(Vec<Option<LogId>>, bool)>,
+    learners: BTreeSet<u64>,
+}
+
+impl Roles {
+    fn update(&mut self, shared: &Shared) {
+        let memberships = learned::memberships(shared);
+        let positions = Vec::from_iter(memberships.iter().map(|it| learned::position(it)));
+        let ignores = positions.len() > 1 && shared.leads();
+        let basis = Some((positions, ignores));
+        if self.basis != basis && memberships.iter().any(|it| it.nodes().next().is_some()) {
+            let (nodes, learners) = learned::members(shared);
+            shared.peers.keep(&nodes);
+            (self.basis, self.learners) = (basis, learners);
+        }
+        let paced = self
+            .learners
+            .iter()
+            .copied()
+            .filter(|id| shared.admission.is_paced(*id));
+        shared
+            .peers
+            .note_roles(&self.learners, &paced.collect(), shared.leader());
     }
 }
 
@@ -265,11 +281,15 @@ pub async fn ask_acknowledged(shared: Arc<Shared>) {
         }
         Some(peer)
     };
-    let begun = Instant::now();
+    let (mut begun, mut newest) = (Instant::now(), None);
     let mut answered = BTreeSet::from([*id]);
     loop {
-        let membership = shared.membership();
-        let voters: BTreeSet<u64> = membership.voter_ids().collect();
+        let memberships = learned::memberships(&shared);
+        let latest = memberships.last().and_then(|it| learned::position(it));
+        if std::mem::replace(&mut newest, latest) != latest {
+            begun = Instant::now();
+        }
+        let voters = BTreeSet::from_iter(memberships.iter().flat_map(|it| it.voter_ids()));
         // The log of a node that is still joining may name no voters, or only former ones. It asks the leader.
         let is_joining = !voters.contains(id);
         let mut asked = voters.clone();
@@ -277,7 +297,8 @@ pub async fn ask_acknowledged(shared: Arc<Shared>) {
         let asking = join_all(asked.difference(&answered).copied().map(ask));
         answered.extend(asking.await.into_iter().flatten());
         let grace = Duration::from_millis(limits::ASK_GRACE_MS) + 4 * peers.farthest();
-        let are_enough = voters.is_subset(&answered) || (begun.elapsed() >= grace && is_quorum(&membership, &answered));
+        let has_quorum = memberships.iter().any(|it| is_quorum(it, &answered));
+        let are_enough = voters.is_subset(&answered) || (begun.elapsed() >= grace && has_quorum);
         let leads = |(peer, probe): (u64, ProbeResult)| probe.leader == Some(peer) && answered.contains(&peer);
         if (are_enough && !voters.is_empty()) || (is_joining && peers.answering().into_iter().any(leads)) {
             break;

@@ -113,6 +113,7 @@ pub async fn start_on(
         peers: peers.clone(),
         ledger: ledger.clone(),
         gate: gate.clone(),
+        disk: disk.clone(),
         tally: tally.clone(),
         log: deps.log.clone(),
         log_gauges: log_gauges.clone(),
@@ -146,6 +147,9 @@ pub async fn start_on(
         callers: Default::default(),
         barriers: Rounds::default(),
         leases: Default::default(),
+        learned: Default::default(),
+        awaited: Default::default(),
+        partial: Default::default(),
         ledger,
         gate,
         fence,
@@ -251,6 +255,7 @@ fn spawn_tasks(shared: &Arc<Shared>) {
     tokio::spawn(compare_states(shared.clone()));
     tokio::spawn(relay::look_for_relays(shared.peers.clone()));
     tokio::spawn(standing::watch(shared.clone()));
+    tokio::spawn(crate::learned::tell(shared.clone()));
     tokio::spawn(standing::ask_acknowledged(shared.clone()));
 }
 
@@ -335,6 +340,7 @@ async fn snapshot_when_grown(shared: Arc<Shared>) {
     let mut ticks = interval(Duration::from_millis(limits::SNAPSHOT_CHECK_MS));
     loop {
         ticks.tick().await;
+        shared.partial.discard_up_to(shared.committed()).await;
         let grown = &shared.log_gauges.grown_bytes;
         if grown.load(Ordering::Relaxed) >= shared.config.snapshot_log_bytes {
             grown.store(0, Ordering::Relaxed);

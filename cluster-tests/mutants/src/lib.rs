@@ -49,6 +49,8 @@ pub enum Mutant {
     EarlierTimestepInIsolation,
     AllowanceStartsWithIsolation,
     OutagesAddUp,
+    AsksOnlyRememberedVoters,
+    StalledLeaderStays,
     TrustWaivesAnyCode,
     PortalIgnoresPolicy,
     GeneralRuleReplaces,
@@ -119,6 +121,9 @@ impl Mutant {
         Mutant::OutagesAddUp,
     ];
 
+    /// The mutants that its liveness mode has to find.
+    pub const STANDSTILLS: [Mutant; 2] = [Mutant::AsksOnlyRememberedVoters, Mutant::StalledLeaderStays];
+
     /// The mutants that the intruder in the tests of the core has to find.
     pub const WEAK_WAYS: [Mutant; 24] = [
         Mutant::TrustWaivesAnyCode,
@@ -156,7 +161,8 @@ impl Mutant {
     /// The mutant with this name.
     #[must_use]
     pub fn named(name: &str) -> Option<Mutant> {
-        Self::ALL.into_iter().find(|mutant| mutant.name() == name)
+        let mut all = Self::ALL.into_iter().chain(Self::STANDSTILLS);
+        all.find(|mutant| mutant.name() == name)
     }
 
     /// A description of the bug, for reports.
@@ -205,7 +211,9 @@ impl Mutant {
             Mutant::RestartForgetsJournal => "an isolated node forgets its used codes and wrong guesses at a restart",
             Mutant::EarlierTimestepInIsolation => "an isolated node accepts TOTP codes from before the isolation",
             Mutant::AllowanceStartsWithIsolation => "the allowed time counts from the start of the isolation",
-            Mutant::OutagesAddUp => "the wait before an isolation does not start again when the quorum returns",
+            Mutant::OutagesAddUp => "outages as short as elections add up to an isolation",
+            Mutant::AsksOnlyRememberedVoters => "a restarted node asks only the voters that its own log names",
+            Mutant::StalledLeaderStays => "a leader that cannot commit keeps sending heartbeats",
             Mutant::TrustWaivesAnyCode => "a trusted browser replaces any code, whatever was proven in it",
             Mutant::PortalIgnoresPolicy => "a portal enrols by password although the policy forbids it",
             Mutant::GeneralRuleReplaces => "a rule that names no client replaces the application of a portal",

@@ -578,6 +578,10 @@ impl Admission for NoAdmission {
         self.0.state().is_replica(NodeId(node_id))
     }
 
+    fn is_paced(&self, node_id: u64) -> bool {
+        self.0.state().is_paced(NodeId(node_id))
+    }
+
     fn is_removed(&self, node_id: u64) -> bool {
         let state = self.0.state();
         state.cluster().is_some_and(|it| it.removed.contains(&NodeId(node_id)))

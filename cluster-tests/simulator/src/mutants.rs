@@ -23,12 +23,12 @@ pub fn hunt(arguments: &Arguments) -> Result<()> {
     println!("| Planted bug | What is wrong | First seed | Found by |");
     println!("|---|---|---|---|");
     let (mut escaped, mut seeds) = (Vec::new(), BTreeSet::new());
-    for mutant in Mutant::ALL {
+    for mutant in Mutant::ALL.into_iter().chain(Mutant::STANDSTILLS) {
         let (name, what) = (mutant.name(), mutant.what());
         match first_violation(mutant, arguments) {
             Some((seed, violation)) => {
                 println!("| {name} | {what} | {seed} | {} |", named(&violation));
-                seeds.insert(seed);
+                seeds.insert((seed, Mutant::STANDSTILLS.contains(&mutant)));
             }
             None => {
                 println!("| {name} | {what} | none in {SEEDS} | |");
@@ -37,8 +37,9 @@ pub fn hunt(arguments: &Arguments) -> Result<()> {
         }
     }
     // A seed that fails anyway proves nothing about a planted bug.
-    for seed in seeds {
-        let failure = run_one(seed, &[]).map_or_else(|error| Some(format!("{error:#}")), |report| report.violation);
+    for (seed, liveness) in seeds {
+        let mode = Vec::from_iter(liveness.then(|| "--liveness".to_owned()));
+        let failure = run_one(seed, &mode).map_or_else(|error| Some(format!("{error:#}")), |report| report.violation);
         if let Some(failure) = failure {
             bail!("seed {seed} also fails without a planted bug: {failure}");
         }
@@ -58,6 +59,7 @@ fn first_violation(mutant: Mutant, arguments: &Arguments) -> Option<(u64, String
             seeds: arguments.jobs as u64,
             minutes: None,
             mutant: Some(mutant.name()),
+            liveness: Mutant::STANDSTILLS.contains(&mutant),
             ..*arguments
         };
         let mut reports = run_all(&round).into_iter();

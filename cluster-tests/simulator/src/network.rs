@@ -2,7 +2,7 @@
 //! has its own conditions.
 //!
 //! A link corresponds to a QUIC connection: it breaks when the other end has restarted, or when nothing got through for
-//! two seconds. A lost frame is worse here than with QUIC, which would resend it: the exchange is never answered.
+//! its idle timeout. A lost frame is worse here than with QUIC, which would resend it: the exchange is never answered.
 
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -11,15 +11,15 @@ use std::sync::{Arc, Weak};
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use quorate_raft::ports::{CallError, Caller, Link, Network};
+use quorate_raft::ports::{CallError, Caller, Link, Network, Pace};
 use quorate_storage::SnapshotFile;
 use serde::{Deserialize, Serialize};
 use tokio::sync::{oneshot, watch};
 
 use crate::dice::Dice;
 
-/// A link that is silent for this long breaks, like a QUIC connection. In ms.
-const IDLE_MS: u64 = 2_000;
+/// How long until a snapshot that got no answer is sent again, in ms.
+const RESEND_MS: u64 = 1_000;
 
 /// The conditions from one node to another.
 #[derive(Debug, Clone)]
@@ -45,6 +45,8 @@ impl Default for Conditions {
 #[derive(Debug, Clone, Copy, Default, Serialize, Deserialize)]
 pub struct Counts {
     pub sent: u64,
+    /// Of the requests that were sent.
+    pub request_bytes: u64,
     pub lost: u64,
     pub blocked: u64,
     pub doubled: u64,
@@ -80,6 +82,7 @@ struct LinkState {
     to: u64,
     life: u64,
     caller: Caller,
+    pace: Pace,
     broken: watch::Sender<bool>,
     silent_since_ms: Mutex<Option<u64>>,
 }
@@ -247,6 +250,9 @@ impl Inner {
     fn send(&mut self, from: u64, to: u64, body: Body) {
         let conditions = self.conditions.get(&(from, to)).cloned().unwrap_or_default();
         self.counts.sent += 1;
+        if let Body::Request(_, frame, ..) = &body {
+            self.counts.request_bytes += frame.len() as u64;
+        }
         if self.blocked(from, to) {
             self.counts.blocked += 1;
             return;
@@ -288,7 +294,7 @@ impl Inner {
             let silent = cut || asleep || life.is_none();
             let mut since = link.silent_since_ms.lock();
             *since = silent.then(|| since.unwrap_or(now_ms));
-            let idle = since.is_some_and(|since| now_ms - since >= IDLE_MS);
+            let idle = since.is_some_and(|since| u128::from(now_ms - since) >= link.pace.idle_timeout().as_millis());
             if idle || (reborn && !cut) {
                 link.broken.send_replace(true);
             } else {
@@ -317,7 +323,7 @@ fn machine_at(address: &str) -> Option<u64> {
 
 #[async_trait::async_trait]
 impl Network for NodeNet {
-    async fn connect(&self, _node: u64, address: &str) -> Result<Arc<dyn Link>, String> {
+    async fn connect(&self, _node: u64, address: &str, pace: Pace) -> Result<Arc<dyn Link>, String> {
         let node = machine_at(address).ok_or("no such address")?;
         let answered = {
             let mut inner = self.net.0.lock();
@@ -325,8 +331,7 @@ impl Network for NodeNet {
             inner.send(self.machine, node, Body::Connect(call));
             answered
         };
-        let patience = std::time::Duration::from_millis(quorate_raft::limits::CONNECT_TIMEOUT_MS);
-        if !matches!(tokio::time::timeout(patience, answered).await, Ok(Ok(_))) {
+        if !matches!(tokio::time::timeout(pace.connect_timeout(), answered).await, Ok(Ok(_))) {
             return Err("no answer".into());
         }
         let mut inner = self.net.0.lock();
@@ -341,6 +346,7 @@ impl Network for NodeNet {
         };
         let state = Arc::new(LinkState {
             caller,
+            pace,
             from: self.machine,
             to: node,
             life,
@@ -410,14 +416,14 @@ impl Link for SimLink {
         }
     }
 
-    async fn exchange_with_file(&self, request: Bytes, file: &SnapshotFile) -> Result<Bytes, String> {
+    async fn exchange_with_file(&self, request: Bytes, file: &SnapshotFile, offset: u64) -> Result<Bytes, String> {
         let mut raw = file.open_raw().map_err(|e| e.to_string())?;
         let mut bytes = Vec::new();
         std::io::Read::read_to_end(&mut raw, &mut bytes).map_err(|e| e.to_string())?;
-        let request = vec![request, Bytes::from(bytes)];
+        let request = vec![request, Bytes::from(bytes).slice(offset as usize..)];
         loop {
             // A transfer has no deadline: as with QUIC, lost parts are resent as long as there is a connection.
-            let again = std::time::Duration::from_millis(IDLE_MS / 2);
+            let again = std::time::Duration::from_millis(RESEND_MS);
             if let Ok(answer) = tokio::time::timeout(again, self.exchange(request.clone())).await {
                 return answer.map_err(|e| e.to_string());
             }

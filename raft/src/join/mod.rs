@@ -85,6 +85,11 @@ pub trait Admission: Send + Sync + 'static {
         false
     }
 
+    /// Whether this node is a replica, and every member knows that idle paths to replicas carry little. Must not block.
+    fn is_paced(&self, _node_id: u64) -> bool {
+        false
+    }
+
     /// Whether another node was admitted under this name, and this one was not. Must not block.
     fn is_name_of_another(&self, _node_id: u64, _name: &str) -> bool {
         false

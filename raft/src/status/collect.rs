@@ -2,30 +2,31 @@
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
-use std::time::Duration;
 
 use openraft::ServerState;
 
 use super::{RaftStatus, Role, Standing};
 use crate::fence::ClockStatus;
+use crate::ports::Pace;
 use crate::shared::Shared;
 use crate::transport::path::Heard;
 use crate::types::stored_log_id;
-use crate::{absence, limits};
+use crate::{absence, progress};
 
-pub fn collect(shared: &Shared) -> RaftStatus {
+pub fn collect(shared: &Shared, tasks: usize) -> RaftStatus {
     let metrics = shared.metrics(Clone::clone);
     let membership = metrics.membership_config.membership();
     let (farewell, reachable) = (shared.peers.farewell(), shared.peers.reachable());
+    let blocked = shared.peers.each(|heard| heard.reachable()?.blocked()).into_iter();
+    let is_recent = |id: &u64| shared.peers.pace(*id) != Pace::Rare;
+    let told_links = reachable
+        .iter()
+        .filter(|(id, _)| is_recent(id))
+        .flat_map(|(_, it)| it.links());
     let last = metrics.last_log_index.unwrap_or(0);
     let replication = metrics.replication.unwrap_or_default();
     let lag = replication.into_iter().filter(|(id, _)| *id != shared.id);
-    let is_acknowledged = |age| age <= Duration::from_millis(limits::QUORUM_FRESH_MS);
-    let is_led = match metrics.state {
-        ServerState::Leader => !shared.gate.is_out_of_touch() && shared.acknowledged_ago().is_none_or(is_acknowledged),
-        ServerState::Follower | ServerState::Learner => shared.leader().is_some(),
-        ServerState::Candidate | ServerState::Shutdown => false,
-    };
+    let is_led = progress::is_led(shared);
     let distrusted = !is_led && shared.network.meets_another_ca();
     RaftStatus {
         id: shared.id,
@@ -46,14 +47,13 @@ pub fn collect(shared: &Shared) -> RaftStatus {
             .map(|(id, at)| (id, last.saturating_sub(at.map_or(0, |at| at.index))))
             .collect(),
         has_quorum: is_led || shared.disk.standing().majority_short,
+        blocked: blocked
+            .filter(|(id, _)| is_recent(id))
+            .chain(progress::blocked(shared).map(|why| (shared.id, why)))
+            .collect(),
         leases: crate::leases::status(shared),
         peers_rtt_us: round_trips(shared),
-        links: shared
-            .peers
-            .links()
-            .into_iter()
-            .chain(reachable.values().flat_map(|it| it.links().iter().copied()))
-            .collect(),
+        links: shared.peers.links().into_iter().chain(told_links.copied()).collect(),
         cloned: shared.callers.recently_cloned(),
         in_conflict: in_conflict(shared),
         down_since_ms: absence::down_since_ms(shared),
@@ -77,6 +77,8 @@ pub fn collect(shared: &Shared) -> RaftStatus {
             .counters(shared.log_gauges.elections.load(Ordering::Relaxed)),
         queued_commands: shared.proposer.queued(),
         batches_in_flight: shared.proposer.in_flight(),
+        open_streams: shared.network.open_streams(),
+        tasks,
         diverged: shared.digests.diverged().is_some(),
         others_diverged: shared.digests.others_diverged().into_keys().collect(),
         fatal: match shared.digests.diverged() {

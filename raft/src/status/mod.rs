@@ -68,6 +68,8 @@ pub struct RaftStatus {
     /// Whether this node reaches a quorum, as far as it can tell without a round trip. A leader keeps its role when it
     /// loses its followers, so [`RaftStatus::leader`] does not tell. Full disks do not count as a lost quorum.
     pub has_quorum: bool,
+    /// Why members cannot commit: this node, and those that answer and have said so.
+    pub blocked: BTreeMap<u64, crate::Blocked>,
     /// This node's read lease, and those that it has granted.
     pub leases: crate::LeaseStatus,
     /// On any node: round trip of the last probe to each peer that answers, in microseconds.
@@ -104,6 +106,10 @@ pub struct RaftStatus {
     pub queued_commands: usize,
     /// Batches sent and not yet answered.
     pub batches_in_flight: usize,
+    /// Streams to and from peers on which a request is under way.
+    pub open_streams: usize,
+    /// Tasks on the threads of consensus.
+    pub tasks: usize,
     /// Whether this node's state no longer matches the cluster's: see [`RaftStatus::fatal`].
     pub diverged: bool,
     /// Nodes whose state this node has seen differ from the majority's.

@@ -52,11 +52,20 @@ impl StateStore {
         })
     }
 
+    /// A snapshot can be installed while an older one is being built.
+    fn make_current(&self, file: &Arc<SnapshotFile>) {
+        let index = |file: &SnapshotFile| file.last().map(|last| last.index);
+        let mut current = self.current.lock();
+        if current.as_deref().is_none_or(|current| index(current) <= index(file)) {
+            *current = Some(file.clone());
+        }
+    }
+
     async fn build(&self) -> io::Result<Arc<SnapshotFile>> {
         let view = self.machine.freeze().await?;
         let snapshots = self.snapshots.clone();
         let file = self.waiting.run(move || write(&snapshots, view)).await?;
-        *self.current.lock() = Some(file.clone());
+        self.make_current(&file);
         #[cfg(feature = "mutants")]
         if quorate_mutants::is_planted(quorate_mutants::Mutant::PurgeBeforeSnapshotIsSynced) {
             name_later(file.path().to_owned())?;
@@ -210,7 +219,7 @@ impl RaftStateMachine<Types> for StateStore {
     async fn install_snapshot(&mut self, meta: &EngineSnapshotMeta, file: Arc<SnapshotFile>) -> io::Result<()> {
         let membership = encode_stored_membership(&meta.last_membership);
         self.machine.install(file.clone(), membership).await?;
-        *self.current.lock() = Some(file);
+        self.make_current(&file);
         Ok(())
     }
 

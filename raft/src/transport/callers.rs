@@ -32,13 +32,18 @@ pub struct Callers(Mutex<State>);
 struct State {
     /// When each node sent its last probe, on any connection.
     probed: BTreeMap<u64, Instant>,
-    /// Connections that their member disowns, with the times of the first and the last such probe.
+    /// Connections that their member disowns, with the time of the first such probe, and when the next one is overdue.
     disowned: BTreeMap<u64, (Instant, Instant)>,
     /// When a clone of each member was last told to stop.
     clones: BTreeMap<u64, Instant>,
 }
 
 impl Callers {
+    /// Whether any node has probed this one within this time.
+    pub fn has_any_within(&self, time: Duration) -> bool {
+        self.0.lock().probed.values().any(|at| at.elapsed() < time)
+    }
+
     /// The members of which a clone has called within [`limits::CLONE_ALARM_MS`].
     pub fn recently_cloned(&self) -> Vec<u64> {
         let mut state = self.0.lock();
@@ -102,7 +107,7 @@ pub fn check_seat(shared: &Shared, caller: Caller) -> Result<(), &'static str> {
 /// node was down is never probed, and has to be believed: it may be the leader that brings the news.
 fn is_reached_by_another(shared: &Shared, member: u64) -> bool {
     let is_working = |link: &LinkStatus| link.to == member && matches!(link.state, LinkState::Working { .. });
-    let answering = shared.peers.answering();
+    let answering = shared.peers.closely_answering();
     shared.peers.path(member).is_some() && answering.values().any(|probe| probe.links().iter().any(is_working))
 }
 
@@ -126,23 +131,24 @@ fn could_split(shared: &Shared, member: u64) -> bool {
 
 /// Records a probe, and returns whether it comes from a clone.
 pub fn is_clone(shared: &Shared, caller: Caller) -> bool {
+    let path = shared.peers.path(caller.node);
+    path.iter().for_each(|path| path.heard().note_call(caller.connection));
     let is_disowned = claim(shared, caller) == Claim::Disowned;
     #[cfg(feature = "mutants")]
     let is_disowned = is_disowned && !quorate_mutants::is_planted(quorate_mutants::Mutant::CloneTakesTheSeat);
-    let reach = shared.timers().reach(shared.peers.round_trip(caller.node));
+    let reach = path.map(|path| path.heard().reach()).unwrap_or_default();
     let (now, mut state) = (Instant::now(), shared.callers.0.lock());
     state.probed.insert(caller.node, now);
     // The proof needs an unbroken series of probes.
-    let has_ended =
-        |connection: &u64, last: Instant| now - last >= reach || (*connection == caller.connection && !is_disowned);
+    let has_ended = |connection: &u64, due: Instant| now >= due || (*connection == caller.connection && !is_disowned);
     state
         .disowned
-        .retain(|connection, (_, last)| !has_ended(connection, *last));
+        .retain(|connection, (_, due)| !has_ended(connection, *due));
     if !is_disowned {
         return false;
     }
-    let (first, last) = state.disowned.entry(caller.connection).or_insert((now, now));
-    *last = now;
+    let (first, due) = state.disowned.entry(caller.connection).or_insert((now, now));
+    *due = now + reach;
     if now - *first < Duration::from_millis(limits::CLONE_PROOF_MS) + reach {
         return false;
     }

@@ -2,13 +2,14 @@
 //!
 //! Probes go out at a fixed interval, whether the earlier ones were answered or not. So they measure a round trip of
 //! any length, and a longer round trip makes no gap between the answers. A connection on which they keep failing is
-//! replaced.
+//! replaced, and so is one whose [pace](super::pace) has changed.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
+use quorate_pacing::Backoff;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 
 use super::callers;
@@ -16,10 +17,12 @@ use super::path::Path;
 use super::peers::exchange;
 use super::probe::ProbeResult;
 use super::wire::{Request, Response};
-use crate::ports::{Link, Network};
+use crate::ports::{Link, Network, Pace};
 use crate::{absence, limits, previous_cluster};
 
 const FAILING: Duration = Duration::from_millis(limits::FAILING_CONNECTION_MS);
+
+const RECONNECT: Duration = Duration::from_millis(limits::RECONNECT_MS);
 
 pub struct Dialer {
     pub network: Arc<dyn Network>,
@@ -36,13 +39,16 @@ impl Dialer {
     pub async fn run(self) {
         let mut was_refused = false;
         let mut problem = String::new();
+        let mut pause = RECONNECT;
         loop {
-            match self.network.connect(self.peer, &self.address).await {
+            let pace = self.path.heard().pace();
+            match self.network.connect(self.peer, &self.address, pace).await {
                 Ok(link) => {
+                    pause = RECONNECT;
                     tracing::debug!(peer = self.peer, "connected");
                     problem.clear();
                     self.path.note_connection(Some(link.id()));
-                    let reason = self.probe_until_closed(&link).await;
+                    let reason = self.probe_until_closed(&link, pace).await;
                     self.path.note_connection(None);
                     tracing::debug!(peer = self.peer, %reason, "disconnected");
                     // Believed only here, where the peer has shown its certificate.
@@ -69,11 +75,24 @@ impl Dialer {
                     }
                 }
             }
-            sleep(Duration::from_millis(limits::RECONNECT_MS)).await;
+            self.wait(pause).await;
+            pause = Backoff::new(RECONNECT, pace.longest_reconnect_pause()).after(pause);
         }
     }
 
-    async fn probe_until_closed(&self, link: &Arc<dyn Link>) -> String {
+    /// Pauses between two attempts to connect, unless the peer calls or is needed.
+    async fn wait(&self, pause: Duration) {
+        let until = Instant::now() + pause;
+        loop {
+            sleep(RECONNECT).await;
+            let mut heard = self.path.heard();
+            if Instant::now() >= until || heard.take_hurry() || heard.is_missed() || heard.pace() == Pace::Full {
+                return;
+            }
+        }
+    }
+
+    async fn probe_until_closed(&self, link: &Arc<dyn Link>, pace: Pace) -> String {
         let mut ticks = interval(Duration::from_millis(limits::PROBE_MS));
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         let mut probes = FuturesUnordered::new();
@@ -95,8 +114,12 @@ impl Dialer {
                 },
                 tick = ticks.tick() => {
                     // The interval changes with the membership, so it is read at each tick.
-                    let interval = self.path.heard().probe_interval();
-                    if last.is_none_or(|last| tick >= last + interval) {
+                    let mut heard = self.path.heard();
+                    if heard.pace() != pace {
+                        link.close();
+                        return "its pace has changed".to_owned();
+                    }
+                    if heard.take_hurry() || last.is_none_or(|last| tick >= last + heard.probe_pause()) {
                         last = Some(tick);
                         probes.push(self.probe(link));
                     }
@@ -162,7 +185,7 @@ mod tests {
 
     #[async_trait::async_trait]
     impl Network for Stuck {
-        async fn connect(&self, _: u64, _: &str) -> Result<Arc<dyn Link>, String> {
+        async fn connect(&self, _: u64, _: &str, _: Pace) -> Result<Arc<dyn Link>, String> {
             self.0.send("connected").unwrap();
             Ok(Arc::new(Self(self.0.clone())))
         }
@@ -180,7 +203,7 @@ mod tests {
             pending().await
         }
 
-        async fn exchange_with_file(&self, _: Bytes, _: &SnapshotFile) -> Result<Bytes, String> {
+        async fn exchange_with_file(&self, _: Bytes, _: &SnapshotFile, _: u64) -> Result<Bytes, String> {
             pending().await
         }
 

@@ -4,7 +4,8 @@
 //! member ([`peers`]) and answers on those that others open ([`serve`]). An RPC is one stream ([`wire`]). A snapshot
 //! has its own connection, so that gigabytes never queue in front of a heartbeat ([`quic`]). The certificate shows who
 //! is at the other end: the name that is checked is the node id ([`tls`]). Until it has, a connection gets little
-//! ([`handshakes`]). While the link to a member is broken, a third member passes requests on ([`relay`]).
+//! ([`handshakes`]). While the link to a member is broken, a third member passes requests on ([`relay`]). Idle
+//! paths to replicas carry little ([`pace`]).
 
 pub mod append;
 pub mod callers;
@@ -13,14 +14,17 @@ pub mod credentials;
 mod dialer;
 mod distrust;
 pub mod handshakes;
+pub mod incoming;
 mod meter;
 pub mod network;
+pub mod pace;
 pub mod path;
 pub mod peers;
 mod pipeline;
 pub mod probe;
 pub mod quic;
 mod receive;
+mod refusals;
 pub mod relay;
 pub mod serve;
 pub mod snapshot;

@@ -14,17 +14,22 @@ use openraft::network::{Backoff, RPCOption, RaftNetworkFactory, RaftNetworkV2, s
 use openraft::raft::{
     AppendEntriesRequest, AppendError, AppendResult, ConflictHint, SnapshotResponse, VoteRequest, VoteResponse,
 };
+use parking_lot::Mutex;
 use quorate_storage::{LogId, SnapshotFile};
-use tokio::time::{MissedTickBehavior, interval};
+use tokio::time::{Instant, MissedTickBehavior, interval, sleep_until};
 
+use super::path::Heard;
 use super::peers::Peers;
 use super::pipeline::{Outgoing, Pipeline};
+use super::refusals::Refusals;
 use super::snapshot;
 use super::wire::{self, Appended, Request, Response};
+use crate::disk::Disk;
 use crate::history::Comparer;
 use crate::join::Admission;
 use crate::ledger::Ledger;
-use crate::ports::{CallError, Log};
+use crate::ports::{CallError, Log, Pace};
+use crate::progress::Blocked;
 use crate::standing::{self, Gate};
 use crate::status::Tally;
 use crate::store::LogGauges;
@@ -42,6 +47,7 @@ pub struct ClientFactory {
     pub peers: Arc<Peers>,
     pub ledger: Arc<Ledger>,
     pub gate: Arc<Gate>,
+    pub disk: Arc<Disk>,
     pub tally: Arc<Tally>,
     pub log: Arc<dyn Log>,
     pub log_gauges: Arc<LogGauges>,
@@ -59,11 +65,13 @@ impl RaftNetworkFactory<Types> for ClientFactory {
         let peer = Peer {
             id: target,
             node: self.clone(),
+            refusals: Mutex::default(),
         };
         PeerClient {
             peer,
             sends_heartbeats: false,
             patience: Duration::ZERO,
+            next_heartbeat: Instant::now(),
         }
     }
 
@@ -81,6 +89,8 @@ pub struct PeerClient {
     sends_heartbeats: bool,
     /// Outlasts each [`Pipeline`]; see there.
     patience: Duration,
+    /// When a paced replica may get the next one.
+    next_heartbeat: Instant,
 }
 
 impl RaftNetworkV2<Types> for PeerClient {
@@ -97,6 +107,9 @@ impl RaftNetworkV2<Types> for PeerClient {
         if self.sends_heartbeats {
             return stream_append_sequential(self, input, option);
         }
+        if let Err(why) = self.peer.is_receptive() {
+            return Box::pin(async move { Err(unreachable(why)) });
+        }
         let answers = Pipeline::new(&self.peer, &mut self.patience, input.boxed()).answers();
         Box::pin(async { Ok(answers) })
     }
@@ -106,10 +119,18 @@ impl RaftNetworkV2<Types> for PeerClient {
     async fn append_entries(&mut self, rpc: AppendEntriesRequest<Types>, _option: RPCOption) -> Answer {
         let (peer, heartbeat) = (&self.peer, Outgoing::of(&rpc));
         let peers = &peer.node.peers;
-        let mut ticks = interval(peers.timers.heartbeat);
+        let pace = peers.pace(peer.id);
+        let mut pause = peers.timers.heartbeat;
+        if pace != Pace::Full {
+            pause = pause.max(Duration::from_millis(limits::PACED_HEARTBEAT_MS));
+            sleep_until(self.next_heartbeat).await;
+            self.next_heartbeat = Instant::now() + pause;
+        }
+        let mut ticks = interval(pause);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         ticks.reset();
-        let send = || peer.append(heartbeat.clone(), false, peers.timers.reach(peers.round_trip(peer.id)));
+        let patience = || peers.timers.reach(peers.round_trip(peer.id)) + pace.time_for(0);
+        let send = || peer.append(heartbeat.clone(), false, patience());
         let mut copies = FuturesUnordered::from_iter([send()]);
         loop {
             tokio::select! {
@@ -121,7 +142,7 @@ impl RaftNetworkV2<Types> for PeerClient {
     }
 
     async fn vote(&mut self, rpc: VoteRequest<Types>, _option: RPCOption) -> Result<VoteResponse<Types>, RpcError> {
-        let Peer { id, node } = &self.peer;
+        let Peer { id, node, .. } = &self.peer;
         let last = rpc.last_log_id.as_ref().map(stored_log_id);
         #[cfg(feature = "mutants")]
         let last = crate::campaign::claimed(last);
@@ -148,12 +169,19 @@ impl RaftNetworkV2<Types> for PeerClient {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
     ) -> Result<SnapshotResponse<Types>, StreamingError<Types>> {
-        let Peer { id, node } = &self.peer;
+        let Peer { id, node, .. } = &self.peer;
+        self.peer.is_receptive().map_err(Unreachable::<Types>::from_string)?;
         let file = snapshot.snapshot;
         let sending = snapshot::send(&node.peers, &node.comparer, *id, stored_vote(&vote), &file);
         let answer = tokio::select! {
             closed = cancel => return Err(closed.into()),
             answer = sending => answer.map_err(Unreachable::<Types>::from_string)?,
+        };
+        self.peer.note_answer(&answer);
+        let answer = match answer {
+            Response::Installed(vote) => vote,
+            Response::Failed(problem) => return Err(Unreachable::<Types>::from_string(problem).into()),
+            other => return Err(Unreachable::<Types>::from_string(format!("unexpected answer {other:?}")).into()),
         };
         if answer <= stored_vote(&vote) {
             node.ledger.record_log(*id, file.last());
@@ -172,9 +200,36 @@ impl RaftNetworkV2<Types> for PeerClient {
 pub struct Peer {
     pub id: u64,
     pub node: ClientFactory,
+    refusals: Mutex<Refusals>,
 }
 
 impl Peer {
+    /// Checks that entries or a snapshot would not be sent in vain.
+    fn is_receptive(&self) -> Result<(), &'static str> {
+        let peers = &self.node.peers;
+        let probe = peers.of(self.id, |heard| heard.reachable().cloned());
+        if probe.as_ref().is_some_and(|it| it.disk_short) && !self.node.disk.standing().majority_short {
+            Err("there is no space left on the node's disk")
+        } else if probe.and_then(|it| it.blocked()) == Some(Blocked::Asking) {
+            Err("the node is still asking its peers what it had acknowledged")
+        } else if self.refusals.lock().is_paused(peers.of(self.id, Heard::connection)) {
+            Err("the node has refused the last attempts")
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Records the answer to entries or a snapshot.
+    fn note_answer(&self, answer: &Response) {
+        match answer {
+            Response::Failed(_) => self
+                .refusals
+                .lock()
+                .note(self.node.peers.of(self.id, Heard::connection)),
+            _ => *self.refusals.lock() = Refusals::default(),
+        }
+    }
+
     /// Sends one AppendEntries. `is_next` says that the previous one is still unanswered.
     pub async fn append(&self, outgoing: Outgoing, is_next: bool, patience: Duration) -> Answer {
         let Outgoing { head, mut payloads } = outgoing;
@@ -213,7 +268,12 @@ impl Peer {
         tail: &mut [Bytes],
         patience: Duration,
     ) -> Result<(Response, Bytes), RpcError> {
-        match self.node.peers.call(self.id, request, tail, patience).await {
+        let has_entries = !tail.is_empty();
+        let answer = self.node.peers.call(self.id, request, tail, patience).await;
+        if let Some((response, _)) = answer.as_ref().ok().filter(|_| has_entries) {
+            self.note_answer(response);
+        }
+        match answer {
             Ok((Response::Failed(problem), _)) => Err(unreachable(problem)),
             Ok(answer) => Ok(answer),
             Err(error @ CallError::NotSent(_)) => Err(unreachable(error)),

@@ -8,9 +8,11 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use super::meter::Meter;
+use super::pace::Pace;
 use super::probe::ProbeResult;
 use crate::limits;
 use crate::ports::Link;
+use crate::progress::Blocked;
 use crate::status::LinkState;
 use crate::timers::Timers;
 
@@ -25,6 +27,10 @@ impl Path {
         let heard = Heard {
             timers,
             weight: Weight::Voter,
+            is_paced: false,
+            led_by: LedBy::NoOne,
+            calling: None,
+            is_hurried: false,
             connection: None,
             direct: None,
             relayed: None,
@@ -100,10 +106,25 @@ pub enum Weight {
     BetweenLearners,
 }
 
+/// Who leads this node, as far as one path is concerned.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LedBy {
+    NoOne,
+    ThePeer,
+    Another,
+}
+
 /// What has been heard of one peer.
 pub struct Heard {
     timers: Timers,
     pub weight: Weight,
+    /// Whether this node's state says that one of the ends is a paced replica.
+    pub is_paced: bool,
+    pub led_by: LedBy,
+    /// The connection on which the peer has called last.
+    calling: Option<u64>,
+    /// Whether the next probe or attempt to connect should not wait for its turn.
+    is_hurried: bool,
     connection: Option<u64>,
     direct: Option<ProbeResult>,
     /// Only if it is newer than `direct`.
@@ -168,11 +189,52 @@ impl Heard {
         self.timers.reach(self.round_trip()) + 2 * pause
     }
 
-    pub fn probe_interval(&self) -> Duration {
-        Duration::from_millis(match self.weight {
-            Weight::Voter | Weight::Learner => limits::PROBE_MS,
-            Weight::BetweenLearners => limits::LEARNER_PROBE_MS,
-        })
+    /// A replica that is still joining has only the peer's word for it.
+    pub fn pace(&self) -> Pace {
+        let is_told = self
+            .direct()
+            .and_then(ProbeResult::progress)
+            .is_some_and(|it| it.is_paced);
+        match (self.is_paced || is_told, self.weight) {
+            (false, _) => Pace::Full,
+            (true, Weight::Voter | Weight::Learner) => Pace::Slow,
+            (true, Weight::BetweenLearners) => Pace::Rare,
+        }
+    }
+
+    /// The longest time between two probes.
+    fn probe_interval(&self) -> Duration {
+        match (self.pace(), self.weight) {
+            (Pace::Full, Weight::BetweenLearners) => Duration::from_millis(limits::LEARNER_PROBE_MS),
+            (pace, _) => pace.probe_interval(),
+        }
+    }
+
+    /// The time between two probes at present.
+    pub fn probe_pause(&self) -> Duration {
+        // A peer gets no entries until it has said that it no longer asks.
+        let is_asking = self.answering().and_then(ProbeResult::blocked) == Some(Blocked::Asking);
+        match self.led_by == LedBy::ThePeer || is_asking {
+            true => self
+                .probe_interval()
+                .min(Duration::from_millis(limits::PACED_LEADER_PROBE_MS)),
+            false => self.probe_interval(),
+        }
+    }
+
+    /// Records a call of the peer. A new connection shows that the peer is back, and a probe has to confirm it.
+    pub fn note_call(&mut self, connection: u64) {
+        self.is_hurried |= self.calling.replace(connection) != Some(connection);
+    }
+
+    /// True once after such a new connection.
+    pub fn take_hurry(&mut self) -> bool {
+        std::mem::take(&mut self.is_hurried)
+    }
+
+    /// Whether this node has no leader, and the peer could be one.
+    pub fn is_missed(&self) -> bool {
+        self.led_by == LedBy::NoOne && self.weight == Weight::Voter
     }
 
     pub fn datagram_bytes(&self) -> Option<u16> {

@@ -15,11 +15,11 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, timeout_at};
 
 use super::dialer::Dialer;
-use super::path::{Heard, Path, Weight};
+use super::path::{Heard, LedBy, Path, Weight};
 use super::probe::ProbeResult;
 use super::relay;
 use super::wire::{self, Request, Response};
-use crate::ports::{CallError, Link, Network};
+use crate::ports::{CallError, Link, Network, Pace};
 use crate::status::LinkStatus;
 use crate::timers::Timers;
 use crate::{Config, NodeInfo, Rank, limits};
@@ -82,15 +82,26 @@ impl Peers {
         nodes.iter().for_each(|(id, info)| self.introduce(*id, info));
     }
 
-    /// Records which members have no vote.
-    pub fn note_learners(&self, learners: &BTreeSet<u64>) {
+    /// Records which members have no vote, which of those are paced replicas, and who leads.
+    pub fn note_roles(&self, learners: &BTreeSet<u64>, paced: &BTreeSet<u64>, leader: Option<u64>) {
         for (id, peer) in self.peers.read().iter() {
-            peer.path.heard().weight = match (learners.contains(id), learners.contains(&self.id)) {
+            let mut heard = peer.path.heard();
+            heard.weight = match (learners.contains(id), learners.contains(&self.id)) {
                 (false, _) => Weight::Voter,
                 (true, false) => Weight::Learner,
                 (true, true) => Weight::BetweenLearners,
             };
+            heard.is_paced = paced.contains(id) || paced.contains(&self.id);
+            heard.led_by = match leader {
+                None => LedBy::NoOne,
+                Some(leader) if leader == *id => LedBy::ThePeer,
+                Some(_) => LedBy::Another,
+            };
         }
+    }
+
+    pub fn pace(&self, node: u64) -> Pace {
+        self.of(node, |heard| Some(heard.pace())).unwrap_or(Pace::Full)
     }
 
     pub fn weight(&self, node: u64) -> Weight {
@@ -160,6 +171,11 @@ impl Peers {
     /// The last probes of the peers that answer.
     pub fn answering(&self) -> BTreeMap<u64, ProbeResult> {
         self.each(|heard| heard.answering().cloned())
+    }
+
+    /// The same without those that are probed too rarely to say anything about their present links.
+    pub fn closely_answering(&self) -> BTreeMap<u64, ProbeResult> {
+        self.each(|heard| heard.answering().filter(|_| heard.pace() != Pace::Rare).cloned())
     }
 
     /// The last probes of the peers that answer, directly or through a relay.
@@ -302,14 +318,21 @@ impl Peers {
         }
     }
 
-    /// Sends a request with a snapshot's bytes after it, on its own connection.
+    /// Sends a request with a snapshot's bytes from `offset` on after it, on its own connection.
     ///
     /// # Errors
     /// A description, when the node is unknown, cannot be reached or does not answer.
-    pub async fn send_file(&self, node: u64, request: &Request, file: &SnapshotFile) -> Result<Response, String> {
+    pub async fn send_file(
+        &self,
+        node: u64,
+        request: &Request,
+        file: &SnapshotFile,
+        offset: u64,
+    ) -> Result<Response, String> {
         let address = self.peers.read().get(&node).map(|peer| peer.address.clone());
-        let link = self.network.connect(node, &address.ok_or("not a known node")?).await?;
-        let answer = link.exchange_with_file(wire::encode_head(request), file).await;
+        let address = address.ok_or("not a known node")?;
+        let link = self.network.connect(node, &address, self.pace(node)).await?;
+        let answer = link.exchange_with_file(wire::encode_head(request), file, offset).await;
         link.close();
         let (response, _) = wire::decode(&answer?).map_err(|e| e.to_string())?;
         Ok(response)

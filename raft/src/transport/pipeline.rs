@@ -174,7 +174,8 @@ impl<'a> Pipeline<'a> {
 
     fn patience(&self) -> Duration {
         let peers = &self.peer.node.peers;
-        peers.timers.lease(peers.round_trip(self.peer.id)).max(*self.patience)
+        let usual = peers.timers.lease(peers.round_trip(self.peer.id));
+        (usual + peers.pace(self.peer.id).time_for(self.bytes_in_flight)).max(*self.patience)
     }
 
     /// Takes a request from the engine, and decides when it is due.
@@ -221,7 +222,8 @@ impl<'a> Pipeline<'a> {
             self.last_sent = Instant::now();
         }
         self.bytes_in_flight += bytes;
-        let patience = Duration::from_millis(limits::MAX_APPEND_PATIENCE_MS);
+        let sending = peer.node.peers.pace(peer.id).time_for(self.bytes_in_flight);
+        let patience = Duration::from_millis(limits::MAX_APPEND_PATIENCE_MS) + sending;
         let flight = async move { (peer.append(outgoing, is_next, patience).await, bytes) };
         self.in_flight.push_back(Box::pin(flight));
     }

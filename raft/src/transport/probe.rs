@@ -1,4 +1,4 @@
-//! What nodes tell each other about themselves, ten times a second.
+//! What nodes tell each other about themselves. Voters do so ten times a second.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -13,9 +13,10 @@ use super::path::Heard;
 use super::wire::{Response, if_told};
 use crate::barrier::{self, Confirmed};
 use crate::digest::StateDigest;
+use crate::progress::{self, Blocked};
 use crate::shared::Shared;
 use crate::status::{LinkStatus, Standing};
-use crate::{Rank, rank};
+use crate::{Rank, learned, rank};
 
 /// The answer to a probe, as it travels.
 #[derive(Debug, Serialize, Deserialize)]
@@ -32,6 +33,8 @@ pub struct ProbeAnswer {
     disk_short: bool,
     #[serde(deserialize_with = "if_told")]
     details: Option<Details>,
+    #[serde(deserialize_with = "if_told")]
+    progress: Option<Progress>,
 }
 
 /// What a node tells since release 0.4. One that tells it also understands the requests of that release.
@@ -47,8 +50,19 @@ pub struct Details {
     pub in_conflict: bool,
 }
 
-/// The answer to a probe. The tail is what the application tells about itself.
-pub fn answer(shared: &Shared) -> (Response, Vec<Bytes>) {
+/// What a node tells since release 0.5. One that tells it also understands the requests of that release.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct Progress {
+    /// Why it cannot commit.
+    pub blocked: Option<Blocked>,
+    /// It knows the memberships up to this entry.
+    pub informed: Option<LogId>,
+    /// Whether its state says that its path to the sender of the probe is paced.
+    pub is_paced: bool,
+}
+
+/// The answer to a probe of `caller`. The tail is what the application tells about itself.
+pub fn answer(shared: &Shared, caller: u64) -> (Response, Vec<Bytes>) {
     let disk = shared.disk.standing();
     let answer = ProbeAnswer {
         leader: shared.leader(),
@@ -63,6 +77,11 @@ pub fn answer(shared: &Shared) -> (Response, Vec<Bytes>) {
             links: shared.peers.links(),
             confirmed: barrier::confirmed_here(shared),
             in_conflict: shared.gate.standing() == Standing::InConflict,
+        }),
+        progress: Some(Progress {
+            blocked: progress::blocked(shared),
+            informed: learned::informed(shared),
+            is_paced: shared.peers.of(caller, |heard| Some(heard.is_paced)) == Some(true),
         }),
     };
     (Response::Probe(answer), vec![shared.introduction.clone()])
@@ -87,6 +106,7 @@ pub struct ProbeResult {
     pub introduction: Bytes,
     /// None from a release before 0.4.
     pub details: Option<Arc<Details>>,
+    progress: Option<Progress>,
     /// Its wall clock at `asked`, in ms since 1970, accurate to half a round trip.
     wall_ms: u64,
 }
@@ -107,6 +127,7 @@ impl ProbeResult {
             rank: answer.rank,
             introduction,
             details: answer.details.map(Arc::new),
+            progress: answer.progress,
             wall_ms: answer.wall_ms.saturating_sub(half_ms),
         }
     }
@@ -121,6 +142,16 @@ impl ProbeResult {
     pub fn wall_now_ms(&self) -> u64 {
         let passed_ms = u64::try_from(self.asked.elapsed().as_millis()).unwrap_or(u64::MAX);
         self.wall_ms.saturating_add(passed_ms)
+    }
+
+    /// None from a release before 0.5.
+    pub fn progress(&self) -> Option<Progress> {
+        self.progress
+    }
+
+    /// Why the peer cannot commit, if it has said so.
+    pub fn blocked(&self) -> Option<Blocked> {
+        self.progress?.blocked
     }
 
     /// The peer's own links.

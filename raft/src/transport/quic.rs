@@ -1,14 +1,15 @@
 //! The network of a node: QUIC connections, one stream per exchange.
 
 use std::collections::BTreeMap;
-use std::io::Read;
+use std::io::{Read, Seek, SeekFrom};
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
 use parking_lot::Mutex;
-use quinn::{ClientConfig, Connection, ConnectionError, Endpoint};
+use quinn::{ClientConfig, Connection, ConnectionError, Endpoint, SendStream};
 use quorate_storage::SnapshotFile;
 use rustls_pki_types::CertificateDer;
 use tokio::task::JoinHandle;
@@ -19,7 +20,7 @@ use super::distrust::Distrust;
 use super::tls;
 use crate::errors::StartError;
 use crate::node::Identity;
-use crate::ports::{CallError, Datagrams, Link, Network, Waiting};
+use crate::ports::{CallError, Datagrams, Link, Network, Pace, Waiting};
 use crate::previous_cluster::PreviousCluster;
 use crate::{limits, pki};
 
@@ -37,6 +38,27 @@ pub struct Quic {
     /// Where each member was last looked for. It connects to others from one of these addresses.
     members: Mutex<BTreeMap<u64, Vec<SocketAddr>>>,
     distrust: Arc<Distrust>,
+    pub streams: Streams,
+}
+
+/// The number of open streams.
+#[derive(Clone, Default)]
+pub struct Streams(Arc<AtomicUsize>);
+
+impl Streams {
+    /// Counts one stream until the result is dropped.
+    pub fn open(&self) -> OpenStream {
+        self.0.fetch_add(1, Ordering::Relaxed);
+        OpenStream(self.clone())
+    }
+}
+
+pub struct OpenStream(Streams);
+
+impl Drop for OpenStream {
+    fn drop(&mut self) {
+        self.0.0.fetch_sub(1, Ordering::Relaxed);
+    }
 }
 
 impl Quic {
@@ -61,6 +83,7 @@ impl Quic {
             identity,
             members: Mutex::default(),
             distrust: Arc::default(),
+            streams: Streams::default(),
         })
     }
 
@@ -78,7 +101,7 @@ fn canonical(address: SocketAddr) -> SocketAddr {
 
 #[async_trait::async_trait]
 impl Network for Quic {
-    async fn connect(&self, node: u64, address: &str) -> Result<Arc<dyn Link>, String> {
+    async fn connect(&self, node: u64, address: &str, pace: Pace) -> Result<Arc<dyn Link>, String> {
         let addresses = resolve(address).await?;
         let known = addresses.iter().copied().map(canonical).collect();
         self.members.lock().insert(node, known);
@@ -86,8 +109,9 @@ impl Network for Quic {
             return Err("this node's certificate has expired; see `quorate certificate --help`".into());
         }
         let name = tls::server_name(&self.identity, node);
-        let patience = Duration::from_millis(limits::CONNECT_TIMEOUT_MS);
-        let connected = dial(&self.endpoint, &self.client, &addresses, &name, patience).await;
+        let mut client = self.client.clone();
+        client.transport_config(Arc::new(tls::transport(pace)));
+        let connected = dial(&self.endpoint, &client, &addresses, &name, pace.connect_timeout()).await;
         if let Err(DialError::Failed(error)) = &connected {
             self.distrust.note(error);
         }
@@ -104,7 +128,7 @@ impl Network for Quic {
             guarding.await;
             drop(watch);
         });
-        Ok(Arc::new(QuicLink(connection, guard)))
+        Ok(Arc::new(QuicLink(connection, guard, self.streams.clone())))
     }
 
     fn certify(&self, identity: &Identity) -> Result<(), StartError> {
@@ -117,6 +141,10 @@ impl Network for Quic {
 
     fn meets_another_ca(&self) -> bool {
         self.distrust.is_recent()
+    }
+
+    fn open_streams(&self) -> usize {
+        self.streams.0.load(Ordering::Relaxed)
     }
 
     fn local_addr(&self) -> SocketAddr {
@@ -153,7 +181,7 @@ pub fn connection_id(connection: &Connection) -> u64 {
 }
 
 /// A connection and its guard.
-struct QuicLink(Connection, JoinHandle<()>);
+struct QuicLink(Connection, JoinHandle<()>, Streams);
 
 impl Drop for QuicLink {
     /// The guard would keep the connection open.
@@ -165,22 +193,32 @@ impl Drop for QuicLink {
 #[async_trait::async_trait]
 impl Link for QuicLink {
     async fn exchange(&self, mut request: Vec<Bytes>) -> Result<Bytes, CallError> {
+        let _open = self.2.open();
         let not_sent = |error: quinn::ConnectionError| CallError::NotSent(error.to_string());
-        let (mut send, mut receive) = self.0.open_bi().await.map_err(not_sent)?;
+        let (stream, mut receive) = self.0.open_bi().await.map_err(not_sent)?;
         let lost = |error: &dyn std::fmt::Display| CallError::Lost(error.to_string());
-        send.write_all_chunks(&mut request).await.map_err(|e| lost(&e))?;
-        let _ = send.finish();
+        let is_large = request.iter().map(Bytes::len).sum::<usize>() > limits::ABANDONED_BYTES;
+        let mut send = Sending {
+            stream,
+            resets: is_large,
+        };
+        send.stream.write_all_chunks(&mut request).await.map_err(|e| lost(&e))?;
+        let _ = send.stream.finish();
         let answer = receive.read_to_end(limits::MAX_FRAME_BYTES).await;
+        send.resets = false;
         answer.map(Bytes::from).map_err(|e| lost(&e))
     }
 
-    async fn exchange_with_file(&self, request: Bytes, file: &SnapshotFile) -> Result<Bytes, String> {
+    async fn exchange_with_file(&self, request: Bytes, file: &SnapshotFile, offset: u64) -> Result<Bytes, String> {
+        let _open = self.2.open();
         let words = |error: &dyn std::fmt::Display| error.to_string();
         let (mut send, mut receive) = self.0.open_bi().await.map_err(|e| words(&e))?;
         // Lowest priority, in case the two connections ever share a queue.
         let _ = send.set_priority(-1);
         send.write_chunk(request).await.map_err(|e| words(&e))?;
         let mut file = file.open_raw().map_err(|e| words(&e))?;
+        file.seek(SeekFrom::Start(offset)).map_err(|e| words(&e))?;
+        let patience = Duration::from_millis(limits::SNAPSHOT_ANSWER_MS);
         loop {
             let read = move || Ok((read_chunk(&mut file)?, file));
             let (chunk, rest) = Waiting::OnThreads.run(read).await.map_err(|e| words(&e))?;
@@ -188,10 +226,12 @@ impl Link for QuicLink {
             if chunk.is_empty() {
                 break;
             }
-            send.write_chunk(chunk).await.map_err(|e| words(&e))?;
+            let written = timeout(patience, send.write_chunk(chunk)).await;
+            written
+                .map_err(|_| "the node does not read the snapshot")?
+                .map_err(|e| words(&e))?;
         }
         let _ = send.finish();
-        let patience = Duration::from_millis(limits::SNAPSHOT_ANSWER_MS);
         match timeout(patience, receive.read_to_end(limits::MAX_FRAME_BYTES)).await {
             Ok(answer) => answer.map(Bytes::from).map_err(|e| words(&e)),
             Err(_) => Err("the snapshot was sent, but no answer came".to_owned()),
@@ -217,6 +257,20 @@ impl Link for QuicLink {
 
     fn close(&self) {
         self.0.close(0u32.into(), b"no longer needed");
+    }
+}
+
+/// A request on its way. QUIC would send all of it even after its caller has given up, in front of the next attempt.
+struct Sending {
+    stream: SendStream,
+    resets: bool,
+}
+
+impl Drop for Sending {
+    fn drop(&mut self) {
+        if self.resets {
+            let _ = self.stream.reset(0u32.into());
+        }
     }
 }
 

@@ -6,6 +6,7 @@
 //!
 //! Caveat: votes and the requests of the application need a working link.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -23,7 +24,7 @@ use crate::status::LinkState;
 
 /// Probes each peer that does not answer through a member that says that it reaches the peer. Never returns.
 pub async fn look_for_relays(peers: Arc<Peers>) {
-    let mut probes = JoinSet::new();
+    let (mut probes, mut probed) = (JoinSet::new(), BTreeMap::<u64, Instant>::new());
     loop {
         sleep(Duration::from_millis(limits::PROBE_MS)).await;
         while probes.try_join_next().is_some() {}
@@ -31,15 +32,20 @@ pub async fn look_for_relays(peers: Arc<Peers>) {
         if quorate_mutants::is_planted(quorate_mutants::Mutant::NoRelay) {
             continue;
         }
-        let answering = peers.answering();
+        let answering = peers.closely_answering();
+        probed.retain(|peer, at| peers.of(*peer, |heard| Some(at.elapsed() < heard.probe_pause())) == Some(true));
         let needs_relay = |peer: &u64| !answering.contains_key(peer) && peers.weight(*peer) != Weight::BetweenLearners;
         for target in peers.known().into_iter().filter(needs_relay) {
+            if probed.contains_key(&target) {
+                continue;
+            }
             let current = peers.of(target, Heard::relay);
             let detours = answering
                 .iter()
                 .filter_map(|(via, probe)| Some((detour(probe, target)?, *via)));
             // Changing the relay reorders the requests in flight, so a working one stays.
             if let Some((_, via)) = detours.min_by_key(|(length, via)| (Some(*via) != current, *length)) {
+                probed.insert(target, Instant::now());
                 probes.spawn(probe(peers.clone(), target, via));
             }
         }

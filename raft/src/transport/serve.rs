@@ -4,25 +4,30 @@
 //! been removed. A joining node needs no certificate, and gets no further than [`crate::join::server`]. Removal is
 //! checked again at each request, so that it also ends connections that were open when it was committed.
 
-use std::io;
 use std::iter;
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures_util::stream::{self, BoxStream, StreamExt, TryStreamExt};
 use quinn::{Connection, Endpoint, Incoming, RecvStream, SendStream};
 use quorate_storage::{LogId, Vote};
 use tokio::time::{Instant, timeout};
 
 use super::handshakes::PendingHandshakes;
-use super::quic::{self, Quic};
-use super::wire::{self, BadFrame, Change, ChangeDeclined, Declined, Request, Response};
+use super::incoming::{Source, Transfer};
+use super::quic::{self, Quic, Streams};
+use super::wire::{self, BadFrame, Change, ChangeDeclined, Declined, Request, Response, SnapshotPart};
 use super::{append, callers, probe, receive, relay, snapshot, tls};
 use crate::errors::ProposeError;
-use crate::ports::{Caller, Waiting};
+use crate::ports::{Caller, Pace};
 use crate::shared::Shared;
 use crate::status::Tally;
-use crate::{absence, barrier, campaign, history, join, leases, limits, membership, previous_cluster, replacement};
+use crate::{
+    absence, barrier, campaign, history, join, learned, leases, limits, membership, previous_cluster, replacement,
+};
+
+type AnyError = Box<dyn std::error::Error + Send + Sync>;
 
 /// Accepts connections until the endpoint is closed.
 pub async fn accept(endpoint: Endpoint, network: Arc<Quic>, shared: Arc<Shared>) {
@@ -48,8 +53,7 @@ pub async fn accept(endpoint: Endpoint, network: Arc<Quic>, shared: Arc<Shared>)
 async fn identify(incoming: Incoming, network: Arc<Quic>, shared: Arc<Shared>) {
     let from = incoming.remote_address();
     let Ok(connecting) = incoming.accept() else { return };
-    let patience = Duration::from_millis(limits::CONNECT_TIMEOUT_MS);
-    let connection = match timeout(patience, connecting).await {
+    let connection = match timeout(Pace::Slow.connect_timeout(), connecting).await {
         Ok(Ok(connection)) => connection,
         Ok(Err(error)) => {
             Tally::one(&shared.tally.refused_connections);
@@ -75,7 +79,7 @@ async fn identify(incoming: Incoming, network: Arc<Quic>, shared: Arc<Shared>) {
         Some(peer) => {
             tls::widen(&connection);
             tokio::spawn(network.credentials.clone().guard(connection.clone()));
-            tokio::spawn(answer_all(connection, peer, shared));
+            tokio::spawn(answer_all(connection, peer, network.streams.clone(), shared));
         }
         None => {
             Tally::one(&shared.tally.refused_connections);
@@ -91,7 +95,7 @@ async fn identify(incoming: Incoming, network: Arc<Quic>, shared: Arc<Shared>) {
     }
 }
 
-async fn answer_all(connection: Connection, peer: u64, shared: Arc<Shared>) {
+async fn answer_all(connection: Connection, peer: u64, streams: Streams, shared: Arc<Shared>) {
     let caller = Caller {
         node: peer,
         connection: quic::connection_id(&connection),
@@ -107,8 +111,9 @@ async fn answer_all(connection: Connection, peer: u64, shared: Arc<Shared>) {
             }
             continue;
         }
-        let shared = shared.clone();
+        let (shared, open) = (shared.clone(), streams.open());
         tokio::spawn(async move {
+            let _open = open;
             if let Err(error) = answer_one(send, receive, caller, &shared).await {
                 tracing::debug!(peer, %error, "could not answer a request");
             }
@@ -121,19 +126,22 @@ async fn answer_one(
     mut stream: RecvStream,
     caller: Caller,
     shared: &Arc<Shared>,
-) -> Result<(), Box<dyn std::error::Error + Send + Sync>> {
+) -> Result<(), AnyError> {
     let request = receive::head(&mut stream).await?;
     let (response, mut tail) = match request {
-        Request::Snapshot { vote, last } => (
-            Box::pin(take_snapshot(&mut stream, vote, last, shared)).await,
-            Vec::new(),
-        ),
+        Request::Snapshot { vote, last, part } => {
+            let pieces = stream::try_unfold(stream, |mut stream| async move {
+                Ok(receive::piece(&mut stream).await?.map(|piece| (piece, stream)))
+            });
+            Box::pin(take_snapshot(pieces.boxed(), vote, last, part, caller, shared)).await
+        }
         request => {
             let tail = receive::tail(&mut stream).await?;
             answer(request, tail, caller, shared).await
         }
     };
-    Ok(wire::send(&mut send, &response, &mut tail).await?)
+    let patience = Duration::from_millis(limits::STALLED_REQUEST_MS);
+    Ok(timeout(patience, wire::send(&mut send, &response, &mut tail)).await??)
 }
 
 /// Answers one whole frame with another; a simulated network delivers both.
@@ -143,7 +151,9 @@ async fn answer_one(
 pub async fn answer_frame(shared: &Arc<Shared>, caller: Caller, frame: &Bytes) -> Result<Vec<Bytes>, BadFrame> {
     let (request, tail) = wire::decode(frame)?;
     let (response, mut tail) = match request {
-        Request::Snapshot { vote, last } => (take_whole_snapshot(&tail, vote, last, shared).await, Vec::new()),
+        Request::Snapshot { vote, last, part } => {
+            take_snapshot(stream::iter([Ok(tail)]).boxed(), vote, last, part, caller, shared).await
+        }
         request => answer(request, tail, caller, shared).await,
     };
     Ok(wire::frame(&response, &mut tail))
@@ -196,7 +206,7 @@ async fn answer_rare(request: Request, tail: Bytes, caller: Caller, shared: &Arc
             Response::Successor(replacement::grant(shared, peer, &csr_der, &node).await)
         }
         Request::Probe if callers::is_clone(shared, caller) => Response::Cloned,
-        Request::Probe => return probe::answer(shared),
+        Request::Probe => return probe::answer(shared, peer),
         Request::Absences => return absence::tell(shared),
         Request::Acknowledged => {
             let known = shared.ledger.of(peer);
@@ -219,6 +229,15 @@ async fn answer_rare(request: Request, tail: Bytes, caller: Caller, shared: &Arc
         Request::Contradict { vote } => {
             history::note_contradiction(shared, vote);
             Response::Done
+        }
+        Request::Members { committed, newest } => learned::hear(shared, &committed, &newest),
+        Request::SnapshotOffset { last, len_bytes } => {
+            let source = Source {
+                sender: peer,
+                last,
+                len_bytes: Some(len_bytes),
+            };
+            Response::Offset(shared.partial.offset(source).await)
         }
         Request::Ask => return ask(shared, peer, tail).await,
         Request::Append(_) | Request::AppendNext(_) | Request::Propose { .. } | Request::Snapshot { .. } => {
@@ -269,52 +288,25 @@ async fn ask(shared: &Shared, peer: u64, request: Bytes) -> (Response, Vec<Bytes
     }
 }
 
-async fn take_snapshot(stream: &mut RecvStream, vote: Vote, last: Option<LogId>, shared: &Shared) -> Response {
-    if let Err(why) = history::check_leader(shared, vote, last.into_iter(), iter::empty()) {
-        return Response::Failed(why.to_owned());
-    }
-    match write_snapshot(stream, shared).await {
-        Ok(incoming) => install(incoming, vote, shared).await,
-        Err(problem) => Response::Failed(problem),
-    }
-}
-
-async fn write_snapshot(stream: &mut RecvStream, shared: &Shared) -> Result<quorate_storage::Incoming, String> {
-    let words = |error: &dyn std::fmt::Display| error.to_string();
-    let snapshots = shared.snapshots.clone();
-    let begin = move || snapshots.receive().map_err(io::Error::other);
-    let mut incoming = Waiting::OnThreads.run(begin).await.map_err(|e| words(&e))?;
-    while let Some(piece) = receive::piece(stream).await.map_err(|e| words(&e))? {
-        let write = move || {
-            incoming.write(&piece).map_err(io::Error::other)?;
-            Ok(incoming)
-        };
-        incoming = Waiting::OnThreads.run(write).await.map_err(|e| words(&e))?;
-    }
-    Ok(incoming)
-}
-
-async fn take_whole_snapshot(bytes: &[u8], vote: Vote, last: Option<LogId>, shared: &Shared) -> Response {
-    if let Err(why) = history::check_leader(shared, vote, last.into_iter(), iter::empty()) {
-        return Response::Failed(why.to_owned());
-    }
-    let written = shared.snapshots.receive().and_then(|mut incoming| {
-        incoming.write(bytes)?;
-        Ok(incoming)
-    });
-    match written {
-        Ok(incoming) => install(incoming, vote, shared).await,
-        Err(problem) => Response::Failed(problem.to_string()),
-    }
-}
-
-async fn install(incoming: quorate_storage::Incoming, vote: Vote, shared: &Shared) -> Response {
-    match snapshot::install(incoming, vote, shared).await {
-        Ok(vote) => {
-            shared.gate.note_leader();
-            Tally::one(&shared.tally.snapshots_received);
-            Response::Installed(vote)
+async fn take_snapshot(
+    mut pieces: BoxStream<'static, Result<Bytes, AnyError>>,
+    vote: Vote,
+    last: Option<LogId>,
+    part: Option<SnapshotPart>,
+    caller: Caller,
+    shared: &Shared,
+) -> (Response, Vec<Bytes>) {
+    let taking = async {
+        history::check_leader(shared, vote, last.into_iter(), iter::empty())?;
+        let mut transfer = Transfer::begin(shared, caller.node, last, part).await?;
+        while let Some(piece) = pieces.try_next().await? {
+            transfer.write(piece).await?;
         }
-        Err(problem) => Response::Failed(problem),
-    }
+        Ok(transfer.install(vote).await?)
+    };
+    let taken: Result<Response, AnyError> = taking.await;
+    (
+        taken.unwrap_or_else(|error| Response::Failed(error.to_string())),
+        Vec::new(),
+    )
 }

@@ -1,25 +1,22 @@
 //! Snapshot transfer: the file as it is, on its own connection.
 //!
-//! The receiver stores the data and verifies every checksum before it uses any of it. A broken transfer leaves nothing
-//! behind and starts again.
+//! The sender asks how much of the file the receiver has, and sends the rest ([`super::incoming`]).
 
-use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-use quorate_storage::{Incoming, SnapshotFile, Vote};
+use quorate_storage::{SnapshotFile, Vote};
 use tokio::time::{sleep, timeout};
 
 use super::path::Heard;
 use super::peers::Peers;
-use super::wire::{Request, Response};
+use super::wire::{Request, Response, SnapshotPart};
 use crate::history::Comparer;
 use crate::limits;
 use crate::shared::Shared;
-use crate::store::as_snapshot;
-use crate::types::{EngineLogId, engine_vote, stored_vote};
+use crate::types::EngineLogId;
 
-/// Sends a snapshot and waits until it is installed. Returns the receiver's vote.
+/// Sends a snapshot and waits for the receiver's answer.
 ///
 /// # Errors
 /// A description; the engine tries again.
@@ -29,15 +26,10 @@ pub async fn send(
     node: u64,
     vote: Vote,
     file: &SnapshotFile,
-) -> Result<Vote, String> {
-    let response = match peers.of(node, Heard::relay) {
-        None => send_directly(peers, comparer, node, vote, file).await?,
-        Some(relay) => ask_relay(peers, relay, node, vote, file.last().map_or(0, |last| last.index)).await?,
-    };
-    match response {
-        Response::Installed(vote) => Ok(vote),
-        Response::Failed(problem) => Err(problem),
-        other => Err(format!("unexpected answer {other:?}")),
+) -> Result<Response, String> {
+    match peers.of(node, Heard::relay) {
+        None => send_directly(peers, comparer, node, vote, file).await,
+        Some(relay) => ask_relay(peers, relay, node, vote, file.last().map_or(0, |last| last.index)).await,
     }
 }
 
@@ -54,8 +46,32 @@ async fn send_directly(
         return Err("the snapshot has entries of a later leader".to_owned());
     }
     comparer.check_receiver(peers, node, vote).await?;
-    tracing::info!(to = node, ?last, bytes = file.len_bytes(), "sending a snapshot");
-    peers.send_file(node, &Request::Snapshot { vote, last }, file).await
+    let (len_bytes, offset) = (file.len_bytes(), ask_offset(peers, node, file).await?);
+    tracing::info!(to = node, ?last, bytes = len_bytes, offset, "sending a snapshot");
+    let part = Some(SnapshotPart { offset, len_bytes });
+    peers
+        .send_file(node, &Request::Snapshot { vote, last, part }, file, offset)
+        .await
+}
+
+/// How many bytes of the file an earlier attempt has delivered.
+async fn ask_offset(peers: &Peers, node: u64, file: &SnapshotFile) -> Result<u64, String> {
+    if peers.of(node, |heard| heard.direct()?.progress()).is_none() {
+        return Ok(0);
+    }
+    let request = Request::SnapshotOffset {
+        last: file.last(),
+        len_bytes: file.len_bytes(),
+    };
+    let patience = peers.timers.reach(peers.round_trip(node)) + peers.pace(node).time_for(0);
+    match peers
+        .call(node, &request, &mut [], patience)
+        .await
+        .map_err(|error| error.to_string())?
+    {
+        (Response::Offset(offset), _) => Ok(offset),
+        (other, _) => Err(format!("unexpected answer {other:?}")),
+    }
 }
 
 /// Has a relay send its own snapshot: a snapshot holds only committed entries, so any node's will do.
@@ -99,22 +115,4 @@ async fn snapshot_reaching(shared: &Shared, index: u64) -> Option<Arc<SnapshotFi
         sleep(Duration::from_millis(limits::PROBE_MS)).await;
     }
     Some(shared.engine.get_snapshot().await.ok()??.snapshot)
-}
-
-/// Verifies a snapshot that was received in full, and has the engine install it. Returns this node's vote.
-///
-/// # Errors
-/// A description, for the sender's log.
-pub async fn install(incoming: Incoming, vote: Vote, shared: &Shared) -> Result<Vote, String> {
-    let file = shared
-        .waiting
-        .run(move || incoming.adopt().map_err(io::Error::other))
-        .await
-        .map_err(|e| e.to_string())?;
-    tracing::info!(last = ?file.last(), bytes = file.len_bytes(), "received a snapshot");
-    let snapshot = as_snapshot(file).map_err(|e| e.to_string())?;
-    let installed = shared.engine.install_full_snapshot(engine_vote(vote), snapshot).await;
-    installed
-        .map(|response| stored_vote(&response.vote))
-        .map_err(|e| e.to_string())
 }

@@ -10,11 +10,13 @@ use std::time::Duration;
 
 use quinn::crypto::rustls::{HandshakeData, QuicClientConfig, QuicServerConfig};
 use quinn::{ClientConfig, Connection, Endpoint, EndpointConfig, IdleTimeout, ServerConfig, TransportConfig, VarInt};
+use quinn_proto::HashedConnectionIdGenerator;
 use rustls::client::Resumption;
 use rustls::crypto::CryptoProvider;
 
 use super::congestion::CubicWithFloor;
 use super::credentials::Credentials;
+use super::pace::Pace;
 use crate::errors::StartError;
 use crate::node::Identity;
 use crate::{limits, pki};
@@ -45,7 +47,15 @@ pub fn endpoint(
     identity: &Identity,
     credentials: &Arc<Credentials>,
 ) -> Result<Endpoint, StartError> {
-    let mut config = EndpointConfig::new(Arc::new(reset_key(identity)));
+    let reset_key = derive(identity, "quorate stateless reset");
+    let mut config = EndpointConfig::new(Arc::new(ring::hmac::Key::new(
+        ring::hmac::HMAC_SHA256,
+        reset_key.as_ref(),
+    )));
+    // quinn resets only a connection whose id it recognises as one of its own.
+    let id_key = derive(identity, "quorate connection ids");
+    let id_key = u64::from_le_bytes(*id_key.as_ref().first_chunk().expect("invariant: a tag has 32 bytes"));
+    config.cid_generator(move || Box::new(HashedConnectionIdGenerator::from_key(id_key)));
     config.grease_quic_bit(false);
     open(listen, config, Some(server_config(credentials)?))
 }
@@ -67,12 +77,11 @@ fn open(listen: SocketAddr, config: EndpointConfig, server: Option<ServerConfig>
     })
 }
 
-/// The key that lets a restarted node tell its peers at once that their old connections are dead. It is derived, so
+/// A key that lets a restarted node tell its peers at once that their old connections are dead. It is derived, so
 /// that it is the same after a restart and need not be stored.
-fn reset_key(identity: &Identity) -> ring::hmac::Key {
+fn derive(identity: &Identity, purpose: &str) -> ring::hmac::Tag {
     let secret = ring::hmac::Key::new(ring::hmac::HMAC_SHA256, &identity.private_key_der);
-    let derived = ring::hmac::sign(&secret, b"quorate stateless reset");
-    ring::hmac::Key::new(ring::hmac::HMAC_SHA256, derived.as_ref())
+    ring::hmac::sign(&secret, purpose.as_bytes())
 }
 
 fn server_config(credentials: &Arc<Credentials>) -> Result<ServerConfig, StartError> {
@@ -84,7 +93,13 @@ fn server_config(credentials: &Arc<Credentials>) -> Result<ServerConfig, StartEr
     tls.alpn_protocols = [PEER_ALPN].into_iter().chain(JOIN_ALPNS).map(<[u8]>::to_vec).collect();
     tls.send_tls13_tickets = 0;
     let mut config = ServerConfig::with_crypto(Arc::new(QuicServerConfig::try_from(tls).map_err(unusable)?));
-    config.transport_config(transport(limits::STRANGER_WINDOW_BYTES));
+    // The caller chooses the pace: the shorter idle timeout of the two counts, and the caller sends the keep-alives.
+    let mut transport = transport(Pace::Full);
+    transport
+        .receive_window(VarInt::from_u32(limits::STRANGER_WINDOW_BYTES))
+        .max_idle_timeout(Some(idle_timeout(Pace::Rare)))
+        .keep_alive_interval(None);
+    config.transport_config(Arc::new(transport));
     config.migration(false);
     config.max_incoming(limits::MAX_PENDING_CONNECTIONS);
     config.incoming_buffer_size(limits::MAX_PENDING_BYTES);
@@ -119,7 +134,7 @@ pub fn client_config(credentials: &Arc<Credentials>) -> Result<ClientConfig, Sta
 /// When TLS lacks the cipher that QUIC starts with.
 pub fn quic_client(tls: rustls::ClientConfig) -> Result<ClientConfig, StartError> {
     let mut config = ClientConfig::new(Arc::new(QuicClientConfig::try_from(tls).map_err(unusable)?));
-    config.transport_config(transport(limits::CONNECTION_WINDOW_BYTES));
+    config.transport_config(Arc::new(transport(Pace::Full)));
     Ok(config)
 }
 
@@ -128,25 +143,37 @@ pub fn server_name(identity: &Identity, node_id: u64) -> String {
     pki::node_name(&identity.cluster_id, node_id)
 }
 
-fn transport(window_bytes: u32) -> Arc<TransportConfig> {
+/// The settings of an outgoing connection.
+pub fn transport(pace: Pace) -> TransportConfig {
     let mut config = TransportConfig::default();
-    let idle = IdleTimeout::try_from(Duration::from_millis(limits::IDLE_TIMEOUT_MS));
+    let is_paced = pace != Pace::Full;
+    let initial_rtt_ms = if is_paced {
+        limits::PACED_INITIAL_RTT_MS
+    } else {
+        limits::INITIAL_RTT_MS
+    };
     let mut acks = quinn::AckFrequencyConfig::default();
     acks.ack_eliciting_threshold(VarInt::from_u32(limits::UNACKNOWLEDGED_PACKETS));
     config
         .ack_frequency_config(Some(acks))
-        .max_idle_timeout(Some(idle.expect("invariant: the idle timeout is small")))
-        .keep_alive_interval(Some(Duration::from_millis(limits::KEEP_ALIVE_MS)))
-        .initial_rtt(Duration::from_millis(limits::INITIAL_RTT_MS))
+        .max_idle_timeout(Some(idle_timeout(pace)))
+        .keep_alive_interval(Some(pace.keep_alive()))
+        .initial_rtt(Duration::from_millis(initial_rtt_ms))
         .max_concurrent_bidi_streams(VarInt::from_u32(limits::MAX_STREAMS))
         .max_concurrent_uni_streams(VarInt::from_u32(0))
         .stream_receive_window(VarInt::from_u32(limits::STREAM_WINDOW_BYTES))
-        .receive_window(VarInt::from_u32(window_bytes))
+        .receive_window(VarInt::from_u32(limits::CONNECTION_WINDOW_BYTES))
         .datagram_receive_buffer_size(None)
         .packet_threshold(limits::REORDERED_PACKETS)
         .time_threshold(limits::REORDERED_ROUND_TRIPS)
-        .congestion_controller_factory(Arc::new(CubicWithFloor));
-    Arc::new(config)
+        .congestion_controller_factory(Arc::new(CubicWithFloor {
+            yields_to_loss: is_paced,
+        }));
+    config
+}
+
+fn idle_timeout(pace: Pace) -> IdleTimeout {
+    IdleTimeout::try_from(pace.idle_timeout()).expect("invariant: the idle timeout is small")
 }
 
 /// The error for an identity that TLS does not take.

@@ -48,6 +48,9 @@ pub enum Request {
         /// The last entry that it covers. Since 0.4.
         #[serde(deserialize_with = "if_told")]
         last: Option<LogId>,
+        /// Which part of which file the tail is. Since 0.5.
+        #[serde(deserialize_with = "if_told")]
+        part: Option<SnapshotPart>,
     },
     /// How long the receiver has missed the members that are down. Release 0.1 does not answer.
     Absences,
@@ -69,6 +72,18 @@ pub enum Request {
     AwaitHolders { index: u64 },
     /// Answer when this index is applied. Since 0.4.
     AwaitApplied { index: u64 },
+    /// The sender's last committed membership and its newest one, in their stored form. Since 0.5.
+    Members { committed: Vec<u8>, newest: Vec<u8> },
+    /// How many bytes of this snapshot the receiver has. Since 0.5.
+    SnapshotOffset { last: Option<LogId>, len_bytes: u64 },
+}
+
+/// The tail of a [`Request::Snapshot`] is the rest of a file.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct SnapshotPart {
+    pub offset: u64,
+    /// Of the whole file.
+    pub len_bytes: u64,
 }
 
 impl Request {
@@ -179,6 +194,8 @@ pub enum Response {
     NotRelayed,
     /// Another process answers at the sender's address in the membership, so the sender has to stop.
     Cloned,
+    /// The answer to [`Request::SnapshotOffset`].
+    Offset(u64),
 }
 
 /// For the last fields of a head, which earlier releases do not send.

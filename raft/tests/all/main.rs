@@ -7,6 +7,7 @@ mod cluster;
 mod common;
 mod former;
 mod join;
+mod lines;
 mod measurements;
 mod replacement;
 mod strangers;

@@ -216,3 +216,24 @@ fn a_new_leader_survives_getting_its_own_commands_back_from_its_predecessor() {
     assert_eq!(scenario.leader().0, successor);
     assert!(scenario.can_write(successor));
 }
+
+#[test]
+fn a_flood_of_commands_does_not_make_any_node_unable_to_commit() {
+    let mut scenario = Scenario::of(3);
+    let user = scenario.users[0];
+    for _ in 0..8_000 {
+        // Disks that take 200 ms for each flush fall ever further behind.
+        let now_ms = scenario.world.now_ms();
+        for host in scenario.world.hosts.iter().filter(|_| now_ms.is_multiple_of(200)) {
+            host.disk.stall_until(now_ms + 199);
+        }
+        for node in 1..=3 {
+            scenario.world.spawn(node, |parts| async move {
+                drop(parts.admin.users.enable_user(ROOT, user, None).await)
+            });
+        }
+        scenario.pass(1);
+        assert!(scenario.world.statuses().all(|status| status.blocked.is_empty()));
+    }
+    assert!(scenario.world.statuses().any(|status| status.queued_commands > 0));
+}

@@ -192,3 +192,41 @@ fn only_a_healthy_replica_is_promoted_and_no_demotion_stops_logins() {
     assert_eq!(scenario.roles(), (vec![1, 2, 4], vec![3]));
     assert!(scenario.can_write(3));
 }
+
+#[test]
+fn a_replica_with_a_full_disk_is_sent_no_entries_until_it_has_space() {
+    let mut scenario = Scenario::with_replicas(1);
+    let requested = |scenario: &mut Scenario| {
+        let before = scenario.world.net.counts().request_bytes;
+        scenario.pass(10_000);
+        scenario.world.net.counts().request_bytes - before
+    };
+    let idle = requested(&mut scenario);
+    scenario.world.host(4, |host| host.disk.set_short(true));
+    scenario.pass(1_000);
+    scenario.six_logins_ms(1);
+    scenario.pass(3_000);
+    assert!(scenario.status(4).last_log < scenario.status(1).last_log);
+    assert!(requested(&mut scenario) < idle + idle / 10);
+
+    scenario.world.host(4, |host| host.disk.set_short(false));
+    scenario.pass(4_000);
+    assert_eq!(scenario.status(4).applied, scenario.status(1).applied);
+}
+
+#[test]
+fn the_voters_report_a_restarted_replica_that_reaches_too_few_of_them() {
+    let mut scenario = Scenario::with_replicas(1);
+    let ((leader, _), reached) = (scenario.leader(), scenario.followers()[0]);
+    for voter in VOTERS.into_iter().filter(|voter| *voter != reached) {
+        scenario.cut(4, voter, true);
+    }
+    scenario.world.restart_id(4);
+    scenario.pass(60_000);
+    for node in [4, reached, leader] {
+        assert_eq!(
+            scenario.status(node).blocked,
+            [(4, quorate_raft::Blocked::Asking)].into()
+        );
+    }
+}

@@ -141,6 +141,10 @@ impl Admission for Admissions {
         self.published.state().is_replica(NodeId(node_id))
     }
 
+    fn is_paced(&self, node_id: u64) -> bool {
+        self.published.state().is_paced(NodeId(node_id))
+    }
+
     fn is_name_of_another(&self, node_id: u64, name: &str) -> bool {
         let state = self.published.state();
         let named = || state.nodes().filter(|node| *node.name == *name);

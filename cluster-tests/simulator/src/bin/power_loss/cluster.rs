@@ -158,7 +158,12 @@ struct LocalLink {
 
 #[async_trait::async_trait]
 impl Network for LocalNetwork {
-    async fn connect(&self, node: u64, _address: &str) -> Result<Arc<dyn Link>, String> {
+    async fn connect(
+        &self,
+        node: u64,
+        _address: &str,
+        _pace: quorate_raft::ports::Pace,
+    ) -> Result<Arc<dyn Link>, String> {
         match self.registry.lock().contains_key(&node) {
             true => Ok(Arc::new(LocalLink {
                 from: self.id,
@@ -195,9 +200,11 @@ impl Link for LocalLink {
             .ok_or_else(|| CallError::Lost("no frame".to_owned()))
     }
 
-    async fn exchange_with_file(&self, request: Bytes, file: &SnapshotFile) -> Result<Bytes, String> {
+    async fn exchange_with_file(&self, request: Bytes, file: &SnapshotFile, offset: u64) -> Result<Bytes, String> {
         let bytes = fs::read(file.path()).map_err(|error| error.to_string())?;
-        let answer = self.exchange(vec![request, Bytes::from(bytes)]).await;
+        let answer = self
+            .exchange(vec![request, Bytes::from(bytes).slice(offset as usize..)])
+            .await;
         answer.map_err(|error| error.to_string())
     }
 

@@ -450,6 +450,11 @@ impl State {
         self.node(id).is_some_and(|node| node.replica)
     }
 
+    /// Whether this node is a replica that gets few heartbeats and probes. Before level 5, it may expect more.
+    pub fn is_paced(&self, id: NodeId) -> bool {
+        self.is_replica(id) && self.level >= Level::FIFTH
+    }
+
     /// Admitted nodes in the order of their numbers; removed ones are not among them.
     pub fn nodes(&self) -> impl Iterator<Item = &Arc<Node>> + '_ {
         self.nodes.values()

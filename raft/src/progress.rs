@@ -1,0 +1,198 @@
+//! Whether this node can commit, and why not. Being connected does not show that.
+//!
+//! A leader can commit if a quorum answers it, and its entries do not wait. Any other node can if the leader answers
+//! its probes, says that it can commit, and delivers what it has committed. Probes bypass every queue of commands, and
+//! only a few entries are in flight at a time, so no flood of logins changes the result.
+//!
+//! Full or stalled disks are reported on their own ([`crate::disk`]), and do not count here.
+
+use std::time::Duration;
+
+use openraft::ServerState;
+use parking_lot::Mutex;
+use quorate_pacing::Backoff;
+use quorate_storage::LogId;
+use serde::{Deserialize, Serialize};
+use tokio::time::Instant;
+
+use crate::limits;
+use crate::shared::Shared;
+use crate::standing::is_quorum;
+use crate::status::Standing;
+
+/// Why a node cannot commit. Probes carry it, so new variants come last.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Blocked {
+    /// It has restarted, and too few voters have told it what it had acknowledged.
+    Asking,
+    /// Its history conflicts with the leader's.
+    InConflict,
+    /// It hears no leader, or leads without a quorum.
+    NoLeader,
+    /// It reaches members that have a leader, but none of them reaches it.
+    NotCalled,
+    /// It hears the leader, but its own requests get no answer in time.
+    NoAnswer,
+    /// Committed entries do not arrive in time.
+    Behind,
+    /// The leader's entries do not reach a majority in time.
+    LeaderStalled,
+}
+
+/// The entry that this node waits for, and since when: a leader for its commit, any other node for its arrival.
+pub struct Awaited(Mutex<(Option<LogId>, Instant)>);
+
+impl Default for Awaited {
+    fn default() -> Self {
+        Self(Mutex::new((None, Instant::now())))
+    }
+}
+
+impl Awaited {
+    fn age(&self) -> Duration {
+        self.0.lock().1.elapsed()
+    }
+}
+
+/// Why this node cannot commit now.
+pub fn blocked(shared: &Shared) -> Option<Blocked> {
+    match shared.gate.standing() {
+        Standing::InConflict => return Some(Blocked::InConflict),
+        Standing::Asking => return Some(Blocked::Asking),
+        Standing::Full | Standing::Behind { .. } | Standing::Alone => {}
+    }
+    let disk = shared.disk.standing();
+    let leader = match shared.leader() {
+        _ if disk.majority_short => return None,
+        Some(leader) if leader == shared.id && is_stalled(shared) => return Some(Blocked::LeaderStalled),
+        Some(leader) if is_led(shared) => leader,
+        _ if is_not_called(shared) => return Some(Blocked::NotCalled),
+        _ => return Some(Blocked::NoLeader),
+    };
+    if leader == shared.id {
+        return None;
+    }
+    let patience = patience(shared.peers.round_trip(leader));
+    let told = shared.peers.of(leader, |heard| {
+        let probe = heard
+            .latest()
+            .filter(|probe| probe.age() < patience + heard.probe_pause())?;
+        Some(probe.blocked())
+    });
+    match told {
+        None => Some(Blocked::NoAnswer),
+        Some(Some(Blocked::LeaderStalled)) => Some(Blocked::LeaderStalled),
+        Some(_) => (shared.awaited.age() > patience && disk.in_order()).then_some(Blocked::Behind),
+    }
+}
+
+/// Whether this node hears a leader, or leads and hears a quorum.
+pub fn is_led(shared: &Shared) -> bool {
+    let is_fresh = |age| age <= Duration::from_millis(limits::QUORUM_FRESH_MS);
+    match shared.metrics(|metrics| metrics.state) {
+        ServerState::Leader => !shared.gate.is_out_of_touch() && shared.acknowledged_ago().is_none_or(is_fresh),
+        ServerState::Follower | ServerState::Learner => shared.leader().is_some(),
+        ServerState::Candidate | ServerState::Shutdown => false,
+    }
+}
+
+/// On the leader: whether an entry has waited too long for a read that relies on a recent confirmation. A quorum may
+/// still answer heartbeats meanwhile, for example while a follower receives a snapshot.
+pub fn is_stuck(shared: &Shared) -> bool {
+    shared.awaited.age() > Duration::from_millis(limits::RECENTLY_CONFIRMED_MS) + shared.peers.farthest()
+}
+
+/// On the leader: whether a quorum answers, or did until this node fell silent, but commits nothing.
+fn is_stalled(shared: &Shared) -> bool {
+    shared.awaited.age() > patience(shared.peers.farthest()) && shared.gate.standing() != Standing::Alone
+}
+
+fn patience(round_trip: Duration) -> Duration {
+    Duration::from_millis(limits::PROGRESS_MS) + 2 * round_trip
+}
+
+fn is_not_called(shared: &Shared) -> bool {
+    let names_a_leader = shared.peers.each(|heard| heard.answering()?.leader);
+    let pause = Duration::from_millis(limits::PACED_PROBE_MS + limits::DOWN_AFTER_MS);
+    !names_a_leader.is_empty() && !shared.callers.has_any_within(pause)
+}
+
+/// What [`crate::standing::watch`] remembers between two looks at the progress.
+#[derive(Default)]
+pub struct Observer {
+    has_led: bool,
+    /// Since when this node has been unable to commit, and the reason that was logged.
+    blocked: Option<(Instant, Option<Blocked>)>,
+    /// The end of a stalled leader's last silence, and the pause that follows it.
+    yielded: Option<(Instant, Duration)>,
+}
+
+impl Observer {
+    /// Notes what has arrived or was committed, and logs a lasting change.
+    pub fn look(&mut self, shared: &Shared) {
+        let leads = shared.leads();
+        let has_changed = std::mem::replace(&mut self.has_led, leads) != leads;
+        let (reached, next) = match shared.leader() {
+            _ if leads => (shared.committed(), shared.log.last()),
+            leader => {
+                let committed = leader.and_then(|leader| shared.peers.of(leader, |it| it.latest()?.committed));
+                (shared.log.last(), committed)
+            }
+        };
+        {
+            let mut awaited = shared.awaited.0.lock();
+            if reached >= awaited.0 || next.is_none() || has_changed {
+                *awaited = (next, Instant::now());
+            }
+        }
+        self.log(blocked(shared));
+    }
+
+    fn log(&mut self, blocked: Option<Blocked>) {
+        let Some(why) = blocked else {
+            if let Some((_, Some(_))) = self.blocked.take() {
+                tracing::info!("this node can commit again");
+            }
+            return;
+        };
+        let (since, logged) = self.blocked.get_or_insert((Instant::now(), None));
+        if since.elapsed() >= Duration::from_millis(limits::BLOCKED_LOG_MS) && logged.replace(why) != Some(why) {
+            tracing::warn!(?why, "this node cannot commit; see `quorate doctor`");
+            *since = Instant::now();
+        }
+    }
+
+    /// Whether this leader should keep silent, so that the others elect another. On a bad link, enough heartbeats get
+    /// through to prevent an election, but too few entries to commit, or to hand over.
+    pub fn yields(&mut self, shared: &Shared) -> bool {
+        #[cfg(feature = "mutants")]
+        if quorate_mutants::is_planted(quorate_mutants::Mutant::StalledLeaderStays) {
+            return false;
+        }
+        let now = Instant::now();
+        let [first, longest] = [limits::YIELD_PAUSE_MS, limits::YIELD_PAUSE_MAX_MS].map(Duration::from_millis);
+        self.yielded
+            .take_if(|(until, pause)| !shared.leads() || now > *until + *pause + longest);
+        let is_due = self.yielded.is_none_or(|(until, pause)| now >= until + pause);
+        if is_due && shared.leads() && blocked(shared) == Some(Blocked::LeaderStalled) && could_be_replaced(shared) {
+            tracing::warn!("this leader's entries do not reach a majority; letting the other voters elect another");
+            let pause = self
+                .yielded
+                .map_or(first, |(_, pause)| Backoff::new(first, longest).after(pause));
+            // One lease to run out, one for better nodes to have their turn, and one for the election.
+            self.yielded = Some((now + 3 * shared.lease(), pause));
+        }
+        self.yielded.is_some_and(|(until, _)| now < until)
+    }
+}
+
+fn could_be_replaced(shared: &Shared) -> bool {
+    let is_recent = |age| age < Duration::from_millis(limits::YIELD_HEARD_MS);
+    let others = shared.peers.each(|heard| {
+        heard
+            .latest()
+            .filter(|it| is_recent(it.age()) && it.disk_in_order)
+            .map(drop)
+    });
+    is_quorum(&shared.membership(), &others.into_keys().collect())
+}
