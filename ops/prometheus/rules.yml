@@ -30,7 +30,7 @@ groups:
 
       # A leader that has lost its followers still names itself. Nodes before 0.3 have only the first gauge.
       - alert: QuorateNoLeader
-        expr: (quorate_raft_leader == 0 or quorate_quorum == 0) unless on (job, instance) quorate_replica == 1
+        expr: (quorate_raft_leader == 0 or quorate_quorum == 0 or quorate_can_commit == 0) unless on (job, instance) quorate_replica == 1
         for: 15s
         labels: {severity: critical}
         annotations:
@@ -49,7 +49,7 @@ groups:
           manual: "{{ $externalLabels.quorate_console }}/manual/operate/monitoring#node-and-readiness"
 
       - alert: QuorateReplicaCutOff
-        expr: quorate_quorum == 0 and on (job, instance) quorate_replica == 1
+        expr: (quorate_quorum == 0 or quorate_can_commit == 0) and on (job, instance) quorate_replica == 1
         for: 1m
         labels: {severity: warning}
         annotations:

@@ -8,8 +8,8 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use quorate_app::nodes::Peers;
 use quorate_app::{
-    ClockStatus, ClusterStatus, DeadlineExceeded, DiskStatus, LinkState, Member, MemberKind, NetworkStatus, NodeLink,
-    ProposalCounts, ProposeError, Proposed, Replica, Role,
+    Blocked, ClockStatus, ClusterStatus, DeadlineExceeded, DiskStatus, LinkState, Member, MemberKind, NetworkStatus,
+    NodeLink, ProposalCounts, ProposeError, Proposed, Replica, Role,
 };
 use quorate_core::{Command, Level, NodeId, Outcome, Refusal, Release, State};
 use quorate_raft::{BarrierError, Raft, RaftStatus};
@@ -283,6 +283,23 @@ fn network_of(status: &RaftStatus) -> NetworkStatus {
             .collect(),
         cloned: status.cloned.iter().copied().map(NodeId).collect(),
         in_conflict: status.in_conflict.iter().copied().map(NodeId).collect(),
+        blocked: status
+            .blocked
+            .iter()
+            .map(|(id, why)| (NodeId(*id), blocked_of(*why)))
+            .collect(),
+    }
+}
+
+fn blocked_of(why: quorate_raft::Blocked) -> Blocked {
+    match why {
+        quorate_raft::Blocked::Asking => Blocked::Asking,
+        quorate_raft::Blocked::InConflict => Blocked::InConflict,
+        quorate_raft::Blocked::NoLeader => Blocked::NoLeader,
+        quorate_raft::Blocked::NotCalled => Blocked::NotCalled,
+        quorate_raft::Blocked::NoAnswer => Blocked::NoAnswer,
+        quorate_raft::Blocked::Behind => Blocked::Behind,
+        quorate_raft::Blocked::LeaderStalled => Blocked::LeaderStalled,
     }
 }
 

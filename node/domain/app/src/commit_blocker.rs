@@ -11,7 +11,7 @@ pub enum CommitBlocker {
     /// This node has space, but too few of the voters do.
     #[error("the disks of too many other nodes are full")]
     OtherDisksFull,
-    /// This node reaches no quorum.
+    /// This node reaches no quorum, or not well enough to commit.
     #[error("this node reaches no quorum")]
     NoQuorum,
 }
@@ -23,7 +23,7 @@ impl CommitBlocker {
         let causes = [
             (status.disk.short, Self::DiskFull),
             (status.disk.majority_short, Self::OtherDisksFull),
-            (!status.has_quorum, Self::NoQuorum),
+            (!status.can_commit(), Self::NoQuorum),
         ];
         causes.into_iter().find_map(|(holds, cause)| holds.then_some(cause))
     }

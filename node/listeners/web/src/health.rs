@@ -3,7 +3,7 @@
 //!
 //! `/livez` reports that the process responds. `/readyz` reports whether this node can verify a login now: it asks a
 //! quorum for the commit index and waits until the local state has reached it (a linearizable read), within
-//! [`limits::READY`]. With `?verbose` it lists each check. `/servez` also succeeds while this node serves some clients
+//! [`limits::READY`]. The node's continuous check of its progress must pass too. With `?verbose` it lists each check. `/servez` also succeeds while this node serves some clients
 //! in isolation.
 
 use axum::extract::{RawQuery, State};
@@ -70,7 +70,7 @@ pub(crate) async fn servez(State(site): State<Site>, Extension(peer): Extension<
 pub(crate) async fn is_ready(site: &Site) -> bool {
     // As on the socket, because a scrape is no promise to a balancer.
     let peer = Peer::Unix { uid: 0 };
-    site.replica.status().has_quorum && checks_for(site, peer).await.iter().all(|check| check.ok)
+    site.replica.status().can_commit() && checks_for(site, peer).await.iter().all(|check| check.ok)
 }
 
 async fn checks_for(site: &Site, peer: Peer) -> Vec<Check> {
@@ -172,20 +172,23 @@ fn finding(name: &str, ok: bool, detail: impl Into<String>) -> Check {
 
 async fn quorum(site: &Site) -> Check {
     let since = Instant::now();
-    let (ok, detail) = match site
+    let confirmed = site
         .replica
         .barrier(since + limits::READY.max(4 * site.replica.round_trip()))
-        .await
-    {
-        Ok(index) => (
+        .await;
+    let (ok, detail) = match (confirmed, site.replica.status().blocked()) {
+        // One small request can get through a link on which logins fail.
+        (Ok(_), Some(why)) => (false, format!("this node cannot commit: {}", why.message())),
+        (Ok(index), None) => (
             true,
             format!("a quorum confirmed index {index}, which this node has applied"),
         ),
         // The check of the disk fails, and names the cause.
-        Err(ProposeError::DiskFull | ProposeError::Behind { disk_full: true }) => {
+        (Err(ProposeError::DiskFull | ProposeError::Behind { disk_full: true }), _) => {
             (true, "a majority of the voters answer".to_owned())
         }
-        Err(error) => (false, error.to_string()),
+        (Err(error), Some(why)) => (false, format!("{error}; {}", why.message())),
+        (Err(error), None) => (false, error.to_string()),
     };
     Check {
         took_ms: u64::try_from(since.elapsed().as_millis()).unwrap_or(u64::MAX),

@@ -70,6 +70,9 @@ pub struct ClusterStatus {
     /// Nodes of which a copy has contacted the responding node within the last hour. The copy was told to stop.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub cloned_nodes: Vec<u64>,
+    /// Nodes that run but cannot commit, and so answer no logins except in isolation. It includes the responding node.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub blocked_nodes: Vec<BlockedNode>,
     /// Nodes that have applied entries that the leader's log contradicts. They take no part in the cluster.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub nodes_in_conflict: Vec<u64>,
@@ -84,6 +87,25 @@ pub struct ClusterStatus {
     /// Other nodes that have lost contact with the cluster, and may be serving in isolation.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub possibly_isolated: Vec<IsolatedNode>,
+}
+
+/// A node that cannot commit.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct BlockedNode {
+    pub id: u64,
+    /// `asking`, `in_conflict`, `no_leader`, `not_called`, `no_answer`, `behind` or `leader_stalled`.
+    pub reason: String,
+    /// The same in words.
+    pub reason_text: String,
+}
+
+impl ClusterStatus {
+    /// Why this member cannot commit, if it has said so.
+    #[must_use]
+    pub fn blocked(&self, node: u64) -> Option<&BlockedNode> {
+        self.blocked_nodes.iter().find(|it| it.id == node)
+    }
 }
 
 /// The link between two nodes.

@@ -114,7 +114,7 @@ pub use client_options::{
 };
 pub use clients::{Client, ClientSettings, DeviceProblem, Modes, RotateSecret, ShownClient, TrustedNetwork, Waives};
 pub use cluster::{
-    AdmittedNode, AuditExtent, ClusterStatus, LinkCondition, LinkStatus, NodeRole, NodeStatus, TimeAhead,
+    AdmittedNode, AuditExtent, BlockedNode, ClusterStatus, LinkCondition, LinkStatus, NodeRole, NodeStatus, TimeAhead,
     UNCONFIRMED_HEADER,
 };
 pub use cluster_settings::{

@@ -51,6 +51,7 @@ pub const FLUSH_SPEED: Check = Check("flush speed", Help::at("docs/guide/operate
 pub const HTTPS_PORT: Check = Check("HTTPS port", Help::at("docs/guide/operate/monitoring.md#ports"));
 pub const ISOLATION: Check = Check("isolation", Help::at("docs/guide/operate/monitoring.md#isolation"));
 pub const LINK: Check = Check("link", Help::at("docs/guide/install/sites.md#a-broken-link"));
+pub const PROGRESS: Check = Check("progress", Help::at("docs/guide/install/sites.md#a-node-cannot-commit"));
 pub const LOCAL_READS: Check = Check("local reads", Help::at("docs/guide/install/sites.md#local-reads"));
 pub const MEMBER: Check = Check("member", Help::at("docs/guide/operate/runbooks/dead-node.md"));
 pub const MEMBERSHIP: Check = Check(

@@ -14,7 +14,7 @@ use super::finding::{Finding, bad, good, warning};
 use crate::cli::limits;
 
 pub fn check(view: &View, now_ms: u64) -> Vec<Finding> {
-    let mut findings = vec![cluster(&view.status)];
+    let mut findings = vec![super::progress::own(&view.status).unwrap_or_else(|| cluster(&view.status))];
     findings.extend(resilience(view));
     findings.extend(incomplete_changes(&view.status));
     findings.extend(super::links::check(&view.status));
@@ -30,7 +30,7 @@ pub fn check(view: &View, now_ms: u64) -> Vec<Finding> {
         .any(|(node, _)| node.id == view.status.node && is_replica(node));
     let is_checked = |node: &NodeStatus| node.id != view.status.node && !(is_at_replica && is_replica(node));
     for (node, report) in view.nodes().filter(|(node, _)| is_checked(node)) {
-        findings.push(member(node, report, now_ms));
+        findings.push(super::progress::of_member(&view.status, node).unwrap_or_else(|| member(node, report, now_ms)));
     }
     if let Some((node, Some(own))) = view.nodes().find(|(node, _)| node.id == view.status.node) {
         findings.extend(own.certificates.iter().map(|one| certificate(one, now_ms)));

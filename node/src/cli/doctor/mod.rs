@@ -12,6 +12,7 @@ mod members;
 mod network;
 mod other_node;
 mod plain_keys;
+mod progress;
 mod settings;
 mod tls_profiles;
 mod weakest;

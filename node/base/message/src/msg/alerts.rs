@@ -63,4 +63,12 @@ messages! {
     add_or_remove(missing, present) = "add {missing}, or remove {present}";
     syslog_server_name_invalid(name) = "\"{name}\" is not a valid name for a certificate";
     write_name_or_address() = "write a DNS name or an IP address";
+    alert_member_blocked(name, reason: Message) = "the node {name} answers, but cannot commit: {reason}";
+    blocked_asking() = "it has restarted, and waits until a majority of the voters answer it";
+    blocked_in_conflict() = "its data conflicts with the leader's";
+    blocked_no_leader() = "it reaches no leader that has a majority";
+    blocked_not_called() = "it reaches the voters, but they cannot connect to it";
+    blocked_no_answer() = "its requests to the leader get no answer in time";
+    blocked_behind() = "the leader's entries do not reach it in time";
+    blocked_leader_stalled() = "the leader's entries do not reach a majority in time";
 }

@@ -65,6 +65,11 @@ fn lines(rule: RuleKind, subject: &str) -> [&'static str; 3] {
             "Replica {name} is still unreachable",
             "Resolved: Replica {name} was unreachable",
         ],
+        RuleKind::MemberBlocked => [
+            "Node {name} cannot commit",
+            "Node {name} still cannot commit",
+            "Resolved: Node {name} could not commit",
+        ],
         RuleKind::BackupFailed => [
             "A backup failed",
             "Backups are still failing",

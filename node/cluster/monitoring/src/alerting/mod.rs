@@ -310,12 +310,14 @@ impl Watch {
         certificates.extend(self.stored.facts(&self.deps.process, now_ms));
         certificates.extend(self.tls.facts(&self.deps.process.replica.state(), now_ms));
         let outside = self.outside_facts();
-        let quorum = match !status.has_quorum && self.deps.process.isolator.is_serving() {
+        let seen = self.deps.process.replica.status();
+        let quorum = match !seen.can_commit() && self.deps.process.isolator.is_serving() {
             true => isolation::quorum_lost(),
-            false => quorum(&status),
+            false => quorum(&seen),
         };
         let own = [quorum, clock(&status), conflicts(&status)];
-        let members = members(&status, &self.deps.process.replica.state());
+        let mut members = members(&status, &self.deps.process.replica.state());
+        members.extend(notice::blocked_members(&seen));
         self.observe_isolation(now_ms);
         if let Some(former) = &self.deps.former {
             let names = former.recent_callers();

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use quorate_alerts::Fact;
 use quorate_app::limits::NODE_CERTIFICATE_OVERDUE_MS;
 use quorate_app::{ArchiveStatus, AuditGrowth, CertificateOwner, RiskClass};
+use quorate_app::{Blocked, ClusterStatus, Member, MemberKind};
 use quorate_core::audit::{AuditRecord, ChangeKind, Entry, LoginEntry};
 use quorate_core::{State, Verdict, risk::RiskLevel};
 use quorate_member::identity::OWN_PURPOSE;
@@ -18,11 +19,32 @@ use crate::report::Process;
 /// How often certificate files are read again, in ms. Once an hour is enough: warnings come days ahead.
 const REREAD_INTERVAL_MS: u64 = 3_600_000;
 
-/// Whether this node reaches a quorum, as far as it can tell without a round trip.
-pub fn quorum(status: &RaftStatus) -> Fact {
+/// Whether this node reaches a quorum well enough to commit.
+pub fn quorum(status: &ClusterStatus) -> Fact {
     Fact::Quorum {
-        held: status.has_quorum,
+        held: status.can_commit(),
     }
+}
+
+/// The other members that cannot commit. Only a voter that can commit itself tells, as for [`members`].
+pub fn blocked_members(status: &ClusterStatus) -> Option<Fact> {
+    let is_replica = |it: &Member| it.id == status.node && it.kind == MemberKind::Replica;
+    // A conflict has a rule of its own.
+    let reason = |it: &Member| {
+        status
+            .network
+            .blocked
+            .get(&it.id)
+            .filter(|why| **why != Blocked::InConflict)
+    };
+    let blocked = status
+        .members
+        .iter()
+        .filter_map(|it| Some((it.name.clone(), reason(it)?.message())));
+    let tells = status.can_commit() && !status.members.iter().any(is_replica);
+    tells.then(|| Fact::BlockedMembers {
+        blocked: blocked.collect(),
+    })
 }
 
 /// The members and the replicas that do not answer this node.

@@ -37,6 +37,12 @@ fn leadership(scrape: &mut Scrape, status: &RaftStatus) {
     scrape.gauge("quorate_raft_is_leader", help, (status.role == Role::Leader).into());
     let help = "1 while this node reaches a quorum, else 0. A leader that has lost its followers has none.";
     scrape.gauge("quorate_quorum", help, status.has_quorum.into());
+    let help = "1 while this node reaches a quorum, and its requests and the log get through in time, else 0.";
+    scrape.gauge(
+        "quorate_can_commit",
+        help,
+        (!status.blocked.contains_key(&status.id)).into(),
+    );
     let help = "1 while this node votes and can be elected without restriction, else 0.";
     scrape.gauge(
         "quorate_raft_may_vote",
@@ -74,14 +80,24 @@ fn members(scrape: &mut Scrape, status: &RaftStatus) {
     let help = "Voters that answer this node, including itself.";
     scrape.gauge("quorate_raft_voters_up", help, answering.count() as f64);
 
+    let help = "Streams to and from other nodes on which a request is under way.";
+    scrape.gauge("quorate_raft_open_streams", help, status.open_streams as f64);
+    let help = "Tasks of consensus and its transport.";
+    scrape.gauge("quorate_raft_tasks", help, status.tasks as f64);
+
     let member = ["peer", "name", "peer_site"];
     let help = "0 while this member does not answer this node, else 1.";
     let up = scrape.gauges("quorate_member_up", help, &member);
     let help = "When this member last responded, if it is down; else 0.";
     let down_since = scrape.gauges("quorate_member_down_since_timestamp_seconds", help, &member);
+    let help = "1 while this member answers and says that it cannot commit, else 0.";
+    let blocked = scrape.gauges("quorate_member_blocked", help, &member);
     for (id, info) in &status.nodes {
         let (labels, since_ms) = (&[&id.to_string(), &info.name, &info.site], status.down_since_ms.get(id));
         up.with_label_values(labels).set(since_ms.is_none().into());
+        blocked
+            .with_label_values(labels)
+            .set(status.blocked.contains_key(id).into());
         let since_s = since_ms.map_or(0, |ms| ms / 1_000);
         down_since.with_label_values(labels).set(since_s as f64);
     }

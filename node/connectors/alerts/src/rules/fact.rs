@@ -81,6 +81,11 @@ pub enum Fact {
         /// The name of each, and when it answered last, in ms since 1970.
         down: Vec<(String, u64)>,
     },
+    /// These members answer but cannot commit, and no others.
+    BlockedMembers {
+        /// The name of each, and the reason.
+        blocked: Vec<(String, Message)>,
+    },
     /// These nodes of the cluster from before a recovery have called recently, and no others.
     FormerNodes {
         /// Their names.

@@ -19,6 +19,7 @@ impl RuleKind {
             Self::CertificateExpires => Help::at("docs/guide/operate/alerts.md#a-certificate-expires"),
             Self::QuorumLost => Help::at("docs/guide/operate/runbooks/lost-majority.md"),
             Self::MemberDown => Help::at("docs/guide/operate/runbooks/dead-node.md"),
+            Self::MemberBlocked => Help::at("docs/guide/install/sites.md#a-node-cannot-commit"),
             Self::ReplicaDown => Help::at("docs/guide/install/replicas.md#a-replica-is-down"),
             Self::BackupFailed | Self::BackupOld => Help::at("docs/guide/operate/backup.md#failed-or-overdue-backups"),
             Self::ClockFenced => Help::at("docs/guide/operate/runbooks/wrong-clock.md"),

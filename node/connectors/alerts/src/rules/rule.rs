@@ -54,6 +54,8 @@ pub enum RuleKind {
     MemberDown,
     /// A replica does not answer this node.
     ReplicaDown,
+    /// Another member answers this node, and says that it cannot commit.
+    MemberBlocked,
     /// A backup failed.
     BackupFailed,
     /// There has been no backup for too long.
@@ -142,6 +144,7 @@ impl RuleKind {
             | RuleKind::DirectoryDown
             | RuleKind::MemberDown
             | RuleKind::ReplicaDown
+            | RuleKind::MemberBlocked
             | RuleKind::CertificateExpires
             | RuleKind::BackupFailed
             | RuleKind::BackupOld
@@ -168,6 +171,7 @@ impl RuleKind {
             | RuleKind::DirectoryDown
             | RuleKind::MemberDown
             | RuleKind::ReplicaDown
+            | RuleKind::MemberBlocked
             | RuleKind::QuorumLost
             | RuleKind::ClockFenced
             | RuleKind::DiskFull
@@ -211,6 +215,7 @@ impl Rule {
             (RuleKind::QuorumLost, Some(10)),
             (RuleKind::MemberDown, Some(180)),
             (RuleKind::ReplicaDown, Some(600)),
+            (RuleKind::MemberBlocked, Some(180)),
             (RuleKind::ClockFenced, Some(60)),
             (RuleKind::DiskFull, None),
             (RuleKind::DiskFilling, None),
@@ -335,7 +340,11 @@ impl Rule {
     pub(super) fn after_ms(&self) -> u64 {
         let default = match self.rule {
             RuleKind::GatewayDown | RuleKind::DirectoryDown | RuleKind::MemberIsolated => 30,
-            RuleKind::QuorumLost | RuleKind::MemberDown | RuleKind::ReplicaDown | RuleKind::ClockFenced => 5,
+            RuleKind::QuorumLost
+            | RuleKind::MemberDown
+            | RuleKind::ReplicaDown
+            | RuleKind::MemberBlocked
+            | RuleKind::ClockFenced => 5,
             RuleKind::AuditDamaged | RuleKind::AddressSourceStale => 600,
             _ => 0,
         };

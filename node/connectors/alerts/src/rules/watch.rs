@@ -103,6 +103,12 @@ impl Watch {
             (RuleKind::ReplicaDown, Fact::Replicas { down }) => {
                 self.members(now_ms, down, |name, since| msg::alert_replica_down(name, since))
             }
+            (RuleKind::MemberBlocked, Fact::BlockedMembers { blocked }) => {
+                let subjects = blocked
+                    .iter()
+                    .map(|(name, why)| (name.as_str(), msg::alert_member_blocked(name, why.clone())));
+                self.only(now_ms, subjects.collect());
+            }
             (RuleKind::FormerNode, Fact::FormerNodes { names }) => self.former_nodes(now_ms, names),
             (RuleKind::NodeConflict, Fact::NodeConflicts { cloned, contradicted }) => {
                 self.node_conflicts(now_ms, cloned, contradicted)

@@ -1,5 +1,7 @@
 //! The links between members, and the members that are not what they seem.
 
+use std::collections::BTreeMap;
+
 use quorate_core::NodeId;
 
 use crate::limits;
@@ -13,6 +15,8 @@ pub struct NetworkStatus {
     pub cloned: Vec<NodeId>,
     /// Members that have applied entries that the leader's log contradicts.
     pub in_conflict: Vec<NodeId>,
+    /// Why members cannot commit: this node, and those that answer and have said so.
+    pub blocked: BTreeMap<NodeId, super::Blocked>,
 }
 
 /// The link between two members.

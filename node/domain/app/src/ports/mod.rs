@@ -4,6 +4,7 @@
 //! `boot` binds them in production. Tests use a replica that is one `State` in memory.
 
 mod audit;
+mod blocked;
 mod deps;
 mod directory;
 mod links;
@@ -22,6 +23,7 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 pub use audit::{ArchiveStatus, AuditArchive, HeadSigner, Order};
+pub use blocked::Blocked;
 pub use deps::Deps;
 pub(crate) use deps::aad;
 pub use directory::{

@@ -36,6 +36,17 @@ pub struct ClusterStatus {
 }
 
 impl ClusterStatus {
+    /// Why this node cannot commit, apart from its disk. Readiness, isolation, alerts and reports all use this.
+    #[must_use]
+    pub fn blocked(&self) -> Option<super::Blocked> {
+        self.network.blocked.get(&self.node).copied()
+    }
+
+    #[must_use]
+    pub fn can_commit(&self) -> bool {
+        self.has_quorum && self.blocked().is_none()
+    }
+
     /// The members to offer to a device or an agent. A replica serves only its own site, so it is offered only by
     /// itself, and then comes first.
     pub fn servers(&self) -> impl Iterator<Item = &Member> {

@@ -101,6 +101,7 @@ async fn status(site: &Site) -> ClusterStatus {
         gateways: gateways::health(site),
         links: seen.network.links.iter().map(link).collect(),
         cloned_nodes: seen.network.cloned.iter().map(|id| id.0).collect(),
+        blocked_nodes: seen.network.blocked.iter().map(blocked_node).collect(),
         nodes_in_conflict: seen.network.in_conflict.iter().map(|id| id.0).collect(),
         nodes: seen.members.iter().map(|member| shape(member, seen.leader)).collect(),
         membership_changing: !seen.transition.is_empty(),
@@ -152,6 +153,14 @@ fn time_ahead(ahead: quorate_app::TimeAhead) -> TimeAhead {
         by_ms: ahead.by_ms,
         until_ms: ahead.until_ms,
         remedy: ahead.remedy.to_string(),
+    }
+}
+
+fn blocked_node((id, why): (&NodeId, &quorate_app::Blocked)) -> quorate_api::BlockedNode {
+    quorate_api::BlockedNode {
+        id: id.0,
+        reason: why.into_str().to_owned(),
+        reason_text: why.message().to_string(),
     }
 }
 

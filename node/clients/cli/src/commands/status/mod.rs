@@ -83,6 +83,8 @@ impl Status {
         } else if view.status.behind {
             let advice = "it should catch up automatically; if it does not, run: quorate doctor";
             unavailable("this node is behind the cluster", advice)
+        } else if let Some(why) = cannot_commit(&view.status, view.status.node) {
+            unavailable(&format!("this node {why}"), "run: quorate doctor")
         } else {
             Ok(())
         }
@@ -125,6 +127,14 @@ pub fn down_since(node: &NodeStatus, now_ms: u64) -> Option<String> {
     let since_ms = node.down_since_ms?;
     let ago = duration(now_ms.saturating_sub(since_ms));
     Some(format!("down since {} UTC ({ago})", utc(since_ms)))
+}
+
+/// `cannot commit: the leader's entries do not reach it in time`, if a member cannot. Conflicts are shown on their own.
+pub fn cannot_commit(status: &ClusterStatus, node: u64) -> Option<String> {
+    let blocked = status
+        .blocked(node)
+        .filter(|_| !status.nodes_in_conflict.contains(&node))?;
+    Some(format!("cannot commit: {}", blocked.reason_text))
 }
 
 fn text(view: &View, now_ms: u64) -> String {

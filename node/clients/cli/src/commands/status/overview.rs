@@ -3,7 +3,7 @@
 use quorate_api::{AdmittedNode, NodeRole, NodeStatus, NodeVitals, RecentFailure, Tolerance};
 use quorate_message::{counted, utc};
 
-use super::{View, details, down_since, network};
+use super::{View, cannot_commit, details, down_since, network};
 use crate::{
     commands::isolation,
     limits::DAY_MS,
@@ -27,7 +27,8 @@ pub fn text(view: &View, now_ms: u64) -> String {
     for (node, report) in view.nodes() {
         // Its report says only that it cannot serve all clients.
         let report = report.filter(|_| node.id != status.node || !view.is_serving_in_isolation());
-        let trouble = down_since(node, now_ms).or_else(|| hindrance(node, report?).map(str::to_owned));
+        let trouble = down_since(node, now_ms).or_else(|| cannot_commit(status, node.id));
+        let trouble = trouble.or_else(|| hindrance(node, report?).map(str::to_owned));
         let kind = if node.role == NodeRole::Replica { "replica " } else { "" };
         head.extend(trouble.map(|trouble| ("WARNING", format!("{kind}{}: {trouble}", node.name))));
     }

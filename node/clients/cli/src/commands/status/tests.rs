@@ -41,6 +41,7 @@ pub fn status(voters: u64) -> ClusterStatus {
         level: 2,
         links: Vec::new(),
         cloned_nodes: Vec::new(),
+        blocked_nodes: Vec::new(),
         nodes_in_conflict: Vec::new(),
         audit: AuditExtent {
             records: 1,

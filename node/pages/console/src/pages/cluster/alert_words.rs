@@ -36,6 +36,7 @@ pub(crate) fn condition(label: &str) -> Text {
         "directory_down" => t("A directory is down"),
         "certificate_expires" => t("A certificate expires soon"),
         "member_down" => t("A node is down"),
+        "member_blocked" => t("A node cannot commit"),
         "replica_down" => t("A replica is unreachable"),
         "quorum_lost" => t("A node has no quorum"),
         "login_disowned" => t("User reported a login as not theirs"),
