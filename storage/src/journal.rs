@@ -5,6 +5,7 @@
 //! time      one such record, with the time as u64
 //! damaged   the last `records` that had damage, for an examination
 //! removed   empty; there if the node was told that it is no longer a member
+//! bars      one such record, with the users whom root has barred; it outlasts the other files
 //! ```
 //!
 //! Caveat: damage in the last record looks like a write that a power cut has interrupted, and that record is dropped.
@@ -22,6 +23,7 @@ const RECORDS: &str = "records";
 const TIME: &str = "time";
 const DAMAGED: &str = "damaged";
 const REMOVED: &str = "removed";
+const BARS: &str = "bars";
 const HEADER_BYTES: usize = 12;
 
 /// The journal in one folder, which is created with its first record.
@@ -38,10 +40,12 @@ pub struct JournalContent {
     pub records: Vec<Vec<u8>>,
     /// In ms since 1970; 0 if none was noted.
     pub latest_ms: u64,
-    /// Whether a record before the last, or the time, is damaged.
+    /// Whether a record before the last, the time or the list of bars is damaged.
     pub is_damaged: bool,
     /// See [`JournalStore::note_removal`].
     pub is_removed: bool,
+    /// See [`JournalStore::note_bars`].
+    pub bars: Option<Vec<u8>>,
 }
 
 impl JournalStore {
@@ -87,6 +91,10 @@ impl JournalStore {
             }
         }
         content.is_removed = read_if_there(&self.dir.join(REMOVED))?.is_some();
+        if let Some(bars) = read_if_there(&self.dir.join(BARS))? {
+            content.bars = unframe(&bars).map(<[u8]>::to_vec);
+            content.is_damaged |= content.bars.is_none();
+        }
         Ok(content)
     }
 
@@ -121,7 +129,16 @@ impl JournalStore {
         durable::write_whole(&self.dir.join(REMOVED), &[])
     }
 
-    /// Removes the records and the notes, durably.
+    /// Replaces the list of barred users, durably.
+    ///
+    /// # Errors
+    /// Any error of the file system.
+    pub fn note_bars(&self, bars: &[u8]) -> io::Result<()> {
+        durable::create_dir(&self.dir)?;
+        durable::write_whole(&self.dir.join(BARS), &[&frame(bars)?])
+    }
+
+    /// Removes the records and the notes, durably. The bars stay.
     ///
     /// # Errors
     /// Any error of the file system.

@@ -44,6 +44,10 @@ impl Journal for SimulatedJournal {
         self.durable.note_removal()
     }
 
+    fn note_bars(&self, bars: &[u8]) -> io::Result<()> {
+        self.durable.note_bars(bars)
+    }
+
     fn clear(&self) -> io::Result<()> {
         self.durable.clear()
     }

@@ -23,6 +23,10 @@ pub const GUESSED: usize = USERS;
 pub const EARLY: usize = USERS + 2;
 pub const ON_BOTH_SIDES: usize = USERS + 4;
 
+/// Users who type only their passwords: one while the link flaps, and one after being disabled.
+pub const FLAPPED: usize = USERS + 1;
+pub const DISABLED: usize = USERS + 3;
+
 /// What a user types, and where.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Typed {

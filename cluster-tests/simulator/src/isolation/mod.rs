@@ -1,8 +1,8 @@
 //! A site that may serve in isolation, in a cluster of its own, with logins on both sides all the time.
 //!
-//! Its link fails twice for a short time, and then for long. The site crashes several times, once after its journal
-//! has failed. Its link flaps when it returns, and it crashes just when the cluster has recorded its journal. Some
-//! outages outlast the allowance. The invariants then compare the answers with the audit.
+//! Its link fails twice for as long as an election, and then for long. The site crashes several times, once after its
+//! journal has failed. Then its link flaps, and brings a revocation. When it returns, it crashes just when the cluster
+//! has recorded its journal. Some outages outlast the allowance. The invariants then compare the answers with the audit.
 //!
 //! Caveat: there are only RADIUS logins with passwords, TOTP and HOTP, and all clocks are right.
 
@@ -15,12 +15,13 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::{Context, Error, Result, bail, ensure};
+use quorate_app::Decision;
 use quorate_core::isolation::{Allowance, IsolationLevel};
 use quorate_core::{NodeId, State};
 
 use self::invariants::Outage;
 pub use self::journal::SimulatedJournal;
-use self::load::{EARLY, GUESSED, Load, ON_BOTH_SIDES, Typed};
+use self::load::{DISABLED, EARLY, FLAPPED, GUESSED, Load, ON_BOTH_SIDES, Typed};
 use crate::clients::{ROOT, timestep_at};
 use crate::clock::BEGIN_MS;
 use crate::dice::Dice;
@@ -35,6 +36,7 @@ const LOGIN_PAUSE_MS: u64 = 500;
 /// How long anything may take that the run waits for, in ms.
 const PATIENCE_MS: u64 = 40_000;
 const CRASHES: usize = 3;
+const FLAPS: usize = 3;
 /// The wrong codes before each crash: fewer than the limit, but more in total.
 const GUESSES: usize = 3;
 
@@ -50,10 +52,11 @@ pub fn run(seed: u64, variant: u64, folder: &Path) -> Result<()> {
     let outage = run.long_outage(level)?;
     (0..CRASHES).try_for_each(|_| run.guess_and_crash())?;
     run.fail_journal()?;
+    run.flap()?;
     if variant % 3 == 1 {
         run.outlast(outage.allowed_until_ms)?;
     }
-    run.flap_until_recorded()?;
+    run.crash_when_recorded()?;
     run.come_to_rest()?;
     let audit = run.watch.at_rest(&run.world).map_err(Error::msg)?;
     invariants::check(&outage, &run.load.logins.lock(), &run.load.users, &audit)
@@ -101,12 +104,12 @@ impl Run {
 
     fn short_outage(&mut self) -> Result<()> {
         self.set_cut_off(true);
-        self.pass_some(4_000..14_000)?;
+        self.pass_some(1_000..2_500)?;
         self.set_cut_off(false);
         self.until("the site did not regain its quorum", |run| {
             run.host(run.site).status().is_some_and(|status| status.has_quorum)
         })?;
-        self.pass_some(1_000..3_000)
+        self.pass_some(6_000..8_000)
     }
 
     fn long_outage(&mut self, level: IsolationLevel) -> Result<Outage> {
@@ -158,28 +161,54 @@ impl Run {
         self.pass(1_000)
     }
 
-    /// The site crashes before it learns that its journal is recorded, so it will send the journal again.
-    fn flap_until_recorded(&mut self) -> Result<()> {
-        let is_recorded = |run: &Self| {
-            let others = (1..=NODES).filter(|id| *id != run.site);
-            others
-                .filter_map(|id| run.state_of(id))
-                .any(|state| state.isolation_reports().next().is_some())
-        };
-        for longest_ms in (1..=20).map(|flap| 300 * flap) {
-            self.set_cut_off(false);
-            let end_ms = self.world.now_ms() + self.dice.of(0..longest_ms);
-            self.until("time stands still", |run| {
-                is_recorded(run) || run.world.now_ms() >= end_ms
-            })?;
-            self.set_cut_off(true);
-            if is_recorded(self) {
-                self.restart();
-                return self.pass(8_000);
+    /// The site accepts a login in every phase of a flapping link, but not that of a user who was disabled meanwhile.
+    fn flap(&mut self) -> Result<()> {
+        let user = self.load.users[DISABLED];
+        self.world.spawn(self.other, move |parts| async move {
+            drop(parts.admin.users.disable_user(ROOT, user, None).await);
+        });
+        for _ in 0..FLAPS {
+            for (is_cut_off, ms) in [(true, 2_000..8_000), (false, 3_000..4_000)] {
+                self.set_cut_off(is_cut_off);
+                self.pass_some(ms)?;
+                let answer = self.ask(FLAPPED)?;
+                ensure!(
+                    answer.is_some_and(|it| it.is_accept()),
+                    "bad_link_is_no_worse: {}",
+                    self.describe()
+                );
             }
-            self.pass_some(0..1_500)?;
         }
-        bail!("isolation_ends: the journal was not recorded; {}", self.describe())
+        self.set_cut_off(true);
+        let answer = self.ask(DISABLED)?;
+        ensure!(
+            matches!(answer, Some(Decision::Reject(_))),
+            "revocation_arrives: {answer:?}"
+        );
+        Ok(())
+    }
+
+    /// The site's answer to a user's password.
+    fn ask(&mut self, user: usize) -> Result<Option<Decision>> {
+        let login = self.send(self.site, user, Typed::Password);
+        self.pass(100)?;
+        Ok(self.load.logins.lock()[login]
+            .answer
+            .clone()
+            .map(|(_, decision)| decision))
+    }
+
+    /// The site crashes before it learns that its journal is recorded, so it will send the journal again.
+    fn crash_when_recorded(&mut self) -> Result<()> {
+        self.set_cut_off(false);
+        self.until("isolation_ends: the journal was not recorded", |run| {
+            let others = (1..=NODES).filter(|id| *id != run.site);
+            let mut states = others.filter_map(|id| run.state_of(id));
+            states.any(|state| state.isolation_reports().next().is_some())
+        })?;
+        self.set_cut_off(true);
+        self.restart();
+        self.pass(8_000)
     }
 
     fn come_to_rest(&mut self) -> Result<()> {

@@ -17,6 +17,7 @@ impl Journal for DiskJournal {
             latest_ms: content.latest_ms,
             is_damaged: content.is_damaged,
             is_removed: content.is_removed,
+            bars: content.bars,
         })
     }
 
@@ -30,6 +31,10 @@ impl Journal for DiskJournal {
 
     fn note_removal(&self) -> io::Result<()> {
         self.0.note_removal()
+    }
+
+    fn note_bars(&self, bars: &[u8]) -> io::Result<()> {
+        self.0.note_bars(bars)
     }
 
     fn clear(&self) -> io::Result<()> {

@@ -96,7 +96,7 @@ impl Logins for AppLogins {
             let is_witness = self.replica.state().node(node).is_some_and(|node| node.witness);
             let why = match is_witness {
                 true => msg::this_node_is_a_witness(),
-                false => msg::this_node_is_sealed(),
+                false => self.authenticator.why_sealed(),
             };
             return Some(why.to_string());
         }

@@ -35,6 +35,13 @@ pub struct IsolationStatus {
     pub isolation: Option<Isolation>,
     /// The nodes that may serve clients without a quorum.
     pub allowances: Vec<IsolationAllowance>,
+    /// Why this node has not started an isolation although it cannot commit. The values are those of `stopped`.
+    pub not_started: Option<String>,
+    /// The same in words.
+    pub not_started_text: Option<String>,
+    /// The names of the users whom this node refuses whenever it is isolated.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub barred: Vec<String>,
 }
 
 /// The isolation of the responding node. Times are in milliseconds since 1970.
@@ -57,6 +64,8 @@ pub struct Isolation {
     pub clients: Vec<IsolatedClient>,
     /// The names of the users whom root has barred at this node.
     pub barred: Vec<String>,
+    /// Present while the node serves although it can commit: how much longer its link has to stay good, in milliseconds.
+    pub returns_in_ms: Option<u64>,
     pub journal_entries: u64,
     pub journal_bytes: u64,
     /// The node stops serving when its journal has this size.

@@ -21,7 +21,7 @@ use crate::{
 /// Monitor and control nodes that serve clients without a quorum
 ///
 /// To allow this for a client, use `quorate client set --isolation-nodes`. These commands work without a quorum. Only
-/// root on the isolated node can use bar, unbar and end.
+/// root on the node itself can use bar, unbar and end.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Examples:
@@ -48,7 +48,7 @@ enum Action {
         /// ID of the isolation, or the name of a node for its latest one [default: the latest of all]
         isolation: Option<String>,
     },
-    /// Reject a user's logins and sessions at this node until it returns. This does not disable the user
+    /// Reject a user whenever this node is isolated, until the node learns that the user is disabled
     Bar { user: String },
     /// Serve a barred user again
     Unbar { user: String },
@@ -82,7 +82,7 @@ impl IsolationCommand {
                 format.show(&report, |report| report_text(report, &nodes));
             }
             Action::Bar { user } => format.show(&api.ask(endpoints::BAR_USER, &[&user]).await?, |_| {
-                format!("{user} is barred at this node until it returns. Also disable the user in the cluster.")
+                format!("{user} is barred whenever this node is isolated. Also disable the user in the cluster.")
             }),
             Action::Unbar { user } => format.show(&api.ask(endpoints::UNBAR_USER, &[&user]).await?, |_| {
                 format!("{user} is not barred at this node.")
@@ -169,8 +169,19 @@ fn status_text(status: &IsolationStatus, knows_others: bool) -> String {
         .column("MAY SERVE UNTIL (UTC)", |it| utc(it.until_ms))
         .column("CLIENTS", |it| joined_or(&it.clients, "-"))
         .render("No node may serve without a quorum. To allow it:\n  quorate client set CLIENT --isolation-nodes NODE");
-    let own = own.map_or_else(|| "This node is not isolated.".to_owned(), own_text);
+    let own = own.map_or_else(|| not_isolated_text(status), own_text);
     format!("{own}\n\n{allowances}")
+}
+
+fn not_isolated_text(status: &IsolationStatus) -> String {
+    let mut text = match &status.not_started_text {
+        Some(why) => format!("This node cannot commit, and has not started to serve in isolation: {why}"),
+        None => "This node is not isolated.".to_owned(),
+    };
+    if !status.barred.is_empty() {
+        text += &format!("\nBarred whenever it is isolated: {}", status.barred.join(", "));
+    }
+    text
 }
 
 fn own_text(isolation: &Isolation) -> String {
@@ -183,6 +194,8 @@ fn own_text(isolation: &Isolation) -> String {
         ("journal", format!("{percent}% full, entries: {entries}")),
         ("barred", joined_or(&isolation.barred, "no one")),
     ];
+    let returns = |ms: u64| format!("in {}, if the link stays good", crate::output::duration(ms));
+    lines.extend(isolation.returns_in_ms.map(|ms| ("returns", returns(ms))));
     let clients = isolation.clients.iter();
     lines.extend(clients.map(|it| ("client", format!("{} until {} UTC", it.name, utc(it.until_ms)))));
     facts(&lines)
@@ -250,6 +263,9 @@ mod tests {
             may_be_isolated,
         };
         let mut status = IsolationStatus {
+            not_started: None,
+            not_started_text: None,
+            barred: Vec::new(),
             node: 1,
             isolation: None,
             allowances: vec![allowance(2, false), allowance(3, true)],

@@ -116,6 +116,7 @@ mod tests {
             stopped: None,
             clients: vec![(ClientId(1), 8 * NOTICE_MS), (ClientId(2), 2 * NOTICE_MS)],
             barred: Vec::new(),
+            returns_in: None,
             journal_entries: 1,
             journal_bytes: 1,
         };

@@ -237,6 +237,12 @@ impl Authenticator {
         self.deps.keys.is_empty()
     }
 
+    /// Why it does: it has no key at all, or has missed a rotation.
+    #[must_use]
+    pub fn why_sealed(&self) -> quorate_message::Message {
+        crate::keys::why_sealed(&self.deps)
+    }
+
     /// Sets `evaluated_as` to the name that the login is evaluated under.
     async fn evaluate_until_settled(&self, access: AccessRequest, evaluated_as: &mut Option<UserName>) -> Answer {
         if self.is_sealed() {

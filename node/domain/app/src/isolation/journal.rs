@@ -6,9 +6,10 @@ use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
 use parking_lot::Mutex;
-use quorate_core::isolation::{Effect, Fork, GuessedAt, IsolationId, JournalEntry, RecordIsolation, Start};
+use quorate_core::isolation::{Effect, GuessedAt, IsolationId, JournalEntry, RecordIsolation, Start};
 use quorate_core::{Command, NodeId, State, UserId, limits as core_limits};
 
+use super::bars::{self, Bars};
 use crate::{limits, run_blocking};
 
 /// A list of records on this node's disk. Each method returns once its change is durable, and may block until then.
@@ -25,7 +26,10 @@ pub trait Journal: Send + Sync + 'static {
     /// Notes that the node was told that it is no longer a member.
     fn note_removal(&self) -> io::Result<()>;
 
-    /// Removes the records and the notes.
+    /// Replaces the list of barred users.
+    fn note_bars(&self, bars: &[u8]) -> io::Result<()>;
+
+    /// Removes the records and the notes. The bars stay.
     fn clear(&self) -> io::Result<()>;
 }
 
@@ -37,6 +41,8 @@ pub struct StoredJournal {
     /// Whether a part of it cannot be read.
     pub is_damaged: bool,
     pub is_removed: bool,
+    /// None if no list was ever stored.
+    pub bars: Option<Vec<u8>>,
 }
 
 /// A journal for tests and simulations.
@@ -63,20 +69,29 @@ impl Journal for MemoryJournal {
         Ok(())
     }
 
+    fn note_bars(&self, bars: &[u8]) -> io::Result<()> {
+        self.0.lock().bars = Some(bars.to_vec());
+        Ok(())
+    }
+
     fn clear(&self) -> io::Result<()> {
-        *self.0.lock() = StoredJournal::default();
+        let mut stored = self.0.lock();
+        *stored = StoredJournal {
+            bars: stored.bars.take(),
+            ..StoredJournal::default()
+        };
         Ok(())
     }
 }
 
 /// One record. Only the entry goes to the cluster; the command rebuilds the fork after a restart.
 #[derive(Encode, Decode)]
-struct Record {
+pub(super) struct Record {
     #[n(0)]
-    entry: JournalEntry,
+    pub entry: JournalEntry,
     /// Not decoded with the entry, which therefore stays readable for any release.
     #[cbor(n(1), with = "minicbor::bytes")]
-    command: Option<Vec<u8>>,
+    pub command: Option<Vec<u8>>,
 }
 
 impl Record {
@@ -100,6 +115,7 @@ pub(super) struct OpenJournal {
     /// Whether something could not be read or written. Nothing is added then.
     pub is_damaged: bool,
     pub is_removed: bool,
+    pub bars: Bars,
 }
 
 impl OpenJournal {
@@ -114,6 +130,11 @@ impl OpenJournal {
                 None => journal.is_damaged = true,
             }
         }
+        let entries = journal
+            .records
+            .iter()
+            .filter_map(|(_, bytes)| Some(decode(bytes)?.entry));
+        journal.bars = bars::read(stored.bars.as_deref(), entries);
         if journal.is_damaged {
             journal.mark_lost_end();
             tracing::error!(
@@ -149,6 +170,7 @@ impl OpenJournal {
             noted_ms: 0,
             is_damaged: false,
             is_removed: false,
+            bars: Bars::new(),
         }
     }
 
@@ -205,40 +227,29 @@ impl OpenJournal {
         self.write(|disk| disk.note_removal()).await;
     }
 
+    /// Returns whether they are on disk.
+    pub async fn set_bars(&mut self, bars: Bars) -> bool {
+        let bytes = minicbor::to_vec(&bars).expect("invariant: writing to memory does not fail");
+        self.bars = bars;
+        self.write(move |disk| disk.note_bars(&bytes)).await
+    }
+
     pub async fn clear(&mut self) {
+        let (bars, was_damaged) = (std::mem::take(&mut self.bars), self.is_damaged);
         *self = Self::empty(self.disk.clone());
-        self.write(|disk| disk.clear()).await;
+        // Their list may be missing or damaged, and the records are then their only copy.
+        if (bars.is_empty() && !was_damaged) || self.set_bars(bars).await {
+            self.write(|disk| disk.clear()).await;
+        }
     }
 
-    /// The fork of this state after all records.
-    pub async fn replay(&self, state: Arc<State>, start: Start, binding: u64) -> Option<Fork> {
-        let records = self.records.clone();
-        let replay = move || {
-            let mut fork = Fork::new(&state, start)?;
-            for record in records.iter().filter_map(|(_, bytes)| decode(bytes)) {
-                #[cfg(feature = "mutants")]
-                if quorate_mutants::is_planted(quorate_mutants::Mutant::RestartForgetsJournal) {
-                    let effects = Vec::new();
-                    fork.replay(
-                        &JournalEntry {
-                            effects,
-                            ..record.entry
-                        },
-                        None,
-                    );
-                    continue;
-                }
-                let command = record.command.and_then(|bytes| Command::from_bytes(&bytes).ok());
-                fork.replay(&record.entry, command.as_ref());
-            }
-            fork.resume(binding);
-            Some(fork)
-        };
-        run_blocking(replay).await.ok()?
+    /// The encoded records, without the first ones.
+    pub fn records_after(&self, skipped: usize) -> Vec<Arc<[u8]>> {
+        Vec::from_iter(self.records.iter().skip(skipped).map(|(_, bytes)| bytes.clone()))
     }
 
-    /// The next entries that this state has not recorded.
-    pub fn next_part(&self, start: Start, state: &State) -> RecordIsolation {
+    /// The next entries that this state has not recorded, until they have `most_bytes`.
+    pub fn next_part(&self, start: Start, state: &State, most_bytes: usize) -> RecordIsolation {
         let report = state.isolation_reports().find(|it| it.isolation == start.id);
         #[cfg(feature = "mutants")]
         let report = report.filter(|_| !quorate_mutants::is_planted(quorate_mutants::Mutant::JournalRecordedTwice));
@@ -248,7 +259,7 @@ impl OpenJournal {
         for (_, record) in open.iter().take(core_limits::JOURNAL_BATCH_ENTRIES) {
             entries.extend(decode(record).map(|it| self.without_earlier_counts(it.entry)));
             bytes += record.len();
-            if bytes >= limits::JOURNAL_BATCH_BYTES {
+            if bytes >= most_bytes {
                 break;
             }
         }
@@ -286,6 +297,6 @@ impl OpenJournal {
     }
 }
 
-fn decode(bytes: &[u8]) -> Option<Record> {
+pub(super) fn decode(bytes: &[u8]) -> Option<Record> {
     minicbor::decode(bytes).ok()
 }

@@ -1,50 +1,77 @@
 //! Starts an isolation, stops and resumes it, and ends it once its journal is recorded.
 //!
-//! A node that has a quorum again serves from its fork until the cluster has the whole journal. If the link fails again
-//! meanwhile, the same isolation continues.
+//! A node that can commit again keeps serving from its fork until its link has been good for a while (`outages.rs`),
+//! and the cluster has the whole journal. Meanwhile, the fork follows the state that arrives.
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use quorate_core::audit::IsolationAct;
 use quorate_core::isolation::{Fork, IsolationId, Start};
 use quorate_core::{Command, Outcome};
 use tokio::time::{Instant, sleep};
 
 use super::journal::OpenJournal;
 use super::renewal::Renewals;
+use super::replay::Replay;
 use super::{Current, Isolator, Stop};
 use crate::ports::{ClusterStatus, Role, random_id};
 use crate::{limits, propose_until_known};
 
+/// The last time that the fork was rebuilt.
+#[derive(Clone, Copy)]
+struct Rebuilt {
+    applied: u64,
+    ended: Instant,
+    took: Duration,
+}
+
 impl Isolator {
     /// Never returns.
     pub async fn run(self: Arc<Self>) {
-        let (mut lost, mut renewals, mut forked_at) = (None, Renewals::default(), None);
+        tokio::join!(self.watch_link(), self.keep());
+    }
+
+    /// Apart from [`Self::keep`], which waits for the cluster at times.
+    async fn watch_link(&self) {
+        let mut lost = None;
         loop {
-            let status = self.deps.cluster.status();
-            #[cfg(feature = "mutants")]
-            let earlier: Option<Instant> = lost;
-            lost = (!status.has_quorum).then(|| lost.unwrap_or_else(Instant::now));
-            #[cfg(feature = "mutants")]
-            if quorate_mutants::is_planted(quorate_mutants::Mutant::OutagesAddUp) {
-                lost = earlier.or(lost);
+            let (status, now) = (self.deps.cluster.status(), Instant::now());
+            lost = (!status.has_quorum).then(|| lost.unwrap_or(now));
+            {
+                let mut view = self.view.write();
+                view.is_long_without_quorum = lost.is_some_and(|at| now - at >= limits::ISOLATION_AFTER);
+                view.outages.note(now, status.can_commit());
             }
-            let lost_for = lost.map_or(Duration::ZERO, |at: Instant| at.elapsed());
-            self.view.write().is_long_without_quorum = lost_for >= limits::ISOLATION_AFTER;
+            sleep(limits::ISOLATION_TICK).await;
+        }
+    }
+
+    async fn keep(&self) {
+        let (mut renewals, mut rebuilt) = (Renewals::default(), None);
+        let mut part_bytes = *limits::JOURNAL_PART_BYTES.start();
+        loop {
+            let (status, revision) = (self.deps.cluster.status(), self.deps.cluster.state().revision());
             let current = self.view.read().isolation.clone();
+            let mut not_started = None;
             match current {
                 Some(current) => {
-                    self.review(&status, lost_for, &mut forked_at).await;
-                    if status.has_quorum && self.record(current.start).await {
+                    self.review(&status, &mut rebuilt).await;
+                    let is_good = self.view.read().outages.return_in() == Some(Duration::ZERO);
+                    let returns = status.can_commit() && (is_good || !self.is_serving());
+                    if returns && self.record(current.start, &mut part_bytes).await {
                         continue;
                     }
                 }
-                None if status.has_quorum && self.make_journal_usable().await => self.renew(&mut renewals).await,
-                None if status.has_quorum => {}
-                None if lost_for >= limits::ISOLATION_AFTER => self.begin(&status).await,
+                None if !status.can_commit() => not_started = self.begin(&status).await.err(),
+                None if self.make_journal_usable().await => {
+                    self.renew(&mut renewals).await;
+                    self.lift_needless_bars().await;
+                }
                 None => {}
             }
-            sleep(limits::ISOLATION_TICK).await;
+            self.view.write().not_started = not_started;
+            self.until_next_look(revision).await;
         }
     }
 
@@ -64,53 +91,110 @@ impl Isolator {
         !journal.is_damaged
     }
 
-    async fn begin(&self, status: &ClusterStatus) {
-        let (state, now_ms) = (self.deps.cluster.state(), self.deps.clock.now_ms());
-        if state.allowance(self.deps.node).is_none_or(|it| it.until_ms() <= now_ms) {
-            return;
-        }
-        let start = Start {
-            id: IsolationId(random_id(&*self.deps.entropy)),
-            node: self.deps.node,
-            began_ms: now_ms.max(state.stamp().ms),
-        };
+    /// Starts an isolation if that is due.
+    async fn begin(&self, status: &ClusterStatus) -> Result<(), Stop> {
         let mut journal = self.journal.lock().await;
-        let fork = Fork::new(&state, start);
-        let Some(fork) = fork.filter(|fork| self.hindrance(status, &journal, Some(fork)).is_none()) else {
-            return;
-        };
-        let begun = fork.begin(start.began_ms);
-        let Some(entry) = begun.entry else { return };
-        if journal.append(entry, None).await {
-            tracing::warn!(isolation = %start.id, "this node has no quorum, and starts to serve clients in isolation");
-            self.switch(Some(Current {
-                start,
-                fork: Some(begun.next),
-                stopped: None,
-                entries: journal.entries(),
-                bytes: journal.bytes,
-            }));
+        let (start, fork) = self.new_fork(&journal).ok_or(Stop::NotAllowed)?;
+        self.hindrance(status, &journal, Some(&fork)).map_or(Ok(()), Err)?;
+        if !self.view.read().outages.call_for_isolation() {
+            return Err(Stop::Waiting);
+        }
+        tracing::warn!(isolation = %start.id, "this node cannot commit, and starts to serve clients in isolation");
+        self.open(&mut journal, start, fork, None).await
+    }
+
+    /// Keeps an isolation from starting, until the node has returned.
+    pub(super) async fn begin_ended(&self, uid: u32) {
+        let mut journal = self.journal.lock().await;
+        if let Some((start, fork)) = self.new_fork(&journal) {
+            let _ = self.open(&mut journal, start, fork, Some(uid)).await;
         }
     }
 
-    /// Stops serving if something stands in the way, and continues when it no longer does. `forked_at` is the log index
-    /// from which the journal was last replayed.
-    async fn review(&self, status: &ClusterStatus, lost_for: Duration, forked_at: &mut Option<u64>) {
+    /// None if there is an isolation already, or the node has no allowance.
+    fn new_fork(&self, journal: &OpenJournal) -> Option<(Start, Fork)> {
+        let state = self.deps.cluster.state();
+        state.allowance(self.deps.node).filter(|_| journal.entries() == 0)?;
+        let start = Start {
+            id: IsolationId(random_id(&*self.deps.entropy)),
+            node: self.deps.node,
+            began_ms: self.deps.clock.now_ms().max(state.stamp().ms),
+        };
+        Some((start, Fork::new(&state, start)?))
+    }
+
+    /// Writes the first entries.
+    async fn open(
+        &self,
+        journal: &mut OpenJournal,
+        start: Start,
+        fork: Fork,
+        ended_by: Option<u32>,
+    ) -> Result<(), Stop> {
+        let begun = fork.begin(start.began_ms);
+        let ended = ended_by.map(|uid| begun.next.act(IsolationAct::Ended { uid }, start.began_ms));
+        let mut fork = fork;
+        for step in [begun].into_iter().chain(ended) {
+            if let Some(entry) = step.entry
+                && journal.append(entry, None).await
+            {
+                fork = step.next;
+            }
+        }
+        if journal.entries() == 0 {
+            return Err(Stop::JournalDamaged);
+        }
+        self.add_bars(journal, &mut fork).await;
+        self.switch(Some(Current {
+            start,
+            fork: Some(fork),
+            stopped: journal
+                .is_damaged
+                .then_some(Stop::JournalDamaged)
+                .or(ended_by.map(|_| Stop::Ended)),
+            entries: journal.entries(),
+            bytes: journal.bytes,
+        }));
+        Ok(())
+    }
+
+    /// Stops serving if something stands in the way, and continues when it no longer does.
+    async fn review(&self, status: &ClusterStatus, rebuilt: &mut Option<Rebuilt>) {
+        let Some(before) = self.view.read().isolation.clone() else {
+            return;
+        };
+        let (began, is_due) = (Instant::now(), self.is_outdated(&before, status, *rebuilt));
+        let state = is_due.then(|| self.deps.cluster.state());
+        let mut replay = state.and_then(|state| Replay::begin(&state, before.start, before.fork.as_ref()));
+        // Logins continue while the bulk is replayed.
+        if let Some(begun) = replay {
+            let records = begun.missing(&*self.journal.lock().await);
+            replay = begun.add(records).await;
+        }
+
         let mut journal = self.journal.lock().await;
         let Some(mut current) = self.view.read().isolation.clone() else {
             return;
         };
-        let was_stopped = current.stopped;
-        // A link that came back for a moment may have brought a change, such as a disabled user.
-        let revision = self.deps.cluster.state().revision();
-        let is_outdated = current.fork.as_ref().is_some_and(|fork| fork.heard() < revision);
-        if (was_stopped.is_some() || is_outdated) && !status.has_quorum && *forked_at != Some(status.applied) {
-            current.fork = journal
-                .replay(self.deps.cluster.state(), current.start, random_id(&*self.deps.entropy))
-                .await;
-            *forked_at = Some(status.applied);
+        if let Some(begun) = replay {
+            let records = begun.missing(&journal);
+            replay = begun.add(records).await;
         }
-        let is_waiting = was_stopped.is_some() && lost_for < limits::ISOLATION_RESUMES_AFTER;
+        if is_due {
+            current.fork = replay.map(|replay| replay.finish(random_id(&*self.deps.entropy)));
+            *rebuilt = Some(Rebuilt {
+                applied: status.applied,
+                ended: Instant::now(),
+                took: began.elapsed(),
+            });
+        }
+        if let Some(fork) = &mut current.fork {
+            self.add_bars(&mut journal, fork).await;
+            (current.entries, current.bytes) = (journal.entries(), journal.bytes);
+        }
+
+        let was_stopped = current.stopped;
+        let is_waiting = was_stopped.is_some() && (status.can_commit() || !self.view.read().outages.is_lasting());
         current.stopped = match self.hindrance(status, &journal, current.fork.as_ref()) {
             None | Some(Stop::NotAllowed) if is_waiting => Some(Stop::Waiting),
             hindrance => hindrance,
@@ -119,13 +203,23 @@ impl Isolator {
             journal.note_time(self.deps.clock.now_ms()).await;
         }
         match (was_stopped, current.stopped) {
-            (Some(_), None) => tracing::warn!("this node has no quorum, and continues to serve clients in isolation"),
+            (Some(_), None) => tracing::warn!("this node cannot commit, and continues to serve clients in isolation"),
             (None, Some(why)) => {
                 tracing::warn!(why = %why.message(), "this node has stopped serving clients in isolation")
             }
             _ => {}
         }
         self.switch(Some(current));
+    }
+
+    /// Whether the fork has to be rebuilt now, because it may lack a revocation.
+    fn is_outdated(&self, current: &Current, status: &ClusterStatus, rebuilt: Option<Rebuilt>) -> bool {
+        let is_needed = current.stopped.is_none() || !status.can_commit();
+        // An administrator's change does not wait, and neither does a node that is about to continue.
+        let lacks_change = |fork: &Fork| fork.heard() < self.deps.cluster.state().revision();
+        let is_urgent = current.stopped.is_some() || current.fork.as_ref().is_some_and(lacks_change);
+        let has_rested = |it: Rebuilt| it.ended.elapsed() >= it.took * limits::REBUILD_REST;
+        is_needed && rebuilt.is_none_or(|it| it.applied != status.applied && (is_urgent || has_rested(it)))
     }
 
     /// Why this node must not serve the fork now.
@@ -155,9 +249,19 @@ impl Isolator {
     }
 
     /// Commits the next part of the journal, and ends the isolation after the last. Returns whether that has worked.
-    async fn record(&self, start: Start) -> bool {
+    async fn record(&self, start: Start, part_bytes: &mut usize) -> bool {
+        let began = Instant::now();
+        let is_recorded = self.record_part(start, *part_bytes).await;
+        let is_quick =
+            is_recorded && began.elapsed() < limits::ISOLATION_COMMIT / 4 + 2 * self.deps.cluster.round_trip();
+        let (least, most) = limits::JOURNAL_PART_BYTES.into_inner();
+        *part_bytes = if is_quick { *part_bytes * 2 } else { *part_bytes / 2 }.clamp(least, most);
+        is_recorded
+    }
+
+    async fn record_part(&self, start: Start, most_bytes: usize) -> bool {
         let mut journal = self.journal.lock().await;
-        let part = journal.next_part(start, &self.deps.cluster.state());
+        let part = journal.next_part(start, &self.deps.cluster.state(), most_bytes);
         let is_complete = part.is_complete;
         let command = Command::RecordIsolation(part);
         if !is_complete {

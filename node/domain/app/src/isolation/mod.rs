@@ -8,13 +8,19 @@
 //! [`barrier_for`], or by reading the fork. The gate refuses whatever the fork does not serve.
 //!
 //! - `keeper.rs`: when an isolation starts, stops and ends.
+//! - `outages.rs`: when the link is bad enough for that, and good enough.
+//! - `replay.rs`: how the fork is rebuilt.
+//! - `bars.rs`: the users whom root has barred.
 //! - `renewal.rs`: the node's allowance.
 //! - `journal.rs`: the records on disk.
 //! - `status.rs`: what operators see and do.
 
+mod bars;
 mod journal;
 mod keeper;
+mod outages;
 mod renewal;
+mod replay;
 mod status;
 #[cfg(test)]
 mod tests;
@@ -35,6 +41,7 @@ use zeroize::Zeroizing;
 
 use self::journal::OpenJournal;
 pub use self::journal::{Journal, MemoryJournal, StoredJournal};
+use self::outages::Outages;
 pub use self::status::{IsolationError, IsolationStatus, Stop};
 use crate::limits;
 use crate::ports::{Clock, ClockStatus, ClusterStatus, DeadlineExceeded, Entropy, ProposeError, Proposed, Replica};
@@ -73,6 +80,11 @@ struct View {
     switched: Option<(Instant, u64)>,
     /// Whether the node had long had no quorum when it last looked.
     is_long_without_quorum: bool,
+    outages: Outages,
+    /// Why a node that cannot commit has not started an isolation.
+    not_started: Option<Stop>,
+    /// A copy of the journal's, for readers that must not wait.
+    bars: Vec<UserId>,
 }
 
 #[derive(Clone)]
@@ -117,14 +129,16 @@ impl Isolator {
             entries: journal.entries(),
             bytes: journal.bytes,
         });
+        let view = View {
+            bars: journal.bars.keys().copied().collect(),
+            isolation,
+            ..View::default()
+        };
         Ok(Arc::new_cyclic(|this| Self {
             this: this.clone(),
             deps,
             journal: Mutex::new(journal),
-            view: RwLock::new(View {
-                isolation,
-                ..View::default()
-            }),
+            view: RwLock::new(view),
             forked: watch::Sender::new(0),
         }))
     }

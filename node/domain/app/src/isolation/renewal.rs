@@ -3,9 +3,9 @@
 //! A node notes on its disk that an entry is committed only when it stores the next one. Until then, a restart without
 //! a quorum would lose the entry. A change is therefore confirmed by the second of two renewals.
 
-use quorate_core::Command;
 use quorate_core::isolation::{RenewIsolation, Terms};
-use tokio::time::Instant;
+use quorate_core::{Command, Revision};
+use tokio::time::{Instant, timeout};
 
 use super::Isolator;
 use crate::limits;
@@ -20,11 +20,25 @@ pub(super) struct Renewals {
 }
 
 impl Isolator {
+    /// Waits for a tick, or for a change after `seen` if the response to it waits for this node's confirmation.
+    pub(super) async fn until_next_look(&self, seen: Revision) {
+        let (cluster, mut applied) = (&self.deps.cluster, self.deps.cluster.applied());
+        let changed = async {
+            let is_awaited = cluster.state().allowance(self.deps.node).is_some();
+            while is_awaited && cluster.state().revision() == seen && applied.changed().await.is_ok() {}
+            if !is_awaited || cluster.state().revision() == seen {
+                std::future::pending::<()>().await;
+            }
+        };
+        let _ = timeout(limits::ISOLATION_TICK, changed).await;
+    }
+
     pub(super) async fn renew(&self, renewals: &mut Renewals) {
         let is_recent = |at: Option<Instant>, pause| at.is_some_and(|at| at.elapsed() < pause);
         let (state, node) = (self.deps.cluster.state(), self.deps.node);
         if renewals.terms.is_none_or(|it| it.heard != state.revision()) {
-            if is_recent(renewals.looked, limits::ISOLATION_CONFIRMATION) || !state.is_full_node(node) {
+            let may_wait = state.allowance(node).is_none() && is_recent(renewals.looked, limits::ISOLATION_TERMS_CHECK);
+            if may_wait || !state.is_full_node(node) {
                 return;
             }
             (renewals.terms, renewals.looked) = (Some(state.isolation_terms(node)), Some(Instant::now()));

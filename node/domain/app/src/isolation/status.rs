@@ -1,5 +1,7 @@
 //! What an operator sees of an isolation at its node, and what root can do there.
 
+use std::time::Duration;
+
 use quorate_core::audit::IsolationAct;
 use quorate_core::isolation::IsolationId;
 use quorate_core::{ClientId, UserId};
@@ -19,16 +21,18 @@ pub struct IsolationStatus {
     /// The clients that name this node, each with the end of its time.
     pub clients: Vec<(ClientId, u64)>,
     pub barred: Vec<UserId>,
+    /// While it serves although it can commit: how much longer the link has to stay good.
+    pub returns_in: Option<Duration>,
     pub journal_entries: u64,
     /// At most [`crate::limits::JOURNAL_BYTES`].
     pub journal_bytes: u64,
 }
 
-/// Why a node that was isolated does not serve.
+/// Why a node that cannot commit does not serve in isolation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Stop {
-    /// After a restart or another stop.
+    /// Before the start, and after a restart or another stop.
     Waiting,
     Ended,
     Expired,
@@ -90,33 +94,37 @@ impl Isolator {
             stopped: current.stopped,
             clients,
             barred: barred.into_iter().flatten().copied().collect(),
+            returns_in: self
+                .view
+                .read()
+                .outages
+                .return_in()
+                .filter(|_| current.stopped.is_none()),
             journal_entries: current.entries,
             journal_bytes: current.bytes,
         })
     }
 
-    /// Refuses a user's logins and sessions at this node, until it returns. `uid` is that of root's process.
-    ///
-    /// # Errors
-    /// [`IsolationError`].
-    pub async fn bar(&self, user: UserId, uid: u32) -> Result<(), IsolationError> {
-        self.act(IsolationAct::Barred { user, uid }).await
+    /// Why a node that cannot commit has not started to serve.
+    #[must_use]
+    pub fn why_not_started(&self) -> Option<Stop> {
+        self.view.read().not_started
     }
 
-    /// Undoes [`Self::bar`].
-    ///
-    /// # Errors
-    /// [`IsolationError`].
-    pub async fn unbar(&self, user: UserId, uid: u32) -> Result<(), IsolationError> {
-        self.act(IsolationAct::Unbarred { user, uid }).await
-    }
-
-    /// Stops serving until this node has returned, also after a restart.
+    /// Stops serving until this node has returned, also after a restart. A node that cannot commit and has not started to
+    /// serve yet records an isolation that ends at once.
     ///
     /// # Errors
     /// [`IsolationError`].
     pub async fn end(&self, uid: u32) -> Result<(), IsolationError> {
-        self.act(IsolationAct::Ended { uid }).await
+        let this = self.this.upgrade().ok_or(IsolationError::NotIsolated)?;
+        if !this.deps.cluster.status().can_commit() {
+            let _ = tokio::spawn(async move { this.begin_ended(uid).await }).await;
+        }
+        match self.isolation_status().and_then(|it| it.stopped) {
+            Some(Stop::Ended) => Ok(()),
+            _ => self.act(IsolationAct::Ended { uid }).await,
+        }
     }
 
     /// In a task of its own, as a command is.

@@ -40,6 +40,10 @@ impl Journal for Disk {
         self.content.note_removal()
     }
 
+    fn note_bars(&self, bars: &[u8]) -> io::Result<()> {
+        self.content.note_bars(bars)
+    }
+
     fn clear(&self) -> io::Result<()> {
         self.content.clear()
     }
@@ -86,6 +90,13 @@ struct Branch {
     alice: UserId,
 }
 
+fn named(name: &str) -> crate::NewUser {
+    crate::NewUser {
+        name: name.into(),
+        ..Default::default()
+    }
+}
+
 fn allowed() -> Option<Box<IsolationOptions>> {
     Some(Box::new(IsolationOptions {
         nodes: ["one".into()].into(),
@@ -128,6 +139,19 @@ impl Branch {
         self.world.replica.reach_quorum(false);
     }
 
+    async fn reconnect(&self) {
+        self.world.replica.reach_quorum(true);
+        self.wait(12).await;
+    }
+
+    async fn disable_alice(&self) {
+        let users = &self.world.admin.users;
+        users
+            .disable_user(crate::testing::ROOT, self.alice, None)
+            .await
+            .unwrap();
+    }
+
     async fn wait(&self, seconds: u64) {
         for _ in 0..seconds {
             self.world.clock.advance_ms(1_000);
@@ -167,11 +191,8 @@ async fn it_starts_after_thirty_seconds_without_a_quorum_and_ends_with_the_allow
     let mut branch = Branch::new().await;
     branch.cut_off().await;
     branch.wait(29).await;
-    branch.world.replica.reach_quorum(true);
-    branch.wait(1).await;
-    branch.world.replica.reach_quorum(false);
-    branch.wait(29).await;
     assert_eq!(branch.node.isolator.isolation_status(), None);
+    assert_eq!(branch.node.isolator.why_not_started(), Some(Stop::Waiting));
     branch.wait(32).await;
     assert!(branch.log_in().await.is_accept());
 
@@ -200,6 +221,7 @@ async fn a_node_with_a_wrong_clock_does_not_start() {
     branch.cut_off().await;
     branch.wait(60).await;
     assert_eq!(branch.node.isolator.isolation_status(), None);
+    assert_eq!(branch.node.isolator.why_not_started(), Some(Stop::Clock));
 }
 
 #[tokio::test]
@@ -224,8 +246,7 @@ async fn the_cluster_gets_only_the_last_count_of_wrong_codes() {
     }
     assert!(branch.log_in().await.is_accept());
     guess("000004").await;
-    branch.world.replica.reach_quorum(true);
-    branch.wait(1).await;
+    branch.reconnect().await;
     assert_eq!(
         branch.world.replica.leader().user(branch.alice).unwrap().code_failures,
         1
@@ -271,8 +292,7 @@ async fn the_journal_is_recorded_once_although_the_link_fails_again() {
     assert!(branch.log_in().await.is_accept());
     let replica = &branch.world.replica;
     replica.fail_next([Fault::LostAfter].into_iter().chain([Fault::NoLeader; 1_000]));
-    replica.reach_quorum(true);
-    branch.wait(1).await;
+    branch.reconnect().await;
     replica.reach_quorum(false);
     branch.wait(30).await;
     assert_eq!(branch.isolated_logins(), 1);
@@ -280,13 +300,12 @@ async fn the_journal_is_recorded_once_although_the_link_fails_again() {
 
     replica.take_faults();
     replica.reach_quorum(true);
-    branch.wait(2).await;
+    branch.wait(122).await;
     assert_eq!(branch.node.isolator.isolation_status(), None);
     assert_eq!(
         (branch.isolated_logins(), branch.disk.read().unwrap().records.len()),
         (2, 0)
     );
-    assert_eq!(branch.log_in().await, Decision::Reject(Reason::CodeUsed));
 }
 
 #[tokio::test]
@@ -305,6 +324,79 @@ async fn root_bars_a_user_and_ends_the_isolation_also_across_a_restart() {
     branch.restart();
     branch.wait(60).await;
     assert_eq!(branch.stopped(), Some(Stop::Ended));
+}
+
+#[tokio::test]
+async fn a_bar_applies_to_every_isolation_until_the_node_knows_that_the_user_is_disabled() {
+    let mut branch = Branch::new().await;
+    branch.node.isolator.bar(branch.alice, 0).await.unwrap();
+    branch.cut_off().await;
+    branch.wait(62).await;
+    assert_eq!(branch.log_in().await, Decision::Reject(Reason::NotInIsolation));
+    branch.reconnect().await;
+    assert_eq!(branch.node.isolator.isolation_status(), None);
+    assert!(branch.log_in().await.is_accept(), "the cluster decides");
+
+    branch.restart();
+    branch.world.replica.reach_quorum(false);
+    branch.wait(62).await;
+    assert_eq!(branch.log_in().await, Decision::Reject(Reason::NotInIsolation));
+    branch.reconnect().await;
+    assert_eq!(branch.node.isolator.barred(), [branch.alice]);
+    branch.disable_alice().await;
+    branch.wait(1).await;
+    assert_eq!(branch.node.isolator.barred(), []);
+}
+
+#[tokio::test]
+async fn root_can_end_an_isolation_before_it_starts() {
+    let branch = Branch::new().await;
+    assert_eq!(branch.node.isolator.end(0).await, Err(IsolationError::NotIsolated));
+    branch.cut_off().await;
+    branch.node.isolator.end(0).await.unwrap();
+    branch.wait(62).await;
+    assert_eq!(branch.stopped(), Some(Stop::Ended));
+    assert!(branch.is_silent().await);
+}
+
+#[tokio::test]
+async fn a_change_that_arrives_in_isolation_applies_and_interrupts_logins_only_if_it_must() {
+    let branch = Branch::isolated().await;
+    assert!(branch.log_in().await.is_accept());
+    let binding = || branch.node.isolator.state().fork_binding();
+    let first = binding();
+
+    branch.world.replica.reach_quorum(true);
+    let bob = branch.world.add_user(named("bob")).await.id;
+    branch.wait(1).await;
+    assert!(branch.node.isolator.state().user(bob).is_some());
+    assert_eq!(
+        (binding(), branch.log_in().await),
+        (first, Decision::Reject(Reason::CodeUsed))
+    );
+
+    branch.disable_alice().await;
+    branch.wait(1).await;
+    assert_eq!(branch.log_in().await, Decision::Reject(Reason::UserDisabled));
+    let second = binding();
+    assert_ne!(second, first, "her login would now have another result");
+    branch.world.add_user(named("carl")).await;
+    branch.wait(1).await;
+    assert_eq!((binding(), branch.stopped()), (second, None));
+}
+
+#[tokio::test]
+async fn a_running_node_confirms_each_change_at_once() {
+    let branch = Branch::new().await;
+    tokio::time::pause();
+    branch.wait(2).await;
+    for name in ["bob", "carl", "dora"] {
+        branch.world.add_user(named(name)).await;
+        // Time is paused, so this only lets the other tasks finish.
+        tokio::time::sleep(Duration::from_millis(5)).await;
+        let state = branch.world.replica.leader();
+        assert_eq!(state.allowance(NodeId(1)).unwrap().terms.heard, state.revision());
+    }
 }
 
 #[tokio::test]
@@ -368,7 +460,7 @@ async fn a_pass_holds_where_its_client_allows_it_and_an_answer_only_on_its_own_s
     world.replica.reach_quorum(true);
     assert!(cluster.check_pass(wiki, &wiki_pass).await.is_ok());
     assert!(cluster.redeem_answer(wiki, &isolated, VERIFIER).await.is_err());
-    branch.wait(1).await;
+    branch.reconnect().await;
     let refused = cluster.check_pass(wiki, &wiki_pass).await.err();
     assert_eq!(
         refused,

@@ -117,11 +117,13 @@ impl Keys {
     /// Why this node serves no requests, and the remedy; none if it has the current key.
     #[must_use]
     pub fn hindrance(&self) -> Option<Message> {
-        self.deps.keys.is_empty().then(|| match self.is_keyless() {
-            true if self.is_witness() => msg::this_node_is_a_witness(),
-            true => msg::this_node_is_sealed(),
-            false => msg::this_node_lacks_key(self.current()),
-        })
+        self.deps
+            .keys
+            .is_empty()
+            .then(|| match self.is_keyless() && self.is_witness() {
+                true => msg::this_node_is_a_witness(),
+                false => why_sealed(&self.deps),
+            })
     }
 
     /// Gives a node its passphrase. This needs no quorum; without one, only the node's log records it.
@@ -179,5 +181,13 @@ pub fn follow(ring: &KeyRing, state: &State) {
     if let Some(keys) = state.keys() {
         ring.select(KeyId(keys.current));
         ring.retire_before(KeyId(keys.oldest));
+    }
+}
+
+/// Why a full node cannot use the current key.
+pub(crate) fn why_sealed(deps: &Deps) -> Message {
+    match deps.keys.ids().next() {
+        None => msg::this_node_is_sealed(),
+        Some(_) => msg::this_node_lacks_key(deps.state().cluster().map_or(0, |cluster| cluster.current_key())),
     }
 }

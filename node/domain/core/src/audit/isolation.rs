@@ -43,7 +43,7 @@ pub enum IsolationAct {
         #[n(0)]
         heard: Revision,
     },
-    /// Root has barred a user at the node, until its return.
+    /// Root has barred a user at the node, during the isolation or before it.
     #[n(1)]
     Barred {
         #[n(0)]

@@ -37,6 +37,8 @@ pub struct Fork {
     base: Arc<State>,
     id: IsolationId,
     next_seq: u64,
+    /// The first entry that was made under the present [`Isolation::binding`].
+    bound_seq: u64,
 }
 
 /// A result that may be revealed once its entry is on disk.
@@ -79,6 +81,7 @@ impl Fork {
             base: state.clone(),
             id: start.id,
             next_seq: 0,
+            bound_seq: 0,
         })
     }
 
@@ -129,11 +132,15 @@ impl Fork {
         Some(self.prepared(state, outcome, now_ms, effects))
     }
 
-    /// Repeats an entry after a restart. The node may have a slightly different state than before. If the command then
-    /// has another result, the codes that it used and the guesses that it counted still hold.
-    pub fn replay(&mut self, entry: &JournalEntry, command: Option<&Command>) {
+    /// Repeats an entry after a restart, or on a newer state than before. If the command then
+    /// has another result, the codes that it used and the guesses that it counted still hold. Returns whether the
+    /// result is the same.
+    pub fn replay(&mut self, entry: &JournalEntry, command: Option<&Command>) -> bool {
         let repeated = command.and_then(|command| self.prepare(command, entry.at_ms));
-        match repeated.filter(|it| it.entry.as_ref().is_some_and(|it| it.effects == entry.effects)) {
+        let repeated = repeated.filter(|it| it.entry.as_ref().is_some_and(|it| it.effects == entry.effects));
+        let is_same =
+            repeated.is_some() || entry.effects.iter().all(|it| matches!(it, Effect::Act(_))) && command.is_none();
+        match repeated {
             Some(prepared) => *self = prepared.next,
             None => {
                 let state = Arc::make_mut(&mut self.state);
@@ -148,10 +155,17 @@ impl Fork {
             }
         }
         self.next_seq = entry.seq.saturating_add(1);
+        is_same
     }
 
-    /// Ends the replay. Logins that were under way have to start again.
+    /// The first entry that was made under the present [`Isolation::binding`].
+    pub fn bound_seq(&self) -> u64 {
+        self.bound_seq
+    }
+
+    /// Continues under another binding. Logins that were under way have to start again.
     pub fn resume(&mut self, binding: u64) {
+        self.bound_seq = self.next_seq;
         let state = Arc::make_mut(&mut self.state);
         state.forget_unfinished_logins();
         if let Some(isolation) = state.isolation().cloned() {
@@ -180,6 +194,7 @@ impl Fork {
                 base: self.base.clone(),
                 id: self.id,
                 next_seq: self.next_seq.saturating_add(1),
+                bound_seq: self.bound_seq,
             },
             outcome,
         }

@@ -54,7 +54,7 @@ pub struct Isolation {
     pub node: NodeId,
     /// In ms since 1970.
     pub began_ms: u64,
-    /// Random, and new whenever the fork is rebuilt from the journal, because that may forget what was spent.
+    /// Random, and new whenever rebuilding the fork from the journal may have forgotten what was spent.
     pub binding: u64,
     /// The node's allowance when it was cut off.
     pub allowance: Allowance,

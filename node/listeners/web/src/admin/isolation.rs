@@ -6,7 +6,7 @@ use quorate_api::{
     Client, ConfiguredObject, IsolatedClient, IsolatedNode, Isolation, IsolationAllowance, IsolationReport,
     IsolationStatus, Nothing, Page, ProblemKind,
 };
-use quorate_app::isolation::{IsolationError, Isolator};
+use quorate_app::isolation::{IsolationError, Isolator, Stop};
 use quorate_app::nodes::possibly_isolated;
 use quorate_core::Actor;
 use quorate_core::isolation::Allowance;
@@ -17,7 +17,7 @@ use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
 use crate::site::Site;
 
-/// The operations whose responses report the nodes that have not heard of them. That takes up to a second while a
+/// The operations whose responses report the nodes that have not heard of them. That takes some round trips while a
 /// client allows isolation, so operations that only grant access are not listed.
 pub(crate) const WITHDRAW_ACCESS: [&str; 23] = [
     DISABLE_USER.id,
@@ -64,7 +64,13 @@ pub(crate) async fn show(call: Call<Nothing>) -> Answer<IsolationStatus> {
             may_be_isolated: absent.contains(&allowance),
         }
     });
+    let isolator = site.nodes.host.isolator();
+    let not_started = isolator.and_then(Isolator::why_not_started);
+    let barred = isolator.into_iter().flat_map(Isolator::barred);
     Ok(Reply::plain(IsolationStatus {
+        not_started: not_started.map(|stop| stop.into_str().to_owned()),
+        not_started_text: not_started.map(|stop| explain(site, stop)),
+        barred: barred.map(|id| user_name(&state, id)).collect(),
         node: site.node.0,
         isolation: own(site),
         allowances: allowances.collect(),
@@ -108,10 +114,9 @@ pub(crate) async fn end(call: Call<Nothing>) -> Answer<IsolationStatus> {
     show(call).await
 }
 
-/// The isolator of a node that is isolated, and the user ID of the process that calls it.
+/// This node's isolator, and the user ID of the process that calls it.
 fn as_root(call: &Call<Nothing>) -> Result<(&Isolator, u32), Failure> {
-    let isolator = call.site.nodes.host.isolator();
-    match (isolator.filter(|it| it.isolation_status().is_some()), call.actor) {
+    match (call.site.nodes.host.isolator(), call.actor) {
         (None, _) => Err(IsolationError::NotIsolated.into()),
         (Some(isolator), Actor::Root { uid }) => Ok((isolator, uid)),
         (Some(_), _) => Err(Failure::new(ProblemKind::Forbidden).detail(msg::isolation_needs_root())),
@@ -127,6 +132,15 @@ impl From<IsolationError> for Failure {
     }
 }
 
+/// A node that lacks the current key counts as sealed, but needs another remedy.
+fn explain(site: &Site, stop: Stop) -> String {
+    let lacks_key = site
+        .keys
+        .hindrance()
+        .filter(|_| stop == Stop::Sealed && !site.keys.is_keyless());
+    lacks_key.unwrap_or_else(|| stop.message()).to_string()
+}
+
 /// This node's isolation, if it is isolated.
 pub(super) fn own(site: &Site) -> Option<Isolation> {
     let (status, state) = (site.nodes.isolation()?, site.replica.state());
@@ -140,7 +154,8 @@ pub(super) fn own(site: &Site) -> Option<Isolation> {
         until_ms: status.until_ms,
         serving: status.stopped.is_none(),
         stopped: status.stopped.map(|stop| stop.into_str().to_owned()),
-        stopped_text: status.stopped.map(|stop| stop.message().to_string()),
+        stopped_text: status.stopped.map(|stop| explain(site, stop)),
+        returns_in_ms: status.returns_in.map(|time| time.as_millis() as u64),
         clients: clients.collect(),
         barred: status.barred.iter().map(|id| user_name(&state, *id)).collect(),
         journal_entries: status.journal_entries,
