@@ -15,6 +15,7 @@
 
 pub mod api;
 pub mod application;
+pub mod bad_link;
 pub mod chaos;
 pub mod cluster;
 pub mod codes;

@@ -1,5 +1,5 @@
 //! A relay for the datagrams between nodes. It can delay, jitter, lose, duplicate, reorder or block them on each link
-//! and in each direction.
+//! and in each direction. It can also narrow a line, drop large datagrams, and change ports as a NAT device does.
 //!
 //! Each node advertises an address of the relay, its *front*, and other nodes connect to that. A datagram from node A
 //! to the front of B is sent on to B from a socket that belongs to this pair. B answers to that socket, and the answer
@@ -42,6 +42,9 @@ const BURST_LATE: Duration = Duration::from_millis(40);
 /// The buffer of the router in front of a slow line.
 const LINE_QUEUE: Duration = Duration::from_millis(100);
 
+/// The headers of IPv4 and UDP.
+const HEADER_BYTES: usize = 28;
+
 /// Larger than any datagram.
 const DATAGRAM_BYTES: usize = 65_536;
 
@@ -61,6 +64,10 @@ pub struct Conditions {
     pub late_bursts: bool,
     /// The speed of a line that all links with such a limit share, in both directions; 0 for none.
     pub kilobits_per_second: u32,
+    /// Larger packets are dropped without notice. It includes the headers of IP and UDP; 0 for no limit.
+    pub largest_bytes: usize,
+    /// The link is dead for the first time, and then works for the second, again and again.
+    pub flaps: Option<[Duration; 2]>,
 }
 
 impl Conditions {
@@ -73,6 +80,8 @@ impl Conditions {
         reorder_percent: 0,
         late_bursts: false,
         kilobits_per_second: 0,
+        largest_bytes: 0,
+        flaps: None,
     };
 
     /// A perfect link with this round trip, if both directions have these conditions.
@@ -124,6 +133,11 @@ struct Topology {
     /// Conditions of the links (from, to) that are disturbed.
     links: BTreeMap<(usize, usize), Conditions>,
     counts: Counts,
+    /// What each member has sent and was sent, with headers, whether it arrived or not.
+    bytes: BTreeMap<usize, u64>,
+    /// Members whose outgoing connections are to get other ports.
+    rebinding: Vec<SocketAddr>,
+    hidden: Option<usize>,
 }
 
 impl Relay {
@@ -189,6 +203,23 @@ impl Relay {
     /// Ends all disturbances.
     pub fn clear(&self) {
         self.shared.topology().links.clear();
+    }
+
+    /// Gives the connections that a member has opened other source ports, as a NAT device does when it restarts.
+    pub fn change_ports(&self, member: usize) {
+        let mut topology = self.shared.topology();
+        let address = topology.members[member];
+        topology.rebinding.extend(address);
+    }
+
+    /// Puts a member behind NAT without a forwarded port: only the connections that it opens work.
+    pub fn hide(&self, member: usize) {
+        self.shared.topology().hidden = Some(member);
+    }
+
+    /// The bytes on a member's line so far, in both directions and with headers.
+    pub fn bytes_of(&self, member: usize) -> u64 {
+        self.shared.topology().bytes.get(&member).copied().unwrap_or(0)
     }
 
     pub fn counts(&self) -> Counts {
@@ -262,6 +293,17 @@ impl EventLoop {
                 }
             }
             self.deliver_what_is_due();
+            self.rebind();
+        }
+    }
+
+    fn rebind(&mut self) {
+        let members = std::mem::take(&mut self.shared.topology().rebinding);
+        let is_due = |one: &RelaySocket| matches!(one.role, Role::Pair { from, .. } if members.contains(&from));
+        for (index, one) in self.sockets.iter_mut().enumerate().filter(|(_, one)| is_due(one)) {
+            one.socket = open(self.ip).expect("another port");
+            let data = epoll::EventData::new_u64(index as u64);
+            epoll::add(&self.epoll, &one.socket, data, epoll::EventFlags::IN).expect("room for a socket");
         }
     }
 
@@ -284,10 +326,12 @@ impl EventLoop {
     /// Determines the link of a datagram, and the socket from which to send it on.
     fn forward(&mut self, index: usize, from: SocketAddr, bytes: &[u8]) {
         let shared = Arc::clone(&self.shared);
-        let topology = shared.topology();
+        let mut topology = shared.topology();
         let (link, leaves, address) = match self.sockets[index].role {
             Role::Front(to) => {
-                let Some(address) = topology.members[to] else { return };
+                let Some(address) = topology.members[to].filter(|_| topology.hidden != Some(to)) else {
+                    return;
+                };
                 let link = topology.member(from).map(|from| (from, to));
                 (link, self.socket_for(Role::Pair { from, to }), address)
             }
@@ -302,20 +346,26 @@ impl EventLoop {
         };
         let Some(leaves) = leaves else { return };
         let conditions = link.and_then(|link| topology.links.get(&link)).copied();
+        for end in link.into_iter().flat_map(<[usize; 2]>::from) {
+            *topology.bytes.entry(end).or_default() += (bytes.len() + HEADER_BYTES) as u64;
+        }
         drop(topology);
         self.send(conditions.unwrap_or_default(), link.is_some(), leaves, address, bytes);
     }
 
     fn send(&mut self, conditions: Conditions, counted: bool, leaves: usize, address: SocketAddr, bytes: &[u8]) {
         let mut counts = Counts::default();
-        if self.chance(conditions.loss_percent) {
+        let is_too_large = (1..bytes.len() + HEADER_BYTES).contains(&conditions.largest_bytes);
+        let is_down =
+            |[down, up]: [Duration; 2]| self.started.elapsed().as_millis() % (down + up).as_millis() < down.as_millis();
+        if is_too_large || conditions.flaps.is_some_and(is_down) || self.chance(conditions.loss_percent) {
             counts.lost = 1;
         } else {
             counts.passed = 1;
             let copies = 1 + u64::from(self.chance(conditions.duplicate_percent));
             counts.duplicated = copies - 1;
             for _ in 0..copies {
-                let Some(queued) = self.queue_for_line(conditions, bytes.len()) else {
+                let Some(queued) = self.queue_for_line(conditions, bytes.len() + HEADER_BYTES) else {
                     counts.lost += 1;
                     continue;
                 };

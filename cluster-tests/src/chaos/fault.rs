@@ -5,8 +5,12 @@
 use std::time::{Duration, Instant};
 
 use anyhow::Result;
+use strum::IntoEnumIterator;
 
-use crate::{Cluster, dice::Dice, disk::Health, faketime::Clocks, namespaces::Network, node::Node, relay::Conditions};
+use crate::{
+    Cluster, bad_link::BadLink, dice::Dice, disk::Health, faketime::Clocks, namespaces::Network, node::Node,
+    relay::Conditions,
+};
 
 /// Every kind of fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, strum::EnumIter)]
@@ -20,6 +24,7 @@ pub enum Kind {
     Delay,
     Shuffle,
     Loss,
+    Line(BadLink),
     SlowDisk,
     StalledDisk,
     FullDisk,
@@ -31,6 +36,12 @@ pub enum Kind {
 }
 
 impl Kind {
+    /// With each kind of bad line.
+    pub fn all() -> Vec<Self> {
+        let others = Self::iter().filter(|kind| !matches!(kind, Self::Line(_)));
+        others.chain(BadLink::iter().map(Self::Line)).collect()
+    }
+
     /// Description for the report.
     pub fn words(self) -> &'static str {
         match self {
@@ -43,6 +54,7 @@ impl Kind {
             Self::Delay => "one link slow and uneven",
             Self::Shuffle => "all links: datagrams duplicated and reordered",
             Self::Loss => "all links: datagrams lost",
+            Self::Line(bad) => bad.words(),
             Self::SlowDisk => "a disk with slow syncs",
             Self::StalledDisk => "a disk whose syncs do not return",
             Self::FullDisk => "a full disk",
@@ -103,6 +115,7 @@ impl Active {
             Kind::Delay => cluster.relay()?.set(self.node, self.other, slow()),
             Kind::Shuffle => cluster.relay()?.set_all(shuffled()),
             Kind::Loss => cluster.relay()?.set_all(lossy()),
+            Kind::Line(bad) => bad.begin(cluster.relay()?, self.node, cluster.nodes.len(), dice),
             Kind::WallClock if dice.once_in(2) => node.clock()?.behind(by)?,
             Kind::WallClock => node.clock()?.ahead(by)?,
             _ if !node.is_running() => return Ok(false),
@@ -134,6 +147,9 @@ impl Active {
             Kind::Mute => network.reconnect()?,
             Kind::OneWay | Kind::Delay => cluster.relay()?.set(self.node, self.other, Conditions::default()),
             Kind::Shuffle | Kind::Loss => cluster.relay()?.clear(),
+            Kind::Line(_) => cluster
+                .relay()?
+                .set_around(self.node, cluster.nodes.len(), Conditions::default()),
             Kind::Kill | Kind::PowerCut => start_if_down(&mut cluster.nodes[self.node])?,
             Kind::Pause => {
                 if cluster.nodes[self.node].is_running() {

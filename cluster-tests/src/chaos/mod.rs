@@ -18,7 +18,6 @@ use std::{
 };
 
 use anyhow::{Context, Result};
-use strum::IntoEnumIterator;
 
 use self::fault::{Active, Kind};
 pub use self::report::Report;
@@ -143,7 +142,7 @@ impl Storms<'_> {
         let mut active: Vec<Active> = Vec::new();
         while Instant::now() < until {
             let next = Instant::now() + self.millis(BETWEEN_MS);
-            let kind = *self.dice.pick(&Vec::from_iter(Kind::iter()));
+            let kind = *self.dice.pick(&Kind::all());
             let lasts = self.millis(LASTS_MS);
             self.count_exits(cluster)?;
             if let Some(fault) = fault::begin(kind, cluster, self.network, &mut self.dice, lasts)? {

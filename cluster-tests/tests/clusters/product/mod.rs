@@ -4,6 +4,7 @@ mod audit;
 pub mod backup;
 pub mod backup_schedule;
 pub mod bad_input;
+mod branch_lines;
 pub mod cluster_settings;
 mod configuration;
 pub mod cut_off;

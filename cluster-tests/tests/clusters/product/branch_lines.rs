@@ -1,0 +1,170 @@
+//! A replica at a branch, with three voters and default settings, on lines that are narrow or bad.
+
+use std::net::Ipv4Addr;
+use std::time::{Duration, Instant};
+
+use anyhow::{Result, ensure};
+use cluster_tests::crowd::Login;
+use cluster_tests::relay::{Conditions, Relay};
+use cluster_tests::{Cluster, Environment, Expect, Person, limits, process, wait, with_cluster_on};
+
+const BRANCH: usize = 3;
+const MEMBERS: usize = 4;
+
+fn with_branch(test: impl FnOnce(&mut Cluster) -> Result<()>) {
+    let ground = Environment {
+        relay: Some(Relay::start(MEMBERS, Ipv4Addr::LOCALHOST.into(), 1).expect("a relay on loopback")),
+        ..Environment::default()
+    };
+    with_cluster_on(ground, 3, |cluster| {
+        cluster.join_replica(Ipv4Addr::LOCALHOST.into(), None)?;
+        test(cluster)
+    });
+}
+
+fn line(kilobits_per_second: u32) -> Conditions {
+    Conditions {
+        kilobits_per_second,
+        ..Conditions::with_round_trip_ms(40)
+    }
+}
+
+#[test]
+fn an_idle_replica_uses_little_and_serves_over_64_kilobits_through_a_failover() {
+    with_branch(|cluster| {
+        let mut users = cluster.add_users("u", 20)?;
+        cluster.converged()?;
+        // The first seconds have the handshakes.
+        wait::until_ok("the line to be idle", limits::READY, || {
+            let kilobits = kilobits_per_second(cluster.relay()?, Duration::from_secs(10));
+            eprintln!("idle: {kilobits:.1} kbit/s");
+            ensure!(kilobits <= 25.0, "{kilobits} kbit/s");
+            Ok(())
+        })?;
+
+        cluster.relay()?.set_around(BRANCH, MEMBERS, line(64));
+        let leader = cluster.leader()?;
+        let accepted = log_in_each_second(cluster, &mut users, |cluster, second| match second {
+            10 => cluster.nodes[leader].kill(),
+            _ => Ok(()),
+        })?;
+        ensure!(accepted == users.len(), "{accepted} were accepted");
+        Ok(())
+    });
+}
+
+#[test]
+fn a_replica_that_the_voters_cannot_call_says_so() {
+    with_branch(|cluster| {
+        cluster.relay()?.hide(BRANCH);
+        cluster.nodes[BRANCH].kill()?;
+        cluster.nodes[BRANCH].start_and_wait_for_api()?;
+        wait::for_command("the cause to be named", limits::READY, || {
+            let doctor = process::words(&cluster.nodes[BRANCH].try_quorate(&["doctor"])?);
+            ensure!(!doctor.contains("quorate recover"), "{doctor}");
+            doctor.must_have(["cannot connect", "NAT"])
+        })?;
+        ensure!(cluster.nodes[BRANCH].metric("quorate_can_commit")? == 0.0);
+        Ok(())
+    });
+}
+
+fn kilobits_per_second(relay: &Relay, during: Duration) -> f64 {
+    let (began, before) = (Instant::now(), relay.bytes_of(BRANCH));
+    std::thread::sleep(during);
+    (relay.bytes_of(BRANCH) - before) as f64 * 8.0 / 1_000.0 / began.elapsed().as_secs_f64()
+}
+
+/// Sends each user's present code to the branch, from a device that tries three times, 3 s apart. Returns how many
+/// were accepted.
+fn log_in_each_second(
+    cluster: &mut Cluster,
+    users: &mut [Person],
+    mut at_second: impl FnMut(&mut Cluster, usize) -> Result<()>,
+) -> Result<usize> {
+    let (mut device, began, mut ended) = (cluster.passcode_client::<()>(), Instant::now(), Vec::new());
+    for (second, user) in users.iter_mut().enumerate() {
+        at_second(cluster, second)?;
+        let code = cluster_tests::otp::code(&user.seed, cluster_tests::otp::timestep());
+        let login = Login {
+            retry: limits::GUIDE_RETRY,
+            tries: limits::GUIDE_TRIES,
+            ..Login::with_retries(
+                user.login_with(device.secret(), &code),
+                vec![cluster.nodes[BRANCH].radius],
+            )
+        };
+        device.send((), login)?;
+        let next = began + Duration::from_secs(second as u64 + 1);
+        while let Some(left) = next.checked_duration_since(Instant::now()) {
+            ended.extend(device.ended(left)?);
+        }
+    }
+    ended.extend(device.all_ended()?);
+    Ok(ended.iter().filter(|it| it.is_accept()).count())
+}
+
+/// With a dead link, the branch accepts every login after the first minute.
+mod extended {
+    use super::*;
+
+    const LOGINS: usize = 150;
+
+    fn serves_as_with_a_dead_link(conditions: Conditions) {
+        with_branch(|cluster| {
+            let mut users = cluster.add_users("u", 60 + LOGINS)?;
+            cluster.nodes[0].cli("client set passcode-only --isolation-nodes n4 --isolation-level 2")?;
+            cluster.nodes[0].api().until_allowed("n4")?;
+            cluster.relay()?.set_around(BRANCH, MEMBERS, conditions);
+            // An entry that needs full packets.
+            cluster_tests::users::import(&cluster.nodes[0].api(), "late", 60)?;
+            let (first, later) = users.split_at_mut(60);
+            let at_first = log_in_each_second(cluster, first, |_, _| Ok(()))?;
+            let accepted = log_in_each_second(cluster, later, |_, _| Ok(()))?;
+            let is_isolated = cluster.nodes[BRANCH].has_logged("starts to serve clients in isolation");
+            eprintln!("accepted: {at_first} of 60, then {accepted} of {LOGINS}; isolated: {is_isolated}");
+            ensure!(10 * accepted >= 9 * LOGINS, "{accepted} of {LOGINS} were accepted");
+            Ok(())
+        });
+    }
+
+    fn flapping(down_s: u64, up_s: u64) -> Conditions {
+        Conditions {
+            flaps: Some([down_s, up_s].map(Duration::from_secs)),
+            ..Conditions::default()
+        }
+    }
+
+    #[test]
+    fn a_link_that_is_up_for_moments() {
+        serves_as_with_a_dead_link(flapping(20, 2));
+    }
+
+    #[test]
+    fn a_link_that_is_down_half_of_the_time() {
+        serves_as_with_a_dead_link(flapping(12, 12));
+    }
+
+    #[test]
+    fn a_link_that_flaps_quickly() {
+        serves_as_with_a_dead_link(flapping(4, 1));
+    }
+
+    #[test]
+    fn a_line_of_32_kilobits() {
+        serves_as_with_a_dead_link(line(32));
+    }
+
+    #[test]
+    fn a_line_of_16_kilobits() {
+        serves_as_with_a_dead_link(line(16));
+    }
+
+    #[test]
+    fn a_line_that_drops_large_packets() {
+        serves_as_with_a_dead_link(Conditions {
+            largest_bytes: 1_200,
+            ..Conditions::default()
+        });
+    }
+}
