@@ -305,9 +305,10 @@ pub(crate) async fn run(
     let actor = request.extensions().get::<Actor>().copied();
     let is_watched = request.headers().contains_key(WEAKENED_HEADER);
     let watcher = actor.filter(|_| is_watched).map(|actor| (site.clone(), actor));
-    let withdraws = isolation::WITHDRAW_ACCESS.contains(&needs.operation_id) && !is_preview(&request);
+    let is_change = !is_preview(&request);
     let answer = async {
         let call = read_call(request, site.clone(), actor, needs).await?;
+        let withdraws = is_change && isolation::may_withdraw_access(needs.operation_id, &call.body);
         let mut response = handler.run(call, watcher).await?;
         if withdraws && let Some(unheard) = isolation::unheard_header(&site).await {
             response.headers_mut().insert(UNHEARD_HEADER, unheard);

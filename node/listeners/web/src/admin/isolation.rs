@@ -1,5 +1,7 @@
 //! Isolation: its status and reports, what root can do at an isolated node, and which nodes have missed a change.
 
+use std::collections::BTreeMap;
+
 use axum::http::HeaderValue;
 use quorate_api::endpoints::*;
 use quorate_api::{
@@ -11,18 +13,18 @@ use quorate_app::nodes::possibly_isolated;
 use quorate_core::Actor;
 use quorate_core::isolation::Allowance;
 use quorate_message::msg;
+use serde::de::IgnoredAny;
 
 use super::{name_of, user_name};
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
 use crate::site::Site;
 
-/// The operations whose responses report the nodes that have not heard of them. That takes some round trips while a
+/// The operations whose responses always report the nodes that have not heard of them. That makes them wait while a
 /// client allows isolation, so operations that only grant access are not listed.
-pub(crate) const WITHDRAW_ACCESS: [&str; 23] = [
+const WITHDRAW_ACCESS: [&str; 21] = [
     DISABLE_USER.id,
     DELETE_USER.id,
-    CHANGE_USER.id,
     CHANGE_ACCESS.id,
     SET_PASSWORD.id,
     SET_PIN.id,
@@ -38,12 +40,22 @@ pub(crate) const WITHDRAW_ACCESS: [&str; 23] = [
     DELETE_MACHINE.id,
     DELETE_API_TOKEN.id,
     ROTATE_SECRET.id,
-    Client::CHANGE.id,
     Client::DISABLE.id,
     Client::DELETE.id,
     APPLY_CONFIGURATION.id,
     REMOVE_NODE.id,
 ];
+
+/// Whether a request may withdraw access. A change does unless it sets only fields on which no login depends.
+pub(crate) fn may_withdraw_access(operation_id: &str, body: &[u8]) -> bool {
+    let harmless: &[&str] = match operation_id {
+        id if id == CHANGE_USER.id => &["display_name", "language"],
+        id if id == Client::CHANGE.id => &["note"],
+        id => return WITHDRAW_ACCESS.contains(&id),
+    };
+    let fields = serde_json::from_slice::<BTreeMap<String, IgnoredAny>>(body);
+    !fields.is_ok_and(|fields| fields.keys().all(|name| harmless.contains(&name.as_str())))
+}
 
 pub(crate) async fn show(call: Call<Nothing>) -> Answer<IsolationStatus> {
     let site = &call.site;

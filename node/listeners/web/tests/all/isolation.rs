@@ -117,6 +117,16 @@ async fn a_change_names_only_the_nodes_that_do_not_confirm_it() {
     let named = Some(json!([{"id": 1, "name": "node1", "until_ms": NOW_MS + 8 * HOUR_MS}]));
     assert_eq!(unheard("POST", "users/bob/disable").await, named);
     assert_eq!(unheard("POST", "users/bob/enable").await, None);
+    for (path, change, waits) in [
+        ("users/bob", json!({"display_name": "Bob", "language": "de"}), false),
+        ("users/bob", json!({"display_name": "Bob", "groups": []}), true),
+        ("clients/shop", json!({"note": "the web shop"}), false),
+        ("clients/shop", json!({"note": "", "application": "web"}), true),
+    ] {
+        let answer = node.root("PATCH", path, change).await;
+        assert!(answer.status.is_success(), "{answer:?}");
+        assert_eq!(answer.headers.contains_key(UNHEARD_HEADER), waits, "{answer:?}");
+    }
     assert_eq!(unheard("DELETE", "users/bob").await, named);
 
     // As another node would see it.
