@@ -29,7 +29,7 @@ pub fn watch(nodes: Arc<Nodes>, registry: &Registry) -> prometheus::Result<impl 
             // A node that has just started reaches no quorum yet.
             tokio::time::sleep(INTERVAL).await;
             let resilience = nodes.resilience(HEALTH_DEADLINE).await;
-            tolerated.set(resilience.tolerated_failures().map_or(-1, |failures| failures as i64));
+            tolerated.set(resilience.outlook().failures().map_or(-1, |failures| failures as i64));
             changing.set(resilience.is_changing().into());
         }
     })

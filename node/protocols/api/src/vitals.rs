@@ -27,6 +27,10 @@ pub struct Vitals {
 #[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct Resilience {
     pub now: Tolerance,
+    /// Why the number is not known, such as a late report or a membership change that waits. `now` is then a lower
+    /// bound, and `nodes` assumes that the nodes without a report are down.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unknown: Option<String>,
     pub nodes: Vec<NodeTolerance>,
 }
 

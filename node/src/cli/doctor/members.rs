@@ -91,7 +91,11 @@ fn without_replicas(status: &ClusterStatus) -> usize {
 fn resilience(view: &View) -> Option<Finding> {
     let is_redundant = view.status.quorum && without_replicas(&view.status) >= 3;
     let remedy = "do not stop a node until all voters are running, unsealed and in service";
-    Some(match view.resilience().filter(|_| is_redundant)?.now {
+    let resilience = view.resilience().filter(|_| is_redundant)?;
+    if let Some(why) = &resilience.unknown {
+        return Some(warning(checks::RESILIENCE, format!("unknown: {why}"), remedy));
+    }
+    Some(match resilience.now {
         Tolerance::Failures(failures @ 1..) => {
             good(checks::RESILIENCE, format!("survives {}", counted(failures, "failure")))
         }

@@ -70,4 +70,6 @@ messages! {
     this_node_is_a_witness() = "this node is a witness and serves no requests; use a full node";
     this_node_lacks_key(key) =
         "this node lacks application key {key}; give it the key file of another node, and restart it";
+    reports_are_late(nodes) = "no report has arrived in time from {nodes}";
+    membership_change_waits_for(nodes) = "a membership change is waiting for {nodes}";
 }

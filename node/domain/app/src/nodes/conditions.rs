@@ -7,8 +7,8 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use super::restart_turn::{IS_DRAINED, IS_NOT_SERVING};
-use super::{Condition, NodeRequest, Nodes, Reported, Resilience, Survey};
-use crate::{AdminError, Member, MemberKind, limits};
+use super::{Condition, Contact, NodeRequest, Nodes, Reported, Resilience, Survey};
+use crate::{AdminError, ClusterStatus, Member, MemberKind, limits};
 
 impl Nodes {
     /// The resilience on which an action may be based: it includes every removal that was committed before this call.
@@ -20,14 +20,16 @@ impl Nodes {
         Ok(self.resilience(limits::HEALTH_DEADLINE).await)
     }
 
-    /// Needs no quorum. A voter that does not answer within `patience` plus a round trip counts as down.
+    /// Needs no quorum. A voter that does not answer within `patience` plus a round trip contributes nothing.
     pub async fn resilience(&self, patience: Duration) -> Resilience {
         let (status, deadline) = (
             self.replica.status(),
             Instant::now() + patience + self.replica.round_trip(),
         );
         let gets_reports = self.replica.state().is_full_node(status.node);
-        let may_answer = |member: &&Member| member.kind == MemberKind::Voter && member.down_since_ms.is_none();
+        let may_answer = |member: &&Member| {
+            (member.kind == MemberKind::Voter || member.id == status.node) && member.down_since_ms.is_none()
+        };
         let mut asked = JoinSet::new();
         for member in status.members.iter().filter(may_answer).cloned() {
             let (this, is_own) = (self.clone(), member.id == status.node);
@@ -43,9 +45,8 @@ impl Nodes {
             });
         }
         let conditions = BTreeMap::from_iter(asked.join_all().await);
-        Resilience::new(&status, |member| {
-            conditions.get(&member.id).copied().unwrap_or_default()
-        })
+        let condition = |member: &Member| conditions.get(&member.id).copied().unwrap_or_default();
+        with_replicas(&status, condition)
     }
 
     /// The condition of another member.
@@ -65,6 +66,7 @@ impl Nodes {
             votes: drained || trouble == IS_NOT_SERVING,
             serves: drained,
             drained,
+            contact: Contact::Reported,
         }
     }
 }
@@ -73,9 +75,15 @@ impl Survey {
     /// The resilience according to the reports of this survey.
     #[must_use]
     pub fn resilience(&self) -> Resilience {
-        Resilience::new(&self.status, |member| {
+        with_replicas(&self.status, |member| {
             let surveyed = self.nodes.iter().find(|node| node.member.id == member.id);
             Condition::of(member, surveyed.and_then(|node| node.report.as_ref()))
         })
     }
+}
+
+fn with_replicas(status: &ClusterStatus, condition: impl Fn(&Member) -> Condition) -> Resilience {
+    let mut replicas = status.members.iter().filter(|it| it.kind == MemberKind::Replica);
+    let is_served = replicas.any(|replica| condition(replica).serves);
+    Resilience::new(status, condition).served_by_replica(is_served)
 }

@@ -37,7 +37,7 @@ pub use self::held_pages::{HeldPages, PageAudience, PageKey};
 pub use self::isolation::{possibly_isolated, recent_returns};
 pub use self::moves::audit_moves;
 pub use self::report::*;
-pub use self::resilience::{Condition, NodeAction, Resilience, Shortfall};
+pub use self::resilience::{Condition, Contact, NodeAction, Outlook, Resilience, Shortfall};
 pub use self::restart_turn::TurnError;
 pub use self::test_alerts::{AlertSender, AlertTarget};
 pub use self::upgrades::{Installer, NotSent, Piece};

@@ -61,6 +61,18 @@ async fn heads_are_compared_over_the_same_records() {
 }
 
 #[tokio::test]
+async fn a_voter_that_answers_probes_but_not_in_time_is_unknown_to_displays_and_down_to_guards() {
+    let world = World::founded();
+    world.replica.run_releases(&[UP, UP, UP]);
+    let nodes = nodes(&world, None);
+    let surveyed = nodes.survey(ROOT).await.unwrap().resilience();
+    for resilience in [surveyed, nodes.confirmed_resilience().await.unwrap()] {
+        assert!(matches!(resilience.outlook(), Outlook::Unknown { at_least: 0, .. }));
+        assert!(resilience.after(NodeAction::Stop, NodeId(2)).is_err());
+    }
+}
+
+#[tokio::test]
 async fn dead_members_are_not_asked_and_former_releases_have_no_report() {
     let world = World::founded();
     world.replica.run_releases(&[UP, UP, None]);

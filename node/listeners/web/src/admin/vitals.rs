@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use data_encoding::HEXLOWER;
 use quorate_api::{CertificateExpiry, NodeTolerance, NodeVitals, Nothing, RecentFailure, Tolerance, Vitals};
 use quorate_app::limits::{AUDIT_LOOK, AUDIT_PAGE_MAX, REPORT_DEADLINE};
-use quorate_app::nodes::{NodeAction, Resilience, Shortfall, Surveyed};
+use quorate_app::nodes::{NodeAction, Outlook, Resilience, Shortfall, Surveyed};
 use quorate_app::{AuditFilter, AuditQuery, LoginResult, Member, Order};
 use quorate_core::Verdict;
 use quorate_core::audit::Entry;
@@ -50,8 +50,14 @@ fn tolerances(resilience: &Resilience, members: &[Member]) -> quorate_api::Resil
         if_stopped: shape(resilience.after(NodeAction::Stop, member.id)),
         if_removed: shape(resilience.after(NodeAction::Remove, member.id)),
     });
+    let (now, unknown) = match resilience.outlook() {
+        Outlook::Survives(failures) => (Ok(failures), None),
+        Outlook::Unknown { at_least, why } => (Ok(at_least), Some(why.to_string())),
+        Outlook::Stopped(shortfall) => (Err(shortfall), None),
+    };
     quorate_api::Resilience {
-        now: shape(resilience.tolerated_failures()),
+        now: shape(now),
+        unknown,
         nodes: nodes.collect(),
     }
 }

@@ -1,6 +1,6 @@
 //! The part of the status that changes by the second: what is wrong, the nodes, and the logins.
 
-use quorate_api::{AdmittedNode, NodeRole, NodeStatus, NodeVitals, RecentFailure, Tolerance};
+use quorate_api::{AdmittedNode, NodeRole, NodeStatus, NodeVitals, RecentFailure, Resilience, Tolerance};
 use quorate_message::{counted, utc};
 
 use super::{View, cannot_commit, details, down_since, network};
@@ -16,7 +16,7 @@ pub fn text(view: &View, now_ms: u64) -> String {
     head.push(("quorum", if status.quorum { "yes" } else { "NO" }.to_owned()));
     head.extend(status.isolation.iter().map(|it| ("ISOLATED", isolation::summary(it))));
     let resilience = view.resilience().filter(|_| !view.is_serving_in_isolation());
-    head.extend(resilience.map(|it| ("survives", survives(&it.now))));
+    head.extend(resilience.map(|it| ("survives", survives(it))));
     head.push(("leader", shown_or(status.leader, "unknown")));
     // The rates come from the audit log, which gets an isolated node's logins only when it returns.
     if let Some(vitals) = view.vitals.as_ref().filter(|_| status.isolation.is_none()) {
@@ -56,8 +56,11 @@ pub fn text(view: &View, now_ms: u64) -> String {
     Vec::from_iter(parts).join("\n\n")
 }
 
-fn survives(now: &Tolerance) -> String {
-    match now {
+fn survives(resilience: &Resilience) -> String {
+    if let Some(why) = &resilience.unknown {
+        return format!("unknown: {why}");
+    }
+    match &resilience.now {
         Tolerance::Failures(0) => "no failure".to_owned(),
         Tolerance::Failures(failures) => counted(*failures, "failure"),
         Tolerance::Outage(_) => "no failure: logins have stopped".to_owned(),

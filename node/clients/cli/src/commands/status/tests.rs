@@ -136,6 +136,7 @@ fn a_node_that_serves_in_isolation_does_not_say_that_logins_have_stopped() {
             }],
             resilience: Some(Resilience {
                 now: quorate_api::Tolerance::Outage(String::new()),
+                unknown: None,
                 nodes: Vec::new(),
             }),
             ..Vitals::default()
@@ -149,4 +150,22 @@ fn a_node_that_serves_in_isolation_does_not_say_that_logins_have_stopped() {
         ..Default::default()
     });
     assert_eq!(says(&view), [false, false, true]);
+}
+
+#[test]
+fn an_unknown_margin_is_shown_with_its_cause() {
+    let vitals = Some(Vitals {
+        resilience: Some(Resilience {
+            now: quorate_api::Tolerance::Failures(0),
+            unknown: Some("a report is late".into()),
+            nodes: Vec::new(),
+        }),
+        ..Vitals::default()
+    });
+    let status = status(3);
+    let text = text(&View { status, vitals }, 0);
+    assert!(
+        text.contains("unknown: a report is late") && !text.contains("no failure"),
+        "{text}"
+    );
 }

@@ -1,6 +1,6 @@
 //! How nodes and what they report are named, on every page alike.
 
-use quorate_app::nodes::{Connection, Heads, Job, JobState, Survey, Surveyed};
+use quorate_app::nodes::{Connection, Heads, Job, JobState, Outlook, Survey, Surveyed};
 use quorate_app::{Member, MemberKind};
 
 use crate::objects::connections;
@@ -99,21 +99,28 @@ pub(crate) fn since(at_ms: Option<u64>) -> Text {
     at_ms.map_or("".text(), |at_ms| t("Since {time}").with("time", Text::Time(at_ms)))
 }
 
-/// How many more nodes may fail.
-pub(crate) fn spare_nodes(survey: &Survey) -> usize {
-    survey.resilience().tolerated_failures().unwrap_or(0)
+/// How many more nodes may fail; none if that is unknown.
+pub(crate) fn spare_nodes(survey: &Survey) -> Option<usize> {
+    match survey.resilience().outlook() {
+        Outlook::Unknown { .. } => None,
+        known => Some(known.failures().unwrap_or(0)),
+    }
 }
 
 /// The same as a sentence; empty if [`margin_warning`] applies.
 pub(crate) fn margin(survey: &Survey) -> Text {
     match spare_nodes(survey) {
-        0 => "".text(),
-        spare => t("Logins continue if {n} node fails.|Logins continue if {n} nodes fail.").with("n", spare),
+        None | Some(0) => "".text(),
+        Some(spare) => t("Logins continue if {n} node fails.|Logins continue if {n} nodes fail.").with("n", spare),
     }
 }
 
-/// A prominent warning if no node may fail.
+/// A prominent warning if no node may fail, or if that is unknown.
 pub(crate) fn margin_warning(survey: &Survey) -> Html {
+    if let Outlook::Unknown { why, .. } = survey.resilience().outlook() {
+        let sentence = t("The number of failures that the cluster survives is unknown: {reason}.");
+        return Notice::warning(sentence.with("reason", Text::Message(why))).within("cluster-margin");
+    }
     let has_replicas = survey.status.members.iter().any(|it| it.kind == MemberKind::Replica);
     let (tone, remedy) = match survey.status.count_without_replicas() {
         ..3 if has_replicas => (
@@ -127,7 +134,7 @@ pub(crate) fn margin_warning(survey: &Survey) -> Html {
         _ => (Tone::Bad, t("Do not restart another node until all nodes are back.")),
     };
     let notice = Notice::new(tone, t("One more node failure will stop logins.")).part(remedy.within("cluster-remedy"));
-    notice.within("cluster-margin").only_if(spare_nodes(survey) == 0)
+    notice.within("cluster-margin").only_if(spare_nodes(survey) == Some(0))
 }
 
 /// The result of comparing the audits, and what it means.

@@ -1,14 +1,18 @@
-//! How many failures the cluster survives, now and after an action. Every guard and every display uses this.
+//! How many failures the cluster survives, now and after an action. Guards use this directly, and displays through
+//! [`Outlook`].
 //!
 //! Logins need a majority of each set of voters, and one voter that serves them. The functions here are pure.
 //!
 //! Caveat: the conditions are one node's view at one moment. Spares and replicas are not counted.
+
+mod outlook;
 
 use std::collections::BTreeSet;
 
 use quorate_core::{Level, NodeId};
 use quorate_message::{Message, msg};
 
+pub use self::outlook::Outlook;
 use super::NodeReport;
 use crate::{ClusterStatus, LinkState, Member, MemberKind};
 
@@ -20,6 +24,10 @@ pub struct Resilience {
     configurations: Vec<BTreeSet<NodeId>>,
     /// The ends of each broken link. They cannot vote for each other, so only one of them counts.
     broken_links: Vec<[NodeId; 2]>,
+    /// Whether the node that asks has a quorum. Only [`Outlook`] relies on this and on the next field.
+    has_quorum: bool,
+    /// Whether a replica is known to serve logins.
+    is_served_by_replica: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -39,6 +47,17 @@ pub struct Condition {
     pub serves: bool,
     /// It still works, but may be stopped at any time.
     pub drained: bool,
+    pub contact: Contact,
+}
+
+/// What was heard from a member.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Contact {
+    #[default]
+    Silent,
+    /// It answers probes, but its report did not arrive in time.
+    Late,
+    Reported,
 }
 
 /// What an operator may do to a node.
@@ -86,6 +105,8 @@ impl Resilience {
             voters,
             configurations,
             broken_links: broken.map(|link| link.ends).collect(),
+            has_quorum: status.has_quorum,
+            is_served_by_replica: false,
         }
     }
 
@@ -254,9 +275,10 @@ impl Condition {
         votes: true,
         serves: true,
         drained: false,
+        contact: Contact::Reported,
     };
 
-    /// A member that has not reported counts as down, unless it runs release 0.1, which sends no reports.
+    /// A member that has not reported contributes nothing, unless it runs release 0.1, which sends no reports.
     #[must_use]
     pub fn of(member: &Member, report: Option<&NodeReport>) -> Self {
         #[cfg(feature = "mutants")]
@@ -268,8 +290,13 @@ impl Condition {
                 votes: !report.disk_failing,
                 serves: report.serves && report.clock_in_time,
                 drained: report.draining,
+                contact: Contact::Reported,
             },
             (None, Some(release)) if release.level == Level::FIRST => Self::HEALTHY,
+            (None, Some(_)) if member.down_since_ms.is_none() => Self {
+                contact: Contact::Late,
+                ..Self::default()
+            },
             (None, _) => Self::default(),
         }
     }
@@ -308,16 +335,22 @@ mod tests {
 
     const FIRST: NodeId = NodeId(1);
 
-    /// One letter for each voter: `o` is healthy, `-` down, `s` sealed, `d` drained, `w` a witness.
-    fn cluster(letters: &str) -> Resilience {
+    /// One letter for each voter: `o` is healthy, `-` down, `?` late, `f` has a full disk, `s` sealed, `d` drained,
+    /// `w` a witness.
+    pub(super) fn cluster(letters: &str) -> Resilience {
         let voters = Vec::from_iter((1..).zip(letters.chars()).map(|(id, letter)| Voter {
             id: NodeId(id),
             name: format!("n{id}"),
             witness: letter == 'w',
             condition: Condition {
-                votes: letter != '-',
+                votes: !"-?f".contains(letter),
                 serves: "od".contains(letter),
                 drained: letter == 'd',
+                contact: match letter {
+                    '-' => Contact::Silent,
+                    '?' => Contact::Late,
+                    _ => Contact::Reported,
+                },
             },
         }));
         let configurations = vec![voters.iter().map(|voter| voter.id).collect()];
@@ -325,6 +358,8 @@ mod tests {
             voters,
             configurations,
             broken_links: Vec::new(),
+            has_quorum: true,
+            is_served_by_replica: false,
         }
     }
 
@@ -363,6 +398,7 @@ mod tests {
             ("o", Err(Shortfall::LastVoter)),
             ("ow", Err(Shortfall::LastFullVoter)),
             ("oo-", Err(Shortfall::Unavailable("n3".into()))),
+            ("oo?", Err(Shortfall::Unavailable("n3".into()))),
             ("oss", Err(Shortfall::NotServing("n2, n3".into()))),
             ("ood", Err(Shortfall::Drained("n3".into()))),
             ("dod", Err(Shortfall::Drained("n3".into()))),
@@ -382,7 +418,7 @@ mod tests {
         for letters in ["o", "oo", "ow", "ooo", "doo", "sso", "oooo-"] {
             assert_eq!(cluster(letters).allows_restart(FIRST), Ok(()), "{letters}");
         }
-        for letters in ["oo-", "ood", "oss", "osw", "ooo--"] {
+        for letters in ["oo-", "oo?", "ood", "oss", "osw", "ooo--"] {
             assert!(cluster(letters).allows_restart(FIRST).is_err(), "{letters}");
         }
     }
