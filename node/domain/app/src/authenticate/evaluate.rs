@@ -22,6 +22,10 @@ use crate::ports::{DeadlineExceeded, ProposeError, Proposed, aad};
 use crate::received::as_received;
 use crate::sessions::WelcomeLink;
 
+/// For a user whose password and code were right. Anyone else learns only that the login has failed.
+const CODE_REFUSED_IN_ISOLATION: &str =
+    "This site is cut off, and cannot accept this code. Use another sign-in method, or contact your helpdesk.";
+
 /// Why an evaluation ends before the conversation has an answer.
 pub(super) enum Interrupted {
     Silent(Silence),
@@ -384,7 +388,10 @@ impl Authenticator {
                         .await?;
                 }
                 let missing_token = propose.missing_token();
+                let is_code_refused = verdict == Verdict::Reject(Reason::FactorNotInIsolation)
+                    && matches!(propose.command(), Command::ConsumeCode(it) if it.judged.password_revision.is_some());
                 let mut answer = settle(propose, &outcome)?;
+                answer.reply.message = is_code_refused.then(|| CODE_REFUSED_IN_ISOLATION.into());
                 answer.missing_token = missing_token.filter(|_| verdict == Verdict::Reject(Reason::NoToken));
                 answer.method = method;
                 answer.replayed = replayed;

@@ -65,7 +65,10 @@ impl Authenticator {
         let state = self.deps.state();
         let reply = match answer.decision {
             Decision::Accept(_) => self.accept(&state, asked),
-            Decision::Reject(_) => Reply::saying(text_for_strangers(&state, &asked.client, ReplyKind::Reject)),
+            Decision::Reject(_) => {
+                let own = text_for_strangers(&state, &asked.client, ReplyKind::Reject);
+                Reply::saying(own.or_else(|| answer.reply.message.clone()))
+            }
             Decision::Challenge { .. } | Decision::Silent(_) => Reply::default(),
         };
         Answer { reply, ..answer }

@@ -6,7 +6,8 @@ use std::sync::Arc;
 use minicbor::{Decode, Encode};
 use quorate_core::login::{ChallengeKind, Conversation, Credential, MissingToken, QR_WORD};
 use quorate_core::{
-    Client, ClientId, ClientKind, Command, Fingerprint, Level, Reason, Report, State, Used, limits as core_limits, otp,
+    Client, ClientId, ClientKind, CodeKind, Command, Fingerprint, Level, Reason, Report, State, Used,
+    limits as core_limits, otp,
 };
 use quorate_credentials::otpauth;
 use quorate_seal::{Aad, Field};
@@ -303,6 +304,21 @@ impl Sessions {
     #[must_use]
     pub fn follows_proof(&self, challenge: &Challenge) -> bool {
         self.conversation(challenge).is_some_and(|it| it.user().is_some())
+    }
+
+    /// Whether this isolated node will reject the TOTP codes of a user who has proven the password before this
+    /// challenge.
+    #[must_use]
+    pub fn refuses_totp(&self, challenge: &Challenge) -> bool {
+        let state = self.deps.state();
+        let is_refused = state.client(challenge.client).is_some_and(|it| state.refuses_totp(it));
+        let has_totp = |conversation: Conversation| {
+            let user = conversation.user().filter(|_| conversation.follows_password());
+            user.is_some_and(|user| state.tokens_of(user).any(|it| it.kind.code_kind() == CodeKind::Totp))
+        };
+        is_refused
+            && matches!(challenge.asks, ChallengeKind::Code(_))
+            && self.conversation(challenge).is_some_and(has_totp)
     }
 
     /// For how long the browser can be trusted once this challenge is answered, if at all.

@@ -143,6 +143,16 @@ impl State {
             || (level.is_some_and(|it| it.accepts(kind)) && isolation.allowance.terms.accepts_totp && is_new())
     }
 
+    /// Whether this is a fork that accepts no TOTP code at this client.
+    pub fn refuses_totp(&self, client: &Client) -> bool {
+        let is_allowed = client
+            .isolation
+            .as_ref()
+            .is_some_and(|it| it.level.accepts(CodeKind::Totp));
+        self.isolation()
+            .is_some_and(|it| !(is_allowed && it.allowance.terms.accepts_totp))
+    }
+
     /// The client's options, if they name this node.
     fn isolation_options<'a>(&self, client: &'a Client, node: &str) -> Option<&'a IsolationOptions> {
         let options = client.isolation.as_deref().filter(|it| it.names(node))?;

@@ -51,6 +51,8 @@ pub(super) struct Attempt {
     pub password_delayed: bool,
     /// Why an isolated node refuses the login.
     isolation_bars: Option<Failure>,
+    /// Whether this is an isolated node that accepts no TOTP code at this client.
+    pub refuses_totp: bool,
     /// Whether the first factor is hidden in a CHAP or MS-CHAPv2 response.
     pub is_hidden: bool,
     /// The phone whose clock explains the code that was refused last, if one does.
@@ -181,6 +183,7 @@ impl Attempt {
             cluster: state.challenge_scope()?,
             epochs: state.epochs(client.id, user).unwrap_or(0),
             isolation_bars: (account.as_ref()).and_then(|it| state.isolation_bars(client.id, &it.user, &plan, now_ms)),
+            refuses_totp: state.refuses_totp(&client),
             challenge_text: text_for_strangers(state, &client, ReplyKind::Challenge),
             now_ms,
             begun: begun.unwrap_or(Conversation::id_of(request.fingerprint)),
@@ -289,9 +292,14 @@ impl Attempt {
         user.is_some_and(|user| renewal::has_changed(state, conversation, &self.request, user))
     }
 
+    /// Whether the password was right, in this packet or an earlier one.
+    pub fn has_proven_password(&self, proofs: &[Proven]) -> bool {
+        self.previous_proofs().iter().chain(proofs).any(Proven::is_password)
+    }
+
     /// Whether the password was proven but must be changed before the user can log in.
     pub fn is_password_due(&self, proofs: &[Proven]) -> bool {
-        let is_proven = self.previous_proofs().iter().chain(proofs).any(Proven::is_password);
+        let is_proven = self.has_proven_password(proofs);
         let is_due_here = |user: &User| user.is_password_due(&self.policy.passwords, self.now_ms);
         is_proven && self.plan.upstream.is_none() && (self.due_there.is_some() || self.user().is_some_and(is_due_here))
     }

@@ -153,6 +153,11 @@ impl Conversation {
         self.application
     }
 
+    /// Whether the password was proven in it.
+    pub fn follows_password(&self) -> bool {
+        self.password_revision.is_some()
+    }
+
     /// Whose it is; none as long as nothing is proven. That of a reset begins only after its PIN.
     pub fn user(&self) -> Option<UserId> {
         (!self.proven.is_empty() || self.client == ClientId::RESET).then_some(self.user)

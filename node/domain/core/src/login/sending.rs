@@ -139,13 +139,24 @@ pub(super) fn prompt(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: 
         (Sent::Nothing, Some(token)) => Sent::Advance(token),
         _ => sent,
     };
-    let text = text(attempt, asked, proofs, sent);
+    let text = with_isolation_note(attempt, asked, proofs, text(attempt, asked, proofs, sent));
     let asks = asks(attempt, asked, proofs, sent);
     let prompt = match !matches!(sent, Sent::Question(_) | Sent::Link(..)) && is_secret(attempt, asked) {
         true => Prompt::secret(asks, text),
         false => Prompt::plain(asks, text),
     };
     qr::add(prompt, attempt, asked, proofs)
+}
+
+/// Says why a TOTP code will not work, if there is room. Only someone who knows the password learns that.
+fn with_isolation_note(attempt: &Attempt, asked: Factor, proofs: &[Proven], text: Box<str>) -> Box<str> {
+    const NOTE: &str = "This site is cut off, so codes from authenticator apps do not work now. ";
+    let is_due =
+        attempt.refuses_totp && attempt.has_proven_password(proofs) && has_kind(attempt, asked, proofs, CodeKind::Totp);
+    match is_due && NOTE.len() + text.len() <= limits::PROMPT_BYTES {
+        true => format!("{NOTE}{text}").into(),
+        false => text,
+    }
 }
 
 fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> ChallengeKind {

@@ -305,7 +305,8 @@ async fn judge(
             asked = Some(answered);
         }
     }
-    let ask = |asked: &Challenge, notice| {
+    let ask = |asked: &Challenge, notice: Option<Notice>| {
+        let notice = notice.or_else(|| services.sessions.refuses_totp(asked).then(words::no_totp_in_isolation));
         let mut response = browser.show(Page {
             // Such a sign-in starts with a GET, which may have sent a code.
             follows_action: door.follows_first_factor,

@@ -10,6 +10,14 @@ use crate::prelude::*;
 
 const NOT_ACCEPTED: Text = t("The code was not accepted.");
 
+/// Only for a user who has proven the password.
+pub(super) fn no_totp_in_isolation() -> Notice {
+    Notice::warning(t(
+        "This site is cut off, so codes from authenticator apps do not work now.",
+    ))
+    .part(t("Use another sign-in method, or contact your helpdesk."))
+}
+
 pub(super) fn expired() -> Notice {
     Notice::warning(t("This sign-in has expired. Start again."))
 }
