@@ -290,6 +290,7 @@ fn administrators() -> Table {
         .at(ManageCluster, ROTATE_KEY, keys::rotate)
         .at(ManageCluster, UNSEAL, keys::unseal)
         .at(ReadAudit, LIST_AUDIT, audit::list)
+        .at(ReadAudit, LIST_JOURNAL, audit::journal)
         .at(ReadWholeAudit, VERIFY_AUDIT, audit::verify)
         .at(ReadWholeAudit, AUDIT_STATUS, audit::status)
         .at(ManageAudit, SET_RETENTION, audit::set_retention)

@@ -56,6 +56,7 @@ pub(crate) fn note(entry: &IsolationEntry) -> Option<Text> {
         IsolationAct::Began { .. }
         | IsolationAct::Barred { .. }
         | IsolationAct::Unbarred { .. }
+        | IsolationAct::Unlocked { .. }
         | IsolationAct::Ended { .. }
         | IsolationAct::CodeReused { .. } => None,
     }

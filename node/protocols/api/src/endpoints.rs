@@ -423,6 +423,9 @@ endpoints! {
 
     LIST_AUDIT: Nothing => AuditPage = Get "/audit"
         "listAudit" "Audit" "List audit records, or wait for new ones".query::<AuditQuery>();
+    LIST_JOURNAL: Nothing => JournalPage = Get "/audit/journal"
+        "listJournal" "Audit" "List the records in the journal of this node, while it is isolated"
+        .query::<AuditQuery>();
     AUDIT_STATUS: Nothing => AuditStatus = Get "/audit/status"
         "auditStatus" "Audit" "Show the state of the audit on this node: extent, index, signatures, retention";
     SET_RETENTION: SetRetention => Retention = Put "/audit/retention"

@@ -66,6 +66,8 @@ pub struct Isolation {
     pub barred: Vec<String>,
     /// Present while the node serves although it can commit: how much longer its link has to stay good, in milliseconds.
     pub returns_in_ms: Option<u64>,
+    /// Absent while the node has not read its journal.
+    pub logins: Option<crate::IsolatedLogins>,
     pub journal_entries: u64,
     pub journal_bytes: u64,
     /// The node stops serving when its journal has this size.

@@ -54,6 +54,7 @@ pub mod imports;
 pub mod invitations;
 pub mod isolation;
 pub mod join_tokens;
+pub mod journal;
 pub mod keys;
 pub mod limits;
 pub mod lockouts;
@@ -147,6 +148,7 @@ pub use isolation::{
     IsolationStatus, UNHEARD_HEADER,
 };
 pub use join_tokens::{CreateJoinToken, CreatedJoinToken, JoinToken};
+pub use journal::{IsolatedLocks, IsolatedLogins, JournalPage};
 pub use keys::{KeyPhase, KeyStatus, NodeKey, NodeKeyState, RotateKey, Unseal};
 pub use lockouts::{Lockout, LockoutQuery, Lockouts, PreviewQuery, Previewed};
 pub use logins::{

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Confidential, MfaRule, Role, TrustRule};
+use crate::{Confidential, IsolatedLocks, MfaRule, Role, TrustRule};
 
 /// A user.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
@@ -54,6 +54,9 @@ pub struct User {
     /// If wrong codes have locked the user out of some or all machines: when the last of these locks ends, in
     /// milliseconds since 1970. Other logins are not affected.
     pub machines_locked_until_ms: Option<u64>,
+    /// Present if the responding node serves in isolation: the wrong codes and locks that count there. The user's own
+    /// fields are those that the node last received from the cluster.
+    pub in_isolation: Option<IsolatedLocks>,
     /// Whether a directory has removed an address that was one of the user's factors. The user cannot enrol as a
     /// new user until `/users/{user}/allow-enrolment` is called.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

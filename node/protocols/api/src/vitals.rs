@@ -14,6 +14,12 @@ pub struct Vitals {
     pub rejected_per_second: f64,
     /// The most frequent causes among the newest 1,000 rejected logins of the last five minutes.
     pub failures: Vec<RecentFailure>,
+    /// The same for the journal of the responding node, if it is isolated.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub isolated_failures: Vec<RecentFailure>,
+    /// The members that may hold the journal of an isolation. If one is removed, its journal never reaches the audit.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub possible_journals: Vec<u64>,
     /// Absent before release 0.4.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resilience: Option<Resilience>,

@@ -12,6 +12,8 @@ messages! {
         "Only root on the isolated node can do this, because the node does not learn of revoked API tokens.";
     isolation_act_not_stored() =
         "The journal cannot be written, so this node has stopped serving. Do not restart it until it has a quorum.";
+    isolation_unlock_needs_upgrade() =
+        "Unlocking at an isolated node requires cluster level 5. Wait until the lock ends or the node has returned.";
     isolation_waiting() = "the node is looking for a quorum, or recording its journal";
     isolation_ended_by_root() = "root has ended the isolation";
     isolation_expired() = "the allowed time has passed";

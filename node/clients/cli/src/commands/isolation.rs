@@ -8,7 +8,10 @@ use quorate_api::{
 use quorate_message::utc;
 use serde::Serialize;
 
-use super::audit::list as audit;
+use super::{
+    audit::list as audit,
+    isolation_journal::{self as journal, findings_elsewhere, with_findings},
+};
 use crate::{
     Context,
     api::{Api, Connection},
@@ -43,7 +46,7 @@ enum Action {
     Status,
     /// List the last ten isolations of each node
     List,
-    /// Show what happened in an isolation, once its node has returned
+    /// Show what happened in an isolation. Until its node has returned, only that node can show it
     Report {
         /// ID of the isolation, or the name of a node for its latest one [default: the latest of all]
         isolation: Option<String>,
@@ -65,6 +68,8 @@ struct FullReport {
     #[serde(flatten)]
     summary: IsolationReport,
     records: Vec<AuditRecord>,
+    /// The other reports with findings.
+    other_findings: Vec<IsolationReport>,
 }
 
 impl IsolationCommand {
@@ -78,6 +83,11 @@ impl IsolationCommand {
             }
             Action::List => format.show(&reports(&api).await?, |all| list_text(all)),
             Action::Report { isolation } => {
+                if let Some(ongoing) = journal::Ongoing::of(&api, isolation.as_deref()).await? {
+                    let nodes = Nodes::for_output(&api).await;
+                    format.show(&ongoing, |ongoing| ongoing.text(&nodes));
+                    return Ok(());
+                }
                 let (report, nodes) = (report(&api, isolation).await?, Nodes::for_output(&api).await);
                 format.show(&report, |report| report_text(report, &nodes));
             }
@@ -114,7 +124,8 @@ async fn reports(api: &Api) -> Done<Vec<IsolationReport>> {
 
 async fn report(api: &Api, wanted: Option<String>) -> Done<FullReport> {
     let is_wanted = |it: &IsolationReport| wanted.as_ref().is_none_or(|text| [&it.id, &it.name].contains(&text));
-    let Some(summary) = reports(api).await?.into_iter().find(is_wanted) else {
+    let all = reports(api).await?;
+    let Some(summary) = all.iter().find(|it| is_wanted(it)).cloned() else {
         let failure = Failure::new(Exit::NotFound, "there is no such report");
         return Err(failure.advise("a report appears when its node has returned; see: quorate isolation list"));
     };
@@ -130,7 +141,12 @@ async fn report(api: &Api, wanted: Option<String>) -> Done<FullReport> {
         audit::say_what_is_missing(&page);
         records.extend(page.items);
         if !page.more || page.next >= summary.last_seq {
-            return Ok(FullReport { summary, records });
+            let other_findings = with_findings(all, &summary.id);
+            return Ok(FullReport {
+                summary,
+                records,
+                other_findings,
+            });
         }
         query.after = Some(page.next);
     }
@@ -196,6 +212,7 @@ fn own_text(isolation: &Isolation) -> String {
     ];
     let returns = |ms: u64| format!("in {}, if the link stays good", crate::output::duration(ms));
     lines.extend(isolation.returns_in_ms.map(|ms| ("returns", returns(ms))));
+    lines.extend(isolation.logins.iter().flat_map(journal::login_lines));
     let clients = isolation.clients.iter();
     lines.extend(clients.map(|it| ("client", format!("{} until {} UTC", it.name, utc(it.until_ms)))));
     facts(&lines)
@@ -213,7 +230,8 @@ fn list_text(reports: &[IsolationReport]) -> String {
         .render("No node has returned from an isolation.")
 }
 
-fn report_text(FullReport { summary, records }: &FullReport, nodes: &Nodes) -> String {
+fn report_text(report: &FullReport, nodes: &Nodes) -> String {
+    let FullReport { summary, records, .. } = report;
     let returned = summary.returned_ms.map(|at_ms| format!("{} UTC", utc(at_ms)));
     let logins = format!("{} accepted, {} rejected", summary.accepted, summary.rejected);
     let mut lines = vec![
@@ -227,6 +245,7 @@ fn report_text(FullReport { summary, records }: &FullReport, nodes: &Nodes) -> S
         ("lost entries", summary.lost_entries.to_string()),
     ];
     lines.extend(records.iter().filter_map(finding).map(|text| ("WARNING", text)));
+    lines.extend(report.other_findings.iter().map(findings_elsewhere));
     let table = audit::table(records, nodes).render("The audit log no longer has its records.");
     format!("{}\n\n{table}", facts(&lines))
 }
@@ -298,9 +317,14 @@ mod tests {
         let report = FullReport {
             summary: IsolationReport::default(),
             records: from_value(records).unwrap(),
+            other_findings: vec![IsolationReport {
+                id: "i-2".into(),
+                withdrawn: 1,
+                ..IsolationReport::default()
+            }],
         };
         let text = report_text(&report, &Nodes::default());
-        let places = ["a code of ann", "bob had access to vpn", "00:01:00"].map(|part| text.find(part));
+        let places = ["a code of ann", "bob had access to vpn", "report i-2", "00:01:00"].map(|part| text.find(part));
         assert!(places[0].is_some() && places.is_sorted(), "{text}");
     }
 }

@@ -15,6 +15,7 @@ mod export;
 mod import;
 mod invitation;
 pub(crate) mod isolation;
+mod isolation_journal;
 mod join_token;
 mod machine;
 mod password_rules;

@@ -2,7 +2,8 @@
 
 use clap::{Args, Subcommand};
 use quorate_api::{
-    ChangeOwnPassword, ChangeUser, Confidential, CreateUser, PageQuery, SetPassword, SetPin, User, UserQuery, endpoints,
+    ChangeOwnPassword, ChangeUser, Confidential, CreateUser, IsolatedLocks, PageQuery, SetPassword, SetPin, User,
+    UserQuery, endpoints,
 };
 use zeroize::Zeroizing;
 
@@ -145,7 +146,7 @@ Examples:
     Disable { user: String },
     /// Enable a disabled user
     Enable { user: String },
-    /// Unlock a user before the lockout ends
+    /// Unlock a user before the lockout ends. On an isolated node, root can unlock the user at that node
     Unlock { user: String },
     #[command(flatten)]
     Risk(RiskCommand),
@@ -443,10 +444,20 @@ fn table(users: &[User]) -> Table<&User> {
         .column("ID", |user| &user.id)
         .column("ROLE", |user| scoped_role(user.role, user.scopes.as_ref()))
         .column("STATE", state_text)
-        .column("LOCKED", |user| locked(user.locked_until_ms))
+        .column("LOCKED", |user| locked(locks(user).locked_until_ms))
         .column("PASSWORD", |user| yes_no(user.has_password))
         .column("TOKENS", |user| user.usable_tokens.unwrap_or(user.tokens))
         .column("DISPLAY NAME", |user| or_dash(&user.display_name))
+}
+
+/// The wrong codes and locks that count at the responding node.
+fn locks(user: &User) -> IsolatedLocks {
+    user.in_isolation.clone().unwrap_or(IsolatedLocks {
+        code_failures: user.code_failures,
+        locked_until_ms: user.locked_until_ms,
+        passwordless_locked_until_ms: user.passwordless_locked_until_ms,
+        machines_locked_until_ms: user.machines_locked_until_ms,
+    })
 }
 
 /// How long a lockout still lasts.
@@ -491,14 +502,15 @@ fn role_text(user: &User) -> String {
 }
 
 fn text(user: &User) -> String {
+    let locks = locks(user);
     let mut lines = vec![
         ("user", user.name.clone()),
         ("id", user.id.clone()),
         ("display name", or_dash(&user.display_name)),
         ("role", role_text(user)),
         ("state", state_text(user)),
-        ("second factor locked", locked(user.locked_until_ms)),
-        ("wrong codes in a row", user.code_failures.to_string()),
+        ("second factor locked", locked(locks.locked_until_ms)),
+        ("wrong codes in a row", locks.code_failures.to_string()),
         ("MFA required", role::mfa(user.mfa, user.mfa_needed)),
         ("may trust devices", role::trust(user.trust, user.may_trust)),
         ("local password", password_text(user)),
@@ -528,12 +540,16 @@ fn text(user: &User) -> String {
     ];
     let remaining = |until_ms: u64| format!("for another {}", duration(until_ms.saturating_sub(now_ms())));
     let waits = [
-        ("passwordless locked", user.passwordless_locked_until_ms),
-        ("locked at machines", user.machines_locked_until_ms),
+        ("passwordless locked", locks.passwordless_locked_until_ms),
+        ("locked at machines", locks.machines_locked_until_ms),
         ("new address waits", user.address_wait_until_ms),
     ];
     for (name, until_ms) in waits {
         lines.extend(until_ms.map(|until_ms| (name, remaining(until_ms))));
+    }
+    if user.in_isolation.is_some() {
+        let note = "this node is isolated, so these locks and wrong codes are its own";
+        lines.push(("isolation", note.to_owned()));
     }
     if user.had_factor {
         let undo = format!("yes; to undo: quorate user allow-enrolment {}", user.name);

@@ -135,7 +135,9 @@ fn kind(entry: &Entry) -> Kind {
         },
         Entry::Isolation(entry) => match entry.act {
             IsolationAct::CodeReused { .. } | IsolationAct::AccessWithdrawn { .. } => Kind::Suspicious,
-            IsolationAct::Barred { .. } | IsolationAct::Unbarred { .. } => Kind::Changed,
+            IsolationAct::Barred { .. } | IsolationAct::Unbarred { .. } | IsolationAct::Unlocked { .. } => {
+                Kind::Changed
+            }
             IsolationAct::Began { .. } | IsolationAct::Ended { .. } | IsolationAct::Returned(_) => Kind::Membership,
         },
         Entry::Maintained(_) => Kind::Changed,

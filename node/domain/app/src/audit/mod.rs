@@ -10,6 +10,7 @@
 mod failure_spike;
 mod filter;
 mod growth;
+mod journal;
 mod keeper;
 mod keys;
 mod risk_class;

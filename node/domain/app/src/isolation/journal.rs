@@ -105,7 +105,7 @@ impl Record {
 pub(super) struct OpenJournal {
     disk: Arc<dyn Journal>,
     /// Each with the number of its entry.
-    records: Vec<(u64, Arc<[u8]>)>,
+    pub records: Vec<(u64, Arc<[u8]>)>,
     /// The last entry that has set each count of wrong codes.
     last_counts: BTreeMap<(UserId, Option<GuessedAt>), u64>,
     pub bytes: u64,
@@ -295,6 +295,10 @@ impl OpenJournal {
         }
         !self.is_damaged
     }
+}
+
+pub(super) fn entry_of(bytes: &[u8]) -> Option<JournalEntry> {
+    Some(decode(bytes)?.entry)
 }
 
 pub(super) fn decode(bytes: &[u8]) -> Option<Record> {

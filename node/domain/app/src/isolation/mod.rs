@@ -2,7 +2,7 @@
 //!
 //! [`Isolator`] is the replica that logins and sessions use. Usually it passes everything on to the cluster. While the
 //! node serves in isolation, its state is a fork, and commands are decided there and written to a journal.
-//! Administration always uses the cluster's replica.
+//! Administration uses the cluster's replica, except in `logins.rs`.
 //!
 //! [`Replica::barrier`] fails in a fork, so a use case works in isolation only if it asks for that: with
 //! [`barrier_for`], or by reading the fork. The gate refuses whatever the fork does not serve.
@@ -13,11 +13,13 @@
 //! - `bars.rs`: the users whom root has barred.
 //! - `renewal.rs`: the node's allowance.
 //! - `journal.rs`: the records on disk.
+//! - `logins.rs`: the rejects and lockouts that root sees, and root's unlock.
 //! - `status.rs`: what operators see and do.
 
 mod bars;
 mod journal;
 mod keeper;
+mod logins;
 mod outages;
 mod renewal;
 mod replay;
@@ -41,6 +43,7 @@ use zeroize::Zeroizing;
 
 use self::journal::OpenJournal;
 pub use self::journal::{Journal, MemoryJournal, StoredJournal};
+pub use self::logins::{IsolatedLogins, JournalRecords};
 use self::outages::Outages;
 pub use self::status::{IsolationError, IsolationStatus, Stop};
 use crate::limits;

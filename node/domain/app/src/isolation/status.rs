@@ -73,6 +73,9 @@ pub enum IsolationError {
     /// The node has stopped serving because of that.
     #[error("the journal cannot be written")]
     Journal,
+    /// Nodes of an earlier release could not record the journal.
+    #[error("the cluster's level is too low")]
+    LevelTooLow,
 }
 
 impl Isolator {
@@ -128,7 +131,7 @@ impl Isolator {
     }
 
     /// In a task of its own, as a command is.
-    async fn act(&self, act: IsolationAct) -> Result<(), IsolationError> {
+    pub(super) async fn act(&self, act: IsolationAct) -> Result<(), IsolationError> {
         let this = self.this.upgrade().ok_or(IsolationError::NotIsolated)?;
         let acting = tokio::spawn(async move {
             let mut journal = this.journal.lock().await;

@@ -4,11 +4,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use quorate_core::audit::{AuditRecord, Entry};
 use quorate_core::isolation::{IsolationLevel, IsolationOptions};
-use quorate_core::{Client, ClientSettings, Factor, Reason, UserId};
+use quorate_core::{Client, ClientSettings, Factor, Level, Reason, UserId};
 use tokio::task::JoinHandle;
 
 use super::*;
-use crate::testing::{Fault, HOME, PASSCODE_ONLY, PASSWORD, SEED, World, client, user_with_password};
+use crate::nodes::{NodeReport, Survey};
+use crate::testing::{Fault, HOME, PASSCODE_ONLY, PASSWORD, ROOT, SEED, World, client, user_with_password};
 use crate::{Authenticator, Decision, Deps, LoginPageRequest, Recipient, SessionRefused, Sessions, SignIn, SignInStep};
 
 const ALLOWED_S: u64 = 600;
@@ -109,7 +110,11 @@ fn allowed() -> Option<Box<IsolationOptions>> {
 impl Branch {
     /// Time still runs, because passwords are hashed on other threads.
     async fn new() -> Self {
-        let (world, disk) = (World::current(), Arc::default());
+        Self::of(World::current()).await
+    }
+
+    async fn of(world: World) -> Self {
+        let disk = Arc::default();
         let application = world.application("code", &[Factor::ANY_CODE]).await;
         let settings = ClientSettings {
             modes: PASSCODE_ONLY,
@@ -324,6 +329,147 @@ async fn root_bars_a_user_and_ends_the_isolation_also_across_a_restart() {
     branch.restart();
     branch.wait(60).await;
     assert_eq!(branch.stopped(), Some(Stop::Ended));
+}
+
+async fn lock_alice(branch: &Branch) {
+    for code in ["000001", "000002", "000003", "000004", "000005"] {
+        let packet = branch.world.packet(&branch.router, "alice", code, None);
+        branch.node.logins.authenticate(packet).await;
+    }
+    assert_eq!(branch.log_in().await, Decision::Reject(Reason::Locked));
+}
+
+#[tokio::test]
+async fn an_unlock_survives_a_restart_and_keeps_the_lock_from_the_cluster() {
+    let mut branch = Branch::isolated().await;
+    let logins = |branch: &Branch| {
+        let logins = branch.node.isolator.isolated_logins().unwrap();
+        (logins.accepted, logins.rejected, logins.locked.len())
+    };
+    lock_alice(&branch).await;
+    branch.restart();
+    branch.wait(7).await;
+    assert_eq!(logins(&branch), (0, 6, 1));
+    branch.node.isolator.unlock(branch.alice, 0).await.unwrap();
+    branch.restart();
+    branch.wait(7).await;
+    assert_eq!(logins(&branch), (0, 6, 0));
+
+    branch.world.replica.reach_quorum(true);
+    branch.wait(2).await;
+    assert_eq!(branch.node.isolator.isolation_status(), None);
+    assert!(branch.log_in().await.is_accept());
+}
+
+#[tokio::test]
+async fn an_unlock_lifts_a_lock_of_the_cluster_only_at_the_node() {
+    let branch = Branch::new().await;
+    lock_alice(&branch).await;
+    branch.cut_off().await;
+    branch.wait(62).await;
+    branch.node.isolator.unlock(branch.alice, 0).await.unwrap();
+    assert!(branch.log_in().await.is_accept());
+    branch.world.replica.reach_quorum(true);
+    branch.wait(31).await;
+    assert_eq!(branch.log_in().await, Decision::Reject(Reason::Locked));
+}
+
+#[tokio::test]
+async fn an_unlock_is_refused_below_level_5() {
+    let world = World::founded();
+    world.raise_level_to(Level::FOURTH);
+    let branch = Branch::of(world).await;
+    branch.cut_off().await;
+    branch.wait(62).await;
+    lock_alice(&branch).await;
+    let refused = branch.node.isolator.unlock(branch.alice, 0).await;
+    assert_eq!(refused, Err(IsolationError::LevelTooLow));
+    assert_eq!(branch.log_in().await, Decision::Reject(Reason::Locked));
+}
+
+#[tokio::test]
+async fn only_a_user_who_knows_the_password_learns_why_a_code_cannot_work() {
+    let branch = Branch::new().await;
+    let (world, sessions) = (&branch.world, &branch.node.sessions);
+    let application = world.application("both", &[Factor::Password, Factor::ANY_CODE]).await;
+    let isolation = allowed().map(|options| {
+        let level = IsolationLevel::NoReuse;
+        Box::new(IsolationOptions { level, ..*options })
+    });
+    let vpn = ClientSettings {
+        isolation: isolation.clone(),
+        ..client("vpn", "198.51.100.0/24", application)
+    };
+    let door = ClientSettings {
+        modes: PASSCODE_ONLY,
+        isolation: isolation.clone(),
+        ..client("door", "203.0.113.0/24", branch.router.application)
+    };
+    let wiki = ClientSettings {
+        portal: Some(world.add_portal("login", None).await.id),
+        return_urls: Some(["https://app.example.org/back".into()].into()),
+        isolation,
+        ..ClientSettings::of_pages("wiki", "web", application)
+    };
+    let (vpn, door) = (world.add_client(vpn).await, world.add_client(door).await);
+    let wiki = world.add_api_client(wiki).await.id;
+    let page_explains = async || {
+        let entry = SignIn {
+            user_name: "alice",
+            typed: PASSWORD,
+            ..SignIn::at(wiki, HOME)
+        };
+        let SignInStep::Asks(challenge) = sessions.sign_in(entry).await else {
+            panic!("no challenge")
+        };
+        sessions.refuses_totp(&challenge)
+    };
+    assert!(!page_explains().await);
+    branch.cut_off().await;
+    branch.wait(62).await;
+    tokio::time::resume();
+    assert!(page_explains().await);
+
+    let code = world.totp_code(SEED, 0);
+    let told = async |client, typed: String| {
+        let answer = branch
+            .node
+            .logins
+            .authenticate(world.packet(client, "alice", &typed, None));
+        let answer = answer.await;
+        (answer.decision, answer.reply.message.is_some())
+    };
+    let refused = || Decision::Reject(Reason::FactorNotInIsolation);
+    assert_eq!(told(&vpn, format!("{PASSWORD}{code}")).await, (refused(), true));
+    assert_eq!(told(&door, code.to_string()).await, (refused(), false));
+    let wrong_password = Decision::Reject(Reason::WrongPassword);
+    assert_eq!(told(&vpn, format!("wrong{code}")).await, (wrong_password, false));
+}
+
+#[tokio::test]
+async fn a_node_with_an_allowance_may_hold_a_journal_unless_it_serves_and_renews() {
+    let branch = Branch::new().await;
+    branch.world.replica.run_releases(&[Some(Level::CURRENT)]);
+    let nodes = crate::nodes::tests::nodes(&branch.world, None);
+    let mut survey = nodes.survey(ROOT).await.unwrap();
+    tokio::time::pause();
+    branch.wait(2).await;
+    let (state, now_ms) = (branch.world.replica.leader(), branch.world.clock.now_ms());
+    assert!(
+        !survey.may_hold_journal(NodeId(2), &state, now_ms),
+        "it has no allowance"
+    );
+    survey.nodes[0].report = Some(NodeReport {
+        serves: true,
+        ..Default::default()
+    });
+    let may_hold = |survey: &Survey, after_ms| survey.may_hold_journal(NodeId(1), &state, now_ms + after_ms);
+    assert_eq!(
+        [0, 150_000, 2 * ALLOWED_S * 1_000].map(|ms| may_hold(&survey, ms)),
+        [false, true, true]
+    );
+    survey.nodes[0].report = None;
+    assert!(may_hold(&survey, 0));
 }
 
 #[tokio::test]

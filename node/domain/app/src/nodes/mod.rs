@@ -9,6 +9,7 @@ mod address_data;
 mod conditions;
 mod held_pages;
 mod isolation;
+mod journals;
 mod moves;
 mod orders;
 mod readiness;

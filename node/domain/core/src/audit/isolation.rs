@@ -87,6 +87,14 @@ pub enum IsolationAct {
     /// The whole journal is recorded.
     #[n(6)]
     Returned(#[n(0)] Box<IsolationReport>),
+    /// Root has ended a user's lockout at the node. From level 5.
+    #[n(7)]
+    Unlocked {
+        #[n(0)]
+        user: UserId,
+        #[n(1)]
+        uid: u32,
+    },
 }
 
 impl IsolationEntry {
@@ -95,6 +103,7 @@ impl IsolationEntry {
         match self.act {
             IsolationAct::Barred { user, .. }
             | IsolationAct::Unbarred { user, .. }
+            | IsolationAct::Unlocked { user, .. }
             | IsolationAct::CodeReused { user, .. }
             | IsolationAct::AccessWithdrawn { user, .. } => Some(user),
             IsolationAct::Began { .. } | IsolationAct::Ended { .. } | IsolationAct::Returned(_) => None,
@@ -114,6 +123,7 @@ impl IsolationEntry {
             IsolationAct::Began { .. } => "isolation_began",
             IsolationAct::Barred { .. } => "isolation_user_barred",
             IsolationAct::Unbarred { .. } => "isolation_user_unbarred",
+            IsolationAct::Unlocked { .. } => "isolation_user_unlocked",
             IsolationAct::Ended { .. } => "isolation_ended",
             IsolationAct::CodeReused { .. } => "isolation_code_reused",
             IsolationAct::AccessWithdrawn { .. } => "isolation_access_withdrawn",

@@ -279,12 +279,7 @@ impl Decide for UnlockUser {
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         let mut user = revised_user(state, self.user, self.expected, revision)?;
-        user.code_failures = 0;
-        user.locked_until_ms = None;
-        user.guesses = None;
-        user.machine_guesses = None;
-        user.ldap_guesses = None;
-        user.guesses_by_machine = None;
+        user.unlock();
         Ok(saved(user).with([Event::delays_forgotten(self.user)]))
     }
 }

@@ -6,9 +6,10 @@
 use std::sync::Arc;
 
 use super::{
-    Effect, Isolation, IsolationId, JournalEntry,
+    Effect, Isolation, IsolationId, JournalEntry, Tally,
     journal::effects_of,
     record::{granted_by, merge},
+    unlock,
 };
 use crate::{
     audit::IsolationAct,
@@ -39,6 +40,7 @@ pub struct Fork {
     next_seq: u64,
     /// The first entry that was made under the present [`Isolation::binding`].
     bound_seq: u64,
+    tally: Tally,
 }
 
 /// A result that may be revealed once its entry is on disk.
@@ -82,11 +84,16 @@ impl Fork {
             id: start.id,
             next_seq: 0,
             bound_seq: 0,
+            tally: Tally::default(),
         })
     }
 
     pub fn state(&self) -> &Arc<State> {
         &self.state
+    }
+
+    pub fn tally(&self) -> &Tally {
+        &self.tally
     }
 
     /// The last change that the node had heard of when it made this fork.
@@ -104,7 +111,9 @@ impl Fork {
         let mut state = State::clone(&self.state);
         apply_act(&mut state, &act);
         let revision = state.revision();
-        self.prepared(state, Outcome::Done { revision }, now_ms, vec![Effect::Act(act)])
+        let mut effects = unlock::counts_reset_by(&act);
+        effects.push(Effect::Act(act));
+        self.prepared(state, Outcome::Done { revision }, now_ms, effects)
     }
 
     /// Decides a command. None if it needs the cluster.
@@ -152,6 +161,7 @@ impl Fork {
                     }
                 }
                 state.take_unjournaled();
+                self.tally = self.tally.after(&entry.effects);
             }
         }
         self.next_seq = entry.seq.saturating_add(1);
@@ -182,6 +192,7 @@ impl Fork {
     }
 
     fn prepared(&self, state: State, outcome: Outcome, at_ms: u64, effects: Vec<Effect>) -> Prepared {
+        let tally = self.tally.after(&effects);
         Prepared {
             entry: Some(JournalEntry {
                 isolation: self.id,
@@ -195,6 +206,7 @@ impl Fork {
                 id: self.id,
                 next_seq: self.next_seq.saturating_add(1),
                 bound_seq: self.bound_seq,
+                tally,
             },
             outcome,
         }
@@ -223,6 +235,7 @@ fn apply_act(state: &mut State, act: &IsolationAct) {
     match act {
         IsolationAct::Barred { user, .. } => drop(isolation.barred.insert(*user)),
         IsolationAct::Unbarred { user, .. } => drop(isolation.barred.remove(user)),
+        IsolationAct::Unlocked { user, .. } => unlock::apply(state, *user),
         IsolationAct::Ended { .. } => isolation.is_ended = true,
         IsolationAct::Began { .. }
         | IsolationAct::CodeReused { .. }

@@ -10,6 +10,7 @@
 //! - `fork.rs`: the node's private copy of the state, and the commands that it accepts.
 //! - `journal.rs`: what a result in the fork means for the cluster.
 //! - `record.rs`: how the cluster takes that in, and checks the access again.
+//! - `tally.rs` and `unlock.rs`: what root at the node sees of its logins, and root's unlock of a user.
 //! - This file: what the gate refuses in a fork.
 //!
 //! Caveats
@@ -21,6 +22,8 @@ mod fork;
 mod journal;
 mod options;
 mod record;
+mod tally;
+mod unlock;
 
 use imbl::OrdSet;
 
@@ -30,6 +33,7 @@ pub use self::{
     journal::{Effect, GuessedAt, JournalEntry},
     options::{IsolationLevel, IsolationOptions},
     record::{IsolationReport, RecordIsolation},
+    tally::Tally,
 };
 use crate::{
     command::Failure,

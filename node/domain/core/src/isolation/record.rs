@@ -7,7 +7,7 @@ use std::{cmp::Reverse, collections::BTreeSet};
 
 use minicbor::{Decode, Encode};
 
-use super::{Effect, GuessedAt, IsolationId, JournalEntry};
+use super::{Effect, GuessedAt, IsolationId, JournalEntry, tally::logins_in};
 use crate::{
     audit::{Entry, FederationAct, Isolated, IsolationAct, IsolationEntry, RelayedEntry},
     configured::ClientId,
@@ -158,18 +158,9 @@ impl IsolationReport {
     }
 
     fn count(&mut self, record: &Entry) {
-        let (verdict, logins) = match record {
-            Entry::Login(login) => (login.verdict == Verdict::Accept, 1),
-            Entry::Relayed(relayed) => (relayed.verdict == Verdict::Accept, relayed.logins.unwrap_or(1)),
-            Entry::RejectsSummarized(summary) if summary.refused_place.is_none() => (false, summary.rejects),
-            _ => return,
-        };
-        let count = if verdict {
-            &mut self.accepted
-        } else {
-            &mut self.rejected
-        };
-        *count = count.saturating_add(logins);
+        let (accepted, rejected) = logins_in(record);
+        self.accepted = self.accepted.saturating_add(accepted);
+        self.rejected = self.rejected.saturating_add(rejected);
     }
 
     fn check_again(&mut self, state: &mut State, record: &Entry, entry: &JournalEntry) {

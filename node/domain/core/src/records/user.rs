@@ -375,6 +375,16 @@ impl User {
         (now_ms < until_ms).then_some(until_ms)
     }
 
+    /// Ends every lock, and forgets all wrong codes.
+    pub(crate) fn unlock(&mut self) {
+        self.code_failures = 0;
+        self.locked_until_ms = None;
+        self.guesses = None;
+        self.machine_guesses = None;
+        self.ldap_guesses = None;
+        self.guesses_by_machine = None;
+    }
+
     /// Whether the second factor is locked at this time.
     pub fn locked_at(&self, now_ms: u64) -> bool {
         self.locked_until_ms.is_some_and(|until_ms| now_ms < until_ms)

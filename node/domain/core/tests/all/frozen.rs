@@ -170,6 +170,19 @@ fn passkey_policies_and_facts_keep_their_bytes() {
 }
 
 #[test]
+fn an_unlock_in_isolation_needs_level_5_and_keeps_its_bytes() {
+    use quorate_core::{UserId, audit::IsolationAct, isolation::Effect};
+
+    let mut record = samples::isolation::record();
+    assert_eq!(Command::RecordIsolation(record.clone()).required_level(), Level::FOURTH);
+    let (user, uid) = (UserId(1), 0);
+    record.entries[0].effects = vec![Effect::Act(IsolationAct::Unlocked { user, uid })];
+    let command = Command::RecordIsolation(record);
+    assert_eq!(command.required_level(), Level::FIFTH);
+    thaw("isolation_unlock.txt", &[("unlock".into(), command.to_bytes())]);
+}
+
+#[test]
 fn a_sealed_reply_attribute_keeps_its_bytes() {
     let attribute = ReplyAttribute {
         name: "Tunnel-Password".into(),

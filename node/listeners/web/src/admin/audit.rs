@@ -7,8 +7,8 @@ use std::ops::Range;
 use std::time::Duration;
 
 use quorate_api::{
-    AuditExtent, AuditPage, AuditQuery, AuditVerification, IndexProgress, LoginResult, Nothing, VerifyQuery,
-    limits as contract,
+    AuditExtent, AuditPage, AuditQuery, AuditVerification, IndexProgress, JournalPage, LoginResult, Nothing,
+    VerifyQuery, limits as contract,
 };
 use quorate_app::{AuditError, AuditFilter, Order};
 use quorate_core::{ClientId, State};
@@ -26,18 +26,54 @@ use crate::site::Site;
 pub(crate) async fn list(call: Call<Nothing>) -> Answer<AuditPage> {
     let query: AuditQuery = call.query()?;
     let filter = filter(&call.site.replica.state(), &query)?;
+    check_paging(&query)?;
     let page = match query.last {
-        Some(_) if query.after.is_some() || query.limit.is_some() || query.wait_s.is_some() => {
-            let problem = msg::cannot_be_combined("after, limit, wait_s");
-            return Err(Failure::field("last", problem, msg::set_only_one()));
-        }
-        None if query.before.is_some() => {
-            return Err(Failure::field("before", msg::needs_last(), msg::add_last()));
-        }
         Some(last) => newest(&call.site, filter, last, query.before).await?,
         None => after(&call.site, &query, filter).await?,
     };
     Ok(Reply::plain(page))
+}
+
+/// Never waits, whatever `wait_s` says.
+pub(crate) async fn journal(call: Call<Nothing>) -> Answer<JournalPage> {
+    let (site, query): (_, AuditQuery) = (&call.site, call.query()?);
+    let state = site.replica.state();
+    let filter = filter(&state, &query)?;
+    check_paging(&query)?;
+    let (order, limit) = match query.last {
+        Some(_) => (Order::NewestFirst, paging::limit(query.last, "last")?),
+        None => (Order::OldestFirst, paging::limit(query.limit, "limit")?),
+    };
+    let Some(isolator) = site.nodes.host.isolator() else {
+        return Ok(Reply::plain(JournalPage::default()));
+    };
+    let search = quorate_app::AuditQuery {
+        filter,
+        range: query.after.map_or(0, |after| after.saturating_add(1))..query.before.unwrap_or(u64::MAX),
+        order,
+        limit,
+        deadline: Instant::now() + limits::AUDIT_SCAN,
+    };
+    let records = isolator.journal_records().await;
+    let damaged = records.is_damaged;
+    let found = site.audit.list_journal(records, search).await?;
+    Ok(Reply::plain(JournalPage {
+        items: Vec::from_iter(found.records.iter().map(|record| shape::record(&state, record))),
+        next: found.stopped_at.filter(|_| query.last.is_none()),
+        earlier: found.stopped_at.filter(|_| query.last.is_some()),
+        damaged,
+    }))
+}
+
+fn check_paging(query: &AuditQuery) -> Result<(), Failure> {
+    match query.last {
+        Some(_) if query.after.is_some() || query.limit.is_some() || query.wait_s.is_some() => {
+            let problem = msg::cannot_be_combined("after, limit, wait_s");
+            Err(Failure::field("last", problem, msg::set_only_one()))
+        }
+        None if query.before.is_some() => Err(Failure::field("before", msg::needs_last(), msg::add_last())),
+        _ => Ok(()),
+    }
 }
 
 pub(crate) fn filter(state: &State, query: &AuditQuery) -> Result<AuditFilter, Failure> {

@@ -139,6 +139,7 @@ impl From<IsolationError> for Failure {
     fn from(error: IsolationError) -> Self {
         match error {
             IsolationError::NotIsolated => Failure::conflict(msg::node_not_isolated()),
+            IsolationError::LevelTooLow => Failure::conflict(msg::isolation_unlock_needs_upgrade()),
             IsolationError::Journal => Failure::internal(error).detail(msg::isolation_act_not_stored()),
         }
     }
@@ -170,6 +171,7 @@ pub(super) fn own(site: &Site) -> Option<Isolation> {
         returns_in_ms: status.returns_in.map(|time| time.as_millis() as u64),
         clients: clients.collect(),
         barred: status.barred.iter().map(|id| user_name(&state, *id)).collect(),
+        logins: super::isolated_users::logins(site),
         journal_entries: status.journal_entries,
         journal_bytes: status.journal_bytes,
         journal_max_bytes: quorate_app::limits::JOURNAL_BYTES,

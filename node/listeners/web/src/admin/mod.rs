@@ -19,6 +19,7 @@ pub(crate) mod exports;
 pub(crate) mod helpdesk;
 pub(crate) mod imports;
 pub(crate) mod invitations;
+mod isolated_users;
 pub(crate) mod isolation;
 pub(crate) mod join_tokens;
 pub(crate) mod keys;

@@ -12,7 +12,7 @@ use quorate_core::{Actor, TokenKind, method};
 
 use super::configured::scopes;
 use super::mirror::Mirror;
-use super::{lockouts, paging, strings};
+use super::{isolated_users, lockouts, paging, strings};
 use crate::call::{Answer, Call, Reply};
 use crate::limits;
 use crate::secret::clear;
@@ -89,7 +89,8 @@ pub(crate) async fn create(call: Call<CreateUser>) -> Answer<User> {
 }
 
 pub(crate) async fn show(call: Call<Nothing>) -> Answer<User> {
-    let user = call.site.administrator.users.find_user_by_any_name(call.name())?;
+    let user = call.site.administrator.users.find_user_by_any_name(call.name());
+    let user = user.or_else(|error| isolated_users::find(&call).ok_or(error))?;
     Ok(reply(&call.site, call.actor, &user))
 }
 
@@ -185,6 +186,9 @@ pub(crate) async fn enable(call: Call<Nothing>) -> Answer<User> {
 }
 
 pub(crate) async fn unlock(call: Call<Nothing>) -> Answer<User> {
+    if let Some(user) = isolated_users::unlock(&call).await? {
+        return Ok(reply(&call.site, call.actor, &user));
+    }
     let (users, id) = (&call.site.administrator.users, call.user()?.id);
     let user = users.unlock_user(call.actor, id, call.expected).await?;
     Ok(reply(&call.site, call.actor, &user))
@@ -223,6 +227,7 @@ fn shape(site: &Site, actor: Actor, user: &Arc<quorate_core::User>) -> User {
         locked_until_ms: user.locked_until_ms.filter(|_| user.locked_at(now_ms)),
         passwordless_locked_until_ms: user.passwordless_lock_at(now_ms),
         machines_locked_until_ms: user.machine_lock_at(now_ms),
+        in_isolation: isolated_users::locks(site, user.id),
         had_factor: user.had_factor,
         address_wait_until_ms: user.address_wait_at(now_ms),
         role: Role::from_internal(user.role),

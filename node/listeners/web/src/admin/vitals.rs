@@ -9,7 +9,7 @@ use quorate_app::limits::{AUDIT_LOOK, AUDIT_PAGE_MAX, REPORT_DEADLINE};
 use quorate_app::nodes::{NodeAction, Outlook, Resilience, Shortfall, Surveyed};
 use quorate_app::{AuditFilter, AuditQuery, LoginResult, Member, Order};
 use quorate_core::Verdict;
-use quorate_core::audit::Entry;
+use quorate_core::audit::{AuditRecord, Entry};
 use tokio::time::Instant;
 
 use super::name_of;
@@ -30,12 +30,19 @@ pub(crate) async fn show(call: Call<Nothing>) -> Answer<Vitals> {
         certificate: it.label(),
         expires_ms: it.expires_ms,
     }));
+    let (state, now_ms) = (site.replica.state(), site.clock.now_ms());
+    let members = survey.nodes.iter().map(|node| node.member.id);
+    let holders = members.filter(|id| survey.may_hold_journal(*id, &state, now_ms));
+    let possible_journals = holders.map(|id| id.0).collect();
+    drop(state);
     Ok(Reply::plain(Vitals {
         nodes,
         certificates,
         accepted_per_second: rate(site, LoginResult::Accepted).await?,
         rejected_per_second: rate(site, LoginResult::Rejected).await?,
-        failures: failures(site, since_ms).await?,
+        failures: failures(site, &site.audit.list(rejects(since_ms)).await?.records),
+        isolated_failures: isolated_failures(site, since_ms).await?,
+        possible_journals,
         resilience: Some(tolerances(&resilience, &survey.status.members)),
     }))
 }
@@ -98,17 +105,30 @@ async fn rate(site: &Site, result: LoginResult) -> Result<f64, Failure> {
     Ok(counted?.records as f64 * 1_000.0 / limits::RATE_WINDOW_MS as f64)
 }
 
-async fn failures(site: &Site, since_ms: u64) -> Result<Vec<RecentFailure>, Failure> {
-    let query = AuditQuery {
+async fn isolated_failures(site: &Site, since_ms: u64) -> Result<Vec<RecentFailure>, Failure> {
+    let Some(isolator) = site.nodes.host.isolator().filter(|_| site.nodes.isolation().is_some()) else {
+        return Ok(Vec::new());
+    };
+    let journal = isolator.journal_records().await;
+    let mut records = site.audit.list_journal(journal, rejects(since_ms)).await?.records;
+    records.reverse();
+    Ok(failures(site, &records))
+}
+
+fn rejects(since_ms: u64) -> AuditQuery {
+    AuditQuery {
         filter: logins(LoginResult::Rejected, since_ms),
         range: 0..u64::MAX,
         order: Order::NewestFirst,
         limit: AUDIT_PAGE_MAX,
         deadline: Instant::now() + AUDIT_LOOK,
-    };
-    let page = site.audit.list(query).await?;
+    }
+}
+
+/// Takes the newest record first.
+fn failures(site: &Site, records: &[AuditRecord]) -> Vec<RecentFailure> {
     let (state, mut groups) = (site.replica.state(), HashMap::new());
-    for record in &page.records {
+    for record in records {
         if let Entry::Login(login) = &record.entry
             && let Verdict::Reject(reason) = login.verdict
         {
@@ -125,7 +145,7 @@ async fn failures(site: &Site, since_ms: u64) -> Result<Vec<RecentFailure>, Fail
     let mut failures = Vec::from_iter(groups.into_values());
     failures.sort_by_key(|failure| Reverse((failure.count, failure.last_ms)));
     failures.truncate(limits::RECENT_FAILURES);
-    Ok(failures)
+    failures
 }
 
 fn logins(result: LoginResult, since_ms: u64) -> AuditFilter {

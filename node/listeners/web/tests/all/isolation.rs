@@ -216,3 +216,68 @@ async fn an_isolation_is_shown_controlled_and_reported() {
         kinds[..6]
     );
 }
+
+#[tokio::test(start_paused = true)]
+async fn an_isolated_node_shows_its_rejects_and_lockouts_and_root_unlocks() {
+    let node = shop().await;
+    let shop = node.post("api-tokens", json!({"name": "shop", "client": "shop"})).await;
+    let shop = shop["bearer"].as_str().unwrap().into();
+    node.post("scopes", json!({"name": "clinic", "groups": ["nurses"]}))
+        .await;
+    node.patch("users/bob", json!({"groups": ["nurses"]})).await;
+    let scoped = json!({"name": "hr", "role": "auditor", "scopes": ["clinic"]});
+    let scoped = node.post("api-tokens", scoped).await["bearer"].as_str().unwrap().into();
+    let admin = node.bearer().await;
+    let log_in = async |user: &str, typed: String| {
+        let login = json!({"user": user, "typed": typed});
+        node.with_token(&shop, "POST", "logins", login).await.body["result"].take()
+    };
+    allow(&node).await;
+    assert_eq!(node.get("audit/journal").await, json!({"items": []}));
+    assert_eq!(node.get("users/alice").await["in_isolation"], Value::Null);
+
+    node.replica.alone.store(true, Ordering::SeqCst);
+    until(|| node.isolator.is_serving()).await;
+    tokio::time::advance(quorate_app::limits::ISOLATION_AFTER).await;
+    for attempt in 1..=5 {
+        assert_eq!(log_in("alice", format!("00000{attempt}")).await, "rejected");
+    }
+    assert_eq!(log_in("bob", code(1)).await, "accepted");
+
+    let alice = node.get("users/alice").await;
+    assert!(alice["in_isolation"]["locked_until_ms"].is_u64() && alice["locked_until_ms"].is_null());
+    let logins = json!({"accepted": 1, "rejected": 5, "locked": ["alice"]});
+    assert_eq!(node.get("cluster").await["isolation"]["logins"], logins);
+    let vitals = node.get("cluster/vitals").await;
+    assert_eq!(column(&vitals["isolated_failures"], "count"), [5]);
+    assert_eq!(
+        [&vitals["failures"], &vitals["possible_journals"]],
+        [&json!([]), &json!([1])]
+    );
+
+    let page = async |query: &str| {
+        let page = node.get(&format!("audit/journal?user=alice&{query}")).await;
+        json!([column(&page["items"], "seq"), page["earlier"], page["next"]])
+    };
+    assert_eq!(page("last=3").await, json!([[3, 4, 5], 3, null]));
+    assert_eq!(page("last=3&before=3").await, json!([[1, 2], null, null]));
+    assert_eq!(page("limit=4").await, json!([[1, 2, 3, 4], null, 4]));
+    assert_eq!(page("limit=1&after=4").await, json!([[5], null, null]));
+    let in_scope = node.with_token(&scoped, "GET", "audit/journal", None).await;
+    assert_eq!(column(&in_scope.body["items"], "user"), ["bob"]);
+
+    // The node does not learn of revoked API tokens, so they cannot unlock.
+    let by_token = node.with_token(&admin, "POST", "users/alice/unlock", None).await;
+    assert!(by_token.status.is_server_error(), "{by_token:?}");
+    let stale = with_header(request("POST", "users/alice/unlock", None), "if-match", "\"999\"");
+    assert_eq!(node.send(stale, ROOT).await.status, 412);
+    assert_eq!(log_in("alice", code(1)).await, "rejected");
+    let unlocked = node.post("users/alice/unlock", None).await;
+    assert_eq!(unlocked["in_isolation"], json!({"code_failures": 0}));
+    assert_eq!(log_in("alice", code(1)).await, "accepted");
+
+    node.replica.alone.store(false, Ordering::SeqCst);
+    until(|| node.isolator.isolation_status().is_none()).await;
+    let record = node.get("audit?kind=isolation_user_unlocked").await["items"][0].take();
+    assert_eq!([&record["user"], &record["actor"]], ["alice", "uid 0"]);
+}

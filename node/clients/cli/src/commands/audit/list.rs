@@ -20,6 +20,7 @@ pub async fn list(api: &Api, format: Format, query: &AuditQuery) -> Done {
     let nodes = Nodes::for_output(api).await;
     format.show(&page.items, |items| table(items, &nodes).render("No matching records."));
     say_what_to_set(&page.items);
+    super::journal::add_to_list(api, format, query, &nodes).await;
     Ok(())
 }
 

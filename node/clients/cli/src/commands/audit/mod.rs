@@ -2,6 +2,7 @@
 
 pub mod export;
 mod filter;
+pub(super) mod journal;
 mod keep;
 pub(super) mod list;
 mod verify;
@@ -53,6 +54,9 @@ enum Action {
         /// Show the records that follow this sequence number instead of the newest ones; 0 starts at the first record
         #[arg(long, value_name = "SEQ")]
         after: Option<u64>,
+        /// List only the journal of this isolated node, which has its own sequence numbers
+        #[arg(long)]
+        journal: bool,
     },
     /// Show one record. For a change, this includes the old and new values
     Show {
@@ -93,9 +97,13 @@ impl AuditCommand {
                 last,
                 before,
                 after,
+                journal,
             } => {
-                let query = filter.query(last, before, after)?;
-                list::list(&self.at.api(context)?, format, &query).await
+                let (query, api) = (filter.query(last, before, after)?, self.at.api(context)?);
+                match journal {
+                    true => journal::list(&api, format, &query).await,
+                    false => list::list(&api, format, &query).await,
+                }
             }
             Action::Follow { filter, after } => {
                 let query = filter.following(after)?;

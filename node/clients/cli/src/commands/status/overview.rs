@@ -5,7 +5,7 @@ use quorate_message::{counted, utc};
 
 use super::{View, cannot_commit, details, down_since, network};
 use crate::{
-    commands::isolation,
+    commands::{isolation, isolation_journal},
     limits::DAY_MS,
     output::{Table, duration, facts, shown_or},
 };
@@ -24,6 +24,8 @@ pub fn text(view: &View, now_ms: u64) -> String {
         let rates = format!("{accepted:.1} per second accepted, {rejected:.1} rejected");
         head.push(("logins", rates));
     }
+    let isolated_logins = status.isolation.iter().flat_map(|it| &it.logins);
+    head.extend(isolated_logins.flat_map(isolation_journal::login_lines));
     for (node, report) in view.nodes() {
         // Its report says only that it cannot serve all clients.
         let report = report.filter(|_| node.id != status.node || !view.is_serving_in_isolation());
@@ -148,6 +150,8 @@ fn time_left(expires_ms: u64, now_ms: u64) -> String {
 fn failures(view: &View, now_ms: u64) -> String {
     let rejected = view.vitals.iter().flat_map(|vitals| &vitals.failures);
     let mut failures = Vec::from_iter(rejected.map(|failure| ("rejected".to_owned(), failure)));
+    let isolated = view.vitals.iter().flat_map(|vitals| &vitals.isolated_failures);
+    failures.extend(isolated.map(|failure| ("rejected in isolation".to_owned(), failure)));
     for (node, report) in view.nodes() {
         let drops = report.into_iter().flat_map(|report| &report.drops);
         failures.extend(drops.map(|dropped| (format!("dropped by {}", node.name), dropped)));

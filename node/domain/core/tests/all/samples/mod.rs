@@ -4,7 +4,7 @@ mod accounting;
 mod changes;
 mod commands;
 pub mod federation;
-mod isolation;
+pub mod isolation;
 mod outcomes;
 pub mod risk;
 mod states;

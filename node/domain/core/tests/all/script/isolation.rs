@@ -2,7 +2,7 @@
 //!
 //! - `isolation allow CLIENT [level=2] [for=3600s] [groups=…] [nodes=…] [by=…]`, `isolation renew`, `isolation unheard`.
 //! - `isolation begin` forks the state. `isolation cluster` and `isolation node` choose where the next lines run.
-//! - `isolation bar|unbar USER`, `isolation end`, `isolation restart`.
+//! - `isolation bar|unbar|unlock USER`, `isolation end`, `isolation restart`.
 //! - `isolation record [part=N] [lose=N]` commits the journal or its first entries, and `isolation return` also drops it.
 
 use std::sync::Arc;
@@ -54,6 +54,7 @@ impl World {
             "node" => self.go_to_node(),
             "bar" => self.act_in_isolation(IsolationAct::Barred { user, uid }),
             "unbar" => self.act_in_isolation(IsolationAct::Unbarred { user, uid }),
+            "unlock" => self.act_in_isolation(IsolationAct::Unlocked { user, uid }),
             "end" => self.act_in_isolation(IsolationAct::Ended { uid }),
             "restart" => self.restart_in_isolation(words.has("without-commands")),
             "record" => self.record_isolation(words),

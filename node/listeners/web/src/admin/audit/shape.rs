@@ -256,9 +256,10 @@ impl Builder<'_> {
             .with("isolation", entry.isolation);
         match &entry.act {
             IsolationAct::Began { heard } => self.with("revision", heard.0),
-            &(IsolationAct::Barred { uid, .. } | IsolationAct::Unbarred { uid, .. } | IsolationAct::Ended { uid }) => {
-                self.by(&Actor::Root { uid })
-            }
+            &(IsolationAct::Barred { uid, .. }
+            | IsolationAct::Unbarred { uid, .. }
+            | IsolationAct::Unlocked { uid, .. }
+            | IsolationAct::Ended { uid }) => self.by(&Actor::Root { uid }),
             IsolationAct::CodeReused { token, .. } => self.with("token", token),
             IsolationAct::AccessWithdrawn { reason, .. } => {
                 self.record.reason = Some(reason.into_str().to_owned());

@@ -61,6 +61,7 @@ static OTHERS: &[(&str, Text)] = &[
     ("isolation_began", t("Isolation started")),
     ("isolation_user_barred", t("User barred at an isolated node")),
     ("isolation_user_unbarred", t("User no longer barred")),
+    ("isolation_user_unlocked", t("User unlocked at an isolated node")),
     ("isolation_ended", t("Isolation ended by root")),
     (
         "isolation_code_reused",
