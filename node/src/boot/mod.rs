@@ -8,6 +8,7 @@ mod error;
 mod imports;
 mod init;
 mod join;
+pub mod journal;
 mod life;
 mod listeners;
 mod merged;

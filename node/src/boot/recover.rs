@@ -8,8 +8,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use quorate_core::State;
 use quorate_core::restore::{LaterAudit, RecoveryDetails};
+use quorate_core::{NodeId, State};
 use quorate_member::witness::is_witness;
 use quorate_member::{former, identity, keys};
 use quorate_raft::NodeInfo;
@@ -26,6 +26,8 @@ pub struct Survivor {
     /// Locked, so that the node cannot start meanwhile.
     data_dir: DataDir,
     pub remains: SurvivingData,
+    /// Whether it has the journal of an isolation. The new node keeps it, and records it when it starts.
+    pub has_journal: bool,
     /// The other members, by their numbers.
     pub others: BTreeMap<u64, (NodeInfo, Presence)>,
 }
@@ -63,10 +65,15 @@ impl Survivor {
         let described = |(id, presence): (u64, Presence)| (id, (remains.end.members[&id].clone(), presence));
         let others = found.into_iter().map(described).collect();
         Ok(Survivor {
+            has_journal: super::journal::exists(&data_dir)?,
             data_dir,
             remains,
             others,
         })
+    }
+
+    pub fn node(&self) -> NodeId {
+        NodeId(self.data_dir.identity().node_id)
     }
 
     /// The names of the other members.
@@ -163,7 +170,7 @@ impl Survivor {
     }
 }
 
-fn read(data_dir: &DataDir) -> Result<SurvivingData, Box<dyn std::error::Error>> {
+pub(super) fn read(data_dir: &DataDir) -> Result<SurvivingData, Box<dyn std::error::Error>> {
     if is_witness(data_dir.root()) {
         return Err("a witness has no application key".into());
     }

@@ -2,11 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
-use quorate_api::AuditVerification;
+use quorate_api::{AuditRecord, AuditVerification};
 use quorate_cli::{
     Context, Local,
     exit::{Done, Exit, Failure},
-    output::{Format, say},
+    output::{Format, remark, say},
 };
 
 use super::{audit_export, gateway_presets, load_config};
@@ -27,6 +27,21 @@ impl Local for ThisMachine {
         expected_head: Option<String>,
     ) -> Done<AuditVerification> {
         audit_export::verify(dir, ca, earlier, expected_head)
+    }
+
+    fn read_journal(&self, context: &Context) -> Done<Vec<AuditRecord>> {
+        let config = load_config(context)?;
+        super::node::owner::act_as_owner(&config)?;
+        let (journal, state) = crate::boot::journal::read_with_state(&config)?;
+        if journal.is_damaged {
+            remark("warning: the journal is damaged, so some records may be missing");
+        }
+        let state = state.unwrap_or_else(|| {
+            remark("note: this node's other data cannot be read, so some records have IDs instead of names");
+            quorate_core::State::default()
+        });
+        let records = journal.by_entry(0..u64::MAX).flatten();
+        Ok(Vec::from_iter(records.map(|it| quorate_web::audit_record(&state, &it))))
     }
 
     /// The node that started this process reads the reason from standard output. The exit code tells it whether to

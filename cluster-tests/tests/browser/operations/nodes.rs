@@ -96,6 +96,11 @@ pub fn a_node_is_demoted_and_promoted_again(browser: &Browser, company: &mut Com
     company.sign_in(browser)?;
     let address = company.url(0, &format!("/cluster/nodes/{}", company.cluster.nodes[2].id()?));
     comes_to_show(browser, &address, "Demote to replica")?;
+    let warnings = browser.html()?.matches("Fewer than three voters will remain").count();
+    ensure!(
+        warnings == 2,
+        "a demotion and a removal warn, but there are {warnings} warnings"
+    );
     browser.click_and_confirm("Demote to replica")?;
     browser.see("mfa-3 is now a replica.")?;
     browser.see("One more node failure will stop logins.")?;

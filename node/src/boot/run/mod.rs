@@ -85,6 +85,10 @@ pub async fn run(
     if node.stack.raft.status().removed {
         node.isolator.note_removal().await;
     }
+    let ended = match node.isolator.isolation_status() {
+        Some(_) => ended.map_err(super::journal::with_warning),
+        None => ended,
+    };
     ended.and(node.stop().await)
 }
 
@@ -95,6 +99,9 @@ async fn start_or_replace(config: &Config, restart: &Restart) -> Result<Node, Bo
     loop {
         let damage = match Node::start(config, restart).await {
             Err(BootError::Quarantine { damage, .. }) if config.cluster.replace_damaged => damage,
+            Err(error @ BootError::Quarantine { .. }) if has_journal(config) => {
+                return Err(super::journal::with_warning(error));
+            }
             started => return started,
         };
         match replace(config).await? {
@@ -114,6 +121,11 @@ async fn start_or_replace(config: &Config, restart: &Restart) -> Result<Node, Bo
             }
         }
     }
+}
+
+fn has_journal(config: &Config) -> bool {
+    let data_dir = quorate_storage::DataDir::open(&config.node.data_dir);
+    data_dir.is_ok_and(|data_dir| super::journal::exists(&data_dir).unwrap_or(false))
 }
 
 /// Records on disk that this node's state has diverged from the cluster's: a restart does not fix that, so the next

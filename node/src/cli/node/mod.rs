@@ -2,6 +2,7 @@
 
 pub mod certificate;
 pub mod init;
+mod isolated;
 pub mod join;
 mod log;
 pub mod owner;

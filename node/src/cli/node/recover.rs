@@ -13,6 +13,7 @@ use quorate_message::utc;
 use quorate_raft::recovery::Presence;
 use serde::Serialize;
 
+use super::isolated::{self, IsolatedNode};
 use super::restore::{CA_IS_KEPT, NewCluster, NewerAudit};
 use crate::{
     boot::{CaChoice, Survivor},
@@ -70,6 +71,10 @@ struct Findings {
     /// Term, leader and index of its last entry. The survivor with the greatest, compared in this order, is the best.
     position: [u64; 3],
     others: Vec<Member>,
+    /// Whether this node has the journal of an isolation, which the new cluster records.
+    has_journal: bool,
+    /// The other nodes that may serve in isolation. Their journals are not recorded.
+    isolated_nodes: Vec<IsolatedNode>,
 }
 
 #[derive(Serialize)]
@@ -136,6 +141,8 @@ impl Findings {
             state_ms: survivor.remains.state.stamp().ms,
             position: [last.term, last.node, last.index],
             others: others.collect(),
+            has_journal: survivor.has_journal,
+            isolated_nodes: isolated::nodes(&survivor.remains.state, Some(survivor.node())),
         }
     }
 
@@ -166,12 +173,18 @@ impl Findings {
             true => "after the newer audit export",
             false => "since then",
         };
-        format!(
+        let changes = format!(
             "What may be lost: all changes on the other nodes after {} UTC.\n\
              That includes audit records, new users, tokens and passwords, and lockouts.\n\
              Anything disabled or deleted {since} is active again.",
             utc(self.state_ms)
-        )
+        );
+        let own_journal = "This node has a journal of logins from an isolation. The new cluster adds them\n\
+                           to its audit log when the node starts.";
+        let mut paragraphs = vec![changes];
+        paragraphs.extend(self.has_journal.then(|| own_journal.to_owned()));
+        paragraphs.extend(isolated::paragraph(&self.isolated_nodes));
+        paragraphs.join("\n\n")
     }
 }
 
@@ -184,8 +197,7 @@ impl Report {
             format!("Codes of authenticator apps are accepted again in about {wait}."),
             "Empty the data directory of each old node before you start it again. An old node\n\
              stops if it reaches this node. But if a majority of old nodes cannot reach it,\n\
-             they answer logins with their old data. A single old node that may serve in\n\
-             isolation does so too, until its allowance ends."
+             they answer logins with their old data."
                 .to_owned(),
         ]);
         self.cluster.text("this node's data", self.findings.state_ms, remarks)

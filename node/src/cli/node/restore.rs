@@ -17,6 +17,7 @@ use quorate_member::identity;
 use quorate_message::utc;
 use serde::Serialize;
 
+use super::isolated::{self, IsolatedNode};
 use crate::{
     boot::{self, CaChoice, RestoreOrder, RestoredNode},
     cli::{
@@ -74,6 +75,8 @@ struct Report {
     cluster: NewCluster,
     backup_ms: u64,
     former_cluster_id: String,
+    /// The nodes of the previous cluster that may still serve in isolation.
+    isolated_nodes: Vec<IsolatedNode>,
     #[serde(flatten)]
     newer: NewerAudit,
 }
@@ -155,6 +158,7 @@ impl Restore {
             (_, true) => CaChoice::Keep,
             _ => CaChoice::for_backup(&state, &keys),
         };
+        let isolated_nodes = isolated::nodes(&state, None);
         let order = RestoreOrder {
             ca,
             state,
@@ -166,6 +170,7 @@ impl Restore {
             cluster: NewCluster::of(&made, &config),
             backup_ms: about.at_ms,
             former_cluster_id: data_encoding::HEXLOWER.encode(&about.cluster),
+            isolated_nodes,
             newer: NewerAudit::of(&made, since.records()),
         };
         context
@@ -239,6 +244,7 @@ fn text(report: &Report, asked_for_new_ca: bool, has_export: bool) -> String {
              anything created after it is missing. Roles and scopes are as in the backup.\n{advice}"
         ));
     }
+    parts.extend(isolated::paragraph(&report.isolated_nodes));
     report.cluster.text("the backup", report.backup_ms, parts)
 }
 

@@ -40,7 +40,9 @@ impl Branch {
         let (ldap, wifi) = (Front::open(cluster, SITE)?, Devices::prepare(cluster)?);
         let (node, provider) = (&cluster.nodes[SITE], http_server(&[], None));
         let api = node.api();
-        let names = ["hugo", "alice", "bob", "dora", "erik", "gustav", "lena", "mats", "sara"];
+        let names = [
+            "hugo", "alice", "bob", "dora", "erik", "gustav", "lena", "mats", "sara", "ulla",
+        ];
         let users = Vec::from(names.map(Person::new));
         users::import_with(&api, &users[..1], "hotp")?;
         users::import_all(&api, &users[1..])?;

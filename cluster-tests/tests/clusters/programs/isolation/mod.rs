@@ -2,6 +2,7 @@
 //! `federation::isolated` has web applications and a flapping link, and the console's tests have a browser.
 
 mod branch;
+mod journal;
 
 use std::time::Duration;
 
@@ -28,6 +29,7 @@ fn a_site_serves_while_it_is_cut_off_and_its_logins_reach_the_audit_once() {
         let sent_before = branch.send_code(0)?.1;
         cluster.nodes[OTHER].api().until_allowed("n1")?;
         serving(&cluster.nodes[SITE])?.must_have(json!({"ready": true, "isolated": false}))?;
+        journal::a_healthy_node_has_none(cluster)?;
 
         cluster.relay()?.set_around(SITE, 3, Conditions::DEAD);
         disable_on_the_other_side(&cluster.nodes[OTHER])?;
@@ -39,6 +41,8 @@ fn a_site_serves_while_it_is_cut_off_and_its_logins_reach_the_audit_once() {
         is_shown_on_both_sides(cluster)?;
         pause(&cluster.nodes[SITE], &mut branch)?;
         restart(cluster, &mut branch, &isolation)?;
+        journal::root_sees_a_lockout_and_unlocks(&cluster.nodes[SITE], &mut branch)?;
+        journal::no_command_loses_it_silently(cluster, &branch)?;
         end(cluster, &branch)?;
 
         cluster.relay()?.clear();
@@ -47,7 +51,8 @@ fn a_site_serves_while_it_is_cut_off_and_its_logins_reach_the_audit_once() {
         cluster.converged()?;
         is_audited(cluster, &branch, &isolation["id"])?;
         is_reported(cluster, &branch)?;
-        has_rejoined(cluster, &branch)
+        has_rejoined(cluster, &branch)?;
+        journal::a_removed_node_and_a_survivor_warn_of_it(cluster)
     });
 }
 
@@ -170,7 +175,8 @@ fn is_audited(cluster: &Cluster, branch: &Branch, id: &Value) -> Result<()> {
         let verdicts = Vec::from_iter(of_kind("login_").map(|it| json!([it["user"], it["reason"]])));
         ensure!(verdicts == branch.verdicts, "{:#}", json!([verdicts, branch.verdicts]));
         let acts = Vec::from_iter(of_kind("isolation_").map(|it| it["kind"].clone()));
-        let expected = ["began", "user_barred", "user_unbarred", "ended"].map(|act| format!("isolation_{act}"));
+        let expected =
+            ["began", "user_barred", "user_unbarred", "user_unlocked", "ended"].map(|act| format!("isolation_{act}"));
         ensure!(acts == expected, "{acts:?}");
     }
     cluster.nodes[SITE].cli("audit verify").map(drop)

@@ -1,7 +1,7 @@
 //! `quorate leave`, `remove`, `promote` and `demote`: the cluster and its nodes.
 
 use clap::Args;
-use quorate_api::{ClusterStatus, DrainStage, Tolerance, endpoints};
+use quorate_api::{ClusterStatus, DrainStage, NodeRole, Tolerance, endpoints};
 use quorate_message::counted;
 
 use super::drain;
@@ -12,6 +12,7 @@ use crate::{
     confirm::{Confirm, confirm},
     exit::{Done, Exit, Failure},
     names::Nodes,
+    output::remark,
 };
 
 /// Permanently remove this node from the cluster
@@ -35,7 +36,11 @@ impl Leave {
         let id = view.status.node;
         let name = Nodes::of(&api, &view.status).name(id);
         let after = view.without(id).map(|without| &without.if_removed);
-        let warning = format!("Node {name} will leave the cluster permanently.{}", what_is_left(after));
+        let warning = format!(
+            "Node {name} will leave the cluster permanently.{}",
+            what_is_left(&view, id)
+        );
+        warn([journal_warning(&view, id), voters_warning(&view, id)]);
         confirm(self.yes, &warning)?;
         let is_alone = view.status.nodes.len() < 2;
         match after {
@@ -45,6 +50,9 @@ impl Leave {
             _ => drain_and_remove(&api, id).await?,
         }
         context.done(match after {
+            Some(_) if journal_warning(&view, id).is_some() => format!(
+                "Node {name} has left the cluster and will stop. Export its journal before you delete its data."
+            ),
             Some(_) => format!("Node {name} has left the cluster and will stop. Delete its data directory."),
             // Earlier releases answer before the new membership is committed.
             None => format!("Node {name} is leaving. Keep it running until the other nodes no longer list it."),
@@ -95,8 +103,9 @@ impl Remove {
         let view = View::of(&api).await?;
         // The ID of a removed node is not listed, but repeating its removal succeeds.
         let id = find(&view.status, &self.node).or_else(|unknown| self.node.parse::<u64>().map_err(|_| unknown))?;
-        let rest = what_is_left(view.without(id).map(|without| &without.if_removed));
+        let rest = what_is_left(&view, id);
         let name = Nodes::of(&api, &view.status).name(id);
+        warn([journal_warning(&view, id), voters_warning(&view, id)]);
         confirm(self.yes, &format!("Node {name} will be removed permanently.{rest}"))?;
         remove(&api, id).await?;
         context.done(format!("Removed node {name}."));
@@ -153,8 +162,9 @@ impl Demote {
         let api = self.at.api(context)?;
         let view = View::of(&api).await?;
         let id = find(&view.status, &self.node)?;
-        let rest = what_is_left(view.without(id).map(|without| &without.if_removed));
+        let rest = what_is_left(&view, id);
         let name = Nodes::of(&api, &view.status).name(id);
+        warn([voters_warning(&view, id)]);
         self.confirm.ask(&format!("Node {name} will no longer vote.{rest}"))?;
         api.order(endpoints::DEMOTE_NODE, &[&id.to_string()]).await?;
         context.done(format!("Node {name} is a replica."));
@@ -183,9 +193,43 @@ fn names(status: &ClusterStatus) -> String {
     Vec::from_iter(admitted(status).map(|(id, name)| format!("{name} ({id})"))).join(", ")
 }
 
-/// What the cluster survives after a removal, as a line of the warning.
-fn what_is_left(after: Option<&Tolerance>) -> String {
-    match after {
+/// On standard error, so that a script that is not asked gets them too.
+fn warn(warnings: impl IntoIterator<Item = Option<String>>) {
+    for warning in warnings.into_iter().flatten() {
+        remark(format!("warning: {warning}"));
+    }
+}
+
+fn journal_warning(view: &View, id: u64) -> Option<String> {
+    let (status, mut listed) = (&view.status, view.vitals.iter().flat_map(|it| &it.possible_journals));
+    let may_hold_journal = listed.any(|it| *it == id)
+        || status.possibly_isolated.iter().any(|it| it.id == id)
+        || (id == status.node && status.isolation.is_some());
+    let node = status.nodes.iter().find(|node| node.id == id && may_hold_journal)?;
+    Some(format!(
+        "{} may hold a journal of logins from an isolation. After its removal, they never reach the audit log.\n  \
+         let the node return first, or stop it and run there: quorate isolation export --json",
+        node.name
+    ))
+}
+
+/// If fewer than three voters remain without this one.
+fn voters_warning(view: &View, id: u64) -> Option<String> {
+    let nodes = view.status.nodes.iter();
+    let voters = nodes.filter(|node| matches!(node.role, NodeRole::Leader | NodeRole::Voter));
+    let (own, others): (Vec<_>, Vec<_>) = voters.partition(|node| node.id == id);
+    (!own.is_empty() && (1..3).contains(&others.len())).then(|| {
+        let left = counted(others.len(), "voter");
+        format!("this leaves {left}, and it takes three to survive a failure")
+    })
+}
+
+/// What the cluster survives without this member, as a line of the question.
+fn what_is_left(view: &View, id: u64) -> String {
+    if let Some(why) = view.resilience().and_then(|it| it.unknown.as_ref()) {
+        return format!("\nIt is unknown how many failures the cluster survives after that: {why}.");
+    }
+    match view.without(id).map(|without| &without.if_removed) {
         None => String::new(),
         Some(Tolerance::Outage(why)) => format!("\nThe cluster will refuse, because logins would stop: {why}."),
         Some(Tolerance::Failures(0)) => "\nAfter that, one more failure will stop logins.".to_owned(),
@@ -197,6 +241,35 @@ fn what_is_left(after: Option<&Tolerance>) -> String {
 mod tests {
     use super::*;
     use crate::commands::status::tests::status;
+
+    fn view(voters: u64) -> View {
+        let status = status(voters);
+        View { status, vitals: None }
+    }
+
+    #[test]
+    fn only_the_loss_of_a_vote_that_leaves_fewer_than_three_is_a_warning() {
+        let warning = |voters| voters_warning(&view(voters), 1).unwrap_or_default();
+        assert_eq!([warning(1), warning(4)], ["", ""]);
+        assert!(warning(3).contains("leaves 2 voters") && warning(2).contains("leaves 1 voter,"));
+        let mut with_replica = view(3);
+        with_replica.status.nodes[2].role = NodeRole::Replica;
+        assert_eq!(voters_warning(&with_replica, 3), None);
+        assert!(voters_warning(&with_replica, 2).is_some_and(|it| it.contains("leaves 1 voter,")));
+    }
+
+    #[test]
+    fn only_a_node_that_may_hold_a_journal_gets_that_warning() {
+        let mut view = view(3);
+        view.vitals = Some(quorate_api::Vitals {
+            possible_journals: vec![3],
+            ..Default::default()
+        });
+        let warned = |view: &View| [1, 2, 3].map(|id| journal_warning(view, id).is_some());
+        assert_eq!(warned(&view), [false, false, true]);
+        view.status.isolation = Some(Default::default());
+        assert_eq!(warned(&view), [true, false, true]);
+    }
 
     #[test]
     fn a_node_is_found_by_name_and_by_number() {

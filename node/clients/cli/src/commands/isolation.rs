@@ -32,7 +32,8 @@ Examples:
   quorate isolation bar alice          # on the isolated node
   quorate isolation end                # on the isolated node
   quorate isolation list
-  quorate isolation report             # after the node has returned")]
+  quorate isolation report
+  quorate isolation export --json > journal.json   # on a stopped node")]
 pub struct IsolationCommand {
     #[command(flatten)]
     at: Connection,
@@ -51,6 +52,8 @@ enum Action {
         /// ID of the isolation, or the name of a node for its latest one [default: the latest of all]
         isolation: Option<String>,
     },
+    /// Print the journal of the stopped node on this machine, with the logins that the cluster has not recorded
+    Export,
     /// Reject a user whenever this node is isolated, until the node learns that the user is disabled
     Bar { user: String },
     /// Serve a barred user again
@@ -76,6 +79,11 @@ impl IsolationCommand {
     pub async fn perform(self, context: &Context) -> Done {
         let (api, format) = (self.at.api(context)?, context.format);
         match self.action {
+            Action::Export if self.at.server.is_some() => {
+                let failure = Failure::refused("this command reads the data directory, so it cannot use --server");
+                return Err(failure.advise("to read the journal of a running node: quorate isolation report"));
+            }
+            Action::Export => journal::export(context)?,
             Action::Status => {
                 let status = api.ask(endpoints::SHOW_ISOLATION, &[]).await?;
                 let knows_others = format == Format::Text && knows_other_nodes(&api, &status).await;

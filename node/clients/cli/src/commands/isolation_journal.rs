@@ -70,6 +70,14 @@ impl Ongoing {
     }
 }
 
+/// `quorate isolation export`.
+pub fn export(context: &Context) -> Done {
+    let records = context.local.read_journal(context)?;
+    let none = "This node has no journal.";
+    (context.format).show(&records, |records| table(records, &Nodes::default()).render(none));
+    Ok(())
+}
+
 pub fn login_lines(logins: &IsolatedLogins) -> [(&'static str, String); 2] {
     let (shown, others) = logins.locked.split_at(logins.locked.len().min(LOCKED_SHOWN));
     let more = match others.len() {

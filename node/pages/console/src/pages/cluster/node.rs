@@ -97,7 +97,10 @@ fn role_button(visit: &Visit, survey: &Survey, node: &Surveyed) -> Option<Action
         ),
     };
     let is_offered = is_possible && visit.may(Permission::ManageCluster) && visit.state().level() >= Level::FOURTH;
-    is_offered.then(|| button.confirmed(question.with("node", &member.name)))
+    let sentences = [question.with("node", &member.name)]
+        .into_iter()
+        .chain(few_voters(survey, node));
+    is_offered.then(|| button.confirmed(Text::Joined(sentences.collect(), " ")))
 }
 
 pub(super) async fn promote(visit: Visit) -> Outcome {
@@ -117,7 +120,22 @@ fn remove_button(visit: &Visit, survey: &Survey, node: &Surveyed) -> Option<Acti
     let button = Action::new(t("Remove from the cluster"), words::address(&node.member) + "/remove").class("danger");
     let after = survey.resilience().after(NodeAction::Remove, node.member.id);
     let is_offered = visit.may(Permission::ManageCluster) && after.is_ok();
-    is_offered.then(|| button.confirmed(question.with("node", &node.member.name)))
+    let journal = [
+        t("This node may hold logins from an isolation, which would never reach the audit log."),
+        t("Let it return first, or stop it and run “quorate isolation export” there."),
+    ];
+    let may_hold_journal = survey.may_hold_journal(node.member.id, &visit.state(), visit.reader.now_ms);
+    let mut sentences = vec![question.with("node", &node.member.name)];
+    sentences.extend(journal.into_iter().filter(|_| may_hold_journal));
+    sentences.extend(few_voters(survey, node));
+    is_offered.then(|| button.confirmed(Text::Joined(sentences, " ")))
+}
+
+/// The warning if fewer than three voters remain without this one.
+fn few_voters(survey: &Survey, node: &Surveyed) -> Option<Text> {
+    let voters = survey.nodes.iter().filter(|it| it.member.kind == MemberKind::Voter);
+    let warning = t("Fewer than three voters will remain, so the failure of any voter will stop logins.");
+    (node.member.kind == MemberKind::Voter && voters.count() <= 3).then_some(warning)
 }
 
 pub(super) async fn restart(visit: Visit) -> Outcome {
