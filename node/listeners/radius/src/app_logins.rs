@@ -104,14 +104,16 @@ impl Logins for AppLogins {
         if let Some(standstill) = CommitBlocker::of(&status) {
             return Some(standstill.to_string());
         }
+        if self.replica.is_cut_off() {
+            return Some(msg::isolation_waits_for_link().to_string());
+        }
         let ahead = TimeAhead::of(&self.replica.state(), &status, self.clock.now_ms());
         ahead.map(|ahead| ahead.to_string())
     }
 
     fn hindrance_at(&self, client: ClientId) -> Option<String> {
         let is_served = serves_in_isolation(&*self.replica, client, self.clock.now_ms());
-        let is_returning = || self.replica.is_cut_off().then(|| CommitBlocker::NoQuorum.to_string());
-        (!is_served).then(|| self.hindrance().or_else(is_returning))?
+        (!is_served).then(|| self.hindrance())?
     }
 
     fn eap(&self) -> Option<Arc<Eap>> {

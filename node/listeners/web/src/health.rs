@@ -142,6 +142,9 @@ async fn check(site: &Site) -> Vec<Check> {
         disk(status.disk),
         time(ahead.as_ref()),
     ];
+    if site.nodes.host.isolator().is_some_and(|it| it.is_serving()) {
+        checks.push(finding("isolation", false, &*msg::isolation_waits_for_link()));
+    }
     let name = if site.keys.is_witness() { "witness" } else { "key" };
     checks.extend(site.keys.hindrance().map(|why| finding(name, false, &*why)));
     checks.extend(site.extra_checks.iter().map(|extra| extra()));

@@ -15,6 +15,8 @@ messages! {
     isolation_unlock_needs_upgrade() =
         "Unlocking at an isolated node requires cluster level 5. Wait until the lock ends or the node has returned.";
     isolation_waiting() = "the node is looking for a quorum, or recording its journal";
+    isolation_waits_for_link() =
+        "this node serves only the clients that allow isolation, until its link has been good for a while";
     isolation_ended_by_root() = "root has ended the isolation";
     isolation_expired() = "the allowed time has passed";
     isolation_not_allowed() = "no client allows it";

@@ -15,7 +15,7 @@ use super::journal::OpenJournal;
 use super::renewal::Renewals;
 use super::replay::Replay;
 use super::{Current, Isolator, Stop};
-use crate::ports::{ClusterStatus, Role, random_id};
+use crate::ports::{ClusterStatus, Member, MemberKind, Role, random_id};
 use crate::{limits, propose_until_known};
 
 /// The last time that the fork was rebuilt.
@@ -57,7 +57,7 @@ impl Isolator {
             match current {
                 Some(current) => {
                     self.review(&status, &mut rebuilt).await;
-                    let is_good = self.view.read().outages.return_in() == Some(Duration::ZERO);
+                    let is_good = self.return_in(&status, current.start) == Some(Duration::ZERO);
                     let returns = status.can_commit() && (is_good || !self.is_serving());
                     if returns && self.record(current.start, &mut part_bytes).await {
                         continue;
@@ -73,6 +73,22 @@ impl Isolator {
             self.view.write().not_started = not_started;
             self.until_next_look(revision).await;
         }
+    }
+
+    /// How much longer the link has to stay good. After repeated outages of the whole cluster, every voter may be
+    /// isolated. The leader then does not keep the other clients waiting.
+    pub(super) fn return_in(&self, status: &ClusterStatus, start: Start) -> Option<Duration> {
+        let state = self.deps.cluster.state();
+        let serves_all = |it: &Member| {
+            let has_no_journal = state.allowance(it.id).is_none_or(|it| it.renewed_ms > start.began_ms);
+            it.id != status.node
+                && it.kind == MemberKind::Voter
+                && !it.witness
+                && it.release.is_some()
+                && has_no_journal
+        };
+        let is_needed = status.role == Role::Leader && !status.members.iter().any(serves_all);
+        self.view.read().outages.return_in(is_needed)
     }
 
     /// Keeps this node from serving in isolation, also after a restart, until it has a quorum as a member again.

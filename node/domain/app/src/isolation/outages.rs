@@ -90,10 +90,13 @@ impl Outages {
         self.is_lasting() && self.counted().is_some_and(|(all, _)| is_enough(all))
     }
 
-    /// How much longer the link has to stay good. None if it is not good.
-    pub fn return_in(&self) -> Option<Duration> {
+    /// How much longer the link has to stay good. None if it is not good. A node that `is_needed` waits only as long as
+    /// after a single outage.
+    pub fn return_in(&self, is_needed: bool) -> Option<Duration> {
         let (now, _) = self.last.filter(|(_, could)| *could)?;
-        let held = self.counted().map(|(all, number)| all.last + hold(number));
+        let held = self
+            .counted()
+            .map(|(all, number)| all.last + hold(if is_needed { 1 } else { number }));
         let until = held.max(self.present.map(|it| it.last + limits::OUTAGE_GAP));
         Some(until.map_or(Duration::ZERO, |until| until.saturating_duration_since(now)))
     }
@@ -117,7 +120,7 @@ mod tests {
             outages.note(start + Duration::from_secs(second), can_commit);
             let is_due = match switches.len() % 2 {
                 0 => outages.call_for_isolation(),
-                _ => outages.return_in() == Some(Duration::ZERO),
+                _ => outages.return_in(false) == Some(Duration::ZERO),
             };
             switches.extend(is_due.then_some(second));
         }

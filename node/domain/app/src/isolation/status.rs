@@ -98,10 +98,7 @@ impl Isolator {
             clients,
             barred: barred.into_iter().flatten().copied().collect(),
             returns_in: self
-                .view
-                .read()
-                .outages
-                .return_in()
+                .return_in(&self.deps.cluster.status(), current.start)
                 .filter(|_| current.stopped.is_none()),
             journal_entries: current.entries,
             journal_bytes: current.bytes,

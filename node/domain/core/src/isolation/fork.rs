@@ -147,8 +147,7 @@ impl Fork {
     pub fn replay(&mut self, entry: &JournalEntry, command: Option<&Command>) -> bool {
         let repeated = command.and_then(|command| self.prepare(command, entry.at_ms));
         let repeated = repeated.filter(|it| it.entry.as_ref().is_some_and(|it| it.effects == entry.effects));
-        let is_same =
-            repeated.is_some() || entry.effects.iter().all(|it| matches!(it, Effect::Act(_))) && command.is_none();
+        let is_same = repeated.is_some() || matches!(entry.effects.first(), Some(Effect::Act(_)));
         match repeated {
             Some(prepared) => *self = prepared.next,
             None => {

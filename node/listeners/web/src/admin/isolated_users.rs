@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use quorate_api::{IsolatedLocks, IsolatedLogins, Nothing};
 use quorate_app::AdminError;
+use quorate_app::isolation::IsolationError;
 use quorate_core::{Actor, State, User, UserId};
 
 use crate::call::Call;
@@ -44,7 +45,8 @@ pub(super) fn find(call: &Call<Nothing>) -> Option<Arc<User>> {
     site.administrator.users.find_user_by_any_name(call.name()).ok()
 }
 
-/// Unlocks the user at this node. None unless root calls a node that serves in isolation, and knows the user.
+/// Unlocks the user at this node. Returns the user, unless the cluster has to be asked: it is asked if this node can
+/// commit, does not serve in isolation or does not know the user, and for anyone but root.
 pub(super) async fn unlock(call: &Call<Nothing>) -> Result<Option<Arc<User>>, Failure> {
     let (Actor::Root { uid }, Some(isolator), Some(found)) = (call.actor, call.site.nodes.host.isolator(), find(call))
     else {
@@ -54,6 +56,9 @@ pub(super) async fn unlock(call: &Call<Nothing>) -> Result<Option<Arc<User>>, Fa
     if call.expected.is_some_and(|revision| revision != user.revision) {
         return Err(AdminError::Conflict.into());
     }
-    isolator.unlock(user.id, uid).await?;
-    Ok(Some(user))
+    let is_in_cluster = call.site.replica.status().can_commit() && call.site.replica.state().user(user.id).is_some();
+    match isolator.unlock(user.id, uid).await {
+        Ok(()) | Err(IsolationError::LevelTooLow) if is_in_cluster => Ok(None),
+        unlocked => Ok(unlocked.map(|()| Some(user))?),
+    }
 }

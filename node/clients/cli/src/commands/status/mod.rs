@@ -75,6 +75,10 @@ impl Status {
                 false => "this node cannot reach a quorum, so it answers no logins",
             };
             unavailable(message, advice)
+        } else if view.is_serving_in_isolation() {
+            let message =
+                "this node serves only the clients that allow isolation, until its link has been good for a while";
+            unavailable(message, "see when it returns: quorate isolation status")
         } else if view.status.disk_short {
             unavailable("this node's disk is full, so it answers no logins", FULL_DISK_ADVICE)
         } else if view.status.majority_disk_short {
