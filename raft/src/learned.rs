@@ -49,8 +49,11 @@ pub fn memberships(shared: &Shared) -> Vec<Arc<EngineMembership>> {
     }
 }
 
-/// The nodes to stay connected to, and those of them that have no vote.
-pub fn members(shared: &Shared) -> (BTreeMap<u64, NodeInfo>, BTreeSet<u64>) {
+/// The nodes to stay connected to, and those of them that have no vote. `before` are those of the last call.
+///
+/// The address of a member decides which process is that member, and which a clone. So a member that this node's own
+/// log names gets another address only once it is down at the previous one.
+pub fn members(shared: &Shared, before: &BTreeMap<u64, NodeInfo>) -> (BTreeMap<u64, NodeInfo>, BTreeSet<u64>) {
     // A leader's own membership is the newest, unless the histories conflict.
     let memberships = if shared.leads() {
         vec![shared.membership()]
@@ -58,7 +61,17 @@ pub fn members(shared: &Shared) -> (BTreeMap<u64, NodeInfo>, BTreeSet<u64>) {
         memberships(shared)
     };
     let nodes = memberships.iter().flat_map(|it| it.nodes());
-    let nodes = BTreeMap::from_iter(nodes.map(|(id, info)| (*id, info.clone())));
+    let mut nodes = BTreeMap::from_iter(nodes.map(|(id, info)| (*id, info.clone())));
+    let (own, down) = (
+        shared.nodes(),
+        shared.peers.silent_for(Duration::from_millis(limits::DOWN_AFTER_MS)),
+    );
+    for (id, info) in &mut nodes {
+        let has_moved = down.contains_key(id) || before.get(id) == Some(info);
+        if let Some(known) = own.get(id).filter(|_| !has_moved) {
+            info.clone_from(known);
+        }
+    }
     let votes = |id: &u64| memberships.iter().any(|it| it.voter_ids().any(|voter| voter == *id));
     let learners = nodes.keys().copied().filter(|id| !votes(id)).collect();
     (nodes, learners)

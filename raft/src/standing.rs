@@ -36,7 +36,7 @@ use crate::transport::peers::Peers;
 use crate::transport::probe::ProbeResult;
 use crate::transport::wire::{Request, Response};
 use crate::types::{EngineMembership, stored_vote};
-use crate::{learned, limits};
+use crate::{NodeInfo, learned, limits};
 
 /// What currently keeps this node from taking part in elections.
 pub struct Gate {
@@ -214,21 +214,27 @@ pub async fn watch(shared: Arc<Shared>) {
 /// The members as [`Peers`] was last told.
 #[derive(Default)]
 struct Roles {
-    /// The entries that hold the memberships, and whether this node ignored a learned one because it led.
-    basis: Option<(Vec<Option<LogId>>, bool)>,
+    /// The entries that hold the memberships.
+    positions: Vec<Option<LogId>>,
+    nodes: BTreeMap<u64, NodeInfo>,
     learners: BTreeSet<u64>,
 }
 
 impl Roles {
     fn update(&mut self, shared: &Shared) {
-        let memberships = learned::memberships(shared);
-        let positions = Vec::from_iter(memberships.iter().map(|it| learned::position(it)));
-        let ignores = positions.len() > 1 && shared.leads();
-        let basis = Some((positions, ignores));
-        if self.basis != basis && memberships.iter().any(|it| it.nodes().next().is_some()) {
-            let (nodes, learners) = learned::members(shared);
-            shared.peers.keep(&nodes);
-            (self.basis, self.learners) = (basis, learners);
+        let positions = Vec::from_iter(learned::memberships(shared).iter().map(|it| learned::position(it)));
+        let is_new = positions != self.positions;
+        // What is taken from a learned membership also depends on who leads and who is down.
+        if is_new || positions.len() > 1 {
+            let (nodes, learners) = learned::members(shared, &self.nodes);
+            if !nodes.is_empty() && (is_new || nodes != self.nodes) {
+                shared.peers.keep(&nodes);
+            }
+            *self = Self {
+                positions,
+                nodes,
+                learners,
+            };
         }
         let paced = self
             .learners

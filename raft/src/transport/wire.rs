@@ -115,6 +115,7 @@ impl Request {
                 | Self::RelaySnapshot { .. }
                 | Self::Mark { .. }
                 | Self::Contradict { .. }
+                | Self::Members { .. }
                 | Self::Lease
         )
     }

@@ -1,5 +1,7 @@
 //! Clones, and changes of the membership.
 
+use quorate_simulator::network::address_of;
+
 use super::*;
 
 #[test]
@@ -43,6 +45,42 @@ fn a_clone_does_not_replace_a_node_that_the_leader_reaches_only_through_a_relay(
         assert_eq!(scenario.status(leader).nodes[&original], info(original));
     }
     assert!(clone.fatal().is_some() && scenario.can_write(original));
+}
+
+#[test]
+fn clones_with_a_membership_of_their_own_do_not_make_the_originals_stop() {
+    let mut scenario = Scenario::of(3);
+    let originals = [scenario.leader().0, scenario.followers()[0]];
+    let mut clones = originals.map(|id| {
+        let index = scenario.index(id);
+        scenario.world.crash(index);
+        scenario.world.hosts[index].clone_machine().unwrap()
+    });
+    originals.iter().for_each(|id| scenario.world.start_id(*id));
+    let addresses = clones.each_ref().map(|it| (info(it.id).name, address_of(it.machine())));
+    scenario.pass(3_000);
+    for clone in &mut clones {
+        clone.config.peer_addresses = addresses.clone().into();
+    }
+    for is_cut_off in [true, false] {
+        for _ in 0..4 {
+            // Each start raises their term.
+            for clone in clones.iter_mut().filter(|_| is_cut_off) {
+                clone.crash();
+                clone.start().unwrap();
+            }
+            clones
+                .iter()
+                .for_each(|clone| scenario.cut_off(clone.machine(), is_cut_off));
+            for _ in 0..3_000 {
+                scenario.pass(1);
+                clones.iter_mut().for_each(|clone| clone.tick(scenario.world.now_ms()));
+            }
+        }
+    }
+    assert_ne!(clones[0].status().unwrap().nodes[&originals[0]], info(originals[0]));
+    assert!(clones.iter().all(|clone| clone.fatal().is_some()));
+    assert_eq!(scenario.world.ended_by_itself, 0);
 }
 
 #[test]
