@@ -40,12 +40,14 @@ pub struct JournalContent {
     pub records: Vec<Vec<u8>>,
     /// In ms since 1970; 0 if none was noted.
     pub latest_ms: u64,
-    /// Whether a record before the last, the time or the list of bars is damaged.
+    /// Whether a record before the last, or the time, is damaged.
     pub is_damaged: bool,
     /// See [`JournalStore::note_removal`].
     pub is_removed: bool,
     /// See [`JournalStore::note_bars`].
     pub bars: Option<Vec<u8>>,
+    /// Whether that list is damaged.
+    pub are_bars_lost: bool,
 }
 
 impl JournalStore {
@@ -93,7 +95,7 @@ impl JournalStore {
         content.is_removed = read_if_there(&self.dir.join(REMOVED))?.is_some();
         if let Some(bars) = read_if_there(&self.dir.join(BARS))? {
             content.bars = unframe(&bars).map(<[u8]>::to_vec);
-            content.is_damaged |= content.bars.is_none();
+            content.are_bars_lost = content.bars.is_none();
         }
         Ok(content)
     }

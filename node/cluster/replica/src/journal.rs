@@ -18,6 +18,7 @@ impl Journal for DiskJournal {
             is_damaged: content.is_damaged,
             is_removed: content.is_removed,
             bars: content.bars,
+            are_bars_lost: content.are_bars_lost,
         })
     }
 

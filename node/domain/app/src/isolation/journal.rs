@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
 use parking_lot::Mutex;
-use quorate_core::isolation::{Effect, GuessedAt, IsolationId, JournalEntry, RecordIsolation, Start};
+use quorate_core::isolation::{Effect, Fork, GuessedAt, IsolationId, JournalEntry, Premise, RecordIsolation, Start};
 use quorate_core::{Command, NodeId, State, UserId, limits as core_limits};
 
 use super::bars::{self, Bars};
@@ -41,8 +41,9 @@ pub struct StoredJournal {
     /// Whether a part of it cannot be read.
     pub is_damaged: bool,
     pub is_removed: bool,
-    /// None if no list was ever stored.
+    /// None if no list was ever stored, or it is damaged.
     pub bars: Option<Vec<u8>>,
+    pub are_bars_lost: bool,
 }
 
 /// A journal for tests and simulations.
@@ -92,6 +93,8 @@ pub(super) struct Record {
     /// Not decoded with the entry, which therefore stays readable for any release.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub command: Option<Vec<u8>>,
+    #[n(2)]
+    pub premise: Option<Premise>,
 }
 
 impl Record {
@@ -134,6 +137,11 @@ impl OpenJournal {
             .records
             .iter()
             .filter_map(|(_, bytes)| Some(decode(bytes)?.entry));
+        if stored.are_bars_lost {
+            tracing::error!(
+                "the list of barred users is damaged; check `quorate isolation status`, and bar them again"
+            );
+        }
         journal.bars = bars::read(stored.bars.as_deref(), entries);
         if journal.is_damaged {
             journal.mark_lost_end();
@@ -156,7 +164,11 @@ impl OpenJournal {
             at_ms: self.latest_ms,
             effects: Vec::new(),
         };
-        let record = Record { entry, command: None };
+        let record = Record {
+            entry,
+            command: None,
+            premise: None,
+        };
         self.keep(&record.entry, record.to_bytes());
     }
 
@@ -188,10 +200,15 @@ impl OpenJournal {
         })
     }
 
-    /// Returns whether the entry is on disk.
-    pub async fn append(&mut self, entry: JournalEntry, command: Option<&Command>) -> bool {
+    /// Returns whether this entry of the fork is on disk.
+    pub async fn append(&mut self, fork: &Fork, entry: JournalEntry, command: Option<&Command>) -> bool {
+        let premise = fork.premise(&entry, command);
         let command = command.map(Command::to_bytes);
-        let record = Record { entry, command };
+        let record = Record {
+            entry,
+            command,
+            premise,
+        };
         let bytes = record.to_bytes();
         let written = bytes.clone();
         #[cfg(feature = "mutants")]
@@ -235,10 +252,10 @@ impl OpenJournal {
     }
 
     pub async fn clear(&mut self) {
-        let (bars, was_damaged) = (std::mem::take(&mut self.bars), self.is_damaged);
+        let bars = std::mem::take(&mut self.bars);
         *self = Self::empty(self.disk.clone());
         // Their list may be missing or damaged, and the records are then their only copy.
-        if (bars.is_empty() && !was_damaged) || self.set_bars(bars).await {
+        if bars.is_empty() || self.set_bars(bars).await {
             self.write(|disk| disk.clear()).await;
         }
     }

@@ -152,7 +152,7 @@ impl Isolator {
         let mut fork = fork;
         for step in [begun].into_iter().chain(ended) {
             if let Some(entry) = step.entry
-                && journal.append(entry, None).await
+                && journal.append(&fork, entry, None).await
             {
                 fork = step.next;
             }

@@ -191,7 +191,7 @@ impl Isolator {
         command: Option<&Command>,
     ) -> Result<Outcome, ProposeError> {
         let Some(entry) = entry else { return Ok(outcome) };
-        let is_durable = journal.append(entry, command).await;
+        let is_durable = journal.append(&next, entry, command).await;
         if let Some(current) = &mut self.view.write().isolation {
             (current.entries, current.bytes) = (journal.entries(), journal.bytes);
             match is_durable {

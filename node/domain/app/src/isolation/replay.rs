@@ -41,7 +41,9 @@ impl Replay {
                 #[cfg(feature = "mutants")]
                 let record = without_effects(record);
                 let command = record.command.and_then(|bytes| Command::from_bytes(&bytes).ok());
-                let is_same = self.fork.replay(&record.entry, command.as_ref());
+                let is_same = self
+                    .fork
+                    .replay(&record.entry, command.as_ref(), record.premise.as_ref());
                 self.kept = self.kept.filter(|(_, first)| is_same || record.entry.seq < *first);
                 if let Some((binding, _)) = self.kept.filter(|(_, first)| record.entry.seq + 1 == *first) {
                     self.fork.resume(binding);

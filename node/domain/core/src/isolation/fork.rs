@@ -5,9 +5,12 @@
 
 use std::sync::Arc;
 
+use imbl::OrdMap;
+
 use super::{
     Effect, Isolation, IsolationId, JournalEntry, Tally,
     journal::effects_of,
+    premise::{self, Premise},
     record::{granted_by, merge},
     unlock,
 };
@@ -16,7 +19,7 @@ use crate::{
     command::{Actor, Command, FederationStep, GrantStep},
     decide::{advance, decide},
     event::evolve,
-    ids::{NodeId, Revision, Stamp},
+    ids::{NodeId, Revision, Stamp, UserId},
     outcome::Outcome,
     state::State,
 };
@@ -40,6 +43,8 @@ pub struct Fork {
     next_seq: u64,
     /// The first entry that was made under the present [`Isolation::binding`].
     bound_seq: u64,
+    /// The cluster's IDs for users whom this node has read from a directory first.
+    renumbered: OrdMap<UserId, UserId>,
     tally: Tally,
 }
 
@@ -84,6 +89,7 @@ impl Fork {
             id: start.id,
             next_seq: 0,
             bound_seq: 0,
+            renumbered: OrdMap::new(),
             tally: Tally::default(),
         })
     }
@@ -141,13 +147,24 @@ impl Fork {
         Some(self.prepared(state, outcome, now_ms, effects))
     }
 
-    /// Repeats an entry after a restart, or on a newer state than before. If the command then
-    /// has another result, the codes that it used and the guesses that it counted still hold. Returns whether the
-    /// result is the same.
-    pub fn replay(&mut self, entry: &JournalEntry, command: Option<&Command>) -> bool {
-        let repeated = command.and_then(|command| self.prepare(command, entry.at_ms));
+    /// What has to be stored with an entry of this fork, for [`Self::replay`].
+    pub fn premise(&self, entry: &JournalEntry, command: Option<&Command>) -> Option<Premise> {
+        Premise::of(&self.base, entry, command)
+    }
+
+    /// Repeats an entry after a restart, or on a newer state than before. Returns whether the result is the same. If it
+    /// is not, the codes that the command used and the guesses that it counted still hold.
+    pub fn replay(&mut self, entry: &JournalEntry, command: Option<&Command>, premise: Option<&Premise>) -> bool {
+        let is_outdated = premise.is_some_and(|premise| Some(premise) != self.premise(entry, command).as_ref());
+        if let Some(sync) = command.and_then(premise::synced_by) {
+            self.renumbered
+                .extend(sync.user(&self.base).map(|known| (sync.id, known.id)));
+        }
+        let repeated = command
+            .filter(|_| !is_outdated)
+            .and_then(|command| self.prepare(command, entry.at_ms));
         let repeated = repeated.filter(|it| it.entry.as_ref().is_some_and(|it| it.effects == entry.effects));
-        let is_same = repeated.is_some() || matches!(entry.effects.first(), Some(Effect::Act(_)));
+        let is_same = repeated.is_some() || matches!(entry.effects.last(), Some(Effect::Act(_)));
         match repeated {
             Some(prepared) => *self = prepared.next,
             None => {
@@ -156,8 +173,15 @@ impl Fork {
                 for effect in &entry.effects {
                     match effect {
                         Effect::Act(act) => apply_act(state, act),
+                        &Effect::WrongCodes(user, at, count) => {
+                            let user = self.renumbered.get(&user).copied().unwrap_or(user);
+                            merge(state, &Effect::WrongCodes(user, at, count));
+                        }
                         effect => merge(state, effect),
                     }
+                }
+                if is_outdated {
+                    premise::restore_locks(state, &self.base, entry);
                 }
                 state.take_unjournaled();
                 self.tally = self.tally.after(&entry.effects);
@@ -205,6 +229,7 @@ impl Fork {
                 id: self.id,
                 next_seq: self.next_seq.saturating_add(1),
                 bound_seq: self.bound_seq,
+                renumbered: self.renumbered.clone(),
                 tally,
             },
             outcome,

@@ -9,6 +9,7 @@
 //! - `allowance.rs`: until when a node may serve, and what it has heard of. Only the log renews that.
 //! - `fork.rs`: the node's private copy of the state, and the commands that it accepts.
 //! - `journal.rs`: what a result in the fork means for the cluster.
+//! - `premise.rs`: what a replay on a newer state must not undo.
 //! - `record.rs`: how the cluster takes that in, and checks the access again.
 //! - `tally.rs` and `unlock.rs`: what root at the node sees of its logins, and root's unlock of a user.
 //! - This file: what the gate refuses in a fork.
@@ -21,6 +22,7 @@ mod allowance;
 mod fork;
 mod journal;
 mod options;
+mod premise;
 mod record;
 mod tally;
 mod unlock;
@@ -32,6 +34,7 @@ pub use self::{
     fork::{Fork, Prepared, Start},
     journal::{Effect, GuessedAt, JournalEntry},
     options::{IsolationLevel, IsolationOptions},
+    premise::Premise,
     record::{IsolationReport, RecordIsolation},
     tally::Tally,
 };

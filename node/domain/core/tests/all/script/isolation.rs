@@ -3,6 +3,7 @@
 //! - `isolation allow CLIENT [level=2] [for=3600s] [groups=…] [nodes=…] [by=…]`, `isolation renew`, `isolation unheard`.
 //! - `isolation begin` forks the state. `isolation cluster` and `isolation node` choose where the next lines run.
 //! - `isolation bar|unbar|unlock USER`, `isolation end`, `isolation restart`.
+//! - `isolation hear` rebuilds the fork on the cluster's present state, and continues at the node.
 //! - `isolation record [part=N] [lose=N]` commits the journal or its first entries, and `isolation return` also drops it.
 
 use std::sync::Arc;
@@ -12,8 +13,8 @@ use quorate_core::{
     audit::{IsolationAct, IsolationEntry},
     command::Administer,
     isolation::{
-        Fork, IsolationId, IsolationLevel, IsolationOptions, JournalEntry, Prepared, RecordIsolation, RenewIsolation,
-        Start,
+        Fork, IsolationId, IsolationLevel, IsolationOptions, JournalEntry, Premise, Prepared, RecordIsolation,
+        RenewIsolation, Start,
     },
 };
 
@@ -29,7 +30,7 @@ pub struct IsolatedNode {
     start: Start,
     base: Arc<State>,
     fork: Fork,
-    journal: Vec<(JournalEntry, Option<Command>)>,
+    journal: Vec<(JournalEntry, Option<Command>, Option<Premise>)>,
     /// The cluster's state, while lines run at the node.
     cluster: Option<State>,
 }
@@ -57,6 +58,7 @@ impl World {
             "unlock" => self.act_in_isolation(IsolationAct::Unlocked { user, uid }),
             "end" => self.act_in_isolation(IsolationAct::Ended { uid }),
             "restart" => self.restart_in_isolation(words.has("without-commands")),
+            "hear" => self.hear_in_isolation(),
             "record" => self.record_isolation(words),
             "return" => {
                 self.record_isolation(words);
@@ -80,7 +82,10 @@ impl World {
         let entry = prepared
             .entry
             .map(|it| minicbor::decode(&minicbor::to_vec(it).unwrap()).unwrap());
-        node.journal.extend(entry.map(|entry| (entry, command.cloned())));
+        if let Some(entry) = entry {
+            let premise = node.fork.premise(&entry, command);
+            node.journal.push((entry, command.cloned(), premise));
+        }
         node.fork = prepared.next;
         self.state = State::clone(node.fork.state());
         prepared.outcome
@@ -151,12 +156,27 @@ impl World {
         self.continue_with(prepared, None);
     }
 
+    fn hear_in_isolation(&mut self) {
+        self.go_to_cluster();
+        let node = self.isolated.as_mut().unwrap();
+        node.base = Arc::new(self.state.clone());
+        node.fork = Fork::new(&node.base, node.start).unwrap();
+        for (entry, command, premise) in &node.journal {
+            node.fork.replay(entry, command.as_ref(), premise.as_ref());
+        }
+        self.go_to_node();
+    }
+
     /// Without its commands, the fork is rebuilt as if none of them had the same result again.
     fn restart_in_isolation(&mut self, is_without_commands: bool) {
         let node = self.isolated.as_mut().unwrap();
         let mut fork = Fork::new(&node.base, node.start).unwrap();
-        for (entry, command) in &node.journal {
-            fork.replay(entry, command.as_ref().filter(|_| !is_without_commands));
+        for (entry, command, premise) in &node.journal {
+            fork.replay(
+                entry,
+                command.as_ref().filter(|_| !is_without_commands),
+                premise.as_ref(),
+            );
         }
         assert!(is_without_commands || fork.state().users_by_id().eq(node.fork.state().users_by_id()));
         fork.resume(self.now_ms);
@@ -168,7 +188,7 @@ impl World {
         self.go_to_cluster();
         let node = self.isolated.as_ref().unwrap();
         let part = node.journal.iter().take(words.parsed("part").unwrap_or(usize::MAX));
-        let entries = part.map(|(entry, _)| entry.clone());
+        let entries = part.map(|(entry, ..)| entry.clone());
         let record = RecordIsolation {
             node: NODE,
             isolation: node.start.id,
