@@ -174,8 +174,10 @@ impl Observer {
         self.yielded
             .take_if(|(until, pause)| !shared.leads() || now > *until + *pause + longest);
         let is_due = self.yielded.is_none_or(|(until, pause)| now >= until + pause);
-        if is_due && shared.leads() && blocked(shared) == Some(Blocked::LeaderStalled) && could_be_replaced(shared) {
-            tracing::warn!("this leader's entries do not reach a majority; letting the other voters elect another");
+        if is_due && shared.leads() && should_be_replaced(shared) {
+            tracing::warn!(
+                "this leader's links are too poor for a majority to commit; letting the other voters elect another"
+            );
             let pause = self
                 .yielded
                 .map_or(first, |(_, pause)| Backoff::new(first, longest).after(pause));
@@ -186,13 +188,15 @@ impl Observer {
     }
 }
 
-fn could_be_replaced(shared: &Shared) -> bool {
-    let is_recent = |age| age < Duration::from_millis(limits::YIELD_HEARD_MS);
+/// Whether a quorum of other voters could elect a leader, and cannot commit through this one.
+fn should_be_replaced(shared: &Shared) -> bool {
+    let is_stalled = blocked(shared) == Some(Blocked::LeaderStalled);
     let others = shared.peers.each(|heard| {
-        heard
-            .latest()
-            .filter(|it| is_recent(it.age()) && it.disk_in_order)
-            .map(drop)
+        let is_recent = |age| age < Duration::from_millis(limits::YIELD_HEARD_MS);
+        let could_vote = heard.latest().is_some_and(|it| is_recent(it.age()) && it.disk_in_order);
+        // Its connection to this node has failed, and not this node's to it.
+        let is_unheard = heard.answering().and_then(|it| it.blocked()) == Some(Blocked::NoAnswer);
+        (could_vote && (is_stalled || is_unheard)).then_some(())
     });
     is_quorum(&shared.membership(), &others.into_keys().collect())
 }

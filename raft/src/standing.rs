@@ -241,9 +241,10 @@ impl Roles {
             .iter()
             .copied()
             .filter(|id| shared.admission.is_paced(*id));
+        let votes = self.nodes.contains_key(&shared.id) && !self.learners.contains(&shared.id);
         shared
             .peers
-            .note_roles(&self.learners, &paced.collect(), shared.leader());
+            .note_roles(&self.learners, &paced.collect(), votes, shared.leader());
     }
 }
 

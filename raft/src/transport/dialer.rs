@@ -68,6 +68,7 @@ impl Dialer {
                     }
                 }
                 Err(error) => {
+                    self.path.heard().note_failure();
                     // Logged once per problem: a dead peer must not fill the log.
                     if error != problem {
                         tracing::info!(peer = self.peer, address = %self.address, %error, "cannot connect");

@@ -28,6 +28,8 @@ impl Path {
             timers,
             weight: Weight::Voter,
             is_paced: false,
+            may_be_replica: false,
+            has_failed: false,
             led_by: LedBy::NoOne,
             calling: None,
             is_hurried: false,
@@ -74,6 +76,7 @@ impl Path {
             heard.direct = Some(probe);
         }
         heard.relayed = None;
+        heard.has_failed = false;
         drop(heard);
         if is_new {
             self.link.send_replace(Some(link.clone()));
@@ -120,6 +123,10 @@ pub struct Heard {
     pub weight: Weight,
     /// Whether this node's state says that one of the ends is a paced replica.
     pub is_paced: bool,
+    /// Whether this node has no vote, as far as its log says. It may be a replica without knowing it yet.
+    pub may_be_replica: bool,
+    /// Whether an attempt to connect has failed since the last probe.
+    has_failed: bool,
     pub led_by: LedBy,
     /// The connection on which the peer has called last.
     calling: Option<u64>,
@@ -189,13 +196,17 @@ impl Heard {
         self.timers.reach(self.round_trip()) + 2 * pause
     }
 
-    /// A replica that is still joining has only the peer's word for it.
+    /// A replica that is still joining has only the peer's word for it. To get that over a narrow line, it repeats a
+    /// failed handshake at the slow pace.
     pub fn pace(&self) -> Pace {
         let is_told = self
             .direct()
             .and_then(ProbeResult::progress)
             .is_some_and(|it| it.is_paced);
-        match (self.is_paced || is_told, self.weight) {
+        match (
+            self.is_paced || is_told || (self.may_be_replica && self.has_failed),
+            self.weight,
+        ) {
             (false, _) => Pace::Full,
             (true, Weight::Voter | Weight::Learner) => Pace::Slow,
             (true, Weight::BetweenLearners) => Pace::Rare,
@@ -220,6 +231,11 @@ impl Heard {
                 .min(Duration::from_millis(limits::PACED_LEADER_PROBE_MS)),
             false => self.probe_interval(),
         }
+    }
+
+    /// Records that an attempt to connect has failed.
+    pub fn note_failure(&mut self) {
+        self.has_failed = true;
     }
 
     /// Records a call of the peer. A new connection shows that the peer is back, and a probe has to confirm it.

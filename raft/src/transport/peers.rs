@@ -82,8 +82,8 @@ impl Peers {
         nodes.iter().for_each(|(id, info)| self.introduce(*id, info));
     }
 
-    /// Records which members have no vote, which of those are paced replicas, and who leads.
-    pub fn note_roles(&self, learners: &BTreeSet<u64>, paced: &BTreeSet<u64>, leader: Option<u64>) {
+    /// Records which members have no vote, which of those are paced replicas, whether this node votes, and who leads.
+    pub fn note_roles(&self, learners: &BTreeSet<u64>, paced: &BTreeSet<u64>, votes: bool, leader: Option<u64>) {
         for (id, peer) in self.peers.read().iter() {
             let mut heard = peer.path.heard();
             heard.weight = match (learners.contains(id), learners.contains(&self.id)) {
@@ -92,6 +92,7 @@ impl Peers {
                 (true, true) => Weight::BetweenLearners,
             };
             heard.is_paced = paced.contains(id) || paced.contains(&self.id);
+            heard.may_be_replica = !votes;
             heard.led_by = match leader {
                 None => LedBy::NoOne,
                 Some(leader) if leader == *id => LedBy::ThePeer,

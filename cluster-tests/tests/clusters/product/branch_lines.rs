@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Result, ensure};
 use cluster_tests::crowd::Login;
 use cluster_tests::relay::{Conditions, Relay};
-use cluster_tests::{Cluster, Environment, Expect, Person, limits, process, wait, with_cluster_on};
+use cluster_tests::{Cluster, Environment, Expect, Person, limits, otp, process, users, wait, with_cluster_on};
 
 const BRANCH: usize = 3;
 const MEMBERS: usize = 4;
@@ -44,7 +44,7 @@ fn an_idle_replica_uses_little_and_serves_over_64_kilobits_through_a_failover() 
 
         cluster.relay()?.set_around(BRANCH, MEMBERS, line(64));
         let leader = cluster.leader()?;
-        let accepted = log_in_each_second(cluster, &mut users, |cluster, second| match second {
+        let accepted = log_in_each_second(cluster, BRANCH, &mut users, |cluster, second| match second {
             10 => cluster.nodes[leader].kill(),
             _ => Ok(()),
         })?;
@@ -75,23 +75,24 @@ fn kilobits_per_second(relay: &Relay, during: Duration) -> f64 {
     (relay.bytes_of(BRANCH) - before) as f64 * 8.0 / 1_000.0 / began.elapsed().as_secs_f64()
 }
 
-/// Sends each user's present code to the branch, from a device that tries three times, 3 s apart. Returns how many
+/// Sends each user's present code to a node, from a device that tries three times, 3 s apart. Returns how many
 /// were accepted.
 fn log_in_each_second(
     cluster: &mut Cluster,
+    site: usize,
     users: &mut [Person],
     mut at_second: impl FnMut(&mut Cluster, usize) -> Result<()>,
 ) -> Result<usize> {
     let (mut device, began, mut ended) = (cluster.passcode_client::<()>(), Instant::now(), Vec::new());
     for (second, user) in users.iter_mut().enumerate() {
         at_second(cluster, second)?;
-        let code = cluster_tests::otp::code(&user.seed, cluster_tests::otp::timestep());
+        let code = otp::code(&user.seed, otp::timestep());
         let login = Login {
             retry: limits::GUIDE_RETRY,
             tries: limits::GUIDE_TRIES,
             ..Login::with_retries(
                 user.login_with(device.secret(), &code),
-                vec![cluster.nodes[BRANCH].radius],
+                vec![cluster.nodes[site].radius],
             )
         };
         device.send((), login)?;
@@ -110,22 +111,33 @@ mod extended {
 
     const LOGINS: usize = 150;
 
+    const BLACK_HOLE: Conditions = Conditions {
+        loss_percent: 0,
+        largest_bytes: 1_200,
+        ..Conditions::DEAD
+    };
+
     fn serves_as_with_a_dead_link(conditions: Conditions) {
-        with_branch(|cluster| {
-            let mut users = cluster.add_users("u", 60 + LOGINS)?;
-            cluster.nodes[0].cli("client set passcode-only --isolation-nodes n4 --isolation-level 2")?;
-            cluster.nodes[0].api().until_allowed("n4")?;
-            cluster.relay()?.set_around(BRANCH, MEMBERS, conditions);
-            // An entry that needs full packets.
-            cluster_tests::users::import(&cluster.nodes[0].api(), "late", 60)?;
-            let (first, later) = users.split_at_mut(60);
-            let at_first = log_in_each_second(cluster, first, |_, _| Ok(()))?;
-            let accepted = log_in_each_second(cluster, later, |_, _| Ok(()))?;
-            let is_isolated = cluster.nodes[BRANCH].has_logged("starts to serve clients in isolation");
-            eprintln!("accepted: {at_first} of 60, then {accepted} of {LOGINS}; isolated: {is_isolated}");
-            ensure!(10 * accepted >= 9 * LOGINS, "{accepted} of {LOGINS} were accepted");
-            Ok(())
-        });
+        with_branch(|cluster| serves_at(cluster, BRANCH, conditions));
+    }
+
+    fn serves_at(cluster: &mut Cluster, site: usize, conditions: Conditions) -> Result<()> {
+        let (mut users, name) = (cluster.add_users("u", 60 + LOGINS)?, cluster.nodes[site].name.clone());
+        let other = &cluster.nodes[(site + 1) % 3];
+        other.cli(&format!(
+            "client set passcode-only --isolation-nodes {name} --isolation-level 2"
+        ))?;
+        other.api().until_allowed(&name)?;
+        cluster.relay()?.set_around(site, MEMBERS, conditions);
+        // An entry that needs full packets.
+        wait::until_ok("an import", limits::READY, || users::import(&other.api(), "late", 60))?;
+        let (first, later) = users.split_at_mut(60);
+        let at_first = log_in_each_second(cluster, site, first, |_, _| Ok(()))?;
+        let accepted = log_in_each_second(cluster, site, later, |_, _| Ok(()))?;
+        let is_isolated = cluster.nodes[site].has_logged("starts to serve clients in isolation");
+        eprintln!("accepted: {at_first} of 60, then {accepted} of {LOGINS}; isolated: {is_isolated}");
+        ensure!(10 * accepted >= 9 * LOGINS, "{accepted} of {LOGINS} were accepted");
+        Ok(())
     }
 
     fn flapping(down_s: u64, up_s: u64) -> Conditions {
@@ -161,10 +173,34 @@ mod extended {
     }
 
     #[test]
-    fn a_line_that_drops_large_packets() {
-        serves_as_with_a_dead_link(Conditions {
-            largest_bytes: 1_200,
-            ..Conditions::default()
+    fn a_line_of_64_kilobits_at_the_leader() {
+        with_branch(|cluster| serves_at(cluster, cluster.leader()?, line(64)));
+    }
+
+    #[test]
+    fn a_line_that_drops_large_packets_at_the_leader() {
+        with_branch(|cluster| serves_at(cluster, cluster.leader()?, BLACK_HOLE));
+    }
+
+    #[test]
+    fn a_restarted_replica_catches_up_over_64_kilobits() {
+        with_branch(|cluster| {
+            cluster.nodes[BRANCH].kill()?;
+            let mut user = users::import(&cluster.nodes[0].api(), "late", 1_000)?.remove(0);
+            cluster.relay()?.set_around(BRANCH, MEMBERS, line(64));
+            let (began, applied) = (Instant::now(), cluster.nodes[0].applied()?);
+            cluster.nodes[BRANCH].start_and_wait_for_api()?;
+            wait::until_true("the replica to catch up", limits::CHORE, || {
+                Ok(cluster.nodes[BRANCH].applied()? >= applied)
+            })?;
+            eprintln!("caught up in {:?}", began.elapsed());
+            cluster.nodes[BRANCH].ready()?;
+            cluster.accepts(BRANCH, &mut user)
         });
+    }
+
+    #[test]
+    fn a_line_that_drops_large_packets() {
+        serves_as_with_a_dead_link(BLACK_HOLE);
     }
 }

@@ -117,6 +117,26 @@ fn a_replica_follows_a_ca_rotation_and_can_be_recovered_from() {
     });
 }
 
+#[test]
+fn a_voter_and_a_replica_that_have_missed_joins_serve_without_the_voters_that_they_know() {
+    with_cluster(3, |cluster| {
+        let branch = cluster.join_replica(Ipv4Addr::LOCALHOST.into(), None)?;
+        let mut users = cluster.add_users("u", 2)?;
+        cluster.nodes[2].stop()?;
+        cluster.nodes[branch].stop()?;
+        for _ in 0..2 {
+            cluster.join(Ipv4Addr::LOCALHOST.into(), None)?;
+        }
+        cluster.nodes[0].kill()?;
+        cluster.nodes[1].kill()?;
+        cluster.nodes[branch].start()?;
+        cluster.restart(2)?;
+        cluster.nodes[branch].ready()?;
+        cluster.accepts(2, &mut users[0])?;
+        cluster.accepts(branch, &mut users[1])
+    });
+}
+
 fn accepts_a_login(cluster: &Cluster, node: usize, stem: &str) -> Result<()> {
     let (mut user, mut client) = (cluster.add_users(stem, 1)?.remove(0), cluster.passcode_client());
     let request = user.login(client.secret());

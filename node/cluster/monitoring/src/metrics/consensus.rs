@@ -37,7 +37,7 @@ fn leadership(scrape: &mut Scrape, status: &RaftStatus) {
     scrape.gauge("quorate_raft_is_leader", help, (status.role == Role::Leader).into());
     let help = "1 while this node reaches a quorum, else 0. A leader that has lost its followers has none.";
     scrape.gauge("quorate_quorum", help, status.has_quorum.into());
-    let help = "1 while this node reaches a quorum, and its requests and the log get through in time, else 0.";
+    let help = "1 while this node reaches a quorum, and its requests and the log arrive in time, else 0.";
     scrape.gauge(
         "quorate_can_commit",
         help,

@@ -355,8 +355,7 @@ async fn an_unlock_survives_a_restart_and_keeps_the_lock_from_the_cluster() {
     branch.wait(7).await;
     assert_eq!(logins(&branch), (0, 6, 0));
 
-    branch.world.replica.reach_quorum(true);
-    branch.wait(2).await;
+    branch.reconnect().await;
     assert_eq!(branch.node.isolator.isolation_status(), None);
     assert!(branch.log_in().await.is_accept());
 }

@@ -131,6 +131,7 @@ fn as_root(call: &Call<Nothing>) -> Result<(&Isolator, u32), Failure> {
     match (call.site.nodes.host.isolator(), call.actor) {
         (None, _) => Err(IsolationError::NotIsolated.into()),
         (Some(isolator), Actor::Root { uid }) => Ok((isolator, uid)),
+        (Some(it), _) if it.isolation_status().is_none() => Err(Failure::conflict(msg::isolation_needs_root())),
         (Some(_), _) => Err(Failure::new(ProblemKind::Forbidden).detail(msg::isolation_needs_root())),
     }
 }
