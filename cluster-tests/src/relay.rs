@@ -64,6 +64,8 @@ pub struct Conditions {
     pub late_bursts: bool,
     /// The speed of a line that all links with such a limit share, in both directions; 0 for none.
     pub kilobits_per_second: u32,
+    /// The buffer of that line's router, if it is larger than [`LINE_QUEUE`].
+    pub queue: Duration,
     /// Larger packets are dropped without notice. It includes the headers of IP and UDP; 0 for no limit.
     pub largest_bytes: usize,
     /// The link is dead for the first time, and then works for the second, again and again.
@@ -80,6 +82,7 @@ impl Conditions {
         reorder_percent: 0,
         late_bursts: false,
         kilobits_per_second: 0,
+        queue: Duration::ZERO,
         largest_bytes: 0,
         flaps: None,
     };
@@ -395,7 +398,8 @@ impl EventLoop {
             return Some(Duration::ZERO);
         }
         let now = Instant::now();
-        let queued = Some(self.line_free.saturating_duration_since(now)).filter(|queued| *queued < LINE_QUEUE)?;
+        let queued = Some(self.line_free.saturating_duration_since(now))
+            .filter(|queued| *queued < LINE_QUEUE.max(conditions.queue))?;
         self.line_free = now + queued + Duration::from_millis(8 * bytes as u64) / conditions.kilobits_per_second;
         Some(self.line_free - now)
     }

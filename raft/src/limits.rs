@@ -76,8 +76,9 @@ pub const OVERTAKEN_PATIENCE_MS: u64 = 5_000;
 /// Most bytes of one frame that is read as a whole: the largest AppendEntries, with headroom.
 pub const MAX_FRAME_BYTES: usize = 4 << 20;
 
-/// A larger request is no longer sent once its caller has given up. Cancelling a smaller one would cost as much.
-pub const ABANDONED_BYTES: usize = 2 << 10;
+/// A request of this size fills a packet of the smallest size that QUIC allows. It is no longer sent once its caller
+/// has given up, and probes then get as large until one is answered.
+pub const LARGE_REQUEST_BYTES: usize = 1_100;
 /// How long the next bytes of a request or an answer may take, in milliseconds. Until then, it holds one of
 /// [`MAX_STREAMS`].
 pub const STALLED_REQUEST_MS: u64 = MAX_APPEND_PATIENCE_MS;
@@ -179,11 +180,12 @@ pub const RARE_PROBE_MS: u64 = 25_000;
 /// Interval of heartbeats to a paced replica, in milliseconds. It starts no election when they stop.
 pub const PACED_HEARTBEAT_MS: u64 = 1_000;
 
-/// [`INITIAL_RTT_MS`] for a paced replica. On a narrow line, early retransmissions would crowd out the handshake.
-pub const PACED_INITIAL_RTT_MS: u64 = 100;
+/// [`INITIAL_RTT_MS`] for a paced replica, and for the accepting side, which does not know who calls: QUIC's default.
+/// On a narrow line, early retransmissions would crowd out the handshakes.
+pub const PACED_INITIAL_RTT_MS: u64 = 333;
 
 /// [`CONNECT_TIMEOUT_MS`] for a paced replica: the six handshakes with three voters take 4 s at 64 kbit/s.
-pub const PACED_CONNECT_TIMEOUT_MS: u64 = 5_000;
+pub const PACED_CONNECT_TIMEOUT_MS: u64 = 8_000;
 
 /// The longest pause between attempts to connect to or from a paced replica, in probe intervals. An attempt costs as
 /// much as twenty probes.
@@ -195,6 +197,14 @@ pub const PACED_BYTES_PER_SECOND: u32 = 4_000;
 /// The share of lost bytes from which a line counts as too narrow for [`MIN_WINDOW_BYTES`], in a hundred. Lines that
 /// are merely lossy lose less.
 pub const CONGESTED_PERCENT: u64 = 10;
+
+/// How much longer than usual a paced connection's packets may take, in milliseconds, before it sends fewer. Probes
+/// wait in the same router's buffer.
+pub const PACED_QUEUE_MS: u64 = 400;
+
+/// Bytes that a paced connection sends before the first acknowledgement, and the least that it may send per round trip
+/// when its packets queue: 0.4 s at 64 kbit/s.
+pub const PACED_WINDOW_BYTES: u64 = 3_000;
 
 /// Bytes over which that share is measured: a few windows.
 pub const CONGESTION_SAMPLE_BYTES: u64 = 128 << 10;
@@ -225,6 +235,17 @@ pub const PROBE_TIMEOUT_MS: u64 = IDLE_TIMEOUT_MS;
 /// A connection is replaced once its probes have failed for this long, in milliseconds. QUIC's keep-alives would hold
 /// it open even if no request gets through. Longer than [`FAREWELL_MS`], during which a removed node's probes fail.
 pub const FAILING_CONNECTION_MS: u64 = 5_000;
+/// The same on a paced connection, in probes. Replacing it starts a large request again, on a line that is busy with it.
+pub const FAILING_PACED_PROBES: u32 = 10;
+
+/// For how many probe intervals, and at least how many milliseconds, a relay is preferred to a link on which a probe has
+/// failed although the connection lasts. QUIC repeats lost packets, so only a very poor link loses a probe.
+pub const POOR_LINK_PROBES: u32 = 10;
+pub const POOR_LINK_MS: u64 = 10_000;
+
+/// A link that loses this many packets in a thousand is a poor relay. A poor link reports at least this loss.
+pub const POOR_LINK_PERMILLE: u16 = 50;
+
 /// Probes whose median sets the timers: they follow a change at once, but ignore a single retransmission.
 pub const RECENT_PROBES: usize = 3;
 /// Probes whose median operators see: three seconds.

@@ -108,6 +108,11 @@ pub trait Link: Send + Sync + 'static {
         None
     }
 
+    /// Whether the last large request was given up without an answer.
+    fn is_doubtful(&self) -> bool {
+        false
+    }
+
     /// Ends the connection.
     fn close(&self);
 }

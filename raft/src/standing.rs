@@ -32,6 +32,7 @@ use crate::ports::Log;
 use crate::progress::Observer;
 use crate::shared::Shared;
 use crate::status::Standing;
+use crate::transport::path::OwnRole;
 use crate::transport::peers::Peers;
 use crate::transport::probe::ProbeResult;
 use crate::transport::wire::{Request, Response};
@@ -241,10 +242,14 @@ impl Roles {
             .iter()
             .copied()
             .filter(|id| shared.admission.is_paced(*id));
-        let votes = self.nodes.contains_key(&shared.id) && !self.learners.contains(&shared.id);
+        let own = match self.nodes.contains_key(&shared.id) {
+            true if self.learners.contains(&shared.id) => OwnRole::Learner,
+            true => OwnRole::Voter,
+            false => OwnRole::Joining,
+        };
         shared
             .peers
-            .note_roles(&self.learners, &paced.collect(), votes, shared.leader());
+            .note_roles(&self.learners, &paced.collect(), own, shared.leader());
     }
 }
 
@@ -280,7 +285,12 @@ pub async fn ask_acknowledged(shared: Arc<Shared>) {
     // A link is used only after its first probe, so a peer that answers here has also told what it has committed.
     let ask = |peer: u64| async move {
         match peers
-            .call(peer, &Request::Acknowledged, &mut [], peers.patience(peer))
+            .call(
+                peer,
+                &Request::Acknowledged,
+                &mut [],
+                peers.patience(peer) + peers.pace(peer).time_for(0),
+            )
             .await
         {
             Ok((Response::Acknowledged { log, vote }, _)) => gate.raise_floor(Acknowledged { log, vote }),

@@ -1,10 +1,11 @@
 //! QUIC's usual congestion control, CUBIC, with a window that never falls below [`limits::MIN_WINDOW_BYTES`].
 //!
-//! That window is four seconds of a 64 kbit/s line. So a paced connection gives it up while it loses many packets.
+//! That window is four seconds of a 64 kbit/s line. So a paced connection gives it up while it loses many packets. It
+//! also watches the delay, because a router with a large buffer loses nothing, and holds up every probe instead.
 
 use std::any::Any;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use quinn::congestion::{Controller, ControllerFactory, CubicConfig};
 use quinn_proto::RttEstimator;
@@ -12,7 +13,7 @@ use quinn_proto::RttEstimator;
 use crate::limits;
 
 pub struct CubicWithFloor {
-    pub yields_to_loss: bool,
+    pub is_paced: bool,
 }
 
 impl ControllerFactory for CubicWithFloor {
@@ -21,25 +22,41 @@ impl ControllerFactory for CubicWithFloor {
         cubic.initial_window(limits::INITIAL_WINDOW_BYTES);
         Box::new(Floored {
             cubic: Arc::new(cubic).build(now, current_mtu),
-            losses: self.yields_to_loss.then(Losses::default),
+            line: self.is_paced.then_some(Line {
+                all: 0,
+                lost: 0,
+                ceiling: limits::PACED_WINDOW_BYTES,
+            }),
         })
     }
 }
 
 struct Floored {
     cubic: Box<dyn Controller>,
-    /// None if the floor always holds.
-    losses: Option<Losses>,
+    /// Only for a paced connection.
+    line: Option<Line>,
 }
 
-/// Recent bytes whose fate is known. Older ones count less and less.
-#[derive(Clone, Copy, Default)]
-struct Losses {
+/// What is known about a line that may be narrow.
+#[derive(Clone, Copy)]
+struct Line {
+    /// Recent bytes whose fate is known, and those of them that were lost. Older ones count less and less.
     all: u64,
     lost: u64,
+    /// The window at which packets do not queue for long.
+    ceiling: u64,
 }
 
-impl Losses {
+impl Line {
+    /// Doubles the ceiling in each round trip without a queue, and halves it in each with one.
+    fn note_delay(&mut self, queued: Duration, bytes: u64, is_app_limited: bool) {
+        if queued > Duration::from_millis(limits::PACED_QUEUE_MS) {
+            self.ceiling = self.ceiling.saturating_sub(bytes / 2).max(limits::PACED_WINDOW_BYTES);
+        } else if !is_app_limited {
+            self.ceiling = (self.ceiling + bytes).min(limits::CONNECTION_WINDOW_BYTES.into());
+        }
+    }
+
     fn note(&mut self, acknowledged: u64, lost: u64) {
         self.all += acknowledged + lost;
         self.lost += lost;
@@ -48,16 +65,18 @@ impl Losses {
         }
     }
 
-    fn are_heavy(self) -> bool {
+    fn is_congested(self) -> bool {
         100 * self.lost > limits::CONGESTED_PERCENT * self.all
     }
 }
 
 impl Controller for Floored {
     fn window(&self) -> u64 {
-        match self.losses.is_some_and(Losses::are_heavy) {
-            true => self.cubic.window(),
-            false => self.cubic.window().max(limits::MIN_WINDOW_BYTES),
+        let floored = self.cubic.window().max(limits::MIN_WINDOW_BYTES);
+        match self.line {
+            None => floored,
+            Some(line) if line.is_congested() => self.cubic.window().min(line.ceiling),
+            Some(line) => floored.min(line.ceiling),
         }
     }
 
@@ -66,7 +85,14 @@ impl Controller for Floored {
     }
 
     fn on_ack(&mut self, now: Instant, sent: Instant, bytes: u64, app_limited: bool, rtt: &RttEstimator) {
-        self.losses.iter_mut().for_each(|it| it.note(bytes, 0));
+        if let Some(line) = &mut self.line {
+            line.note(bytes, 0);
+            line.note_delay(
+                now.saturating_duration_since(sent).saturating_sub(rtt.min()),
+                bytes,
+                app_limited,
+            );
+        }
         self.cubic.on_ack(now, sent, bytes, app_limited, rtt);
     }
 
@@ -75,7 +101,7 @@ impl Controller for Floored {
     }
 
     fn on_congestion_event(&mut self, now: Instant, sent: Instant, is_persistent: bool, lost_bytes: u64) {
-        self.losses.iter_mut().for_each(|it| it.note(0, lost_bytes));
+        self.line.iter_mut().for_each(|it| it.note(0, lost_bytes));
         self.cubic.on_congestion_event(now, sent, is_persistent, lost_bytes);
     }
 
@@ -86,7 +112,7 @@ impl Controller for Floored {
     fn clone_box(&self) -> Box<dyn Controller> {
         Box::new(Self {
             cubic: self.cubic.clone_box(),
-            losses: self.losses,
+            line: self.line,
         })
     }
 

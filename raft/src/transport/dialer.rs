@@ -7,6 +7,7 @@
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use bytes::Bytes;
 use futures_util::StreamExt;
 use futures_util::stream::FuturesUnordered;
 use quorate_pacing::Backoff;
@@ -19,8 +20,6 @@ use super::probe::ProbeResult;
 use super::wire::{Request, Response};
 use crate::ports::{Link, Network, Pace};
 use crate::{absence, limits, previous_cluster};
-
-const FAILING: Duration = Duration::from_millis(limits::FAILING_CONNECTION_MS);
 
 const RECONNECT: Duration = Duration::from_millis(limits::RECONNECT_MS);
 
@@ -106,12 +105,12 @@ impl Dialer {
                 Some(probe) = probes.next() => match probe {
                     Probe::Answered => answered = Instant::now(),
                     // By when it was sent, so that a pause of this process does not count as failures.
-                    Probe::Failed { asked } if asked >= answered + FAILING => {
+                    Probe::Failed { asked } if asked >= answered + pace.failing_timeout() => {
                         tracing::warn!(peer = self.peer, "replacing a connection on which probes get no answer");
                         link.close();
                         return "its probes failed".to_owned();
                     }
-                    Probe::Failed { .. } => {}
+                    Probe::Failed { .. } => self.path.heard().note_lost_probe(),
                 },
                 tick = ticks.tick() => {
                     // The interval changes with the membership, so it is read at each tick.
@@ -132,7 +131,12 @@ impl Dialer {
     async fn probe(&self, link: &Arc<dyn Link>) -> Probe {
         let asked = Instant::now();
         let patience = Duration::from_millis(limits::PROBE_TIMEOUT_MS);
-        match timeout(patience, exchange(&**link, &Request::Probe, &mut [])).await {
+        // Small probes get through a line that drops large packets, and would hide that it is useless.
+        let mut padding = Vec::from_iter(
+            link.is_doubtful()
+                .then(|| Bytes::from_static(&[0; 2 * limits::LARGE_REQUEST_BYTES])),
+        );
+        match timeout(patience, exchange(&**link, &Request::Probe, &mut padding)).await {
             Ok(Ok((Response::Probe(answer), introduction))) => {
                 self.path
                     .note_direct(link, ProbeResult::new(asked, answer, introduction));
@@ -154,7 +158,6 @@ mod tests {
     use std::future::pending;
     use std::net::SocketAddr;
 
-    use bytes::Bytes;
     use quorate_storage::SnapshotFile;
     use tokio::sync::mpsc;
 
@@ -176,8 +179,14 @@ mod tests {
         };
         tokio::spawn(dialer.run());
         assert_eq!(seen.recv().await, Some("connected"));
-        assert!(timeout(FAILING, seen.recv()).await.is_err(), "given up too early");
-        assert_eq!(timeout(FAILING, seen.recv()).await, Ok(Some("closed")));
+        assert!(
+            timeout(Pace::Full.failing_timeout(), seen.recv()).await.is_err(),
+            "given up too early"
+        );
+        assert_eq!(
+            timeout(Pace::Full.failing_timeout(), seen.recv()).await,
+            Ok(Some("closed"))
+        );
         assert_eq!(seen.recv().await, Some("connected"));
     }
 

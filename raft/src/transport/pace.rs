@@ -44,6 +44,14 @@ impl Pace {
         }
     }
 
+    /// A connection is replaced once its probes have failed for this long.
+    pub(crate) fn failing_timeout(self) -> Duration {
+        match self {
+            Pace::Full => Duration::from_millis(limits::FAILING_CONNECTION_MS),
+            Pace::Slow | Pace::Rare => self.probe_interval() * limits::FAILING_PACED_PROBES,
+        }
+    }
+
     /// The time limit for a handshake.
     #[must_use]
     pub fn connect_timeout(self) -> Duration {

@@ -1,4 +1,4 @@
-//! The way to one peer: its link, a relay while that link is broken, and the probes that came back on either.
+//! The way to one peer: its link, a relay while that link is broken or poor, and the probes that came back on either.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -28,8 +28,10 @@ impl Path {
             timers,
             weight: Weight::Voter,
             is_paced: false,
-            may_be_replica: false,
+            own_role: OwnRole::Voter,
             has_failed: false,
+            has_lost_probe: false,
+            poor_until: None,
             led_by: LedBy::NoOne,
             calling: None,
             is_hurried: false,
@@ -59,7 +61,9 @@ impl Path {
 
     /// Records that a connection was opened, or has ended.
     pub fn note_connection(&self, id: Option<u64>) {
-        self.heard().connection = id;
+        let mut heard = self.heard();
+        (heard.connection, heard.has_lost_probe) = (id, false);
+        drop(heard);
         self.link.send_replace(None);
     }
 
@@ -71,11 +75,18 @@ impl Path {
             Some(datagrams) if !is_new && heard.answering().is_some() => heard.meter.note_datagrams(datagrams),
             datagrams => heard.meter.count_from(datagrams),
         }
-        heard.meter.note_round_trip(probe.round_trip);
+        if std::mem::take(&mut heard.has_lost_probe) {
+            let time =
+                Duration::from_millis(limits::POOR_LINK_MS).max(heard.probe_interval() * limits::POOR_LINK_PROBES);
+            heard.poor_until = Some(Instant::now() + time);
+        }
+        if !heard.is_poor() || heard.working_relay().is_none() {
+            heard.meter.note_round_trip(probe.round_trip);
+            heard.relayed = None;
+        }
         if heard.direct.as_ref().is_none_or(|last| last.asked < probe.asked) {
             heard.direct = Some(probe);
         }
-        heard.relayed = None;
         heard.has_failed = false;
         drop(heard);
         if is_new {
@@ -86,12 +97,17 @@ impl Path {
     /// Records a probe that came back through another member.
     pub fn note_relayed(&self, via: u64, probe: ProbeResult) {
         let mut heard = self.heard();
-        if heard.answering().is_some() {
+        if heard.answering().is_some() && !heard.is_poor() {
             return;
         }
         heard.meter.note_round_trip(probe.round_trip);
         let since = heard.working_relay().map_or(probe.asked, |relayed| relayed.since);
-        if heard.latest().is_none_or(|last| last.asked < probe.asked) {
+        let last = if heard.is_poor() {
+            heard.relayed.as_ref().map(|it| &it.probe)
+        } else {
+            heard.latest()
+        };
+        if last.is_none_or(|last| last.asked < probe.asked) {
             heard.relayed = Some(Relayed { via, since, probe });
         }
     }
@@ -109,6 +125,15 @@ pub enum Weight {
     BetweenLearners,
 }
 
+/// What this node is, as far as its log says.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum OwnRole {
+    Voter,
+    Learner,
+    /// It is not in the membership yet.
+    Joining,
+}
+
 /// Who leads this node, as far as one path is concerned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LedBy {
@@ -123,10 +148,13 @@ pub struct Heard {
     pub weight: Weight,
     /// Whether this node's state says that one of the ends is a paced replica.
     pub is_paced: bool,
-    /// Whether this node has no vote, as far as its log says. It may be a replica without knowing it yet.
-    pub may_be_replica: bool,
+
+    pub own_role: OwnRole,
     /// Whether an attempt to connect has failed since the last probe.
     has_failed: bool,
+    /// Whether a probe has failed since the last answer on this connection.
+    has_lost_probe: bool,
+    poor_until: Option<Instant>,
     pub led_by: LedBy,
     /// The connection on which the peer has called last.
     calling: Option<u64>,
@@ -134,7 +162,7 @@ pub struct Heard {
     is_hurried: bool,
     connection: Option<u64>,
     direct: Option<ProbeResult>,
-    /// Only if it is newer than `direct`.
+    /// Only if it is newer than `direct`, or the link is poor.
     relayed: Option<Relayed>,
     meter: Meter,
 }
@@ -159,13 +187,14 @@ impl Heard {
 
     /// The last probe on any route, however old.
     pub fn latest(&self) -> Option<&ProbeResult> {
-        self.relayed.as_ref().map(|relayed| &relayed.probe).or(self.direct())
+        let relayed = self.relayed.as_ref().map(|relayed| &relayed.probe);
+        self.direct().into_iter().chain(relayed).max_by_key(|probe| probe.asked)
     }
 
     /// The last probe on the peer's own link, if it is recent.
     pub fn answering(&self) -> Option<&ProbeResult> {
         self.direct()
-            .filter(|probe| self.relayed.is_none() && probe.age() < self.reach())
+            .filter(|probe| (self.relayed.is_none() || self.is_poor()) && probe.age() < self.reach())
     }
 
     /// The last probe on any route, if it is recent.
@@ -196,17 +225,19 @@ impl Heard {
         self.timers.reach(self.round_trip()) + 2 * pause
     }
 
-    /// A replica that is still joining has only the peer's word for it. To get that over a narrow line, it repeats a
-    /// failed handshake at the slow pace.
+    /// A replica that has not applied its own admission has only the peer's word for it. To get that over a narrow line,
+    /// a node that may be one connects at the slow pace.
     pub fn pace(&self) -> Pace {
         let is_told = self
             .direct()
             .and_then(ProbeResult::progress)
             .is_some_and(|it| it.is_paced);
-        match (
-            self.is_paced || is_told || (self.may_be_replica && self.has_failed),
-            self.weight,
-        ) {
+        let is_cautious = match self.own_role {
+            OwnRole::Voter => false,
+            OwnRole::Learner => self.has_failed || self.direct.is_none(),
+            OwnRole::Joining => self.has_failed,
+        };
+        match (self.is_paced || is_told || is_cautious, self.weight) {
             (false, _) => Pace::Full,
             (true, Weight::Voter | Weight::Learner) => Pace::Slow,
             (true, Weight::BetweenLearners) => Pace::Rare,
@@ -233,6 +264,16 @@ impl Heard {
         }
     }
 
+    /// Records that a probe on the peer's own link got no answer.
+    pub fn note_lost_probe(&mut self) {
+        self.has_lost_probe = true;
+    }
+
+    /// Whether the link works, but has recently lost a probe.
+    pub fn is_poor(&self) -> bool {
+        self.poor_until.is_some_and(|until| Instant::now() < until)
+    }
+
     /// Records that an attempt to connect has failed.
     pub fn note_failure(&mut self) {
         self.has_failed = true;
@@ -253,20 +294,24 @@ impl Heard {
         self.led_by == LedBy::NoOne && self.weight == Weight::Voter
     }
 
+    /// None on a paced path, which tries no larger datagrams.
     pub fn datagram_bytes(&self) -> Option<u16> {
-        self.meter.datagram_bytes()
+        self.meter.datagram_bytes().filter(|_| self.pace() == Pace::Full)
     }
 
     /// None while the peer is not reachable. A link is not called broken at once, because a peer that has restarted is
     /// often reached through a relay first.
     pub fn link_state(&self) -> Option<LinkState> {
-        if let Some(Relayed { via, since, .. }) = self.working_relay() {
+        if let Some(Relayed { via, since, .. }) = self.working_relay().filter(|_| self.answering().is_none()) {
             let has_lasted = since.elapsed() >= Duration::from_millis(limits::DOWN_AFTER_MS);
             return has_lasted.then_some(LinkState::Broken { relay: *via });
         }
         self.answering().map(|_| LinkState::Working {
             round_trip_us: u64::try_from(self.meter.typical().as_micros()).unwrap_or(u64::MAX),
-            loss_permille: self.meter.loss_permille(),
+            loss_permille: self
+                .meter
+                .loss_permille()
+                .max(u16::from(self.is_poor()) * limits::POOR_LINK_PERMILLE),
         })
     }
 }

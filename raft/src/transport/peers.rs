@@ -15,7 +15,7 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, timeout_at};
 
 use super::dialer::Dialer;
-use super::path::{Heard, LedBy, Path, Weight};
+use super::path::{Heard, LedBy, OwnRole, Path, Weight};
 use super::probe::ProbeResult;
 use super::relay;
 use super::wire::{self, Request, Response};
@@ -82,17 +82,17 @@ impl Peers {
         nodes.iter().for_each(|(id, info)| self.introduce(*id, info));
     }
 
-    /// Records which members have no vote, which of those are paced replicas, whether this node votes, and who leads.
-    pub fn note_roles(&self, learners: &BTreeSet<u64>, paced: &BTreeSet<u64>, votes: bool, leader: Option<u64>) {
+    /// Records which members have no vote, which of those are paced replicas, what this node is, and who leads.
+    pub fn note_roles(&self, learners: &BTreeSet<u64>, paced: &BTreeSet<u64>, own: OwnRole, leader: Option<u64>) {
         for (id, peer) in self.peers.read().iter() {
             let mut heard = peer.path.heard();
-            heard.weight = match (learners.contains(id), learners.contains(&self.id)) {
+            heard.weight = match (learners.contains(id), own == OwnRole::Learner) {
                 (false, _) => Weight::Voter,
                 (true, false) => Weight::Learner,
                 (true, true) => Weight::BetweenLearners,
             };
             heard.is_paced = paced.contains(id) || paced.contains(&self.id);
-            heard.may_be_replica = !votes;
+            heard.own_role = own;
             heard.led_by = match leader {
                 None => LedBy::NoOne,
                 Some(leader) if leader == *id => LedBy::ThePeer,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io::{Read, Seek, SeekFrom};
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -128,7 +128,12 @@ impl Network for Quic {
             guarding.await;
             drop(watch);
         });
-        Ok(Arc::new(QuicLink(connection, guard, self.streams.clone())))
+        Ok(Arc::new(QuicLink {
+            connection,
+            guard,
+            streams: self.streams.clone(),
+            is_doubtful: AtomicBool::new(false),
+        }))
     }
 
     fn certify(&self, identity: &Identity) -> Result<(), StartError> {
@@ -181,38 +186,45 @@ pub fn connection_id(connection: &Connection) -> u64 {
 }
 
 /// A connection and its guard.
-struct QuicLink(Connection, JoinHandle<()>, Streams);
+struct QuicLink {
+    connection: Connection,
+    guard: JoinHandle<()>,
+    streams: Streams,
+    is_doubtful: AtomicBool,
+}
 
 impl Drop for QuicLink {
     /// The guard would keep the connection open.
     fn drop(&mut self) {
-        self.1.abort();
+        self.guard.abort();
     }
 }
 
 #[async_trait::async_trait]
 impl Link for QuicLink {
     async fn exchange(&self, mut request: Vec<Bytes>) -> Result<Bytes, CallError> {
-        let _open = self.2.open();
+        let _open = self.streams.open();
         let not_sent = |error: quinn::ConnectionError| CallError::NotSent(error.to_string());
-        let (stream, mut receive) = self.0.open_bi().await.map_err(not_sent)?;
+        let (stream, mut receive) = self.connection.open_bi().await.map_err(not_sent)?;
         let lost = |error: &dyn std::fmt::Display| CallError::Lost(error.to_string());
-        let is_large = request.iter().map(Bytes::len).sum::<usize>() > limits::ABANDONED_BYTES;
+        let is_large = request.iter().map(Bytes::len).sum::<usize>() >= limits::LARGE_REQUEST_BYTES;
         let mut send = Sending {
             stream,
-            resets: is_large,
+            is_doubtful: is_large.then_some(&self.is_doubtful),
         };
         send.stream.write_all_chunks(&mut request).await.map_err(|e| lost(&e))?;
         let _ = send.stream.finish();
         let answer = receive.read_to_end(limits::MAX_FRAME_BYTES).await;
-        send.resets = false;
+        if let Some(is_doubtful) = send.is_doubtful.take() {
+            is_doubtful.store(false, Ordering::Relaxed);
+        }
         answer.map(Bytes::from).map_err(|e| lost(&e))
     }
 
     async fn exchange_with_file(&self, request: Bytes, file: &SnapshotFile, offset: u64) -> Result<Bytes, String> {
-        let _open = self.2.open();
+        let _open = self.streams.open();
         let words = |error: &dyn std::fmt::Display| error.to_string();
-        let (mut send, mut receive) = self.0.open_bi().await.map_err(|e| words(&e))?;
+        let (mut send, mut receive) = self.connection.open_bi().await.map_err(|e| words(&e))?;
         // Lowest priority, in case the two connections ever share a queue.
         let _ = send.set_priority(-1);
         send.write_chunk(request).await.map_err(|e| words(&e))?;
@@ -239,11 +251,11 @@ impl Link for QuicLink {
     }
 
     fn id(&self) -> u64 {
-        connection_id(&self.0)
+        connection_id(&self.connection)
     }
 
     fn datagrams(&self) -> Option<Datagrams> {
-        let path = self.0.stats().path;
+        let path = self.connection.stats().path;
         Some(Datagrams {
             largest_bytes: path.current_mtu,
             sent: path.sent_packets,
@@ -251,24 +263,30 @@ impl Link for QuicLink {
         })
     }
 
+    fn is_doubtful(&self) -> bool {
+        self.is_doubtful.load(Ordering::Relaxed)
+    }
+
     async fn closed(&self) -> String {
-        self.0.closed().await.to_string()
+        self.connection.closed().await.to_string()
     }
 
     fn close(&self) {
-        self.0.close(0u32.into(), b"no longer needed");
+        self.connection.close(0u32.into(), b"no longer needed");
     }
 }
 
 /// A request on its way. QUIC would send all of it even after its caller has given up, in front of the next attempt.
-struct Sending {
+struct Sending<'a> {
     stream: SendStream,
-    resets: bool,
+    /// Only for a large request without an answer: its link's [`Link::is_doubtful`].
+    is_doubtful: Option<&'a AtomicBool>,
 }
 
-impl Drop for Sending {
+impl Drop for Sending<'_> {
     fn drop(&mut self) {
-        if self.resets {
+        if let Some(is_doubtful) = self.is_doubtful {
+            is_doubtful.store(true, Ordering::Relaxed);
             let _ = self.stream.reset(0u32.into());
         }
     }

@@ -1,4 +1,4 @@
-//! Replication around a broken link: a member that reaches both ends passes their requests on.
+//! Replication around a broken or poor link: a member that reaches both ends passes their requests on.
 //!
 //! The relay sends the request as its own, and can read it. So only requests that hold no secret and whose answer does
 //! not depend on the sender are relayed ([`Request::may_be_relayed`]), and a witness can be a relay too. A request
@@ -22,7 +22,7 @@ use crate::limits;
 use crate::ports::{CallError, Link};
 use crate::status::LinkState;
 
-/// Probes each peer that does not answer through a member that says that it reaches the peer. Never returns.
+/// Probes each peer that does not answer, or only poorly, through a member that says that it reaches the peer. Never returns.
 pub async fn look_for_relays(peers: Arc<Peers>) {
     let (mut probes, mut probed) = (JoinSet::new(), BTreeMap::<u64, Instant>::new());
     loop {
@@ -34,7 +34,10 @@ pub async fn look_for_relays(peers: Arc<Peers>) {
         }
         let answering = peers.closely_answering();
         probed.retain(|peer, at| peers.of(*peer, |heard| Some(at.elapsed() < heard.probe_pause())) == Some(true));
-        let needs_relay = |peer: &u64| !answering.contains_key(peer) && peers.weight(*peer) != Weight::BetweenLearners;
+        let is_poor = |peer: &u64| peers.of(*peer, |heard| Some(heard.is_poor())) == Some(true);
+        let needs_relay = |peer: &u64| {
+            (!answering.contains_key(peer) || is_poor(peer)) && peers.weight(*peer) != Weight::BetweenLearners
+        };
         for target in peers.known().into_iter().filter(needs_relay) {
             if probed.contains_key(&target) {
                 continue;
@@ -42,9 +45,14 @@ pub async fn look_for_relays(peers: Arc<Peers>) {
             let current = peers.of(target, Heard::relay);
             let detours = answering
                 .iter()
-                .filter_map(|(via, probe)| Some((detour(probe, target)?, *via)));
+                .filter_map(|(via, probe)| Some((detour(probe, target)?, *via)))
+                .map(|((length, is_lossy), via)| (is_lossy || is_poor(&via), length, via))
+                // If the node's own line is the cause, a relay would only add to its load.
+                .filter(|(is_bad, ..)| !is_bad || !answering.contains_key(&target));
             // Changing the relay reorders the requests in flight, so a working one stays.
-            if let Some((_, via)) = detours.min_by_key(|(length, via)| (Some(*via) != current, *length)) {
+            if let Some((.., via)) =
+                detours.min_by_key(|(is_bad, length, via)| (*is_bad, Some(*via) != current, *length))
+            {
                 probed.insert(target, Instant::now());
                 probes.spawn(probe(peers.clone(), target, via));
             }
@@ -52,10 +60,17 @@ pub async fn look_for_relays(peers: Arc<Peers>) {
     }
 }
 
-/// The round trip to `target` through the peer that has answered this probe, if that peer reaches it.
-fn detour(probe: &ProbeResult, target: u64) -> Option<Duration> {
+/// The round trip to `target` through the peer that has answered this probe, if that peer reaches it, and whether
+/// its link loses many packets.
+fn detour(probe: &ProbeResult, target: u64) -> Option<(Duration, bool)> {
     match probe.links().iter().find(|link| link.to == target)?.state {
-        LinkState::Working { round_trip_us, .. } => Some(probe.round_trip + Duration::from_micros(round_trip_us)),
+        LinkState::Working {
+            round_trip_us,
+            loss_permille,
+        } => Some((
+            probe.round_trip + Duration::from_micros(round_trip_us),
+            loss_permille >= limits::POOR_LINK_PERMILLE,
+        )),
         LinkState::Broken { .. } => None,
     }
 }

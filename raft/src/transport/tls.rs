@@ -94,11 +94,14 @@ fn server_config(credentials: &Arc<Credentials>) -> Result<ServerConfig, StartEr
     tls.send_tls13_tickets = 0;
     let mut config = ServerConfig::with_crypto(Arc::new(QuicServerConfig::try_from(tls).map_err(unusable)?));
     // The caller chooses the pace: the shorter idle timeout of the two counts, and the caller sends the keep-alives.
+    // Answers are mostly small, so larger packets would not pay for their discovery.
     let mut transport = transport(Pace::Full);
     transport
         .receive_window(VarInt::from_u32(limits::STRANGER_WINDOW_BYTES))
         .max_idle_timeout(Some(idle_timeout(Pace::Rare)))
-        .keep_alive_interval(None);
+        .keep_alive_interval(None)
+        .initial_rtt(Duration::from_millis(limits::PACED_INITIAL_RTT_MS))
+        .mtu_discovery_config(None);
     config.transport_config(Arc::new(transport));
     config.migration(false);
     config.max_incoming(limits::MAX_PENDING_CONNECTIONS);
@@ -152,6 +155,10 @@ pub fn transport(pace: Pace) -> TransportConfig {
     } else {
         limits::INITIAL_RTT_MS
     };
+    if is_paced {
+        // Its probes cost more than the handshake.
+        config.mtu_discovery_config(None);
+    }
     let mut acks = quinn::AckFrequencyConfig::default();
     acks.ack_eliciting_threshold(VarInt::from_u32(limits::UNACKNOWLEDGED_PACKETS));
     config
@@ -166,9 +173,7 @@ pub fn transport(pace: Pace) -> TransportConfig {
         .datagram_receive_buffer_size(None)
         .packet_threshold(limits::REORDERED_PACKETS)
         .time_threshold(limits::REORDERED_ROUND_TRIPS)
-        .congestion_controller_factory(Arc::new(CubicWithFloor {
-            yields_to_loss: is_paced,
-        }));
+        .congestion_controller_factory(Arc::new(CubicWithFloor { is_paced }));
     config
 }
 

@@ -59,6 +59,9 @@ impl Run {
             if left == 0 && self.dice.once_in(2) {
                 let running_ms = self.dice.of(0..INTERRUPTED_MS);
                 self.load(running_ms)?;
+                if matches!(change, Change::JoinVoter | Change::JoinWitness | Change::JoinReplica) {
+                    self.excused = Some(id);
+                }
                 return Ok(sets);
             }
             self.complete(id, &wanted)?;
@@ -161,7 +164,7 @@ impl Run {
             Change::JoinWitness => JoinAs::Witness,
             Change::JoinReplica => JoinAs::Replica,
             Change::Promote | Change::Demote | Change::Remove => {
-                self.leaving = (change == Change::Remove).then_some(id);
+                self.excused = (change == Change::Remove).then_some(id);
                 self.world.spawn(member, |parts| order(parts, change, NodeId(id)));
                 return Ok(());
             }
@@ -180,18 +183,18 @@ impl Run {
 
     /// Waits until all members that are awake have applied the change.
     fn complete(&mut self, id: u64, wanted: &BTreeSet<u64>) -> Result<()> {
-        let leaving = self.leaving;
+        let excused = self.excused;
         let is_done = |status: RaftStatus| {
             status.configurations == [wanted.clone()]
-                && status.nodes.contains_key(&id) == leaving.is_none()
+                && status.nodes.contains_key(&id) == excused.is_none()
                 && status.applied == status.last_log
         };
         let is_complete = self.pass_until(CHANGE_MS, |run| {
-            let is_awake = |id: u64| run.members.contains(&id) && !run.asleep.contains(&id) && leaving != Some(id);
+            let is_awake = |id: u64| run.members.contains(&id) && !run.asleep.contains(&id) && excused != Some(id);
             run.world.statuses().filter(|status| is_awake(status.id)).all(is_done)
         })?;
         ensure!(is_complete, "change_completes: node {id}; {}", self.describe());
-        if let Some(id) = self.leaving.take() {
+        if let Some(id) = self.excused.take() {
             self.world.crash(id as usize - 1);
             self.members.remove(&id);
             self.asleep.remove(&id);

@@ -72,8 +72,8 @@ struct Run {
     members: BTreeSet<u64>,
     /// The members that are down, paused or cut off.
     asleep: BTreeSet<u64>,
-    /// A member that is being removed, and so need not serve.
-    leaving: Option<u64>,
+    /// A node that is being removed, or whose join was interrupted, and so need not serve.
+    excused: Option<u64>,
 }
 
 impl Run {
@@ -102,14 +102,14 @@ impl Run {
             },
             members: (1..=FOUNDERS).collect(),
             asleep: BTreeSet::new(),
-            leaving: None,
+            excused: None,
         })
     }
 
     /// Every healed node accepts logins, from a device that knows no other node.
     fn require_logins(&mut self, healed: &BTreeSet<u64>) -> Result<()> {
         let mut serving = self.world.full_hosts();
-        serving.retain(|id| healed.contains(id) && self.leaving != Some(*id));
+        serving.retain(|id| healed.contains(id) && self.excused != Some(*id));
         let can_commit = |run: &Self, id: &u64| {
             run.world
                 .statuses()

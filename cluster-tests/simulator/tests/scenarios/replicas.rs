@@ -180,7 +180,7 @@ fn only_a_healthy_replica_is_promoted_and_no_demotion_stops_logins() {
     // The replica takes the place of the dead voter. It does not ask for its vote at first.
     scenario.cut_off(4, false);
     // The simulated network does not repeat a lost handshake, so the attempt has to time out.
-    scenario.pass(6_000);
+    scenario.pass(9_000);
     let interrupted = scenario.ask(1, 7_000, promote);
     assert!(matches!(interrupted, Some(Err(AdminError::RoleChangeNotComplete))));
     scenario.enter(4);

@@ -183,11 +183,23 @@ mod extended {
     }
 
     #[test]
-    fn a_restarted_replica_catches_up_over_64_kilobits() {
+    fn a_replica_catches_up_over_64_kilobits_with_a_small_buffer() {
+        catches_up(line(64));
+    }
+
+    #[test]
+    fn a_replica_catches_up_over_64_kilobits_with_a_large_buffer() {
+        catches_up(Conditions {
+            queue: Duration::from_secs(30),
+            ..line(64)
+        });
+    }
+
+    fn catches_up(conditions: Conditions) {
         with_branch(|cluster| {
             cluster.nodes[BRANCH].kill()?;
             let mut user = users::import(&cluster.nodes[0].api(), "late", 1_000)?.remove(0);
-            cluster.relay()?.set_around(BRANCH, MEMBERS, line(64));
+            cluster.relay()?.set_around(BRANCH, MEMBERS, conditions);
             let (began, applied) = (Instant::now(), cluster.nodes[0].applied()?);
             cluster.nodes[BRANCH].start_and_wait_for_api()?;
             wait::until_true("the replica to catch up", limits::CHORE, || {
