@@ -192,7 +192,7 @@ pub const PACED_CONNECT_TIMEOUT_MS: u64 = 8_000;
 pub const PACED_RECONNECT_PROBES: u32 = 10;
 
 /// The slowest line on which a request to a paced replica does not time out, in bytes per second.
-pub const PACED_BYTES_PER_SECOND: u32 = 4_000;
+pub const PACED_BYTES_PER_SECOND: u32 = 2_000;
 
 /// The share of lost bytes from which a line counts as too narrow for [`MIN_WINDOW_BYTES`], in a hundred. Lines that
 /// are merely lossy lose less.

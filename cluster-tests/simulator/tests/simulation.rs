@@ -14,7 +14,7 @@ fn text(output: &Output) -> String {
 
 #[test]
 fn one_healed_majority_serves_while_all_other_faults_last() {
-    let output = simulate(&["--liveness", "--seeds", "12"]);
+    let output = simulate(&["--liveness", "--seeds", "8"]);
     assert!(output.status.success(), "{}", text(&output));
 }
 

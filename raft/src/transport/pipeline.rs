@@ -223,7 +223,13 @@ impl<'a> Pipeline<'a> {
         }
         self.bytes_in_flight += bytes;
         let sending = peer.node.peers.pace(peer.id).time_for(self.bytes_in_flight);
-        let patience = Duration::from_millis(limits::MAX_APPEND_PATIENCE_MS) + sending;
+        // On a still slower line, each attempt gets twice as long as the one before.
+        let longer = if sending.is_zero() {
+            Duration::ZERO
+        } else {
+            sending.max(*self.patience)
+        };
+        let patience = Duration::from_millis(limits::MAX_APPEND_PATIENCE_MS) + longer;
         let flight = async move { (peer.append(outgoing, is_next, patience).await, bytes) };
         self.in_flight.push_back(Box::pin(flight));
     }

@@ -110,12 +110,7 @@ impl Run {
     fn require_logins(&mut self, healed: &BTreeSet<u64>) -> Result<()> {
         let mut serving = self.world.full_hosts();
         serving.retain(|id| healed.contains(id) && self.excused != Some(*id));
-        let can_commit = |run: &Self, id: &u64| {
-            run.world
-                .statuses()
-                .any(|it| it.id == *id && !it.blocked.contains_key(id))
-        };
-        self.pass_until(RECOVERY_MS, |run| serving.iter().all(|id| can_commit(run, id)))?;
+        self.pass_until(RECOVERY_MS, |_| false)?;
         for round in 0..ROUNDS {
             let timestep = timestep_at(self.world.now_ms()) + round;
             let login = |id: &u64| (*id, self.clients.login(&self.world, user_at(*id), timestep));

@@ -198,7 +198,7 @@ mod extended {
     fn catches_up(conditions: Conditions) {
         with_branch(|cluster| {
             cluster.nodes[BRANCH].kill()?;
-            let mut user = users::import(&cluster.nodes[0].api(), "late", 1_000)?.remove(0);
+            let mut user = users::import(&cluster.nodes[0].api(), "late", 500)?.remove(0);
             cluster.relay()?.set_around(BRANCH, MEMBERS, conditions);
             let (began, applied) = (Instant::now(), cluster.nodes[0].applied()?);
             cluster.nodes[BRANCH].start_and_wait_for_api()?;

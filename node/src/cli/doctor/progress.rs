@@ -30,8 +30,8 @@ const CHECK_LINE: &str =
 fn remedy(reason: &str) -> Option<&'static str> {
     match reason {
         "not_called" => Some(
-            "allow UDP traffic from the voters to its cluster port; behind NAT, forward that port, and advertise the \
-             outer address",
+            "allow UDP traffic from the voters to its cluster port (MTU 1280); behind NAT, forward that port, and \
+             advertise the outer address",
         ),
         "no_answer" | "behind" => Some(CHECK_LINE),
         "leader_stalled" => Some(
