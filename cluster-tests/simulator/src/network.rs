@@ -21,11 +21,17 @@ use crate::dice::Dice;
 /// How long until a snapshot that got no answer is sent again, in ms.
 const RESEND_MS: u64 = 1_000;
 
+/// The pauses before a lost frame is sent again, in ms. After the last, its sender has long given up.
+const FIRST_RESEND_MS: u64 = 30;
+const LAST_RESEND_MS: u64 = 60_000;
+
 /// The conditions from one node to another.
 #[derive(Debug, Clone)]
 pub struct Conditions {
     pub blocked: bool,
     pub lost_permille: u64,
+    /// Like `lost_permille`, but the frame is sent again after a pause that doubles each time, as QUIC does.
+    pub resent_permille: u64,
     pub doubled_permille: u64,
     pub delay_ms: Range<u64>,
 }
@@ -35,6 +41,7 @@ impl Default for Conditions {
         Self {
             blocked: false,
             lost_permille: 0,
+            resent_permille: 0,
             doubled_permille: 0,
             delay_ms: 0..2,
         }
@@ -272,7 +279,14 @@ impl Inner {
     }
 
     fn put(&mut self, from: u64, to: u64, body: Body, conditions: &Conditions) {
-        let due = self.now_ms + 1 + self.round_trip_ms / 2 + self.dice.of(conditions.delay_ms.clone());
+        let mut due = self.now_ms + 1 + self.round_trip_ms / 2 + self.dice.of(conditions.delay_ms.clone());
+        let mut pause_ms = FIRST_RESEND_MS;
+        while conditions.resent_permille > 0
+            && pause_ms < LAST_RESEND_MS
+            && self.dice.permille(conditions.resent_permille)
+        {
+            (due, pause_ms) = (due + pause_ms, 2 * pause_ms);
+        }
         let latest = self.latest.entry((from, to)).or_default();
         if due < *latest {
             self.counts.overtaken += 1;

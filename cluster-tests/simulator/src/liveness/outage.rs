@@ -96,7 +96,7 @@ impl Run {
     fn bad_link(&mut self, fault: Lasting) -> Conditions {
         let mut link = Conditions::default();
         match fault {
-            Lasting::LossyLinks => link.lost_permille = self.dice.of(50..700),
+            Lasting::LossyLinks => link.resent_permille = self.dice.of(50..800),
             Lasting::SlowLinks => link.delay_ms = 0..self.dice.of(50..1_500),
             _ => link.blocked = self.dice.once_in(2),
         }
