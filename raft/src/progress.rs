@@ -165,10 +165,6 @@ impl Observer {
     /// Whether this leader should keep silent, so that the others elect another. On a bad link, enough heartbeats get
     /// through to prevent an election, but too few entries to commit, or to hand over.
     pub fn yields(&mut self, shared: &Shared) -> bool {
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::StalledLeaderStays) {
-            return false;
-        }
         let now = Instant::now();
         let [first, longest] = [limits::YIELD_PAUSE_MS, limits::YIELD_PAUSE_MAX_MS].map(Duration::from_millis);
         self.yielded

@@ -50,7 +50,6 @@ pub enum Mutant {
     AllowanceStartsWithIsolation,
     OutagesAddUp,
     AsksOnlyRememberedVoters,
-    StalledLeaderStays,
     TrustWaivesAnyCode,
     PortalIgnoresPolicy,
     GeneralRuleReplaces,
@@ -122,7 +121,7 @@ impl Mutant {
     ];
 
     /// The mutants that its liveness mode has to find.
-    pub const STANDSTILLS: [Mutant; 2] = [Mutant::AsksOnlyRememberedVoters, Mutant::StalledLeaderStays];
+    pub const STANDSTILLS: [Mutant; 1] = [Mutant::AsksOnlyRememberedVoters];
 
     /// The mutants that the intruder in the tests of the core has to find.
     pub const WEAK_WAYS: [Mutant; 24] = [
@@ -213,7 +212,7 @@ impl Mutant {
             Mutant::AllowanceStartsWithIsolation => "the allowed time counts from the start of the isolation",
             Mutant::OutagesAddUp => "outages as short as elections add up to an isolation",
             Mutant::AsksOnlyRememberedVoters => "a restarted node asks only the voters that its own log names",
-            Mutant::StalledLeaderStays => "a leader that cannot commit keeps sending heartbeats",
+
             Mutant::TrustWaivesAnyCode => "a trusted browser replaces any code, whatever was proven in it",
             Mutant::PortalIgnoresPolicy => "a portal enrols by password although the policy forbids it",
             Mutant::GeneralRuleReplaces => "a rule that names no client replaces the application of a portal",

@@ -32,6 +32,8 @@ pub struct Conditions {
     pub lost_permille: u64,
     /// Like `lost_permille`, but the frame is sent again after a pause that doubles each time, as QUIC does.
     pub resent_permille: u64,
+    /// Larger requests are dropped.
+    pub largest_bytes: usize,
     pub doubled_permille: u64,
     pub delay_ms: Range<u64>,
 }
@@ -42,6 +44,7 @@ impl Default for Conditions {
             blocked: false,
             lost_permille: 0,
             resent_permille: 0,
+            largest_bytes: usize::MAX,
             doubled_permille: 0,
             delay_ms: 0..2,
         }
@@ -260,7 +263,8 @@ impl Inner {
         if let Body::Request(_, frame, ..) = &body {
             self.counts.request_bytes += frame.len() as u64;
         }
-        if self.blocked(from, to) {
+        let is_too_large = matches!(&body, Body::Request(_, frame, ..) if frame.len() > conditions.largest_bytes);
+        if is_too_large || self.blocked(from, to) {
             self.counts.blocked += 1;
             return;
         }

@@ -237,3 +237,25 @@ fn a_flood_of_commands_does_not_make_any_node_unable_to_commit() {
     }
     assert!(scenario.world.statuses().any(|status| status.queued_commands > 0));
 }
+
+#[test]
+fn a_leader_whose_heartbeats_get_through_but_no_entries_is_replaced() {
+    let mut scenario = Scenario::of(3);
+    let ((leader, _), followers) = (scenario.leader(), scenario.followers());
+    let heartbeats_only = Conditions {
+        largest_bytes: 48,
+        ..Conditions::default()
+    };
+    for follower in &followers {
+        scenario
+            .world
+            .net
+            .set_conditions(leader, *follower, heartbeats_only.clone());
+    }
+    let led = scenario.leader();
+    scenario.pass(3_000);
+    assert_eq!(scenario.leader(), led, "the heartbeats get through");
+    scenario.can_write(followers[0]);
+    scenario.pass(3_000);
+    assert!(followers.contains(&scenario.leader().0) && scenario.can_write(followers[0]));
+}
