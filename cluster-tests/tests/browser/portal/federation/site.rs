@@ -25,7 +25,8 @@ pub struct Site {
     /// They are in the server's environment, and replace `${NAME}` in its configuration.
     variables: Vec<(&'static str, String)>,
     server: Option<Server>,
-    shibd: Option<Background>,
+    /// With the connection that has shown it to be ready. If that closes at once, shibd 3.4 can corrupt its heap.
+    shibd: Option<(Background, UnixStream)>,
     folder: TempDir,
 }
 
@@ -121,9 +122,10 @@ impl Site {
             ("SHIBSP_LOGGING", "console.logger".to_owned()),
         ]);
         let mut shibd = command(self.folder.path(), &format!("{} shibd -F", self.configure()?));
-        self.shibd = Some(Background::logging_to(&self.file("shibd.log"), &mut shibd)?);
+        let process = Background::logging_to(&self.file("shibd.log"), &mut shibd)?;
         let socket = self.file("shibd.sock");
-        wait::until_ok("shibd", limits::READY, || Ok(UnixStream::connect(&socket)?))?;
+        let connection = wait::until_ok("shibd", limits::READY, || Ok(UnixStream::connect(&socket)?))?;
+        self.shibd = Some((process, connection));
         Ok(self)
     }
 
