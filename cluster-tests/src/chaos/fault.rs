@@ -5,10 +5,11 @@
 use std::time::{Duration, Instant};
 
 use anyhow::Result;
+use rustix::process::Signal;
 use strum::IntoEnumIterator;
 
 use crate::{
-    Cluster, bad_link::BadLink, dice::Dice, disk::Health, faketime::Clocks, namespaces::Network, node::Node,
+    Cluster, bad_link::BadLink, dice::Dice, disk::Health, faketime::Clocks, namespaces::Network, node::Node, process,
     relay::Conditions,
 };
 
@@ -121,7 +122,8 @@ impl Active {
             _ if !node.is_running() => return Ok(false),
             Kind::Kill => node.kill()?,
             Kind::PowerCut => return cut_power(node),
-            Kind::Pause => node.pause()?,
+            // Without waiting: a process whose main thread is in a stalled sync stops only when that returns.
+            Kind::Pause => process::signal(node.pid()?, Signal::STOP)?,
             Kind::SlowDisk => node.disk()?.set(Health::Slow(Duration::from_millis(dice.of(5..200)))),
             Kind::StalledDisk => node.disk()?.set(Health::Stalled),
             Kind::FullDisk => node.disk()?.set(Health::Full),
