@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use quorate_api::{AuditRecord, AuditVerification};
+use quorate_api::{AuditVerification, JournalPage};
 use quorate_cli::{
     Context, Local,
     exit::{Done, Exit, Failure},
@@ -29,19 +29,21 @@ impl Local for ThisMachine {
         audit_export::verify(dir, ca, earlier, expected_head)
     }
 
-    fn read_journal(&self, context: &Context) -> Done<Vec<AuditRecord>> {
+    fn read_journal(&self, context: &Context) -> Done<JournalPage> {
         let config = load_config(context)?;
         super::node::owner::act_as_owner(&config)?;
         let (journal, state) = crate::boot::journal::read_with_state(&config)?;
-        if journal.is_damaged {
-            remark("warning: the journal is damaged, so some records may be missing");
-        }
         let state = state.unwrap_or_else(|| {
             remark("note: this node's other data cannot be read, so some records have IDs instead of names");
             quorate_core::State::default()
         });
         let records = journal.by_entry(0..u64::MAX).flatten();
-        Ok(Vec::from_iter(records.map(|it| quorate_web::audit_record(&state, &it))))
+        Ok(JournalPage {
+            items: Vec::from_iter(records.map(|it| quorate_web::audit_record(&state, &it))),
+            damaged: journal.is_damaged,
+            earlier: None,
+            next: None,
+        })
     }
 
     /// The node that started this process reads the reason from standard output. The exit code tells it whether to

@@ -35,7 +35,7 @@ use std::{
 };
 
 pub use commands::{Command, audit::export as audit_files, status};
-use quorate_api::{AuditRecord, AuditVerification};
+use quorate_api::{AuditVerification, JournalPage};
 
 use self::{
     exit::{Done, OrFail},
@@ -74,7 +74,7 @@ pub trait Local: Debug + Sync {
     ) -> Done<AuditVerification>;
 
     /// The records in the journal of the node on this machine, which must not be running.
-    fn read_journal(&self, context: &Context) -> Done<Vec<AuditRecord>>;
+    fn read_journal(&self, context: &Context) -> Done<JournalPage>;
 
     /// Checks the statistics store of a node that is not running.
     fn examine_statistics(&self, dir: &Path) -> Done;

@@ -72,9 +72,10 @@ impl Ongoing {
 
 /// `quorate isolation export`.
 pub fn export(context: &Context) -> Done {
-    let records = context.local.read_journal(context)?;
+    let journal = context.local.read_journal(context)?;
     let none = "This node has no journal.";
-    (context.format).show(&records, |records| table(records, &Nodes::default()).render(none));
+    (context.format).show(&journal.items, |records| table(records, &Nodes::default()).render(none));
+    journal::remark_on(&journal);
     Ok(())
 }
 

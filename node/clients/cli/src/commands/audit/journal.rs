@@ -6,7 +6,7 @@ use quorate_api::{AuditQuery, AuditRecord, JournalPage, endpoints, limits::PAGE_
 use super::list::table;
 use crate::{
     api::Api,
-    exit::Done,
+    exit::{Done, Exit},
     names::Nodes,
     output::{Format, remark, say},
 };
@@ -17,7 +17,7 @@ pub async fn list(api: &Api, format: Format, query: &AuditQuery) -> Done {
     let nodes = Nodes::for_output(api).await;
     let none = "No matching records in this node's journal.";
     format.show(&page.items, |items| table(items, &nodes).render(none));
-    notes(&page).into_iter().for_each(remark);
+    remark_on(&page);
     Ok(())
 }
 
@@ -31,9 +31,16 @@ pub async fn add_to_list(api: &Api, format: Format, query: &AuditQuery, nodes: &
         limit: None,
         ..query.clone()
     };
-    // Earlier releases and some OAuth agents do not have this endpoint.
-    let Ok(page) = api.ask_with(endpoints::LIST_JOURNAL, &[], &newest).await else {
-        return;
+    let page = match api.ask_with(endpoints::LIST_JOURNAL, &[], &newest).await {
+        Ok(page) => page,
+        // Earlier releases and some OAuth agents do not have this endpoint.
+        Err(failure) if matches!(failure.exit, Exit::NotFound | Exit::NotAllowed) => return,
+        Err(failure) => {
+            let why = failure.message;
+            return remark(format!(
+                "warning: if this node is isolated, its journal has more records: {why}"
+            ));
+        }
     };
     if !is_shown && !page.items.is_empty() {
         return remark("note: this node is isolated, and its journal has more records; to list them, add --journal");
@@ -42,7 +49,7 @@ pub async fn add_to_list(api: &Api, format: Format, query: &AuditQuery, nodes: &
         let records = table(&page.items, nodes).render("");
         say(format!("\nIn the journal of this isolated node:\n{records}"));
     }
-    notes(&page).into_iter().for_each(remark);
+    remark_on(&page);
 }
 
 /// The whole journal.
@@ -56,15 +63,15 @@ pub async fn all(api: &Api) -> Done<Vec<AuditRecord>> {
         let mut page = api.ask_with(endpoints::LIST_JOURNAL, &[], &query).await?;
         records.append(&mut page.items);
         if page.next.is_none() {
-            notes(&page).into_iter().for_each(remark);
+            remark_on(&page);
             return Ok(records);
         }
         query.after = page.next;
     }
 }
 
-/// What a page leaves out.
-fn notes(page: &JournalPage) -> Vec<String> {
+/// Says what a page leaves out.
+pub fn remark_on(page: &JournalPage) {
     let more = |option: &str, seq: u64| format!("note: the journal has more; to continue: --journal --{option} {seq}");
     let damaged = "warning: the journal is damaged, so some records may be missing";
     let notes = [
@@ -72,5 +79,5 @@ fn notes(page: &JournalPage) -> Vec<String> {
         page.next.map(|seq| more("after", seq)),
         page.damaged.then(|| damaged.to_owned()),
     ];
-    notes.into_iter().flatten().collect()
+    notes.into_iter().flatten().for_each(remark);
 }
