@@ -155,14 +155,15 @@ impl Fork {
     /// Repeats an entry after a restart, or on a newer state than before. Returns whether the result is the same. If it
     /// is not, the codes that the command used and the guesses that it counted still hold.
     pub fn replay(&mut self, entry: &JournalEntry, command: Option<&Command>, premise: Option<&Premise>) -> bool {
-        let is_outdated = premise.is_some_and(|premise| Some(premise) != self.premise(entry, command).as_ref());
+        let outdated = premise.filter(|premise| Some(*premise) != self.premise(entry, command).as_ref());
         if let Some(sync) = command.and_then(premise::synced_by) {
             self.renumbered
                 .extend(sync.user(&self.base).map(|known| (sync.id, known.id)));
         }
-        let repeated = command
-            .filter(|_| !is_outdated)
-            .and_then(|command| self.prepare(command, entry.at_ms));
+        let repeated = command.and_then(|command| match outdated {
+            None => self.prepare(command, entry.at_ms),
+            Some(premise) => self.prepare(&premise.rebase(&self.base, command)?, entry.at_ms),
+        });
         let repeated = repeated.filter(|it| it.entry.as_ref().is_some_and(|it| it.effects == entry.effects));
         let is_same = repeated.is_some() || matches!(entry.effects.last(), Some(Effect::Act(_)));
         match repeated {
@@ -170,17 +171,21 @@ impl Fork {
             None => {
                 let state = Arc::make_mut(&mut self.state);
                 advance(state, Stamp { ms: entry.at_ms });
+                let known = |user| self.renumbered.get(&user).copied().unwrap_or(user);
                 for effect in &entry.effects {
-                    match effect {
-                        Effect::Act(act) => apply_act(state, act),
-                        &Effect::WrongCodes(user, at, count) => {
-                            let user = self.renumbered.get(&user).copied().unwrap_or(user);
-                            merge(state, &Effect::WrongCodes(user, at, count));
+                    match *effect {
+                        Effect::Act(IsolationAct::Unlocked { user, .. }) => unlock::apply(state, known(user)),
+                        Effect::Act(ref act) => apply_act(state, act),
+                        Effect::WrongCodes(user, at, count) => {
+                            merge(state, &Effect::WrongCodes(known(user), at, count))
                         }
-                        effect => merge(state, effect),
+                        Effect::WrongCodesByMachine(user, ref counts) => {
+                            merge(state, &Effect::WrongCodesByMachine(known(user), counts.clone()));
+                        }
+                        _ => merge(state, effect),
                     }
                 }
-                if is_outdated {
+                if outdated.is_some() {
                     premise::restore_locks(state, &self.base, entry);
                 }
                 state.take_unjournaled();
