@@ -67,12 +67,10 @@ impl Isolator {
             if !this.store_bars(&mut journal, bars).await {
                 return Err(IsolationError::Journal);
             }
-            let Some(fork) = this.view.read().isolation.as_ref().and_then(|it| it.fork.clone()) else {
-                return Ok(());
-            };
-            let prepared = fork.act(act, this.deps.clock.now_ms().max(journal.latest_ms));
-            let committed = this.commit(&mut journal, prepared, None).await;
-            committed.map(drop).map_err(|_| IsolationError::Journal)
+            match this.act_in(&mut journal, act).await {
+                Err(IsolationError::NotIsolated) => Ok(()),
+                result => result,
+            }
         });
         changing.await.unwrap_or(Err(IsolationError::Journal))
     }

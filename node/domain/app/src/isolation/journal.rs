@@ -119,6 +119,8 @@ pub(super) struct OpenJournal {
     pub is_damaged: bool,
     pub is_removed: bool,
     pub bars: Bars,
+    /// Whether their list on disk is damaged. Only the records, if there are any, then tell who is barred.
+    pub are_bars_lost: bool,
 }
 
 impl OpenJournal {
@@ -126,20 +128,17 @@ impl OpenJournal {
         let stored = disk.read()?;
         let mut journal = Self::empty(disk);
         (journal.latest_ms, journal.is_damaged) = (stored.latest_ms, stored.is_damaged);
-        journal.is_removed = stored.is_removed;
+        (journal.is_removed, journal.are_bars_lost) = (stored.is_removed, stored.are_bars_lost);
         for bytes in stored.records {
             match decode(&bytes) {
                 Some(record) => journal.keep(&record.entry, bytes.into()),
                 None => journal.is_damaged = true,
             }
         }
-        let entries = journal
-            .records
-            .iter()
-            .filter_map(|(_, bytes)| Some(decode(bytes)?.entry));
+        let entries = journal.records.iter().filter_map(|(_, bytes)| entry_of(bytes));
         if stored.are_bars_lost {
             tracing::error!(
-                "the list of barred users is damaged; check `quorate isolation status`, and bar them again"
+                "the list of barred users is damaged; bar them again, or no isolation starts before the next quorum"
             );
         }
         journal.bars = bars::read(stored.bars.as_deref(), entries);
@@ -154,7 +153,7 @@ impl OpenJournal {
 
     /// The cluster counts the gaps between entries as lost. If the damage has left none, an empty entry makes one.
     fn mark_lost_end(&mut self) {
-        let last = self.records.last().and_then(|(_, bytes)| Some(decode(bytes)?.entry));
+        let last = self.records.last().and_then(|(_, bytes)| entry_of(bytes));
         if last.as_ref().is_some_and(|it| it.seq >= self.entries()) {
             return;
         }
@@ -183,6 +182,7 @@ impl OpenJournal {
             is_damaged: false,
             is_removed: false,
             bars: Bars::new(),
+            are_bars_lost: false,
         }
     }
 
@@ -192,7 +192,7 @@ impl OpenJournal {
 
     /// The isolation that the records belong to; none if there are no records.
     pub fn start(&self, node: NodeId) -> Option<Start> {
-        let first = decode(&self.records.first()?.1)?.entry;
+        let first = entry_of(&self.records.first()?.1)?;
         Some(Start {
             id: first.isolation,
             node,
@@ -247,15 +247,15 @@ impl OpenJournal {
     /// Returns whether they are on disk.
     pub async fn set_bars(&mut self, bars: Bars) -> bool {
         let bytes = minicbor::to_vec(&bars).expect("invariant: writing to memory does not fail");
-        self.bars = bars;
+        (self.bars, self.are_bars_lost) = (bars, false);
         self.write(move |disk| disk.note_bars(&bytes)).await
     }
 
     pub async fn clear(&mut self) {
-        let bars = std::mem::take(&mut self.bars);
+        let (bars, were_lost) = (std::mem::take(&mut self.bars), self.are_bars_lost);
         *self = Self::empty(self.disk.clone());
         // Their list may be missing or damaged, and the records are then their only copy.
-        if bars.is_empty() || self.set_bars(bars).await {
+        if (bars.is_empty() && !were_lost) || self.set_bars(bars).await {
             self.write(|disk| disk.clear()).await;
         }
     }
@@ -274,7 +274,7 @@ impl OpenJournal {
         let open = &self.records[self.records.partition_point(|(seq, _)| *seq < next_entry)..];
         let (mut entries, mut bytes) = (Vec::new(), 0);
         for (_, record) in open.iter().take(core_limits::JOURNAL_BATCH_ENTRIES) {
-            entries.extend(decode(record).map(|it| self.without_earlier_counts(it.entry)));
+            entries.extend(entry_of(record).map(|entry| self.without_earlier_counts(entry)));
             bytes += record.len();
             if bytes >= most_bytes {
                 break;

@@ -7,7 +7,8 @@ use quorate_core::isolation::IsolationId;
 use quorate_core::{ClientId, UserId};
 use quorate_message::{Message, msg};
 
-use super::Isolator;
+use super::journal::OpenJournal;
+use super::{Current, Isolator};
 
 /// An isolation whose journal is not recorded yet. Times are in ms since 1970.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -111,8 +112,8 @@ impl Isolator {
         self.view.read().not_started
     }
 
-    /// Stops serving until this node has returned, also after a restart. A node that cannot commit and has not started to
-    /// serve yet records an isolation that ends at once.
+    /// Stops serving until this node has returned, also after a restart. A node that cannot commit and has not started
+    /// to serve yet records an isolation that ends at once.
     ///
     /// # Errors
     /// [`IsolationError`].
@@ -132,21 +133,25 @@ impl Isolator {
         let this = self.this.upgrade().ok_or(IsolationError::NotIsolated)?;
         let acting = tokio::spawn(async move {
             let mut journal = this.journal.lock().await;
-            let fork = this.view.read().isolation.as_ref().and_then(|it| it.fork.clone());
-            let now_ms = this.deps.clock.now_ms().max(journal.latest_ms);
-            let is_end = matches!(act, IsolationAct::Ended { .. });
-            let prepared = fork.ok_or(IsolationError::NotIsolated)?.act(act, now_ms);
-            let committed = this.commit(&mut journal, prepared, None).await;
-            committed.map_err(|_| IsolationError::Journal)?;
-            if is_end {
-                let ended = this.view.read().isolation.clone();
-                this.switch(ended.map(|it| super::Current {
-                    stopped: Some(Stop::Ended),
-                    ..it
-                }));
-            }
-            Ok(())
+            this.act_in(&mut journal, act).await
         });
         acting.await.unwrap_or(Err(IsolationError::Journal))
+    }
+
+    pub(super) async fn act_in(&self, journal: &mut OpenJournal, act: IsolationAct) -> Result<(), IsolationError> {
+        let fork = self.view.read().isolation.as_ref().and_then(|it| it.fork.clone());
+        let now_ms = self.deps.clock.now_ms().max(journal.latest_ms);
+        let is_end = matches!(act, IsolationAct::Ended { .. });
+        let prepared = fork.ok_or(IsolationError::NotIsolated)?.act(act, now_ms);
+        let committed = self.commit(journal, prepared, None).await;
+        committed.map_err(|_| IsolationError::Journal)?;
+        if is_end {
+            let ended = self.view.read().isolation.clone();
+            self.switch(ended.map(|it| Current {
+                stopped: Some(Stop::Ended),
+                ..it
+            }));
+        }
+        Ok(())
     }
 }

@@ -19,11 +19,16 @@ const ALLOWED_S: u64 = 600;
 struct Disk {
     content: MemoryJournal,
     is_broken: AtomicBool,
+    are_bars_lost: AtomicBool,
 }
 
 impl Journal for Disk {
     fn read(&self) -> io::Result<StoredJournal> {
-        self.content.read()
+        let mut stored = self.content.read()?;
+        if self.are_bars_lost.load(Ordering::Relaxed) {
+            (stored.bars, stored.are_bars_lost) = (None, true);
+        }
+        Ok(stored)
     }
 
     fn append(&self, record: &[u8]) -> io::Result<()> {
@@ -170,8 +175,11 @@ impl Branch {
     }
 
     async fn log_in(&self) -> Decision {
-        let code = self.world.totp_code(SEED, 0);
-        let packet = self.world.packet(&self.router, "alice", &code, None);
+        self.log_in_with(&self.world.totp_code(SEED, 0)).await
+    }
+
+    async fn log_in_with(&self, code: &str) -> Decision {
+        let packet = self.world.packet(&self.router, "alice", code, None);
         self.node.logins.authenticate(packet).await.decision
     }
 
@@ -301,16 +309,17 @@ async fn the_journal_is_recorded_once_although_the_link_fails_again() {
     replica.reach_quorum(false);
     branch.wait(30).await;
     assert_eq!(branch.isolated_logins(), 1);
-    assert!(branch.log_in().await.is_accept());
+    let code = branch.world.totp_code(SEED, 0);
+    assert!(branch.log_in_with(&code).await.is_accept());
 
     replica.take_faults();
-    replica.reach_quorum(true);
-    branch.wait(122).await;
+    branch.reconnect().await;
     assert_eq!(branch.node.isolator.isolation_status(), None);
     assert_eq!(
         (branch.isolated_logins(), branch.disk.read().unwrap().records.len()),
         (2, 0)
     );
+    assert_eq!(branch.log_in_with(&code).await, Decision::Reject(Reason::CodeUsed));
 }
 
 #[tokio::test]
@@ -331,10 +340,23 @@ async fn root_bars_a_user_and_ends_the_isolation_also_across_a_restart() {
     assert_eq!(branch.stopped(), Some(Stop::Ended));
 }
 
+#[tokio::test]
+async fn a_node_that_has_lost_its_bars_does_not_serve_until_root_sets_one() {
+    let mut branch = Branch::new().await;
+    branch.node.isolator.bar(branch.alice, 0).await.unwrap();
+    branch.cut_off().await;
+    branch.disk.are_bars_lost.store(true, Ordering::Relaxed);
+    branch.restart();
+    branch.wait(62).await;
+    assert_eq!(branch.node.isolator.why_not_started(), Some(Stop::JournalDamaged));
+    branch.node.isolator.bar(branch.alice, 0).await.unwrap();
+    branch.wait(2).await;
+    assert_eq!(branch.log_in().await, Decision::Reject(Reason::NotInIsolation));
+}
+
 async fn lock_alice(branch: &Branch) {
     for code in ["000001", "000002", "000003", "000004", "000005"] {
-        let packet = branch.world.packet(&branch.router, "alice", code, None);
-        branch.node.logins.authenticate(packet).await;
+        branch.log_in_with(code).await;
     }
     assert_eq!(branch.log_in().await, Decision::Reject(Reason::Locked));
 }
