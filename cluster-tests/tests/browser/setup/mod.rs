@@ -318,6 +318,7 @@ fn is_kept(stage: &Stage, words: &str) -> Result<()> {
 fn restore(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     let (former, backup) = (&stage.cluster.nodes[0], machines.folder().join("quorate.backup"));
     let user = stage.user("super_admin")?;
+    former.cli("client set gateway --isolation-nodes n1")?;
     former.quorate(&["backup", "create", &backup.to_string_lossy()])?;
     let key = fs::read_to_string(former.key_file())?;
     let node = switch_on(machines)?;
@@ -344,6 +345,8 @@ fn restore(stage: &Stage, machines: &mut Cluster) -> Result<()> {
         stage.click("Restore")?;
         stage.see(answer)?;
     }
+    stage.see("may still serve in isolation")?;
+    stage.inspect("setup-restored")?;
     node.ready()?;
     node.quorate(&["user", "show", &user])?;
     stage.click("Open the console")?;

@@ -40,6 +40,7 @@ fn restore(config: &Config, backup: &[u8], key: Option<&str>) -> Result<Founded,
         _ => because(Cause::Backup, &error),
     })?;
     let backup_ms = about.at_ms;
+    let isolated_nodes = state.nodes_that_may_isolate(None).into_keys().collect();
     let order = RestoreOrder {
         ca: CaChoice::for_backup(&state, &keys),
         state,
@@ -47,7 +48,11 @@ fn restore(config: &Config, backup: &[u8], key: Option<&str>) -> Result<Founded,
         since: &LaterAudit::default(),
     };
     let restored = Box::new(boot::restore(config, &about, order)?.restored);
-    Ok(Founded::Restored { backup_ms, restored })
+    Ok(Founded::Restored {
+        backup_ms,
+        restored,
+        isolated_nodes,
+    })
 }
 
 fn because(cause: Cause, detail: &impl ToString) -> NotFounded {

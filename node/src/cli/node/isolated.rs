@@ -1,8 +1,6 @@
 //! The nodes of a previous cluster that may serve in isolation. The new cluster does not know them, so only `restore`
 //! and `recover` can warn of them.
 
-use std::collections::BTreeMap;
-
 use quorate_cli::output::{Table, duration};
 use quorate_core::{NodeId, State};
 use serde::Serialize;
@@ -14,20 +12,9 @@ pub(super) struct IsolatedNode {
     lasts_ms: u64,
 }
 
-/// The nodes that have an allowance in this state, or get one with their next renewal.
 pub(super) fn nodes(state: &State, except: Option<NodeId>) -> Vec<IsolatedNode> {
-    let is_valid = |node, until_ms| state.node(node).is_some() || state.stamp().ms < until_ms;
-    let allowances = state.allowances().filter(|it| is_valid(it.node, it.until_ms()));
-    let allowed = allowances.map(|it| (it.node, &it.name, it.terms.lasts_ms));
-    let named = (state.nodes()).map(|it| (it.id, &it.name, state.isolation_terms(it.id).lasts_ms));
-    let mut longest = BTreeMap::new();
-    for (node, name, lasts_ms) in allowed.chain(named) {
-        if lasts_ms > 0 && Some(node) != except {
-            let known = longest.entry(name.to_string()).or_default();
-            *known = lasts_ms.max(*known);
-        }
-    }
-    Vec::from_iter((longest.into_iter()).map(|(name, lasts_ms)| IsolatedNode { name, lasts_ms }))
+    let nodes = state.nodes_that_may_isolate(except).into_iter();
+    Vec::from_iter(nodes.map(|(name, lasts_ms)| IsolatedNode { name, lasts_ms }))
 }
 
 /// None if there are no such nodes.

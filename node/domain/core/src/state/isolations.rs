@@ -1,6 +1,6 @@
 //! What the cluster knows about isolated nodes, and what makes a state a fork.
 
-use std::sync::Arc;
+use std::{collections::BTreeMap, sync::Arc};
 
 use imbl::OrdMap;
 
@@ -48,6 +48,22 @@ impl State {
     /// The allowances of all nodes.
     pub fn allowances(&self) -> impl Iterator<Item = &Allowance> {
         self.isolations.allowances.values()
+    }
+
+    /// The names of the nodes that have an allowance, or get one with their next renewal, each with its length in ms.
+    pub fn nodes_that_may_isolate(&self, except: Option<NodeId>) -> BTreeMap<String, u64> {
+        let is_valid = |node, until_ms| self.node(node).is_some() || self.stamp().ms < until_ms;
+        let allowances = self.allowances().filter(|it| is_valid(it.node, it.until_ms()));
+        let allowed = allowances.map(|it| (it.node, &it.name, it.terms.lasts_ms));
+        let named = (self.nodes()).map(|it| (it.id, &it.name, self.isolation_terms(it.id).lasts_ms));
+        let mut longest = BTreeMap::new();
+        for (node, name, lasts_ms) in allowed.chain(named) {
+            if lasts_ms > 0 && Some(node) != except {
+                let known = longest.entry(name.to_string()).or_default();
+                *known = lasts_ms.max(*known);
+            }
+        }
+        longest
     }
 
     /// The latest reports of each node, the newest first.

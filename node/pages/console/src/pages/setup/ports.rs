@@ -66,7 +66,12 @@ pub enum Order {
 pub enum Founded {
     New,
     Joined,
-    Restored { backup_ms: u64, restored: Box<Restored> },
+    Restored {
+        backup_ms: u64,
+        restored: Box<Restored>,
+        /// The nodes of the previous cluster that may still serve in isolation.
+        isolated_nodes: Vec<String>,
+    },
 }
 
 /// Why an [`Order`] failed.

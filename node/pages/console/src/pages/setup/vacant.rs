@@ -85,7 +85,11 @@ async fn answer(vacant: &UninitialisedNode, browser: &Browser) -> Response {
         Ok(Founded::New) => redirect(START),
         // The node now has another certificate, so a redirect would hide these pages behind a browser's warning.
         Ok(Founded::Joined) => before_node::skip(browser.show(joined())),
-        Ok(Founded::Restored { backup_ms, restored }) => before_node::skip(browser.show(report(backup_ms, &restored))),
+        Ok(Founded::Restored {
+            backup_ms,
+            restored,
+            isolated_nodes,
+        }) => before_node::skip(browser.show(report(backup_ms, &restored, &isolated_nodes))),
         Err(refused) => browser.show(way.page(browser, Some(refused.into()))),
     }
 }
@@ -221,7 +225,7 @@ fn joined() -> Page {
 }
 
 /// What `quorate restore` reports.
-fn report(backup_ms: u64, restored: &Restored) -> Page {
+fn report(backup_ms: u64, restored: &Restored, isolated_nodes: &[String]) -> Page {
     let state = &restored.state;
     let owner = |id: &TokenId| {
         let token = state.token(*id)?;
@@ -236,6 +240,9 @@ fn report(backup_ms: u64, restored: &Restored) -> Page {
     let suspended = t("Counter-based tokens are suspended until they are verified with a valid code:");
     let used_up = t("Recovery, temporary and registration codes must be replaced:");
     let stricter = t("These applications no longer accept the password alone:");
+    let isolated = t(
+        "These nodes of the previous cluster may still serve in isolation, and accept users whom you disable here. Stop them:",
+    );
     let lead = t("The data is as of {time}. Authenticator apps will work again in a minute or two.");
     let page = with_way_on(Page::new(t("The backup was restored")).lead(lead.with("time", Text::Time(backup_ms))));
     let review = t("Anything that was disabled, lost or deleted after the backup is active again. Review these items.");
@@ -244,6 +251,7 @@ fn report(backup_ms: u64, restored: &Restored) -> Page {
     );
     page.part(Notice::warning(review))
         .part(Notice::warning(new_ca).only_if(!restored.keeps_ca))
+        .part(list(isolated, isolated_nodes.iter().map(|name| name.text()).collect()))
         .part(list(suspended, owners(&restored.suspended)))
         .part(list(used_up, owners(&restored.used_up)))
         .part(list(stricter, narrowed.map(|it| it.name.text()).collect()))
