@@ -93,7 +93,7 @@ impl Comparer {
             return Ok(());
         };
         let ask = async |request| {
-            let patience = peers.timers.reach(peers.round_trip(node)) + peers.pace(node).time_for(0);
+            let patience = peers.long_patience(node);
             let answer = peers.call(node, &request, &mut [], patience).await;
             answer.map_err(|error| error.to_string())
         };

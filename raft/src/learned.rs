@@ -52,7 +52,7 @@ pub fn memberships(shared: &Shared) -> Vec<Arc<EngineMembership>> {
 /// The nodes to stay connected to, and those of them that have no vote. `before` are those of the last call.
 ///
 /// The address of a member decides which process is that member, and which a clone. So a member that this node's own
-/// log names gets another address only once it is down at the previous one.
+/// log names gets another address only once it is down at the previous one, and only while it answers at the new one.
 pub fn members(shared: &Shared, before: &BTreeMap<u64, NodeInfo>) -> (BTreeMap<u64, NodeInfo>, BTreeSet<u64>) {
     // A leader's own membership is the newest, unless the histories conflict.
     let memberships = if shared.leads() {
@@ -67,7 +67,7 @@ pub fn members(shared: &Shared, before: &BTreeMap<u64, NodeInfo>) -> (BTreeMap<u
         shared.peers.silent_for(Duration::from_millis(limits::DOWN_AFTER_MS)),
     );
     for (id, info) in &mut nodes {
-        let has_moved = down.contains_key(id) || before.get(id) == Some(info);
+        let has_moved = down.contains_key(id) != (before.get(id) == Some(info));
         if let Some(known) = own.get(id).filter(|_| !has_moved) {
             info.clone_from(known);
         }

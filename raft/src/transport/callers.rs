@@ -133,7 +133,9 @@ fn could_split(shared: &Shared, member: u64) -> bool {
 pub fn is_clone(shared: &Shared, caller: Caller) -> bool {
     let path = shared.peers.path(caller.node);
     path.iter().for_each(|path| path.heard().note_call(caller.connection));
-    let is_disowned = claim(shared, caller) == Claim::Disowned;
+    // An address that this node was only told may be that of the clone.
+    let is_in_log = || (shared.nodes().get(&caller.node)).is_some_and(|info| shared.peers.calls_at(caller.node, info));
+    let is_disowned = claim(shared, caller) == Claim::Disowned && is_in_log();
     #[cfg(feature = "mutants")]
     let is_disowned = is_disowned && !quorate_mutants::is_planted(quorate_mutants::Mutant::CloneTakesTheSeat);
     let reach = path.map(|path| path.heard().reach()).unwrap_or_default();

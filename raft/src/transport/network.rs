@@ -129,8 +129,7 @@ impl RaftNetworkV2<Types> for PeerClient {
         let mut ticks = interval(pause);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         ticks.reset();
-        let patience = || peers.timers.reach(peers.round_trip(peer.id)) + pace.time_for(0);
-        let send = || peer.append(heartbeat.clone(), false, patience());
+        let send = || peer.append(heartbeat.clone(), false, peers.long_patience(peer.id));
         let mut copies = FuturesUnordered::from_iter([send()]);
         loop {
             tokio::select! {

@@ -148,7 +148,6 @@ pub struct Heard {
     pub weight: Weight,
     /// Whether this node's state says that one of the ends is a paced replica.
     pub is_paced: bool,
-
     pub own_role: OwnRole,
     /// Whether an attempt to connect has failed since the last probe.
     has_failed: bool,
@@ -225,8 +224,8 @@ impl Heard {
         self.timers.reach(self.round_trip()) + 2 * pause
     }
 
-    /// A replica that has not applied its own admission has only the peer's word for it. To get that over a narrow line,
-    /// a node that may be one connects at the slow pace.
+    /// A replica that has not applied its own admission has only the peer's word for it. To get that over a narrow
+    /// line, a node that may be one connects at the slow pace.
     pub fn pace(&self) -> Pace {
         let is_told = self
             .direct()

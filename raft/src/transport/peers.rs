@@ -116,6 +116,11 @@ impl Peers {
         }
     }
 
+    /// Whether this node calls a peer at the address of this record.
+    pub fn calls_at(&self, id: u64, info: &NodeInfo) -> bool {
+        (self.peers.read().get(&id)).is_some_and(|peer| peer.address == *self.address_of(info))
+    }
+
     fn address_of<'a>(&'a self, info: &'a NodeInfo) -> &'a String {
         self.addresses.get(&info.name).unwrap_or(&info.cluster)
     }
@@ -207,6 +212,11 @@ impl Peers {
     /// The deadline of a small request to a peer.
     pub fn patience(&self, node: u64) -> Duration {
         self.timers.answer(self.round_trip(node))
+    }
+
+    /// The deadline of a small request that may have to wait, also on the narrow line of a replica.
+    pub fn long_patience(&self, node: u64) -> Duration {
+        self.timers.reach(self.round_trip(node)) + self.pace(node).time_for(0)
     }
 
     /// The newest entry that any peer has called committed.

@@ -24,6 +24,7 @@ use openraft::raft::AppendEntriesRequest;
 use tokio::time::{Instant, sleep_until};
 
 use super::network::{Answer, Peer};
+use super::pace::Pace;
 use super::path::Weight;
 use super::wire::{self, Append};
 use crate::types::{Types, stored_log_id, stored_vote};
@@ -222,12 +223,10 @@ impl<'a> Pipeline<'a> {
             self.last_sent = Instant::now();
         }
         self.bytes_in_flight += bytes;
-        let sending = peer.node.peers.pace(peer.id).time_for(self.bytes_in_flight);
-        // On a still slower line, each attempt gets twice as long as the one before.
-        let longer = if sending.is_zero() {
-            Duration::ZERO
-        } else {
-            sending.max(*self.patience)
+        let longer = match peer.node.peers.pace(peer.id) {
+            Pace::Full => Duration::ZERO,
+            // On a still slower line, each attempt gets twice as long as the one before.
+            paced => paced.time_for(self.bytes_in_flight).max(*self.patience),
         };
         let patience = Duration::from_millis(limits::MAX_APPEND_PATIENCE_MS) + longer;
         let flight = async move { (peer.append(outgoing, is_next, patience).await, bytes) };

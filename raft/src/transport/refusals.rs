@@ -11,7 +11,6 @@ use crate::limits;
 #[derive(Default)]
 pub struct Refusals {
     count: u32,
-
     /// The end of the pause, and the connection that it applies to. A peer that has restarted has another.
     paused: Option<(Instant, Option<u64>)>,
 }

@@ -22,7 +22,8 @@ use crate::limits;
 use crate::ports::{CallError, Link};
 use crate::status::LinkState;
 
-/// Probes each peer that does not answer, or only poorly, through a member that says that it reaches the peer. Never returns.
+/// Probes each peer that does not answer, or only poorly, through a member that says that it reaches the peer. Never
+/// returns.
 pub async fn look_for_relays(peers: Arc<Peers>) {
     let (mut probes, mut probed) = (JoinSet::new(), BTreeMap::<u64, Instant>::new());
     loop {

@@ -63,7 +63,7 @@ async fn ask_offset(peers: &Peers, node: u64, file: &SnapshotFile) -> Result<u64
         last: file.last(),
         len_bytes: file.len_bytes(),
     };
-    let patience = peers.timers.reach(peers.round_trip(node)) + peers.pace(node).time_for(0);
+    let patience = peers.long_patience(node);
     match peers
         .call(node, &request, &mut [], patience)
         .await
