@@ -183,20 +183,13 @@ impl Run {
         // The node has to know some grants whose revocation it will miss.
         self.start_flows();
         (0..BEFORE_OUTAGE_MS).try_for_each(|_| self.tick(false))?;
-        self.cut_off(id, true);
+        self.world.cut_off(id, true);
         let now_ms = self.world.now_ms();
         self.world.shared.history.lock().oidc.outage = Some((id, now_ms..now_ms + OUTAGE_MS));
         self.start_flows();
         (0..OUTAGE_MS).try_for_each(|_| self.tick(false))?;
-        self.cut_off(id, false);
+        self.world.cut_off(id, false);
         Ok(())
-    }
-
-    fn cut_off(&self, id: u64, is_cut_off: bool) {
-        for other in self.world.hosts.iter().map(|host| host.id) {
-            self.world.net.set_blocked(id, other, is_cut_off);
-            self.world.net.set_blocked(other, id, is_cut_off);
-        }
     }
 
     fn start_flows(&mut self) {

@@ -183,6 +183,14 @@ impl World {
         }
     }
 
+    /// Blocks all links of a machine in both directions, or opens them.
+    pub fn cut_off(&self, id: u64, is_cut_off: bool) {
+        for other in self.hosts.iter().map(|host| host.id).filter(|other| *other != id) {
+            self.net.set_blocked(id, other, is_cut_off);
+            self.net.set_blocked(other, id, is_cut_off);
+        }
+    }
+
     /// Restarts a node that is shutting down, whether the shutdown is complete or not.
     pub fn restart_id(&mut self, id: u64) {
         if let Some(index) = self.index_of(id) {

@@ -1,8 +1,9 @@
 //! A site that may serve in isolation, in a cluster of its own, with logins on both sides all the time.
 //!
 //! Its link fails twice for as long as an election, and then for long. The site crashes several times, once after its
-//! journal has failed. Then its link flaps, and brings a revocation. When it returns, it crashes just when the cluster
-//! has recorded its journal. Some outages outlast the allowance. The invariants then compare the answers with the audit.
+//! journal has failed. Then its link flaps, and brings a revocation. It flaps again while the journal is sent, and the
+//! site crashes just when the cluster has recorded it. Some outages outlast the allowance. The invariants then compare
+//! the answers with the audit.
 //!
 //! Caveat: there are only RADIUS logins with passwords, TOTP and HOTP, and all clocks are right.
 
@@ -56,7 +57,7 @@ pub fn run(seed: u64, variant: u64, folder: &Path) -> Result<()> {
     if variant % 3 == 1 {
         run.outlast(outage.allowed_until_ms)?;
     }
-    run.crash_when_recorded()?;
+    run.flap_until_recorded()?;
     run.come_to_rest()?;
     let audit = run.watch.at_rest(&run.world).map_err(Error::msg)?;
     invariants::check(&outage, &run.load.logins.lock(), &run.load.users, &audit)
@@ -198,17 +199,41 @@ impl Run {
             .map(|(_, decision)| decision))
     }
 
-    /// The site crashes before it learns that its journal is recorded, so it will send the journal again.
-    fn crash_when_recorded(&mut self) -> Result<()> {
-        self.set_cut_off(false);
-        self.until("isolation_ends: the journal was not recorded", |run| {
+    /// The link fails while the journal is being sent. In the end, the site crashes before it learns that its journal
+    /// is recorded, so it will send the journal again.
+    fn flap_until_recorded(&mut self) -> Result<()> {
+        let is_recorded = |run: &Self| {
             let others = (1..=NODES).filter(|id| *id != run.site);
             let mut states = others.filter_map(|id| run.state_of(id));
             states.any(|state| state.isolation_reports().next().is_some())
-        })?;
-        self.set_cut_off(true);
-        self.restart();
-        self.pass(8_000)
+        };
+        for longest_ms in (1..=20).map(|flap| 100 * flap) {
+            self.set_cut_off(false);
+            self.until("isolation_ends: the site does not return", |run| {
+                is_recorded(run) || run.is_returning()
+            })?;
+            let end_ms = self.world.now_ms() + self.dice.of(0..longest_ms);
+            self.until("time stands still", |run| {
+                is_recorded(run) || run.world.now_ms() >= end_ms
+            })?;
+            self.set_cut_off(true);
+            if is_recorded(self) {
+                self.restart();
+                return self.pass(8_000);
+            }
+            self.pass_some(0..1_500)?;
+        }
+        bail!("isolation_ends: the journal was not recorded; {}", self.describe())
+    }
+
+    /// Whether the site sends its journal within a moment.
+    fn is_returning(&self) -> bool {
+        let site = self.host(self.site);
+        let isolation = site.parts().and_then(|parts| parts.isolator.isolation_status());
+        isolation.is_some_and(|it| match it.stopped {
+            Some(_) => site.status().is_some_and(|status| status.has_quorum),
+            None => it.returns_in.is_some_and(|left| left.as_millis() < 500),
+        })
     }
 
     fn come_to_rest(&mut self) -> Result<()> {
@@ -273,10 +298,7 @@ impl Run {
 
     fn set_cut_off(&mut self, is_cut_off: bool) {
         self.unanswered = is_cut_off.then(Vec::new);
-        for other in (1..=NODES).filter(|id| *id != self.site) {
-            self.world.net.set_blocked(self.site, other, is_cut_off);
-            self.world.net.set_blocked(other, self.site, is_cut_off);
-        }
+        self.world.cut_off(self.site, is_cut_off);
     }
 
     fn restart(&mut self) {

@@ -125,15 +125,8 @@ impl Run {
             match sleep {
                 Sleep::Crash => self.world.crash(id as usize - 1),
                 Sleep::Pause => self.world.host(id, |host| host.pause_until(u64::MAX)),
-                Sleep::CutOff => self.cut_off(id),
+                Sleep::CutOff => self.world.cut_off(id, true),
             }
-        }
-    }
-
-    fn cut_off(&self, id: u64) {
-        for other in 1..=MACHINES {
-            self.world.net.set_blocked(id, other, true);
-            self.world.net.set_blocked(other, id, true);
         }
     }
 

@@ -37,9 +37,9 @@ impl Run {
         let (holder, now_ms) = (holder.ok_or("no full node leads")?, self.world.now_ms());
         let outage = (holder, now_ms..now_ms + CUT_OFF_MS);
         self.world.shared.history.lock().oidc.cut_off_holders.push(outage);
-        self.cut_off(holder, true);
+        self.world.cut_off(holder, true);
         (0..CUT_OFF_MS).try_for_each(|_| self.tick(false))?;
-        self.cut_off(holder, false);
+        self.world.cut_off(holder, false);
         Ok(())
     }
 

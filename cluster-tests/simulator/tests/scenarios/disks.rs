@@ -29,7 +29,7 @@ fn a_leader_whose_write_fails_stops_at_once() {
     let mut scenario = Scenario::of(3);
     let (leader, _) = scenario.leader();
     // Whatever it sends meanwhile, no answer may be what stops it.
-    scenario.cut_off(leader, true);
+    scenario.world.cut_off(leader, true);
     scenario.world.host(leader, |host| host.disk.set_full(true));
     let login = scenario.clients.login(&scenario.world, 0, scenario.timestep(0));
     scenario.clients.send_to(&scenario.world, leader, login);

@@ -81,10 +81,10 @@ fn a_recent_confirmation_needs_no_round_trip_and_ends_with_the_quorum() {
     };
     for node in [scenario.followers()[0], scenario.leader().0] {
         assert_eq!(scenario.ask(node, 10, confirm), Some(true));
-        scenario.cut_off(node, true);
+        scenario.world.cut_off(node, true);
         scenario.pass(1_000);
         assert_eq!(scenario.ask(node, 10, confirm), Some(false));
-        scenario.cut_off(node, false);
+        scenario.world.cut_off(node, false);
         scenario.pass(3_000);
     }
 }

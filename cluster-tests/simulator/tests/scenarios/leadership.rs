@@ -6,10 +6,10 @@ use super::*;
 fn a_witness_leads_only_until_a_full_node_is_up_to_date() {
     let mut scenario = Scenario::ranked(3, &[(3, Rank::Witness)]);
     let timestep = scenario.timestep(0);
-    scenario.cut_off(2, true);
+    scenario.world.cut_off(2, true);
     assert_eq!(scenario.login(1, 0, timestep), Some(ACCEPT));
     scenario.world.crash(0);
-    scenario.cut_off(2, false);
+    scenario.world.cut_off(2, false);
     let mut leaders = Vec::new();
     for _ in 0..400 {
         scenario.pass(10);
@@ -40,9 +40,9 @@ fn the_best_node_leads_once_it_is_steady_and_unless_it_stands_back() {
     drop(standing_back);
     for _ in 0..3 {
         scenario.pass(6_000);
-        scenario.cut_off(5, true);
+        scenario.world.cut_off(5, true);
         scenario.pass(1_000);
-        scenario.cut_off(5, false);
+        scenario.world.cut_off(5, false);
     }
     assert_eq!(scenario.leader(), second, "a node that comes and goes does not lead");
     scenario.pass(25_000);
@@ -84,10 +84,10 @@ fn a_node_that_was_cut_off_does_not_raise_the_term() {
         let mut scenario = Scenario::of(nodes);
         let (led, elections) = (scenario.leader(), scenario.elections());
         let isolated = scenario.followers()[0];
-        scenario.cut_off(isolated, true);
+        scenario.world.cut_off(isolated, true);
         scenario.pass(20_000);
         assert!(!scenario.is_ready(isolated));
-        scenario.cut_off(isolated, false);
+        scenario.world.cut_off(isolated, false);
         scenario.pass(5_000);
         assert!(scenario.is_ready(isolated));
         assert_eq!((scenario.leader(), scenario.elections()), (led, elections));
@@ -211,7 +211,7 @@ fn a_new_leader_survives_getting_its_own_commands_back_from_its_predecessor() {
         scenario.pass(1);
         scenario.status(successor).role == Role::Leader
     }));
-    scenario.cut_off(leader, false);
+    scenario.world.cut_off(leader, false);
     scenario.pass(1_000);
     assert_eq!(scenario.leader().0, successor);
     assert!(scenario.can_write(successor));

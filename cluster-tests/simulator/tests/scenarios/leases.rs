@@ -54,7 +54,7 @@ fn a_holder_that_is_cut_off_delays_revocations_for_one_lease_but_no_login() {
     };
     assert!(scenario.disable(asked, 0) < READ_LEASE_MS / 3);
 
-    scenario.cut_off(holder, true);
+    scenario.world.cut_off(holder, true);
     let timestep = scenario.timestep(0);
     assert!(scenario.login(asked, 4, timestep).unwrap().is_accept());
     let took_ms = scenario
@@ -66,11 +66,11 @@ fn a_holder_that_is_cut_off_delays_revocations_for_one_lease_but_no_login() {
         .last()
         .map(|it| it.at_ms - it.asked_ms);
     assert!(took_ms.unwrap() < READ_LEASE_MS / 3);
-    scenario.cut_off(holder, false);
+    scenario.world.cut_off(holder, false);
     scenario.pass(3_000);
 
     // The second request changes nothing, because the first one is committed and waits.
-    scenario.cut_off(holder, true);
+    scenario.world.cut_off(holder, true);
     scenario
         .clients
         .act(&scenario.world, scenario.leader().0, 1, Action::Disable);
@@ -85,9 +85,9 @@ fn a_holder_that_is_cut_off_delays_revocations_for_one_lease_but_no_login() {
 fn a_new_leader_waits_for_the_leases_of_the_previous_one() {
     let mut scenario = Scenario::with_leases();
     let ((leader, _), asked) = (scenario.leader(), scenario.followers()[0]);
-    scenario.cut_off(leader, true);
+    scenario.world.cut_off(leader, true);
     assert!(scenario.disable(asked, 0) > READ_LEASE_MS);
-    scenario.cut_off(leader, false);
+    scenario.world.cut_off(leader, false);
     scenario.pass(3_000);
     assert!(scenario.has_lease(leader));
 }
@@ -98,7 +98,7 @@ fn a_revocation_waits_for_a_holder_that_has_not_heard_that_leases_are_off() {
     let [asked, holder] = scenario.followers()[..] else {
         panic!()
     };
-    scenario.cut_off(holder, true);
+    scenario.world.cut_off(holder, true);
     assert!(
         scenario
             .ask(asked, 300, |parts| set_local_reads(parts, false))
@@ -106,7 +106,7 @@ fn a_revocation_waits_for_a_holder_that_has_not_heard_that_leases_are_off() {
     );
     assert!(scenario.has_lease(holder) && !scenario.has_lease(asked));
     scenario.disable(asked, 0);
-    scenario.cut_off(holder, false);
+    scenario.world.cut_off(holder, false);
     scenario.pass(3_000);
     assert!(
         scenario
@@ -130,6 +130,6 @@ fn a_node_without_a_vote_holds_a_lease_and_is_waited_for() {
     });
     added.unwrap().unwrap();
     assert!(scenario.status(learner).role == Role::Learner && scenario.has_lease(learner));
-    scenario.cut_off(learner, true);
+    scenario.world.cut_off(learner, true);
     assert!(scenario.disable(leader, 0) > READ_LEASE_MS / 2);
 }

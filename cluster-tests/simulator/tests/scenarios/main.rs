@@ -97,13 +97,6 @@ impl Scenario {
         self.world.net.set_blocked(from, to, cut);
     }
 
-    fn cut_off(&self, node: u64, cut: bool) {
-        for other in self.world.hosts.iter().map(|host| host.id).filter(|id| *id != node) {
-            self.cut(node, other, cut);
-            self.cut(other, node, cut);
-        }
-    }
-
     /// Slow, uneven links, on which one node's election often overlaps with another's.
     fn slow_down(&self) {
         let conditions = Conditions {

@@ -13,7 +13,7 @@ fn a_clone_beyond_a_partition_gives_the_old_leader_no_quorum() {
     let mut clone = scenario.world.hosts[index].clone_machine().unwrap();
     scenario.world.start(index);
     scenario.pass(2_000);
-    scenario.cut_off(leader, true);
+    scenario.world.cut_off(leader, true);
     for other in followers {
         scenario.cut(clone.machine(), other, true);
     }
@@ -49,8 +49,17 @@ fn a_clone_does_not_replace_a_node_that_the_leader_reaches_only_through_a_relay(
 
 #[test]
 fn clones_with_a_membership_of_their_own_do_not_make_the_originals_stop() {
+    clones_call(false);
+}
+
+#[test]
+fn nor_do_they_if_the_third_node_reaches_only_them_for_a_while() {
+    clones_call(true);
+}
+
+fn clones_call(is_third_cut_off: bool) {
     let mut scenario = Scenario::of(3);
-    let originals = [scenario.leader().0, scenario.followers()[0]];
+    let (originals, third) = ([scenario.leader().0, scenario.followers()[0]], scenario.followers()[1]);
     let mut clones = originals.map(|id| {
         let index = scenario.index(id);
         scenario.world.crash(index);
@@ -63,7 +72,11 @@ fn clones_with_a_membership_of_their_own_do_not_make_the_originals_stop() {
         clone.config.peer_addresses = addresses.clone().into();
     }
     for is_cut_off in [true, false] {
-        for _ in 0..4 {
+        for round in 0..6 {
+            for original in originals.into_iter().filter(|_| is_third_cut_off && !is_cut_off) {
+                scenario.cut(original, third, round < 2);
+                scenario.cut(third, original, round < 2);
+            }
             // Each start raises their term.
             for clone in clones.iter_mut().filter(|_| is_cut_off) {
                 clone.crash();
@@ -71,7 +84,7 @@ fn clones_with_a_membership_of_their_own_do_not_make_the_originals_stop() {
             }
             clones
                 .iter()
-                .for_each(|clone| scenario.cut_off(clone.machine(), is_cut_off));
+                .for_each(|clone| scenario.world.cut_off(clone.machine(), is_cut_off));
             for _ in 0..3_000 {
                 scenario.pass(1);
                 clones.iter_mut().for_each(|clone| clone.tick(scenario.world.now_ms()));
@@ -79,8 +92,10 @@ fn clones_with_a_membership_of_their_own_do_not_make_the_originals_stop() {
         }
     }
     assert_ne!(clones[0].status().unwrap().nodes[&originals[0]], info(originals[0]));
-    assert!(clones.iter().all(|clone| clone.fatal().is_some()));
     assert_eq!(scenario.world.ended_by_itself, 0);
+    assert!(scenario.can_write(originals[0]));
+    // Only the third node hears them, and it cannot tell who is the clone once it has lost the originals.
+    assert!(is_third_cut_off || clones.iter().all(|clone| clone.fatal().is_some()));
 }
 
 #[test]

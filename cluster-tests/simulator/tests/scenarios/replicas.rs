@@ -168,7 +168,7 @@ fn only_a_healthy_replica_is_promoted_and_no_demotion_stops_logins() {
     assert!(scenario.ask(4, 500, ask_for_vote).unwrap().is_err());
 
     scenario.world.crash(scenario.index(3));
-    scenario.cut_off(4, true);
+    scenario.world.cut_off(4, true);
     scenario.pass(4_000);
     assert!(matches!(
         scenario.ask(1, 7_000, promote),
@@ -178,7 +178,7 @@ fn only_a_healthy_replica_is_promoted_and_no_demotion_stops_logins() {
     assert!(matches!(refused, Some(Err(AdminError::WouldStopLogins(_)))));
 
     // The replica takes the place of the dead voter. It does not ask for its vote at first.
-    scenario.cut_off(4, false);
+    scenario.world.cut_off(4, false);
     // The simulated network does not repeat a lost handshake, so the attempt has to time out.
     scenario.pass(9_000);
     let interrupted = scenario.ask(1, 7_000, promote);
