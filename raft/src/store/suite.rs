@@ -1,15 +1,17 @@
-//! openraft's own test suite, run on our stores with real files.
+//! Tests of our stores with real files, among them openraft's own suite.
 
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use openraft::StorageError;
+use openraft::storage::RaftStateMachine;
 use openraft::testing::log::{StoreBuilder, Suite};
+use openraft::{RaftSnapshotBuilder, StorageError};
 use quorate_storage::{DurableLog, LogId, LogOptions, SnapshotStore};
 use tempfile::TempDir;
 
+use super::driver::Committed;
 use super::{Driver, LogStore, StateHook, StateStore};
 use crate::ports::Waiting;
 use crate::types::Types;
@@ -75,19 +77,24 @@ impl Machine for Keeper {
     }
 }
 
+async fn state_in(dir: &TempDir) -> (Driver, StateStore) {
+    let snapshots = Arc::new(SnapshotStore::open(&dir.path().join("snapshots")).unwrap());
+    let hook = StateHook {
+        every: u64::MAX,
+        call: Box::new(|_, _| {}),
+    };
+    let machine = Driver::new(0, Box::<Keeper>::default(), hook, Waiting::OnThreads);
+    let state = StateStore::open(machine.clone(), snapshots, Waiting::OnThreads).await;
+    (machine, state.unwrap())
+}
+
 struct OnDisk;
 
 impl StoreBuilder<Types, LogStore, StateStore, TempDir> for OnDisk {
     async fn build(&self) -> Result<(TempDir, LogStore, StateStore), StorageError<Types>> {
         let dir = tempfile::tempdir().unwrap();
         let log = DurableLog::open(&dir.path().join("log"), LogOptions::default()).unwrap();
-        let snapshots = Arc::new(SnapshotStore::open(&dir.path().join("snapshots")).unwrap());
-        let hook = StateHook {
-            every: u64::MAX,
-            call: Box::new(|_, _| {}),
-        };
-        let machine = Driver::new(0, Box::<Keeper>::default(), hook, Waiting::OnThreads);
-        let state = StateStore::open(machine, snapshots, Waiting::OnThreads).await.unwrap();
+        let (_, state) = state_in(&dir).await;
         let log = LogStore::new(Arc::new(log), Waiting::OnThreads, Arc::default(), 0);
         Ok((dir, log, state))
     }
@@ -96,4 +103,21 @@ impl StoreBuilder<Types, LogStore, StateStore, TempDir> for OnDisk {
 #[tokio::test]
 async fn openrafts_suite_passes() {
     Suite::test_all(OnDisk).await.unwrap();
+}
+
+#[tokio::test]
+async fn a_snapshot_that_is_finished_late_does_not_replace_a_newer_one() {
+    let dir = tempfile::tempdir().unwrap();
+    let (machine, mut state) = state_in(&dir).await;
+    for index in [9, 5] {
+        let at = LogId {
+            term: 1,
+            node: 1,
+            index,
+        };
+        machine.apply(vec![(at, Committed::Blank)]).await.unwrap();
+        state.build_snapshot().await.unwrap();
+    }
+    let current = state.get_current_snapshot().await.unwrap().unwrap();
+    assert_eq!(current.snapshot.last().map(|last| last.index), Some(9));
 }

@@ -6,7 +6,9 @@ use std::time::{Duration, Instant};
 use anyhow::{Result, ensure};
 use cluster_tests::crowd::Login;
 use cluster_tests::relay::{Conditions, Relay};
-use cluster_tests::{Cluster, Environment, Expect, Person, limits, otp, process, users, wait, with_cluster_on};
+use cluster_tests::{
+    Cluster, Environment, Expect, Person, limits, otp, process, users, wait, with_cluster, with_cluster_on,
+};
 
 const BRANCH: usize = 3;
 const MEMBERS: usize = 4;
@@ -107,6 +109,8 @@ fn log_in_each_second(
 
 /// With a dead link, the branch accepts every login after the first minute.
 mod extended {
+    use cluster_tests::wire::Request;
+
     use super::*;
 
     const LOGINS: usize = 150;
@@ -173,6 +177,11 @@ mod extended {
     }
 
     #[test]
+    fn a_line_that_drops_large_packets() {
+        serves_as_with_a_dead_link(BLACK_HOLE);
+    }
+
+    #[test]
     fn a_line_of_64_kilobits_at_the_leader() {
         with_branch(|cluster| serves_at(cluster, cluster.leader()?, line(64)));
     }
@@ -211,8 +220,50 @@ mod extended {
         });
     }
 
+    /// Each wrong password costs a hash, so the voter cannot answer most of them.
     #[test]
-    fn a_line_that_drops_large_packets() {
-        serves_as_with_a_dead_link(BLACK_HOLE);
+    fn a_flood_of_logins_isolates_no_node() {
+        with_branch(|cluster| {
+            let flooded = &cluster.nodes[cluster.leader()?];
+            flooded.cli("client set gateway --isolation-nodes n1,n2,n3,n4")?;
+            flooded.api().until_allowed(&flooded.name)?;
+            let (mut device, began, mut sent) = (cluster.gateway::<()>(), Instant::now(), 0);
+            let mut answered = 0;
+            while began.elapsed() < Duration::from_secs(60) {
+                while device.in_flight() < 800 {
+                    sent += 1;
+                    let guess = Request::access(device.secret(), &format!("guess{sent}"), b"wrong", None);
+                    device.send((), Login::once(guess, flooded.radius))?;
+                }
+                let ended = device.ended(Duration::from_millis(10))?;
+                answered += ended.iter().filter(|it| it.reply.is_some()).count();
+            }
+            eprintln!("{answered} of {sent} were answered");
+            ensure!(answered < sent - device.in_flight(), "the node was not overloaded");
+            ensure!(!cluster.has_logged("starts to serve clients in isolation"));
+            Ok(())
+        });
+    }
+
+    #[test]
+    fn a_replica_returns_after_all_voters_were_replaced() {
+        with_cluster(3, |cluster| {
+            let branch = cluster.join_replica(Ipv4Addr::LOCALHOST.into(), None)?;
+            let mut users = cluster.add_users("u", 2)?;
+            cluster.nodes[0].cli("client set passcode-only --isolation-nodes n4 --isolation-level 2")?;
+            cluster.nodes[0].api().until_allowed("n4")?;
+            cluster.nodes[branch].stop()?;
+            for _ in 0..3 {
+                cluster.join(Ipv4Addr::LOCALHOST.into(), None)?;
+            }
+            for former in 0..3 {
+                cluster.nodes[6].cli(&format!("remove {} --yes", cluster.nodes[former].name))?;
+                cluster.nodes[former].exit_status()?;
+            }
+            cluster.nodes[6].cli(&format!("user disable {}", users[0].name))?;
+            cluster.restart(branch)?;
+            ensure!(cluster.accepts(branch, &mut users[0]).is_err());
+            cluster.accepts(branch, &mut users[1])
+        });
     }
 }
