@@ -235,11 +235,12 @@ pub const PROBE_TIMEOUT_MS: u64 = IDLE_TIMEOUT_MS;
 /// A connection is replaced once its probes have failed for this long, in milliseconds. QUIC's keep-alives would hold
 /// it open even if no request gets through. Longer than [`FAREWELL_MS`], during which a removed node's probes fail.
 pub const FAILING_CONNECTION_MS: u64 = 5_000;
-/// The same on a paced connection, in probes. Replacing it starts a large request again, on a line that is busy with it.
+/// The same on a paced connection, in probes. Replacing it starts a large request again, on a line that is busy with
+/// it.
 pub const FAILING_PACED_PROBES: u32 = 10;
 
-/// For how many probe intervals, and at least how many milliseconds, a relay is preferred to a link on which a probe has
-/// failed although the connection lasts. QUIC repeats lost packets, so only a very poor link loses a probe.
+/// For how many probe intervals, and at least how many milliseconds, a relay is preferred to a link on which a probe
+/// has failed although the connection lasts. QUIC repeats lost packets, so only a very poor link loses a probe.
 pub const POOR_LINK_PROBES: u32 = 10;
 pub const POOR_LINK_MS: u64 = 10_000;
 

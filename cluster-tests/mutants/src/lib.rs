@@ -212,7 +212,6 @@ impl Mutant {
             Mutant::AllowanceStartsWithIsolation => "the allowed time counts from the start of the isolation",
             Mutant::OutagesAddUp => "outages as short as elections add up to an isolation",
             Mutant::AsksOnlyRememberedVoters => "a restarted node asks only the voters that its own log names",
-
             Mutant::TrustWaivesAnyCode => "a trusted browser replaces any code, whatever was proven in it",
             Mutant::PortalIgnoresPolicy => "a portal enrols by password although the policy forbids it",
             Mutant::GeneralRuleReplaces => "a rule that names no client replaces the application of a portal",

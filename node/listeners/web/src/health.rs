@@ -3,8 +3,8 @@
 //!
 //! `/livez` reports that the process responds. `/readyz` reports whether this node can verify a login now: it asks a
 //! quorum for the commit index and waits until the local state has reached it (a linearizable read), within
-//! [`limits::READY`]. The node's continuous check of its progress must pass too. With `?verbose` it lists each check. `/servez` also succeeds while this node serves some clients
-//! in isolation.
+//! [`limits::READY`]. The node's continuous check of its progress must pass too. With `?verbose` it lists each check.
+//! `/servez` also succeeds while this node serves some clients in isolation.
 
 use axum::extract::{RawQuery, State};
 use axum::http::StatusCode;

@@ -64,7 +64,8 @@ pub struct Isolation {
     pub clients: Vec<IsolatedClient>,
     /// The names of the users whom root has barred at this node.
     pub barred: Vec<String>,
-    /// Present while the node serves although it can commit: how much longer its link has to stay good, in milliseconds.
+    /// Present while the node serves although it can commit: how much longer its link has to stay good, in
+    /// milliseconds.
     pub returns_in_ms: Option<u64>,
     /// Absent while the node has not read its journal.
     pub logins: Option<crate::IsolatedLogins>,

@@ -1,6 +1,7 @@
 //! Nodes that run but cannot commit, and what to do about each cause.
 
 use quorate_api::{ClusterStatus, NodeStatus};
+use quorate_app::Blocked;
 use quorate_cli::status::cannot_commit;
 
 use super::checks;
@@ -28,16 +29,16 @@ const CHECK_LINE: &str =
     "check the bandwidth and the loss of its line, and that packets of 1280 bytes get through (MTU)";
 
 fn remedy(reason: &str) -> Option<&'static str> {
-    match reason {
-        "not_called" => Some(
+    match reason.parse().ok()? {
+        Blocked::NotCalled => Some(
             "allow UDP traffic from the voters to its cluster port (MTU 1280); behind NAT, forward that port, and \
              advertise the outer address",
         ),
-        "no_answer" | "behind" => Some(CHECK_LINE),
-        "leader_stalled" => Some(
+        Blocked::NoAnswer | Blocked::Behind => Some(CHECK_LINE),
+        Blocked::LeaderStalled => Some(
             "wait if a voter is catching up; otherwise check the lines between the voters, and that packets of 1280 \
              bytes get through (MTU)",
         ),
-        _ => None,
+        Blocked::Asking | Blocked::InConflict | Blocked::NoLeader => None,
     }
 }

@@ -1,4 +1,5 @@
-//! Searches the journal of an isolation as the audit is searched: with the same filters, and within the reader's scopes.
+//! Searches the journal of an isolation as the audit is searched: with the same filters, and within the reader's
+//! scopes.
 
 use std::io;
 

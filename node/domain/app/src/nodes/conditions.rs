@@ -8,7 +8,7 @@ use tokio::time::Instant;
 
 use super::restart_turn::{IS_DRAINED, IS_NOT_SERVING};
 use super::{Condition, Contact, NodeRequest, Nodes, Reported, Resilience, Survey};
-use crate::{AdminError, ClusterStatus, Member, MemberKind, limits};
+use crate::{AdminError, Member, MemberKind, limits};
 
 impl Nodes {
     /// The resilience on which an action may be based: it includes every removal that was committed before this call.
@@ -46,7 +46,7 @@ impl Nodes {
         }
         let conditions = BTreeMap::from_iter(asked.join_all().await);
         let condition = |member: &Member| conditions.get(&member.id).copied().unwrap_or_default();
-        with_replicas(&status, condition)
+        Resilience::new(&status, condition)
     }
 
     /// The condition of another member.
@@ -75,15 +75,9 @@ impl Survey {
     /// The resilience according to the reports of this survey.
     #[must_use]
     pub fn resilience(&self) -> Resilience {
-        with_replicas(&self.status, |member| {
+        Resilience::new(&self.status, |member| {
             let surveyed = self.nodes.iter().find(|node| node.member.id == member.id);
             Condition::of(member, surveyed.and_then(|node| node.report.as_ref()))
         })
     }
-}
-
-fn with_replicas(status: &ClusterStatus, condition: impl Fn(&Member) -> Condition) -> Resilience {
-    let mut replicas = status.members.iter().filter(|it| it.kind == MemberKind::Replica);
-    let is_served = replicas.any(|replica| condition(replica).serves);
-    Resilience::new(status, condition).served_by_replica(is_served)
 }

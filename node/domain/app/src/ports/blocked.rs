@@ -3,7 +3,7 @@
 use quorate_message::{Message, msg};
 
 /// The result of a node's continuous check of its own progress, if that fails.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr, strum::EnumString)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Blocked {
     /// It has restarted, and waits for a majority of the voters to tell it what it had acknowledged.

@@ -10,7 +10,7 @@ use std::io::{IsTerminal, stdout};
 
 use clap::Args;
 use quorate_api::{ClusterStatus, NodeStatus, NodeTolerance, NodeVitals, Resilience, Vitals, endpoints};
-use quorate_message::utc;
+use quorate_message::{msg, utc};
 use serde::Serialize;
 
 use crate::{
@@ -76,9 +76,10 @@ impl Status {
             };
             unavailable(message, advice)
         } else if view.is_serving_in_isolation() {
-            let message =
-                "this node serves only the clients that allow isolation, until its link has been good for a while";
-            unavailable(message, "see when it returns: quorate isolation status")
+            unavailable(
+                &msg::isolation_waits_for_link(),
+                "see when it returns: quorate isolation status",
+            )
         } else if view.status.disk_short {
             unavailable("this node's disk is full, so it answers no logins", FULL_DISK_ADVICE)
         } else if view.status.majority_disk_short {

@@ -101,12 +101,13 @@ impl Resilience {
         };
         let links = status.network.links.iter();
         let broken = links.filter(|link| matches!(link.state, LinkState::Broken { .. }));
+        let mut replicas = status.members.iter().filter(|it| it.kind == MemberKind::Replica);
         Self {
             voters,
             configurations,
             broken_links: broken.map(|link| link.ends).collect(),
             has_quorum: status.has_quorum,
-            is_served_by_replica: false,
+            is_served_by_replica: replicas.any(|replica| condition(replica).serves),
         }
     }
 

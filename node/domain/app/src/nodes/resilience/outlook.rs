@@ -31,15 +31,6 @@ impl Outlook {
 }
 
 impl Resilience {
-    /// Notes whether a replica serves logins, which then continue even if no voter does.
-    #[must_use]
-    pub(in crate::nodes) fn served_by_replica(self, is_served_by_replica: bool) -> Self {
-        Self {
-            is_served_by_replica,
-            ..self
-        }
-    }
-
     #[must_use]
     pub fn outlook(&self) -> Outlook {
         let at_best = self.with(|voter| {
@@ -126,8 +117,12 @@ mod tests {
             cut_off.has_quorum = false;
             assert_eq!(cut_off.outlook().failures(), None, "{letters}");
         }
-        assert_eq!(cluster("sss").served_by_replica(true).outlook(), Outlook::Survives(0));
-        assert_eq!(cluster("off").served_by_replica(true).outlook().failures(), None);
+        let with_replica = |letters| Resilience {
+            is_served_by_replica: true,
+            ..cluster(letters)
+        };
+        assert_eq!(with_replica("sss").outlook(), Outlook::Survives(0));
+        assert_eq!(with_replica("off").outlook().failures(), None);
     }
 
     #[test]
