@@ -62,12 +62,15 @@ pub fn members(shared: &Shared, before: &BTreeMap<u64, NodeInfo>) -> (BTreeMap<u
     };
     let nodes = memberships.iter().flat_map(|it| it.nodes());
     let mut nodes = BTreeMap::from_iter(nodes.map(|(id, info)| (*id, info.clone())));
-    let (own, down) = (
-        shared.nodes(),
-        shared.peers.silent_for(Duration::from_millis(limits::DOWN_AFTER_MS)),
-    );
+    let silent_for = |ms| shared.peers.silent_for(Duration::from_millis(ms));
+    let (own, down) = (shared.nodes(), silent_for(limits::DOWN_AFTER_MS));
+    // On a narrow line, the first answer takes long.
+    let unreached = silent_for(limits::PACED_CONNECT_TIMEOUT_MS + 2 * limits::PROBE_TIMEOUT_MS);
     for (id, info) in &mut nodes {
-        let has_moved = down.contains_key(id) != (before.get(id) == Some(info));
+        let has_moved = match before.get(id) == Some(info) {
+            true => !unreached.contains_key(id),
+            false => down.contains_key(id),
+        };
         if let Some(known) = own.get(id).filter(|_| !has_moved) {
             info.clone_from(known);
         }

@@ -57,7 +57,7 @@ pub struct Isolation {
     /// Whether the node serves at least one client now.
     pub serving: bool,
     /// Why it does not: `waiting`, `ended`, `expired`, `not_allowed`, `removed`, `sealed`, `damaged`, `clock`,
-    /// `journal_full`, `journal_damaged` or `disk_full`.
+    /// `journal_full`, `journal_damaged`, `bars_lost` or `disk_full`.
     pub stopped: Option<String>,
     /// The same in words.
     pub stopped_text: Option<String>,

@@ -25,6 +25,7 @@ messages! {
     isolation_clock_wrong() = "the node's clock is wrong";
     isolation_journal_full() = "the journal is full";
     isolation_journal_damaged() = "the journal cannot be read or written";
+    isolation_bars_lost() = "the list of barred users is damaged; bar them again, or lift any bar";
     isolation_disk_full() = "the node's disk is full";
     alert_quorum_lost_in_isolation() =
         "this node cannot reach a quorum and serves only the clients that allow isolation";

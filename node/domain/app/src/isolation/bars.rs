@@ -101,7 +101,7 @@ impl Isolator {
                 self.deps.clock.now_ms().max(journal.latest_ms),
             );
             match barred.entry {
-                Some(entry) if journal.append(fork, entry.clone(), None).await => *fork = barred.next,
+                Some(entry) if journal.append(entry.clone(), None, None).await => *fork = barred.next,
                 _ => return,
             }
         }

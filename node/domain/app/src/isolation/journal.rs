@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
 use parking_lot::Mutex;
-use quorate_core::isolation::{Effect, Fork, GuessedAt, IsolationId, JournalEntry, Premise, RecordIsolation, Start};
+use quorate_core::isolation::{Effect, GuessedAt, IsolationId, JournalEntry, Premise, RecordIsolation, Start};
 use quorate_core::{Command, NodeId, State, UserId, limits as core_limits};
 
 use super::bars::{self, Bars};
@@ -138,7 +138,7 @@ impl OpenJournal {
         let entries = journal.records.iter().filter_map(|(_, bytes)| entry_of(bytes));
         if stored.are_bars_lost {
             tracing::error!(
-                "the list of barred users is damaged; bar them again, or no isolation starts before the next quorum"
+                "the list of barred users is damaged; no isolation starts until you set or lift a bar"
             );
         }
         journal.bars = bars::read(stored.bars.as_deref(), entries);
@@ -200,9 +200,8 @@ impl OpenJournal {
         })
     }
 
-    /// Returns whether this entry of the fork is on disk.
-    pub async fn append(&mut self, fork: &Fork, entry: JournalEntry, command: Option<&Command>) -> bool {
-        let premise = fork.premise(&entry, command);
+    /// Returns whether this entry is on disk.
+    pub async fn append(&mut self, entry: JournalEntry, command: Option<&Command>, premise: Option<Premise>) -> bool {
         let command = command.map(Command::to_bytes);
         let record = Record {
             entry,
@@ -253,9 +252,11 @@ impl OpenJournal {
 
     pub async fn clear(&mut self) {
         let (bars, were_lost) = (std::mem::take(&mut self.bars), self.are_bars_lost);
+        let are_recovered = were_lost && self.entries() > 0;
         *self = Self::empty(self.disk.clone());
+        self.are_bars_lost = were_lost;
         // Their list may be missing or damaged, and the records are then their only copy.
-        if (bars.is_empty() && !were_lost) || self.set_bars(bars).await {
+        if (bars.is_empty() && !are_recovered) || self.set_bars(bars).await {
             self.write(|disk| disk.clear()).await;
         }
     }

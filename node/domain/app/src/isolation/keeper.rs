@@ -101,7 +101,7 @@ impl Isolator {
     /// For a journal without records. Returns whether the next isolation can use it.
     async fn make_journal_usable(&self) -> bool {
         let mut journal = self.journal.lock().await;
-        if journal.is_damaged || journal.is_removed || journal.are_bars_lost {
+        if journal.is_damaged || journal.is_removed {
             journal.clear().await;
         }
         !journal.is_damaged
@@ -152,7 +152,7 @@ impl Isolator {
         let mut fork = fork;
         for step in [begun].into_iter().chain(ended) {
             if let Some(entry) = step.entry
-                && journal.append(&fork, entry, None).await
+                && journal.append(entry, None, step.premise).await
             {
                 fork = step.next;
             }
@@ -258,7 +258,7 @@ impl Isolator {
             (!status.clock.in_time || is_behind, Stop::Clock),
             (!serves_any, Stop::Expired),
             (journal.is_damaged, Stop::JournalDamaged),
-            (journal.are_bars_lost && journal.entries() == 0, Stop::JournalDamaged),
+            (journal.are_bars_lost && journal.entries() == 0, Stop::BarsLost),
             (journal.bytes >= limits::JOURNAL_BYTES, Stop::JournalFull),
             (status.disk.short, Stop::DiskFull),
         ];

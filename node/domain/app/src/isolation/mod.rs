@@ -187,11 +187,11 @@ impl Isolator {
     async fn commit(
         &self,
         journal: &mut OpenJournal,
-        Prepared { next, outcome, entry }: Prepared,
+        Prepared { next, outcome, entry, premise }: Prepared,
         command: Option<&Command>,
     ) -> Result<Outcome, ProposeError> {
         let Some(entry) = entry else { return Ok(outcome) };
-        let is_durable = journal.append(&next, entry, command).await;
+        let is_durable = journal.append(entry, command, premise).await;
         if let Some(current) = &mut self.view.write().isolation {
             (current.entries, current.bytes) = (journal.entries(), journal.bytes);
             match is_durable {

@@ -44,6 +44,7 @@ pub enum Stop {
     Clock,
     JournalFull,
     JournalDamaged,
+    BarsLost,
     DiskFull,
 }
 
@@ -61,6 +62,7 @@ impl Stop {
             Stop::Clock => msg::isolation_clock_wrong(),
             Stop::JournalFull => msg::isolation_journal_full(),
             Stop::JournalDamaged => msg::isolation_journal_damaged(),
+            Stop::BarsLost => msg::isolation_bars_lost(),
             Stop::DiskFull => msg::isolation_disk_full(),
         }
     }

@@ -344,11 +344,11 @@ async fn root_bars_a_user_and_ends_the_isolation_also_across_a_restart() {
 async fn a_node_that_has_lost_its_bars_does_not_serve_until_root_sets_one() {
     let mut branch = Branch::new().await;
     branch.node.isolator.bar(branch.alice, 0).await.unwrap();
-    branch.cut_off().await;
     branch.disk.are_bars_lost.store(true, Ordering::Relaxed);
     branch.restart();
+    branch.cut_off().await;
     branch.wait(62).await;
-    assert_eq!(branch.node.isolator.why_not_started(), Some(Stop::JournalDamaged));
+    assert_eq!(branch.node.isolator.why_not_started(), Some(Stop::BarsLost));
     branch.node.isolator.bar(branch.alice, 0).await.unwrap();
     branch.wait(2).await;
     assert_eq!(branch.log_in().await, Decision::Reject(Reason::NotInIsolation));

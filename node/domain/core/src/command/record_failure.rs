@@ -395,6 +395,20 @@ impl Failure {
     }
 }
 
+impl Failure {
+    /// The directory knows better: the password that it once accepted is no longer valid.
+    pub(crate) fn voids_remembered_password(self) -> bool {
+        matches!(
+            self,
+            Self::DisabledInDirectory
+                | Self::ReplacedInDirectory
+                | Self::LockedInDirectory
+                | Self::ExpiredInDirectory
+                | Self::PasswordExpired
+        )
+    }
+}
+
 impl RecordFailure {
     /// See [`crate::Command::required_level`].
     pub(crate) fn required_level(&self) -> Level {
@@ -493,15 +507,7 @@ impl RecordFailure {
             {
                 Ok(reject(&self.judged, Reason::Locked, Vec::new()))
             }
-            // The directory knows better: the password that it once accepted is no longer valid.
-            (
-                failure @ (Failure::DisabledInDirectory
-                | Failure::ReplacedInDirectory
-                | Failure::LockedInDirectory
-                | Failure::ExpiredInDirectory
-                | Failure::PasswordExpired),
-                Some(user),
-            ) if user.remembered.is_some() => {
+            (failure, Some(user)) if failure.voids_remembered_password() && user.remembered.is_some() => {
                 let forgotten = Event::User(UserEvent::PasswordForgotten { user: user.id });
                 Ok(reject(&self.judged, failure.reason(), vec![forgotten]))
             }

@@ -18,7 +18,7 @@ use crate::{
     audit::IsolationAct,
     command::{Actor, Command, FederationStep, GrantStep},
     decide::{advance, decide},
-    event::evolve,
+    event::{Event, UserEvent, evolve},
     ids::{NodeId, Revision, Stamp, UserId},
     outcome::Outcome,
     state::State,
@@ -55,6 +55,8 @@ pub struct Prepared {
     pub outcome: Outcome,
     /// None if nothing has changed.
     pub entry: Option<JournalEntry>,
+    /// What has to be stored with the entry, for [`Fork::replay`].
+    pub premise: Option<Premise>,
 }
 
 impl Fork {
@@ -119,7 +121,7 @@ impl Fork {
         let revision = state.revision();
         let mut effects = unlock::counts_reset_by(&act);
         effects.push(Effect::Act(act));
-        self.prepared(state, Outcome::Done { revision }, now_ms, effects)
+        self.prepared(state, Outcome::Done { revision }, now_ms, effects, None)
     }
 
     /// Decides a command. None if it needs the cluster.
@@ -144,25 +146,20 @@ impl Fork {
         let newcomer = granted.filter(|user| self.base.user(user.id).is_none());
         let mut effects = Vec::from_iter(newcomer.map(|user| Effect::Newcomer(user.name.clone())));
         effects.extend(effects_of(&self.base, &events, records));
-        Some(self.prepared(state, outcome, now_ms, effects))
-    }
-
-    /// What has to be stored with an entry of this fork, for [`Self::replay`].
-    pub fn premise(&self, entry: &JournalEntry, command: Option<&Command>) -> Option<Premise> {
-        Premise::of(&self.base, entry, command)
+        Some(self.prepared(state, outcome, now_ms, effects, Some(command)))
     }
 
     /// Repeats an entry after a restart, or on a newer state than before. Returns whether the result is the same. If it
     /// is not, the codes that the command used and the guesses that it counted still hold.
     pub fn replay(&mut self, entry: &JournalEntry, command: Option<&Command>, premise: Option<&Premise>) -> bool {
-        let outdated = premise.filter(|premise| Some(*premise) != self.premise(entry, command).as_ref());
+        let outdated = premise.filter(|it| !it.holds(Premise::of(&self.base, &self.state, entry, command).as_ref()));
         if let Some(sync) = command.and_then(premise::synced_by) {
             self.renumbered
                 .extend(sync.user(&self.base).map(|known| (sync.id, known.id)));
         }
         let repeated = command.and_then(|command| match outdated {
             None => self.prepare(command, entry.at_ms),
-            Some(premise) => self.prepare(&premise.rebase(&self.base, command)?, entry.at_ms),
+            Some(premise) => self.prepare(&premise.remainder(&self.state, command)?, entry.at_ms),
         });
         let repeated = repeated.filter(|it| it.entry.as_ref().is_some_and(|it| it.effects == entry.effects));
         let is_same = repeated.is_some() || matches!(entry.effects.last(), Some(Effect::Act(_)));
@@ -185,8 +182,12 @@ impl Fork {
                         _ => merge(state, effect),
                     }
                 }
-                if outdated.is_some() {
-                    premise::restore_locks(state, &self.base, entry);
+                // A user whom the cluster has created since may have locks that root has never seen.
+                if let Some(user) = premise::unlocked_by(entry).filter(|it| outdated.is_some() || known(*it) != *it) {
+                    premise::restore_locks(state, &self.base, known(user));
+                }
+                if let Some(user) = command.and_then(premise::password_refused_by).map(known) {
+                    evolve(state, &Event::User(UserEvent::PasswordForgotten { user }));
                 }
                 state.take_unjournaled();
                 self.tally = self.tally.after(&entry.effects);
@@ -216,18 +217,28 @@ impl Fork {
             next: self.clone(),
             outcome,
             entry: None,
+            premise: None,
         }
     }
 
-    fn prepared(&self, state: State, outcome: Outcome, at_ms: u64, effects: Vec<Effect>) -> Prepared {
+    fn prepared(
+        &self,
+        state: State,
+        outcome: Outcome,
+        at_ms: u64,
+        effects: Vec<Effect>,
+        command: Option<&Command>,
+    ) -> Prepared {
         let tally = self.tally.after(&effects);
+        let entry = JournalEntry {
+            isolation: self.id,
+            seq: self.next_seq,
+            at_ms,
+            effects,
+        };
         Prepared {
-            entry: Some(JournalEntry {
-                isolation: self.id,
-                seq: self.next_seq,
-                at_ms,
-                effects,
-            }),
+            premise: Premise::of(&self.base, &self.state, &entry, command),
+            entry: Some(entry),
             next: Fork {
                 state: Arc::new(state),
                 base: self.base.clone(),

@@ -3,8 +3,6 @@
 //! A verdict names the revisions that it is based on, and is stale on a newer state. What a directory has said and
 //! root's unlock name none, and would overwrite a later disable or lock. So the node stores a premise with them.
 
-use std::collections::BTreeSet;
-
 use minicbor::{Decode, Encode};
 
 use super::{Effect, JournalEntry};
@@ -21,9 +19,9 @@ use crate::{
 /// What the replicated state said about the user whom an entry changes. It stays on the node.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub enum Premise {
-    /// What the cluster had read from the directory, unless the user was unknown.
+    /// The user's revision, unless the user was unknown, and what the fork had from the directory before this read.
     #[n(0)]
-    Account(#[n(0)] Option<Box<Origin>>),
+    Account(#[n(0)] Option<Revision>, #[n(1)] Option<Box<Origin>>),
     #[n(1)]
     Locks(
         #[n(0)] Guesses,
@@ -37,7 +35,7 @@ pub enum Premise {
 
 impl Premise {
     /// None for an entry that is checked anyway, or that only takes access away.
-    pub(super) fn of(base: &State, entry: &JournalEntry, command: Option<&Command>) -> Option<Self> {
+    pub(super) fn of(base: &State, fork: &State, entry: &JournalEntry, command: Option<&Command>) -> Option<Self> {
         match command {
             None => Some(Self::locks_of(base.user(unlocked_by(entry)?)?)),
             Some(Command::RememberPassword(remember)) => {
@@ -47,19 +45,28 @@ impl Premise {
             }
             Some(other) => {
                 let sync = synced_by(other).filter(|sync| sync.origin.active)?;
-                Some(Self::Account(sync.user(base).and_then(|user| user.origin.clone())))
+                let before = sync.user(fork).and_then(|user| user.origin.clone());
+                Some(Self::Account(sync.user(base).map(|user| user.revision), before))
             }
         }
     }
 
-    /// What is left of a command once this premise is outdated.
-    pub(super) fn rebase(&self, base: &State, command: &Command) -> Option<Command> {
+    /// Whether the replicated state still says the same. `present` is the premise that the entry would get now.
+    pub(super) fn holds(&self, present: Option<&Self>) -> bool {
+        match (self, present) {
+            (Self::Account(revision, _), Some(Self::Account(present, _))) => revision == present,
+            _ => Some(self) == present,
+        }
+    }
+
+    /// What is left of a command once this premise no longer holds.
+    pub(super) fn remainder(&self, fork: &State, command: &Command) -> Option<Command> {
         match (self, command) {
-            (_, Command::WithNotices(noticed)) => self.rebase(base, &noticed.command),
-            (Self::Account(former), Command::Administer(administer)) => {
-                let merged = merge_reads(base, former.as_deref(), synced_by(command)?)?;
+            (_, Command::WithNotices(noticed)) => self.remainder(fork, &noticed.command),
+            (Self::Account(_, Some(before)), Command::Administer(administer)) => {
+                let sync = revocations(fork, before, synced_by(command)?)?;
                 Some(Command::Administer(Administer {
-                    changes: vec![Change::SyncPerson(merged)],
+                    changes: vec![Change::SyncPerson(sync)],
                     ..*administer
                 }))
             }
@@ -77,30 +84,29 @@ impl Premise {
     }
 }
 
-/// The cluster and this node have both read a user since `former`, and no one knows which read is the later one. So
-/// the changes of both apply, and the cluster's where they conflict.
-fn merge_reads(base: &State, former: Option<&Origin>, sync: &SyncPerson) -> Option<SyncPerson> {
-    let user = sync.user(base)?;
+/// The cluster may have read the user too, and no one knows which read is the later one. So this keeps only what this
+/// node's read has removed or replaced, compared with `before`. The next read brings the rest.
+fn revocations(fork: &State, before: &Origin, sync: &SyncPerson) -> Option<SyncPerson> {
+    let user = sync.user(fork)?;
     let (theirs, ours) = (user.origin.as_deref()?, &sync.origin);
-    let groups = BTreeSet::from_iter(theirs.groups.iter().chain(&ours.groups));
-    let is_member = |group: &&Group| {
-        let is_added = former.is_some_and(|former| !former.groups.contains(group));
-        is_added || (theirs.groups.contains(group) && ours.groups.contains(group))
-    };
-    fn newer<'a, T: PartialEq>(former: Option<&T>, theirs: &'a T, ours: &'a T) -> &'a T {
-        if former == Some(theirs) { ours } else { theirs }
+    if (theirs.directory, &theirs.unique_id) != (ours.directory, &ours.unique_id) {
+        return None;
+    }
+    let is_removed = |group: &Group| before.groups.contains(group) && !ours.groups.contains(group);
+    fn replaced<T: PartialEq + Clone>(before: &T, theirs: &T, ours: &T) -> T {
+        if before == theirs { ours } else { theirs }.clone()
     }
     let origin = Origin {
-        groups: groups.into_iter().filter(is_member).cloned().collect(),
+        groups: theirs.groups.iter().filter(|it| !is_removed(it)).cloned().collect(),
         groups_known_until: [theirs, ours].iter().filter_map(|it| it.groups_known_until).min(),
         password: theirs.password.max(ours.password),
-        mail: newer(former.map(|it| &it.mail), &theirs.mail, &ours.mail).clone(),
-        mobile: newer(former.map(|it| &it.mobile), &theirs.mobile, &ours.mobile).clone(),
-        attributes: newer(former.map(|it| &it.attributes), &theirs.attributes, &ours.attributes).clone(),
+        mail: replaced(&before.mail, &theirs.mail, &ours.mail),
+        mobile: replaced(&before.mobile, &theirs.mobile, &ours.mobile),
+        attributes: replaced(&before.attributes, &theirs.attributes, &ours.attributes),
         ..theirs.clone()
     };
     let is_ours = |channel| origin.address(channel) == ours.address(channel);
-    let tokens = user.tokens.iter().filter_map(|id| base.token(*id));
+    let tokens = user.tokens.iter().filter_map(|id| fork.token(*id));
     let their_addresses = tokens.filter(|token| token.of_directory).filter_map(|token| {
         Some(SyncedAddress {
             channel: token.kind.channel().filter(|channel| !is_ours(*channel))?,
@@ -131,16 +137,25 @@ pub(super) fn synced_by(command: &Command) -> Option<&SyncPerson> {
     }
 }
 
-fn unlocked_by(entry: &JournalEntry) -> Option<UserId> {
+/// The user whose remembered password the directory has refused in this command.
+pub(super) fn password_refused_by(command: &Command) -> Option<UserId> {
+    match command {
+        Command::WithNotices(noticed) => password_refused_by(&noticed.command),
+        Command::RecordFailure(record) if record.failure.voids_remembered_password() => record.judged.user.map(|(user, _)| user),
+        _ => None,
+    }
+}
+
+pub(super) fn unlocked_by(entry: &JournalEntry) -> Option<UserId> {
     match entry.effects.last()? {
         Effect::Act(IsolationAct::Unlocked { user, .. }) => Some(*user),
         _ => None,
     }
 }
 
-/// Gives the user whom this entry has unlocked the locks and counts that the cluster has now.
-pub(super) fn restore_locks(state: &mut State, base: &State, entry: &JournalEntry) {
-    let Some(known) = unlocked_by(entry).and_then(|user| base.user(user)) else {
+/// Gives a user the locks and counts that the cluster has now.
+pub(super) fn restore_locks(state: &mut State, base: &State, user: UserId) {
+    let Some(known) = base.user(user) else {
         return;
     };
     state.with_user(known.id, |user| {

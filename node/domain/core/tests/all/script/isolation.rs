@@ -83,8 +83,7 @@ impl World {
             .entry
             .map(|it| minicbor::decode(&minicbor::to_vec(it).unwrap()).unwrap());
         if let Some(entry) = entry {
-            let premise = node.fork.premise(&entry, command);
-            node.journal.push((entry, command.cloned(), premise));
+            node.journal.push((entry, command.cloned(), prepared.premise));
         }
         node.fork = prepared.next;
         self.state = State::clone(node.fork.state());
