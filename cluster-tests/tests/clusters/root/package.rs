@@ -12,6 +12,7 @@ fn the_package_has_a_hardened_unit_manuals_and_licence_notices() -> Result<()> {
     let script = r#"
         dpkg-deb --extract "$("$0" --fast --program "$1" --out .)" .
         systemd-analyze security --offline=true --threshold=20 "$PWD/lib/systemd/system/quorate.service"
+        test -x ".$(sed -n 's/^ExecStart=\([^ ]*\).*/\1/p' lib/systemd/system/quorate-unseal.service)"
         usr/bin/quorate config check --config usr/share/doc/quorate/examples/quorate.toml
         zgrep -q 'quorate backup verify' usr/share/man/man1/quorate-backup.1.gz
         zgrep -q heartbeat_ms usr/share/man/man5/quorate.toml.5.gz
