@@ -225,6 +225,13 @@ impl Cluster {
         self.nodes.iter().any(|node| node.has_logged(words))
     }
 
+    /// Waits until one has. A node writes its log a moment after the event.
+    pub fn wait_for_log(&self, words: &str) -> Result<()> {
+        wait::until_true(&format!("a log to have {words:?}"), limits::READY, || {
+            Ok(self.has_logged(words))
+        })
+    }
+
     pub fn relay(&self) -> Result<&Relay> {
         self.ground.relay.as_ref().context("the cluster has no relay")
     }

@@ -11,6 +11,7 @@ mod join;
 pub mod journal;
 mod life;
 mod listeners;
+pub mod log_queue;
 mod merged;
 pub mod panics;
 mod ports;

@@ -10,6 +10,8 @@
 //! Requests may fail alone because they change replicated state only through the log. Threads are told apart by their
 //! names, and one that is not listed here is vital.
 
+use std::backtrace::Backtrace;
+use std::io::Write;
 use std::panic::{self, PanicHookInfo};
 use std::sync::LazyLock;
 use std::time::{Duration, Instant};
@@ -17,6 +19,8 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use prometheus::{IntCounter, Registry};
 use tokio::task::{Id, JoinSet};
+
+use super::log_queue;
 
 #[cfg(panic = "abort")]
 compile_error!("build with panic = \"unwind\", or a panic in one request ends the node");
@@ -37,12 +41,12 @@ static CONTAINED: LazyLock<IntCounter> = LazyLock::new(|| {
 
 /// From now on, a panic on a vital thread aborts the process, and any other is counted and logged.
 pub fn install_hook() {
-    let print = panic::take_hook();
     let reported = Mutex::new(None::<Instant>);
     panic::set_hook(Box::new(move |panic: &PanicHookInfo<'_>| {
         if !is_contained(std::thread::current().name()) {
             print(panic);
             tracing::error!("this node is stopping immediately because of an internal error; please report it");
+            log_queue::drain();
             std::process::abort();
         }
         CONTAINED.inc();
@@ -53,6 +57,17 @@ pub fn install_hook() {
             tracing::error!("an internal error ended a request or a background job; please report it");
         }
     }));
+}
+
+/// Through the queue of the log, because the standard hook would wait for the log's reader.
+fn print(panic: &PanicHookInfo<'_>) {
+    let thread = std::thread::current();
+    let text = format!(
+        "thread '{}' {panic}\n{}\n",
+        thread.name().unwrap_or("?"),
+        Backtrace::capture()
+    );
+    let _ = log_queue::Writer.write_all(text.as_bytes());
 }
 
 /// Registers the counter of contained panics.

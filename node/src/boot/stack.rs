@@ -169,5 +169,6 @@ fn halt(why: &HaltReason) {
         crate::cli::exit_at_once(BootError::Refused(newer.to_string()));
     }
     tracing::error!(%why, "this node is stopping immediately because it cannot apply a committed log entry");
+    super::log_queue::drain();
     std::process::abort();
 }

@@ -113,7 +113,8 @@ fn regions_come_from_the_operators_file_and_a_missing_one_lets_no_one_in() {
         )?;
         run(cluster, "geo-profile create most --deny US-CA")?;
         run(cluster, "portal create a --url https://a.test --geo-profile most")?;
-        ensure!(visit(cluster, "a.test", SWISS)? == 403 && cluster.nodes[0].has_logged("cannot read portals.geo_file"));
+        ensure!(visit(cluster, "a.test", SWISS)? == 403);
+        cluster.nodes[0].wait_for_log("cannot read portals.geo_file")?;
         for (region, expected) in [("NY", 200), ("CA", 403)] {
             fs::write(&file, everyone_in(region))?;
             wait::until(region, READY, || {

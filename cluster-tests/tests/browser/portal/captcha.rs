@@ -154,7 +154,7 @@ fn recaptcha(portal: &mut Portal) -> Result<()> {
         send(portal, "score", expected)?;
     }
     ensure!(service.recorded().len() == 7);
-    ensure!(portal.cluster.has_logged("Over free quota."));
+    portal.cluster.wait_for_log("Over free quota.")?;
     let guarded = portal.get("/sign-in")?;
     let policy = guarded.header("content-security-policy").context("no policy")?;
     ensure!(policy.contains("https://www.gstatic.cn/recaptcha/"), "{policy}");

@@ -96,10 +96,8 @@ fn whole(stage: &Stage, machines: &mut Cluster) -> Result<()> {
     ensure!(stage.get("/setup/ca.pem")?.body == fs::read_to_string(certificates.join("ca.pem"))?);
     let mut sum = std::process::Command::new("sha256sum");
     sum.arg(certificates.join("node.der"));
-    ensure!(
-        node.has_logged(&process::succeed(sum)?[..64]),
-        "the node has another certificate than the setup"
-    );
+    node.wait_for_log(&process::succeed(sum)?[..64])
+        .context("the node has another certificate than the setup")?;
     upload_certificate(stage, node)?;
     let page = stage.post(&format!("https://{name}/setup"), &[("code", &used)])?;
     page.body.must_have(["already used"])?;

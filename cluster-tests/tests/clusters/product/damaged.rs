@@ -52,7 +52,7 @@ fn a_damaged_node_that_may_not_replace_itself_exits_and_says_why() {
         let damage = Damage::to_the_log_of(&cluster.nodes[0])?;
         cluster.nodes[0].start()?;
         cluster.nodes[0].ended()?;
-        ensure!(cluster.nodes[0].has_logged("this node does not take part in the cluster. To replace the node,"));
+        cluster.nodes[0].wait_for_log("this node does not take part in the cluster. To replace the node,")?;
         damage.is_untouched()
     });
 }

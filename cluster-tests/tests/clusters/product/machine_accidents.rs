@@ -107,7 +107,7 @@ fn a_snapshot_does_not_replace_another_history() {
         for node in &cluster.nodes {
             node.wait_for_log("rule=\"node_conflict\" phase=\"begun\" subject=\"n3\"")?;
         }
-        ensure!(cluster.has_logged("sent no snapshot"), "the log was not purged");
+        cluster.wait_for_log("sent no snapshot")?;
         cluster.nodes[2].cli("user list")?.must_have(["later"])
     });
 }

@@ -35,5 +35,6 @@ pub mod resilience;
 mod restart_turn;
 mod single_use;
 pub mod specimen;
+mod stalled_log;
 mod statistics;
 mod witness;

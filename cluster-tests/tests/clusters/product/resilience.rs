@@ -44,7 +44,7 @@ fn a_node_can_be_killed_as_soon_as_it_has_left_and_the_last_one_stays() {
             let leaver = choose(cluster)?;
             cluster.nodes[leaver].exits_with(0, LEAVE, "has left the cluster")?;
             cluster.nodes[leaver].kill()?;
-            ensure!(cluster.nodes[leaver].has_logged("draining at an administrator's request"));
+            cluster.nodes[leaver].wait_for_log("draining at an administrator's request")?;
         }
         let last = cluster.leader()?;
         cluster.nodes[last].exits_with(3, LEAVE, "there is no other voter")?;

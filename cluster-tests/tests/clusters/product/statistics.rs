@@ -256,7 +256,8 @@ fn damage_is_counted_again(cluster: &mut Cluster, before: &[Value]) -> Result<()
         println!("{what}: counted again {} times", recounts(node)?);
     }
     let node = &cluster.nodes[0];
-    ensure!(recounts(node)? == 1.0 && node.has_logged("rebuilding them from the audit log"));
+    ensure!(recounts(node)? == 1.0);
+    node.wait_for_log("rebuilding them from the audit log")?;
     Ok(())
 }
 

@@ -127,7 +127,7 @@ fn the_operator_learns_which_protocol_came_and_what_to_set() {
             ensure!(advice.contains("set its authentication method to PAP"), "{record}");
         }
         let log = "the device used CHAP; set its authentication method to PAP";
-        ensure!(cluster.nodes[0].has_logged(log), "nothing in the log");
+        cluster.nodes[0].wait_for_log(log)?;
         let listed = cluster.nodes[0].try_quorate(&["audit", "list"])?;
         let notes = String::from_utf8_lossy(&listed.stderr).into_owned();
         notes.must_have(["logins through gateway were rejected with ms_chap_used: set its"])?;

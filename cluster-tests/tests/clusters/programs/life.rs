@@ -44,7 +44,8 @@ fn sighup_applies_all_that_it_can_or_nothing_and_names_the_rest() {
         for broken in [format!("{louder}\nnot = [valid"), louder.replace("/secret", "/missing")] {
             ensure!(reload(&broken)?.contains("nothing changed"));
         }
-        ensure!(node.has_logged("invalid TOML") && node.has_logged("/missing"));
+        node.wait_for_log("invalid TOML")?;
+        node.wait_for_log("/missing")?;
         lockouts(cluster, &receiver, 1)?;
         ensure!(!node.has_logged("lockouts"), "a warning was logged at the level error");
 
@@ -52,7 +53,7 @@ fn sighup_applies_all_that_it_can_or_nothing_and_names_the_rest() {
         ensure!(said == "STATUS=Reloaded; restart to apply node.site", "{said}");
         arrives("second-user")?;
         node.quorate(&["drain", "--undo"])?;
-        ensure!(node.has_logged("ending the drain"), "warnings are logged again");
+        node.wait_for_log("ending the drain")?;
 
         ensure!(node.metric("quorate_syslog_connected")? == 1.0);
         ensure!(reload(&node.config())? == "STATUS=Reloaded" && node.metric("quorate_syslog_connected")? == 0.0);

@@ -47,7 +47,7 @@ fn says_down(node: &Node) -> Result<()> {
     wait::until_ok("the metric and the alert", limits::READY, || {
         let since_s = node.metric("quorate_member_down_since_timestamp_seconds")?;
         ensure!((since_s - since_ms as f64 / 1e3).abs() < 2.0 && node.metric("quorate_raft_voters_up")? == 2.0);
-        ensure!(node.has_logged("the node n3 has been down since 20"));
+        node.wait_for_log("the node n3 has been down since 20")?;
         Ok(())
     })
 }
@@ -63,7 +63,7 @@ fn the_last_but_one_stops_only_when_it_is_not_needed(cluster: &mut Cluster) -> R
     let other = cluster.nodes[1 - leader].name.clone();
     cluster.nodes[leader].quorate(&["remove", &other, "--yes"])?;
     cluster.nodes[1 - leader].ended()?;
-    ensure!(cluster.nodes[1 - leader].has_logged(REMOVED));
+    cluster.nodes[1 - leader].wait_for_log(REMOVED)?;
     cluster.nodes[leader].ready()
 }
 

@@ -192,6 +192,7 @@ impl Node {
         let statistics = jobs.iter().find(|(job, _)| *job == Job::Statistics);
         let statistics = statistics.map(|(_, task)| task.id());
         panics::register(&metrics.registry)?;
+        super::log_queue::register(&metrics.registry)?;
         former::register(&metrics.registry, stack.former.clone())?;
         let reporting = report(config, &parts, &stack)?;
         let process = process(&tls, &parts, &stack, &reporting, jobs, restart.clone());

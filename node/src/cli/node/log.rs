@@ -2,6 +2,7 @@
 
 use tracing_subscriber::{Registry, filter::Targets, layer::SubscriberExt, reload, util::SubscriberInitExt};
 
+use crate::boot::log_queue;
 use crate::config::LogLevel;
 
 /// The target of lines that answer an operator's signal. They are written at every level.
@@ -14,7 +15,7 @@ impl Log {
         let (filter, handle) = reload::Layer::new(filter(level));
         let colours = std::io::IsTerminal::is_terminal(&std::io::stderr());
         let lines = tracing_subscriber::fmt::layer()
-            .with_writer(std::io::stderr)
+            .with_writer(|| log_queue::Writer)
             .with_ansi(colours);
         // Only a test calls this twice in one process; the first call stays in effect.
         let _ = tracing_subscriber::registry().with(filter).with(lines).try_init();

@@ -32,6 +32,7 @@ fn prepare_new_node(context: &Context) -> Done<(Config, String)> {
 /// Reports the error and ends the process, from any thread and without a clean stop.
 pub fn exit_at_once(error: BootError) -> ! {
     let failure = Failure::from(error);
+    crate::boot::log_queue::drain();
     failure.report();
     std::process::exit(failure.exit as i32)
 }

@@ -59,6 +59,7 @@ impl Run {
         let restarter = Restarter::new(context);
         let result = runtime.block_on(serve(config, log, &restarter));
         runtime.shutdown_timeout(RUNTIME_SHUTDOWN_TIMEOUT);
+        boot::log_queue::drain();
         result.and_then(|()| restarter.finish())
     }
 }
