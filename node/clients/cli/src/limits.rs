@@ -28,6 +28,9 @@ pub const PHONE_PAUSE: Duration = Duration::from_millis(500);
 /// The longest secret that is read from a file or from standard input, in bytes. Longer ones are refused.
 pub const KEY_FILE_BYTES: usize = 4_096;
 
+/// The longest file with settings, certificates or the text of a message: more than the API accepts for any of them.
+pub const TEXT_FILE_BYTES: usize = 4 * 1024 * 1024;
+
 /// Pause between two pictures of `status --watch`. Each costs every node one report.
 pub const WATCH_PAUSE: Duration = Duration::from_secs(1);
 

@@ -114,13 +114,16 @@ pub fn bytes_from(file: &Path, most: usize) -> Done<Zeroizing<Vec<u8>>> {
 /// The content of a file; `-` reads standard input.
 ///
 /// # Errors
-/// It cannot be read, or is not UTF-8.
+/// It cannot be read, is too long, or is not UTF-8.
 pub fn text_from(file: &Path) -> Done<String> {
-    let text = match file == Path::new("-") {
-        true => std::io::read_to_string(std::io::stdin()),
-        false => std::fs::read_to_string(file),
+    let (most, unreadable) = (limits::TEXT_FILE_BYTES, format!("cannot read {}", file.display()));
+    let bytes = match file == Path::new("-") {
+        true => {
+            (bytes_of(std::io::stdin(), most, most).or_fail(&unreadable)?).ok_or_else(|| too_long("the input", most))?
+        }
+        false => bytes_from(file, most)?,
     };
-    text.or_fail(format!("cannot read {}", file.display()))
+    Ok(str::from_utf8(&bytes).or_fail(unreadable)?.to_owned())
 }
 
 /// Reads metadata or a key set, in the encodings that editors on Windows save too.

@@ -132,7 +132,8 @@ impl Named {
             && !current.is_due(now_s);
         // A node without the application key goes on with its own certificate.
         let should_last = was_renewed && self.issued.is_none() && self.administrator.cluster.ca_key().is_ok();
-        if (will_do && !should_last) || *cluster.ca_cert != *who.ca_der {
+        let is_witness = state.nodes().any(|node| node.id.0 == who.node_id && node.witness);
+        if (will_do && !should_last) || *cluster.ca_cert != *who.ca_der || is_witness {
             return Ok(None);
         }
         let authority = ClusterCa::load(cluster.id, &cluster.ca_cert, &self.administrator.cluster.ca_key()?)?;
