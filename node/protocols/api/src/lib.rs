@@ -200,7 +200,10 @@ pub use tokens::{
 pub use upgrade::{EndRestartTurn, FinalizeQuery, NodeRelease, RestartTurn, StricterRule, UpgradeStatus};
 pub use upstreams::{Upstream, UpstreamSettings};
 pub use users::{ChangeOwnPassword, ChangeUser, CreateUser, SetPassword, SetPin, User, UserQuery};
-pub use vitals::{CertificateExpiry, NodeTolerance, NodeVitals, RecentFailure, Resilience, Tolerance, Vitals};
+pub use vitals::{
+    ActiveAlert, CertificateExpiry, FailingServer, NodeTolerance, NodeVitals, RecentFailure, Resilience, Tolerance,
+    Vitals,
+};
 pub use weakest::{WEAKENED_HEADER, WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing, WaysIn, WaysInQuery};
 
 /// Passes the endpoints of every kind of configured object to `visitor`.

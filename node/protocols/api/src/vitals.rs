@@ -85,6 +85,37 @@ pub struct NodeVitals {
     /// Its hash over as many audit records as the responding node has, in hexadecimal. Absent if it has fewer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub audit_head: Option<String>,
+    /// The outside servers whose last request from this node has failed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub failing_servers: Vec<FailingServer>,
+    /// The alerts of this node that are not over.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub alerts: Vec<ActiveAlert>,
+}
+
+/// An outside server that fails.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct FailingServer {
+    /// `directory`, `upstream`, `gateway`, `syslog_server` or `alert_receiver`.
+    pub kind: String,
+    pub name: String,
+    /// Which server of a directory or an upstream it is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub server: Option<String>,
+    pub problem: String,
+    /// Whether it belongs to a directory or an upstream of which no server is known to work.
+    pub stops_logins: bool,
+}
+
+/// An alert that is not over.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct ActiveAlert {
+    /// Such as `directory_down`.
+    pub rule: String,
+    /// In milliseconds since 1970.
+    pub since_ms: u64,
 }
 
 /// When a certificate expires.

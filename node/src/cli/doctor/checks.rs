@@ -13,6 +13,7 @@ pub const ADMINS: Check = Check(
     "admins",
     Help::at("docs/guide/operate/roles.md#protect-admins-from-each-other"),
 );
+pub const ALERTS: Check = Check("alerts", Help::at("docs/guide/operate/alerts.md"));
 pub const APPLICATION_KEY: Check = Check(
     "application key",
     Help::at("docs/guide/operate/keys.md#where-a-node-keeps-it"),
@@ -70,6 +71,10 @@ pub const RADIUS_PORT: Check = Check("RADIUS port", Help::at("docs/guide/operate
 pub const RESILIENCE: Check = Check(
     "resilience",
     Help::at("docs/guide/operate/cluster.md#how-many-failures-the-cluster-survives"),
+);
+pub const SERVICES: Check = Check(
+    "services",
+    Help::at("docs/guide/operate/monitoring.md#outside-services"),
 );
 pub const SETTINGS: Check = Check(
     "settings",

@@ -13,6 +13,7 @@ mod network;
 mod other_node;
 mod plain_keys;
 mod progress;
+mod services;
 mod settings;
 mod tls_profiles;
 mod weakest;
@@ -77,6 +78,7 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
             }
             if let Some(view) = &view {
                 findings.extend(isolation::check(&api, &view.status).await);
+                findings.extend(services::check(view));
             }
             buffer_bytes = receive_buffer_bytes(&api).await;
             findings.extend(settings::check(&api).await);
