@@ -303,7 +303,7 @@ fn read_chunk(file: &mut std::fs::File) -> std::io::Result<Bytes> {
 /// # Errors
 /// A description, when the name has no address.
 pub async fn resolve(host_port: &str) -> Result<Vec<SocketAddr>, String> {
-    let found = quorate_sockets::resolve(host_port).await;
+    let found = quorate_sockets::resolve_with_port(host_port).await;
     found.map_err(|error| format!("{host_port}: {error}"))
 }
 

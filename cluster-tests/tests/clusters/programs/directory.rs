@@ -50,6 +50,34 @@ fn directory_users_log_in_through_every_node_and_after_a_controller_has_died() {
 }
 
 #[test]
+fn doctor_names_a_refused_service_account_and_a_test_ends_the_pause_on_every_node() {
+    with_cluster(2, |cluster| {
+        let (authority, slapd) = controller()?;
+        let set_password = |password: &str| {
+            slapd.modify(&format!(
+                "dn: {SERVICE}\nchangetype: modify\nreplace: userPassword\nuserPassword: {password}\n\
+                 -\nreplace: pwdReset\npwdReset: FALSE\n"
+            ))
+        };
+        set_password("another-Passw0rd")?;
+        create(&cluster.api()?, "office", "example.org", &authority, &[&slapd])?;
+        cluster.converged()?;
+        let follower = cluster.follower()?;
+        let (tester, other) = (&cluster.nodes[1 - follower], &cluster.nodes[follower]);
+        ensure!(other.cli("directory sync office").is_err());
+        let doctor: Vec<Value> = serde_json::from_slice(&other.try_quorate(&["doctor", "--json"])?.stdout)?;
+        let finding = doctor.iter().find(|it| it["check"] == "services").context("no check")?;
+        ensure!(finding["ok"] == false, "{finding}");
+        (finding.to_string()).must_have(["directory office", "cannot log in", "the next attempt is in 1 min"])?;
+
+        set_password(SERVICE_PASSWORD)?;
+        ensure!(other.cli("directory sync office").is_err(), "there is no pause");
+        tester.cli("directory test office")?;
+        no_challenge(cluster, follower, "p1@example.org", PASSWORD)
+    });
+}
+
+#[test]
 fn the_manager_of_the_directory_approves_while_a_device_without_challenges_waits() {
     with_cluster(3, |cluster| {
         let (authority, slapd) = controller()?;

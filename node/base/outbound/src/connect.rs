@@ -1,4 +1,4 @@
-//! From a host name to a TCP connection.
+//! From a host's addresses to a TCP connection.
 
 use std::{fmt, io, net::SocketAddr, time::Duration};
 
@@ -42,14 +42,6 @@ impl fmt::Display for ConnectError {
         }
         Ok(())
     }
-}
-
-/// The first few addresses of a host, which is a name or an address without brackets. Never empty.
-///
-/// # Errors
-/// The resolver's, or that the name has no address. The resolver may take a minute; the caller limits it.
-pub async fn resolve(host: &str, port: u16) -> io::Result<Vec<SocketAddr>> {
-    quorate_sockets::resolve((host, port)).await
 }
 
 /// Connects to the first address that accepts. One that does not answer delays the next only briefly.
@@ -111,18 +103,5 @@ mod tests {
             format!("{closed}: Connection refused; {closed}: Connection refused")
         );
         assert_eq!(error.into_last().kind(), io::ErrorKind::ConnectionRefused);
-    }
-
-    #[tokio::test]
-    async fn names_and_addresses_are_resolved() {
-        assert_eq!(resolve("::1", 389).await.unwrap(), ["[::1]:389".parse().unwrap()]);
-        // The system's resolver knows this name even without /etc/hosts.
-        let found = resolve("127.1", 389).await.unwrap();
-        assert!(
-            found
-                .iter()
-                .all(|address| address.ip().is_loopback() && address.port() == 389)
-        );
-        assert!(resolve("nobody.invalid", 389).await.is_err());
     }
 }

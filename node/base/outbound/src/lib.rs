@@ -33,9 +33,10 @@ use tokio::io::{AsyncRead, AsyncWrite};
 
 pub use certificate::{CertificateRefused, Leaf};
 pub use client::{BoxError, HttpsClient, reach};
-pub use connect::{ConnectError, ConnectTimeout, connect, plain, resolve};
+pub use connect::{ConnectError, ConnectTimeout, connect, plain};
 pub use content::Content;
 pub use host::{ServerUrl, authority, host_and_port};
+pub use quorate_sockets::{KeptName, resolve};
 pub use tls::{ACME_PROTOCOL, CertificateRequest, ENDORSEMENTS_PROTOCOL, Identity, Tls, TlsError, is_server_name};
 pub use trust::{Authorities, NoSystemAuthorities, Trust, Unusable, read_pem};
 

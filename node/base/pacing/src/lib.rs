@@ -1,6 +1,8 @@
-//! How long to wait: [`Backoff`] for retries, and [`Bucket`] and [`Buckets`] for rate limits.
+//! How long to wait: [`Backoff`] for retries, [`Bucket`] and [`Buckets`] for rate limits, and [`Health`] for outside
+//! servers.
 //!
-//! The crate is pure: time and random numbers are arguments. Each caller keeps its numbers in its own `limits` module.
+//! The crate is pure: time and random numbers are arguments. For retries and rate limits, each caller keeps its numbers
+//! in its own `limits` module.
 
 #![forbid(unsafe_code)]
 #![warn(missing_docs)]
@@ -8,8 +10,10 @@
 mod backoff;
 mod bucket;
 mod buckets;
+mod health;
 mod limits;
 
 pub use backoff::{Backoff, jittered};
 pub use bucket::{Bucket, Rate};
 pub use buckets::Buckets;
+pub use health::{Fault, Health, Outage};

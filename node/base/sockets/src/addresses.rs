@@ -1,29 +1,15 @@
-//! Finds the addresses of a name, and connects to the first one that answers (Happy Eyeballs, RFC 8305).
+//! Orders the addresses of a name, and connects to the first one that answers (Happy Eyeballs, RFC 8305).
 
-use std::io;
 use std::net::SocketAddr;
 use std::time::Duration;
 
 use futures_util::stream::{FuturesUnordered, StreamExt};
-use tokio::net::{ToSocketAddrs, lookup_host};
 use tokio::time::sleep;
 
 use crate::limits::{ADDRESSES, HEAD_START};
 
-/// The first few addresses of a host, in the order in which to try them. Never empty.
-///
-/// # Errors
-/// The resolver's, or that the name has no address. The resolver may take a minute; the caller limits it.
-pub async fn resolve(host: impl ToSocketAddrs) -> io::Result<Vec<SocketAddr>> {
-    let found = alternating(lookup_host(host).await?);
-    match found.is_empty() {
-        true => Err(io::Error::new(io::ErrorKind::NotFound, "the name has no address")),
-        false => Ok(found),
-    }
-}
-
 /// The families take turns, so that many addresses of a broken one neither delay nor displace the other.
-fn alternating(addresses: impl Iterator<Item = SocketAddr>) -> Vec<SocketAddr> {
+pub(crate) fn alternating(addresses: impl Iterator<Item = SocketAddr>) -> Vec<SocketAddr> {
     let mut counts = [0; 2];
     let mut ranked = Vec::from_iter(addresses.map(|address| {
         let count = &mut counts[usize::from(address.is_ipv4())];

@@ -10,11 +10,15 @@ use quorate_app::nodes::Connection;
 use quorate_app::{Administrator, DirectoryStatus, GatewayStanding};
 use quorate_core::{Directory, DirectoryId, Gateway, GatewayId};
 use quorate_message::{Message, msg};
+use quorate_outbound::{KeptName, host_and_port};
 
 use crate::metrics::Scrape;
 
 /// Short enough for someone who has repaired a server and is watching the console.
 const RECHECK_INTERVAL: Duration = Duration::from_secs(15);
+
+/// How soon a server that was just configured is resolved.
+const NAMES_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Observes the services outside the cluster that it depends on.
 #[derive(Clone)]
@@ -52,6 +56,20 @@ impl ExternalServices {
             }
             let all = Vec::from_iter(self.administrator.state().gateways().cloned());
             gateways.recheck(&all).await;
+        }
+    }
+
+    /// Keeps the names of gateways and upstreams resolved before a login needs them. The adapters of directories and
+    /// webhooks exist from the start, and keep their own.
+    pub(crate) async fn keep_names(self, gateways: Arc<Gateways>) {
+        let mut _kept = Vec::new();
+        loop {
+            let state = self.administrator.state();
+            gateways.prepare(&Vec::from_iter(state.gateways().cloned()));
+            let servers = state.upstreams().filter(|it| it.enabled).flat_map(|it| &it.servers);
+            _kept = Vec::from_iter(servers.filter_map(|server| Some(KeptName::new(host_and_port(server)?.0))));
+            drop(state);
+            tokio::time::sleep(NAMES_INTERVAL).await;
         }
     }
 

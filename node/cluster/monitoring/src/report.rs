@@ -114,6 +114,13 @@ impl Host for Process {
         self.authenticator.observations(users)
     }
 
+    fn end_pauses(&self, directory: quorate_core::DirectoryId) {
+        let administrator = &self.outside.administrator;
+        if let Some(directory) = administrator.state().directory(directory) {
+            administrator.directories.end_pauses(directory);
+        }
+    }
+
     fn alert_sender(&self) -> Option<&dyn AlertSender> {
         Some(&self.sinks)
     }

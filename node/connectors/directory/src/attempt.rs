@@ -61,6 +61,7 @@ pub(crate) struct Attempt {
     endpoint: Arc<Endpoint>,
     shared: Arc<Shared>,
     referred: Arc<ReferredServers>,
+    began: Instant,
     until: Instant,
     /// Whether a kept connection was used.
     reused: Arc<AtomicBool>,
@@ -111,24 +112,27 @@ impl Endpoints {
     ) -> Result<T, Unavailable> {
         let _slot = self.bulkhead.enter(deadline).await?;
         let mut failures = Vec::new();
-        for (index, endpoint) in self.all.iter().enumerate() {
+        let mut order = Vec::from_iter(self.all.iter().enumerate());
+        order.sort_by_cached_key(|(_, endpoint)| endpoint.slowness());
+        for (place, &(index, endpoint)) in order.iter().enumerate() {
             let now = Instant::now();
             let Some(_permit) = endpoint.try_permit(now, self.is_alone()) else {
                 failures.extend(endpoint.reason().map(|reason| (endpoint.at.to_string(), reason)));
                 continue;
             };
-            let share = deadline.saturating_duration_since(now) / self.left(index);
+            let others = order[place + 1..].iter().filter(|(_, other)| other.is_well());
+            let share = deadline.saturating_duration_since(now) / u32::try_from(1 + others.count()).unwrap_or(u32::MAX);
             if share < SHARE_MIN {
                 break;
             }
             let failure = match self.attempt(endpoint, now + share).run(&work).await {
                 Ok(done) => {
-                    self.answered(index, endpoint);
+                    self.answered(index, endpoint, now);
                     return Ok(done);
                 }
                 Err(failure) => failure,
             };
-            self.note(index, endpoint, &failure);
+            self.note(index, endpoint, &failure, now);
             if !failure.next_may_help() {
                 return Err(Unavailable::Refused(endpoint.at.to_string(), failure));
             }
@@ -162,20 +166,24 @@ impl Endpoints {
         Err(Unavailable::Controllers(failures))
     }
 
-    /// Runs `log_in` on the failed controllers that no operation has tried since their pause ended.
+    /// Runs `log_in` on the slow controllers, and on the failed ones whose pause has ended.
     pub(crate) async fn recheck<'a>(&self, kind: Kind, log_in: impl Fn(Attempt) -> Work<'a, ()>) {
         let mut all = Vec::from_iter(self.all.iter().enumerate());
         // A controller that always rejects the account must not take every turn.
         all.sort_by_cached_key(|(_, endpoint)| endpoint.login_pause_end());
         for (index, endpoint) in all {
-            let is_due = !endpoint.is_well() && endpoint.try_permit(Instant::now(), false).is_some();
+            let (now, is_avoided) = (Instant::now(), !endpoint.is_well() || endpoint.slowness().is_some());
+            let is_due = is_avoided && endpoint.try_permit(now, false).is_some();
             if !is_due || self.risks_lockout(kind) {
                 continue;
             }
-            let until = Instant::now() + self.shared.timeouts.operation;
-            match self.attempt(endpoint, until).run(&log_in).await {
-                Ok(()) => self.recovered(endpoint),
-                Err(failure) if failure.is_rejected_account() => self.note(index, endpoint, &failure),
+            match self
+                .attempt(endpoint, now + self.shared.timeouts.operation)
+                .run(&log_in)
+                .await
+            {
+                Ok(()) => self.recovered(endpoint, now),
+                Err(failure) if failure.is_rejected_account() => self.note(index, endpoint, &failure, now),
                 Err(_) => {}
             }
         }
@@ -186,6 +194,15 @@ impl Endpoints {
                 let _ = attempt.run_as_referred(&log_in).await;
             }
         }
+    }
+
+    /// Lets the next operation or recheck try every controller, because a test has found that the account works.
+    pub(crate) fn end_pauses(&self) {
+        self.is_account_repaired.store(true, Ordering::Relaxed);
+        self.all
+            .iter()
+            .chain(&self.referred.all())
+            .for_each(|it| it.end_pause());
     }
 
     /// Whether another login could help to lock a rejected account. Controllers add up their failed logins. Active
@@ -202,6 +219,7 @@ impl Endpoints {
             endpoint: Arc::clone(endpoint),
             shared: Arc::clone(&self.shared),
             referred: Arc::clone(&self.referred),
+            began: Instant::now(),
             until,
             reused: Arc::default(),
         }
@@ -244,35 +262,29 @@ impl Endpoints {
         all.iter().map(|endpoint| endpoint.status(true, true, now)).collect()
     }
 
-    /// How many controllers may still be tried, including this one.
-    fn left(&self, index: usize) -> u32 {
-        let others = self.all.iter().skip(index + 1).filter(|endpoint| endpoint.is_well());
-        u32::try_from(1 + others.count()).unwrap_or(u32::MAX)
-    }
-
     /// Whether no controller is known to be healthy.
     fn is_alone(&self) -> bool {
         !self.all.iter().any(|endpoint| endpoint.is_well())
     }
 
-    fn recovered(&self, endpoint: &Endpoint) {
+    fn recovered(&self, endpoint: &Endpoint, began: Instant) {
         if endpoint.login_pause_end().is_some() {
             self.is_account_repaired.store(true, Ordering::Relaxed);
         }
-        if endpoint.succeeded() {
+        if endpoint.succeeded(began) {
             tracing::info!(directory = self.name, controller = %endpoint.at, "the controller has recovered");
         }
     }
 
-    fn answered(&self, index: usize, endpoint: &Endpoint) {
-        self.recovered(endpoint);
+    fn answered(&self, index: usize, endpoint: &Endpoint, began: Instant) {
+        self.recovered(endpoint, began);
         let before = self.active.swap(index, Ordering::Relaxed);
         if before != index {
             tracing::info!(directory = self.name, controller = %endpoint.at, "this controller is now in use");
         }
     }
 
-    fn note(&self, index: usize, endpoint: &Endpoint, failure: &Failure) {
+    fn note(&self, index: usize, endpoint: &Endpoint, failure: &Failure, began: Instant) {
         if !failure.blames_controller() {
             return;
         }
@@ -283,7 +295,7 @@ impl Endpoints {
         let _ = self
             .active
             .compare_exchange(index, usize::MAX, Ordering::Relaxed, Ordering::Relaxed);
-        if endpoint.failed(failure.clone(), Instant::now()) {
+        if endpoint.failed(failure.clone(), began) {
             tracing::warn!(directory = self.name, controller = %endpoint.at, %failure, "the controller is down");
         }
     }
@@ -319,14 +331,15 @@ impl Attempt {
     async fn run_as_referred<'a, T>(&self, work: &impl Fn(Attempt) -> Work<'a, T>) -> Result<T, Failure> {
         let (endpoint, server) = (&self.endpoint, &self.endpoint.at);
         // No other server can stand in for it, so it is soon tried again.
-        let permit = endpoint.try_permit(Instant::now(), true);
+        let began = Instant::now();
+        let permit = endpoint.try_permit(began, true);
         if let Some(reason) = endpoint.reason().filter(|_| permit.is_none()) {
             return Err(reason);
         }
         let done = self.run(work).await;
         match &done {
-            Ok(_) if endpoint.succeeded() => tracing::info!(%server, "a server named in a referral has recovered"),
-            Err(failure) if failure.blames_controller() && endpoint.failed(failure.clone(), Instant::now()) => {
+            Ok(_) if endpoint.succeeded(began) => tracing::info!(%server, "a server named in a referral has recovered"),
+            Err(failure) if failure.blames_controller() && endpoint.failed(failure.clone(), began) => {
                 tracing::warn!(%server, %failure, "a server named in a referral is down");
             }
             Ok(_) | Err(_) => {}
@@ -372,7 +385,7 @@ impl Attempt {
     /// A TCP connection to another port of the controller.
     pub(crate) async fn connect_to_port(&self, port: u16) -> Result<TcpStream, Failure> {
         let until = self.connect_deadline();
-        let addresses = self.endpoint.resolver.addresses(until).await?;
+        let addresses = transport::resolve(&self.endpoint.at, until).await?;
         let addresses = Vec::from_iter(addresses.iter().map(|address| SocketAddr::new(address.ip(), port)));
         transport::connect(&addresses, until).await
     }
@@ -416,14 +429,15 @@ impl Attempt {
 
     /// A new connection on which the caller speaks LDAP by itself.
     pub(crate) async fn stream(&self) -> Result<BoxStream, Failure> {
-        let Endpoint { at, resolver, .. } = &*self.endpoint;
-        let opened = transport::open(at, resolver, &self.shared.tls, self.connect_deadline()).await?;
+        let opened = transport::open(&self.endpoint.at, &self.shared.tls, self.connect_deadline()).await?;
         Ok(opened.stream)
     }
 
     /// Logs the service account in.
     pub(crate) async fn log_in(&self, connection: &mut Connection) -> Result<(), Failure> {
-        log_in(connection, &self.shared.account, self.soon()).await.map(drop)
+        let until = self.soon();
+        let login = async { log_in(connection, &self.shared.account, until).await.map(drop) };
+        self.endpoint.log_in(self.began, login).await
     }
 }
 

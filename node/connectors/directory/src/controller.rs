@@ -1,7 +1,7 @@
 //! One controller of a directory: its health, with the time and reason of a failure, and its idle connections.
 //!
-//! After a failure the controller is skipped for a while, twice as long after each further one. Then a single operation
-//! probes it, and all others continue to skip it until the result is known.
+//! After a failure the controller is skipped for a while ([`quorate_pacing::Health`]). Then a single operation probes
+//! it, and all others continue to skip it until the result is known.
 
 use std::{
     ops::{Deref, DerefMut},
@@ -10,23 +10,23 @@ use std::{
 };
 
 use parking_lot::Mutex;
-use quorate_pacing::Backoff;
+use quorate_outbound::KeptName;
+use quorate_pacing::Fault;
 use tokio::time::Instant;
 
 use crate::{
     connection::Connection,
     failure::Failure,
-    limits::{
-        BACKOFF_ALONE_MAX, BACKOFF_CREDENTIALS, BACKOFF_CREDENTIALS_MAX, BACKOFF_FIRST, BACKOFF_MAX,
-        IDLE_CONNECTIONS_MAX, LOGIN_RECHECK_MAX, LOGIN_RECHECK_MIN,
-    },
+    limits::{ACCOUNT_PROVEN, IDLE_CONNECTIONS_MAX, LOGIN_RECHECK},
     settings::Controller,
-    transport::Resolver,
+    transport::bare_host,
 };
 
 pub(crate) struct Endpoint {
     pub(crate) at: Controller,
-    pub(crate) resolver: Arc<Resolver>,
+    _name: KeptName,
+    /// The last login of the service account. It is locked by a login that may fail.
+    last_login: tokio::sync::Mutex<Option<(Instant, Result<(), Failure>)>>,
     state: Mutex<HealthState>,
     /// Indexed by [`Purpose`].
     idle: Mutex<[Vec<Connection>; 2]>,
@@ -43,17 +43,7 @@ pub(crate) enum Purpose {
 
 #[derive(Default)]
 struct HealthState {
-    was_tried: bool,
-    down: Option<Down>,
-}
-
-struct Down {
-    reason: Failure,
-    since: Instant,
-    last: Instant,
-    failures: u32,
-    /// The failures in which it refused the service account. Only these can lock the account.
-    refusals: u32,
+    health: quorate_pacing::Health<Failure>,
     /// An operation is checking whether it is healthy again.
     is_probed: bool,
 }
@@ -65,6 +55,8 @@ pub enum Health {
     Untried,
     /// It answered the last time it was asked.
     Up,
+    /// It answers, but takes this long, so faster controllers are preferred.
+    Slow(Duration),
     /// It failed.
     Down {
         /// The latest failure.
@@ -75,6 +67,8 @@ pub enum Health {
         failures: u32,
         /// When the next operation may try it again, at the latest.
         again_in: Duration,
+        /// Whether it has refused the service account, which makes that pause long.
+        is_account_refused: bool,
     },
 }
 
@@ -99,10 +93,10 @@ pub(crate) struct TryPermit<'a> {
 
 impl Endpoint {
     pub(crate) fn new(at: Controller) -> Self {
-        let resolver = Arc::new(Resolver::new(&at.host, at.port));
         Self {
+            _name: KeptName::new(bare_host(&at)),
             at,
-            resolver,
+            last_login: tokio::sync::Mutex::default(),
             state: Mutex::default(),
             idle: Mutex::default(),
         }
@@ -111,14 +105,12 @@ impl Endpoint {
     /// Permission to try it now. `alone`: no controller is known to be healthy.
     pub(crate) fn try_permit(&self, now: Instant, alone: bool) -> Option<TryPermit<'_>> {
         let mut state = self.state.lock();
-        let is_probe = match &mut state.down {
-            None => false,
-            Some(down) if down.is_probed || now < down.again(alone) => return None,
-            Some(down) => {
-                down.is_probed = true;
-                true
-            }
-        };
+        let next_attempt = state.health.outage().map(|it| it.next_attempt(alone));
+        if next_attempt.is_some_and(|at| state.is_probed || now.into_std() < at) {
+            return None;
+        }
+        let is_probe = next_attempt.is_some();
+        state.is_probed |= is_probe;
         Some(TryPermit {
             endpoint: self,
             is_probe,
@@ -127,58 +119,76 @@ impl Endpoint {
 
     /// Whether no failure is on record.
     pub(crate) fn is_well(&self) -> bool {
-        self.state.lock().down.is_none()
+        self.state.lock().health.outage().is_none()
+    }
+
+    /// See [`quorate_pacing::Health::slowness`].
+    pub(crate) fn slowness(&self) -> Option<Duration> {
+        self.state.lock().health.slowness()
     }
 
     /// Why it was skipped.
     pub(crate) fn reason(&self) -> Option<Failure> {
-        self.state.lock().down.as_ref().map(|down| down.reason.clone())
+        Some(self.state.lock().health.outage()?.reason.clone())
     }
 
     /// If it has rejected an account: the time until which no recheck may log in.
     pub(crate) fn login_pause_end(&self) -> Option<Instant> {
         let state = self.state.lock();
-        let down = state.down.as_ref().filter(|down| down.reason.is_rejected_account())?;
-        Some(down.last + (down.last - down.since).clamp(LOGIN_RECHECK_MIN, LOGIN_RECHECK_MAX))
+        let outage = state.health.outage().filter(|it| it.reason.is_rejected_account())?;
+        Some((outage.last + LOGIN_RECHECK).into())
     }
 
-    /// Records a success. True if the controller was down before.
-    pub(crate) fn succeeded(&self) -> bool {
-        let mut state = self.state.lock();
-        state.was_tried = true;
-        state.down.take().is_some()
+    /// Records the success of an operation. True if the controller was down before.
+    pub(crate) fn succeeded(&self, began: Instant) -> bool {
+        (self.state.lock().health).succeeded(began.into_std(), Instant::now().into_std())
     }
 
-    /// Records a failure. True if the controller was healthy before.
-    pub(crate) fn failed(&self, reason: Failure, now: Instant) -> bool {
+    /// Records the failure of an operation. True if the controller was healthy before.
+    pub(crate) fn failed(&self, reason: Failure, began: Instant) -> bool {
         self.forget_idle();
-        let mut state = self.state.lock();
-        state.was_tried = true;
-        let former = state.down.take();
-        let was_well = former.is_none();
-        let is_refusal = matches!(reason, Failure::ServiceAccount { .. });
-        let refusals = former.as_ref().map_or(0, |former| former.refusals);
-        state.down = Some(Down {
-            reason,
-            since: former.as_ref().map_or(now, |former| former.since),
-            last: now,
-            failures: former.as_ref().map_or(0, |former| former.failures).saturating_add(1),
-            refusals: refusals.saturating_add(u32::from(is_refusal)),
-            is_probed: false,
-        });
-        was_well
+        let (fault, now) = (reason.fault(), Instant::now().into_std());
+        self.state.lock().health.failed(reason, fault, began.into_std(), now)
+    }
+
+    pub(crate) fn end_pause(&self) {
+        self.state.lock().health.end_pause();
+    }
+
+    /// Runs a login of the service account, for an operation that `began` then. Unless one has just succeeded, logins
+    /// take turns and share a refusal, so that a burst sends one wrong password instead of locking the account.
+    pub(crate) async fn log_in(
+        &self,
+        began: Instant,
+        login: impl Future<Output = Result<(), Failure>>,
+    ) -> Result<(), Failure> {
+        let mut last = self.last_login.lock().await;
+        match &*last {
+            Some((at, Err(refusal))) if *at >= began => return Err(refusal.clone()),
+            Some((at, Ok(()))) if at.elapsed() < ACCOUNT_PROVEN => {
+                drop(last);
+                return login.await;
+            }
+            _ => {}
+        }
+        let result = login.await;
+        if result.as_ref().err().is_none_or(Failure::is_rejected_account) {
+            *last = Some((Instant::now(), result.clone()));
+        }
+        result
     }
 
     pub(crate) fn status(&self, is_active: bool, alone: bool, now: Instant) -> ControllerStatus {
-        let state = self.state.lock();
-        let health = match &state.down {
-            None if state.was_tried => Health::Up,
-            None => Health::Untried,
-            Some(down) => Health::Down {
-                reason: down.reason.clone(),
-                since: now.saturating_duration_since(down.since),
-                failures: down.failures,
-                again_in: down.again(alone).saturating_duration_since(now),
+        let (state, now) = (self.state.lock(), now.into_std());
+        let health = match state.health.outage() {
+            None if state.health.last_success().is_none() => Health::Untried,
+            None => state.health.slowness().map_or(Health::Up, Health::Slow),
+            Some(outage) => Health::Down {
+                reason: outage.reason.clone(),
+                since: now.saturating_duration_since(outage.since),
+                failures: outage.failures,
+                again_in: outage.next_attempt(alone).saturating_duration_since(now),
+                is_account_refused: outage.fault != Fault::Server,
             },
         };
         ControllerStatus {
@@ -227,26 +237,11 @@ impl Endpoint {
     }
 }
 
-impl Down {
-    /// When it may be tried again.
-    fn again(&self, alone: bool) -> Instant {
-        let doubled = |count: u32, longest| Backoff::new(BACKOFF_FIRST, longest).nth(count.saturating_sub(1));
-        let most = if alone { BACKOFF_ALONE_MAX } else { BACKOFF_MAX };
-        let pause = match self.reason {
-            Failure::ServiceAccount { .. } => doubled(self.refusals, BACKOFF_CREDENTIALS_MAX).max(BACKOFF_CREDENTIALS),
-            _ => doubled(self.failures, most),
-        };
-        self.last + pause
-    }
-}
-
 /// A probe that was cancelled has no result, so another operation may probe.
 impl Drop for TryPermit<'_> {
     fn drop(&mut self) {
-        if self.is_probe
-            && let Some(down) = &mut self.endpoint.state.lock().down
-        {
-            down.is_probed = false;
+        if self.is_probe {
+            self.endpoint.state.lock().is_probed = false;
         }
     }
 }
@@ -300,34 +295,10 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_failing_controller_is_skipped_twice_as_long_each_time() {
-        let (endpoint, begun) = (endpoint(), Instant::now());
-        assert!(endpoint.failed(dead(), begun));
-        assert!(endpoint.try_permit(begun, false).is_none());
-        let mut now = begun;
-        for pause in [1, 2, 4, 8, 16, 30, 30] {
-            let due = now + Duration::from_secs(pause);
-            assert!(
-                endpoint.try_permit(due - Duration::from_millis(1), false).is_none(),
-                "{pause}"
-            );
-            assert!(endpoint.try_permit(due, false).is_some(), "{pause}");
-            assert!(!endpoint.failed(dead(), due));
-            now = due;
-        }
-        assert!(
-            endpoint.try_permit(now + BACKOFF_ALONE_MAX, true).is_some(),
-            "no other controller is healthy"
-        );
-        assert!(endpoint.succeeded());
-        assert!(endpoint.try_permit(now, false).is_some());
-    }
-
-    #[tokio::test(start_paused = true)]
     async fn one_operation_probes_and_all_others_skip() {
         let (endpoint, begun) = (endpoint(), Instant::now());
         endpoint.failed(dead(), begun);
-        let due = begun + BACKOFF_FIRST;
+        let due = begun + Duration::from_secs(1);
         let permit = endpoint.try_permit(due, false);
         assert!(permit.is_some() && endpoint.try_permit(due, false).is_none());
         drop(permit);
@@ -337,32 +308,13 @@ mod tests {
         );
     }
 
-    #[tokio::test(start_paused = true)]
-    async fn a_refused_password_is_not_tried_again_soon() {
-        let (endpoint, begun) = (endpoint(), Instant::now());
-        let answer = crate::failure::Diagnostic::new(49, "");
-        let account = "cn=quorate".to_owned();
-        endpoint.failed(Failure::ServiceAccount { account, answer }, begun);
-        assert!(endpoint.try_permit(begun + BACKOFF_MAX, true).is_none());
-        assert!(endpoint.try_permit(begun + BACKOFF_CREDENTIALS, true).is_some());
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn only_refusals_lengthen_the_pause_after_a_refused_password() {
-        let (endpoint, now) = (endpoint(), Instant::now());
-        let refused = || Failure::ServiceAccount {
-            account: "cn=quorate".to_owned(),
-            answer: crate::failure::Diagnostic::new(49, ""),
+    #[test]
+    fn an_account_that_is_locked_or_expired_is_told_from_a_wrong_password() {
+        let fault = |text| {
+            let (account, answer) = ("quorate".to_owned(), crate::failure::Diagnostic::new(49, text));
+            Failure::ServiceAccount { account, answer }.fault()
         };
-        for _ in 0..100 {
-            endpoint.failed(dead(), now);
-        }
-        endpoint.failed(refused(), now);
-        assert!(endpoint.try_permit(now + BACKOFF_CREDENTIALS, true).is_some());
-        for _ in 0..20 {
-            endpoint.failed(dead(), now);
-            endpoint.failed(refused(), now);
-        }
-        assert!(endpoint.try_permit(now + BACKOFF_CREDENTIALS_MAX / 2, true).is_none());
+        assert_eq!(["", "data 52e,"].map(fault), [Fault::Password; 2]);
+        assert_eq!(["data 775,", "data 532,", "data 533,"].map(fault), [Fault::Account; 3]);
     }
 }

@@ -8,9 +8,11 @@ use std::{io, sync::Arc, time::Duration};
 use quorate_message::{Message, msg};
 use quorate_netlogon::Error as NetlogonError;
 use quorate_outbound::CertificateRefused;
+use quorate_pacing::Fault;
 
 use crate::limits::{BLAMED_AFTER, DIAGNOSTIC_CHARS_MAX, REFERRALS_MAX};
 use crate::settings::Controller;
+use crate::{Denied, active_directory};
 
 /// Why one controller could not do what it was asked.
 #[derive(Debug, Clone, thiserror::Error)]
@@ -224,6 +226,18 @@ impl Failure {
         match self {
             Self::Netlogon(why) => matches!(**why, NetlogonError::Account(_)),
             other => matches!(other, Self::ServiceAccount { .. }),
+        }
+    }
+
+    /// What decides how long the controller is skipped.
+    pub(crate) fn fault(&self) -> Fault {
+        use Denied::{NotFound, WrongPassword};
+        match self {
+            Self::ServiceAccount { answer, .. } => match active_directory::denied(&answer.text) {
+                None | Some(NotFound | WrongPassword) => Fault::Password,
+                Some(_) => Fault::Account,
+            },
+            _ => Fault::Server,
         }
     }
 

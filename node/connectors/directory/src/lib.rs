@@ -29,8 +29,6 @@
 //! - Active Directory accepts the previous password for an hour after a change, in simple binds too
 //!   (OldPasswordAllowedPeriod; Samba: `old password allowed period`). Its answer does not say so. This crate only
 //!   reports when a password was set ([`Person::password_set_ms`], [`PasswordSet`]).
-//! - Host names of controllers are resolved by the system resolver on a separate thread, one at a time for each
-//!   controller, so that a dead name server blocks only one thread.
 
 #![forbid(unsafe_code)]
 #![warn(missing_docs)]

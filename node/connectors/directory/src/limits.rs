@@ -51,27 +51,6 @@ pub const IDLE_MAX: Duration = Duration::from_secs(60);
 /// clients.
 pub const CONNECTION_AGE_MAX: Duration = Duration::from_secs(600);
 
-/// How long a resolved address is used before the name server is asked again. Short, because a domain's controllers
-/// move.
-pub const ADDRESSES_FRESH: Duration = Duration::from_secs(30);
-
-/// First pause after a controller has failed. It doubles with every further failure.
-pub const BACKOFF_FIRST: Duration = Duration::from_secs(1);
-
-/// Longest pause while another controller is healthy. One login in half a minute pays for checking whether a dead
-/// controller is still dead.
-pub const BACKOFF_MAX: Duration = Duration::from_secs(30);
-
-/// Longest pause while no controller is healthy: another attempt costs nothing then.
-pub const BACKOFF_ALONE_MAX: Duration = Duration::from_secs(1);
-
-/// Shortest pause after a controller refused the service account's password. Each attempt counts against the account,
-/// and directories lock it after a few.
-pub const BACKOFF_CREDENTIALS: Duration = Duration::from_secs(60);
-
-/// Longest such pause, about 18 hours: an account that was repaired in the directory is tried again within a day.
-pub const BACKOFF_CREDENTIALS_MAX: Duration = Duration::from_secs(1 << 16);
-
 /// A controller that has not answered for this long counts as failed. Before that, the caller's deadline may have been
 /// too short. This is several round trips to any controller that is usable for logins.
 pub const BLAMED_AFTER: Duration = Duration::from_millis(500);
@@ -137,12 +116,12 @@ pub const TIMEOUT_MIN: Duration = Duration::from_millis(100);
 /// See [`TIMEOUT_MIN`].
 pub const TIMEOUT_MAX: Duration = Duration::from_secs(60);
 
-/// The shortest pause between a failed login and a recheck. It is longer than the time for which usual lockout policies
-/// count a failure (at most 30 minutes by default in Active Directory), so rechecks do not add up to a lockout.
-pub const LOGIN_RECHECK_MIN: Duration = Duration::from_secs(3_600);
+/// The pause between a rejected account and a recheck, which no login needs. It is longer than the time for which usual
+/// lockout policies count a failure (at most 30 minutes by default in Active Directory).
+pub const LOGIN_RECHECK: Duration = Duration::from_secs(3_600);
 
-/// The longest such pause. In between, the pause is as long as the failure has lasted, so it doubles.
-pub const LOGIN_RECHECK_MAX: Duration = Duration::from_secs(24 * 3_600);
+/// For so long after the service account has logged in at a controller, further logins there need not take turns.
+pub const ACCOUNT_PROVEN: Duration = Duration::from_secs(2);
 
 /// Password policies that are read to find out whether a lock has ended. Directories have a handful.
 pub const PASSWORD_POLICIES_MAX: usize = 100;

@@ -9,12 +9,6 @@ pub const OUTSTANDING_MAX: usize = 256;
 /// The time until a UDP request is first repeated; it doubles each time. The default timeout then allows three copies.
 pub const FIRST_RETRANSMISSION: Duration = Duration::from_millis(750);
 
-/// How long a server that has failed is tried last. After that, one request finds out whether it is back.
-pub const DEAD_FOR: Duration = Duration::from_secs(30);
-
-/// How long the addresses of a server are used before its name is resolved again.
-pub const ADDRESSES_FOR: Duration = Duration::from_secs(60);
-
 /// How long an address that did not answer over UDP is tried after the server's other addresses. Finding out that it is
 /// still dead costs a request, but all nodes should return to the same address some time.
 pub const SILENT_FOR: Duration = Duration::from_secs(900);

@@ -9,13 +9,14 @@ use parking_lot::Mutex;
 use quorate_app::nodes;
 use quorate_message::Message;
 use quorate_outbound::{ConnectError, ConnectTimeout, connect, host_and_port, resolve};
+use quorate_pacing::Fault;
 use quorate_radius::{ReceivedReply, Request, SharedSecret};
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout_at};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::ServerName;
 
-use crate::limits::{ADDRESSES_FOR, DEAD_FOR, OUTSTANDING_MAX, SILENT_FOR};
+use crate::limits::{OUTSTANDING_MAX, SILENT_FOR};
 use crate::radsec::Connection;
 use crate::{SendError, udp};
 
@@ -36,16 +37,14 @@ pub(crate) struct Server {
     pub name: Box<str>,
     outstanding: Semaphore,
     health: Mutex<Health>,
-    /// The addresses, and when to resolve them again.
-    addresses: Mutex<Option<(Vec<SocketAddr>, Instant)>>,
     connection: tokio::sync::Mutex<Option<Arc<Connection>>>,
 }
 
 #[derive(Default)]
 struct Health {
-    last_reply: Option<Instant>,
-    dead_until: Option<Instant>,
-    last_failure: String,
+    server: quorate_pacing::Health<String>,
+    /// Until when a request is finding out whether the server is back.
+    probed_until: Option<Instant>,
     /// When each address that is tried last has failed to answer over UDP.
     silent: BTreeMap<SocketAddr, Instant>,
 }
@@ -56,19 +55,22 @@ impl Server {
             name: name.into(),
             outstanding: Semaphore::new(OUTSTANDING_MAX),
             health: Mutex::default(),
-            addresses: Mutex::default(),
             connection: tokio::sync::Mutex::default(),
         }
     }
 
-    /// Whether to try this server in its configured position. A dead server gets one such request per [`DEAD_FOR`].
-    pub(crate) fn claim_turn(&self, now: Instant) -> bool {
-        match &mut self.health.lock().dead_until {
-            Some(until) if now < *until => return false,
-            Some(until) => *until = now + DEAD_FOR,
-            None => {}
+    /// Whether to try this server in its configured position. After each pause, a dead server gets one such request,
+    /// which ends by `deadline`.
+    pub(crate) fn claim_turn(&self, now: Instant, deadline: Instant) -> bool {
+        let mut health = self.health.lock();
+        let Some(next_attempt) = health.server.outage().map(|it| it.next_attempt(false)) else {
+            return true;
+        };
+        let is_due = now.into_std() >= next_attempt && health.probed_until.is_none_or(|until| now >= until);
+        if is_due {
+            health.probed_until = Some(deadline);
         }
-        true
+        is_due
     }
 
     pub(crate) async fn exchange(
@@ -80,16 +82,20 @@ impl Server {
         let _permit = self.outstanding.try_acquire().map_err(|_| SendError::Busy)?;
         let sent = Instant::now();
         let result = match transport {
-            Transport::Udp { secret, must_be_signed } => {
-                self.over_udp(secret, request, *must_be_signed, deadline).await
-            }
+            Transport::Udp { secret, must_be_signed } => match self.addresses(deadline).await {
+                Ok(addresses) => {
+                    self.over_udp(addresses, secret, request, *must_be_signed, deadline)
+                        .await
+                }
+                Err(error) => Err(error.into()),
+            },
             Transport::RadSec { connector, name } => {
                 let exchange = self.over_radsec(connector, name.as_deref(), request, deadline);
                 timeout_at(deadline, exchange).await.unwrap_or(Err(SendError::Timeout))
             }
         };
         match &result {
-            Ok(_) => self.note_reply(Instant::now()),
+            Ok(_) => self.note_reply(sent, Instant::now()),
             Err(SendError::Busy | SendError::TooLong(_)) => {}
             Err(error) => self.note_failure(error, sent, Instant::now()),
         }
@@ -97,30 +103,27 @@ impl Server {
     }
 
     pub(crate) fn report(&self) -> nodes::Connection {
-        let health = self.health.lock();
-        let problem = health.dead_until.map(|_| Message::verbatim(&health.last_failure));
+        let health = &self.health.lock().server;
+        let problem = health.outage().map(|it| Message::verbatim(&it.reason));
         nodes::Connection {
-            idle: health.last_reply.map(|at| at.elapsed()),
-            ..nodes::Connection::new(self.name.to_string(), health.last_reply.is_some(), problem)
+            idle: health.last_success().map(|at| Instant::from(at).elapsed()),
+            ..nodes::Connection::new(self.name.to_string(), health.last_success().is_some(), problem)
         }
     }
 
-    fn note_reply(&self, now: Instant) {
-        let mut health = self.health.lock();
-        health.last_reply = Some(now);
-        if health.dead_until.take().is_some() {
+    fn note_reply(&self, sent: Instant, now: Instant) {
+        if self.health.lock().server.succeeded(sent.into_std(), now.into_std()) {
             tracing::info!(server = &*self.name, "an upstream server answers again");
         }
     }
 
     /// A server that has answered other requests meanwhile is alive: it may be a proxy whose next hop is down.
     fn note_failure(&self, error: &SendError, sent: Instant, now: Instant) {
-        let mut health = self.health.lock();
-        if health.last_reply.is_some_and(|at| at > sent) {
+        let (health, sent) = (&mut self.health.lock().server, sent.into_std());
+        if health.last_success().is_some_and(|at| at > sent) {
             return;
         }
-        health.last_failure = error.to_string();
-        if health.dead_until.replace(now + DEAD_FOR).is_none() {
+        if health.failed(error.to_string(), Fault::Server, sent, now.into_std()) {
             tracing::warn!(server = &*self.name, "an upstream server has failed: {error}");
         }
         // Requests that still wait on the connection keep it open. If it is locked, it is being replaced already.
@@ -133,13 +136,14 @@ impl Server {
     /// requests avoid the address that did not answer.
     async fn over_udp(
         &self,
+        addresses: Vec<SocketAddr>,
         secret: &SharedSecret,
         request: &Request,
         must_be_signed: bool,
         deadline: Instant,
     ) -> Result<ReceivedReply, SendError> {
         let mut result = Err(SendError::Timeout);
-        for address in self.silent_last(self.addresses(deadline).await?) {
+        for address in self.silent_last(addresses) {
             let sent = Instant::now();
             result = udp::exchange(address, secret, request, must_be_signed, deadline).await;
             if matches!(result, Err(SendError::Timeout)) {
@@ -161,7 +165,7 @@ impl Server {
 
     fn note_silence(&self, address: SocketAddr, sent: Instant) {
         let mut health = self.health.lock();
-        if health.last_reply.is_none_or(|at| at <= sent) {
+        if health.server.last_success().is_none_or(|at| at <= sent.into_std()) {
             health.silent.insert(address, Instant::now());
         }
     }
@@ -205,28 +209,11 @@ impl Server {
         Ok(Arc::clone(current.insert(Arc::new(Connection::new(stream)))))
     }
 
-    /// Sorted, so that every node sends a conversation to the same address. While one request resolves the name again,
-    /// and if that fails, the previous addresses are used.
+    /// Sorted, so that every node sends a conversation to the same address.
     async fn addresses(&self, deadline: Instant) -> io::Result<Vec<SocketAddr>> {
-        let now = Instant::now();
-        let (previous, deadline) = match &mut *self.addresses.lock() {
-            Some((addresses, until)) if now < *until => return Ok(addresses.clone()),
-            Some((addresses, until)) => {
-                *until = now + ADDRESSES_FOR;
-                (
-                    Some(addresses.clone()),
-                    now + deadline.saturating_duration_since(now) / 2,
-                )
-            }
-            None => (None, deadline),
-        };
         let (host, port) = self.host_and_port()?;
-        let resolved = timeout_at(deadline, resolve(host, port)).await;
-        let mut addresses = resolved
-            .unwrap_or_else(|late| Err(late.into()))
-            .or_else(|error| previous.ok_or(error))?;
+        let mut addresses = timeout_at(deadline, resolve(host, port)).await??;
         addresses.sort();
-        *self.addresses.lock() = Some((addresses.clone(), now + ADDRESSES_FOR));
         Ok(addresses)
     }
 
@@ -240,6 +227,8 @@ impl Server {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
 
     #[tokio::test]
@@ -247,28 +236,35 @@ mod tests {
         let sockets = [(); 2].map(|()| std::net::UdpSocket::bind("127.0.0.1:0").unwrap());
         let addresses = Vec::from_iter(sockets.iter().map(|socket| socket.local_addr().unwrap()));
         let server = Server::new("radius.test:1812");
-        *server.addresses.lock() = Some((addresses, Instant::now() + DEAD_FOR));
         let secret = SharedSecret::new(b"secret");
         let request = Request::new(quorate_radius::Code::AccessRequest);
         for socket in sockets.iter().cycle().take(3) {
             let deadline = Instant::now() + crate::limits::FIRST_RETRANSMISSION;
-            assert!(server.over_udp(&secret, &request, true, deadline).await.is_err());
+            assert!(
+                server
+                    .over_udp(addresses.clone(), &secret, &request, true, deadline)
+                    .await
+                    .is_err()
+            );
             socket.set_nonblocking(true).unwrap();
             socket.recv(&mut [0; 64]).unwrap();
         }
     }
 
     #[test]
-    fn a_dead_server_gets_one_request_per_period_until_it_answers() {
+    fn a_dead_server_gets_one_request_after_each_pause_until_it_answers() {
         let (server, start) = (Server::new("radius.test:1812"), Instant::now());
-        let later = start + DEAD_FOR;
+        let (later, deadline) = (start + Duration::from_secs(1), start + Duration::from_secs(4));
         server.note_failure(&SendError::Timeout, start, start);
         assert_eq!(
-            [start, later, later].map(|now| server.claim_turn(now)),
+            [start, later, later].map(|now| server.claim_turn(now, deadline)),
             [false, true, false]
         );
-        server.note_reply(later);
+        server.note_reply(later, later);
         server.note_failure(&SendError::Timeout, start, later);
-        assert!(server.claim_turn(later), "it has answered since that request was sent");
+        assert!(
+            server.claim_turn(later, deadline),
+            "it has answered since that request was sent"
+        );
     }
 }

@@ -265,6 +265,10 @@ impl Directories for WatchedDirectories {
         self.directories.recheck(directory).await;
     }
 
+    fn end_pauses(&self, directory: &Directory) {
+        self.directories.end_pauses(directory);
+    }
+
     fn standing(&self, directory: &Directory) -> DirectoryStatus {
         self.directories.standing(directory)
     }

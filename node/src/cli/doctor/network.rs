@@ -100,7 +100,7 @@ pub async fn peers(config: &Config, view: Option<&View>) -> Vec<Finding> {
         }
     }
     if names.is_empty() {
-        names.push(good(checks::DNS, "no host names to resolve"));
+        names.push(good(checks::DNS, "the members have no host names"));
     }
     names.into_iter().chain(paths).collect()
 }
@@ -111,7 +111,7 @@ async fn resolve(host_port: &str, listen: SocketAddr, findings: &mut Vec<Finding
         return Some(address);
     }
     let begun = Instant::now();
-    let answer = tokio::time::timeout(LOOK_TIMEOUT, quorate_sockets::resolve(host_port)).await;
+    let answer = tokio::time::timeout(LOOK_TIMEOUT, quorate_sockets::resolve_with_port(host_port)).await;
     let (took, remedy) = (
         begun.elapsed(),
         "check /etc/resolv.conf, or list the members in /etc/hosts",

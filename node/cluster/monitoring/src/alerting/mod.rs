@@ -87,12 +87,9 @@ pub fn start(
     };
     alerting.apply(alerting.prepare(settings)?);
     background.spawn(deps.process.clone().keep_onsets());
-    background.spawn(
-        deps.process
-            .outside
-            .clone()
-            .keep_rechecking(deps.process.sinks.gateways.clone()),
-    );
+    let (outside, gateways) = (&deps.process.outside, &deps.process.sinks.gateways);
+    background.spawn(outside.clone().keep_rechecking(gateways.clone()));
+    background.spawn(outside.clone().keep_names(gateways.clone()));
     let now_ms = SystemClock.now_ms();
     let mut watch = Watch {
         firing: Vec::new(),

@@ -399,6 +399,12 @@ impl Directories for LdapDirectories {
         }
     }
 
+    fn end_pauses(&self, directory: &Directory) {
+        if let Ok(adapter) = self.adapter(directory) {
+            adapter.end_pauses();
+        }
+    }
+
     fn standing(&self, directory: &Directory) -> DirectoryStatus {
         let Ok(adapter) = self.adapter(directory) else {
             return DirectoryStatus::default();
@@ -409,6 +415,16 @@ impl Directories for LdapDirectories {
                 Health::Untried => (true, msg::controller_untried()),
                 Health::Up if one.is_active => (true, msg::controller_in_use()),
                 Health::Up => (true, msg::controller_on_standby()),
+                Health::Slow(took) => (true, msg::controller_slow(took.as_millis())),
+                Health::Down {
+                    reason,
+                    again_in,
+                    is_account_refused: true,
+                    ..
+                } => (
+                    false,
+                    msg::controller_paused(reason.message(), again_in.as_secs().div_ceil(60)),
+                ),
                 Health::Down {
                     reason, failures: 1, ..
                 } => (false, msg::controller_failed_once(reason.message())),

@@ -93,6 +93,11 @@ impl Gateways {
         }
     }
 
+    /// Applies these settings before a message needs them, so that their servers' names are resolved by then.
+    pub fn prepare(&self, gateways: &[Arc<Gateway>]) {
+        self.routes(gateways);
+    }
+
     /// Finds out whether failed gateways work again, without sending a message.
     pub async fn recheck(&self, gateways: &[Arc<Gateway>]) {
         self.routes(gateways).recheck().await;

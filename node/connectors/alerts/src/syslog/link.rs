@@ -151,6 +151,16 @@ impl Reader {
 }
 
 impl Writer {
+    /// Fails if the server's name has another address now. Datagrams to the previous one would never fail.
+    pub async fn check_address(&mut self, settings: &ServerSettings) -> Result<(), ConnectionError> {
+        match self {
+            Writer::Datagrams(socket) if !addresses(settings).await?.contains(&socket.peer_addr()?) => {
+                Err(io::Error::other("its address has changed").into())
+            }
+            _ => Ok(()),
+        }
+    }
+
     /// Hands all frames to the kernel.
     pub async fn write(&mut self, frames: &[Arc<[u8]>]) -> Result<(), ConnectionError> {
         match self {

@@ -272,6 +272,7 @@ async fn serve(shared: &Shared, link: Connection, closing: &mut watch::Receiver<
             }
             continue;
         }
+        writing.check_address(&shared.settings).await?;
         tokio::select! {
             error = reading.ended() => return Err(error),
             written = timeout(limits::WRITE, writing.write(&batch)) => written.unwrap_or(Err(ConnectionError::Stuck))?,

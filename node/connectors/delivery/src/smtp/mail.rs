@@ -140,6 +140,7 @@ mod tests {
 
     fn engine(from_name: &str) -> SmtpEngine {
         SmtpEngine {
+            _names: Vec::new(),
             servers: Vec::new(),
             tls: None,
             authentication: Authentication::None,

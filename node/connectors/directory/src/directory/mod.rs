@@ -183,6 +183,11 @@ impl Directory {
         }
     }
 
+    /// Ends the pauses of all controllers, because a test has found that the service account works.
+    pub fn end_pauses(&self) {
+        self.endpoints.end_pauses();
+    }
+
     /// The status of every controller, and the load.
     #[must_use]
     pub fn status(&self) -> Status {

@@ -138,7 +138,7 @@ impl Walk<'_> {
     /// The steps up to a connection on which the service account is logged in.
     async fn log_in(&mut self, endpoint: &Arc<Endpoint>) -> Option<Connection> {
         let begun = Instant::now();
-        let addresses = endpoint.resolver.addresses(self.deadline).await;
+        let addresses = transport::resolve(&endpoint.at, self.deadline).await;
         let addresses = self.noted(Step::Resolve, begun, addresses, |found| {
             let each: Vec<String> = found.iter().map(|address| address.ip().to_string()).collect();
             (Outcome::Passed, msg::host_resolves(&endpoint.at.host, each.join(", ")))

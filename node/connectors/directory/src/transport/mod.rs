@@ -1,7 +1,6 @@
-//! A protected connection to a controller: name resolution (`resolver.rs`), TCP, StartTLS if configured, and TLS. Each
-//! step can also be run alone, to test a directory.
+//! A protected connection to a controller: name resolution, TCP, StartTLS if configured, and TLS. Each step can
+//! also be run alone, to test a directory.
 
-mod resolver;
 mod starttls;
 
 use std::{io, net::SocketAddr, sync::Arc};
@@ -12,7 +11,6 @@ use tokio::{
     time::{Instant, timeout_at},
 };
 
-pub(crate) use self::resolver::Resolver;
 use crate::{
     failure::Failure,
     settings::{Controller, Security, Trust},
@@ -42,15 +40,26 @@ pub(crate) fn tls(trust: &Trust) -> Result<Tls, String> {
 }
 
 /// Resolves, connects and protects.
-pub(crate) async fn open(
-    controller: &Controller,
-    resolver: &Arc<Resolver>,
-    tls: &Tls,
-    until: Instant,
-) -> Result<Opened, Failure> {
-    let addresses = resolver.addresses(until).await?;
+pub(crate) async fn open(controller: &Controller, tls: &Tls, until: Instant) -> Result<Opened, Failure> {
+    let addresses = resolve(controller, until).await?;
     let stream = connect(&addresses, until).await?;
     protect(stream, controller, tls, until).await
+}
+
+/// The controller's addresses; never empty.
+pub(crate) async fn resolve(controller: &Controller, until: Instant) -> Result<Vec<SocketAddr>, Failure> {
+    let (begun, host) = (Instant::now(), bare_host(controller));
+    let found = timeout_at(until, quorate_outbound::resolve(host, controller.port)).await;
+    let found = found.map_err(|_| Failure::TimedOut(begun.elapsed()))?;
+    found.map_err(|error| Failure::Resolve {
+        host: host.to_owned(),
+        source: Arc::new(error),
+    })
+}
+
+/// Without the brackets of an IPv6 address.
+pub(crate) fn bare_host(controller: &Controller) -> &str {
+    controller.host.trim_start_matches('[').trim_end_matches(']')
 }
 
 /// Connects to the first address that accepts.

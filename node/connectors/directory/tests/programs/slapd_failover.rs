@@ -137,6 +137,10 @@ async fn a_wrong_service_password_is_reported_and_not_retried_at_once() {
     wrong.account.password = secret("wrong");
     let directory = Directory::new(wrong).unwrap();
     // The policy locks the account after three wrong passwords at a controller.
+    let burst = futures_util::future::join_all((0..20).map(|_| directory.find("p1", soon()))).await;
+    assert!(burst.iter().all(Result::is_err));
+    let health = &directory.status().controllers[0].health;
+    assert!(matches!(health, Health::Down { failures: 1, .. }), "{health:?}");
     for _ in 0..10 {
         match directory.find("p1", soon()).await {
             Err(quorate_directory::FindError::Unavailable(Unavailable::Controllers(failures))) => {

@@ -137,9 +137,7 @@ impl OpenJournal {
         }
         let entries = journal.records.iter().filter_map(|(_, bytes)| entry_of(bytes));
         if stored.are_bars_lost {
-            tracing::error!(
-                "the list of barred users is damaged; no isolation starts until you set or lift a bar"
-            );
+            tracing::error!("the list of barred users is damaged; no isolation starts until you set or lift a bar");
         }
         journal.bars = bars::read(stored.bars.as_deref(), entries);
         if journal.is_damaged {

@@ -187,7 +187,12 @@ impl Isolator {
     async fn commit(
         &self,
         journal: &mut OpenJournal,
-        Prepared { next, outcome, entry, premise }: Prepared,
+        Prepared {
+            next,
+            outcome,
+            entry,
+            premise,
+        }: Prepared,
         command: Option<&Command>,
     ) -> Result<Outcome, ProposeError> {
         let Some(entry) = entry else { return Ok(outcome) };

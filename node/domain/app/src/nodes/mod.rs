@@ -27,7 +27,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use minicbor::{Decode, Encode};
 use quorate_core::audit::Head;
-use quorate_core::{Actor, NodeId, Permission, UserId};
+use quorate_core::{Actor, DirectoryId, NodeId, Permission, UserId};
 use quorate_message::Message;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
@@ -60,6 +60,9 @@ pub trait Host: Send + Sync + 'static {
     fn observations(&self, _users: &[UserId]) -> Observations {
         Observations::default()
     }
+
+    /// See [`Nodes::end_pauses`].
+    fn end_pauses(&self, _directory: DirectoryId) {}
 
     /// Only an appliance has one.
     fn installer(&self) -> Option<Box<dyn Installer>> {
@@ -219,6 +222,8 @@ enum NodeRequest {
     Observations(#[n(0)] Vec<UserId>),
     #[n(38)]
     HeldPage(#[n(0)] PageKey),
+    #[n(39)]
+    EndPauses(#[n(0)] DirectoryId),
 }
 
 #[derive(Encode, Decode)]
@@ -308,6 +313,10 @@ impl Nodes {
             Ok(NodeRequest::Health(index)) => minicbor::to_vec(self.health(index).await),
             Ok(NodeRequest::Observations(users)) => minicbor::to_vec(self.host.observations(&users)),
             Ok(NodeRequest::HeldPage(key)) => minicbor::to_vec(self.pages.find(key)),
+            Ok(NodeRequest::EndPauses(directory)) => {
+                self.host.end_pauses(directory);
+                Ok(Vec::new())
+            }
             Ok(NodeRequest::UpgradeProgress) => minicbor::to_vec(self.upgrade_progress_here().await),
             Ok(NodeRequest::Upgrade(actor, piece)) => minicbor::to_vec(self.receive_upgrade(actor, piece).await),
             Ok(NodeRequest::Drain(actor, draining)) => minicbor::to_vec(self.obey_drain(actor, draining).await),
@@ -319,6 +328,11 @@ impl Nodes {
             Err(_) => return Vec::new(),
         };
         answer.unwrap_or_default()
+    }
+
+    /// Has every member try a directory's controllers again, because its service account has passed a test.
+    pub async fn end_pauses(&self, directory: DirectoryId) {
+        self.ask_all::<()>(|| NodeRequest::EndPauses(directory)).await;
     }
 
     /// What only the nodes that received these users' logins know about them.

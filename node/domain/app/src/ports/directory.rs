@@ -156,6 +156,9 @@ pub trait Directories: Send + Sync + 'static {
 
     /// Finds out whether failed controllers work again.
     async fn recheck(&self, _directory: &Directory) {}
+
+    /// Lets the next login or recheck try every controller, because a test has found that the service account works.
+    fn end_pauses(&self, _directory: &Directory) {}
 }
 
 /// Which groups to search for.

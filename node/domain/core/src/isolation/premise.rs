@@ -141,7 +141,9 @@ pub(super) fn synced_by(command: &Command) -> Option<&SyncPerson> {
 pub(super) fn password_refused_by(command: &Command) -> Option<UserId> {
     match command {
         Command::WithNotices(noticed) => password_refused_by(&noticed.command),
-        Command::RecordFailure(record) if record.failure.voids_remembered_password() => record.judged.user.map(|(user, _)| user),
+        Command::RecordFailure(record) if record.failure.voids_remembered_password() => {
+            record.judged.user.map(|(user, _)| user)
+        }
         _ => None,
     }
 }

@@ -72,6 +72,11 @@ impl UserDirectories {
         self.directories.recheck(directory).await;
     }
 
+    /// Lets the next login or recheck try every controller of a directory.
+    pub fn end_pauses(&self, directory: &Directory) {
+        self.directories.end_pauses(directory);
+    }
+
     /// The status of a directory, as seen by this node.
     #[must_use]
     pub fn directory_standing(&self, directory: &Directory) -> DirectoryStatus {
