@@ -93,12 +93,16 @@ fn revocations(fork: &State, before: &Origin, sync: &SyncPerson) -> Option<SyncP
         return None;
     }
     let is_removed = |group: &Group| before.groups.contains(group) && !ours.groups.contains(group);
+    // A rule may refuse the members of a group, so one that is left out is unknown and not absent.
+    let is_left_out = |group: &Group| !before.groups.contains(group) && !theirs.groups.contains(group);
+    let left_out = ours.groups.iter().any(is_left_out).then_some(Revision(0));
+    let known_until = [theirs.groups_known_until, ours.groups_known_until, left_out];
     fn replaced<T: PartialEq + Clone>(before: &T, theirs: &T, ours: &T) -> T {
         if before == theirs { ours } else { theirs }.clone()
     }
     let origin = Origin {
         groups: theirs.groups.iter().filter(|it| !is_removed(it)).cloned().collect(),
-        groups_known_until: [theirs, ours].iter().filter_map(|it| it.groups_known_until).min(),
+        groups_known_until: known_until.into_iter().flatten().min(),
         password: theirs.password.max(ours.password),
         mail: replaced(&before.mail, &theirs.mail, &ours.mail),
         mobile: replaced(&before.mobile, &theirs.mobile, &ours.mobile),
