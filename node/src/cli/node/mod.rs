@@ -13,13 +13,15 @@ pub mod restore;
 pub mod run;
 mod systemd;
 
+use std::io::Write;
+
 use quorate_cli::{
     Context,
     exit::{Done, Exit, Failure},
 };
 
 use super::{key, load_config};
-use crate::{boot::BootError, config::Config};
+use crate::{boot::log_queue, config::Config};
 
 /// Prepares a command that creates a node. Returns the configuration, and the address that the node will advertise.
 fn prepare_new_node(context: &Context) -> Done<(Config, String)> {
@@ -29,10 +31,10 @@ fn prepare_new_node(context: &Context) -> Done<(Config, String)> {
     Ok((config, address.map_err(|why| Failure::new(Exit::Configuration, why))?))
 }
 
-/// Reports the error and ends the process, from any thread and without a clean stop.
-pub fn exit_at_once(error: BootError) -> ! {
-    let failure = Failure::from(error);
-    crate::boot::log_queue::drain();
-    failure.report();
+/// Reports a running node's error and ends the process, from any thread, and even if no one reads its log.
+pub fn exit_at_once(error: impl Into<Failure>) -> ! {
+    let failure = error.into();
+    let _ = log_queue::Writer.write_all(format!("error: {failure}\n").as_bytes());
+    log_queue::drain();
     std::process::exit(failure.exit as i32)
 }

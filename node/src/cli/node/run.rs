@@ -59,8 +59,11 @@ impl Run {
         let restarter = Restarter::new(context);
         let result = runtime.block_on(serve(config, log, &restarter));
         runtime.shutdown_timeout(RUNTIME_SHUTDOWN_TIMEOUT);
+        if let Err(failure) = result {
+            super::exit_at_once(failure);
+        }
         boot::log_queue::drain();
-        result.and_then(|()| restarter.finish())
+        restarter.finish()
     }
 }
 
