@@ -12,6 +12,8 @@ use crate::limits::{
 pub enum Fault {
     /// The server is down or broken.
     Server,
+    /// The same, but only a login can find out whether it is back, at the cost of its whole timeout.
+    Silence,
     /// It has said that our account is locked, disabled or expired. Trying again does no harm.
     Account,
     /// It has refused our password. Each further attempt counts towards a lockout.
@@ -114,6 +116,9 @@ impl<R> Outage<R> {
             + match self.fault {
                 _ if !self.is_paused => Duration::ZERO,
                 Fault::Password if self.wrong_passwords > 1 => PAUSE_AFTER_WRONG_PASSWORDS,
+                // Our wrong passwords may have locked it, and would do so again.
+                Fault::Account if self.wrong_passwords > 0 => PAUSE_AFTER_WRONG_PASSWORDS,
+                Fault::Silence => LONGEST_PAUSE,
                 Fault::Password | Fault::Account => PAUSE_AFTER_ACCOUNT,
                 Fault::Server if is_alone => PAUSE_WHEN_ALONE,
                 Fault::Server => Backoff::new(FIRST_PAUSE, LONGEST_PAUSE).nth(self.failures.saturating_sub(1)),
@@ -146,6 +151,7 @@ mod tests {
         assert_eq!(pauses(&[Server; 7], false), [1, 2, 4, 8, 16, 30, 30]);
         assert_eq!(pauses(&[Server; 3], true), [1, 1, 1]);
         assert_eq!(pauses(&[Account; 3], true), [60, 60, 60]);
+        assert_eq!(pauses(&[Password, Account], true), [60, 3_600]);
         assert_eq!(pauses(&[Server, Server, Password], true), [1, 1, 60]);
         assert_eq!(
             pauses(&[Password, Server, Password, Password], true),

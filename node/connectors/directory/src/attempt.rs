@@ -113,7 +113,9 @@ impl Endpoints {
         let _slot = self.bulkhead.enter(deadline).await?;
         let mut failures = Vec::new();
         let mut order = Vec::from_iter(self.all.iter().enumerate());
-        order.sort_by_cached_key(|(_, endpoint)| endpoint.slowness());
+        if self.all.iter().any(|endpoint| endpoint.slowness().is_some()) {
+            order.sort_by_cached_key(|(_, endpoint)| (!endpoint.is_well(), endpoint.slowness()));
+        }
         for (place, &(index, endpoint)) in order.iter().enumerate() {
             let now = Instant::now();
             let Some(_permit) = endpoint.try_permit(now, self.is_alone()) else {

@@ -232,10 +232,11 @@ impl Failure {
     /// What decides how long the controller is skipped.
     pub(crate) fn fault(&self) -> Fault {
         use Denied::{NotFound, WrongPassword};
+        const INVALID_CREDENTIALS: u32 = 49;
         match self {
             Self::ServiceAccount { answer, .. } => match active_directory::denied(&answer.text) {
-                None | Some(NotFound | WrongPassword) => Fault::Password,
-                Some(_) => Fault::Account,
+                None | Some(NotFound | WrongPassword) if answer.code == INVALID_CREDENTIALS => Fault::Password,
+                _ => Fault::Account,
             },
             _ => Fault::Server,
         }

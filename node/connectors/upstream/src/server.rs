@@ -123,7 +123,7 @@ impl Server {
         if health.last_success().is_some_and(|at| at > sent) {
             return;
         }
-        if health.failed(error.to_string(), Fault::Server, sent, now.into_std()) {
+        if health.failed(error.to_string(), Fault::Silence, sent, now.into_std()) {
             tracing::warn!(server = &*self.name, "an upstream server has failed: {error}");
         }
         // Requests that still wait on the connection keep it open. If it is locked, it is being replaced already.
@@ -254,7 +254,7 @@ mod tests {
     #[test]
     fn a_dead_server_gets_one_request_after_each_pause_until_it_answers() {
         let (server, start) = (Server::new("radius.test:1812"), Instant::now());
-        let (later, deadline) = (start + Duration::from_secs(1), start + Duration::from_secs(4));
+        let (later, deadline) = (start + Duration::from_secs(30), start + Duration::from_secs(33));
         server.note_failure(&SendError::Timeout, start, start);
         assert_eq!(
             [start, later, later].map(|now| server.claim_turn(now, deadline)),
