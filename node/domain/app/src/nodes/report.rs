@@ -226,6 +226,9 @@ pub struct Connection {
     /// When the node first saw that it is down.
     #[n(10)]
     pub down_since_ms: Option<u64>,
+    /// How long its answers take, if it works but is slow.
+    #[n(11)]
+    pub slow_ms: Option<u64>,
 }
 
 impl Connection {
@@ -243,6 +246,7 @@ impl Connection {
             problem_message: problem,
             idle: None,
             down_since_ms: None,
+            slow_ms: None,
         }
     }
 
