@@ -5,6 +5,7 @@
 //! | one request, with its password hash and its questions to a directory | that request |
 //! | the statistics, including sled's own threads | at most the statistics |
 //! | another background job, or a listener | the node, so that it is restarted with all its parts |
+//! | a sender of syslog records or alerts | the process, before it unwinds |
 //! | any other thread: consensus, applying the log, writing the log and the audit | the process, before it unwinds |
 //!
 //! Requests may fail alone because they change replicated state only through the log. Threads are told apart by their
@@ -43,7 +44,7 @@ static CONTAINED: LazyLock<IntCounter> = LazyLock::new(|| {
 pub fn install_hook() {
     let reported = Mutex::new(None::<Instant>);
     panic::set_hook(Box::new(move |panic: &PanicHookInfo<'_>| {
-        if !is_contained(std::thread::current().name()) {
+        if !is_contained(std::thread::current().name()) || quorate_alerts::is_in_vital_task() {
             print(panic);
             tracing::error!("this node is stopping immediately because of an internal error; please report it");
             log_queue::drain();
@@ -123,6 +124,25 @@ mod tests {
                 "{thread}"
             );
         }
+    }
+
+    #[test]
+    fn a_vital_task_logs_its_panic_and_ends_the_process() {
+        if let Ok(name) = std::env::var(THREAD) {
+            install_hook();
+            let thread = std::thread::Builder::new().name(name).spawn(|| {
+                // Reports of contained panics are limited, which must not hide the next one.
+                let _ = panic::catch_unwind(|| panic!("in a request"));
+                let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
+                runtime.block_on(quorate_alerts::vital(async { panic!("in a sender") }));
+            });
+            return drop(thread.unwrap().join());
+        }
+        let mut test = Command::new(std::env::current_exe().unwrap());
+        test.arg("a_vital_task_logs_its_panic_and_ends_the_process");
+        let ended = test.env(THREAD, SERVING_THREAD).output().unwrap();
+        assert_eq!(ended.status.signal(), Some(rustix::process::Signal::ABORT.as_raw()));
+        assert!(String::from_utf8_lossy(&ended.stderr).contains("in a sender"));
     }
 
     #[tokio::test]

@@ -38,7 +38,7 @@ pub use delivery::{
 pub use rules::{Alert, AlertId, Fact, Machine, Phase, Rule, RuleKind, TEST_HELP, Urgency};
 pub use timestamp::rfc3339;
 pub use tls::{Pem, TlsError};
-pub use vital::vital;
+pub use vital::{is_in_vital_task, vital};
 
 /// Random numbers for jitter; not suitable for keys.
 pub type Dice = std::sync::Arc<dyn Fn() -> u32 + Send + Sync>;
