@@ -10,6 +10,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::Bytes;
 use openraft::EntryPayload;
 use quorate_storage::{LogId, SnapshotFile};
 use tokio::task::JoinSet;
@@ -41,14 +42,15 @@ impl LogEnd {
     }
 }
 
-/// Passes every command that follows the snapshot to `apply`, with the time of its entry in ms since 1970.
+/// Passes every entry with commands that follows the snapshot to `apply`: its index, its time in ms since 1970, and
+/// the commands.
 ///
 /// # Errors
 /// When the log cannot be read or does not continue the snapshot, and those of `apply`.
 pub fn replay(
     log: &dyn Log,
     snapshot: Option<&SnapshotFile>,
-    mut apply: impl FnMut(u64, &[u8]) -> io::Result<()>,
+    mut apply: impl FnMut(u64, u64, &[Bytes]) -> io::Result<()>,
 ) -> io::Result<LogEnd> {
     let mut last = snapshot.and_then(SnapshotFile::last);
     let stored = batch::decode_stored_membership(snapshot.map_or(&[][..], SnapshotFile::meta));
@@ -72,7 +74,7 @@ pub fn replay(
                 EntryPayload::Membership(newer) => membership = newer,
                 EntryPayload::Normal(entry) => {
                     let (stamp_ms, commands) = batch::decode(&entry.encoded).map_err(io::Error::other)?;
-                    commands.iter().try_for_each(|command| apply(stamp_ms, command))?;
+                    apply(id.index, stamp_ms, &commands)?;
                 }
             }
             last = Some(id);

@@ -87,7 +87,7 @@ fn serve_until_lost(world: &mut World, clients: &mut Clients, dice: &mut Dice) {
 /// What `quorate recover` does. Returns the tokens that are suspended.
 fn found_again(world: &mut World, dice: Dice) -> Result<Vec<TokenId>> {
     let survivor = &world.hosts[0];
-    let SurvivingData { state, end } = SurvivingData::read(&survivor.disk, &survivor.snapshots()?)?;
+    let SurvivingData { state, end, .. } = SurvivingData::read(&survivor.disk, &survivor.snapshots()?, None)?;
     ensure!(
         end.last >= survivor.disk.durable_last(),
         "the log was read only up to {:?}",

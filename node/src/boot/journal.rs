@@ -22,7 +22,10 @@ pub fn read_with_state(config: &Config) -> Result<(JournalRecords, Option<State>
         other => other.into(),
     })?;
     let journal = read(&data_dir)?;
-    Ok((journal, super::recover::read(&data_dir).ok().map(|it| it.state)))
+    Ok((
+        journal,
+        super::stopped::read_until_bad_entry(&data_dir).ok().map(|it| it.state),
+    ))
 }
 
 pub(super) fn exists(data_dir: &DataDir) -> Result<bool, BootError> {

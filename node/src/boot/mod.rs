@@ -23,6 +23,7 @@ mod run;
 mod settings;
 pub mod setup;
 mod stack;
+pub mod stopped;
 
 use std::net::SocketAddr;
 

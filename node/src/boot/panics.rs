@@ -46,9 +46,7 @@ pub fn install_hook() {
     panic::set_hook(Box::new(move |panic: &PanicHookInfo<'_>| {
         if !is_contained(std::thread::current().name()) || quorate_alerts::is_in_vital_task() {
             print(panic);
-            tracing::error!("this node is stopping immediately because of an internal error; please report it");
-            log_queue::drain();
-            std::process::abort();
+            abort("it has had an internal error");
         }
         CONTAINED.inc();
         let mut reported = reported.lock();
@@ -58,6 +56,20 @@ pub fn install_hook() {
             tracing::error!("an internal error ended a request or a background job; please report it");
         }
     }));
+}
+
+/// Ends the process. Its last line names the log entry that this thread was applying, if any.
+pub(super) fn abort(why: &str) -> ! {
+    match quorate_replica::entry_being_applied() {
+        Some(index) => tracing::error!(
+            why,
+            "this node is stopping immediately because it cannot apply log entry {index}; please report it. \
+             If all nodes stop at this entry, follow the runbook \"All nodes crash\""
+        ),
+        None => tracing::error!("this node is stopping immediately because {why}; please report it"),
+    }
+    log_queue::drain();
+    std::process::abort()
 }
 
 /// Through the queue of the log, because the standard hook would wait for the log's reader.

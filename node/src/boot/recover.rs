@@ -1,5 +1,5 @@
-//! `quorate recover`: founds a new cluster on what a stopped node has, after its cluster has lost the majority or
-//! all its nodes were reverted to snapshots.
+//! `quorate recover`: founds a new cluster on what a stopped node has, after its cluster has lost the majority,
+//! all its nodes were reverted to snapshots, or one log entry crashes them all.
 //!
 //! A survivor is a very recent backup: the others may have gone on without it. So its state takes the way of a
 //! restore. The new node is built beside the old one, and takes its place in one step that survives a power cut.
@@ -10,15 +10,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use quorate_core::restore::{LaterAudit, RecoveryDetails};
 use quorate_core::{NodeId, State};
-use quorate_member::witness::is_witness;
-use quorate_member::{former, identity, keys};
+use quorate_member::{former, identity};
 use quorate_raft::NodeInfo;
 use quorate_raft::recovery::{Presence, call_roll};
-use quorate_replica::SurvivingData;
-use quorate_storage::{DataDir, DurableLog, LogOptions, SegmentStore, SnapshotStore};
+use quorate_replica::{ReadError, SurvivingData};
+use quorate_storage::{DataDir, SegmentStore};
 
 use super::restore::{self, RestoreOrder, RestoredNode};
-use super::{BootError, CaChoice};
+use super::{BootError, CaChoice, stopped};
 use crate::config::Config;
 
 /// A stopped node that does not reach a majority of its cluster, or that was reverted.
@@ -36,9 +35,9 @@ impl Survivor {
     /// Reads the node's files, and tries to reach the other members. Changes nothing.
     ///
     /// # Errors
-    /// [`BootError::Refused`] if the node runs, is damaged, or would have a majority if it ran and `was_reverted` is
-    /// not set.
-    pub async fn examine(config: &Config, was_reverted: bool) -> Result<Survivor, BootError> {
+    /// [`BootError::Refused`] if the node runs, is damaged, or would have a majority if it ran and neither
+    /// `was_reverted` nor `stop_before`, the index of the first entry to leave out, is set.
+    pub async fn examine(config: &Config, was_reverted: bool, stop_before: Option<u64>) -> Result<Survivor, BootError> {
         let data_dir = DataDir::open(&config.node.data_dir).map_err(|error| match error {
             quorate_storage::DataDirError::Locked { .. } => BootError::Refused(
                 "this node is running. If `quorate status` shows no quorum, stop the node and run this \
@@ -47,16 +46,21 @@ impl Survivor {
             ),
             other => other.into(),
         })?;
-        let remains = read(&data_dir).map_err(|why| {
-            BootError::Refused(format!(
-                "cannot recover from this node: {why}; use another node, or restore a backup"
-            ))
+        let remains = stopped::read(&data_dir, stop_before).map_err(|why| {
+            let advice = match why {
+                ReadError::BadEntry(index) => {
+                    format!("to see what is lost without it, run `quorate recover --stop-before {index} --dry-run`")
+                }
+                ReadError::NoSuchEntry(_) => "check the number, or use a node that has crashed at it".to_owned(),
+                ReadError::Unreadable(_) => "use another node, or restore a backup".to_owned(),
+            };
+            BootError::Refused(format!("cannot recover from this node: {why}; {advice}"))
         })?;
         let (who, _) = identity::load(&data_dir)?;
         let found = call_roll(&who, config.cluster.listen, &remains.end.members).await?;
         let running = found.iter().filter(|(_, presence)| **presence == Presence::Running);
         let reachable: BTreeSet<u64> = running.map(|(id, _)| *id).chain([who.node_id]).collect();
-        if remains.end.is_majority(&reachable) && !was_reverted {
+        if remains.end.is_majority(&reachable) && !was_reverted && stop_before.is_none() {
             return Err(BootError::Refused(
                 "there is nothing to recover: the cluster has a majority with this node, so start this node again"
                     .to_owned(),
@@ -98,14 +102,9 @@ impl Survivor {
             return Err(BootError::Refused(why));
         }
         let gone = self.other_names().into_iter().map(Into::into).collect();
-        let (data_dir, SurvivingData { state, end }) = (self.data_dir, self.remains);
+        let (data_dir, SurvivingData { state, end, .. }) = (self.data_dir, self.remains);
         let (who, _) = identity::load(&data_dir)?;
-        let keys = keys::load(&config.key, data_dir.root())?;
-        if !quorate_app::is_key_of(&keys, &state) {
-            return Err(BootError::Refused(
-                "the application key does not belong to this cluster; replace it with the cluster's key".to_owned(),
-            ));
-        }
+        let keys = stopped::load_keys(config, &state)?;
         let now_ms = restore::now_after(state.stamp().ms.max(since.until_ms()))?;
         let successor = data_dir.begin_successor(restore::new_identity(&state))?;
         let founded = carry_audit(&state, &data_dir, &successor).and_then(|first_segment| {
@@ -167,22 +166,6 @@ impl Survivor {
                 names.join(",")
             )
         })
-    }
-}
-
-pub(super) fn read(data_dir: &DataDir) -> Result<SurvivingData, Box<dyn std::error::Error>> {
-    if is_witness(data_dir.root()) {
-        return Err("a witness has no application key".into());
-    }
-    if let Some(why) = data_dir.diverged()? {
-        return Err(format!("its state had diverged from the cluster's ({why})").into());
-    }
-    let log = DurableLog::open(&data_dir.log_dir(), LogOptions::default())?;
-    let remains = SurvivingData::read(&log, &SnapshotStore::open(&data_dir.snapshots_dir())?)?;
-    log.close()?;
-    match remains.state.cluster() {
-        Some(_) => Ok(remains),
-        None => Err("it has not received any data".into()),
     }
 }
 

@@ -168,7 +168,5 @@ fn halt(why: &HaltReason) {
         // A refusal, which systemd does not restart: only another program can help.
         crate::cli::exit_at_once(BootError::Refused(newer.to_string()));
     }
-    tracing::error!(%why, "this node is stopping immediately because it cannot apply a committed log entry");
-    super::log_queue::drain();
-    std::process::abort();
+    super::panics::abort(&why.to_string());
 }

@@ -8,7 +8,7 @@ use std::{collections::BTreeMap, fs, ops::Range, path::Path};
 use data_encoding::{BASE64, HEXLOWER};
 use quorate_api::{AuditHeads, AuditVerification, HeadSignature, SignedHead};
 use quorate_cli::{
-    audit_files::{HEADS, read_segment, unreadable},
+    audit_files::{self, HEADS, read_segment, unreadable},
     exit::{Done, Exit, Failure, OrFail},
     output::remark,
 };
@@ -78,6 +78,8 @@ pub enum Source {
     Backup,
     /// Its last records may never have been committed, and then the other nodes have different ones in their place.
     Survivor,
+    /// The same applies to the backup of a stopped node.
+    UnconfirmedBackup,
 }
 
 /// What the export in `dir` says about the time after `state`, if it is valid and has the same history.
@@ -93,6 +95,7 @@ pub fn since(dir: &Path, state: &State, source: Source) -> Done<LaterAudit> {
     let (chain, cluster_id) = (state.audit(), parse_array::<16>(&heads.cluster_id)?);
     let (name, shared) = match source {
         Source::Backup => ("the backup", chain.next_seq()),
+        Source::UnconfirmedBackup => ("the backup", first_difference(dir, &heads, chain)?),
         Source::Survivor => ("this node", first_difference(dir, &heads, chain)?),
     };
     let Some(cluster) = state.cluster().filter(|cluster| cluster.id == cluster_id) else {
@@ -266,8 +269,14 @@ fn checked(head: &HeadSignature, cluster: &[u8; 16], authorities: &[Vec<u8>]) ->
 }
 
 fn read_heads(file: &Path) -> Done<AuditHeads> {
-    let text = fs::read(file).or_fail(file.display())?;
-    serde_json::from_slice(&text).map_err(|error| unreadable(format_args!("{}: {error}", file.display())))
+    let heads = audit_files::read_heads(file)?;
+    if heads.unconfirmed {
+        let file = file.display();
+        remark(format!(
+            "warning: {file} was exported without a quorum, so it is possibly behind"
+        ));
+    }
+    Ok(heads)
 }
 
 fn read_certificates(file: &Path) -> Done<Vec<Vec<u8>>> {

@@ -24,7 +24,7 @@ use quorate_seal::KeyRing;
 use quorate_storage::NewFile;
 use serde::Serialize;
 
-use super::limits;
+use super::{limits, stopped};
 use crate::{boot::BootError, cli::load_config, config::Config};
 
 /// Create and verify backups of the whole cluster
@@ -50,6 +50,9 @@ pub struct BackupCommand {
 #[derive(Debug, Subcommand)]
 enum Action {
     /// Back up the whole cluster to a new file. This works on any node and does not interrupt logins
+    ///
+    /// For root on a node, it also works without a quorum, and while the node is stopped. The backup is then marked as
+    /// possibly behind.
     Create {
         /// The file to create
         file: PathBuf,
@@ -85,14 +88,15 @@ struct Contents {
     tokens: usize,
     audit_records: u64,
     audit_head: String,
+    /// Whether it may be behind the cluster.
+    unconfirmed: bool,
 }
 
 impl BackupCommand {
     pub fn perform(self, context: &Context) -> Done {
         match self.action {
             Action::Create { file } => {
-                let api = self.at.api(context)?.with_timeout(limits::BACKUP_TIMEOUT);
-                super::block_on(create(&api, &file))?;
+                create(context, &self.at, &file)?;
                 let path = file.display();
                 let said = format!("Wrote the backup to {path}.\nVerify it: quorate backup verify {path}");
                 context.format.show(&file, |_| said);
@@ -101,6 +105,7 @@ impl BackupCommand {
             Action::List => list(context),
             Action::Verify { file, key } => {
                 let (about, state) = read(&load_config(context)?, &file, &key.find(context)?)?;
+                warn_if_unconfirmed(&about);
                 context.format.show(&Contents::of(&about, &state), text);
                 Ok(())
             }
@@ -120,14 +125,17 @@ impl KeyOption {
     }
 }
 
-async fn create(api: &Api, path: &Path) -> Done {
+fn create(context: &Context, at: &Connection, path: &Path) -> Done {
+    let api = at.api(context)?.with_timeout(limits::BACKUP_TIMEOUT);
     if path.exists() {
         let said = format!("{} already exists; backups are never overwritten", path.display());
         return Err(Failure::refused(said));
     }
     let cannot = |error| Failure::system(format_args!("cannot write {}", path.display()), error);
     let mut file = NewFile::create(path).map_err(cannot)?;
-    api.fetch(endpoints::TAKE_BACKUP, &[], &mut file).await?;
+    if let Err(failure) = super::block_on(api.fetch(endpoints::TAKE_BACKUP, &[], &mut file)) {
+        stopped::write_backup(context, &stopped::read(context, at, failure)?, &mut file)?;
+    }
     file.finish().map_err(cannot)
 }
 
@@ -191,6 +199,12 @@ pub fn read(config: &Config, path: &Path, keys: &KeyRing) -> Done<(BackupMetadat
     })
 }
 
+pub fn warn_if_unconfirmed(about: &BackupMetadata) {
+    if about.is_unconfirmed() {
+        remark("warning: this backup was taken without a quorum, so it is possibly behind");
+    }
+}
+
 fn open(config: &Config, path: &Path) -> Done<Box<dyn Read>> {
     let cannot = |error| Failure::system(format_args!("cannot open {}", path.display()), error);
     let Some(address) = path.to_str().filter(|path| path.starts_with("s3://")) else {
@@ -221,6 +235,7 @@ impl Contents {
             tokens: state.token_count(),
             audit_records: about.audit_records,
             audit_head: hex(&about.audit_head),
+            unconfirmed: about.is_unconfirmed(),
         }
     }
 }

@@ -5,11 +5,13 @@ use std::path::{Path, PathBuf};
 use quorate_api::{AuditVerification, JournalPage};
 use quorate_cli::{
     Context, Local,
+    api::Connection,
+    audit_files::StoredAudit,
     exit::{Done, Exit, Failure},
     output::{Format, remark, say},
 };
 
-use super::{audit_export, gateway_presets, load_config};
+use super::{audit_export, gateway_presets, load_config, stopped};
 
 #[derive(Debug)]
 pub struct ThisMachine;
@@ -44,6 +46,10 @@ impl Local for ThisMachine {
             earlier: None,
             next: None,
         })
+    }
+
+    fn read_audit(&self, context: &Context, at: &Connection, failure: Failure) -> Done<StoredAudit> {
+        stopped::audit(stopped::read(context, at, failure)?)
     }
 
     /// The node that started this process reads the reason from standard output. The exit code tells it whether to

@@ -16,6 +16,7 @@ mod key;
 mod limits;
 mod local;
 mod node;
+mod stopped;
 mod support;
 #[cfg(test)]
 mod tests;

@@ -1,5 +1,6 @@
 //! Tests that need only `quorate`, and the shell and tools that every Linux has.
 
+mod all_crash;
 mod audit;
 pub mod backup;
 pub mod backup_schedule;
@@ -37,4 +38,5 @@ mod single_use;
 pub mod specimen;
 mod stalled_log;
 mod statistics;
+mod unconfirmed_copies;
 mod witness;

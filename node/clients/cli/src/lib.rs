@@ -38,7 +38,9 @@ pub use commands::{Command, audit::export as audit_files, status};
 use quorate_api::{AuditVerification, JournalPage};
 
 use self::{
-    exit::{Done, OrFail},
+    api::Connection,
+    audit_files::StoredAudit,
+    exit::{Done, Failure, OrFail},
     output::Format,
 };
 
@@ -75,6 +77,10 @@ pub trait Local: Debug + Sync {
 
     /// The records in the journal of the node on this machine, which must not be running.
     fn read_journal(&self, context: &Context) -> Done<JournalPage>;
+
+    /// The audit log of the node on this machine, if `failure` at the node that `at` selects means that it is stopped.
+    /// Otherwise returns `failure`.
+    fn read_audit(&self, context: &Context, at: &Connection, failure: Failure) -> Done<StoredAudit>;
 
     /// Checks the statistics store of a node that is not running.
     fn examine_statistics(&self, dir: &Path) -> Done;

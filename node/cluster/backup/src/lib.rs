@@ -5,7 +5,7 @@
 //! its own, unless they are turned off. Only one that was read back counts: old ones are deleted after that, and after
 //! a start the newest is read again.
 //!
-//! Caveat: without a quorum there is no backup, because it could be neither authorised nor audited.
+//! Caveat: without a quorum there is no scheduled backup, so that old data never displaces a newer backup.
 
 #![forbid(unsafe_code)]
 #![cfg_attr(test, allow(clippy::unwrap_used, reason = "a panic is a failing test"))]
@@ -48,14 +48,14 @@ impl Source {
         Arc::new(Source { published, keys })
     }
 
-    /// Writes the current state.
+    /// Writes the current state. See [`format::BackupMetadata::is_unconfirmed`].
     ///
     /// # Errors
     /// Those of writing to `to`.
-    pub fn write(&self, to: impl Write) -> io::Result<()> {
+    pub fn write(&self, to: impl Write, is_unconfirmed: bool) -> io::Result<()> {
         let view = self.published.view();
         let index = view.applied.map_or(0, |at| at.index);
-        format::write(&view.state, index, &self.keys, random(), to)
+        format::write(&view.state, index, is_unconfirmed, &self.keys, random(), to)
     }
 }
 

@@ -34,12 +34,12 @@ pub fn store(place: &BackupPlace, name: &str, source: &Source, reserve: &Reserve
                 file: NewFile::create(&directory.join(name))?,
                 room_bytes: reserve.room_in(directory)?,
             };
-            source.write(&mut bounded)?;
+            source.write(&mut bounded, false)?;
             bounded.file.finish()
         }
         BackupPlace::Bucket(bucket) => {
             let mut bytes = Vec::new();
-            source.write(&mut bytes)?;
+            source.write(&mut bytes, false)?;
             s3::put(bucket, name, bytes)
         }
     }

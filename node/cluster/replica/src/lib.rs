@@ -15,11 +15,13 @@
 #![cfg_attr(test, allow(clippy::unwrap_used, reason = "a panic is a failing test"))]
 
 mod answers;
+mod applying;
 mod archive;
 mod history;
 mod journal;
 mod keys;
 pub mod limits;
+mod lost_entries;
 mod machine;
 mod maintenance;
 mod peer;
@@ -29,11 +31,13 @@ mod rows;
 mod surviving_data;
 
 pub use answers::{PeerAnswers, Topic};
+pub use applying::entry_being_applied;
 pub use archive::Archive;
 pub use journal::DiskJournal;
 pub use keys::connect_keys;
+pub use lost_entries::LostEntries;
 pub use machine::{Halt, HaltReason, StateMachine, write_state};
 pub use maintenance::{ArchiveMaintenance, SegmentPeers};
 pub use port::{ClusterReplica, CommitObserver};
 pub use published::{Published, View};
-pub use surviving_data::SurvivingData;
+pub use surviving_data::{ReadError, SurvivingData};

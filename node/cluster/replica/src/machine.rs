@@ -7,10 +7,11 @@ use std::io;
 use std::sync::Arc;
 
 use bytes::Bytes;
-use quorate_core::{Change, Command, DamagedImage, Level, NewerLevel, Stamp, State, apply_decoded};
+use quorate_core::{Change, Command, DamagedImage, Level, NewerLevel, Stamp, State};
 use quorate_raft::{Frozen, History, LeaseSetting, Machine, Routine};
 use quorate_storage::LogId;
 
+use crate::applying;
 use crate::archive::Archive;
 use crate::history::AuditHistory;
 use crate::limits::{IN_PLACE_COMMANDS, PREFETCHED_COMMANDS};
@@ -73,7 +74,7 @@ impl StateMachine {
                 {
                     kept.get_or_insert_with(|| state.clone());
                 }
-                outcomes.push(Bytes::from(apply_decoded(state, stamp, command).to_bytes()));
+                outcomes.push(Bytes::from(applying::apply(state, stamp, command).to_bytes()));
             }
             // The level comes first: the command that raises it may be followed by one that only it knows.
             if let Err(newer) = state.level().within(self.known) {
@@ -104,10 +105,11 @@ impl StateMachine {
 impl Machine for StateMachine {
     fn apply(&mut self, at: LogId, stamp_ms: u64, commands: &[Bytes]) -> Vec<Bytes> {
         let apply = |view: &mut View| self.apply_to(view, at, Stamp { ms: stamp_ms }, commands);
-        match commands.len() <= IN_PLACE_COMMANDS && commands.iter().all(|it| Command::is_routine(it)) {
+        let is_quick = commands.len() <= IN_PLACE_COMMANDS && commands.iter().all(|it| Command::is_routine(it));
+        applying::within_entry(at.index, || match is_quick {
             true => self.published.change_in_place(apply),
             false => self.published.change_copy(apply),
-        }
+        })
     }
 
     fn routine(&self) -> Routine {

@@ -19,8 +19,8 @@ use axum::response::{IntoResponse, Response};
 use quorate_api::endpoints::{APPLY_CONFIGURATION, PLAN_CONFIGURATION};
 use quorate_api::lockouts::PreviewQuery;
 use quorate_api::{
-    AttestationSource, Binary, ConfiguredObject, Endpoint, ProblemKind, TlsProfile, UNHEARD_HEADER, WEAKENED_HEADER,
-    limits as contract,
+    AttestationSource, Binary, ConfiguredObject, Endpoint, ProblemKind, TlsProfile, UNCONFIRMED_HEADER, UNHEARD_HEADER,
+    WEAKENED_HEADER, limits as contract,
 };
 use quorate_app::federation::ApiAccess;
 use quorate_app::{AdminError, Stored, inherit_capture, watch_weakening};
@@ -139,6 +139,8 @@ pub(crate) struct Reply<Res> {
     status: Option<StatusCode>,
     /// The value of [`WEAKENED_HEADER`].
     weakened: Option<HeaderValue>,
+    /// Whether to send [`UNCONFIRMED_HEADER`].
+    is_unconfirmed: bool,
 }
 
 impl<Res> Reply<Res> {
@@ -150,6 +152,7 @@ impl<Res> Reply<Res> {
             revision: None,
             status: None,
             weakened: None,
+            is_unconfirmed: false,
         }
     }
 
@@ -170,6 +173,11 @@ impl<Res> Reply<Res> {
         }
     }
 
+    /// With `true`, marks the response as having data that no quorum has confirmed.
+    pub(crate) fn unconfirmed(self, is_unconfirmed: bool) -> Self {
+        Self { is_unconfirmed, ..self }
+    }
+
     pub(crate) fn into_body(self) -> Res {
         self.body
     }
@@ -182,6 +190,7 @@ impl<Res> Reply<Res> {
             revision: self.revision,
             status: self.status,
             weakened: self.weakened,
+            is_unconfirmed: self.is_unconfirmed,
         }
     }
 }
@@ -525,6 +534,11 @@ fn write(status: u16, reply: Reply<Response>) -> Response {
         && let Ok(etag) = HeaderValue::from_str(&format!("\"{revision}\""))
     {
         response.headers_mut().insert(header::ETAG, etag);
+    }
+    if reply.is_unconfirmed {
+        response
+            .headers_mut()
+            .insert(UNCONFIRMED_HEADER, HeaderValue::from_static("1"));
     }
     if let Some(weakened) = reply.weakened {
         response.headers_mut().insert(WEAKENED_HEADER, weakened);

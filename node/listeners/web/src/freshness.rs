@@ -39,15 +39,8 @@ pub(crate) async fn confirm(State(site): State<Site>, request: Request, next: Ne
     if is_among(&EXEMPT) {
         return next.run(request).await;
     }
-    let status = site.replica.status();
-    // An export makes a request for each segment, and must not wait that often for a full disk.
-    let confirmed = match status.has_quorum && !(is_export && status.disk.short) {
-        true => site.replica.barrier(Instant::now() + limits::CONFIRM_STATE).await,
-        false => Err(ProposeError::NoLeader),
-    };
-    match confirmed {
-        Ok(_) => next.run(request).await,
-        Err(ProposeError::DiskFull) if status.leader.is_some() => next.run(request).await,
+    match ask_quorum(&site, is_export).await {
+        Ok(()) => next.run(request).await,
         Err(ProposeError::Behind { disk_full }) if !is_export => behind(disk_full).into_response(),
         Err(_) => {
             let mut response = next.run(request).await;
@@ -58,6 +51,19 @@ pub(crate) async fn confirm(State(site): State<Site>, request: Request, next: Ne
             }
             response
         }
+    }
+}
+
+/// Succeeds once this node is known to have applied everything that is committed.
+pub(crate) async fn ask_quorum(site: &Site, is_export: bool) -> Result<(), ProposeError> {
+    let status = site.replica.status();
+    // An export makes a request for each segment, and must not wait that often for a full disk.
+    if !status.has_quorum || (is_export && status.disk.short) {
+        return Err(ProposeError::NoLeader);
+    }
+    match site.replica.barrier(Instant::now() + limits::CONFIRM_STATE).await {
+        Err(ProposeError::DiskFull) if status.leader.is_some() => Ok(()),
+        confirmed => confirmed.map(drop),
     }
 }
 

@@ -43,6 +43,7 @@ use axum::Router;
 use axum::middleware::from_fn_with_state;
 use quorate_core::Cidr;
 
+pub use admin::audit::keep::audit_heads;
 pub use admin::audit::shape::record as audit_record;
 pub use admin::backups::body_of_chunks;
 pub use admin::configured::applications::api_factor;

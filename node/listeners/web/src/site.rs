@@ -58,7 +58,8 @@ pub struct Deps {
 }
 
 /// Writes a backup of the current state.
-pub type WriteBackup = Box<dyn Fn(&mut dyn Write) -> io::Result<()> + Send + Sync>;
+/// The second argument marks the backup as taken without a quorum.
+pub type WriteBackup = Box<dyn Fn(&mut dyn Write, bool) -> io::Result<()> + Send + Sync>;
 
 /// Returns the state of the scheduled backups. Must not block.
 pub type BackupStanding = Box<dyn Fn() -> Option<BackupStatus> + Send + Sync>;

@@ -243,6 +243,9 @@ pub struct AuditHeads {
     pub now: HeadSignature,
     /// The heads at the ends of segments, signed by the nodes.
     pub signed: Vec<HeadSignature>,
+    /// True if no quorum has confirmed the current head, so newer records may exist.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unconfirmed: bool,
 }
 
 /// A head with a node's signature.

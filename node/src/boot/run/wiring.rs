@@ -192,7 +192,7 @@ pub(super) fn web(
         join_address: parts.join_address.clone(),
         write_join_token: Box::new(join_token_text),
         certifier: stack.certificates.clone(),
-        write_backup: Box::new(move |to| source.write(to)),
+        write_backup: Box::new(move |to, is_unconfirmed| source.write(to, is_unconfirmed)),
         backup_status: Box::new(move || schedule.as_ref()?.status()),
     };
     Ok(Web::new(deps)?)

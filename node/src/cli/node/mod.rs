@@ -5,6 +5,7 @@ pub mod init;
 mod isolated;
 pub mod join;
 mod log;
+mod lost_entries;
 pub mod owner;
 pub mod recover;
 mod reload;

@@ -14,6 +14,7 @@ use quorate_raft::recovery::Presence;
 use serde::Serialize;
 
 use super::isolated::{self, IsolatedNode};
+use super::lost_entries::LostEntries;
 use super::restore::{CA_IS_KEPT, NewCluster, NewerAudit};
 use crate::{
     boot::{CaChoice, Survivor},
@@ -38,7 +39,8 @@ Examples:
   systemctl stop quorate
   quorate recover --dry-run          # shows which data may be lost
   quorate recover --gone mfa-2,mfa-3 && systemctl start quorate
-  quorate recover --gone mfa-2,mfa-3 --audit /mnt/audit/newest")]
+  quorate recover --gone mfa-2,mfa-3 --audit /mnt/audit/newest
+  quorate recover --stop-before 4711 --dry-run  # if entry 4711 crashes all nodes")]
 pub struct Recover {
     /// Names of all other members. This confirms that they are off and will never be started with their current data
     #[arg(long, value_name = "NAMES", value_delimiter = ',')]
@@ -61,6 +63,9 @@ pub struct Recover {
     /// Recover even if this node is a majority on its own. Use this if all nodes were reverted to snapshots
     #[arg(long)]
     reverted: bool,
+    /// Leave out this log entry and all later ones. Use this if all nodes crash because they cannot apply it
+    #[arg(long, value_name = "ENTRY", conflicts_with = "audit")]
+    stop_before: Option<u64>,
 }
 
 /// What `--dry-run --json` prints.
@@ -75,6 +80,9 @@ struct Findings {
     has_journal: bool,
     /// The other nodes that may serve in isolation. Their journals are not recorded.
     isolated_nodes: Vec<IsolatedNode>,
+    /// What `--stop-before` leaves out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lost_entries: Option<LostEntries>,
 }
 
 #[derive(Serialize)]
@@ -103,16 +111,17 @@ impl Recover {
     }
 
     async fn recover(self, context: &Context, config: &Config) -> Done {
-        let survivor = Survivor::examine(config, self.reverted).await?;
+        let survivor = Survivor::examine(config, self.reverted, self.stop_before).await?;
         let findings = Findings::of(&survivor);
         if self.dry_run {
             let gone = survivor.other_names().join(",");
             context.format.show(&findings, |findings| findings.text(&gone));
             return Ok(());
         }
-        let since = match &self.audit {
-            Some(dir) => audit_export::since(dir, &survivor.remains.state, audit_export::Source::Survivor)?,
-            None => LaterAudit::default(),
+        let since = match (&self.audit, &survivor.remains.lost) {
+            (Some(dir), _) => audit_export::since(dir, &survivor.remains.state, audit_export::Source::Survivor)?,
+            (None, Some(lost)) => lost.effects.clone(),
+            (None, None) => LaterAudit::default(),
         };
         let audit_records = since.records();
         let ca = if self.new_ca { CaChoice::Replace } else { CaChoice::Keep };
@@ -143,6 +152,7 @@ impl Findings {
             others: others.collect(),
             has_journal: survivor.has_journal,
             isolated_nodes: isolated::nodes(&survivor.remains.state, Some(survivor.node())),
+            lost_entries: LostEntries::of(&survivor.remains),
         }
     }
 
@@ -156,13 +166,20 @@ impl Findings {
             .column("MEMBER", |it| &it.name)
             .column("ADDRESS", |it| &it.address)
             .column("STATE", |it| if it.answers { "answers" } else { "no answer" });
+        let (situation, mut options) = match &self.lost_entries {
+            Some(lost) => ("This is a dry run", format!(" --stop-before {}", lost.first)),
+            None => ("This node cannot reach a majority", String::new()),
+        };
+        if !gone.is_empty() {
+            options += &format!(" --gone {gone}");
+        }
         format!(
-            "This node cannot reach a majority. Nothing was changed.\n\n{head}\n\n{}\n\n{}\n\n\
+            "{situation}. Nothing was changed.\n\n{head}\n\n{}\n\n{}\n\n\
              A recovery suspends all counter-based tokens (HOTP, YubiKey), and invalidates all\n\
              recovery, temporary and registration codes.\n\n\
              {CA_IS_KEPT}\n\
              If a node or its disk was stolen, add --new-ca to replace the CA.\n\n\
-             If the other nodes are off and will stay off, run:\n  quorate recover --gone {gone}",
+             If the other nodes are off and will stay off, run:\n  quorate recover{options}",
             others.render(""),
             self.loss(false),
         )
@@ -181,7 +198,7 @@ impl Findings {
         );
         let own_journal = "This node has a journal of logins from an isolation. The new cluster adds them\n\
                            to its audit log when the node starts.";
-        let mut paragraphs = vec![changes];
+        let mut paragraphs = vec![self.lost_entries.as_ref().map_or(changes, LostEntries::text)];
         paragraphs.extend(self.has_journal.then(|| own_journal.to_owned()));
         paragraphs.extend(isolated::paragraph(&self.isolated_nodes));
         paragraphs.join("\n\n")
@@ -191,7 +208,7 @@ impl Findings {
 impl Report {
     fn text(&self, strict: bool) -> String {
         let wait = if strict { "an hour" } else { "two minutes" };
-        let mut remarks = self.newer.paragraphs("this node's last entry");
+        let mut remarks = self.newer.paragraphs("the last recovered entry");
         remarks.extend([
             self.findings.loss(self.newer.has_records()),
             format!("Codes of authenticator apps are accepted again in about {wait}."),

@@ -149,8 +149,13 @@ impl Restore {
         let (config, _) = super::prepare_new_node(context)?;
         let keys = self.key.find(context)?;
         let (about, state) = backup::read(&config, &self.file, &keys)?;
+        backup::warn_if_unconfirmed(&about);
+        let source = match about.is_unconfirmed() {
+            true => audit_export::Source::UnconfirmedBackup,
+            false => audit_export::Source::Backup,
+        };
         let since = match &self.audit {
-            Some(dir) => audit_export::since(dir, &state, audit_export::Source::Backup)?,
+            Some(dir) => audit_export::since(dir, &state, source)?,
             None => LaterAudit::default(),
         };
         let ca = match (self.new_ca, self.keep_ca) {
@@ -284,7 +289,7 @@ impl NewerAudit {
         let missing = format!("missing: created after {source}; create them again");
         let missing = list(self.lost.len(), &missing, &objects.render(""));
         let undone = format!("changes lost: they were made after {source}; make them again");
-        let disabled = of_changes(&self.disabled_again, "disabled again, based on the newer audit export");
+        let disabled = of_changes(&self.disabled_again, "disabled again, based on newer audit records");
         let reduced = format!(
             "with less access: roles or scopes were taken away after {source}; review\n\
              these users, OAuth clients, role mappings and scopes"

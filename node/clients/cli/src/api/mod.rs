@@ -369,11 +369,7 @@ impl Api {
 
 async fn read_answer(response: Response) -> Done<(u16, Bytes)> {
     let status = response.status().as_u16();
-    if response.head().headers.contains_key(UNCONFIRMED_HEADER) {
-        // Once for each command, which may read many pages.
-        static WARNED: Once = Once::new();
-        WARNED.call_once(|| remark("warning: this node cannot reach a quorum, so its data may be out of date"));
-    }
+    warn_if_unconfirmed(&response);
     let weakened = response.head().headers.get(WEAKENED_HEADER);
     if let Some(weakened) = weakened.and_then(|json| serde_json::from_slice(json.as_bytes()).ok()) {
         remark(weakest::warning(&weakened));
@@ -389,11 +385,20 @@ async fn read_answer(response: Response) -> Done<(u16, Bytes)> {
     }
 }
 
+fn warn_if_unconfirmed(response: &Response) {
+    if response.head().headers.contains_key(UNCONFIRMED_HEADER) {
+        // Once for each command, which may read many pages.
+        static WARNED: Once = Once::new();
+        WARNED.call_once(|| remark("warning: this node cannot reach a quorum, so its data may be out of date"));
+    }
+}
+
 /// Writes a successful answer to `to`, and returns any other.
 async fn write_answer(mut response: Response, to: &mut (dyn Write + Send)) -> Done<(u16, Bytes)> {
     if !response.status().is_success() {
         return read_answer(response).await;
     }
+    warn_if_unconfirmed(&response);
     let cut = |e| Failure::system("the node's response was cut off", e);
     while let Some(piece) = response.piece().await.map_err(cut)? {
         to.write_all(&piece).or_fail("cannot write the file")?;

@@ -19,16 +19,25 @@ pub struct BackupMetadata {
     /// The audit head over those records.
     #[cbor(n(4), with = "minicbor::bytes")]
     pub audit_head: [u8; 32],
+    /// Absent instead of false, as in the backups of earlier releases.
+    #[n(5)]
+    unconfirmed: Option<bool>,
 }
 
 impl BackupMetadata {
-    pub(crate) fn of(state: &State, log_index: u64) -> BackupMetadata {
+    /// Whether it was taken without a quorum, and so may be behind the cluster.
+    pub fn is_unconfirmed(&self) -> bool {
+        self.unconfirmed == Some(true)
+    }
+
+    pub(crate) fn of(state: &State, log_index: u64, is_unconfirmed: bool) -> BackupMetadata {
         BackupMetadata {
             cluster: state.cluster().map(|cluster| cluster.id).unwrap_or_default(),
             log_index,
             at_ms: state.stamp().ms,
             audit_records: state.audit().next_seq(),
             audit_head: state.audit().head(),
+            unconfirmed: is_unconfirmed.then_some(true),
         }
     }
 

@@ -61,6 +61,7 @@ pub enum BackupError {
 pub fn write(
     state: &State,
     log_index: u64,
+    is_unconfirmed: bool,
     keys: &KeyRing,
     salt: [u8; BLOCK_SALT_LEN],
     mut to: impl Write,
@@ -69,7 +70,10 @@ pub fn write(
     to.write_all(&head.to_bytes(keys).map_err(io::Error::other)?)?;
     let cipher = head.cipher(keys).map_err(io::Error::other)?;
     let mut sealer = Sealer::new(cipher, to);
-    records::write(&mut sealer, &[&BackupMetadata::of(state, log_index).to_bytes()])?;
+    records::write(
+        &mut sealer,
+        &[&BackupMetadata::of(state, log_index, is_unconfirmed).to_bytes()],
+    )?;
     for (key, value) in state.rows() {
         records::write(&mut sealer, &[&key, &value])?;
     }
@@ -84,7 +88,7 @@ pub fn read(keys: &KeyRing, from: impl Read) -> Result<(BackupMetadata, State), 
     let mut builder = StateBuilder::default();
     let about = walk(keys, from, |key, value| builder.row(key, value).map_err(unreadable))?;
     let state = builder.finish().map_err(unreadable)?;
-    match about == BackupMetadata::of(&state, about.log_index) {
+    match about == BackupMetadata::of(&state, about.log_index, about.is_unconfirmed()) {
         true => Ok((about, state)),
         false => Err(unreadable("its metadata does not match its content")),
     }

@@ -32,7 +32,7 @@ fn state(certificate: usize) -> State {
 
 fn backup(state: &State, salt: u8) -> Vec<u8> {
     let mut file = Vec::new();
-    write(state, 42, &keys(1), [salt; BLOCK_SALT_LEN], &mut file).unwrap();
+    write(state, 42, false, &keys(1), [salt; BLOCK_SALT_LEN], &mut file).unwrap();
     file
 }
 

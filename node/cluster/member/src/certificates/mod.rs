@@ -30,6 +30,7 @@ use tokio::sync::Mutex as Turn;
 use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::sleep;
 
+pub use self::heads::sign_head;
 use self::plan::Situation;
 use crate::admission::{Admissions, certificate_names};
 use crate::{MemberError, SystemClock, identity};

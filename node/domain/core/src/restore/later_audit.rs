@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::{
     audit::{AuditRecord, ChangeEntry, ChangeKind, Entry, Object},
     change::{Change, DeleteApiToken, DisableToken, DisableUser, LoseToken, RevokeMachine},
+    command::Command,
     configured::configured_object,
     event::evolve,
     ids::{NodeId, TokenId, UserId},
@@ -19,6 +20,7 @@ use crate::{
         later_factors::LaterFactors,
         later_objects::{LaterObjects, LostObject},
         later_risk::LaterRisk,
+        lost_timesteps::LostTimesteps,
         meaning::Meaning,
         review_roles,
     },
@@ -44,6 +46,7 @@ pub struct LaterAudit {
     factors: LaterFactors,
     risk: LaterRisk,
     resynced: BTreeSet<TokenId>,
+    pub(super) lost_timesteps: LostTimesteps,
     /// Whether a window for time-based codes may have been wider for a while than the backup knows.
     may_widen: bool,
     survival: Option<RecoveryDetails>,
@@ -104,6 +107,11 @@ impl LaterAudit {
             }
             Meaning::Creates | Meaning::Nothing => {}
         }
+    }
+
+    /// Keeps the codes used that this command has used. It is in the survivor's log, but not in its state.
+    pub fn take_lost_command(&mut self, command: &Command) {
+        self.lost_timesteps.take(command);
     }
 
     /// The number of records; none if there is no newer audit.

@@ -34,6 +34,7 @@ mod later_credentials;
 mod later_factors;
 mod later_objects;
 mod later_risk;
+mod lost_timesteps;
 mod meaning;
 mod tokens;
 

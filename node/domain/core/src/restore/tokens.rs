@@ -98,7 +98,7 @@ fn not_before(token: &Token, period_s: u32, state: &State, since: &LaterAudit, w
     let now = otp::timestep(state.stamp().ms, period_s);
     let shown = now.saturating_add_signed(ahead.into()).saturating_add(window.into());
     Used::Time {
-        last: last.max(Some(shown)),
+        last: last.max(Some(shown)).max(since.lost_timesteps.last_of(token.id)),
         drift,
         lean: 0,
         off,

@@ -1,6 +1,6 @@
 //! The audit trail: list, follow, verify, retain.
 
-mod keep;
+pub(crate) mod keep;
 pub(crate) mod shape;
 
 use std::ops::Range;

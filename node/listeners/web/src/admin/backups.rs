@@ -7,7 +7,9 @@ use std::task::{Context, Poll};
 use axum::body::{Body, Bytes};
 use futures_core::Stream;
 use quorate_api::{Binary, Nothing, ProblemKind, StoredBackups};
+use quorate_app::AdminError;
 use quorate_app::nodes::BackupStore;
+use quorate_core::Actor;
 use quorate_message::{Message, msg};
 use tokio::sync::mpsc::{Receiver, Sender, channel};
 
@@ -18,7 +20,7 @@ use crate::site::Site;
 
 pub(crate) async fn take(call: Call<Nothing>) -> Answer<Binary> {
     let site = call.site.clone();
-    send(call, move |to| (site.write_backup)(to)).await
+    send(call, move |to, is_unconfirmed| (site.write_backup)(to, is_unconfirmed)).await
 }
 
 pub(crate) async fn list(call: Call<Nothing>) -> Answer<StoredBackups> {
@@ -31,7 +33,7 @@ pub(crate) async fn download(call: Call<Nothing>) -> Answer<Binary> {
     if !stored.backups.iter().any(|it| it.rsplit('/').next() == Some(&name)) {
         return Err(Failure::not_found("backup", &name));
     }
-    send(call, move |to| io::copy(&mut store.open(&name)?, to).map(drop)).await
+    send(call, move |to, _| io::copy(&mut store.open(&name)?, to).map(drop)).await
 }
 
 async fn stored(site: &Site) -> Result<(Box<dyn BackupStore>, StoredBackups), Failure> {
@@ -44,26 +46,42 @@ async fn stored(site: &Site) -> Result<(Box<dyn BackupStore>, StoredBackups), Fa
     Ok((store, StoredBackups { place, backups }))
 }
 
-/// Sends a backup while it is being written.
+/// Sends a backup while it is being written. `write` is told whether that happens without a quorum.
+///
+/// Only root gets one then, who could also read the node's files. Anyone else may have lost the permission since, and
+/// would leave no audit record.
 async fn send(
     call: Call<Nothing>,
-    write: impl FnOnce(&mut dyn Write) -> io::Result<()> + Send + 'static,
+    write: impl FnOnce(&mut dyn Write, bool) -> io::Result<()> + Send + 'static,
 ) -> Answer<Binary> {
     let site = &call.site;
     let turn = site.backup_turns.clone().try_acquire_owned();
     let turn = turn.map_err(|_| Failure::new(ProblemKind::Overloaded).detail(msg::backups_in_progress()))?;
-    site.administrator.cluster.permit_backup(Some(call.actor)).await?;
+    let is_unconfirmed = match (
+        site.administrator.cluster.permit_backup(Some(call.actor)).await,
+        call.actor,
+    ) {
+        (Ok(()), _) => false,
+        (Err(AdminError::NoQuorum | AdminError::Unknown), Actor::Root { uid }) => {
+            tracing::warn!(
+                uid,
+                "sending a backup without a quorum; the audit log may have no record of it"
+            );
+            true
+        }
+        (Err(error), _) => return Err(error.into()),
+    };
     let (to, from) = channel(limits::BACKUP_CHUNKS);
     tokio::task::spawn_blocking(move || {
         let mut pieces = ChunkWriter(to);
-        if let Err(error) = write(&mut pieces) {
+        if let Err(error) = write(&mut pieces, is_unconfirmed) {
             tracing::warn!(%error, "a backup was aborted");
             // The response has already started; aborting it is the only way to report the error.
             let _ = pieces.0.blocking_send(Err(error));
         }
         drop(turn);
     });
-    Ok(Reply::file(body_of_chunks(from)))
+    Ok(Reply::file(body_of_chunks(from)).unconfirmed(is_unconfirmed))
 }
 
 /// Passes on what is written to the connection, in chunks.

@@ -15,9 +15,10 @@ use quorate_message::counted;
 use serde::Serialize;
 
 use crate::{
-    api::Api,
+    Context,
+    api::{Api, Connection},
     exit::{Done, Failure, OrFail},
-    output::{Format, json},
+    output::json,
 };
 
 /// The file of an export with the heads that the segments must lead to.
@@ -30,33 +31,65 @@ struct Exported {
     segments_fetched: u64,
     segments_kept: u64,
     head: String,
+    /// Whether it may be behind the cluster.
+    unconfirmed: bool,
 }
 
-pub(super) async fn export(api: &Api, format: Format, dir: &Path) -> Done {
+/// The audit log in the files of a stopped node.
+pub struct StoredAudit {
+    pub heads: AuditHeads,
+    /// The bytes of the segment with a number.
+    pub segment: Box<dyn Fn(u64) -> Done<Vec<u8>>>,
+}
+
+pub(super) async fn export(context: &Context, at: &Connection, dir: &Path) -> Done {
+    let api = at.api(context)?;
+    // The heads come first: records that are appended in the meantime are in the segments too, but are ignored.
+    let StoredAudit { heads, segment } = match api.ask(endpoints::AUDIT_HEADS, &[]).await {
+        Ok(heads) => return write_all(context, dir, &heads, async |number| fetch(&api, number).await).await,
+        Err(failure) => context.local.read_audit(context, at, failure)?,
+    };
+    if read_heads(&dir.join(HEADS)).is_ok_and(|earlier| earlier.now.records > heads.now.records) {
+        let said = format!("the export in {} has more records than this node", dir.display());
+        return Err(Failure::refused(said).advise("keep it, and export to another directory"));
+    }
+    write_all(context, dir, &heads, async |number| segment(number)).await
+}
+
+async fn write_all(
+    context: &Context,
+    dir: &Path,
+    heads: &AuditHeads,
+    segment: impl AsyncFn(u64) -> Done<Vec<u8>>,
+) -> Done {
     let segments = dir.join("segments");
     fs::create_dir_all(&segments).or_fail(segments.display())?;
-    // The heads come first: records that are appended in the meantime are in the segments too, but are ignored.
-    let heads: AuditHeads = api.ask(endpoints::AUDIT_HEADS, &[]).await?;
+    // The last records of a stopped node may never have been committed. The cluster then has others in their place.
+    let unconfirmed = read_heads(&dir.join(HEADS)).ok().filter(|earlier| earlier.unconfirmed);
+    let committed = unconfirmed.map_or(u64::MAX, |it| {
+        it.signed.iter().map(|head| head.records).max().unwrap_or(0)
+    });
     let mut exported = Exported {
         records: heads.now.records,
         segments_fetched: 0,
         segments_kept: 0,
         head: heads.now.head.clone(),
+        unconfirmed: heads.unconfirmed,
     };
     let numbers = heads.first_seq / RECORDS_PER_SEGMENT..heads.now.records.div_ceil(RECORDS_PER_SEGMENT);
     for number in numbers.clone() {
-        if is_whole(&segment_file(dir, number)) {
+        if number < committed / RECORDS_PER_SEGMENT && is_whole(&segment_file(dir, number)) {
             exported.segments_kept += 1;
             continue;
         }
-        fetch(api, dir, number).await?;
+        write(&segment_file(dir, number), &segment(number).await?)?;
         exported.segments_fetched += 1;
         if exported.segments_fetched.is_multiple_of(100) {
             eprintln!("fetched segment {number} of {}", numbers.end);
         }
     }
-    write(&dir.join(HEADS), json(&heads).as_bytes())?;
-    format.show(&exported, |exported| {
+    write(&dir.join(HEADS), json(heads).as_bytes())?;
+    context.format.show(&exported, |exported| {
         format!(
             "Exported {} to {} ({} fetched, {} already there).\nhead {}\n\
              Verify it: quorate audit verify --dir {}",
@@ -74,6 +107,15 @@ pub(super) async fn export(api: &Api, format: Format, dir: &Path) -> Done {
 /// The file of a segment in an export.
 fn segment_file(dir: &Path, number: u64) -> PathBuf {
     dir.join("segments").join(format!("{number:020}.segment"))
+}
+
+/// Reads the heads of an export.
+///
+/// # Errors
+/// The file cannot be read, or has other content.
+pub fn read_heads(file: &Path) -> Done<AuditHeads> {
+    let text = fs::read(file).or_fail(file.display())?;
+    serde_json::from_slice(&text).map_err(|error| unreadable(format_args!("{}: {error}", file.display())))
 }
 
 /// Reads a segment of an export; `None` if it is missing or damaged.
@@ -114,12 +156,11 @@ fn is_whole(file: &Path) -> bool {
     segment.is_some_and(|segment| segment.records().len() as u64 == RECORDS_PER_SEGMENT)
 }
 
-async fn fetch(api: &Api, dir: &Path, number: u64) -> Done {
+async fn fetch(api: &Api, number: u64) -> Done<Vec<u8>> {
     let segment = api.ask(endpoints::AUDIT_SEGMENT, &[&number.to_string()]).await?;
-    let bytes = data_encoding::BASE64
+    data_encoding::BASE64
         .decode(segment.content.as_bytes())
-        .or_fail(format_args!("cannot read segment {number}"))?;
-    write(&segment_file(dir, number), &bytes)
+        .or_fail(format_args!("cannot read segment {number}"))
 }
 
 /// Writes the whole file or nothing.

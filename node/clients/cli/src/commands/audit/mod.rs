@@ -77,6 +77,8 @@ enum Action {
     Verify(Verify),
     /// Export the audit log and its signatures to a directory, for an auditor. Segments that the directory already has
     /// are not downloaded again
+    ///
+    /// This also works without a quorum, and on a stopped node. The export is then marked as possibly behind.
     Export {
         /// Directory to write to; created if necessary
         dir: PathBuf,
@@ -112,7 +114,7 @@ impl AuditCommand {
             Action::Show { seq } => list::show(&self.at.api(context)?, format, seq).await,
             Action::Status => keep::status(&self.at.api(context)?, format).await,
             Action::Retention(retain) => retain.perform(&self.at.api(context)?, format).await,
-            Action::Export { dir } => export::export(&self.at.api(context)?, format, &dir).await,
+            Action::Export { dir } => export::export(context, &self.at, &dir).await,
         }
     }
 }

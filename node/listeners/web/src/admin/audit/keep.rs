@@ -4,11 +4,13 @@ use data_encoding::{BASE64, HEXLOWER};
 use quorate_api::{
     AuditHeads, AuditSegment, AuditStatus, HeadSignature, Nothing, ProblemKind, Retention, SetRetention, SignedHead,
 };
-use quorate_core::NodeId;
+use quorate_app::CurrentHead;
 use quorate_core::audit::{Head, HeadSignature as Signature};
+use quorate_core::{NodeId, State};
 
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
+use crate::freshness;
 
 pub(crate) async fn status(call: Call<Nothing>) -> Answer<AuditStatus> {
     let standing = call.site.audit.standing();
@@ -39,19 +41,25 @@ pub(crate) async fn set_retention(call: Call<SetRetention>) -> Answer<Retention>
 }
 
 pub(crate) async fn heads(call: Call<Nothing>) -> Answer<AuditHeads> {
+    let is_unconfirmed = freshness::ask_quorum(&call.site, true).await.is_err();
     let state = call.site.replica.state();
-    let cluster = state.cluster().ok_or_else(|| Failure::new(ProblemKind::NoQuorum))?;
-    let now = call.site.audit.head();
-    let signature = now
-        .signature
-        .ok_or_else(|| Failure::internal("this node has no signing key"))?;
+    state.cluster().ok_or_else(|| Failure::new(ProblemKind::NoQuorum))?;
+    let heads = audit_heads(&state, call.site.audit.head(), is_unconfirmed);
+    heads
+        .map(Reply::plain)
+        .ok_or_else(|| Failure::internal("this node has no signing key"))
+}
+
+/// The heads of an export. `None` if the state has no cluster, or `now` has no signature.
+pub fn audit_heads(state: &State, now: CurrentHead, is_unconfirmed: bool) -> Option<AuditHeads> {
+    let (cluster, signature) = (state.cluster()?, now.signature?);
     let checkpoint = state.audit().checkpoint();
     let signed = state.audit().signatures().filter_map(|(records, node, signature)| {
         let head = state.audit().boundary(records)?;
         Some(head_signature(node, records, &head, signature))
     });
     let others = cluster.all_authorities().filter(|(ca, _)| **ca != *cluster.ca_cert);
-    Ok(Reply::plain(AuditHeads {
+    Some(AuditHeads {
         cluster_id: HEXLOWER.encode(&cluster.id),
         ca_certificate: BASE64.encode(&cluster.ca_cert),
         other_ca_certificates: others.map(|(ca, _)| BASE64.encode(ca)).collect(),
@@ -59,7 +67,8 @@ pub(crate) async fn heads(call: Call<Nothing>) -> Answer<AuditHeads> {
         base: HEXLOWER.encode(&checkpoint.head),
         now: head_signature(now.node, now.records, &now.head, &signature),
         signed: signed.collect(),
-    }))
+        unconfirmed: is_unconfirmed,
+    })
 }
 
 pub(crate) async fn segment(call: Call<Nothing>) -> Answer<AuditSegment> {

@@ -175,7 +175,7 @@ impl Node {
             join_address: "node1.example.org:7443".into(),
             write_join_token: Box::new(|issued, _| Zeroizing::new(format!("qj1-{}", issued.id))),
             certifier: Arc::new(PaperAuthority),
-            write_backup: Box::new(|to| to.write_all(b"everything")),
+            write_backup: Box::new(|to, _| to.write_all(b"everything")),
             backup_status: Box::new(|| None),
         };
         change(&mut deps);
