@@ -69,7 +69,7 @@ impl RelyingParty {
 
     /// Advances one millisecond. New flows start only under load.
     pub fn tick(&mut self, world: &World, is_under_load: bool) {
-        // All sessions end when the log's time is turned back, and when an application key is retired.
+        // Sessions can end when the log's time is ahead, and all do when an application key is retired.
         if world.is_time_ahead() || world.is_rotating_key() {
             world.shared.history.lock().oidc.unsettled_ms.insert(world.now_ms());
         }

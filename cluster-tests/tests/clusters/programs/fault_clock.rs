@@ -6,7 +6,7 @@ use std::{fs, time::Duration};
 use anyhow::{Result, ensure};
 use cluster_tests::cluster::{SECRET, audit_of};
 use cluster_tests::{
-    Cluster, Environment, Expect, Person, faketime::Clocks, limits, otp, users, wait, with_cluster_on,
+    Cluster, Environment, Expect, Node, Person, faketime::Clocks, limits, otp, users, wait, with_cluster_on,
 };
 use serde_json::json;
 
@@ -47,6 +47,47 @@ fn a_single_node_goes_on_once_its_clock_is_set_right() {
         })?;
         goes_on(cluster, &mut people, &used)
     });
+}
+
+/// The clocks jump while all nodes are down, so that no process sees it happen.
+#[test]
+fn a_jump_deletes_no_audit_records_and_is_reported() {
+    with_cluster_on(Environment::with_clocks(Clocks::Realtime), 3, |cluster| {
+        // Each user and each token has a record, so this closes a segment.
+        users::import(&cluster.api()?, "user", 4_100)?;
+        cluster.nodes[0].cli("audit retention --max-age 1d")?;
+        cluster.nodes.iter_mut().try_for_each(Node::kill)?;
+        for node in &mut cluster.nodes {
+            node.clock()?.ahead(72 * HOUR)?;
+            node.start()?;
+        }
+        cluster.nodes.iter().try_for_each(Node::ready)?;
+        reports_the_jump(&cluster.nodes[0])?;
+
+        let leader = cluster.leader()?;
+        cluster.nodes[leader].stop()?;
+        cluster.restart(leader)?;
+        reports_the_jump(&cluster.nodes[leader])?;
+        // The job that prunes also signs, so signatures on a new segment show that it runs on every node.
+        users::import(&cluster.api()?, "later", 4_100)?;
+        let status = wait::until_ok("all nodes to sign the second segment", limits::READY, || {
+            let status = cluster.api()?.get("/api/v1/audit/status")?;
+            let heads = status["signed"].as_array().into_iter().flatten();
+            ensure!(
+                heads.filter(|head| head["records"] == 2 * 8_192).count() == 3,
+                "{status}"
+            );
+            Ok(status)
+        })?;
+        ensure!(status["first_seq"] == 0, "{status}");
+        Ok(())
+    });
+}
+
+fn reports_the_jump(node: &Node) -> Result<()> {
+    wait::for_command("doctor to show the alert", limits::READY, || {
+        String::from_utf8(node.try_quorate(&["doctor"])?.stdout)?.must_have(["clock_jumped"])
+    })
 }
 
 /// Sets all clocks ahead, and returns the code with which `person` then logged in.

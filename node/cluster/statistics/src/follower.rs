@@ -137,7 +137,15 @@ impl Follower {
         let is_behind = tally.seqs.end < end;
         if !tally.seqs.is_empty() {
             self.statistics.observe(&tally);
-            self.change(|store| store.add(tally)).await?;
+            let deletion_time_ms = {
+                let state = self.replica.state();
+                state.deletion_time_ms(state.stamp().ms)
+            };
+            let add = move |store: &mut Store| {
+                store.set_deletion_time(deletion_time_ms);
+                store.add(tally)
+            };
+            self.change(add).await?;
         }
         Ok(is_behind)
     }

@@ -128,6 +128,7 @@ pub struct Store {
     head: Head,
     /// The records after those of the head. Each of its hours has a row.
     unwritten: Tally,
+    deletion_time_ms: u64,
 }
 
 impl Store {
@@ -149,7 +150,12 @@ impl Store {
             },
         };
         let unwritten = Tally::starting_at(head.next_seq);
-        Ok(Store { rows, head, unwritten })
+        Ok(Store {
+            rows,
+            head,
+            unwritten,
+            deletion_time_ms: 0,
+        })
     }
 
     /// Reads every row and compares them with the digest.
@@ -214,6 +220,12 @@ impl Store {
         uses.sort_by_key(|(id, _)| *id);
         uses.dedup_by_key(|(id, _)| *id);
         Ok(uses)
+    }
+
+    /// Sets the latest time by which age is measured, because a record's own time may be wrong. Until this is called,
+    /// nothing is dropped for its age.
+    pub fn set_deletion_time(&mut self, at_ms: u64) {
+        self.deletion_time_ms = at_ms;
     }
 
     /// Adds what the next audit records add up to. They are written at once if they begin an hour or follow a gap.
@@ -292,6 +304,7 @@ struct Change<'a> {
     rows: &'a sled::Db,
     batch: sled::Batch,
     head: Head,
+    deletion_time_ms: u64,
 }
 
 impl<'a> Change<'a> {
@@ -300,6 +313,7 @@ impl<'a> Change<'a> {
             rows: &store.rows,
             batch: sled::Batch::default(),
             head: store.head.clone(),
+            deletion_time_ms: store.deletion_time_ms,
         }
     }
 
@@ -340,6 +354,7 @@ impl<'a> Change<'a> {
     }
 
     fn note_uses(&mut self, table: Table, rows: &[RowValues<u64>], now_ms: u64) -> Result<(), Unusable> {
+        let now_ms = now_ms.min(self.deletion_time_ms);
         for (row, uses) in rows {
             self.update(table, *row, |stored: &mut Uses| {
                 stored.extend(uses.iter().copied());
@@ -376,7 +391,7 @@ impl<'a> Change<'a> {
         let Some((newest, _)) = new.last_key_value() else {
             return Ok(());
         };
-        let oldest = (newest + 1).saturating_sub(HOURS_KEPT);
+        let oldest = ((self.deletion_time_ms / HOUR_MS).min(*newest) + 1).saturating_sub(HOURS_KEPT);
         let kept = new.split_off(&oldest);
         if let Some((dropped, _)) = std::mem::replace(new, kept).last_key_value() {
             self.complete_from(dropped + 1);

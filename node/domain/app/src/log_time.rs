@@ -6,12 +6,15 @@
 //!
 //! It waits a little first: a machine that has just started may have a clock that is behind, until its time service has
 //! set it. Silence makes a NAS ask elsewhere, while a wrong time would reject right codes.
+//!
+//! The leader also notes the running time, which ends the pause in deletion after a jump ([`State::deletion_time_ms`]).
 
 use std::fmt;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
-use quorate_core::command::TurnBackTime;
+use quorate_core::command::{NoteRunningTime, TurnBackTime};
 use quorate_core::{Command, Level, NodeId, Outcome, State, limits as core_limits};
 use quorate_message::utc;
 use tokio::time::Instant;
@@ -108,13 +111,15 @@ fn span(ms: u64) -> String {
     }
 }
 
-/// Turns the log's time back while this node leads, once it has been ahead for a while.
+/// While this node leads, notes the running time, and turns the log's time back once it has been ahead for a while.
 pub struct TimeKeeper {
     replica: Arc<dyn Replica>,
     reader: AuditReader,
     clock: Arc<dyn Clock>,
     node: NodeId,
     patience: Duration,
+    /// Running time since the last note. Rounds are counted, because a monotonic clock can jump too.
+    unnoted_ms: AtomicU64,
 }
 
 impl TimeKeeper {
@@ -133,6 +138,7 @@ impl TimeKeeper {
             clock,
             node,
             patience,
+            unnoted_ms: AtomicU64::new(0),
         }
     }
 
@@ -141,6 +147,7 @@ impl TimeKeeper {
         let mut ahead_since: Option<(u64, Instant)> = None;
         loop {
             tokio::time::sleep(limits::TIME_INTERVAL).await;
+            self.note_running_time().await;
             ahead_since = match (self.wrong_ms(), ahead_since) {
                 (Some(wrong_ms), Some((former_ms, since))) if wrong_ms == former_ms => Some((wrong_ms, since)),
                 (wrong_ms, _) => wrong_ms.map(|wrong_ms| (wrong_ms, Instant::now())),
@@ -151,6 +158,32 @@ impl TimeKeeper {
             {
                 self.turn_back(wrong_ms).await;
             }
+        }
+    }
+
+    /// Counts one round, and proposes a note if one is due.
+    async fn note_running_time(&self) {
+        let (state, status) = (self.replica.state(), self.replica.status());
+        if state.level() < Level::FIFTH || status.leader != Some(self.node) {
+            return self.unnoted_ms.store(0, Ordering::Relaxed);
+        }
+        let (round_ms, step_ms) = (
+            limits::TIME_INTERVAL.as_millis() as u64,
+            core_limits::RUNNING_TIME_STEP_MS,
+        );
+        let unnoted_ms = self.unnoted_ms.fetch_add(round_ms, Ordering::Relaxed) + round_ms;
+        // Otherwise frequent changes of the leader would look like a jump, and a real one would be reported late.
+        let is_log_old = status.clock.in_time && self.clock.now_ms().saturating_sub(state.stamp().ms) > step_ms;
+        if unnoted_ms < step_ms && !is_log_old {
+            return;
+        }
+        let running_ms = state.running_ms() + unnoted_ms.min(step_ms);
+        let command = Command::NoteRunningTime(NoteRunningTime { running_ms });
+        // A proposal that fails may still be committed, and must not be counted again.
+        self.unnoted_ms.store(0, Ordering::Relaxed);
+        let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
+        if let Err(error) = self.replica.propose(&command, deadline).await {
+            tracing::debug!(%error, "the running time was not noted");
         }
     }
 
@@ -276,6 +309,28 @@ mod tests {
         assert_eq!(world.replica.take_commands(), [Command::TurnBackTime(expected)]);
         assert!(matches!(login().await, Decision::Reject(_)));
         running.abort();
+    }
+
+    #[tokio::test]
+    async fn an_idle_leader_notices_a_jump_and_ends_its_pause_after_a_day_of_rounds() {
+        let world = World::founded();
+        world.raise_level_to(Level::FIFTH);
+        let reader = world.audit_reader(TestArchive::of(&world.replica));
+        let keeper = TimeKeeper::new(
+            world.replica.clone(),
+            reader,
+            world.clock.clone(),
+            NodeId(1),
+            Duration::ZERO,
+        );
+        world.clock.advance_ms(1_000 * HOUR_MS);
+        for (rounds, jumps) in [(1, 1), (86_400, 1), (1_200, 0)] {
+            for _ in 0..rounds {
+                world.clock.advance_ms(1_000);
+                keeper.note_running_time().await;
+            }
+            assert_eq!(world.replica.state().time_jumps().len(), jumps, "{rounds}");
+        }
     }
 
     #[tokio::test]

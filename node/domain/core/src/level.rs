@@ -30,7 +30,7 @@ impl Level {
     /// Release 0.4: every access passes one gate, and a change of a node's address is audited. [`crate::tightening`]
     /// lists what is stricter.
     pub const FOURTH: Level = Level(4);
-    /// Release 0.5: root can unlock a user at an isolated node.
+    /// Release 0.5: root can unlock a user at an isolated node, and a jump of the clocks pauses deletion by age.
     pub const FIFTH: Level = Level(5);
 
     /// The highest level that this build knows.

@@ -110,6 +110,6 @@ pub use self::{
         Station, TextPurpose, Token, TokenKind, Trust, Trusted, Used, UsedAhead, User, UserName, Voucher, WaitingLogin,
         is_multi_factor, site_of,
     },
-    state::{DamagedImage, DecodedRow, Identifier, ScopeFilter, SealedPlace, State, StateBuilder},
+    state::{DamagedImage, DecodedRow, Identifier, ScopeFilter, SealedPlace, State, StateBuilder, TimeJump},
     violation::Violations,
 };

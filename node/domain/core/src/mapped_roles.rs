@@ -174,7 +174,7 @@ fn expired(state: &State, token: &Token, revision: Revision) -> Option<Event> {
         return None;
     }
     let is_given_out = matches!(token.kind, TokenKind::Temporary { .. } | TokenKind::Registration);
-    (is_given_out && !token.expired_at(state.stamp().ms)).then(|| {
+    (is_given_out && !state.has_ended_permanently(token)).then(|| {
         let mut token = token.clone();
         token.expire();
         token.revision = revision;

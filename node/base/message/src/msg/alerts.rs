@@ -14,6 +14,8 @@ messages! {
     alert_backup_old(time) = "no backup since {time}";
     alert_clock_fenced(offset) =
         "this node's clock is {offset} ms off the cluster's time, so the node is not verifying one-time codes";
+    alert_clock_jumped(before, after) =
+        "the cluster's time jumped from {before} to {after}, so deletion by age is paused for a day; check the clocks";
     alert_lockouts(count, seconds, user) = "{count} or more lockouts within {seconds} s; last user: {user}";
     alert_failure_rate(rejected, total, seconds) = "{rejected} of {total} logins were rejected within {seconds} s";
     alert_certificate_expired(name, time) = "the certificate of {name} has expired: {time}";

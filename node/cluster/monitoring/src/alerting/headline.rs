@@ -80,6 +80,11 @@ fn lines(rule: RuleKind, subject: &str) -> [&'static str; 3] {
             "The last backup is still too old",
             "Resolved: The last backup was too old",
         ],
+        RuleKind::ClockJumped => [
+            "The cluster's time has jumped",
+            "Deletion by age is still paused after a time jump",
+            "Resolved: Deletion by age was paused after a time jump",
+        ],
         RuleKind::ClockFenced => [
             "This node's clock is wrong",
             "This node's clock is still wrong",

@@ -197,8 +197,10 @@ impl Watch {
             &self.deps.identity_provider,
             SystemClock.now_ms(),
         );
+        let has_jumped = !self.deps.process.replica.state().time_jumps().is_empty();
         let on_demand = [
             (RuleKind::NodeConflict, has_conflicts),
+            (RuleKind::ClockJumped, has_jumped),
             (RuleKind::StricterUpgrade, !self.tightenings.is_empty()),
         ];
         let has_isolation = isolation::is_in_use(&self.deps.process.replica.state(), SystemClock.now_ms());
@@ -312,7 +314,8 @@ impl Watch {
             true => isolation::quorum_lost(),
             false => quorum(&seen),
         };
-        let own = [quorum, clock(&status), conflicts(&status)];
+        let jump = notice::clock_jump(&self.deps.process.replica.state());
+        let own = [quorum, clock(&status), jump, conflicts(&status)];
         let mut members = members(&status, &self.deps.process.replica.state());
         members.extend(notice::blocked_members(&seen));
         self.observe_isolation(now_ms);

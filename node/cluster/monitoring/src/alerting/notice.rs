@@ -78,6 +78,12 @@ pub fn conflicts(status: &RaftStatus) -> Fact {
     }
 }
 
+/// Whether a jump of the cluster's time has paused deletion by age.
+pub fn clock_jump(state: &State) -> Fact {
+    let times_ms = state.time_jumps().first().map(|it| [it.from_ms, it.to_ms]);
+    Fact::ClockJump { times_ms }
+}
+
 /// Whether this node has stepped aside because of its clock.
 pub fn clock(status: &RaftStatus) -> Fact {
     let ahead_ms = status.clock.ahead_ms.unwrap_or_default();

@@ -85,6 +85,7 @@ fn hours_older_than_two_years_are_dropped() {
         (HOURS_KEPT * HOUR_MS, accept()),
     ]);
     let hours = |store: &Store| all(store).iter().map(|(hour, _)| hour - FIRST_HOUR).collect::<Vec<_>>();
+    store.set_deletion_time(records[4].at_ms);
     store.add(tally(0, &records[..2])).unwrap();
     assert_eq!(hours(&store), [0, 1]);
     store.add(tally(2, &records[2..3])).unwrap();
@@ -98,6 +99,19 @@ fn hours_older_than_two_years_are_dropped() {
         (FIRST_HOUR + HOURS_KEPT + 2) * HOUR_MS
     );
     store.verify().unwrap();
+}
+
+#[test]
+fn a_record_from_a_clock_that_jumped_drops_nothing() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut store = Store::open(dir.path()).unwrap();
+    let accept = |token| login(1, Method::OneStep, Verdict::Accept, token);
+    let records = records([(0, accept(7)), (2 * HOURS_KEPT * HOUR_MS, accept(7 + USE_ROWS))]);
+    store.set_deletion_time(START_MS);
+    store.add(tally(0, &records[..1])).unwrap();
+    store.add(tally(1, &records[1..])).unwrap();
+    assert_eq!((all(&store).len(), store.reached().complete_from_ms), (2, 0));
+    assert_eq!(store.used_ms(Table::Tokens, 7).unwrap(), Some(START_MS));
 }
 
 #[test]

@@ -115,6 +115,11 @@ pub enum Fact {
         /// The error; `None` if it succeeded.
         failed: Option<Message>,
     },
+    /// The oldest jump of the cluster's time that still pauses deletion by age.
+    ClockJump {
+        /// The times before and after it, in ms since 1970.
+        times_ms: Option<[u64; 2]>,
+    },
     /// The node's clock agrees with the cluster's time, or the node is fenced because it does not.
     Clock {
         /// How far the clock is ahead, in ms; `None` if it agrees.

@@ -22,6 +22,7 @@ impl RuleKind {
             Self::MemberBlocked => Help::at("docs/guide/install/sites.md#a-node-cannot-commit"),
             Self::ReplicaDown => Help::at("docs/guide/install/replicas.md#a-replica-is-down"),
             Self::BackupFailed | Self::BackupOld => Help::at("docs/guide/operate/backup.md#failed-or-overdue-backups"),
+            Self::ClockJumped => Help::at("docs/guide/operate/runbooks/wrong-clock.md#if-the-time-has-jumped"),
             Self::ClockFenced => Help::at("docs/guide/operate/runbooks/wrong-clock.md"),
             Self::DiskFilling => Help::at("docs/guide/operate/runbooks/full-disk.md#advance-warning"),
             Self::DiskFull => Help::at("docs/guide/operate/runbooks/full-disk.md"),

@@ -62,6 +62,8 @@ pub enum RuleKind {
     BackupOld,
     /// The node is fenced because of its clock.
     ClockFenced,
+    /// The cluster's time has jumped, so deletion by age is paused.
+    ClockJumped,
     /// The audit will fill the node's disk soon.
     DiskFilling,
     /// The node's disk is full.
@@ -121,6 +123,7 @@ impl RuleKind {
     #[must_use]
     pub fn is_important(self) -> bool {
         self.urgency() == Urgency::Critical
+            || self == RuleKind::ClockJumped
             || self == RuleKind::StricterUpgrade
             || RuleKind::OF_ISOLATION.contains(&self)
             || Rule::built_in().any(|rule| rule.rule == self)
@@ -152,6 +155,7 @@ impl RuleKind {
             | RuleKind::AddressSourceStale
             | RuleKind::LoginDisowned
             | RuleKind::HighRiskLogin
+            | RuleKind::ClockJumped
             | RuleKind::StricterUpgrade
             | RuleKind::NodeIsolated
             | RuleKind::MemberIsolated
@@ -184,6 +188,7 @@ impl RuleKind {
             | RuleKind::FormerNode
             | RuleKind::NodeConflict
             | RuleKind::HighRiskLogin
+            | RuleKind::ClockJumped
             | RuleKind::StricterUpgrade
             | RuleKind::IsolationEnding
             | RuleKind::IsolationCodeReused

@@ -135,6 +135,10 @@ impl Watch {
                 let sentence = |ahead| msg::alert_clock_fenced(format!("{ahead:+}"));
                 self.state(now_ms, "", fenced_ahead_ms.map(sentence));
             }
+            (RuleKind::ClockJumped, Fact::ClockJump { times_ms }) => {
+                let times = times_ms.map(|both| both.map(|at_ms| rfc3339(at_ms).unwrap_or_default()));
+                self.state(now_ms, "", times.map(|[from, to]| msg::alert_clock_jumped(&from, &to)));
+            }
             (RuleKind::DiskFull, Fact::Disk { full, .. }) => {
                 let sentence = msg::alert_disk_full();
                 self.state(now_ms, "", full.then_some(sentence));

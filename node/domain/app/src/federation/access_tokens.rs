@@ -246,10 +246,25 @@ impl IdentityProvider {
         );
         admit(state, basis, now_ms)
             .ok()
-            .filter(|_| now_ms / 1_000 < token.validity_s.end)
+            .filter(|_| is_current(&token.validity_s, now_ms))
     }
 }
 
 fn invalid_token() -> Rejection {
     Rejection::from(Problem::InvalidGrant).with_code(ErrorCode::InvalidToken)
+}
+
+/// A token may come from a clock that was a little ahead. One from far ahead must not be valid until that time.
+pub(super) fn is_current(validity_s: &Range<u64>, now_ms: u64) -> bool {
+    let lifetime_s = validity_s.end.saturating_sub(validity_s.start);
+    (validity_s.start.saturating_sub(lifetime_s)..validity_s.end).contains(&(now_ms / 1_000))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_token_from_a_clock_that_was_far_ahead_is_not_current() {
+        let at = |now_s: u64| super::is_current(&(1_000..1_300), now_s * 1_000);
+        assert_eq!([699, 940, 1_299, 1_300].map(at), [false, true, true, false]);
+    }
 }

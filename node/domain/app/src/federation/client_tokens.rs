@@ -86,7 +86,7 @@ impl IdentityProvider {
         let is_valid = has_credential
             && client.epoch == token.epoch
             && token.restored_ms == restored_ms(state)
-            && self.now_ms() / 1_000 < token.validity_s.end;
+            && super::access_tokens::is_current(&token.validity_s, self.now_ms());
         is_valid.then_some((client, token.validity_s))
     }
 

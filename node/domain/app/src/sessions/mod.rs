@@ -360,7 +360,7 @@ impl Sessions {
         let is_invited = proven.any(|token| token.kind == quorate_core::TokenKind::Registration);
         let is_enrolling = proven_ms > 0 && is_at_portal && (is_invited || plan::is_newcomer(state, owner));
         let proven_ms = if is_enrolling { now_ms } else { proven_ms };
-        let is_fresh = record.is_proven && now_ms.saturating_sub(proven_ms) < settings.step_up_ms;
+        let is_fresh = record.is_proven && now_ms.abs_diff(proven_ms) < settings.step_up_ms;
         // A proof that has grown too old stays so, whatever is set later.
         let proven_ms = if is_fresh { proven_ms } else { 0 };
         let cookie = Cookie {

@@ -147,6 +147,7 @@ impl Command {
             | Command::BackUp(_)
             | Command::RaiseLevel(_)
             | Command::TurnBackTime(_)
+            | Command::NoteRunningTime(_)
             | Command::HoldTurn(_)
             | Command::FoldGroups(_)
             | Command::NoteSync(_)

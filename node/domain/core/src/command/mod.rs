@@ -42,6 +42,7 @@ mod machine;
 mod maintain;
 mod note_address;
 mod note_password_change;
+mod note_running_time;
 mod note_sync;
 mod notices;
 mod offers;
@@ -112,6 +113,7 @@ pub use self::{
     maintain::{Maintain, Maintenance, NodeOrder, RestartTurn},
     note_address::NoteAddress,
     note_password_change::{NotePasswordChange, RecentPassword},
+    note_running_time::NoteRunningTime,
     note_sync::NoteSync,
     notices::{Notice, SettleNotice, WithNotices},
     own::{ChangeOwn, NewFactor, NewPasskey, OwnAction, Owner},
@@ -295,6 +297,9 @@ pub enum Command {
     /// Turns the log's time back after it had been ahead.
     #[n(38)]
     TurnBackTime(#[n(0)] TurnBackTime),
+    /// Notes that the cluster has run for a while.
+    #[n(540)]
+    NoteRunningTime(#[n(0)] NoteRunningTime),
     /// Holds a turn at a gateway that takes only so many messages at a time, or gives it back.
     #[n(39)]
     HoldTurn(#[n(0)] HoldTurn),
@@ -371,6 +376,7 @@ impl Command {
             Command::AcceptSingleFactor(accept) => accept.judged.required_level(),
             Command::RecordFailure(record) => record.required_level(),
             Command::KeepKey(_) => Level::SECOND,
+            Command::NoteRunningTime(_) => Level::FIFTH,
             Command::NoteAddress(_) => Level::FOURTH,
             Command::RenewIsolation(_) => Level::FOURTH,
             Command::RecordIsolation(record) => record.required_level(),

@@ -29,7 +29,8 @@ impl PruneAudit {
         if self.first_segment <= audit.checkpoint().segment {
             return Ok(Decided::done(state.revision(), Vec::new()));
         }
-        Refusal::NotAllowed.unless(self.first_segment <= audit.kept_by(state.retention(), now_ms, state.level()))?;
+        let first_kept = audit.kept_by(state.retention(), state.deletion_time_ms(now_ms), state.level());
+        Refusal::NotAllowed.unless(self.first_segment <= first_kept)?;
         let head = audit.base(self.first_segment).ok_or(Refusal::NotFound)?;
         let (node, segment) = (self.node, self.first_segment);
         let checkpoint = Checkpoint { segment, head };

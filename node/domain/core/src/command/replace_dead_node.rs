@@ -35,7 +35,7 @@ impl ReplaceDeadNode {
         let spare = spare.filter(|spare| spare.id != dead.id && spare.witness == dead.witness && !spare.replica);
         let spare = spare.ok_or(Refusal::NotFound)?;
         let journal_due_ms = (state.allowance(dead.id)).map(|it| it.until_ms().saturating_add(limits::JOURNAL_WAIT_MS));
-        Refusal::NotYet.unless(journal_due_ms.is_none_or(|due_ms| due_ms <= now_ms))?;
+        Refusal::NotYet.unless(journal_due_ms.is_none_or(|due_ms| due_ms <= state.deletion_time_ms(now_ms)))?;
         let events = match blocking_replacement(state, dead) {
             Some(last) if (last.damaged, last.successor) == (dead.id, spare.id) => Vec::new(),
             Some(last) if now_ms < last.admitted_ms.saturating_add(limits::REPLACEMENT_INTERVAL_MS) => {

@@ -98,6 +98,7 @@ impl Command {
             | Command::Maintain(_)
             | Command::BackUp(_)
             | Command::TurnBackTime(_)
+            | Command::NoteRunningTime(_)
             | Command::HoldTurn(_)
             | Command::RecordAccounting(_)
             | Command::EnrolMachine(_)

@@ -133,6 +133,8 @@ pub enum ClusterEvent {
         /// The new level.
         to: Level,
     },
+    /// The cluster has run for this long in total.
+    RunningTimeNoted { running_ms: u64 },
     /// The log's time was turned back.
     TimeTurnedBack {
         /// The node that proposed it.
@@ -269,6 +271,7 @@ impl ClusterEvent {
                 state.set_level(to);
                 state.append_audit(Entry::LevelRaised { actor, node, to });
             }
+            Self::RunningTimeNoted { running_ms } => state.set_running_time(running_ms),
             Self::TimeTurnedBack {
                 node,
                 from_ms,

@@ -150,14 +150,22 @@ impl State {
     /// They stay in the list of tokens, so that their user still counts as invited. The sessions that were opened with
     /// them end too.
     pub(crate) fn expire_registration_codes(&mut self, user: UserId) {
-        let now_ms = self.stamp().ms;
         let open = self
             .tokens_of(user)
-            .filter(|it| it.kind == TokenKind::Registration && !it.expired_at(now_ms));
+            .filter(|it| it.kind == TokenKind::Registration && !self.has_ended_permanently(it));
         for id in Vec::from_iter(open.map(|token| token.id)) {
             self.with_token(id, Token::expire);
             self.end_sessions(user, Some(id));
         }
+    }
+
+    /// Whether a revocation can skip a token. One that has only expired is valid again if the time is turned back.
+    pub(crate) fn has_ended_permanently(&self, token: &Token) -> bool {
+        token.expired_at(if self.level() >= Level::FIFTH {
+            0
+        } else {
+            self.stamp().ms
+        })
     }
 
     /// A client without challenges accepts a code that was sent for an earlier request.

@@ -86,8 +86,10 @@ impl State {
     }
 
     /// Binds a challenge or a passkey ceremony to the place that remembers its end: the cluster, or one isolation.
+    /// Turning the time back changes the scope, because ends were forgotten early while the time was ahead.
     pub fn challenge_scope(&self) -> Option<[u8; 16]> {
-        let scope = u128::from_be_bytes(self.cluster()?.id) ^ u128::from(self.fork_binding());
+        let binding = (u128::from(self.time_corrections()) << 64) | u128::from(self.fork_binding());
+        let scope = u128::from_be_bytes(self.cluster()?.id) ^ binding;
         Some(scope.to_be_bytes())
     }
 

@@ -1,6 +1,6 @@
 //! Limits of commands and of the replicated state as a whole.
 
-use super::DAY_MS;
+use super::{DAY_MS, HOUR_MS};
 
 /// Administrative requests whose answer is remembered at once, so that a repeated proposal is harmless.
 pub const ANSWERS: usize = 100_000;
@@ -30,6 +30,19 @@ pub const SEALED_BYTES: usize = 4_096;
 /// How often the audit remembers that time was turned back; each takes wrong clocks on most nodes. Beyond that, a
 /// search by time may miss records around the oldest one.
 pub const TIMES_TURNED_BACK: usize = 256;
+
+/// How often the leader notes the running time, in ms. Several notes can fail before the gap looks like a jump.
+pub const RUNNING_TIME_STEP_MS: u64 = 10 * 60_000;
+
+/// A longer gap between two entries is a jump, in ms. Restarting all nodes takes less, and deleting this much too early
+/// does little harm.
+pub const TIME_JUMP_MS: u64 = HOUR_MS;
+
+/// The running time for which a jump pauses deletion by age, in ms: enough to read the alert and correct the clocks.
+pub const DELETION_PAUSE_MS: u64 = DAY_MS;
+
+/// Jumps with a pause of their own: enough for a cluster that runs one hour a day. Further ones extend the last pause.
+pub(crate) const TIME_JUMPS: usize = 32;
 
 /// Bytes of one command; the log entry that holds it is limited to 256 KB.
 pub const COMMAND_BYTES: usize = 256 * 1024;

@@ -184,6 +184,18 @@ impl History {
         }
     }
 
+    pub(super) fn turn_back(&mut self, now_ms: u64) {
+        let now = Minute::of(now_ms);
+        let times = (self.addresses.iter_mut().map(|it| &mut it.last))
+            .chain(self.browsers.iter_mut().map(|it| &mut it.last))
+            .chain(self.incidents.iter_mut().flatten())
+            .chain([&mut self.failures.0]);
+        times.for_each(|at| *at = now.min(*at));
+        self.cleared.take_if(|at| *at > now);
+        self.trip
+            .take_if(|trip| trip.until_ms > now_ms.saturating_add(limits::TRIP_MS));
+    }
+
     pub(super) fn clear(&mut self, now_ms: u64) {
         (self.incidents, self.failures) = Default::default();
         self.cleared = Some(Minute::of(now_ms));

@@ -155,6 +155,16 @@ impl RiskModel {
         }
     }
 
+    /// Lets nothing have happened after `now_ms`. Such logins would look like impossible travel, and expire too late.
+    pub(crate) fn turn_back(&mut self, now_ms: u64) {
+        for user in Vec::from_iter(self.histories.keys_by_expiry()) {
+            self.update(user, |history| history.turn_back(now_ms));
+        }
+        self.histories
+            .expire_by(next_midnight_ms(now_ms).saturating_add(limits::RISK_HISTORY_MS));
+        (self.failed_names, self.without_address) = Default::default();
+    }
+
     pub(crate) fn put(&mut self, user: UserId, history: History, expires_ms: u64) {
         let (old, empty) = (self.histories.find(&user), History::default());
         self.population.replace(old.map_or(&empty, |it| it), &history);

@@ -110,6 +110,7 @@ mod table {
     pub const ISOLATION_REPORTS: u8 = 242;
     pub const ISOLATION_TIMESTEPS: u8 = 243;
     pub const WITHDRAWALS: u8 = 244;
+    pub const TIME_HISTORY: u8 = 245;
 }
 
 /// The one row that changes with every command.
@@ -240,6 +241,7 @@ impl State {
             .chain(table_rows(table::ACQUISITIONS, &self.acquisitions.rows))
             .chain(table_rows(table::NOTICES, notices.rows()))
             .chain(self.isolation_rows())
+            .chain(self.time_history_row())
             .chain(self.serial_blocks.iter().map(|(id, (stored_ms, block))| {
                 (
                     row_key(table::SERIAL_BLOCKS, &id.0),
@@ -286,6 +288,11 @@ impl State {
             .chain(table_rows(table::ISOLATION_REPORTS, &tables.reports))
             .chain(table_rows(table::ISOLATION_TIMESTEPS, tables.timesteps.rows()))
             .chain(table_rows(table::WITHDRAWALS, tables.withdrawals.rows()))
+    }
+
+    fn time_history_row(&self) -> Option<Row> {
+        let is_set = self.time_history != Arc::default();
+        is_set.then(|| (vec![table::TIME_HISTORY], codec::to_bytes(&*self.time_history)))
     }
 
     fn cluster_settings_row(&self) -> Option<Row> {
@@ -507,6 +514,7 @@ impl StateBuilder {
                 take_expiring_row(&mut Arc::make_mut(&mut state.isolations).timesteps, key, value)?
             }
             table::WITHDRAWALS => take_expiring_row(&mut Arc::make_mut(&mut state.isolations).withdrawals, key, value)?,
+            table::TIME_HISTORY => state.time_history = Arc::new(codec::from_bytes(value)?),
             table::CONSOLE => state.console = codec::from_bytes(value)?,
             table::NOTICES => take_expiring_row(&mut state.memory.notices, key, value)?,
             table::LOGINS => take_expiring_row(&mut state.memory.logins, key, value)?,

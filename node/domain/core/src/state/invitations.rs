@@ -81,11 +81,14 @@ impl State {
         if links.is_empty() || self.can_use_invitation(user) {
             return;
         }
-        let now_ms = self.stamp.ms;
+        let (now_ms, is_permanent) = (self.stamp.ms, self.level() >= Level::FIFTH);
         for id in links {
             self.with_token(id, |link| {
                 link.invitation = None;
-                link.expires_ms = link.expires_ms.min(Some(now_ms));
+                match is_permanent {
+                    true => link.expire(),
+                    false => link.expires_ms = link.expires_ms.min(Some(now_ms)),
+                }
             });
             self.end_sessions(user, Some(id));
         }

@@ -106,7 +106,7 @@ impl State {
     }
 
     pub(crate) fn renew_allowance(&mut self, renewed: Allowance) {
-        let (now_ms, nodes) = (self.stamp.ms, &self.nodes);
+        let (now_ms, nodes) = (self.deletion_time_ms(self.stamp.ms), &self.nodes);
         let tables = Arc::make_mut(&mut self.isolations);
         tables.allowances.insert(renewed.node, renewed);
         let is_needed =
@@ -117,7 +117,9 @@ impl State {
         let of_totp = tables.allowances.values().filter(|it| it.terms.accepts_totp);
         match of_totp.map(|it| it.renewed_ms).min() {
             Some(oldest_ms) => tables.timesteps.prune(
-                oldest_ms.saturating_sub(limits::ISOLATION_TIMESTEP_MARGIN_MS),
+                oldest_ms
+                    .min(now_ms)
+                    .saturating_sub(limits::ISOLATION_TIMESTEP_MARGIN_MS),
                 limits::ISOLATION_TIMESTEPS_PRUNED,
             ),
             None => tables.timesteps = Expiring::default(),

@@ -5,6 +5,7 @@ use std::{cmp::min, net::IpAddr, sync::Arc};
 use minicbor::{Decode, Encode};
 use sha2::{Digest, Sha256};
 
+use super::time_jumps::PruneTimes;
 use crate::{
     command::Evaluation,
     configured::{ClientId, GatewayId},
@@ -306,7 +307,12 @@ pub(crate) struct Memory {
 
 impl Memory {
     /// Removes a bounded number of expired rows.
-    pub fn prune(&mut self, now_ms: u64) {
+    pub fn prune(&mut self, times: PruneTimes) {
+        let PruneTimes {
+            now_ms,
+            deletion_ms,
+            spent_ms,
+        } = times;
         let Memory {
             verdicts,
             conversations,
@@ -344,8 +350,8 @@ impl Memory {
         delays.prune(now_ms, limits::PRUNED_PER_COMMAND);
         name_delays.prune(now_ms, limits::PRUNED_PER_COMMAND);
         wrong_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        known_stations.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        outer_names.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        known_stations.prune(deletion_ms, limits::PRUNED_PER_COMMAND);
+        outer_names.prune(deletion_ms, limits::PRUNED_PER_COMMAND);
         answers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         sent_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
         advance_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
@@ -353,21 +359,23 @@ impl Memory {
         approvers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         dispatches.prune(now_ms, limits::PRUNED_PER_COMMAND);
         send_counts.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        notices.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        notices.prune(deletion_ms, limits::PRUNED_PER_COMMAND);
         resets.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        recent_passwords.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        tickets.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        let passwords_ms = times.unless_crowded(spent_ms, recent_passwords.len(), limits::RECENT_PASSWORDS);
+        recent_passwords.prune(passwords_ms, limits::PRUNED_PER_COMMAND);
+        tickets.prune(spent_ms, limits::PRUNED_PER_COMMAND);
         sessions.prune(now_ms, limits::PRUNED_PER_COMMAND);
         sso_sessions.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        grants.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        logouts.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        let grants_ms = times.unless_crowded(deletion_ms, grants.len(), limits::GRANTS);
+        grants.prune(grants_ms, limits::PRUNED_PER_COMMAND);
+        logouts.prune(deletion_ms, limits::PRUNED_PER_COMMAND);
         device_requests.prune(now_ms, limits::PRUNED_PER_COMMAND);
         session_offers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         offers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         logins.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        risk.prune(now_ms);
-        network_sessions.prune(now_ms);
-        RadiusSessions::prune(accounting, now_ms);
+        risk.prune(deletion_ms);
+        network_sessions.prune(deletion_ms);
+        RadiusSessions::prune(accounting, deletion_ms);
         turns.prune(now_ms, limits::PRUNED_PER_COMMAND);
     }
 

@@ -40,7 +40,9 @@ mod sso;
 mod stations;
 mod table;
 mod tickets;
+mod time_jumps;
 mod turn_back;
+mod turn_back_logins;
 mod write;
 
 use std::{net::IpAddr, ops::Bound, sync::Arc};
@@ -54,6 +56,7 @@ pub(crate) use self::memory::{
 };
 pub use self::scope_filter::ScopeFilter;
 pub use self::sealed::SealedPlace;
+pub use self::time_jumps::TimeJump;
 use self::{devices::Devices, machines::Fleet, name_order::NameOrder, networks::Networks};
 pub(crate) use self::{expiring::Expiring, table::Table};
 use crate::{
@@ -77,6 +80,7 @@ use crate::{
 pub struct State {
     level: Level,
     stamp: Stamp,
+    time_history: Arc<time_jumps::TimeHistory>,
     revision: Revision,
     policy: Policy,
     retention: Retention,

@@ -60,6 +60,14 @@ impl NetworkSessions {
         }
     }
 
+    /// Reads the whole table.
+    pub fn end_where(&mut self, ends: impl Fn(&NetworkSession) -> bool) {
+        let ending = self.rows.rows().iter().filter(|(_, row)| ends(&row.value));
+        for key in Vec::from_iter(ending.map(|(key, _)| *key)) {
+            self.remove(key);
+        }
+    }
+
     pub fn prune(&mut self, now_ms: u64) {
         for _ in 0..limits::PRUNED_PER_COMMAND {
             let Some(key) = self.rows.first_expired(now_ms) else {

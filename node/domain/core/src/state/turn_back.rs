@@ -7,6 +7,8 @@
 //! - What has happened has happened by now.
 //! - Dates that users choose stay: the validity of a token, the end of a migration.
 //!
+//! `turn_back_logins` has the rules for sessions and grants.
+//!
 //! Caveat: this reads all users and tokens, which takes about a second for a million of them. No login is answered
 //! before it anyway.
 
@@ -67,6 +69,8 @@ impl State {
             from_ms: self.stamp.ms,
             to_ms,
         };
+        self.turn_back_logins(to_ms);
+        self.note_jump(to_ms);
         self.stamp = Stamp { ms: to_ms };
         self.memory.turn_back(turn);
         self.turn_users(turn);
@@ -223,16 +227,17 @@ impl Memory {
             // A ticket carries its own end, which cannot be turned back. Forgotten earlier, it would work again.
             tickets: _,
             offers,
-            sessions,
-            sso_sessions,
-            grants,
-            logouts,
+            // See `State::turn_back_logins` for these six.
+            sessions: _,
+            sso_sessions: _,
+            grants: _,
+            logouts: _,
+            network_sessions: _,
+            risk: _,
             device_requests,
             session_offers,
             logins,
             turns,
-            network_sessions,
-            risk,
             accounting,
         } = self;
         let turn_delay = |delay: &Delay| {
@@ -264,20 +269,12 @@ impl Memory {
         send_counts.expire_by(in_ms(limits::DAY_MS));
         notices.expire_by(in_ms(limits::NOTICE_MS));
         recent_passwords.expire_by(in_ms(limits::PREVIOUS_PASSWORD_MS));
-        // Cookies carry times that cannot be turned back, and signing in again costs little.
-        *sessions = Expiring::default();
-        *sso_sessions = Expiring::default();
-        *grants = Expiring::default();
-        *network_sessions = Default::default();
-        *logouts = Expiring::default();
         *device_requests = Expiring::default();
         *session_offers = Expiring::default();
         *waiting = Expiring::default();
         *approvers = Expiring::default();
         *advance_codes = Expiring::default();
         *resets = Expiring::default();
-        // Logins in the future would look like impossible travel, and never expire.
-        *risk = crate::risk::RiskModel::default();
         offers.expire_by(in_ms(limits::TRUST_OFFER_MS));
         logins.expire_by(in_ms(limits::SAME_LOGIN_MS_MAX));
         turns.expire_by(in_ms(limits::TURN_MS_MAX));

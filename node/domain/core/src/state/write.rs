@@ -29,9 +29,13 @@ use crate::{
 impl State {
     /// Moves time forward, never back, and removes expired rows.
     pub(crate) fn advance(&mut self, stamp: Stamp) {
-        self.stamp = self.stamp.max(stamp);
-        self.memory.prune(self.stamp.ms);
-        self.devices.prune(self.stamp.ms, limits::PRUNED_PER_COMMAND);
+        let stamp = self.stamp.max(stamp);
+        self.note_jump(stamp.ms);
+        self.stamp = stamp;
+        let times = self.prune_times();
+        self.memory.prune(times);
+        let devices_ms = times.unless_crowded(times.deletion_ms, self.devices.len(), limits::DEVICES);
+        self.devices.prune(devices_ms, limits::PRUNED_PER_COMMAND);
     }
 
     /// Raises the level; it never falls.

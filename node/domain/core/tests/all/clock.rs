@@ -4,13 +4,16 @@ use std::collections::BTreeSet;
 
 use proptest::{collection::vec, prelude::*};
 use quorate_core::{
-    CodeProof, Command, NodeId, PendingId, PreviousObject, Stamp, State, TokenId, apply, command::TakeBackOverdue,
-    limits, method::Use,
+    CodeProof, Command, Level, NodeId, PendingId, PreviousObject, Stamp, State, TokenId, apply,
+    command::TakeBackOverdue, limits, method::Use,
 };
 
 use crate::{
     properties::{FIRST_ACCEPT, founded, run},
-    script::time::{leap, turn_back},
+    script::{
+        World,
+        time::{leap, turn_back},
+    },
 };
 
 /// The codes that were accepted, each of which must be new.
@@ -84,6 +87,34 @@ fn too_long(state: &State) -> Vec<String> {
         check("forgetting passwords", directory.memory.forgotten_ms, 0);
     }
     found
+}
+
+#[test]
+fn a_correction_keeps_trusted_browsers_and_revives_no_invitation_or_challenge() {
+    let mut world = World::founded(Level::FIFTH);
+    world.run_lines(&[
+        "admin create-application app factors=password,totp ; create-client vpn modes=one,two",
+        "admin create-user alice password=pw ; create-token phone user=alice",
+        "admin create-user bob password=pw ; create-token slip user=bob kind=registration lasts=3600s",
+        "admin create-user carol password=pw ; create-token card user=carol kind=registration lasts=3600s",
+        "login vpn alice pw{phone} browser=yes request=entered",
+        "trust laptop after=entered name=Firefox",
+    ]);
+    let scope = world.state.challenge_scope();
+    // A first token ends the invitation, although that seems to have expired.
+    world.run_lines(&[
+        "jump 63072000s",
+        "admin create-token fob user=bob",
+        "back 63072000s",
+        "turn-back",
+    ]);
+    let is_active = |name| world.token(name).unwrap().active_at(world.now_ms);
+    assert_eq!(["slip", "card"].map(is_active), [false, true]);
+    assert_ne!(world.state.challenge_scope(), scope);
+    assert_eq!(world.answer("login vpn alice pw device=laptop"), "=> Access-Accept");
+    let loaded = State::from_rows(world.state.rows()).unwrap();
+    assert_eq!(loaded.time_jumps().len(), 2);
+    assert_eq!(loaded.challenge_scope(), world.state.challenge_scope());
 }
 
 proptest! {

@@ -355,6 +355,7 @@ pub fn commands() -> Vec<Command> {
                 after_ms: 1_760_014_800_000,
             }),
         }),
+        Command::NoteRunningTime(quorate_core::command::NoteRunningTime { running_ms: 600_000 }),
         Command::OpenConsole,
         Command::ResetPassword(ResetPassword {
             reset: ResetId(3),

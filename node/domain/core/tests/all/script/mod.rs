@@ -144,6 +144,7 @@ impl World {
         if let Some(outcome) = self.apply_in_isolation(command) {
             return outcome;
         }
+        self.keep_log_time_current();
         apply(&mut self.state, Stamp { ms: self.now_ms }, &command.to_bytes()).unwrap()
     }
 
@@ -236,6 +237,8 @@ impl World {
             "ticket" => self.ticket(words),
             "try" | "apply" | "confirm" | "take-back" | "overdue" => self.pending(verb, rest),
             "raise" => self.raise(words),
+            "jump" => self.jump(words::duration_ms(rest)),
+            "run" => self.run_for(words::duration_ms(rest)),
             "turn-back" => self.turn_back(words),
             "show" => self.show(rest),
             _ => self.administer(verb, rest),

@@ -1,9 +1,11 @@
 //! `turn-back [leap=unknown]`: what the leader proposes once the clocks are right again.
+//! `jump 60s`: all clocks jump ahead. `run 600s`: like `wait`, but the leader notes the running time.
 
 use quorate_core::{
-    Command, NodeId, State,
+    Command, Level, NodeId, Stamp, State, advance,
     audit::AuditRecord,
-    command::{ClockJump, TurnBackTime},
+    command::{ClockJump, NoteRunningTime, TurnBackTime},
+    limits,
 };
 
 use super::{World, words::Words};
@@ -32,6 +34,28 @@ pub fn leap(state: &State, now_ms: u64) -> Option<ClockJump> {
 }
 
 impl World {
+    /// Stands for the entries that a leader writes while a script waits, so that waiting is not a jump.
+    pub(super) fn keep_log_time_current(&mut self) {
+        let has_notes = self.state.level() >= Level::FIFTH && self.state.cluster().is_some();
+        while has_notes && self.now_ms.saturating_sub(self.state.stamp().ms) > limits::TIME_JUMP_MS {
+            let ms = self.state.stamp().ms + limits::TIME_JUMP_MS;
+            advance(&mut self.state, Stamp { ms });
+        }
+    }
+
+    pub fn jump(&mut self, by_ms: u64) {
+        self.now_ms += by_ms;
+        advance(&mut self.state, Stamp { ms: self.now_ms });
+    }
+
+    pub fn run_for(&mut self, ms: u64) {
+        for _ in 0..ms / limits::RUNNING_TIME_STEP_MS {
+            self.now_ms += limits::RUNNING_TIME_STEP_MS;
+            let running_ms = self.state.running_ms() + limits::RUNNING_TIME_STEP_MS;
+            self.apply(&Command::NoteRunningTime(NoteRunningTime { running_ms }));
+        }
+    }
+
     pub fn turn_back(&mut self, words: &Words) {
         let leap = match words.key("leap") {
             Some(_) => None,

@@ -45,6 +45,7 @@ pub(crate) fn condition(label: &str) -> Text {
         "address_source_stale" => t("Address data is missing or out of date"),
         "backup_failed" => t("A backup failed"),
         "backup_old" => t("The last backup is too old"),
+        "clock_jumped" => t("The cluster’s time has jumped"),
         "clock_fenced" => t("A node’s clock is wrong"),
         "disk_filling" => t("The audit log is filling a disk"),
         "disk_full" => t("A node’s disk is full"),
