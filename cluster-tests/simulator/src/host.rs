@@ -537,7 +537,13 @@ struct NoHttp;
 
 #[async_trait::async_trait]
 impl PeerHttp for NoHttp {
-    async fn send(&self, _client: &Federation, _url: &str, _form: Option<String>) -> Result<Vec<u8>, String> {
+    async fn send(
+        &self,
+        _: quorate_app::nodes::ServiceKind,
+        _client: &Federation,
+        _url: &str,
+        _form: Option<String>,
+    ) -> Result<Vec<u8>, String> {
         Err("HTTP is not simulated".into())
     }
 }

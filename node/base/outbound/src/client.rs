@@ -4,9 +4,11 @@ use std::{error::Error, time::Duration};
 
 use bytes::Bytes;
 use hyper::{Request, header};
-use tokio::net::TcpStream;
+use quorate_message::msg;
+use tokio::{net::TcpStream, time::timeout};
 
-use crate::{Authorities, ConnectTimeout, Tls, Trust, connect, host_and_port, http, proxy, resolve};
+use crate::limits::RESPONSE;
+use crate::{Authorities, ConnectTimeout, Server, Tls, Trust, connect, host_and_port, http, proxy, resolve};
 
 /// The error of any step.
 pub type BoxError = Box<dyn Error + Send + Sync>;
@@ -51,7 +53,12 @@ impl HttpsClient {
     ///
     /// # Errors
     /// The URL is not an `https` URL, or the connection fails.
-    pub async fn send(&self, request: Request<Bytes>) -> Result<http::Response, BoxError> {
+    pub async fn send(&self, server: &Server, request: Request<Bytes>) -> Result<http::Response, BoxError> {
+        let response = timeout(RESPONSE, server.observe(self.exchange(request))).await;
+        response.map_err(|_| msg::server_silent(RESPONSE.as_secs()))?
+    }
+
+    async fn exchange(&self, request: Request<Bytes>) -> Result<http::Response, BoxError> {
         let (mut head, body) = request.into_parts();
         let url = head.uri;
         let authority = url

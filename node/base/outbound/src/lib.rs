@@ -8,11 +8,12 @@
 //! conversation, a gateway test reports every step, and syslog needs no HTTP. None of them retries; what a failure
 //! means for a message or a login is for the caller to decide.
 //!
-//! [`HttpsClient`] combines the steps for callers that only need a response.
+//! [`HttpsClient`] combines the steps for callers that only need a response, and records the health of each [`Server`].
 //!
 //! Certificates are always verified; there is no switch to turn that off.
 //!
-//! The crate depends on no other crate of Quorate but `address`, `message` and `sockets`, and knows none of its settings.
+//! The crate depends on no other crate of Quorate but `address`, `message`, `pacing` and `sockets`, and knows none of its
+//! settings.
 
 #![forbid(unsafe_code)]
 #![warn(missing_docs)]
@@ -26,6 +27,7 @@ mod host;
 pub mod http;
 pub mod limits;
 pub mod proxy;
+mod server;
 mod tls;
 mod trust;
 
@@ -36,7 +38,9 @@ pub use client::{BoxError, HttpsClient, reach};
 pub use connect::{ConnectError, ConnectTimeout, connect, plain};
 pub use content::Content;
 pub use host::{ServerUrl, authority, host_and_port};
-pub use quorate_sockets::{KeptName, resolve};
+pub use quorate_pacing::ServiceKind;
+pub use quorate_sockets::{keep_names, name_health, resolve};
+pub use server::{Attempt, Server};
 pub use tls::{ACME_PROTOCOL, CertificateRequest, ENDORSEMENTS_PROTOCOL, Identity, Tls, TlsError, is_server_name};
 pub use trust::{Authorities, NoSystemAuthorities, Trust, Unusable, read_pem};
 

@@ -16,3 +16,20 @@ pub const HEAD_BYTES: usize = 64 * 1024;
 
 /// Bytes of a proxy's response to CONNECT.
 pub const PROXY_HEAD_BYTES: usize = 8 * 1024;
+
+/// How long a server may take to start its response, including the connection. One that hangs is then tried again
+/// within a minute.
+pub const RESPONSE: Duration = Duration::from_secs(30);
+
+/// A request that is given up after this time counts as a failure. No caller's deadline is shorter, so one that is given
+/// up sooner was cancelled.
+pub const ABANDONED: Duration = Duration::from_secs(3);
+
+/// Servers of one kind whose health is recorded. Users choose push hosts, and a network can have many devices.
+pub const SERVERS_PER_KIND: usize = 1_024;
+
+/// How long a single failure is reported if no request follows: not long enough for the built-in alert.
+pub const ONE_FAILURE_REPORTED: Duration = Duration::from_secs(90);
+
+/// How long anything else is reported. A server that is rarely needed may have been repaired since.
+pub const HEALTH_REPORTED: Duration = Duration::from_secs(900);

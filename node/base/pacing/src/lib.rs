@@ -12,8 +12,10 @@ mod bucket;
 mod buckets;
 mod health;
 mod limits;
+mod service;
 
 pub use backoff::{Backoff, jittered};
 pub use bucket::{Bucket, Rate};
 pub use buckets::Buckets;
 pub use health::{Fault, Health, Outage};
+pub use service::ServiceKind;

@@ -14,4 +14,4 @@ mod names;
 
 pub use addresses::{can_send, race};
 pub use listen::{available, bind_tcp, bind_udp};
-pub use names::{KeptName, resolve, resolve_with_port};
+pub use names::{keep_names, name_health, resolve, resolve_with_port};

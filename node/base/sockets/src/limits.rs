@@ -15,7 +15,7 @@ pub const BACKLOG: i32 = 1_024;
 /// Names in the cache, which also limits the threads that wait for a dead name server. Configured names always fit.
 pub const NAMES: usize = 1_024;
 
-/// How often the cache looks for names that are due. A configured name is resolved within this time.
+/// How often the cache looks for names that are due. That reads only memory.
 pub const NAME_CHECK: Duration = Duration::from_secs(1);
 
 /// How often each name is resolved again, so that a server that has moved is found within a minute.

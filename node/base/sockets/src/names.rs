@@ -4,13 +4,14 @@
 //! thread of its own, and its answer is kept even if no one waits for it any more. Callers get the last good addresses
 //! at once, however old they are, while they are refreshed in the background.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::io;
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use quorate_pacing::{Fault, Health};
 use tokio::sync::watch;
 
 use crate::addresses::alternating;
@@ -26,6 +27,8 @@ static SYSTEM: LazyLock<Names> = LazyLock::new(|| {
     });
     Names::new(|host| Ok(alternating((host, 0).to_socket_addrs()?)))
 });
+
+static CONFIGURED: Mutex<BTreeMap<String, Arc<Name>>> = Mutex::new(BTreeMap::new());
 
 /// The first few addresses of a host, which is a name or an address without brackets, in the order in which to try
 /// them. Never empty.
@@ -55,27 +58,27 @@ pub async fn resolve_with_port(host_port: &str) -> io::Result<Vec<SocketAddr>> {
     resolve(host, port).await
 }
 
-/// A configured name. While this exists, the name is resolved ahead of its use, and never dropped from the cache.
-pub struct KeptName {
-    _name: Option<Arc<Name>>,
+/// Replaces the configured names, which are resolved ahead of their use and never dropped from the cache. Addresses
+/// among the hosts are ignored.
+pub fn keep_names<'a>(hosts: impl Iterator<Item = &'a str>) {
+    let names = hosts.filter(|host| host.parse::<IpAddr>().is_err());
+    let names = names.map(|host| SYSTEM.keep(host));
+    *CONFIGURED.lock() = names.map(|name| (name.host.clone(), name)).collect();
+    SYSTEM.refresh(Instant::now());
 }
 
-impl KeptName {
-    /// Does not look the name up by itself, so settings that are only checked cause no lookup.
-    #[must_use]
-    pub fn new(host: &str) -> Self {
-        let is_name = host.parse::<IpAddr>().is_err();
-        Self {
-            _name: is_name.then(|| SYSTEM.keep(host)),
-        }
-    }
+/// How the lookups of each configured name have ended. One that fails may still have its previous addresses.
+#[must_use]
+pub fn name_health() -> Vec<(String, Health<Arc<io::Error>>)> {
+    let health = |name: &Arc<Name>| (name.host.clone(), name.known.borrow().health.clone());
+    CONFIGURED.lock().values().map(health).collect()
 }
 
 type Lookup = Arc<dyn Fn(&str) -> io::Result<Vec<SocketAddr>> + Send + Sync>;
 
 struct Names {
     lookup: Lookup,
-    /// A name is *held* while there is another reference to it: a [`KeptName`], a lookup or a caller.
+    /// A name is *held* while there is another reference to it: from the configured names, a lookup or a caller.
     all: Mutex<HashMap<String, Arc<Name>>>,
 }
 
@@ -88,8 +91,7 @@ struct Name {
 struct Known {
     /// From the last lookup that found any.
     addresses: Vec<SocketAddr>,
-    /// Why the last lookup failed.
-    error: Option<Arc<io::Error>>,
+    health: Health<Arc<io::Error>>,
     /// The number of lookups that have ended.
     lookups: u64,
     is_looked_up: bool,
@@ -126,7 +128,7 @@ impl Names {
         self.look_up(&name, max_age, now);
         let known = known.wait_for(|it| !it.addresses.is_empty() || it.lookups > lookups);
         let known = known.await.map_err(io::Error::other)?;
-        match &known.error {
+        match known.health.outage().map(|outage| &outage.reason) {
             Some(error) if known.addresses.is_empty() => Err(io::Error::new(error.kind(), error.clone())),
             _ => Ok(known.addresses.clone()),
         }
@@ -181,13 +183,18 @@ impl Name {
     fn note(&self, found: io::Result<Vec<SocketAddr>>) {
         self.known.send_modify(|known| {
             (known.is_looked_up, known.lookups) = (false, known.lookups + 1);
-            match found {
-                Ok(found) if found.is_empty() => {
-                    known.error = Some(io::Error::new(io::ErrorKind::NotFound, "the name has no address").into());
+            let now = Instant::now();
+            let began = known.asked.unwrap_or(now);
+            let error = match found {
+                Ok(found) if found.is_empty() => io::Error::new(io::ErrorKind::NotFound, "the name has no address"),
+                Ok(found) => {
+                    known.addresses = found;
+                    known.health.succeeded(began, now);
+                    return;
                 }
-                Ok(found) => (known.addresses, known.error) = (found, None),
-                Err(error) => known.error = Some(error.into()),
-            }
+                Err(error) => error,
+            };
+            known.health.failed(error.into(), Fault::Server, began, now);
         });
     }
 }

@@ -139,6 +139,7 @@ impl Schedule {
                 not_before += FIRST_DELAY;
             }
         }
+        let mut recheck = None;
         while (self.settings)().as_ref() == Some(settings) {
             if Instant::now() >= not_before
                 && self.is_due(settings)
@@ -146,6 +147,12 @@ impl Schedule {
             {
                 self.note_failure(&settings.place, why);
                 not_before = Instant::now() + RETRY_DELAY;
+                recheck = next_recheck(settings).await;
+            } else if recheck.is_some_and(|at| Instant::now() >= at) {
+                recheck = next_recheck(settings).await;
+                if recheck.is_none() {
+                    not_before = Instant::now();
+                }
             }
             sleep(CHECK).await;
         }
@@ -256,6 +263,15 @@ impl Schedule {
         // A later time than now comes from a clock that was ahead.
         Some((standing.ended_ms?.min(SystemClock.now_ms()), Fact::Backup { failed }))
     }
+}
+
+/// When to look at the bucket again, if it is unavailable now. A listing costs far less than a backup.
+async fn next_recheck(settings: &Settings) -> Option<Instant> {
+    let BackupPlace::Bucket(bucket) = settings.place.clone() else {
+        return None;
+    };
+    let listed = tokio::task::spawn_blocking(move || s3::list(&bucket, "")).await.ok()?;
+    listed.is_err().then(|| Instant::now() + limits::BUCKET_RECHECK)
 }
 
 /// Time until the next backup; `None` if it is due. A backup with a time in the future has an unknown age, so the next

@@ -16,6 +16,9 @@ pub const FIRST_DELAY: Duration = Duration::from_secs(600);
 /// Pause after a failed backup: a full disk or a missing quorum is rarely fixed sooner.
 pub const RETRY_DELAY: Duration = Duration::from_secs(600);
 
+/// Pause between listings of a bucket that is unavailable, so that a backup follows its repair within a minute.
+pub const BUCKET_RECHECK: Duration = Duration::from_secs(15);
+
 /// Pause between checks whether the node has reached a quorum after its start.
 pub const QUORUM_POLL: Duration = Duration::from_secs(1);
 
@@ -33,6 +36,9 @@ pub const REQUEST: Duration = Duration::from_secs(60);
 
 /// For one that does: a gigabyte at 5 Mbit/s.
 pub const TRANSFER: Duration = Duration::from_secs(1_800);
+
+/// Tells a slow line from a server that hangs: 64 kbit/s.
+pub const SLOWEST_UPLOAD_BYTES_PER_S: u64 = 8_000;
 
 /// The largest backup in S3. It is held in memory, and the smallest machine has four times as much.
 pub const OBJECT_BYTES: usize = 2 << 30;

@@ -14,7 +14,7 @@ use quorate_address::url::percent_encode;
 use quorate_app::Clock;
 use quorate_member::SystemClock;
 use quorate_message::{Message, msg};
-use quorate_outbound::{Authorities, BoxError, BoxStream, Tls, Trust, http, reach};
+use quorate_outbound::{Authorities, BoxError, BoxStream, Server, ServiceKind, Tls, Trust, http, reach};
 
 use crate::credentials::{Credentials, read};
 use crate::limits;
@@ -103,7 +103,12 @@ fn signed(bucket: &Bucket, method: &str, target: &str, body: Vec<u8>) -> Result<
 }
 
 async fn exchange(bucket: &Bucket, request: Request<Bytes>, most: usize) -> Result<Vec<u8>, BoxError> {
-    let response = http::exchange(connect(bucket).await?, request).await?;
+    let server = Server::new(ServiceKind::BackupStorage, bucket.endpoint.authority());
+    let upload = Duration::from_secs(request.body().len() as u64 / limits::SLOWEST_UPLOAD_BYTES_PER_S);
+    let time = quorate_outbound::limits::RESPONSE + upload;
+    let sending = server.observe(async { Ok(http::exchange(connect(bucket).await?, request).await?) });
+    let response = tokio::time::timeout(time, sending).await;
+    let response = response.map_err(|_| msg::server_silent(time.as_secs()))??;
     let status = response.status();
     if !status.is_success() {
         return Err(refusal(&bucket.key, status, &response.read(limits::RESPONSE_BYTES).await.bytes).into());

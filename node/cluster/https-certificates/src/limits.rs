@@ -29,6 +29,9 @@ pub const PAUSE_FACTOR: u32 = 6;
 /// The longest such pause: a repaired firewall takes effect within the hour.
 pub const PAUSE_MAX: Duration = Duration::from_secs(3_600);
 
+/// Pause while the authority does not answer at all. Such attempts count towards none of its limits.
+pub const PAUSE_UNANSWERED: Duration = Duration::from_secs(15);
+
 /// The longest `Retry-After` that is obeyed. A mistaken one must not outlast the certificate.
 pub const RETRY_AFTER_MAX: Duration = Duration::from_secs(86_400);
 

@@ -6,6 +6,8 @@
 //! | [`syslog`] | exports the audit log to syslog servers |
 //! | [`metrics`] | Prometheus metrics of consensus, state and process |
 //! | [`resilience`] | the metrics of how many failures the cluster survives |
+//! | [`services`] | the one list of outside services and their health |
+//! | [`destination`] | the configured servers, whose names are kept resolved |
 //! | [`external`] | the health of directories and message gateways |
 //! | [`onsets`] | when each problem started |
 //! | [`report`] | the summary that the console and other nodes receive |
@@ -16,11 +18,13 @@
 #![cfg_attr(test, allow(clippy::unwrap_used, reason = "a panic is a failing test"))]
 
 pub mod alerting;
+pub mod destination;
 pub mod external;
 pub mod metrics;
 pub mod onsets;
 pub mod report;
 pub mod resilience;
+pub mod services;
 pub mod syslog;
 
 /// Why monitoring cannot start, or cannot apply new settings.

@@ -34,6 +34,10 @@ impl Onsets {
         for (id, controllers) in &mut report.directories {
             controllers.iter_mut().for_each(|to| stamp(&id.to_string(), to));
         }
+        for service in report.impaired.iter_mut().flatten() {
+            let owner = format!("{} {}", service.kind, service.name);
+            service.servers.iter_mut().for_each(|to| stamp(&owner, to));
+        }
         report.gateways.iter_mut().for_each(|(_, to)| stamp("gateway", to));
         report.syslog.iter_mut().for_each(|to| stamp("syslog", to));
         report.alerts.targets.iter_mut().for_each(|to| stamp("receiver", to));

@@ -23,6 +23,7 @@ use quorate_upstream::UpstreamClient;
 use tokio::task::AbortHandle;
 
 use crate::alerting::{Board, Sinks, expiry_ms, overdue_ms};
+use crate::destination::Destinations;
 use crate::external::ExternalServices;
 use crate::onsets::Onsets;
 use crate::syslog::Servers;
@@ -55,6 +56,7 @@ pub struct Process {
     pub syslog: Servers,
     pub drain: Arc<Drain>,
     pub outside: ExternalServices,
+    pub destinations: Destinations,
     pub upstreams: Arc<UpstreamClient>,
     pub drops: Arc<RecentDrops>,
     pub address_store: Option<Arc<AddressStore>>,
@@ -102,6 +104,7 @@ impl Host for Process {
             directories: self.outside.controller_connections(),
             gateways: self.outside.gateway_connections(),
             upstreams: Some(self.upstreams.connections()),
+            impaired: Some(self.impaired_services()),
             drops: self.drops.list(),
             settings: Some((self.settings)()),
             https: Some(https.report),
@@ -187,7 +190,7 @@ impl Process {
     }
 }
 
-fn syslog((name, server): (String, Arc<Server>)) -> Connection {
+pub(crate) fn syslog((name, server): (String, Arc<Server>)) -> Connection {
     let status = server.status();
     Connection::new(name, status.connected, status.last_error.filter(|_| !status.connected))
 }

@@ -7,18 +7,23 @@ use hyper::body::Bytes;
 use hyper::{Request, StatusCode, header};
 use percent_encoding::percent_decode_str;
 use quorate_app::limits::{ADDRESS_REDIRECTS, ADDRESS_SERVER_SILENCE};
-use quorate_outbound::{BoxError, HttpsClient, http::Response};
+use quorate_outbound::{BoxError, HttpsClient, Server, http::Response};
 use tokio::time::timeout;
 use url::{Position, Url};
 
 /// Stops after the first piece beyond `max_bytes`.
-pub(crate) async fn download(client: &HttpsClient, url: &str, max_bytes: usize) -> Result<Vec<u8>, BoxError> {
+pub(crate) async fn download(
+    client: &HttpsClient,
+    server: &Server,
+    url: &str,
+    max_bytes: usize,
+) -> Result<Vec<u8>, BoxError> {
     let mut url = Url::parse(url)?;
     for _ in 0..=ADDRESS_REDIRECTS {
         if !client.allows(url.scheme()) {
             return Err("the server redirected to a URL without HTTPS".into());
         }
-        let response = in_time(client.send(request(&url)?)).await??;
+        let response = client.send(server, request(&url)?).await?;
         match (response.status(), response.header(header::LOCATION)) {
             (StatusCode::OK, _) => return body(response, max_bytes).await,
             // Only a relative location keeps the user name and password.
@@ -84,7 +89,8 @@ mod tests {
             let client = crate::peers::https_client(None, None, ADDRESS_SERVER_SILENCE).unwrap();
             let own = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
             let url = format!("http://{}/db", own.local_addr().unwrap());
-            let error = download(&client, &url, 1).await.unwrap_err();
+            let server = Server::new(quorate_outbound::ServiceKind::AddressSource, &url);
+            let error = download(&client, &server, &url, 1).await.unwrap_err();
             assert!(error.to_string().contains("without HTTPS"), "{error}");
         }
     }

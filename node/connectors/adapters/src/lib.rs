@@ -12,6 +12,7 @@ mod download;
 pub mod gateways;
 pub mod geo_file;
 pub mod installer;
+mod lanes;
 pub mod peers;
 pub mod recaptcha;
 pub mod revocation_lists;

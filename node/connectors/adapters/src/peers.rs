@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use hyper::{Request, header};
 use quorate_app::federation::{PeerHttp, limits::PEER_DEADLINE};
 use quorate_core::federation::Federation;
-use quorate_outbound::{Authorities, BoxError, HttpsClient};
+use quorate_outbound::{Authorities, BoxError, HttpsClient, Server, ServiceKind};
 use tokio::time::timeout;
 
 /// It follows no redirects, so a peer cannot lead it to another host.
@@ -14,15 +14,26 @@ pub struct PeerHttps;
 
 #[async_trait]
 impl PeerHttp for PeerHttps {
-    async fn send(&self, client: &Federation, url: &str, form: Option<String>) -> Result<Vec<u8>, String> {
-        match timeout(PEER_DEADLINE, exchange(client, url, form)).await {
+    async fn send(
+        &self,
+        kind: ServiceKind,
+        client: &Federation,
+        url: &str,
+        form: Option<String>,
+    ) -> Result<Vec<u8>, String> {
+        match timeout(PEER_DEADLINE, exchange(kind, client, url, form)).await {
             Ok(result) => result.map_err(|error| error.to_string()),
             Err(_) => Err(format!("no response within {} seconds", PEER_DEADLINE.as_secs())),
         }
     }
 }
 
-async fn exchange(client: &Federation, url: &str, form: Option<String>) -> Result<Vec<u8>, BoxError> {
+async fn exchange(
+    kind: ServiceKind,
+    client: &Federation,
+    url: &str,
+    form: Option<String>,
+) -> Result<Vec<u8>, BoxError> {
     let request = match form {
         Some(_) => Request::post(url).header(header::CONTENT_TYPE, "application/x-www-form-urlencoded"),
         None => Request::get(url),
@@ -31,7 +42,7 @@ async fn exchange(client: &Federation, url: &str, form: Option<String>) -> Resul
         .header(header::USER_AGENT, "Quorate")
         .body(form.unwrap_or_default().into())?;
     let https = https_client(client.ca_pem.as_deref(), client.proxy.as_deref(), PEER_DEADLINE)?;
-    let response = https.send(request).await?;
+    let response = https.send(&Server::new(kind, url), request).await?;
     if !response.status().is_success() {
         return Err(format!("the server returned {}", response.status()).into());
     }

@@ -7,9 +7,12 @@ use async_trait::async_trait;
 use hyper::{Request, StatusCode, header};
 use quorate_app::{CaptchaAnswer, Recaptcha, RecaptchaVerdict, limits};
 use quorate_core::CaptchaSettings;
-use quorate_outbound::BoxError;
+use quorate_message::Message;
+use quorate_outbound::{BoxError, Server, ServiceKind};
 use serde::Deserialize;
-use tokio::{sync::Semaphore, time::timeout};
+use tokio::time::timeout;
+
+use crate::lanes::Lanes;
 
 /// The error codes that blame the browser's token.
 const TOKEN_ERRORS: [&str; 4] = [
@@ -20,7 +23,7 @@ const TOKEN_ERRORS: [&str; 4] = [
 ];
 
 pub struct SiteVerify {
-    places: Semaphore,
+    places: Lanes,
 }
 
 #[derive(Default, Deserialize)]
@@ -36,7 +39,7 @@ struct Assessment {
 impl Default for SiteVerify {
     fn default() -> Self {
         Self {
-            places: Semaphore::new(limits::RECAPTCHAS_AT_ONCE),
+            places: Lanes::new(limits::RECAPTCHAS_AT_ONCE),
         }
     }
 }
@@ -50,7 +53,7 @@ impl Recaptcha for SiteVerify {
         answer: &CaptchaAnswer<'_>,
     ) -> Option<RecaptchaVerdict> {
         let asking = async {
-            let _place = self.places.acquire().await?;
+            let _place = self.places.enter(&profile.service_url).await;
             ask(profile, secret_key, answer).await
         };
         let said = timeout(limits::RECAPTCHA_DEADLINE, asking)
@@ -83,18 +86,21 @@ async fn ask(profile: &CaptchaSettings, secret_key: &[u8], answer: &CaptchaAnswe
         profile.proxy.as_deref(),
         limits::RECAPTCHA_DEADLINE,
     )?;
-    let response = client.send(request).await?;
+    let server = Server::new(ServiceKind::Recaptcha, &*profile.service_url);
+    let response = client.send(&server, request).await?;
     if response.status() != StatusCode::OK {
         return Err(format!("the service returned {}", response.status()).into());
     }
     let said: Assessment = serde_json::from_slice(&response.read(limits::RECAPTCHA_VERDICT_BYTES).await.bytes)?;
-    match said
+    let problem = match said
         .error_codes
         .iter()
         .find(|code| !TOKEN_ERRORS.contains(&code.as_str()))
     {
-        Some(code) if code.ends_with("-secret") => Err("the service rejected the secret key".into()),
-        Some(code) => Err(format!("the service returned the error {code:?}").into()),
-        None => Ok(said),
-    }
+        Some(code) if code.ends_with("-secret") => "the service rejected the secret key".to_owned(),
+        Some(code) => format!("the service returned the error {code:?}"),
+        None => return Ok(said),
+    };
+    server.attempt().end(Err(Message::verbatim(&problem)));
+    Err(problem.into())
 }

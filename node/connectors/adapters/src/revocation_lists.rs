@@ -3,7 +3,7 @@
 use async_trait::async_trait;
 use quorate_app::{ListDownloads, limits};
 use quorate_core::TlsProfileSettings;
-use quorate_outbound::{Authorities, HttpsClient};
+use quorate_outbound::{Authorities, HttpsClient, Server, ServiceKind};
 
 use crate::download::download;
 
@@ -21,7 +21,8 @@ impl ListDownloads for ListDownloader {
         }
         let proxy = profile.proxy.as_deref().map(str::to_owned);
         let client = HttpsClient::new(authorities, proxy, limits::CRL_CONNECT_TIMEOUT).with_plain_http();
-        let file = download(&client, url, limits::CRL_FILE_BYTES).await;
+        let server = Server::new(ServiceKind::RevocationList, url);
+        let file = download(&client, &server, url, limits::CRL_FILE_BYTES).await;
         file.map_err(|error| error.to_string())
     }
 }

@@ -5,7 +5,7 @@ use std::{path::Path, time::Duration};
 
 use quorate_message::{Message, msg};
 use quorate_outbound::{
-    Authorities, BoxStream, ConnectTimeout, KeptName, Stream, Tls, authority, plain,
+    Authorities, BoxStream, ConnectTimeout, Stream, Tls, authority, plain,
     proxy::{self, ProxyError},
     read_pem, resolve,
 };
@@ -28,13 +28,11 @@ pub(crate) struct Connector {
     tls: Option<Tls>,
     proxy: Option<Proxy>,
     connect: Duration,
-    _name: KeptName,
 }
 
 impl Connector {
     pub(crate) fn new(url: &Url, tls: Option<Tls>, proxy: Option<Proxy>, connect: Duration) -> Self {
         Self {
-            _name: KeptName::new(proxy.as_ref().map_or(&url.host, |proxy| &proxy.host)),
             host: url.host.clone(),
             port: url.port,
             tls: tls.map(Tls::for_http),

@@ -10,7 +10,6 @@ use std::{
 };
 
 use parking_lot::Mutex;
-use quorate_outbound::KeptName;
 use quorate_pacing::Fault;
 use tokio::time::Instant;
 
@@ -19,12 +18,10 @@ use crate::{
     failure::Failure,
     limits::{ACCOUNT_PROVEN, IDLE_CONNECTIONS_MAX, LOGIN_RECHECK},
     settings::Controller,
-    transport::bare_host,
 };
 
 pub(crate) struct Endpoint {
     pub(crate) at: Controller,
-    _name: KeptName,
     /// The last login of the service account. It is locked by a login that may fail.
     last_login: tokio::sync::Mutex<Option<(Instant, Result<(), Failure>)>>,
     state: Mutex<HealthState>,
@@ -94,7 +91,6 @@ pub(crate) struct TryPermit<'a> {
 impl Endpoint {
     pub(crate) fn new(at: Controller) -> Self {
         Self {
-            _name: KeptName::new(bare_host(&at)),
             at,
             last_login: tokio::sync::Mutex::default(),
             state: Mutex::default(),

@@ -85,7 +85,7 @@ pub struct NodeVitals {
     /// Its hash over as many audit records as the responding node has, in hexadecimal. Absent if it has fewer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub audit_head: Option<String>,
-    /// The outside servers whose last request from this node has failed.
+    /// The outside servers whose last request from this node has failed, and those that are slow.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub failing_servers: Vec<FailingServer>,
     /// The alerts of this node that are not over.
@@ -93,18 +93,18 @@ pub struct NodeVitals {
     pub alerts: Vec<ActiveAlert>,
 }
 
-/// An outside server that fails.
+/// An outside server that fails or is slow.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct FailingServer {
-    /// `directory`, `upstream`, `gateway`, `syslog_server` or `alert_receiver`.
+    /// Such as `directory`, `upstream`, `gateway`, `syslog_server` or `name_server`.
     pub kind: String,
     pub name: String,
-    /// Which server of a directory or an upstream it is.
+    /// Which server of the service it is. For `name_server`, the name that is looked up.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub server: Option<String>,
     pub problem: String,
-    /// Whether it belongs to a directory or an upstream of which no server is known to work.
+    /// Whether no other server can stand in for it, and its users have no other way to log in.
     pub stops_logins: bool,
 }
 

@@ -1,6 +1,7 @@
 //! `quorate run`: starts every part of a node in the order of their dependencies, and stops them in reverse.
 
 mod data_dir;
+mod destinations;
 mod eap;
 mod jobs;
 mod ldap;

@@ -121,6 +121,7 @@ pub(super) fn process(
         onsets: Default::default(),
         syslog: reporting.servers(),
         outside: parts.outside.clone(),
+        destinations: super::destinations::live(parts, stack.settings.clone()),
         drain: parts.drain.clone(),
         drops: parts.drops.clone(),
         address_store: parts.address_store.clone(),

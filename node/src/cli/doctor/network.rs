@@ -99,8 +99,11 @@ pub async fn peers(config: &Config, view: Option<&View>) -> Vec<Finding> {
             paths.extend(address.and_then(|address| mtu(node, address.ip(), route_mtu(address)?)));
         }
     }
-    if names.is_empty() {
-        names.push(good(checks::DNS, "the members have no host names"));
+    if view.is_none() && names.is_empty() {
+        names.push(good(
+            checks::DNS,
+            "the names of other servers are checked while the node runs",
+        ));
     }
     names.into_iter().chain(paths).collect()
 }

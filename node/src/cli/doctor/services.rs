@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate_api::FailingServer;
-use quorate_cli::status::View;
+use quorate_app::nodes::ServiceKind;
+use quorate_cli::status::{ImpairedServer, View};
 use quorate_message::utc;
 
 use super::checks;
@@ -15,42 +15,29 @@ pub fn check(view: &View) -> Vec<Finding> {
     findings
 }
 
-/// Only what stops logins at this node is a failure.
 fn servers(view: &View) -> Vec<Finding> {
-    let mut failing = BTreeMap::<_, Vec<_>>::new();
-    for (node, report) in view.nodes() {
-        for server in report.iter().flat_map(|it| &it.failing_servers) {
-            let key = (&server.kind, &server.name, &server.server);
-            failing.entry(key).or_default().push((node, server));
-        }
-    }
-    let mut findings = Vec::from_iter(failing.into_values().map(|seen| {
-        let own = seen.iter().find(|(node, _)| node.id == view.status.node);
-        let (_, server) = own.unwrap_or(&seen[0]);
-        let nodes = Vec::from_iter(seen.iter().map(|(node, _)| &node.name[..])).join(", ");
-        let found = format!("{} at {nodes}: {}", title(server), server.problem);
-        match own.is_some_and(|(_, server)| server.stops_logins) {
-            true => bad(checks::SERVICES, found, remedy(server)),
-            false => warning(checks::SERVICES, found, remedy(server)),
-        }
-    }));
-    if findings.is_empty() && view.vitals.is_some() {
-        findings.push(good(checks::SERVICES, "none is known to fail"));
+    let is_name = |it: &ImpairedServer<'_>| it.server.kind == ServiceKind::NameServer.into_str();
+    let (names, servers): (Vec<_>, Vec<_>) = view.impaired_servers().into_iter().partition(is_name);
+    let mut findings = Vec::new();
+    for (check, impaired, otherwise) in [
+        (checks::SERVICES, servers, "none is known to fail"),
+        (checks::DNS, names, "no name of an outside server fails to resolve"),
+    ] {
+        findings.extend((impaired.is_empty() && view.vitals.is_some()).then(|| good(check, otherwise)));
+        findings.extend(impaired.iter().map(|it| match it.stops_logins_here {
+            true => bad(check, it.text.clone(), remedy(it)),
+            false => warning(check, it.text.clone(), remedy(it)),
+        }));
     }
     findings
 }
 
-fn title(FailingServer { kind, name, server, .. }: &FailingServer) -> String {
-    let kind = kind.replace('_', " ");
-    match server {
-        Some(server) => format!("{kind} {name} ({server})"),
-        None => format!("{kind} {name}"),
-    }
-}
-
-fn remedy(FailingServer { kind, name, .. }: &FailingServer) -> String {
-    match &kind[..] {
-        "directory" => format!("repair it, and then run: quorate directory test {name}"),
+fn remedy(ImpairedServer { server, .. }: &ImpairedServer<'_>) -> String {
+    match server.kind.parse() {
+        Ok(ServiceKind::Directory) => format!("repair it, and then run: quorate directory test {}", server.name),
+        Ok(ServiceKind::NameServer) => {
+            "check the name and /etc/resolv.conf; a node keeps the last addresses only until it restarts".to_owned()
+        }
         _ => "repair it or the way to it; the nodes then use it again by themselves".to_owned(),
     }
 }

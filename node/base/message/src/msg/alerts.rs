@@ -5,6 +5,7 @@ use crate::declare::messages;
 messages! {
     alert_gateway_down(name, reason: Message) = "the gateway {name} is down: {reason}";
     alert_directory_down(name, reason: Message) = "the directory {name} does not respond: {reason}";
+    alert_service_down(name, reason: Message) = "the outside service {name} is down: {reason}";
     alert_quorum_lost() = "this node cannot reach a quorum and is not accepting one-time codes";
     alert_disk_full() = "this node's disk is full, so the node is not answering logins";
     alert_disk_filling(time) =

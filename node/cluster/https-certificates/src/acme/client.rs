@@ -3,29 +3,45 @@
 use std::future::poll_fn;
 use std::pin::Pin;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, SystemTime};
 
 use hyper::body::{Body, Bytes};
 use hyper::{Request, header};
 use instant_acme::{BodyWrapper, BytesResponse, HttpClient};
 use parking_lot::Mutex;
-use quorate_outbound::{Authorities, BoxError, HttpsClient, http};
+use quorate_outbound::{Authorities, BoxError, HttpsClient, Server, ServiceKind, http};
 
 use super::limits;
 
 #[derive(Clone)]
 pub struct Client {
-    pub https: HttpsClient,
+    https: HttpsClient,
+    server: Server,
+    was_answered: Arc<AtomicBool>,
     /// The ACME library drops the headers of a refusal, so they are read here. Clones share this.
     retry_after: Arc<Mutex<Option<Duration>>>,
 }
 
 impl Client {
-    pub fn new(authorities: Authorities, proxy: Option<String>) -> Client {
+    pub fn new(directory: &str, authorities: Authorities, proxy: Option<String>) -> Client {
         Client {
             https: HttpsClient::new(authorities, proxy, limits::CONNECT),
+            server: Server::new(ServiceKind::Acme, directory),
+            was_answered: Arc::default(),
             retry_after: Arc::default(),
         }
+    }
+
+    pub(super) async fn send(&self, request: Request<Bytes>) -> Result<http::Response, BoxError> {
+        let response = self.https.send(&self.server, request).await?;
+        self.was_answered.store(true, Ordering::Relaxed);
+        Ok(response)
+    }
+
+    /// Whether the authority has answered any request.
+    pub(super) fn was_answered(&self) -> bool {
+        self.was_answered.load(Ordering::Relaxed)
     }
 
     /// How long the authority asked to wait, if its last response was a refusal that said so.
@@ -38,7 +54,7 @@ impl Client {
         // The body is a single piece.
         let body = poll_fn(|context| Pin::new(&mut body).poll_frame(context)).await;
         let body = body.and_then(|frame| frame.ok()?.into_data().ok()).unwrap_or_default();
-        let response = self.https.send(Request::from_parts(head, body)).await?;
+        let response = self.send(Request::from_parts(head, body)).await?;
         let wait = response.header(header::RETRY_AFTER);
         let wait = wait.and_then(|value| http::retry_after(value, SystemTime::now()));
         let wait = wait.filter(|wait| !wait.is_zero());

@@ -19,6 +19,12 @@ impl Failures {
         self.until.is_none_or(|until| until <= now)
     }
 
+    /// Returns the time until the next order, which does not grow.
+    pub fn postpone(&mut self, now: Instant) -> Duration {
+        self.until = self.until.max(Some(now + limits::PAUSE_UNANSWERED));
+        limits::PAUSE_UNANSWERED
+    }
+
     /// Counts a failure, and returns the time until the next order. `retry_after` is what the authority has asked for.
     pub fn fail(&mut self, now: Instant, retry_after: Duration) -> Duration {
         let backoff = Backoff::new(limits::PAUSE_FIRST, limits::PAUSE_MAX).with_factor(limits::PAUSE_FACTOR);

@@ -30,6 +30,7 @@ use tokio::time::{Instant, sleep, timeout};
 use zeroize::Zeroizing;
 
 use self::account::SharedAccount;
+use self::client::Client;
 use self::order::{Order, OrderError};
 pub use self::peers::Peers;
 use crate::pair::Pair;
@@ -177,7 +178,7 @@ impl Renewal {
             match self.renew().await {
                 // It counts as a failure until it is found to suffice, or an unsuitable one would be ordered endlessly.
                 Ok(()) => _ = self.peers.back_off(&self.offered_as(), Duration::ZERO),
-                Err((error, retry_after)) => self.back_off(&error, retry_after).await,
+                Err((error, client)) => self.back_off(&error, client).await,
             }
         }
     }
@@ -192,9 +193,14 @@ impl Renewal {
         }
     }
 
-    async fn back_off(&self, error: &OrderError, retry_after: Option<Duration>) {
+    async fn back_off(&self, error: &OrderError, client: Option<Client>) {
+        let retry_after = client.as_ref().and_then(Client::retry_after);
         let (certificate, asked) = (self.offered_as(), retry_after.unwrap_or_default());
-        let retry_s = self.peers.back_off(&certificate, asked).as_secs();
+        let pause = match client.is_some_and(|it| !it.was_answered()) {
+            true => self.peers.postpone(&certificate),
+            false => self.peers.back_off(&certificate, asked),
+        };
+        let retry_s = pause.as_secs();
         if error.is_refusal() || retry_after.is_some() {
             self.peers.report_refusal(&certificate, asked).await;
         }
@@ -231,8 +237,8 @@ impl Renewal {
         false
     }
 
-    /// An error comes with the authority's `Retry-After`.
-    async fn renew(&self) -> Result<(), (OrderError, Option<Duration>)> {
+    /// An error comes with the client, which knows what the authority has answered.
+    async fn renew(&self) -> Result<(), (OrderError, Option<Client>)> {
         let client = self.order.client().map_err(|error| (error, None))?;
         let ordering = async {
             let bundle = timeout(limits::ORDER, self.order.place(&client, &self.peers)).await??;
@@ -240,7 +246,7 @@ impl Renewal {
             self.keep(pair, bundle).await;
             Ok::<_, OrderError>(())
         };
-        ordering.await.map_err(|error| (error, client.retry_after()))
+        ordering.await.map_err(|error| (error, Some(client)))
     }
 
     async fn keep(&self, pair: Pair, bundle: Bundle) {

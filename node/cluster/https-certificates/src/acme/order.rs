@@ -61,7 +61,7 @@ impl Order {
             Some(ca) => Authorities::from_pem(&ca.read().map_err(unusable(ca))?).map_err(unusable(ca))?,
             None => Authorities::system()?,
         };
-        Ok(Client::new(authorities, self.acme.proxy.clone()))
+        Ok(Client::new(&self.acme.directory, authorities, self.acme.proxy.clone()))
     }
 
     /// Gets a certificate, for a new key.

@@ -89,6 +89,15 @@ impl Peers {
         backoff.fail(Instant::now(), retry_after)
     }
 
+    /// The same after an attempt that the authority has not answered.
+    pub fn postpone(&self, certificate: &str) -> Duration {
+        let mut backoffs = self.backoffs.lock();
+        backoffs
+            .entry(certificate.to_owned())
+            .or_default()
+            .postpone(Instant::now())
+    }
+
     /// Has the other nodes back off too, because the authority counts the failures of all nodes together.
     pub async fn report_refusal(&self, certificate: &str, retry_after: Duration) {
         let refused = PeerRequest::Refused {

@@ -42,7 +42,7 @@ async fn fetch(client: &Client, url: &str) -> Result<Value, BoxError> {
     let request = Request::get(url)
         .header(header::USER_AGENT, "quorate")
         .body(Bytes::new())?;
-    let response = client.https.send(request).await?;
+    let response = client.send(request).await?;
     if !response.status().is_success() {
         return Err(format!("{url} answered {}", response.status()).into());
     }

@@ -35,6 +35,11 @@ fn lines(rule: RuleKind, subject: &str) -> [&'static str; 3] {
             "Message gateway {name} is still down",
             "Resolved: Message gateway {name} was down",
         ],
+        RuleKind::ServiceDown => [
+            "Outside service {name} is down",
+            "Outside service {name} is still down",
+            "Resolved: Outside service {name} was down",
+        ],
         RuleKind::DirectoryDown => [
             "Directory {name} is down",
             "Directory {name} is still down",

@@ -16,6 +16,7 @@ mod isolation;
 mod mail;
 mod notice;
 mod receivers;
+mod services;
 mod settings;
 mod sinks;
 mod tls_profiles;
@@ -89,7 +90,7 @@ pub fn start(
     background.spawn(deps.process.clone().keep_onsets());
     let (outside, gateways) = (&deps.process.outside, &deps.process.sinks.gateways);
     background.spawn(outside.clone().keep_rechecking(gateways.clone()));
-    background.spawn(outside.clone().keep_names(gateways.clone()));
+    background.spawn(crate::destination::keep_names(deps.process.destinations.clone()));
     let now_ms = SystemClock.now_ms();
     let mut watch = Watch {
         firing: Vec::new(),
@@ -125,7 +126,7 @@ struct Watch {
     looked_ms: u64,
     settings: Settings,
     receivers: Receivers,
-    /// What the last evaluation saw of gateways and directories.
+    /// What the last evaluation saw of outside services.
     outside: Vec<Fact>,
     /// The last message of each alert that is not over.
     firing: Vec<Alert>,
@@ -364,12 +365,8 @@ impl Watch {
         }
     }
 
-    /// A node without the application key uses no gateway and no directory.
     fn outside_facts(&mut self) -> Vec<Fact> {
-        if self.deps.process.sinks.keys.is_empty() {
-            return Vec::new();
-        }
-        let mut facts = self.deps.process.outside.facts();
+        let mut facts = services::facts(self.deps.process.services());
         let previous = std::mem::replace(&mut self.outside, facts.clone());
         facts.extend(previous.into_iter().filter_map(|fact| if_gone(fact, &self.outside)));
         facts

@@ -124,6 +124,7 @@ pub fn if_gone(previous: Fact, current: &[Fact]) -> Option<Fact> {
     let working = |fact| match fact {
         Fact::Gateway { name, .. } => Fact::Gateway { name, down: None },
         Fact::Directory { name, .. } => Fact::Directory { name, down: None },
+        Fact::Services { .. } => Fact::Services { down: Vec::new() },
         other => other,
     };
     Some(working(previous)).filter(|ended| current.iter().all(|fact| working(fact.clone()) != *ended))

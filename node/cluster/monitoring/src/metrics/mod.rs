@@ -9,6 +9,7 @@ mod isolation;
 mod node;
 mod risk;
 mod scrape;
+mod services;
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -122,7 +123,7 @@ impl Collector for Sources {
             node::backups(&mut scrape, schedule);
         }
         node::process(&mut scrape, self.started.elapsed());
-        process.outside.collect(&mut scrape);
+        services::collect(&mut scrape, &process.services());
         process.syslog.collect(&mut scrape, state.audit().next_seq());
         scrape.finish()
     }

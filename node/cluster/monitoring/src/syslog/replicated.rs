@@ -50,6 +50,10 @@ impl Target {
         })
     }
 
+    pub fn address(&self) -> &str {
+        &self.settings.address
+    }
+
     pub fn of_profile(profile: &SyslogProfile) -> Self {
         Self {
             source: Source::Profile(profile.id),

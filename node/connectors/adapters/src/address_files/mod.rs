@@ -12,7 +12,7 @@ use async_trait::async_trait;
 use quorate_app::{AddressFiles, limits};
 use quorate_core::{AddressSourceId, AddressSourceSettings};
 use quorate_message::{Message, msg};
-use quorate_outbound::plain;
+use quorate_outbound::{Server, ServiceKind, plain};
 use rustix::fs::statvfs;
 
 use crate::{download::download, peers::https_client};
@@ -33,7 +33,11 @@ impl AddressFiles for AddressFolder {
             limits::ADDRESS_SERVER_SILENCE,
         );
         let client = client.map_err(msg::address_data_not_downloaded)?;
-        let content = download(&client, url, limits::ADDRESS_FILE_BYTES).await;
+        let server = Server::new(
+            ServiceKind::AddressSource,
+            source.url.as_ref().map_or("", |it| &it.host),
+        );
+        let content = download(&client, &server, url, limits::ADDRESS_FILE_BYTES).await;
         within_limit(content.map_err(msg::address_data_not_downloaded)?)
     }
 

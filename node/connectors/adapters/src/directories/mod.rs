@@ -440,6 +440,7 @@ impl Directories for LdapDirectories {
             .missing_account(&adapter)
             .map(|said| (NETLOGON.to_owned(), false, said));
         DirectoryStatus {
+            hosts: Vec::from_iter(status.controllers.iter().map(|it| it.controller.host.clone())),
             netlogon: netlogon.chain(missing_account).collect(),
             controllers: status.controllers.into_iter().map(controller).collect(),
             referred: referred.collect(),

@@ -4,6 +4,7 @@
 //! sealed together. What the adapter knows of a gateway (its health, its counters) lives as long as the process,
 //! whatever happens to the settings.
 
+mod printer;
 mod settings;
 mod turnstile;
 
@@ -26,6 +27,7 @@ use serde_json::Value;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
+use self::printer::Printer;
 use self::settings::{RECORD_FIELDS, StoredSettings, adapter_settings, field_error, problem};
 use self::turnstile::LogTurnstile;
 use crate::texts;
@@ -42,6 +44,7 @@ pub struct Gateways {
 struct ActiveRoutes {
     of: Vec<(GatewayId, Revision)>,
     routes: Arc<Routes>,
+    hosts: Vec<String>,
 }
 
 /// A mail to an operator.
@@ -57,7 +60,7 @@ impl Gateways {
     /// # Panics
     /// Never: without gateways, no setting can be wrong.
     pub fn new(keys: Arc<KeyRing>, turns: Turns, push: PushServices) -> Self {
-        let console: ConsoleWriter = Arc::new(Mutex::new(io::stdout()));
+        let console: ConsoleWriter = Arc::new(Mutex::new(Printer::start(io::stdout())));
         let none = Routes::new(&[], console, Some(Arc::new(LogTurnstile(turns))))
             .unwrap_or_else(|_| unreachable!("invariant: without gateways, no setting is wrong"));
         Self {
@@ -66,6 +69,7 @@ impl Gateways {
             routes: Mutex::new(ActiveRoutes {
                 of: Vec::new(),
                 routes: Arc::new(none),
+                hosts: Vec::new(),
             }),
         }
     }
@@ -93,9 +97,10 @@ impl Gateways {
         }
     }
 
-    /// Applies these settings before a message needs them, so that their servers' names are resolved by then.
-    pub fn prepare(&self, gateways: &[Arc<Gateway>]) {
+    /// The hosts that the enabled gateways connect to.
+    pub fn hosts(&self, gateways: &[Arc<Gateway>]) -> Vec<String> {
         self.routes(gateways);
+        self.routes.lock().hosts.clone()
     }
 
     /// Finds out whether failed gateways work again, without sending a message.
@@ -112,9 +117,15 @@ impl Gateways {
             return at_work.routes.clone();
         }
         let opened: Vec<_> = gateways.iter().filter_map(|one| self.opened(one)).collect();
+        // The same settings would fail again.
+        at_work.of = of;
         match at_work.routes.with(&opened) {
             Ok(routes) => {
-                at_work.of = of;
+                at_work.hosts = opened
+                    .iter()
+                    .filter(|it| it.enabled)
+                    .flat_map(|it| it.hosts())
+                    .collect();
                 at_work.routes = Arc::new(routes);
             }
             Err(problems) => tracing::error!(

@@ -14,14 +14,14 @@ use hyper::{Request, StatusCode, header};
 use parking_lot::Mutex;
 use quorate_app::{Clock, PushOutcome, Subscription, WebPush};
 use quorate_core::limits::QUESTION_MS;
-use quorate_outbound::{Authorities, BoxError, HttpsClient};
-use tokio::sync::Semaphore;
+use quorate_outbound::{Authorities, BoxError, HttpsClient, Server, ServiceKind};
 use tokio::time::timeout;
 
 pub use self::settings::PushSettings;
 use self::vapid::Tokens;
+use crate::lanes::Lanes;
 
-/// Connections to push services at a time: one that hangs must not use up the node's descriptors.
+/// Connections to one push service at a time: one that hangs must not use up the node's descriptors.
 const AT_ONCE: usize = 256;
 
 /// How long a message may take, waiting included. After that, the user has opened the app or given up.
@@ -39,7 +39,7 @@ pub struct PushServices {
     clock: Arc<dyn Clock>,
     /// Made when it is first needed: a node whose users have no phones needs no authorities.
     client: Mutex<Option<(PushSettings, HttpsClient)>>,
-    places: Semaphore,
+    places: Lanes,
     tokens: Tokens,
 }
 
@@ -50,7 +50,7 @@ impl PushServices {
             settings,
             clock,
             client: Mutex::default(),
-            places: Semaphore::new(AT_ONCE),
+            places: Lanes::new(AT_ONCE),
             tokens: Tokens::default(),
         }
     }
@@ -84,9 +84,12 @@ impl PushServices {
                 .header(header::CONTENT_ENCODING, "aes128gcm");
         }
         let request = request.header(header::CONTENT_LENGTH, body.len()).body(body.into())?;
-        let _place = self.places.acquire().await?;
+        let host = origin.trim_start_matches("https://");
+        let _place = self.places.enter(settings.service_of(host).unwrap_or_default()).await;
         let client = self.client(settings)?;
-        let response = client.send(request).await?;
+        let response = client
+            .send(&Server::new(ServiceKind::PushService, host), request)
+            .await?;
         Ok(match response.status() {
             status if status.is_success() => PushOutcome::Sent,
             StatusCode::NOT_FOUND | StatusCode::GONE => PushOutcome::Gone,

@@ -41,6 +41,12 @@ impl PushSettings {
     pub fn origin_of<'a>(&self, endpoint: &'a str) -> Option<&'a str> {
         let url = UrlParts::parse(endpoint).ok().filter(|url| url.scheme == "https")?;
         let (authority, path) = (url.authority, url.rest.strip_prefix('/')?);
+        let is_allowed = self.service_of(authority).is_some() && path.bytes().all(|it| it.is_ascii_graphic());
+        is_allowed.then(|| &endpoint[..endpoint.len() - path.len() - 1])
+    }
+
+    /// The entry of the list that covers a host and its port.
+    pub(super) fn service_of(&self, authority: &str) -> Option<&str> {
         let is_plain = |labels: &str| {
             labels
                 .bytes()
@@ -50,8 +56,7 @@ impl PushSettings {
             Some(domain) => authority.strip_suffix(domain).is_some_and(is_plain),
             None => authority == service,
         };
-        let is_allowed = self.services.iter().any(is_it) && path.bytes().all(|it| it.is_ascii_graphic());
-        is_allowed.then(|| &endpoint[..endpoint.len() - path.len() - 1])
+        self.services.iter().find(|it| is_it(it)).map(String::as_str)
     }
 }
 

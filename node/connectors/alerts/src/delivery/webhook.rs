@@ -121,7 +121,6 @@ fn is_this_machine(host: &str) -> bool {
 /// Posts alerts to one receiver.
 pub struct Webhook {
     target: Target,
-    _name: quorate_outbound::KeptName,
     ca: Option<PathBuf>,
     pem: Option<tls::Pem>,
     /// Whether the path of the URL must stay out of the status and the log.
@@ -137,7 +136,6 @@ impl Webhook {
     pub fn new(settings: &WebhookSettings) -> Result<Webhook, WebhookError> {
         let target = Target::parse(&settings.url).map_err(WebhookError::Settings)?;
         Ok(Webhook {
-            _name: quorate_outbound::KeptName::new(&target.host),
             target,
             ca: settings.ca.clone(),
             pem: None,
@@ -153,7 +151,6 @@ impl Webhook {
     pub fn to(url: &str, secret: Option<WebhookSecret>, ca_pem: Option<Box<str>>) -> Result<Webhook, FieldError> {
         let target = Target::parse(url)?;
         Ok(Webhook {
-            _name: quorate_outbound::KeptName::new(&target.host),
             target,
             ca: None,
             pem: ca_pem.map(|ca| tls::Pem { ca, identity: None }),

@@ -52,6 +52,11 @@ pub enum Fact {
         /// Why it does not respond; `None` if it does.
         down: Option<Message>,
     },
+    /// These outside services are down, and no others, apart from those with a fact of their own.
+    Services {
+        /// The name and the description of each.
+        down: Vec<(String, Message)>,
+    },
     /// A certificate is in use.
     Certificate {
         /// What the certificate is for.

@@ -46,6 +46,8 @@ pub enum RuleKind {
     GatewayDown,
     /// A directory does not respond.
     DirectoryDown,
+    /// An outside service that has no rule of its own does not respond.
+    ServiceDown,
     /// A certificate expires soon or has expired.
     CertificateExpires,
     /// The node reaches no quorum.
@@ -145,6 +147,7 @@ impl RuleKind {
             | RuleKind::FailureRate
             | RuleKind::GatewayDown
             | RuleKind::DirectoryDown
+            | RuleKind::ServiceDown
             | RuleKind::MemberDown
             | RuleKind::ReplicaDown
             | RuleKind::MemberBlocked
@@ -173,6 +176,7 @@ impl RuleKind {
             RuleKind::BackupOld => &["hours"],
             RuleKind::GatewayDown
             | RuleKind::DirectoryDown
+            | RuleKind::ServiceDown
             | RuleKind::MemberDown
             | RuleKind::ReplicaDown
             | RuleKind::MemberBlocked
@@ -228,6 +232,7 @@ impl Rule {
             (RuleKind::CertificateExpires, None),
             (RuleKind::DirectoryDown, Some(120)),
             (RuleKind::GatewayDown, Some(120)),
+            (RuleKind::ServiceDown, Some(120)),
             (RuleKind::BackupFailed, None),
             (RuleKind::AddressSourceStale, None),
         ];
@@ -344,7 +349,7 @@ impl Rule {
     /// the audit and address sources, in which missing data is fetched; none for the rest.
     pub(super) fn after_ms(&self) -> u64 {
         let default = match self.rule {
-            RuleKind::GatewayDown | RuleKind::DirectoryDown | RuleKind::MemberIsolated => 30,
+            RuleKind::GatewayDown | RuleKind::DirectoryDown | RuleKind::ServiceDown | RuleKind::MemberIsolated => 30,
             RuleKind::QuorumLost
             | RuleKind::MemberDown
             | RuleKind::ReplicaDown

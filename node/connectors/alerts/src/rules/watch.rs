@@ -83,6 +83,10 @@ impl Watch {
                 let sentence = down.clone().map(|why| msg::alert_gateway_down(name, why));
                 self.state(now_ms, name, sentence);
             }
+            (RuleKind::ServiceDown, Fact::Services { down }) => {
+                let subjects = down.iter().map(|(name, sentence)| (name.as_str(), sentence.clone()));
+                self.only(now_ms, subjects.collect());
+            }
             (RuleKind::DirectoryDown, Fact::Directory { name, down }) => {
                 let sentence = down.clone().map(|why| msg::alert_directory_down(name, why));
                 self.state(now_ms, name, sentence);

@@ -4,6 +4,7 @@
 //! waits for a code. What is allowed but unwise is reported by [`warnings`](Gateway::warnings).
 
 mod destination;
+mod hosts;
 mod http;
 mod repair;
 mod smpp;

@@ -159,11 +159,6 @@ impl Smtp {
         let authentication = checker.within("authentication", |checker| self.authentication(connect, checker));
         Some(SmtpEngine {
             servers: self.servers.clone(),
-            _names: self
-                .servers
-                .iter()
-                .map(|it| quorate_outbound::KeptName::new(&it.host))
-                .collect(),
             tls: lift(tls)?,
             authentication: authentication?,
             from: from?,

@@ -23,7 +23,7 @@ mod status;
 use std::{sync::Arc, time::Duration};
 
 use quorate_message::msg;
-use quorate_outbound::{KeptName, Tls};
+use quorate_outbound::Tls;
 use rusmpp_core::{CommandId, CommandStatus};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use zeroize::Zeroizing;
@@ -47,7 +47,6 @@ pub(crate) struct SmppEngine {
     tls: Option<Tls>,
     connect: Duration,
     sessions: Arc<Semaphore>,
-    _names: Vec<KeptName>,
 }
 
 impl SmppEngine {
@@ -55,7 +54,6 @@ impl SmppEngine {
     pub(crate) fn new(settings: Smpp, tls: Option<Tls>, connect: Duration) -> Self {
         let sessions = Arc::new(Semaphore::new(settings.sessions.into()));
         Self {
-            _names: settings.servers.iter().map(|it| KeptName::new(&it.host)).collect(),
             settings,
             tls,
             connect,

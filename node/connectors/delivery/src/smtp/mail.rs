@@ -140,7 +140,6 @@ mod tests {
 
     fn engine(from_name: &str) -> SmtpEngine {
         SmtpEngine {
-            _names: Vec::new(),
             servers: Vec::new(),
             tls: None,
             authentication: Authentication::None,

@@ -15,7 +15,7 @@ mod session;
 use std::time::{Duration, SystemTime};
 
 use quorate_message::msg;
-use quorate_outbound::{KeptName, Tls};
+use quorate_outbound::Tls;
 use zeroize::Zeroizing;
 
 pub(crate) use authenticate::Authentication;
@@ -39,7 +39,6 @@ pub(crate) struct SmtpEngine {
     pub(crate) reply_to: Option<MailAddress>,
     pub(crate) helo_name: String,
     pub(crate) connect: Duration,
-    pub(crate) _names: Vec<KeptName>,
 }
 
 impl SmtpEngine {

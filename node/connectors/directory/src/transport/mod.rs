@@ -58,7 +58,7 @@ pub(crate) async fn resolve(controller: &Controller, until: Instant) -> Result<V
 }
 
 /// Without the brackets of an IPv6 address.
-pub(crate) fn bare_host(controller: &Controller) -> &str {
+fn bare_host(controller: &Controller) -> &str {
     controller.host.trim_start_matches('[').trim_end_matches(']')
 }
 

@@ -1,40 +1,23 @@
 //! Authenticates clients, by a secret or by a signature.
 
-use std::collections::HashMap;
 use std::sync::Arc;
 
-use parking_lot::Mutex;
 use quorate_core::audit::FederationProblem as Problem;
 use quorate_core::command::SpendTicket;
 use quorate_core::federation::{ClientAuthentication, SecretDigests};
-use quorate_core::{Client, ClientId, Command, Configured, Fingerprint, Portal, Revision, State, otp};
+use quorate_core::{Client, Command, Configured, Fingerprint, Portal, State, otp};
 use quorate_message::msg;
 use quorate_oauth::jwt::{self, Jwt, JwtError};
 use quorate_oauth::{ClientCredentials, ClientProof, ErrorCode, Parameters, limits::ASSERTION_S};
 use quorate_seal::constant_time_eq;
 use quorate_signing::PublicKey;
-use serde_json::Value;
 use sha2::{Digest, Sha256};
 use zeroize::Zeroizing;
 
-use super::{Exchange, IdentityProvider, Limited, Rejection, limits};
+use super::{Exchange, IdentityProvider, Limited, Rejection};
 use crate::Edit;
 
 const REUSED_ASSERTION: &str = "client_assertion; to allow its reuse, set --reusable-assertions for the client";
-
-/// The keys that this node has fetched from clients' URLs.
-#[derive(Default)]
-pub(super) struct KeySets(Mutex<HashMap<ClientId, Arc<tokio::sync::Mutex<KeySet>>>>);
-
-#[derive(Default)]
-struct KeySet {
-    /// Of the client, whose URL may change.
-    revision: Revision,
-    keys: Vec<PublicKey>,
-    fetched_ms: u64,
-    tried_ms: u64,
-    failure: Option<String>,
-}
 
 impl IdentityProvider {
     /// Generates a client secret, which the edit then provides once. Returns the digest to store.
@@ -123,46 +106,6 @@ impl IdentityProvider {
         }
         self.limit(Limited::Assertions(client.id))?;
         self.commit(&Command::SpendTicket(spend)).await.map(drop)
-    }
-
-    /// Verifies a token with the keys at a URL. While the URL is down, its last keys stay in use for a day.
-    pub(super) async fn verify_by_url<'a>(
-        &self,
-        client: &Client,
-        url: &str,
-        token: &'a Jwt,
-    ) -> Result<&'a Value, Rejection> {
-        let shared = self.key_sets.0.lock().entry(client.id).or_default().clone();
-        let (mut set, now_ms) = (shared.lock().await, self.now_ms());
-        if set.revision != client.revision {
-            *set = KeySet {
-                revision: client.revision,
-                ..KeySet::default()
-            };
-        } else if now_ms.abs_diff(set.fetched_ms) > quorate_core::limits::DAY_MS {
-            set.keys.clear();
-        }
-        let is_due =
-            now_ms.abs_diff(set.fetched_ms) > limits::KEY_SET_MS || token.verify(&set.keys) == Err(JwtError::Signature);
-        if is_due && now_ms.abs_diff(set.tried_ms) > limits::KEY_SET_RETRY_MS {
-            let fetched = self
-                .http
-                .send(client.federation.as_ref().ok_or(Problem::UnknownClient)?, url, None)
-                .await;
-            set.tried_ms = self.now_ms();
-            match fetched
-                .and_then(|body| jwt::read_published_keys(&body).ok_or("it is not a usable key set".to_owned()))
-            {
-                Ok(keys) => (set.keys, set.fetched_ms, set.failure) = (keys, now_ms, None),
-                Err(why) => set.failure = Some(why),
-            }
-        }
-        match (token.verify(&set.keys), &set.failure) {
-            (Err(JwtError::Signature), Some(why)) => {
-                Err(Rejection::new(Problem::Unreachable, format_args!("{url}: {why}")))
-            }
-            (verified, _) => verified.map_err(|error| unverified(error, &set.keys)),
-        }
     }
 }
 

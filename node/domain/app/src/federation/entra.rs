@@ -49,16 +49,15 @@ impl IdentityProvider {
         to: Redirection,
         parameters: &Parameters,
     ) -> Result<SignInRequest, Rejection> {
+        let entra = client.entra().ok_or(Problem::UnknownClient)?;
         let EntraSettings {
             tenant_id,
             app_id,
             authority,
-        } = client.entra().ok_or(Problem::UnknownClient)?;
+        } = entra;
         let asked = AuthorizationRequest::read(parameters, "id_token")?;
         let hint = Jwt::parse(parameters.require("id_token_hint")?)?;
-        let claims = self
-            .verify_by_url(client, &format!("{authority}/{tenant_id}/discovery/v2.0/keys"), &hint)
-            .await?;
+        let claims = self.verify_by_url(client, &entra.keys_url(), &hint).await?;
         // Entra issues hints already expired, so that they are good for nothing else.
         let issued_ms = claims["iat"].as_u64().unwrap_or(0).saturating_mul(1_000);
         let subject = claims["sub"].as_str().unwrap_or_default();

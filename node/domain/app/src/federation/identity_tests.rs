@@ -21,7 +21,13 @@ struct NoPeers;
 
 #[async_trait]
 impl PeerHttp for NoPeers {
-    async fn send(&self, _: &Federation, url: &str, _: Option<String>) -> Result<Vec<u8>, String> {
+    async fn send(
+        &self,
+        _: crate::nodes::ServiceKind,
+        _: &Federation,
+        url: &str,
+        _: Option<String>,
+    ) -> Result<Vec<u8>, String> {
         Err(format!("no route to {url}"))
     }
 }

@@ -13,6 +13,7 @@ use tokio::time::{Instant, sleep};
 
 use super::{IdentityProvider, Rejection, detail, form, limits};
 use crate::CommitBlocker;
+use crate::nodes::ServiceKind;
 
 impl IdentityProvider {
     /// Never returns.
@@ -37,7 +38,7 @@ impl IdentityProvider {
 
     /// A node that becomes the leader starts at once, so frequent restarts cannot postpone a refresh forever.
     async fn keep_metadata(&self) {
-        let mut due = Instant::now();
+        let (mut due, mut retry) = (Instant::now(), Instant::now());
         loop {
             sleep(limits::KEEPER_INTERVAL).await;
             if Instant::now() >= due && self.is_leader() {
@@ -52,6 +53,9 @@ impl IdentityProvider {
                 for client in clients {
                     self.refresh_metadata(&client).await;
                 }
+            } else if Instant::now() >= retry {
+                self.retry_metadata().await;
+                retry = Instant::now() + limits::METADATA_RETRY;
             }
         }
     }
@@ -134,7 +138,12 @@ impl IdentityProvider {
         };
         let token = signing.await.map_err(|rejection| rejection.error().description)?;
         self.http
-            .send(federation, url, Some(form([("logout_token", token.as_str())])))
+            .send(
+                ServiceKind::LogoutReceiver,
+                federation,
+                url,
+                Some(form([("logout_token", token.as_str())])),
+            )
             .await
             .map(drop)
     }

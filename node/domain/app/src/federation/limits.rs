@@ -69,6 +69,9 @@ pub const CERTIFICATE_DAYS: u32 = 3_650;
 pub const KEY_SET_MS: u64 = 3_600_000;
 pub const KEY_SET_RETRY_MS: u64 = 10_000;
 
+/// How long a token with a known key waits for the refresh of the keys. A healthy server answers sooner.
+pub const KEY_SET_WAIT: Duration = Duration::from_secs(1);
+
 /// For one request to a client's URL.
 pub const PEER_DEADLINE: Duration = Duration::from_secs(5);
 
@@ -77,6 +80,9 @@ pub const METADATA_INTERVAL: Duration = Duration::from_secs(3_600);
 
 /// Between two looks at the queue of logout messages, and at the quorum.
 pub const KEEPER_INTERVAL: Duration = Duration::from_millis(500);
+
+/// The same while it cannot be downloaded, so that a repaired server is in use again within a minute.
+pub const METADATA_RETRY: Duration = Duration::from_secs(30);
 
 /// Logout messages that are under way at the same time, in all and to one client.
 pub const LOGOUTS_AT_ONCE: usize = 64;

@@ -9,6 +9,7 @@ use quorate_saml::{RequestedAttribute, SpMetadata};
 use strum::IntoEnumIterator;
 
 use super::{IdentityProvider, Rejection, detail, entity_id};
+use crate::nodes::ServiceKind;
 
 /// What a service provider's metadata says.
 pub struct ProviderMetadata {
@@ -59,9 +60,11 @@ impl IdentityProvider {
 
     /// An error continues the sentence "The metadata …", as that of [`Self::read_metadata`] does.
     pub async fn fetch_metadata(&self, client: &Federation, url: &str) -> Result<String, Message> {
-        Ok(quorate_saml::decode_text(
-            &self.http.send(client, url, None).await.map_err(msg::cannot_be_read)?,
-        ))
+        let body = self.http.send(ServiceKind::SamlMetadata, client, url, None).await;
+        if body.is_err() {
+            self.unreachable_metadata.lock().insert(url.to_owned());
+        }
+        Ok(quorate_saml::decode_text(&body.map_err(msg::cannot_be_read)?))
     }
 
     /// Reads the provider with this entity ID, or else the only one.
@@ -110,6 +113,28 @@ impl IdentityProvider {
                 ..FederationEntry::new(act, self.deps.node)
             })
             .await;
+        }
+    }
+
+    /// Repeats the downloads that have failed, without an audit record for each further failure.
+    pub(super) async fn retry_metadata(&self) {
+        let urls = std::mem::take(&mut *self.unreachable_metadata.lock());
+        let has_failed = |it: &Client| {
+            it.saml()
+                .and_then(|saml| urls.get(saml.metadata_url.as_deref()?))
+                .is_some()
+        };
+        let clients = Vec::from_iter(
+            self.deps
+                .state()
+                .clients()
+                .filter(|it| it.enabled && has_failed(it))
+                .cloned(),
+        );
+        for client in clients {
+            if let Err(why) = self.try_refresh(&client).await {
+                tracing::debug!(client = %client.name, why, "cannot refresh SAML metadata");
+            }
         }
     }
 

@@ -25,6 +25,7 @@ mod identities;
 #[cfg(test)]
 mod identity_tests;
 mod keeper;
+mod key_sets;
 mod keys;
 pub mod limits;
 mod logout;
@@ -36,7 +37,7 @@ mod sign_in;
 mod templates;
 mod token;
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::net::IpAddr;
 use std::sync::{Arc, OnceLock};
 
@@ -63,13 +64,20 @@ pub use self::saml::entity_id;
 pub use self::sign_in::{Denial, SignInRequest, Started};
 pub use self::templates::SamlTemplate;
 use crate::Sessions;
+use crate::nodes::ServiceKind;
 use crate::ports::{Deps, aad};
 
 /// Sends requests to the HTTPS URLs of clients.
 #[async_trait]
 pub trait PeerHttp: Send + Sync {
     /// Gets a URL, or posts a form to it. Returns the body of a successful response, or what went wrong.
-    async fn send(&self, client: &Federation, url: &str, form: Option<String>) -> Result<Vec<u8>, String>;
+    async fn send(
+        &self,
+        kind: ServiceKind,
+        client: &Federation,
+        url: &str,
+        form: Option<String>,
+    ) -> Result<Vec<u8>, String>;
 }
 
 /// Is told about every event, including those that the audit log leaves out.
@@ -84,7 +92,9 @@ pub struct IdentityProvider {
     /// Without one, they are made in place, so that a simulation does not depend on the timing of threads.
     signers: Option<Handle>,
     keys: keys::OwnKeys,
-    key_sets: client_auth::KeySets,
+    key_sets: key_sets::KeySets,
+    /// The metadata URLs whose download has failed since the last retry.
+    unreachable_metadata: Mutex<HashSet<String>>,
     identities: identities::Identities,
     quorum: Mutex<quorum::QuorumHistory>,
     rates: Mutex<Buckets<Limited>>,
@@ -138,7 +148,8 @@ impl IdentityProvider {
             http,
             signers,
             keys: keys::OwnKeys::default(),
-            key_sets: client_auth::KeySets::default(),
+            key_sets: key_sets::KeySets::default(),
+            unreachable_metadata: Mutex::default(),
             identities: identities::Identities::default(),
             quorum: Mutex::new(quorum::QuorumHistory::at_start(deps.now_ms())),
             rates: Mutex::new(Buckets::new(limits::PER_SOURCE, limits::RATE_KEYS)),

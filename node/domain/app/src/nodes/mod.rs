@@ -17,6 +17,7 @@ mod report;
 mod resilience;
 mod restart_turn;
 mod roles;
+mod services;
 mod test_alerts;
 #[cfg(test)]
 pub(crate) mod tests;
@@ -40,6 +41,7 @@ pub use self::moves::audit_moves;
 pub use self::report::*;
 pub use self::resilience::{Condition, Contact, NodeAction, Outlook, Resilience, Shortfall};
 pub use self::restart_turn::TurnError;
+pub use self::services::{Service, ServiceKind};
 pub use self::test_alerts::{AlertSender, AlertTarget};
 pub use self::upgrades::{Installer, NotSent, Piece};
 use crate::isolation::Isolator;

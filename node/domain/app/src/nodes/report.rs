@@ -65,6 +65,9 @@ pub struct NodeReport {
     /// The servers of each upstream that the node has used.
     #[n(20)]
     pub upstreams: Option<Vec<(UpstreamId, Vec<Connection>)>>,
+    /// The outside services that have a failing or slow server, with only those servers. Earlier releases send none.
+    #[n(52)]
+    pub impaired: Option<Vec<super::Service>>,
 }
 
 /// A section or key of the configuration file, with descriptions of its values.

@@ -345,6 +345,8 @@ pub struct ExaminedStep {
 /// The status of a directory, as seen by one node.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct DirectoryStatus {
+    /// The names or addresses of the configured controllers.
+    pub hosts: Vec<String>,
     /// In their configured order: address, whether the controller is considered healthy, and its last problem.
     pub controllers: Vec<(String, bool, Message)>,
     /// The same for Netlogon; empty if the directory does not use it.

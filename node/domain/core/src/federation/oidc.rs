@@ -96,6 +96,14 @@ pub struct EntraSettings {
     pub authority: Box<str>,
 }
 
+impl EntraSettings {
+    /// Where Entra publishes the keys that sign its hints.
+    #[must_use]
+    pub fn keys_url(&self) -> String {
+        format!("{}/{}/discovery/v2.0/keys", self.authority, self.tenant_id)
+    }
+}
+
 impl Default for OidcSettings {
     fn default() -> Self {
         Self {

@@ -10,6 +10,8 @@ use std::sync::Arc;
 use quorate_core::accounting::{DisconnectResult, RadiusSession, SessionFacts};
 use quorate_core::command::{AccountingReport, AccountingStatus};
 use quorate_core::{ClientId, Station};
+use quorate_message::Message;
+use quorate_outbound::{Server, ServiceKind};
 use quorate_radius::{AttributeType, Code, Request, SharedSecret};
 use tokio::sync::oneshot;
 use tokio::task::{AbortHandle, JoinSet};
@@ -97,18 +99,20 @@ impl RadiusAccounting {
             name.as_deref().map(Vec::as_slice),
             self.accounting.now_ms(),
         );
-        Some(
-            match quorate_upstream::send_to(address, &secret, &request, DISCONNECT_WITHIN).await {
-                Ok(reply) if reply.code == Code::DisconnectAck => DisconnectResult::Acknowledged,
-                Ok(reply) => {
-                    let cause = reply
-                        .first(AttributeType::ERROR_CAUSE)
-                        .and_then(|cause| cause.try_into().ok());
-                    DisconnectResult::Rejected(cause.map(u32::from_be_bytes))
-                }
-                Err(_) => DisconnectResult::Unanswered,
-            },
-        )
+        let device = Server::new(ServiceKind::RadiusDevice, address.to_string());
+        let attempt = device.attempt();
+        let result = quorate_upstream::send_to(address, &secret, &request, DISCONNECT_WITHIN).await;
+        attempt.end(result.as_ref().map(drop).map_err(Message::verbatim));
+        Some(match result {
+            Ok(reply) if reply.code == Code::DisconnectAck => DisconnectResult::Acknowledged,
+            Ok(reply) => {
+                let cause = reply
+                    .first(AttributeType::ERROR_CAUSE)
+                    .and_then(|cause| cause.try_into().ok());
+                DisconnectResult::Rejected(cause.map(u32::from_be_bytes))
+            }
+            Err(_) => DisconnectResult::Unanswered,
+        })
     }
 }
 

@@ -8,10 +8,10 @@ use quorate_api::{
     ActiveAlert, CertificateExpiry, FailingServer, NodeTolerance, NodeVitals, Nothing, RecentFailure, Tolerance, Vitals,
 };
 use quorate_app::limits::{AUDIT_LOOK, AUDIT_PAGE_MAX, REPORT_DEADLINE};
-use quorate_app::nodes::{Connection, Health, NodeAction, NodeReport, Outlook, Resilience, Shortfall, Surveyed};
+use quorate_app::nodes::{Health, NodeAction, Outlook, Resilience, Service, Shortfall, Surveyed};
 use quorate_app::{AuditFilter, AuditQuery, LoginResult, Member, Order};
+use quorate_core::Verdict;
 use quorate_core::audit::{AuditRecord, Entry};
-use quorate_core::{State, Verdict};
 use tokio::time::Instant;
 
 use super::name_of;
@@ -31,7 +31,7 @@ pub(crate) async fn show(call: Call<Nothing>) -> Answer<Vitals> {
         expires_ms: it.expires_ms,
     }));
     let (state, now_ms) = (site.replica.state(), site.clock.now_ms());
-    let nodes = Vec::from_iter(survey.nodes.iter().filter_map(|it| node(it, &state, since_ms)));
+    let nodes = Vec::from_iter(survey.nodes.iter().filter_map(|it| node(it, since_ms)));
     let members = survey.nodes.iter().map(|node| node.member.id);
     let holders = members.filter(|id| survey.may_hold_journal(*id, &state, now_ms));
     let possible_journals = holders.map(|id| id.0).collect();
@@ -70,7 +70,7 @@ fn tolerances(resilience: &Resilience, members: &[Member]) -> quorate_api::Resil
     }
 }
 
-fn node(surveyed: &Surveyed, state: &State, since_ms: u64) -> Option<NodeVitals> {
+fn node(surveyed: &Surveyed, since_ms: u64) -> Option<NodeVitals> {
     let (member, report) = (&surveyed.member, surveyed.report.as_ref()?);
     let certificates = report.certificates.iter().map(|(purpose, at_ms)| CertificateExpiry {
         certificate: purpose.into_str().to_owned(),
@@ -101,40 +101,22 @@ fn node(surveyed: &Surveyed, state: &State, since_ms: u64) -> Option<NodeVitals>
         certificates: certificates.collect(),
         drops: drops.collect(),
         audit_head: surveyed.head.map(|head| HEXLOWER.encode(&head)),
-        failing_servers: failing_servers(report, state),
+        failing_servers: report.impaired.iter().flatten().flat_map(failing_servers).collect(),
         alerts: alerts.collect(),
     })
 }
 
-fn failing_servers(report: &NodeReport, state: &State) -> Vec<FailingServer> {
-    let mut failing = Vec::new();
-    let mut add = |kind: &str, group: Option<String>, servers: &[Connection]| {
-        let stops_logins = group.is_some() && servers.iter().all(|it| it.health != Health::Up);
-        failing.extend(
-            servers
-                .iter()
-                .filter(|it| it.health == Health::Down)
-                .map(|it| FailingServer {
-                    kind: kind.to_owned(),
-                    name: group.clone().unwrap_or_else(|| it.name.clone()),
-                    server: group.as_ref().map(|_| it.name.clone()),
-                    problem: it.problem.clone(),
-                    stops_logins,
-                }),
-        );
-    };
-    for (id, servers) in &report.directories {
-        add("directory", Some(name_of(state, *id)), servers);
-    }
-    for (id, servers) in report.upstreams.iter().flatten() {
-        add("upstream", Some(name_of(state, *id)), servers);
-    }
-    for (_, gateway) in &report.gateways {
-        add("gateway", None, std::slice::from_ref(gateway));
-    }
-    add("syslog_server", None, &report.syslog);
-    add("alert_receiver", None, &report.alerts.targets);
-    failing
+fn failing_servers(service: &Service) -> impl Iterator<Item = FailingServer> {
+    service.servers.iter().map(|server| FailingServer {
+        kind: service.kind.clone(),
+        name: service.name.clone(),
+        server: (server.name != service.name).then(|| server.name.clone()),
+        problem: match server.slow_ms.filter(|_| server.health != Health::Down) {
+            Some(ms) => format!("slow, at {ms} ms for each request"),
+            None => server.problem.clone(),
+        },
+        stops_logins: service.stops_logins && server.health == Health::Down,
+    })
 }
 
 async fn rate(site: &Site, result: LoginResult) -> Result<f64, Failure> {

@@ -3,6 +3,7 @@
 mod details;
 mod network;
 mod overview;
+mod services;
 #[cfg(test)]
 pub(super) mod tests;
 
@@ -24,6 +25,7 @@ use crate::{
 
 pub use self::network::{conflicts, describe_link};
 pub use self::overview::{hindrance, not_started};
+pub use self::services::ImpairedServer;
 
 /// Show the cluster as seen from one node
 ///

@@ -47,6 +47,7 @@ pub fn text(view: &View, now_ms: u64) -> String {
     for node in &status.not_started {
         head.push(("WARNING", format!("{}: {}", node.name, not_started(node))));
     }
+    head.extend(view.impaired_servers().into_iter().map(|it| ("WARNING", it.text)));
     head.extend(network::warnings(status).map(|warning| ("WARNING", warning)));
     let parts = [
         facts(&head),

@@ -663,6 +663,7 @@ struct NoPeers;
 impl quorate_app::federation::PeerHttp for NoPeers {
     async fn send(
         &self,
+        _: quorate_app::nodes::ServiceKind,
         _: &quorate_core::federation::Federation,
         _: &str,
         _: Option<String>,

@@ -2,16 +2,16 @@
 
 use std::cmp::Reverse;
 
-use quorate_app::nodes::{Connection, Heads, Health, JobState, Survey, recent_returns};
+use quorate_app::nodes::{Heads, JobState, Survey, recent_returns};
 
-use super::services;
+use super::impaired;
 use crate::pages::cluster::alert_words::condition;
 use crate::pages::cluster::words;
 use crate::prelude::*;
 use crate::{isolation, ways_in};
 
 /// Conditions that have a finding of their own. Their alerts would repeat it, and outlast it by a minute.
-const SEEN_DIRECTLY: [&str; 10] = [
+const SEEN_DIRECTLY: [&str; 11] = [
     "quorum_lost",
     "member_down",
     "replica_down",
@@ -19,6 +19,7 @@ const SEEN_DIRECTLY: [&str; 10] = [
     "disk_full",
     "directory_down",
     "gateway_down",
+    "service_down",
     "member_isolated",
     "isolation_code_reused",
     "isolation_needs_review",
@@ -75,7 +76,8 @@ impl Finding {
 /// The sentence on top, and the others.
 pub(super) fn of(visit: &Visit, survey: &Survey, failure_spike: Option<Finding>) -> (Finding, Vec<Finding>) {
     let mut found = of_nodes(survey, visit.reader.now_ms);
-    found.extend(of_connections(visit, survey));
+    let (of_logins, of_other_services) = impaired::findings(&visit.state(), survey);
+    found.extend(of_logins);
     found.extend(of_isolation(visit, survey));
     found.extend(failure_spike);
     found.sort_by_key(|finding| Reverse(finding.tone));
@@ -84,6 +86,7 @@ pub(super) fn of(visit: &Visit, survey: &Survey, failure_spike: Option<Finding>)
         true => Finding::new(Tone::Good, works, words::margin(survey), "/cluster"),
         false => found.remove(0),
     };
+    found.extend(of_other_services);
     found.extend(of_upkeep(survey));
     let unprotected = crate::pages::policy::unprotected_admins(visit).filter(|_| visit.may(Permission::ManagePolicy));
     found.extend(unprotected.map(|(what, remedy)| Finding::new(Tone::Warning, what, remedy, "/policy")));
@@ -138,49 +141,6 @@ fn of_isolation(visit: &Visit, survey: &Survey) -> Vec<Finding> {
     found
 }
 
-fn of_connections(visit: &Visit, survey: &Survey) -> Vec<Finding> {
-    let (state, mut found) = (visit.state(), Vec::new());
-    let mut note = |tone, what: Text, name: &str, address: String, since_ms| {
-        let remedy = t("Run its test to see which step fails.");
-        let finding = Finding::new(tone, what.with("name", name), remedy, address).since(since_ms);
-        found.push(finding.action(t("Check the connection")));
-    };
-    let is_down = |one: &Connection| one.health == Health::Down;
-    for directory in state.directories() {
-        let views = services::controllers(survey, directory.id);
-        let (tone, what) = if views.iter().any(|view| view.iter().all(is_down)) {
-            (Tone::Bad, t("The directory {name} is not responding"))
-        } else if views.iter().any(|view| view.iter().any(is_down)) {
-            (Tone::Warning, t("A server of the directory {name} is not responding"))
-        } else {
-            continue;
-        };
-        let since_ms = down_since_ms(views.iter().flat_map(|view| view.iter()));
-        note(
-            tone,
-            what,
-            &directory.name,
-            format!("/directories/{}", directory.id),
-            since_ms,
-        );
-    }
-    for gateway in state.gateways() {
-        if services::gateway(survey, gateway.id) == Health::Down {
-            let what = t("The message gateway {name} is not delivering");
-            let views = survey.reports().flat_map(|(_, report)| &report.gateways);
-            let since_ms = down_since_ms(views.filter(|it| it.0 == gateway.id).map(|it| &it.1));
-            note(
-                Tone::Warning,
-                what,
-                &gateway.name,
-                format!("/gateways/{}", gateway.id),
-                since_ms,
-            );
-        }
-    }
-    found
-}
-
 /// What needs attention although logins work.
 fn of_upkeep(survey: &Survey) -> Vec<Finding> {
     let mut found = Vec::new();
@@ -198,15 +158,6 @@ fn of_upkeep(survey: &Survey) -> Vec<Finding> {
             );
         }
     }
-    let receivers = || {
-        survey
-            .reports()
-            .flat_map(|(_, it)| it.syslog.iter().chain(&it.alerts.targets))
-    };
-    if receivers().any(|receiver| receiver.health == Health::Down) {
-        let what = t("Alerts or syslog messages are not being delivered");
-        note(what, t("Check the receivers."), "/alerts", down_since_ms(receivers()));
-    }
     let mut firing = Vec::from_iter(survey.reports().flat_map(|(_, report)| &report.alerts.firing));
     firing.retain(|alert| !SEEN_DIRECTLY.contains(&alert.rule.as_str()));
     firing.sort_by_key(|alert| (&alert.rule, alert.since_ms));
@@ -215,8 +166,4 @@ fn of_upkeep(survey: &Survey) -> Vec<Finding> {
         note(condition(&alert.rule), "".text(), "/alerts", Some(alert.since_ms));
     }
     found
-}
-
-fn down_since_ms<'a>(connections: impl Iterator<Item = &'a Connection>) -> Option<u64> {
-    connections.filter_map(|to| to.down_since_ms).min()
 }

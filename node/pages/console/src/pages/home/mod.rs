@@ -4,6 +4,7 @@
 
 mod findings;
 mod headline;
+mod impaired;
 mod logins;
 mod risk;
 mod services;

@@ -82,14 +82,14 @@ fn gateways(state: &State, survey: &Survey) -> Vec<Html> {
 }
 
 /// The controllers of a directory, as each node sees them.
-pub(super) fn controllers(survey: &Survey, directory: DirectoryId) -> Vec<&[Connection]> {
+fn controllers(survey: &Survey, directory: DirectoryId) -> Vec<&[Connection]> {
     let all = survey.reports().flat_map(|(_, report)| &report.directories);
     all.filter(|(id, _)| *id == directory)
         .map(|(_, view)| view.as_slice())
         .collect()
 }
 
-pub(super) fn gateway(survey: &Survey, gateway: GatewayId) -> Health {
+fn gateway(survey: &Survey, gateway: GatewayId) -> Health {
     let all = survey.reports().flat_map(|(_, report)| &report.gateways);
     let views = all.filter(|(id, _)| *id == gateway).map(|(_, view)| view.health);
     views.max().unwrap_or(Health::Untried)
