@@ -41,6 +41,13 @@ impl Authority {
         self.sign(params(names)?)
     }
 
+    /// Issues a certificate that expires in two days.
+    pub fn certify_expiring(&self, names: &[&str]) -> Result<Certified> {
+        let mut params = params(names)?;
+        params.not_after = (std::time::SystemTime::now() + std::time::Duration::from_secs(2 * 86_400)).into();
+        self.sign(params)
+    }
+
     /// Issues a certificate that expired long ago.
     pub fn certify_expired(&self, names: &[&str]) -> Result<Certified> {
         let mut params = params(names)?;

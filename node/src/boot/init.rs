@@ -195,7 +195,7 @@ async fn found(
 }
 
 async fn record(history: &SampleHistory, config: &Config, stack: &Stack, keys: Arc<KeyRing>) -> Result<(), BootError> {
-    let (deps, ..) = ports::connect(config, stack, keys, history.clock.clone())?;
+    let (deps, ..) = ports::connect(config, stack, keys, history.clock.clone(), ports::accounts(stack))?;
     history.record(deps).await.map_err(BootError::State)
 }
 

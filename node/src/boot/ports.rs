@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
+use quorate_adapters::accounts::Accounts;
 use quorate_adapters::directories::LdapDirectories;
 use quorate_adapters::gateways::Gateways;
 use quorate_adapters::web_push::PushServices;
 use quorate_app::isolation::{Isolator, IsolatorDeps};
+use quorate_app::nodes::AccountPeers;
 use quorate_app::{Clock, Deps, Geography, HashQueue, Turns, WatchedDirectories};
 use quorate_core::NodeId;
 use quorate_member::SystemEntropy;
@@ -24,6 +26,7 @@ pub(super) fn connect(
     stack: &Stack,
     keys: Arc<KeyRing>,
     clock: Arc<dyn Clock>,
+    accounts: Arc<Accounts>,
 ) -> Result<(Deps, Arc<Gateways>, Arc<Isolator>), BootError> {
     let node = NodeId(stack.data_dir.identity().node_id);
     let journal_dir = stack.data_dir.journal_dir();
@@ -38,8 +41,8 @@ pub(super) fn connect(
     .map_err(BootError::file("read", &journal_dir))?;
     let turns = Turns::new(isolator.clone(), Arc::new(SystemEntropy), node);
     let push = PushServices::new(stack.settings.live(Sources::web_push), clock.clone());
-    let gateways = Arc::new(Gateways::new(keys.clone(), turns, push));
-    let directories = LdapDirectories::new(keys.clone(), stack.replica.clone(), config.node.name.clone());
+    let gateways = Arc::new(Gateways::new(keys.clone(), turns, push, accounts.clone()));
+    let directories = LdapDirectories::new(keys.clone(), stack.replica.clone(), config.node.name.clone(), accounts);
     let deps = Deps {
         replica: stack.replica.clone(),
         hashes: Arc::new(HashQueue::with_threads(config.limits.hash_threads as usize)?),
@@ -52,4 +55,12 @@ pub(super) fn connect(
         node,
     };
     Ok((deps, gateways, isolator))
+}
+
+/// The accounts at outside servers, which this node shares with the other members.
+pub(super) fn accounts(stack: &Stack) -> Arc<Accounts> {
+    Arc::new(Accounts::new(AccountPeers {
+        replica: stack.replica.clone(),
+        peers: stack.replica.clone(),
+    }))
 }

@@ -51,8 +51,10 @@ fn directory_users_log_in_through_every_node_and_after_a_controller_has_died() {
 
 #[test]
 fn doctor_names_a_refused_service_account_and_a_test_ends_the_pause_on_every_node() {
-    with_cluster(2, |cluster| {
-        let (authority, slapd) = controller()?;
+    with_cluster(3, |cluster| {
+        let authority = Authority::new("Example CA")?;
+        let slapd = Slapd::start(&authority.certify_expiring(&["127.0.0.1"])?)?;
+        slapd.add_people("p", 1)?;
         let set_password = |password: &str| {
             slapd.modify(&format!(
                 "dn: {SERVICE}\nchangetype: modify\nreplace: userPassword\nuserPassword: {password}\n\
@@ -63,16 +65,21 @@ fn doctor_names_a_refused_service_account_and_a_test_ends_the_pause_on_every_nod
         create(&cluster.api()?, "office", "example.org", &authority, &[&slapd])?;
         cluster.converged()?;
         let follower = cluster.follower()?;
-        let (tester, other) = (&cluster.nodes[1 - follower], &cluster.nodes[follower]);
-        ensure!(other.cli("directory sync office").is_err());
+        let (tester, other) = (&cluster.nodes[(follower + 1) % 3], &cluster.nodes[follower]);
+        // The policy would lock the account if each of the three nodes sent the password.
+        for node in &cluster.nodes {
+            ensure!(node.cli("directory sync office").is_err());
+        }
         let doctor: Vec<Value> = serde_json::from_slice(&other.try_quorate(&["doctor", "--json"])?.stdout)?;
         let finding = doctor.iter().find(|it| it["check"] == "services").context("no check")?;
         ensure!(finding["ok"] == false, "{finding}");
-        (finding.to_string()).must_have(["directory office", "cannot log in", "the next attempt is in 1 min"])?;
+        (finding.to_string()).must_have(["directory office", "cannot log in", "the next attempt is due"])?;
 
         set_password(SERVICE_PASSWORD)?;
         ensure!(other.cli("directory sync office").is_err(), "there is no pause");
         tester.cli("directory test office")?;
+        let shown = String::from_utf8(tester.try_quorate(&["directory", "show", "office", "--json"])?.stdout)?;
+        shown.must_have(["certificate_expires_ms", "replace it now"])?;
         no_challenge(cluster, follower, "p1@example.org", PASSWORD)
     });
 }

@@ -9,16 +9,17 @@
 //! means for a message or a login is for the caller to decide.
 //!
 //! [`HttpsClient`] combines the steps for callers that only need a response, and records the health of each [`Server`].
+//! An [`Account`] keeps a refused password from being sent too often.
 //!
 //! Certificates are always verified; there is no switch to turn that off.
 //!
-//! The crate depends on no other crate of Quorate but `address`, `message`, `pacing` and `sockets`, and knows none of its
-//! settings.
+//! The crate depends on only other crates of `base`, and knows none of Quorate's settings.
 
 #![forbid(unsafe_code)]
 #![warn(missing_docs)]
 #![cfg_attr(test, allow(clippy::unwrap_used, reason = "a panic is a failing test"))]
 
+mod account;
 mod certificate;
 mod client;
 mod connect;
@@ -26,6 +27,7 @@ mod content;
 mod host;
 pub mod http;
 pub mod limits;
+mod next_attempt;
 pub mod proxy;
 mod server;
 mod tls;
@@ -33,11 +35,13 @@ mod trust;
 
 use tokio::io::{AsyncRead, AsyncWrite};
 
+pub use account::{Account, LoginResult, LoginTurn, OtherNodes};
 pub use certificate::{CertificateRefused, Leaf};
 pub use client::{BoxError, HttpsClient, reach};
 pub use connect::{ConnectError, ConnectTimeout, connect, plain};
 pub use content::Content;
 pub use host::{ServerUrl, authority, host_and_port};
+pub use next_attempt::with_next_attempt;
 pub use quorate_pacing::ServiceKind;
 pub use quorate_sockets::{keep_names, name_health, resolve};
 pub use server::{Attempt, Server};

@@ -33,3 +33,6 @@ pub const ONE_FAILURE_REPORTED: Duration = Duration::from_secs(90);
 
 /// How long anything else is reported. A server that is rarely needed may have been repaired since.
 pub const HEALTH_REPORTED: Duration = Duration::from_secs(900);
+
+/// For so long after a server has accepted our password, further logins there need not take turns.
+pub const ACCOUNT_PROVEN: Duration = Duration::from_secs(2);

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use crate::Backoff;
 use crate::limits::{
-    FIRST_PAUSE, LONGEST_PAUSE, PAUSE_AFTER_ACCOUNT, PAUSE_AFTER_WRONG_PASSWORDS, PAUSE_WHEN_ALONE, SLOW_ANSWER,
+    FIRST_PAUSE, LONGEST_PAUSE, PAUSE_AFTER_WRONG_PASSWORD, PAUSE_AFTER_WRONG_PASSWORDS, PAUSE_WHEN_ALONE, SLOW_ANSWER,
 };
 
 /// What kind of failure it was. That decides the pause.
@@ -14,7 +14,7 @@ pub enum Fault {
     Server,
     /// The same, but only a login can find out whether it is back, at the cost of its whole timeout.
     Silence,
-    /// It has said that our account is locked, disabled or expired. Trying again does no harm.
+    /// It has said that our account is locked, disabled, expired or over its limits. Trying again does no harm.
     Account,
     /// It has refused our password. Each further attempt counts towards a lockout.
     Password,
@@ -27,6 +27,8 @@ pub struct Health<R> {
     /// How long the last two successful operations took.
     took: [Duration; 2],
     outage: Option<Outage<R>>,
+    /// Until when an operation is finding out whether the server has recovered.
+    probed_until: Option<Instant>,
 }
 
 /// The failures of a server since its last success.
@@ -52,6 +54,7 @@ impl<R> Default for Health<R> {
             last_success: None,
             took: [Duration::ZERO; 2],
             outage: None,
+            probed_until: None,
         }
     }
 }
@@ -73,9 +76,34 @@ impl<R> Health<R> {
         Some(self.took[0].min(self.took[1])).filter(|took| *took >= SLOW_ANSWER)
     }
 
+    /// Whether operations should leave it alone: it is down, and its pause lasts or an operation is probing it.
+    pub fn is_paused(&self, now: Instant, is_alone: bool) -> bool {
+        self.outage()
+            .is_some_and(|it| now < it.next_attempt(is_alone) || self.is_probed(now))
+    }
+
+    /// Its [slowness](Self::slowness), except when it is time for an operation to measure that again.
+    pub fn recent_slowness(&self, now: Instant) -> Option<Duration> {
+        let is_recent = self.last_success.is_some_and(|at| now < at + LONGEST_PAUSE);
+        self.slowness().filter(|_| is_recent || self.is_probed(now))
+    }
+
+    /// Records the start of an operation. If the server is down or slow, others avoid it until the result is known.
+    pub fn started(&mut self, now: Instant, deadline: Instant) {
+        if self.outage.is_some() || self.slowness().is_some() {
+            self.probed_until = Some(deadline.min(now + LONGEST_PAUSE));
+        }
+    }
+
+    /// Records an operation whose result says nothing about the server.
+    pub fn inconclusive(&mut self) {
+        self.probed_until = None;
+    }
+
     /// Records an operation that has succeeded. Returns whether the server was down.
     pub fn succeeded(&mut self, began: Instant, now: Instant) -> bool {
         (self.last_success, self.took) = (Some(now), [now - began, self.took[0]]);
+        self.probed_until = None;
         self.outage.take().is_some()
     }
 
@@ -89,6 +117,7 @@ impl<R> Health<R> {
             self.outage = former;
             return false;
         }
+        self.probed_until = None;
         self.outage = Some(Outage {
             reason,
             fault,
@@ -104,8 +133,19 @@ impl<R> Health<R> {
     /// Lets the next operation try the server, because someone has found that it works.
     pub fn end_pause(&mut self) {
         if let Some(outage) = &mut self.outage {
-            outage.is_paused = false;
+            (outage.is_paused, self.probed_until) = (false, None);
         }
+    }
+
+    /// How long until it may be tried again; zero unless it is down.
+    pub fn pause_left(&self, now: Instant, is_alone: bool) -> Duration {
+        self.outage().map_or(Duration::ZERO, |it| {
+            it.next_attempt(is_alone).saturating_duration_since(now)
+        })
+    }
+
+    fn is_probed(&self, now: Instant) -> bool {
+        self.probed_until.is_some_and(|until| now < until)
     }
 }
 
@@ -116,10 +156,8 @@ impl<R> Outage<R> {
             + match self.fault {
                 _ if !self.is_paused => Duration::ZERO,
                 Fault::Password if self.wrong_passwords > 1 => PAUSE_AFTER_WRONG_PASSWORDS,
-                // Our wrong passwords may have locked it, and would do so again.
-                Fault::Account if self.wrong_passwords > 0 => PAUSE_AFTER_WRONG_PASSWORDS,
-                Fault::Silence => LONGEST_PAUSE,
-                Fault::Password | Fault::Account => PAUSE_AFTER_ACCOUNT,
+                Fault::Password => PAUSE_AFTER_WRONG_PASSWORD,
+                Fault::Silence | Fault::Account => LONGEST_PAUSE,
                 Fault::Server if is_alone => PAUSE_WHEN_ALONE,
                 Fault::Server => Backoff::new(FIRST_PAUSE, LONGEST_PAUSE).nth(self.failures.saturating_sub(1)),
             }
@@ -150,12 +188,11 @@ mod tests {
         let pauses = |faults: &[Fault], is_alone| pauses(&mut Health::default(), faults, is_alone);
         assert_eq!(pauses(&[Server; 7], false), [1, 2, 4, 8, 16, 30, 30]);
         assert_eq!(pauses(&[Server; 3], true), [1, 1, 1]);
-        assert_eq!(pauses(&[Account; 3], true), [60, 60, 60]);
-        assert_eq!(pauses(&[Password, Account], true), [60, 3_600]);
+        assert_eq!(pauses(&[Account; 3], true), [30, 30, 30]);
         assert_eq!(pauses(&[Server, Server, Password], true), [1, 1, 60]);
         assert_eq!(
             pauses(&[Password, Server, Password, Password], true),
-            [60, 1, 3_600, 3_600]
+            [60, 1, 3_300, 3_300]
         );
     }
 
@@ -168,6 +205,22 @@ mod tests {
         assert_eq!(outage.next_attempt(true), outage.last);
         health.failed((), Fault::Password, outage.last, outage.last);
         assert!(health.outage().unwrap().next_attempt(true) > outage.last);
+    }
+
+    #[test]
+    fn after_a_pause_one_operation_probes_a_dead_or_slow_server() {
+        let (mut dead, mut slow, start) = (Health::default(), Health::default(), Instant::now());
+        dead.failed((), Fault::Silence, start, start);
+        (0..2).for_each(|_| _ = slow.succeeded(start, start + SLOW_ANSWER));
+        let is_avoided = |it: &Health<()>, now| it.is_paused(now, false) || it.recent_slowness(now).is_some();
+        let due = start + SLOW_ANSWER + LONGEST_PAUSE;
+        for mut health in [dead, slow] {
+            assert!(is_avoided(&health, start + SLOW_ANSWER) && !is_avoided(&health, due));
+            health.started(due, due + MOMENT);
+            assert!(is_avoided(&health, due) && !is_avoided(&health, due + MOMENT));
+            health.inconclusive();
+            assert!(!is_avoided(&health, due));
+        }
     }
 
     #[test]

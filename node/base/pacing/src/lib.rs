@@ -1,5 +1,5 @@
 //! How long to wait: [`Backoff`] for retries, [`Bucket`] and [`Buckets`] for rate limits, and [`Health`] for outside
-//! servers.
+//! servers, with [`PasswordHealth`] for our account there.
 //!
 //! The crate is pure: time and random numbers are arguments. For retries and rate limits, each caller keeps its numbers
 //! in its own `limits` module.
@@ -12,10 +12,12 @@ mod bucket;
 mod buckets;
 mod health;
 mod limits;
+mod password;
 mod service;
 
 pub use backoff::{Backoff, jittered};
 pub use bucket::{Bucket, Rate};
 pub use buckets::Buckets;
 pub use health::{Fault, Health, Outage};
+pub use password::PasswordHealth;
 pub use service::ServiceKind;

@@ -41,6 +41,7 @@ impl ExternalServices {
             let (name, problem) = (gateway.name.to_string(), standing.said);
             let mut connection = Connection::new(name, standing.sent > 0, problem);
             connection.idle = standing.idle;
+            connection.slow_ms = standing.slow_ms;
             (gateway.id, connection)
         };
         self.gateways().into_iter().map(connection).collect()
@@ -73,8 +74,9 @@ impl ExternalServices {
 
 /// Remembered passwords stand in for LDAP, but not for Netlogon.
 fn directory_service(directory: &Directory, standing: DirectoryStatus) -> Service {
-    let connection = |(name, well, said): (_, bool, Message)| {
-        Connection::new(name, said != msg::controller_untried(), (!well).then_some(said))
+    let connection = |(name, well, said): (String, bool, Message)| Connection {
+        slow_ms: standing.slow.iter().find(|(slow, _)| *slow == name).map(|(_, ms)| *ms),
+        ..Connection::new(name, said != msg::controller_untried(), (!well).then_some(said))
     };
     let is_vital = directory.memory.hours == 0;
     let service = Service::new(ServiceKind::Directory, &directory.name)

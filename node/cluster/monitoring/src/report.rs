@@ -4,12 +4,14 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use quorate_adapters::accounts::Accounts;
 use quorate_adapters::directories::sync::SyncFailures;
 use quorate_adapters::installer::Spool;
 use quorate_alerts::syslog::Server;
 use quorate_app::isolation::Isolator;
 use quorate_app::nodes::{
-    AlertSender, BackupStore, CertificateUse, Connection, Host, Installer, Job, JobState, NodeReport, NodeSetting,
+    AccountLogin, AccountNews, AccountOwner, AlertSender, BackupStore, CertificateUse, Connection, Host, Installer,
+    Job, JobState, NodeReport, NodeSetting, TestedTarget,
 };
 use quorate_app::{
     AddressStore, AuditReader, Authenticator, Clock as _, Drain, LoginStatistics, Observations, Replica,
@@ -22,7 +24,7 @@ use quorate_net::{AppLogins, Logins as _, RecentDrops};
 use quorate_upstream::UpstreamClient;
 use tokio::task::AbortHandle;
 
-use crate::alerting::{Board, Sinks, expiry_ms, overdue_ms};
+use crate::alerting::{Board, Sinks, TestedReceivers, expiry_ms, overdue_ms};
 use crate::destination::Destinations;
 use crate::external::ExternalServices;
 use crate::onsets::Onsets;
@@ -52,6 +54,8 @@ pub struct Process {
     pub sync_failures: SyncFailures,
     pub alerts: Board,
     pub sinks: Sinks,
+    pub tested_receivers: TestedReceivers,
+    pub accounts: Arc<Accounts>,
     pub onsets: Onsets,
     pub syslog: Servers,
     pub drain: Arc<Drain>,
@@ -117,10 +121,28 @@ impl Host for Process {
         self.authenticator.observations(users)
     }
 
-    fn end_pauses(&self, directory: quorate_core::DirectoryId) {
-        let administrator = &self.outside.administrator;
-        if let Some(directory) = administrator.state().directory(directory) {
-            administrator.directories.end_pauses(directory);
+    fn record_login(&self, login: &AccountLogin, news: AccountNews) {
+        let has_passed_test = matches!(news, AccountNews::PassedTest);
+        self.accounts.record(login, news);
+        match login.owner {
+            _ if !has_passed_test => {}
+            AccountOwner::Gateway(gateway) => self.sinks.gateways.end_pauses(gateway),
+            AccountOwner::Directory(directory) => {
+                if let Some(directory) = self.replica.state().directory(directory) {
+                    self.outside.administrator.directories.end_pauses(directory);
+                }
+            }
+        }
+    }
+
+    fn claim_retry(&self, login: &AccountLogin) -> bool {
+        self.accounts.claim(login)
+    }
+
+    fn end_pause(&self, target: TestedTarget) {
+        match target {
+            TestedTarget::Receiver(receiver) => self.tested_receivers.lock().push(receiver),
+            TestedTarget::Syslog(server) => self.syslog.end_pause(server),
         }
     }
 
@@ -192,5 +214,5 @@ impl Process {
 
 pub(crate) fn syslog((name, server): (String, Arc<Server>)) -> Connection {
     let status = server.status();
-    Connection::new(name, status.connected, status.last_error.filter(|_| !status.connected))
+    Connection::new(name, status.connected, status.problem)
 }

@@ -6,6 +6,7 @@
 #![forbid(unsafe_code)]
 #![cfg_attr(test, allow(clippy::unwrap_used, reason = "a panic is a failing test"))]
 
+pub mod accounts;
 pub mod address_files;
 pub mod directories;
 mod download;

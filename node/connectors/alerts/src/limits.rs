@@ -53,13 +53,7 @@ pub const CONNECT: Duration = Duration::from_secs(10);
 /// Time for the kernel to accept one batch. A server that accepts nothing for this long is considered dead.
 pub const WRITE: Duration = Duration::from_secs(30);
 
-/// First and longest delay before reconnecting. A server that restarts is away for a second or two; one that is down
-/// for the weekend is tried twice a minute.
-pub const RECONNECT_FIRST: Duration = Duration::from_millis(250);
-/// See [`RECONNECT_FIRST`].
-pub const RECONNECT_MAX: Duration = Duration::from_secs(30);
-
-/// A connection that lasts this long resets the backoff; one that is accepted and dropped at once does not.
+/// A connection that lasts this long counts as a success; one that is accepted and dropped at once does not.
 pub const STABLE: Duration = Duration::from_secs(10);
 
 /// How long a written message is kept so that it can be repeated if the connection breaks. TCP gives up on data that
@@ -142,11 +136,6 @@ pub const OUTBOX: usize = 1_000;
 
 /// Time for one attempt: connection, handshake, request and response head.
 pub const ATTEMPT: Duration = Duration::from_secs(15);
-
-/// First and longest delay before a retry.
-pub const RETRY_FIRST: Duration = Duration::from_secs(1);
-/// See [`RETRY_FIRST`].
-pub const RETRY_MAX: Duration = Duration::from_secs(300);
 
 /// An alert that could not be delivered for this long is given up: old news would only hide today's.
 pub const ALERT_AGE: Duration = Duration::from_secs(24 * 3_600);

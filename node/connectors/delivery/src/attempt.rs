@@ -16,7 +16,7 @@ use std::{
 };
 
 use quorate_message::{Message, msg};
-use quorate_outbound::plain;
+use quorate_outbound::{Account, LoginResult, LoginTurn, plain};
 use tokio::time::Instant;
 
 use crate::mask::Mask;
@@ -230,6 +230,10 @@ pub(crate) enum Blame {
     Gateway,
     /// The gateway is overloaded or throttling: it backs off at once.
     Busy,
+    /// The server says that our password is wrong. No message sends it again before the account's pause has ended.
+    Password,
+    /// The login failed in a way that may count towards a lockout. Rechecks pause, but messages are still tried.
+    Login,
     Message,
     /// The response does not tell. It is the gateway if it refuses several people in a row.
     Unclear,
@@ -244,15 +248,18 @@ pub(crate) struct Trace {
     /// The step in progress: its name, the error if it times out, and its start.
     current: Option<(StepName, Message, Instant)>,
     committed: Arc<AtomicBool>,
+    /// The account that limits logins, and the server. A test has no such limit.
+    account: Option<(Arc<Account>, String)>,
 }
 
 impl Trace {
-    pub(crate) fn new(mask: Mask) -> Self {
+    pub(crate) fn new(mask: Mask, account: Option<(Arc<Account>, String)>) -> Self {
         Self {
             mask,
             steps: Vec::new(),
             current: None,
             committed: Arc::default(),
+            account,
         }
     }
 
@@ -287,6 +294,44 @@ impl Trace {
                 took_ms,
             });
         }
+    }
+
+    /// Waits until the password may be sent.
+    pub(crate) async fn login_turn(&self) -> Result<Option<LoginTurn>, AttemptError> {
+        let Some((account, server)) = &self.account else {
+            return Ok(None);
+        };
+        let turn = account.turn(server).await;
+        turn.map(Some)
+            .map_err(|refusal| AttemptError::refused(refusal, Blame::Password))
+    }
+
+    /// Ends that turn with the result of the login.
+    pub(crate) fn end_login(
+        &self,
+        turn: Option<LoginTurn>,
+        result: Result<(), AttemptError>,
+    ) -> Result<(), AttemptError> {
+        match (turn, &result) {
+            (Some(turn), Ok(())) => turn.end(LoginResult::Accepted),
+            (
+                Some(turn),
+                Err(AttemptError::Refused {
+                    answer,
+                    blame: Blame::Password,
+                    ..
+                }),
+            ) => {
+                turn.end(LoginResult::Refused(self.mask.message(answer)));
+            }
+            _ => {}
+        }
+        result
+    }
+
+    /// Whether this error has broken off the login, other than by a timeout. Some servers reject a password like that.
+    pub(crate) fn is_broken_login(&self, error: &Message) -> bool {
+        matches!(&self.current, Some((StepName::Authenticate, on_timeout, _)) if on_timeout != error)
     }
 
     /// The error if the attempt times out now.

@@ -81,6 +81,7 @@ impl Connector {
         let credentials = credentials.as_ref().map(|credentials| credentials.as_str());
         let status = proxy::tunnel(stream, &self.host, self.port, credentials).await;
         let status = status.map_err(|error| match error {
+            ProxyError::Refused(407) => AttemptError::refused(error.message(), Blame::Login),
             ProxyError::Refused(_) => AttemptError::refused(error.message(), Blame::Gateway),
             _ => AttemptError::Broken(error.message()),
         })?;

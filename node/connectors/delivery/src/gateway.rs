@@ -4,6 +4,7 @@ use std::{io::Write, sync::Arc};
 
 use parking_lot::Mutex;
 use quorate_message::msg;
+use quorate_outbound::Account;
 use quorate_pacing::{Bucket, Rate};
 use tokio::{
     sync::Semaphore,
@@ -12,8 +13,8 @@ use tokio::{
 use zeroize::Zeroizing;
 
 use crate::{
-    attempt::{Accepted, Attempt, AttemptError, Blame, Outcome, Step, StepName, Trace},
-    health::Health,
+    attempt::{Accepted, Attempt, AttemptError, Blame, Outcome, StepName, Trace},
+    health::{GatewayHealth, Tried},
     http::HttpEngine,
     limits::{CROWDED_RETRY, FAREWELL, IN_FLIGHT, RETRY_PAUSE, TURN_PATIENCE},
     mask::Mask,
@@ -73,7 +74,8 @@ pub(crate) struct ActiveGateway {
     /// The origin of the times in `bucket`.
     started: Instant,
     slots: Semaphore,
-    pub(crate) health: Arc<Health>,
+    pub(crate) health: Arc<GatewayHealth>,
+    pub(crate) account: Arc<Account>,
     console: ConsoleWriter,
     turnstile: Option<Arc<dyn Turnstile>>,
 }
@@ -93,7 +95,8 @@ pub(crate) enum Next {
 impl ActiveGateway {
     pub(crate) fn new(
         settings: Gateway,
-        health: Arc<Health>,
+        health: Arc<GatewayHealth>,
+        account: Arc<Account>,
         console: ConsoleWriter,
         turnstile: Option<Arc<dyn Turnstile>>,
     ) -> Self {
@@ -114,6 +117,7 @@ impl ActiveGateway {
             settings,
             engine,
             health,
+            account,
             console,
             turnstile,
         }
@@ -159,13 +163,16 @@ impl ActiveGateway {
     /// Tries every server once. `None` if another round may help.
     async fn round(&self, message: &Message, deadline: Instant, attempts: &mut Vec<Attempt>) -> Option<Next> {
         let mut refused = false;
-        for (at, server) in self.servers.iter().enumerate() {
+        let mut servers = Vec::from_iter(self.servers.iter().enumerate());
+        servers.sort_by_cached_key(|(at, _)| self.health.rank(*at, Instant::now()));
+        for (at, server) in servers {
             if Instant::now() >= deadline {
                 self.note(server, Outcome::TooLate, message, attempts);
                 return Some(Next::Late);
             }
-            let (outcome, blame, steps) = self.attempt(at, message, deadline).await;
-            self.record(&outcome, blame, &steps, &message.to);
+            let tried = self.attempt(at, message, deadline, Some(&self.account)).await;
+            self.record(&tried, &message.to);
+            let Tried { outcome, blame, .. } = tried;
             let next = match &outcome {
                 Outcome::Accepted { reference, .. } => Some(Next::Delivered(reference.clone())),
                 Outcome::Unknown { .. } if !self.settings.retry_unknown => Some(Next::Stop),
@@ -183,15 +190,26 @@ impl ActiveGateway {
         refused.then_some(Next::AskAnother)
     }
 
-    /// One attempt at one server, with its steps.
-    pub(crate) async fn attempt(&self, at: usize, message: &Message, deadline: Instant) -> (Outcome, Blame, Vec<Step>) {
+    /// One attempt at one server. Without an account, the password is sent even during a pause.
+    pub(crate) async fn attempt(
+        &self,
+        at: usize,
+        message: &Message,
+        deadline: Instant,
+        account: Option<&Arc<Account>>,
+    ) -> Tried {
         let turn = match self.turn(message, deadline).await {
             Ok(turn) => turn,
-            Err(outcome) => return (outcome, Blame::Gateway, Vec::new()),
+            Err(outcome) => return Tried::without_steps(at, outcome),
         };
-        let mut trace = Trace::new(Mask::new(message, &self.secrets));
+        let (began, account) = (
+            Instant::now(),
+            account.map(|it| (Arc::clone(it), self.servers[at].clone())),
+        );
+        let mut trace = Trace::new(Mask::new(message, &self.secrets), account);
         let within_turn = |end: Instant| turn.until.map_or(end, |until| end.min(until));
         let limit = within_turn(deadline.min(Instant::now() + self.settings.timeout()));
+        self.health.started(at, began, limit);
         let mut ended = timeout_at(limit, self.run_engine(at, message, &mut trace)).await;
         if let Ok(Ok(accepted)) = &mut ended
             && let Some(farewell) = accepted.farewell.take()
@@ -207,7 +225,13 @@ impl ActiveGateway {
         if !matches!(outcome, Outcome::Accepted { .. }) {
             trace.failed(&outcome.message());
         }
-        (outcome, blame, trace.into_steps())
+        Tried {
+            at,
+            began,
+            outcome,
+            blame,
+            steps: trace.into_steps(),
+        }
     }
 
     /// Waits for permission to send one message.
@@ -251,12 +275,9 @@ impl ActiveGateway {
         Ok(accepted)
     }
 
-    pub(crate) fn record(&self, outcome: &Outcome, blame: Blame, steps: &[Step], to: &Recipient) {
-        let gateway = self.settings.name.as_str();
-        let backs_off = self.health.record(outcome, blame, to, Instant::now());
-        if let Some(step) = steps.iter().find(|step| !step.ok && step.name != StepName::Send) {
-            self.health.record_failure_before_message(step, outcome, Instant::now());
-        }
+    pub(crate) fn record(&self, tried: &Tried, to: &Recipient) {
+        let (gateway, outcome) = (self.settings.name.as_str(), &tried.outcome);
+        let backs_off = self.health.record(tried, to, Instant::now());
         if backs_off {
             tracing::warn!(gateway, %outcome, "message gateway keeps failing; other gateways are tried first for now");
         } else if matches!(outcome, Outcome::Accepted { .. }) {
@@ -268,7 +289,7 @@ impl ActiveGateway {
 
     /// Records a message that was not even tried.
     fn note(&self, server: &str, outcome: Outcome, message: &Message, attempts: &mut Vec<Attempt>) {
-        self.record(&outcome, Blame::Gateway, &[], &message.to);
+        self.record(&Tried::without_steps(0, outcome.clone()), &message.to);
         self.push(server, outcome, attempts);
     }
 
@@ -302,6 +323,9 @@ pub(crate) fn outcome_of(ended: Result<Accepted, AttemptError>, trace: &Trace) -
         Err(AttemptError::Uncertain(reason)) => (Outcome::Unknown { reason: mask(&reason) }, Blame::Gateway),
         Err(AttemptError::Broken(reason)) if trace.is_committed() => {
             (Outcome::Unknown { reason: mask(&reason) }, Blame::Gateway)
+        }
+        Err(AttemptError::Broken(reason)) if trace.is_broken_login(&reason) => {
+            (Outcome::Unreachable { reason: mask(&reason) }, Blame::Login)
         }
         Err(AttemptError::Broken(reason)) => (Outcome::Unreachable { reason: mask(&reason) }, Blame::Gateway),
     }

@@ -1,47 +1,57 @@
-//! The health of a gateway: which gateways are tried last, and what an operator sees.
+//! What the outcomes of a gateway mean for the [`Health`] of its servers, and what an operator sees.
 //!
-//! A gateway that failed several times in a row *backs off*: for a while it is tried after all others. It is never
+//! A server that failed several times in a row *backs off*: during its pause it is tried after all others. It is never
 //! skipped: if it is the only one, it is tried, because a code that may not arrive is better than one that is not sent.
 
 use std::{
-    collections::HashSet,
+    collections::{BTreeMap, HashSet},
     hash::{BuildHasher, RandomState},
     time::Duration,
 };
 
 use parking_lot::Mutex;
 use quorate_message::Message;
-use quorate_pacing::Backoff;
+use quorate_outbound::with_next_attempt;
+use quorate_pacing::{Fault, Health};
 use tokio::time::Instant;
 
 use crate::{
     attempt::{Blame, Outcome, Step, StepName},
-    limits::{BACKOFF, BACKOFF_MAX, FAILURES_BEFORE_BACKOFF, LOGIN_RECHECK_MAX, LOGIN_RECHECK_MIN, REFUSED_PEOPLE},
+    limits::{FAILURES_BEFORE_BACKOFF, REFUSED_PEOPLE},
     message::Recipient,
 };
 
 /// Counters and health of one gateway. Survives a change of its settings.
 #[derive(Default)]
-pub(crate) struct Health {
-    now: Mutex<HealthState>,
+pub(crate) struct GatewayHealth {
+    state: Mutex<State>,
     hasher: RandomState,
 }
 
 #[derive(Default)]
-struct HealthState {
+struct State {
     counters: Counters,
-    consecutive_failures: u32,
-    /// Whether the last failure came before the message was offered, so that a probe can show its end.
-    is_recheckable: bool,
-    /// The first and the last time that credentials were sent and not accepted.
-    failed_logins: Option<(Instant, Instant)>,
-    /// Whether they were rejected outright. The provider's lockout policy is unknown, so no probe sends them again.
-    is_login_rejected: bool,
+    /// By their position in the settings.
+    servers: BTreeMap<usize, Health<Failure>>,
     /// Hashes of the recipients that it refused without saying why, since it last accepted a message.
     refused: HashSet<u64>,
-    backing_off_until: Option<Instant>,
-    last_success: Option<Instant>,
+    last_sent: Option<Instant>,
     last_error: Option<(Message, Instant)>,
+}
+
+struct Failure {
+    reason: Message,
+    /// Whether it came before the message was offered, so that a probe can show its end.
+    is_recheckable: bool,
+}
+
+/// A finished attempt at server number `at`.
+pub(crate) struct Tried {
+    pub(crate) at: usize,
+    pub(crate) began: Instant,
+    pub(crate) outcome: Outcome,
+    pub(crate) blame: Blame,
+    pub(crate) steps: Vec<Step>,
 }
 
 /// Counters of a gateway since the process started.
@@ -64,6 +74,10 @@ pub struct GatewayStatus {
     pub name: String,
     /// Why it cannot be used at all, such as a CA file missing on this node.
     pub unusable: Option<Message>,
+    /// Why none of its servers works, with the next attempt.
+    pub problem: Option<Message>,
+    /// How long its answers take, if it works but is slow.
+    pub slowness: Option<Duration>,
     /// Failures since the last success. A refusal that only concerns one recipient does not count.
     pub consecutive_failures: u32,
     /// How long it will still be tried after all others.
@@ -76,127 +90,170 @@ pub struct GatewayStatus {
     pub counters: Counters,
 }
 
-impl Health {
-    /// Records an attempt. Returns whether the gateway has just started to back off.
-    pub(crate) fn record(&self, outcome: &Outcome, blame: Blame, to: &Recipient, now: Instant) -> bool {
-        let mut state = self.now.lock();
+impl GatewayHealth {
+    /// The lowest is tried first: whether the server backs off, and how slow it is.
+    pub(crate) fn rank(&self, at: usize, now: Instant) -> (bool, Option<Duration>) {
+        let mut state = self.state.lock();
+        let server = state.server(at);
+        (backs_off(server, now), server.recent_slowness(now.into_std()))
+    }
+
+    pub(crate) fn started(&self, at: usize, now: Instant, deadline: Instant) {
+        self.state
+            .lock()
+            .server(at)
+            .started(now.into_std(), deadline.into_std());
+    }
+
+    /// Records an attempt. Returns whether the server has just started to back off.
+    pub(crate) fn record(&self, tried: &Tried, to: &Recipient, now: Instant) -> bool {
+        let mut state = self.state.lock();
         let counters = &mut state.counters;
-        match outcome {
+        match tried.outcome {
             Outcome::Accepted { .. } => counters.sent += 1,
             Outcome::Refused { .. } | Outcome::Unreachable { .. } => counters.failed += 1,
             Outcome::Unknown { .. } => counters.unknown += 1,
             Outcome::RateLimited { .. } => counters.rate_limited += 1,
             Outcome::TooLate => {}
         }
-        match outcome {
+        match tried.outcome {
             Outcome::Accepted { .. } => {
-                state.recover();
+                // The slowest step counts, because even a fast mail server needs a dozen round trips in all.
+                let took = Duration::from_millis(tried.steps.iter().map(|it| it.took_ms).max().unwrap_or(0));
+                state
+                    .server(tried.at)
+                    .succeeded((now - took).into_std(), now.into_std());
                 state.refused.clear();
-                state.last_success = Some(now);
+                state.last_sent = Some(now);
                 false
             }
             Outcome::RateLimited { .. } | Outcome::TooLate => false,
             Outcome::Refused { .. } | Outcome::Unreachable { .. } | Outcome::Unknown { .. } => {
-                state.last_error = Some((outcome.message(), now));
-                if !matches!(blame, Blame::Message | Blame::Recipient) {
-                    state.is_recheckable = matches!(outcome, Outcome::Unreachable { .. });
+                if tried.blame == Blame::Unclear && state.refused.len() < REFUSED_PEOPLE {
+                    state.refused.insert(self.hasher.hash_one(to.as_str()));
                 }
-                match blame {
-                    Blame::Gateway => state.fail(now),
-                    Blame::Busy => state.fail_at_once(now),
-                    Blame::Unclear => {
-                        if state.refused.len() < REFUSED_PEOPLE {
-                            state.refused.insert(self.hasher.hash_one(to.as_str()));
-                        }
-                        state.refused.len() == REFUSED_PEOPLE && state.fail_at_once(now)
-                    }
-                    Blame::Message | Blame::Recipient => false,
-                }
+                state.fail(tried, now)
             }
         }
     }
 
-    pub(crate) fn record_failure_before_message(&self, step: &Step, outcome: &Outcome, now: Instant) {
-        let mut state = self.now.lock();
-        state.is_recheckable = true;
-        state.note_failed_login(step, outcome, now);
+    pub(crate) fn is_recheck_due(&self, at: usize, now: Instant) -> bool {
+        let mut state = self.state.lock();
+        is_recheckable(state.server(at)) && !state.server(at).is_paused(now.into_std(), true)
     }
 
-    /// Records a probe, with the step and outcome if it failed.
-    pub(crate) fn record_probe(&self, failed: Option<(&Step, &Outcome)>, now: Instant) {
-        let mut state = self.now.lock();
-        match failed {
-            Some((step, outcome)) => state.note_failed_login(step, outcome, now),
-            None if state.is_recheckable => state.recover(),
-            // A message was sent in the meantime, and its outcome says more.
-            None => {}
+    /// A message that was refused in the meantime says more than the probe.
+    pub(crate) fn probe_passed(&self, at: usize, now: Instant) {
+        let mut state = self.state.lock();
+        if is_recheckable(state.server(at)) {
+            state.server(at).succeeded(now.into_std(), now.into_std());
         }
     }
 
-    /// Allows new credentials to be tried at once.
-    pub(crate) fn forget_failed_logins(&self) {
-        let mut state = self.now.lock();
-        (state.failed_logins, state.is_login_rejected) = (None, false);
+    /// Only a failed login is news.
+    pub(crate) fn probe_failed(&self, tried: &Tried, now: Instant) {
+        if matches!(tried.blame, Blame::Password | Blame::Login) {
+            self.state.lock().fail(tried, now);
+        }
     }
 
-    pub(crate) fn is_recheck_due(&self, now: Instant) -> bool {
-        let state = self.now.lock();
-        let has_waited = |(first, last): (Instant, Instant)| {
-            now >= last + (last - first).clamp(LOGIN_RECHECK_MIN, LOGIN_RECHECK_MAX)
-        };
-        state.is_recheckable && !state.is_login_rejected && state.failed_logins.is_none_or(has_waited)
+    /// Allows new credentials or servers to be tried at once.
+    pub(crate) fn reconfigured(&self, servers: usize) {
+        self.state.lock().servers.retain(|at, _| *at < servers);
+        self.end_pauses();
     }
 
-    pub(crate) fn is_backing_off(&self, now: Instant) -> bool {
-        self.now.lock().backing_off_until.is_some_and(|until| now < until)
+    pub(crate) fn end_pauses(&self) {
+        self.state.lock().servers.values_mut().for_each(Health::end_pause);
     }
 
-    pub(crate) fn status(&self, name: &str, unusable: Option<&Message>, now: Instant) -> GatewayStatus {
-        let state = self.now.lock();
+    pub(crate) fn status(
+        &self,
+        name: &str,
+        unusable: Option<&Message>,
+        account_pause: Duration,
+        now: Instant,
+    ) -> GatewayStatus {
+        let state = self.state.lock();
         let ago = |then: Instant| now.saturating_duration_since(then);
+        let tried = state
+            .servers
+            .values()
+            .filter(|it| it.outage().is_some() || it.last_success().is_some());
+        let best = tried.min_by_key(|it| (it.outage().map(|outage| outage.next_attempt(false)), it.slowness()));
+        let outage = best.and_then(Health::outage);
+        let pause = best.map_or(Duration::ZERO, |it| it.pause_left(now.into_std(), false));
         GatewayStatus {
             name: name.to_owned(),
             unusable: unusable.cloned(),
-            consecutive_failures: state.consecutive_failures,
-            backing_off_for: state
-                .backing_off_until
-                .and_then(|until| until.checked_duration_since(now)),
-            last_success: state.last_success.map(ago),
+            problem: outage.map(|it| with_next_attempt(it.reason.reason.clone(), pause.max(account_pause))),
+            slowness: best.and_then(Health::slowness).filter(|_| outage.is_none()),
+            consecutive_failures: outage.map_or(0, |it| it.failures),
+            backing_off_for: best.is_some_and(|it| backs_off(it, now)).then_some(pause),
+            last_success: state.last_sent.map(ago),
             last_error: state.last_error.clone().map(|(error, then)| (error, ago(then))),
             counters: state.counters,
         }
     }
 }
 
-impl HealthState {
-    fn recover(&mut self) {
-        (self.consecutive_failures, self.backing_off_until) = (0, None);
-        (self.is_recheckable, self.failed_logins, self.is_login_rejected) = (false, None, false);
+impl State {
+    fn server(&mut self, at: usize) -> &mut Health<Failure> {
+        self.servers.entry(at).or_default()
     }
 
-    fn note_failed_login(&mut self, step: &Step, outcome: &Outcome, now: Instant) {
-        if matches!(step.name, StepName::Authenticate | StepName::Token | StepName::Proxy) {
-            self.failed_logins = Some((self.failed_logins.map_or(now, |(first, _)| first), now));
-            self.is_login_rejected |= matches!(outcome, Outcome::Refused { retry_after: None, .. });
-            self.last_error = Some((outcome.message(), now));
+    /// Returns whether the server has just started to back off.
+    fn fail(&mut self, tried: &Tried, now: Instant) -> bool {
+        self.last_error = Some((tried.outcome.message(), now));
+        let fault = match tried.blame {
+            // The long pause after a wrong password is the account's.
+            Blame::Gateway | Blame::Password => Fault::Server,
+            Blame::Login => Fault::Password,
+            Blame::Busy => Fault::Account,
+            Blame::Unclear if self.refused.len() == REFUSED_PEOPLE => Fault::Account,
+            Blame::Unclear | Blame::Message | Blame::Recipient => {
+                self.server(tried.at).inconclusive();
+                return false;
+            }
+        };
+        let failure = Failure {
+            reason: tried.outcome.message(),
+            is_recheckable: matches!(tried.outcome, Outcome::Unreachable { .. })
+                || tried.steps.iter().any(|step| !step.ok && step.name != StepName::Send),
+        };
+        let server = self.server(tried.at);
+        let kept_failing = keeps_failing(server);
+        server.failed(failure, fault, tried.began.into_std(), now.into_std());
+        keeps_failing(server) && !kept_failing
+    }
+}
+
+impl Tried {
+    /// An attempt that ended before it connected.
+    pub(crate) fn without_steps(at: usize, outcome: Outcome) -> Self {
+        Self {
+            at,
+            began: Instant::now(),
+            outcome,
+            blame: Blame::Gateway,
+            steps: Vec::new(),
         }
     }
+}
 
-    /// The gateway asked for it, so it backs off without the usual number of failures.
-    fn fail_at_once(&mut self, now: Instant) -> bool {
-        self.consecutive_failures = self.consecutive_failures.max(FAILURES_BEFORE_BACKOFF - 1);
-        self.fail(now)
-    }
+fn backs_off(server: &Health<Failure>, now: Instant) -> bool {
+    keeps_failing(server) && server.is_paused(now.into_std(), false)
+}
 
-    fn fail(&mut self, now: Instant) -> bool {
-        self.consecutive_failures = self.consecutive_failures.saturating_add(1);
-        let Some(beyond) = self.consecutive_failures.checked_sub(FAILURES_BEFORE_BACKOFF) else {
-            return false;
-        };
-        let backoff = Backoff::new(BACKOFF, BACKOFF_MAX).nth(beyond);
-        self.backing_off_until = Some(now + backoff);
-        beyond == 0
-    }
+/// A server that says that our account is over its limits is believed at once.
+fn keeps_failing(server: &Health<Failure>) -> bool {
+    server
+        .outage()
+        .is_some_and(|it| it.failures >= FAILURES_BEFORE_BACKOFF || it.fault == Fault::Account)
+}
+
+fn is_recheckable(server: &Health<Failure>) -> bool {
+    server.outage().is_some_and(|it| it.reason.is_recheckable)
 }
 
 #[cfg(test)]
@@ -228,55 +285,79 @@ mod tests {
         Recipient::Phone(Phone::parse(&format!("+90532123456{last}"), "").unwrap())
     }
 
-    #[test]
-    fn failures_in_a_row_make_it_back_off_ever_longer() {
-        let (health, begun) = (Health::default(), Instant::now());
-        let fail = || health.record(&unreachable(), Blame::Gateway, &number(1), begun);
-        assert!(!fail() && !fail() && !health.is_backing_off(begun));
-        assert!(fail(), "the third failure is reported");
-        assert!(health.is_backing_off(begun) && !health.is_backing_off(begun + BACKOFF));
-        assert!(!fail());
-        assert!(health.is_backing_off(begun + BACKOFF) && !health.is_backing_off(begun + BACKOFF * 2));
-        (0..100).for_each(|_| assert!(!fail()));
-        assert!(!health.is_backing_off(begun + BACKOFF_MAX));
-        health.record(&accepted(), Blame::Gateway, &number(1), begun);
-        assert!(!health.is_backing_off(begun));
-        let status = health.status("a", None, begun);
-        assert_eq!(status.consecutive_failures, 0);
-        assert_eq!((status.counters.sent, status.counters.failed), (1, 104));
-        assert_eq!(status.last_error.unwrap().0, "unreachable: gone");
+    fn tried(outcome: Outcome, blame: Blame, began: Instant) -> Tried {
+        Tried {
+            blame,
+            began,
+            ..Tried::without_steps(0, outcome)
+        }
     }
 
     #[test]
-    fn an_overloaded_gateway_backs_off_at_once() {
-        let (health, begun) = (Health::default(), Instant::now());
-        let refuse = || health.record(&refused("too much"), Blame::Busy, &number(1), begun);
-        assert!(refuse(), "the first refusal is reported");
-        assert!(health.is_backing_off(begun) && !health.is_backing_off(begun + BACKOFF));
-        assert!(!refuse());
-        assert!(health.is_backing_off(begun + BACKOFF) && !health.is_backing_off(begun + BACKOFF * 2));
+    fn a_burst_is_one_failure_and_three_failures_make_it_back_off_for_less_than_a_minute() {
+        let (health, begun) = (GatewayHealth::default(), Instant::now());
+        let now = begun + Duration::from_secs(1);
+        let fail = |began| health.record(&tried(unreachable(), Blame::Gateway, began), &number(1), now);
+        (0..20).for_each(|_| assert!(!fail(begun)));
+        assert!(!fail(now) && !health.rank(0, now).0);
+        assert!(fail(now), "the third failure is reported");
+        (0..100).for_each(|_| assert!(!fail(now)));
+        assert!(health.rank(0, now).0 && !health.rank(0, begun + Duration::from_secs(60)).0);
+        let problem = || health.status("a", None, Duration::ZERO, now).problem;
+        assert_eq!(
+            problem().unwrap(),
+            "unreachable: gone; the next attempt is due within a minute"
+        );
+        health.end_pauses();
+        assert!(!health.rank(0, now).0);
+        health.record(&tried(accepted(), Blame::Gateway, now), &number(1), now);
+        assert_eq!(problem(), None);
+    }
+
+    #[test]
+    fn a_slow_server_is_reported_and_ranks_after_others() {
+        let (health, now) = (GatewayHealth::default(), Instant::now());
+        let mut slow = tried(accepted(), Blame::Gateway, now);
+        slow.steps.push(Step {
+            name: StepName::Send,
+            detail: Message::verbatim(""),
+            ok: true,
+            took_ms: 2_000,
+        });
+        (0..2).for_each(|_| _ = health.record(&slow, &number(1), now));
+        assert!(health.rank(0, now) > health.rank(1, now));
+        assert_eq!(
+            health.status("a", None, Duration::ZERO, now).slowness,
+            Some(Duration::from_secs(2))
+        );
     }
 
     #[test]
     fn numbers_that_do_not_exist_are_not_the_gateways_fault() {
-        let (health, begun) = (Health::default(), Instant::now());
-        let refuse = |blame, to| health.record(&refused("no such number"), blame, &number(to), begun);
+        let (health, begun) = (GatewayHealth::default(), Instant::now());
+        let refuse = |blame, to| health.record(&tried(refused("no such number"), blame, begun), &number(to), begun);
         (0..100).for_each(|at| assert!(!refuse(Blame::Message, at % 10)));
         (0..100).for_each(|at| assert!(!refuse(Blame::Unclear, at % 2)));
-        assert!(!health.is_backing_off(begun));
-        let status = health.status("a", None, begun);
+        assert!(!health.rank(0, begun).0);
+        let status = health.status("a", None, Duration::ZERO, begun);
         assert_eq!((status.consecutive_failures, status.counters.failed), (0, 200));
     }
 
     #[test]
     fn a_gateway_that_refuses_everybody_is_at_fault() {
-        let (health, begun) = (Health::default(), Instant::now());
-        let refuse = |to| health.record(&refused("yetersiz bakiye"), Blame::Unclear, &number(to), begun);
+        let (health, begun) = (GatewayHealth::default(), Instant::now());
+        let refuse = |to| {
+            health.record(
+                &tried(refused("yetersiz bakiye"), Blame::Unclear, begun),
+                &number(to),
+                begun,
+            )
+        };
         assert!(!refuse(1) && !refuse(2) && !refuse(1));
         assert!(refuse(3), "the third person is one too many");
-        assert!(health.is_backing_off(begun));
-        health.record(&accepted(), Blame::Gateway, &number(1), begun);
+        assert!(health.rank(0, begun).0);
+        health.record(&tried(accepted(), Blame::Gateway, begun), &number(1), begun);
         assert!(!refuse(3), "whom it refused before does not matter after a success");
-        assert!(!health.is_backing_off(begun));
+        assert!(!health.rank(0, begun).0);
     }
 }

@@ -41,12 +41,9 @@ pub const REFUSED_PEOPLE: usize = 3;
 /// Consecutive failures after which a gateway is tried last. One or two happen on any network.
 pub const FAILURES_BEFORE_BACKOFF: u32 = 3;
 
-/// First backoff; it doubles with each further failure.
-pub const BACKOFF: Duration = Duration::from_secs(5);
-
-/// Longest backoff: recovery from an outage is noticed after this time at the latest, even if other gateways do all the
-/// work.
-pub const BACKOFF_MAX: Duration = Duration::from_secs(300);
+/// A gateway whose answers take this long is tried after faster ones, whatever its priority. The next one often costs
+/// more, and a user does not notice a second or two.
+pub const SLOW_GATEWAY: Duration = Duration::from_secs(5);
 
 /// Time for closing the session with a server that has already accepted the message: the outcome no longer changes.
 pub const FAREWELL: Duration = Duration::from_millis(500);
@@ -144,10 +141,3 @@ pub const PEM_BYTES: usize = 1024 * 1024;
 
 /// Entries of any list in the settings: headers, fields, parameters, secrets, country codes, domains.
 pub const ENTRIES: usize = 256;
-
-/// The shortest pause before a recheck repeats a login that broke off or was postponed. Some servers reject a password
-/// by hanging up, so it is longer than the time for which usual lockout policies count a failure.
-pub const LOGIN_RECHECK_MIN: Duration = Duration::from_secs(3_600);
-
-/// The longest such pause. In between, the pause is as long as the failure has lasted, so it doubles.
-pub const LOGIN_RECHECK_MAX: Duration = Duration::from_secs(24 * 3_600);

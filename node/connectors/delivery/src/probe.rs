@@ -3,11 +3,15 @@
 //! A probe takes every step that comes before a message. It says nothing about a gateway that refuses the message
 //! itself, for example because it has no credit left. An HTTP gateway gets no request, because any might send one.
 
+use std::sync::Arc;
+
+use quorate_outbound::Account;
 use tokio::time::{Instant, timeout_at};
 
 use crate::{
-    attempt::{AttemptError, Outcome, Step, Trace},
+    attempt::{AttemptError, Blame, Outcome, Step, Trace},
     gateway::{ActiveGateway, Engine, outcome_of},
+    health::Tried,
     mask::Mask,
     problem::Checker,
     settings::Gateway,
@@ -23,31 +27,48 @@ impl Gateway {
         };
         for (at, name) in engine.servers().into_iter().enumerate() {
             let limit = deadline.min(Instant::now() + self.timeout());
-            results.push((name, engine.probe(at, limit).await.0));
+            results.push((name, engine.probe(at, limit, None).await.0));
         }
         results
     }
 }
 
 impl ActiveGateway {
-    /// Ends the gateway's failure if one of its servers passes a probe.
+    /// Ends the failure of each server that passes a probe.
     pub(crate) async fn recheck(&self) {
         let Ok(engine) = &self.engine else { return };
-        for at in 0..self.servers.len() {
-            if !self.health.is_recheck_due(Instant::now()) {
-                return;
+        for (at, server) in self.servers.iter().enumerate() {
+            let began = Instant::now();
+            if !self.health.is_recheck_due(at, began) || self.account.check_pause(server).is_err() {
+                continue;
             }
-            let (steps, failure) = engine.probe(at, Instant::now() + self.settings.timeout()).await;
-            self.health
-                .record_probe(steps.iter().find(|step| !step.ok).zip(failure.as_ref()), Instant::now());
+            let account = Some((Arc::clone(&self.account), server.clone()));
+            match engine.probe(at, began + self.settings.timeout(), account).await {
+                (_, None) => self.health.probe_passed(at, Instant::now()),
+                (steps, Some((outcome, blame))) => self.health.probe_failed(
+                    &Tried {
+                        at,
+                        began,
+                        outcome,
+                        blame,
+                        steps,
+                    },
+                    Instant::now(),
+                ),
+            }
         }
     }
 }
 
 impl Engine {
     /// The steps at server number `at`, and the outcome if one failed.
-    async fn probe(&self, at: usize, deadline: Instant) -> (Vec<Step>, Option<Outcome>) {
-        let mut trace = Trace::new(Mask::of_secrets(self.secrets()));
+    async fn probe(
+        &self,
+        at: usize,
+        deadline: Instant,
+        account: Option<(Arc<Account>, String)>,
+    ) -> (Vec<Step>, Option<(Outcome, Blame)>) {
+        let mut trace = Trace::new(Mask::of_secrets(self.secrets()), account);
         let probe = async {
             match self {
                 Self::Smtp(smtp) => smtp.probe(at, &mut trace).await,
@@ -62,8 +83,9 @@ impl Engine {
         };
         let (AttemptError::Refused { answer: why, .. } | AttemptError::Broken(why) | AttemptError::Uncertain(why)) =
             &error;
-        trace.failed_anywhere(why);
-        let (outcome, _) = outcome_of(Err(error), &trace);
-        (trace.into_steps(), Some(outcome))
+        let why = why.clone();
+        let failure = outcome_of(Err(error), &trace);
+        trace.failed_anywhere(&why);
+        (trace.into_steps(), Some(failure))
     }
 }

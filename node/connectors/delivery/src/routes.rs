@@ -1,6 +1,6 @@
 //! Chooses the gateway for a message, and the next one if it fails.
 //!
-//! The gateways that serve the channel and recipient are tried in order of priority; those that back off come last. The
+//! The gateways that serve the channel and recipient are tried in order of priority; slow or failed ones come last. The
 //! next one is tried only if the previous one *certainly* did not accept the message. If that is unknown, sending
 //! stops, because the person could get two messages; the gateway's `retry_unknown` overrides this where two are better
 //! than none.
@@ -14,13 +14,14 @@
 use std::sync::Arc;
 
 use quorate_message::{FieldError, msg};
+use quorate_outbound::{Account, LoginResult};
 use tokio::time::Instant;
 
 use crate::{
-    attempt::{Outcome, Sent, Step},
+    attempt::{Blame, Outcome, Sent, Step},
     gateway::{ActiveGateway, ConsoleWriter, Next},
     health::GatewayStatus,
-    limits::GATEWAYS,
+    limits::{GATEWAYS, SLOW_GATEWAY},
     message::Message,
     problem::Checker,
     settings::Gateway,
@@ -72,14 +73,28 @@ impl Routes {
     ///
     /// As for [`new`](Routes::new).
     pub fn with(&self, gateways: &[Gateway]) -> Result<Self, Vec<FieldError>> {
+        self.with_accounts(gateways, |_| None)
+    }
+
+    /// The same, with the accounts that gateways share with other nodes.
+    ///
+    /// # Errors
+    ///
+    /// As for [`new`](Routes::new).
+    pub fn with_accounts(
+        &self,
+        gateways: &[Gateway],
+        account_of: impl Fn(&str) -> Option<Arc<Account>>,
+    ) -> Result<Self, Vec<FieldError>> {
         check_names(gateways)?;
         let run = |gateway: &Gateway| {
             let (console, turnstile) = (self.console.clone(), self.turnstile.clone());
             let previous = self.find(&gateway.name);
             let health = previous.map(|it| it.health.clone()).unwrap_or_default();
-            let active = ActiveGateway::new(gateway.clone(), health, console, turnstile);
+            let account = account_of(&gateway.name).unwrap_or_default();
+            let active = ActiveGateway::new(gateway.clone(), health, account, console, turnstile);
             if previous.is_some_and(|it| it.secrets != active.secrets || it.servers != active.servers) {
-                active.health.forget_failed_logins();
+                active.health.reconfigured(active.servers.len());
             }
             active
         };
@@ -138,13 +153,23 @@ impl Routes {
         }
     }
 
+    /// Lets the next message or recheck try a gateway, because it has passed a test on another node.
+    pub fn end_pauses(&self, gateway: &str) {
+        if let Some(gateway) = self.find(gateway) {
+            gateway.health.end_pauses();
+        }
+    }
+
     /// The state of all gateways, in the order of the settings.
     #[must_use]
     pub fn status(&self) -> Vec<GatewayStatus> {
         let now = Instant::now();
         let status = |gateway: &ActiveGateway| {
             let unusable = gateway.engine.as_ref().err();
-            gateway.health.status(&gateway.settings.name, unusable, now)
+            let pauses = gateway.servers.iter().map(|it| gateway.account.pause_left(it));
+            gateway
+                .health
+                .status(&gateway.settings.name, unusable, pauses.min().unwrap_or_default(), now)
         };
         self.gateways.iter().map(status).collect()
     }
@@ -163,12 +188,22 @@ impl Routes {
             });
         }
         for (at, server) in gateway.servers.iter().enumerate() {
-            let (outcome, blame, steps) = gateway.attempt(at, message, deadline).await;
-            gateway.record(&outcome, blame, &steps, &message.to);
+            let tried = gateway.attempt(at, message, deadline, None).await;
+            gateway.record(&tried, &message.to);
+            match &tried.outcome {
+                Outcome::Accepted { .. } => gateway.account.tested(server, LoginResult::PassedTest).await,
+                Outcome::Refused { answer, .. } if tried.blame == Blame::Password => {
+                    gateway
+                        .account
+                        .tested(server, LoginResult::Refused(answer.clone()))
+                        .await;
+                }
+                _ => {}
+            }
             servers.push(ServerTest {
                 server: server.clone(),
-                steps,
-                outcome,
+                steps: tried.steps,
+                outcome: tried.outcome,
             });
         }
         Some(servers)
@@ -180,7 +215,13 @@ impl Routes {
         let serves = |gateway: &&ActiveGateway| gateway.settings.serves(message.channel, &message.to);
         let mut serving = Vec::from_iter(self.gateways.iter().filter(serves));
         // A stable sort: with equal priority, the order of the settings decides.
-        serving.sort_by_key(|gateway| (gateway.health.is_backing_off(now), gateway.settings.priority));
+        serving.sort_by_cached_key(|gateway| {
+            let best_server = (0..gateway.servers.len().max(1))
+                .map(|at| gateway.health.rank(at, now))
+                .min();
+            let (backs_off, slowness) = best_server.unwrap_or_default();
+            (backs_off, slowness >= Some(SLOW_GATEWAY), gateway.settings.priority)
+        });
         serving
     }
 

@@ -14,7 +14,7 @@ use std::{
     },
 };
 
-use quorate_outbound::{BoxStream, Tls};
+use quorate_outbound::{Account, BoxStream, LoginResult, Tls};
 use tokio::{
     net::TcpStream,
     time::{Instant, timeout_at},
@@ -27,9 +27,9 @@ use crate::{
     controller::{ControllerStatus, Endpoint, Lease, Purpose},
     directory::Unavailable,
     failure::{Failure, Operation},
-    limits::{PART_MARGIN, SHARE_MIN},
+    limits::{PART_MARGIN, PING, SHARE_MIN},
     referred::ReferredServers,
-    settings::{Controller, Kind, ServiceAccount, Timeouts},
+    settings::{Controller, Kind, Security, ServiceAccount, Timeouts},
     transport,
 };
 
@@ -45,8 +45,6 @@ pub(crate) struct Endpoints {
     bulkhead: Bulkhead,
     /// Index of the controller that answered last; out of range if none did.
     active: AtomicUsize,
-    /// Whether a controller that had rejected the account has accepted it since the last rejection.
-    is_account_repaired: AtomicBool,
 }
 
 struct Shared {
@@ -61,7 +59,6 @@ pub(crate) struct Attempt {
     endpoint: Arc<Endpoint>,
     shared: Arc<Shared>,
     referred: Arc<ReferredServers>,
-    began: Instant,
     until: Instant,
     /// Whether a kept connection was used.
     reused: Arc<AtomicBool>,
@@ -70,7 +67,7 @@ pub(crate) struct Attempt {
 impl Endpoints {
     pub(crate) fn new(
         name: String,
-        controllers: Vec<Controller>,
+        controllers: impl Iterator<Item = Endpoint>,
         tls: Tls,
         account: ServiceAccount,
         timeouts: Timeouts,
@@ -78,12 +75,11 @@ impl Endpoints {
     ) -> Self {
         Self {
             name,
-            all: controllers.into_iter().map(Endpoint::new).map(Arc::new).collect(),
+            all: controllers.map(Arc::new).collect(),
             shared: Arc::new(Shared { tls, account, timeouts }),
             referred: Arc::default(),
             bulkhead: Bulkhead::new(width),
             active: AtomicUsize::new(usize::MAX),
-            is_account_repaired: AtomicBool::new(false),
         }
     }
 
@@ -94,13 +90,12 @@ impl Endpoints {
             all: self
                 .all
                 .iter()
-                .map(|one| Endpoint::new(one.at.clone()).into())
+                .map(|one| Endpoint::new(one.at.clone(), Arc::clone(&one.account)).into())
                 .collect(),
             shared: Arc::clone(&self.shared),
             referred: Arc::default(),
             bulkhead: Bulkhead::new(self.bulkhead.load().width),
             active: AtomicUsize::new(usize::MAX),
-            is_account_repaired: AtomicBool::new(false),
         }
     }
 
@@ -118,13 +113,14 @@ impl Endpoints {
         }
         for (place, &(index, endpoint)) in order.iter().enumerate() {
             let now = Instant::now();
-            let Some(_permit) = endpoint.try_permit(now, self.is_alone()) else {
-                failures.extend(endpoint.reason().map(|reason| (endpoint.at.to_string(), reason)));
-                continue;
-            };
             let others = order[place + 1..].iter().filter(|(_, other)| other.is_well());
             let share = deadline.saturating_duration_since(now) / u32::try_from(1 + others.count()).unwrap_or(u32::MAX);
+            if let Err(reason) = endpoint.start(now + share, self.is_alone()) {
+                failures.push((endpoint.at.to_string(), reason));
+                continue;
+            }
             if share < SHARE_MIN {
+                endpoint.inconclusive();
                 break;
             }
             let failure = match self.attempt(endpoint, now + share).run(&work).await {
@@ -170,15 +166,16 @@ impl Endpoints {
 
     /// Runs `log_in` on the slow controllers, and on the failed ones whose pause has ended.
     pub(crate) async fn recheck<'a>(&self, kind: Kind, log_in: impl Fn(Attempt) -> Work<'a, ()>) {
-        let mut all = Vec::from_iter(self.all.iter().enumerate());
-        // A controller that always rejects the account must not take every turn.
-        all.sort_by_cached_key(|(_, endpoint)| endpoint.login_pause_end());
-        for (index, endpoint) in all {
-            let (now, is_avoided) = (Instant::now(), !endpoint.is_well() || endpoint.slowness().is_some());
-            let is_due = is_avoided && endpoint.try_permit(now, false).is_some();
-            if !is_due || self.risks_lockout(kind) {
+        // Active Directory forgets failed logins after a while. OpenLDAP by default counts them until one succeeds, so
+        // a refused password is retried there only when the directory is needed.
+        let is_due = |it: &Endpoint| {
+            it.needs_recheck() && (kind == Kind::ActiveDirectory || it.account.doubt(&it.at.to_string()).is_none())
+        };
+        for (index, endpoint) in self.all.iter().enumerate() {
+            if !is_due(endpoint) {
                 continue;
             }
+            let now = Instant::now();
             match self
                 .attempt(endpoint, now + self.shared.timeouts.operation)
                 .run(&log_in)
@@ -190,29 +187,31 @@ impl Endpoints {
             }
         }
         for endpoint in self.referred.all() {
-            let is_due = !endpoint.is_well() && endpoint.login_pause_end().is_none();
-            if is_due && !self.risks_lockout(kind) {
+            if is_due(&endpoint) {
                 let attempt = self.attempt(&endpoint, Instant::now() + self.shared.timeouts.operation);
                 let _ = attempt.run_as_referred(&log_in).await;
             }
         }
     }
 
-    /// Lets the next operation or recheck try every controller, because a test has found that the account works.
-    pub(crate) fn end_pauses(&self) {
-        self.is_account_repaired.store(true, Ordering::Relaxed);
-        self.all
-            .iter()
-            .chain(&self.referred.all())
-            .for_each(|it| it.end_pause());
+    /// Reads the controllers' certificates from time to time, because logins do not connect to a standby.
+    pub(crate) async fn read_certificates(&self) {
+        let until = Instant::now() + self.shared.timeouts.connect;
+        let encrypted = self.all.iter().filter(|it| it.at.security != Security::Plain);
+        let due = encrypted.filter(|it| it.claim_certificate_read());
+        let attempts = Vec::from_iter(due.map(|it| self.attempt(it, until)));
+        futures_util::future::join_all(attempts.iter().map(Attempt::stream)).await;
     }
 
-    /// Whether another login could help to lock a rejected account. Controllers add up their failed logins. Active
-    /// Directory forgets them after a while, but OpenLDAP by default counts them until a login succeeds.
-    pub(crate) fn risks_lockout(&self, kind: Kind) -> bool {
-        let mut pauses = self.all.iter().filter_map(|endpoint| endpoint.login_pause_end());
-        !self.is_account_repaired.load(Ordering::Relaxed)
-            && pauses.any(|end| kind != Kind::ActiveDirectory || Instant::now() < end)
+    /// Lets the next operation or recheck try every controller, because the account has been found to work.
+    pub(crate) fn end_pauses(&self) {
+        self.all.iter().for_each(|it| it.end_pause());
+        for endpoint in self.referred.all() {
+            endpoint
+                .account
+                .record(&endpoint.at.to_string(), LoginResult::PassedTest);
+            endpoint.end_pause();
+        }
     }
 
     /// An attempt on this controller, whatever its health.
@@ -221,7 +220,6 @@ impl Endpoints {
             endpoint: Arc::clone(endpoint),
             shared: Arc::clone(&self.shared),
             referred: Arc::clone(&self.referred),
-            began: Instant::now(),
             until,
             reused: Arc::default(),
         }
@@ -270,9 +268,6 @@ impl Endpoints {
     }
 
     fn recovered(&self, endpoint: &Endpoint, began: Instant) {
-        if endpoint.login_pause_end().is_some() {
-            self.is_account_repaired.store(true, Ordering::Relaxed);
-        }
         if endpoint.succeeded(began) {
             tracing::info!(directory = self.name, controller = %endpoint.at, "the controller has recovered");
         }
@@ -288,10 +283,7 @@ impl Endpoints {
 
     fn note(&self, index: usize, endpoint: &Endpoint, failure: &Failure, began: Instant) {
         if !failure.blames_controller() {
-            return;
-        }
-        if failure.is_rejected_account() {
-            self.is_account_repaired.store(false, Ordering::Relaxed);
+            return endpoint.inconclusive();
         }
         // `status` must no longer show this one as active.
         let _ = self
@@ -306,13 +298,30 @@ impl Endpoints {
 impl Attempt {
     async fn run<'a, T>(&self, work: &impl Fn(Attempt) -> Work<'a, T>) -> Result<T, Failure> {
         let begun = Instant::now();
-        let mut done = timeout_at(self.until, work(self.clone())).await;
-        let was_dead = matches!(&done, Ok(Err(failure)) if failure.may_be_stale_connection());
-        if was_dead && self.reused.swap(false, Ordering::Relaxed) {
+        let with_repeat = async {
+            let failure = match work(self.clone()).await {
+                Ok(done) => return Ok(done),
+                Err(failure) => failure,
+            };
+            if !self.reused.swap(false, Ordering::Relaxed) || !self.was_connection_dead(&failure).await {
+                return Err(failure);
+            }
             self.endpoint.forget_idle();
-            done = timeout_at(self.until, work(self.clone())).await;
-        }
+            work(self.clone()).await
+        };
+        let done = timeout_at(self.until, with_repeat).await;
         done.unwrap_or_else(|_| Err(Failure::TimedOut(begun.elapsed())))
+    }
+
+    /// Whether a kept connection explains the failure. After a timeout, it does if a new one is answered at once.
+    async fn was_connection_dead(&self, failure: &Failure) -> bool {
+        if !matches!(failure, Failure::TimedOut(_)) {
+            return failure.may_be_stale_connection();
+        }
+        match self.ending_at(Instant::now() + PING).fresh().await {
+            Ok(mut connection) => connection.ping().await,
+            Err(_) => false,
+        }
     }
 
     /// Runs `work` on a server that this one has referred to. Any failure is [`Failure::Elsewhere`].
@@ -334,17 +343,14 @@ impl Attempt {
         let (endpoint, server) = (&self.endpoint, &self.endpoint.at);
         // No other server can stand in for it, so it is soon tried again.
         let began = Instant::now();
-        let permit = endpoint.try_permit(began, true);
-        if let Some(reason) = endpoint.reason().filter(|_| permit.is_none()) {
-            return Err(reason);
-        }
+        endpoint.start(self.until, true)?;
         let done = self.run(work).await;
         match &done {
             Ok(_) if endpoint.succeeded(began) => tracing::info!(%server, "a server named in a referral has recovered"),
             Err(failure) if failure.blames_controller() && endpoint.failed(failure.clone(), began) => {
                 tracing::warn!(%server, %failure, "a server named in a referral is down");
             }
-            Ok(_) | Err(_) => {}
+            Ok(_) | Err(_) => endpoint.inconclusive(),
         }
         done
     }
@@ -394,7 +400,7 @@ impl Attempt {
 
     /// A connection on which the service account is logged in; a kept one if there is any.
     pub(crate) async fn service(&self) -> Result<Lease, Failure> {
-        match self.kept(Purpose::Service) {
+        match self.kept(Purpose::Service).await {
             Some(kept) => Ok(kept),
             None => self.fresh_service().await,
         }
@@ -402,7 +408,7 @@ impl Attempt {
 
     /// A connection that is used only to bind as users; a kept one if there is any.
     pub(crate) async fn for_user_bind(&self) -> Result<Lease, Failure> {
-        match self.kept(Purpose::UserBind) {
+        match self.kept(Purpose::UserBind).await {
             Some(kept) => Ok(kept),
             None => {
                 let connection = self.fresh().await?;
@@ -411,16 +417,22 @@ impl Attempt {
         }
     }
 
-    fn kept(&self, wanted: Purpose) -> Option<Lease> {
-        let kept = self.endpoint.idle(wanted, Instant::now())?;
+    async fn kept(&self, wanted: Purpose) -> Option<Lease> {
+        let mut kept = self.endpoint.idle(wanted, Instant::now())?;
+        if kept.needs_ping() && !kept.ping().await {
+            self.endpoint.forget_idle();
+            return None;
+        }
         self.reused.store(true, Ordering::Relaxed);
         Some(kept)
     }
 
     /// A new connection on which the service account is logged in.
     pub(crate) async fn fresh_service(&self) -> Result<Lease, Failure> {
+        self.check_pause(&self.endpoint.account)?;
         let mut connection = self.fresh().await?;
-        self.log_in(&mut connection).await?;
+        let login = async { log_in(&mut connection, &self.shared.account, self.soon()).await };
+        self.in_turn(&self.endpoint.account, login).await?;
         Ok(self.endpoint.lease(connection, Purpose::Service))
     }
 
@@ -432,14 +444,35 @@ impl Attempt {
     /// A new connection on which the caller speaks LDAP by itself.
     pub(crate) async fn stream(&self) -> Result<BoxStream, Failure> {
         let opened = transport::open(&self.endpoint.at, &self.shared.tls, self.connect_deadline()).await?;
+        self.endpoint.presented(opened.leaf.as_ref());
         Ok(opened.stream)
     }
 
-    /// Logs the service account in.
-    pub(crate) async fn log_in(&self, connection: &mut Connection) -> Result<(), Failure> {
-        let until = self.soon();
-        let login = async { log_in(connection, &self.shared.account, until).await.map(drop) };
-        self.endpoint.log_in(self.began, login).await
+    /// Fails while the account's password may not be sent to this controller.
+    pub(crate) fn check_pause(&self, account: &Account) -> Result<(), Failure> {
+        account
+            .check_pause(&self.endpoint.at.to_string())
+            .map_err(Failure::PasswordWithheld)
+    }
+
+    /// Runs a login of the account, if and when its password may be sent.
+    pub(crate) async fn in_turn<T>(
+        &self,
+        account: &Arc<Account>,
+        login: impl Future<Output = Result<T, Failure>>,
+    ) -> Result<T, Failure> {
+        let (begun, server) = (Instant::now(), self.endpoint.at.to_string());
+        let turn = timeout_at(self.soon(), account.turn(&server)).await;
+        let turn = turn
+            .map_err(|_| Failure::TimedOut(begun.elapsed()))?
+            .map_err(Failure::PasswordWithheld)?;
+        let done = login.await;
+        match &done {
+            Ok(_) => turn.end(LoginResult::Accepted),
+            Err(failure) if failure.is_wrong_password() => turn.end(LoginResult::Refused(failure.message())),
+            Err(_) => {}
+        }
+        done
     }
 }
 

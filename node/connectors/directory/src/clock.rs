@@ -1,4 +1,4 @@
-//! The wall clock, needed only to tell whether an account has expired.
+//! The wall clock, needed only to tell whether an account or a certificate has expired.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 

@@ -10,21 +10,23 @@ use std::{
 };
 
 use parking_lot::Mutex;
-use quorate_pacing::Fault;
+use quorate_outbound::{Account, Leaf};
 use tokio::time::Instant;
 
 use crate::{
     connection::Connection,
+    expiry::CertificateExpiry,
     failure::Failure,
-    limits::{ACCOUNT_PROVEN, IDLE_CONNECTIONS_MAX, LOGIN_RECHECK},
+    limits::{CERTIFICATE_READ_INTERVAL, IDLE_CONNECTIONS_MAX},
     settings::Controller,
 };
 
 pub(crate) struct Endpoint {
     pub(crate) at: Controller,
-    /// The last login of the service account. It is locked by a login that may fail.
-    last_login: tokio::sync::Mutex<Option<(Instant, Result<(), Failure>)>>,
-    state: Mutex<HealthState>,
+    /// Decides when the service account may log in.
+    pub(crate) account: Arc<Account>,
+    health: Mutex<quorate_pacing::Health<Failure>>,
+    certificate: Mutex<SeenCertificate>,
     /// Indexed by [`Purpose`].
     idle: Mutex<[Vec<Connection>; 2]>,
 }
@@ -39,10 +41,10 @@ pub(crate) enum Purpose {
 }
 
 #[derive(Default)]
-struct HealthState {
-    health: quorate_pacing::Health<Failure>,
-    /// An operation is checking whether it is healthy again.
-    is_probed: bool,
+struct SeenCertificate {
+    expiry: Option<CertificateExpiry>,
+    /// When a recheck last tried to read it.
+    read: Option<Instant>,
 }
 
 /// Health of a controller.
@@ -64,8 +66,6 @@ pub enum Health {
         failures: u32,
         /// When the next operation may try it again, at the latest.
         again_in: Duration,
-        /// Whether it has refused the service account, which makes that pause long.
-        is_account_refused: bool,
     },
 }
 
@@ -80,111 +80,101 @@ pub struct ControllerStatus {
     pub health: Health,
     /// Idle connections that are kept open.
     pub idle_connections: usize,
-}
-
-/// Permission to try a controller. Returned when dropped.
-pub(crate) struct TryPermit<'a> {
-    endpoint: &'a Endpoint,
-    is_probe: bool,
+    /// When the certificate that it last presented expires.
+    pub certificate: Option<CertificateExpiry>,
 }
 
 impl Endpoint {
-    pub(crate) fn new(at: Controller) -> Self {
+    pub(crate) fn new(at: Controller, account: Arc<Account>) -> Self {
         Self {
             at,
-            last_login: tokio::sync::Mutex::default(),
-            state: Mutex::default(),
+            account,
+            health: Mutex::default(),
+            certificate: Mutex::default(),
             idle: Mutex::default(),
         }
     }
 
-    /// Permission to try it now. `alone`: no controller is known to be healthy.
-    pub(crate) fn try_permit(&self, now: Instant, alone: bool) -> Option<TryPermit<'_>> {
-        let mut state = self.state.lock();
-        let next_attempt = state.health.outage().map(|it| it.next_attempt(alone));
-        if next_attempt.is_some_and(|at| state.is_probed || now.into_std() < at) {
-            return None;
+    /// Starts an operation that ends by `until`. `alone`: no controller is known to be healthy.
+    ///
+    /// # Errors
+    /// The failure because of which the controller is skipped.
+    pub(crate) fn start(&self, until: Instant, alone: bool) -> Result<(), Failure> {
+        let (mut health, now) = (self.health.lock(), Instant::now().into_std());
+        if let Some(outage) = health.outage().filter(|_| health.is_paused(now, alone)) {
+            return Err(outage.reason.clone());
         }
-        let is_probe = next_attempt.is_some();
-        state.is_probed |= is_probe;
-        Some(TryPermit {
-            endpoint: self,
-            is_probe,
-        })
+        health.started(now, until.into_std());
+        Ok(())
+    }
+
+    /// Whether it is slow, or down and past its pause.
+    pub(crate) fn needs_recheck(&self) -> bool {
+        let health = self.health.lock();
+        (health.outage().is_some() || health.slowness().is_some())
+            && !health.is_paused(Instant::now().into_std(), false)
     }
 
     /// Whether no failure is on record.
     pub(crate) fn is_well(&self) -> bool {
-        self.state.lock().health.outage().is_none()
+        self.health.lock().outage().is_none()
     }
 
     /// See [`quorate_pacing::Health::slowness`].
     pub(crate) fn slowness(&self) -> Option<Duration> {
-        self.state.lock().health.slowness()
+        self.health.lock().slowness()
     }
 
-    /// Why it was skipped.
-    pub(crate) fn reason(&self) -> Option<Failure> {
-        Some(self.state.lock().health.outage()?.reason.clone())
-    }
-
-    /// If it has rejected an account: the time until which no recheck may log in.
-    pub(crate) fn login_pause_end(&self) -> Option<Instant> {
-        let state = self.state.lock();
-        let outage = state.health.outage().filter(|it| it.reason.is_rejected_account())?;
-        Some((outage.last + LOGIN_RECHECK).into())
+    /// Records an operation whose failure is not the controller's.
+    pub(crate) fn inconclusive(&self) {
+        self.health.lock().inconclusive();
     }
 
     /// Records the success of an operation. True if the controller was down before.
     pub(crate) fn succeeded(&self, began: Instant) -> bool {
-        (self.state.lock().health).succeeded(began.into_std(), Instant::now().into_std())
+        self.health
+            .lock()
+            .succeeded(began.into_std(), Instant::now().into_std())
     }
 
     /// Records the failure of an operation. True if the controller was healthy before.
     pub(crate) fn failed(&self, reason: Failure, began: Instant) -> bool {
         self.forget_idle();
         let (fault, now) = (reason.fault(), Instant::now().into_std());
-        self.state.lock().health.failed(reason, fault, began.into_std(), now)
+        self.health.lock().failed(reason, fault, began.into_std(), now)
     }
 
     pub(crate) fn end_pause(&self) {
-        self.state.lock().health.end_pause();
+        self.health.lock().end_pause();
     }
 
-    /// Runs a login of the service account, for an operation that `began` then. Unless one has just succeeded, logins
-    /// take turns and share a refusal, so that a burst sends one wrong password instead of locking the account.
-    pub(crate) async fn log_in(
-        &self,
-        began: Instant,
-        login: impl Future<Output = Result<(), Failure>>,
-    ) -> Result<(), Failure> {
-        let mut last = self.last_login.lock().await;
-        match &*last {
-            Some((at, Err(refusal))) if *at >= began => return Err(refusal.clone()),
-            Some((at, Ok(()))) if at.elapsed() < ACCOUNT_PROVEN => {
-                drop(last);
-                return login.await;
-            }
-            _ => {}
+    /// Records the certificate of a new connection.
+    pub(crate) fn presented(&self, leaf: Option<&Leaf>) {
+        self.certificate.lock().expiry = leaf.map(|it| CertificateExpiry(it.expires_s));
+    }
+
+    /// Whether it is time to connect only to read the certificate. True once in each interval.
+    pub(crate) fn claim_certificate_read(&self) -> bool {
+        let read = &mut self.certificate.lock().read;
+        let is_due = read.is_none_or(|at| at.elapsed() >= CERTIFICATE_READ_INTERVAL);
+        if is_due {
+            *read = Some(Instant::now());
         }
-        let result = login.await;
-        if result.as_ref().err().is_none_or(Failure::is_rejected_account) {
-            *last = Some((Instant::now(), result.clone()));
-        }
-        result
+        is_due
     }
 
     pub(crate) fn status(&self, is_active: bool, alone: bool, now: Instant) -> ControllerStatus {
-        let (state, now) = (self.state.lock(), now.into_std());
-        let health = match state.health.outage() {
-            None if state.health.last_success().is_none() => Health::Untried,
-            None => state.health.slowness().map_or(Health::Up, Health::Slow),
+        let (state, now) = (self.health.lock(), now.into_std());
+        let health = match state.outage() {
+            None if state.last_success().is_none() => Health::Untried,
+            None => state.slowness().map_or(Health::Up, Health::Slow),
             Some(outage) => Health::Down {
                 reason: outage.reason.clone(),
                 since: now.saturating_duration_since(outage.since),
                 failures: outage.failures,
-                again_in: outage.next_attempt(alone).saturating_duration_since(now),
-                is_account_refused: outage.fault != Fault::Server,
+                again_in: state
+                    .pause_left(now, alone)
+                    .max(self.account.pause_left(&self.at.to_string())),
             },
         };
         ControllerStatus {
@@ -192,6 +182,7 @@ impl Endpoint {
             is_active,
             health,
             idle_connections: self.idle.lock().iter().map(Vec::len).sum(),
+            certificate: self.certificate.lock().expiry,
         }
     }
 
@@ -233,15 +224,6 @@ impl Endpoint {
     }
 }
 
-/// A probe that was cancelled has no result, so another operation may probe.
-impl Drop for TryPermit<'_> {
-    fn drop(&mut self) {
-        if self.is_probe {
-            self.endpoint.state.lock().is_probed = false;
-        }
-    }
-}
-
 /// A connection in use. When dropped, it is kept for the next operation if it is still usable.
 pub(crate) struct Lease {
     connection: Option<Connection>,
@@ -274,43 +256,14 @@ impl Drop for Lease {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::settings::Security;
-
-    fn endpoint() -> Endpoint {
-        let host = "127.0.0.1".to_owned();
-        let security = Security::Plain;
-        Endpoint::new(Controller {
-            host,
-            port: 389,
-            security,
-        })
-    }
-
-    fn dead() -> Failure {
-        Failure::Closed("dead".to_owned())
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn one_operation_probes_and_all_others_skip() {
-        let (endpoint, begun) = (endpoint(), Instant::now());
-        endpoint.failed(dead(), begun);
-        let due = begun + Duration::from_secs(1);
-        let permit = endpoint.try_permit(due, false);
-        assert!(permit.is_some() && endpoint.try_permit(due, false).is_none());
-        drop(permit);
-        assert!(
-            endpoint.try_permit(due, false).is_some(),
-            "the first probe was cancelled"
-        );
-    }
 
     #[test]
     fn an_account_that_is_locked_or_expired_is_told_from_a_wrong_password() {
-        let fault = |text| {
+        let is_wrong = |text| {
             let (account, answer) = ("quorate".to_owned(), crate::failure::Diagnostic::new(49, text));
-            Failure::ServiceAccount { account, answer }.fault()
+            Failure::ServiceAccount { account, answer }.is_wrong_password()
         };
-        assert_eq!(["", "data 52e,"].map(fault), [Fault::Password; 2]);
-        assert_eq!(["data 775,", "data 532,", "data 533,"].map(fault), [Fault::Account; 3]);
+        assert_eq!(["", "data 52e,"].map(is_wrong), [true; 2]);
+        assert_eq!(["data 775,", "data 532,", "data 533,"].map(is_wrong), [false; 3]);
     }
 }

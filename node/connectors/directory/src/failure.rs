@@ -52,6 +52,8 @@ pub enum Failure {
         /// The controller's answer.
         answer: Diagnostic,
     },
+    /// The password was not sent, because of this earlier refusal.
+    PasswordWithheld(Message),
     /// It did not answer in time.
     TimedOut(Duration),
     /// It closed the connection.
@@ -110,6 +112,7 @@ impl Failure {
             Self::Connect { source } => msg::connection_failed(source),
             Self::Certificate(refused) => msg::certificate_not_trusted(refused.message()),
             Self::ServiceAccount { account, answer } => msg::service_account_rejected(account, answer),
+            Self::PasswordWithheld(refusal) => refusal.clone(),
             Self::TimedOut(waited) => msg::no_answer_in_time(waited.as_millis()),
             Self::StartTls { answer } => msg::operation_refused("StartTLS", answer),
             Self::Tls { source } => msg::tls_failed(source),
@@ -208,6 +211,7 @@ impl Failure {
             Self::StartTls { .. }
             | Self::Certificate(_)
             | Self::ServiceAccount { .. }
+            | Self::PasswordWithheld(_)
             | Self::Malformed(_)
             | Self::Referred(_)
             | Self::TooManyReferrals
@@ -221,23 +225,36 @@ impl Failure {
         }
     }
 
-    /// Whether the service account or the computer account was rejected. Each further attempt counts towards a lockout.
-    pub(crate) fn is_rejected_account(&self) -> bool {
+    /// Whether the service account or the computer account was rejected.
+    #[must_use]
+    pub fn is_rejected_account(&self) -> bool {
         match self {
             Self::Netlogon(why) => matches!(**why, NetlogonError::Account(_)),
-            other => matches!(other, Self::ServiceAccount { .. }),
+            other => matches!(other, Self::ServiceAccount { .. } | Self::PasswordWithheld(_)),
         }
     }
 
-    /// What decides how long the controller is skipped.
-    pub(crate) fn fault(&self) -> Fault {
+    /// Whether this attempt has counted towards a lockout of the service account or the computer account.
+    pub(crate) fn is_wrong_password(&self) -> bool {
         use Denied::{NotFound, WrongPassword};
         const INVALID_CREDENTIALS: u32 = 49;
         match self {
-            Self::ServiceAccount { answer, .. } => match active_directory::denied(&answer.text) {
-                None | Some(NotFound | WrongPassword) if answer.code == INVALID_CREDENTIALS => Fault::Password,
-                _ => Fault::Account,
-            },
+            Self::ServiceAccount { answer, .. } => {
+                answer.code == INVALID_CREDENTIALS
+                    && matches!(
+                        active_directory::denied(&answer.text),
+                        None | Some(NotFound | WrongPassword)
+                    )
+            }
+            Self::Netlogon(why) => matches!(**why, NetlogonError::Account(_)),
+            _ => false,
+        }
+    }
+
+    /// What decides how long the controller is skipped. The long pause after a wrong password is the account's.
+    pub(crate) fn fault(&self) -> Fault {
+        match self {
+            Self::ServiceAccount { .. } if !self.is_wrong_password() => Fault::Account,
             _ => Fault::Server,
         }
     }

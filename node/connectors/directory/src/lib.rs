@@ -43,6 +43,7 @@ mod connection;
 mod controller;
 mod directory;
 mod examine;
+mod expiry;
 mod failure;
 mod filter;
 mod group_cache;
@@ -66,6 +67,7 @@ pub use directory::{
     PasswordSet, People, Status, Unavailable, WriteBackError,
 };
 pub use examine::{Outcome, Step, StepReport};
+pub use expiry::CertificateExpiry;
 pub use failure::{Diagnostic, Failure, Operation};
 pub use person::{Group, PasswordWarning, Person};
 pub use quorate_outbound::{CertificateRefused, Leaf};

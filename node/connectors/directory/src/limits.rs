@@ -47,6 +47,12 @@ pub const IDLE_CONNECTIONS_MAX: usize = 32;
 /// telling either end.
 pub const IDLE_MAX: Duration = Duration::from_secs(60);
 
+/// A connection that was idle for this long is tested before it is reused. A busy node thus sends no extra requests.
+pub const IDLE_UNTESTED_MAX: Duration = Duration::from_secs(1);
+
+/// How long that test waits. A login can lose this much time, and still open new connections.
+pub const PING: Duration = Duration::from_millis(500);
+
 /// A connection of this age is not reused, so that a controller taken out of a load balancer's rotation loses its
 /// clients.
 pub const CONNECTION_AGE_MAX: Duration = Duration::from_secs(600);
@@ -116,15 +122,11 @@ pub const TIMEOUT_MIN: Duration = Duration::from_millis(100);
 /// See [`TIMEOUT_MIN`].
 pub const TIMEOUT_MAX: Duration = Duration::from_secs(60);
 
-/// The pause between a rejected account and a recheck, which no login needs. It is longer than the time for which usual
-/// lockout policies count a failure (at most 30 minutes by default in Active Directory).
-pub const LOGIN_RECHECK: Duration = Duration::from_secs(3_600);
-
-/// For so long after the service account has logged in at a controller, further logins there need not take turns.
-pub const ACCOUNT_PROVEN: Duration = Duration::from_secs(2);
+/// How often a controller's certificate is read even if no login connects to it, so that a renewal ends the warning.
+pub const CERTIFICATE_READ_INTERVAL: Duration = Duration::from_secs(3_600);
 
 /// Password policies that are read to find out whether a lock has ended. Directories have a handful.
 pub const PASSWORD_POLICIES_MAX: usize = 100;
 
-/// A test warns about a client certificate that expires within this many seconds: a month leaves time to replace it.
-pub const CLIENT_CERTIFICATE_WARNING_S: i64 = 30 * 24 * 3_600;
+/// A test warns about a certificate that expires within this many seconds: a month leaves time to replace it.
+pub const CERTIFICATE_WARNING_S: i64 = 30 * 24 * 3_600;

@@ -5,10 +5,11 @@
 //!
 //! Caveat: a channel carries one logon at a time.
 
-use std::{collections::HashMap, net::SocketAddr};
+use std::{collections::HashMap, net::SocketAddr, sync::Arc};
 
 use quorate_chap::{MsChapV2, Success};
 use quorate_netlogon::{Account, Channel, Error, Rejection, User};
+use quorate_outbound::LoginResult;
 use tokio::{
     sync::Mutex,
     time::{Instant, timeout_at},
@@ -18,6 +19,7 @@ use crate::{
     attempt::{Attempt, Endpoints},
     clock,
     connection::Query,
+    controller::{ControllerStatus, Health},
     directory::Denied,
     failure::Failure,
     limits::IDLE_MAX,
@@ -31,6 +33,8 @@ const HOST_NAME: &str = "dnsHostName";
 pub(crate) struct Netlogon {
     pub(crate) endpoints: Endpoints,
     pub(crate) account: Account,
+    /// Decides when that account may log in. Each node has its own.
+    logins: Arc<quorate_outbound::Account>,
     mapper_port: u16,
     /// Each with the time of its last use. A channel is taken out during a call, so a cancelled call closes it.
     channels: HashMap<Controller, Mutex<Option<(Channel, Instant)>>>,
@@ -41,6 +45,7 @@ impl Netlogon {
         Self {
             endpoints: ldap.for_protocol("Netlogon"),
             account,
+            logins: Arc::default(),
             mapper_port,
             channels: ldap
                 .all()
@@ -83,7 +88,26 @@ impl Netlogon {
         Ok(())
     }
 
+    /// Lets the next logon or recheck try every controller.
+    pub(crate) fn end_pauses(&self) {
+        self.endpoints.end_pauses();
+        for controller in self.channels.keys() {
+            self.logins.record(&controller.to_string(), LoginResult::PassedTest);
+        }
+    }
+
+    pub(crate) fn status(&self) -> Vec<ControllerStatus> {
+        let mut all = self.endpoints.status();
+        for one in &mut all {
+            if let Health::Down { again_in, .. } = &mut one.health {
+                *again_in = self.logins.pause_left(&one.controller.to_string()).max(*again_in);
+            }
+        }
+        all
+    }
+
     async fn open(&self, attempt: &Attempt) -> Result<Channel, Failure> {
+        attempt.check_pause(&self.logins)?;
         let host_name = host_name(attempt).await?;
         let mapper = attempt.connect_to_port(self.mapper_port).await?;
         // A name can have several addresses, but the port and the session are valid for only one machine.
@@ -91,7 +115,10 @@ impl Netlogon {
         let port = in_time(attempt, quorate_netlogon::find_port(mapper)).await??;
         let address = [SocketAddr::new(machine, port)];
         let stream = transport::connect(&address, attempt.connect_deadline()).await?;
-        let session = in_time(attempt, quorate_netlogon::negotiate(stream, &host_name, &self.account)).await??;
+        let login = quorate_netlogon::negotiate(stream, &host_name, &self.account);
+        let session = attempt
+            .in_turn(&self.logins, async { Ok(in_time(attempt, login).await??) })
+            .await?;
         let stream = transport::connect(&address, attempt.connect_deadline()).await?;
         Ok(in_time(attempt, Channel::open(stream, session, clock::now_s() as u32)).await??)
     }

@@ -1,6 +1,7 @@
 //! The servers that referrals have named, each with its health and its idle connections, like a controller.
 //!
-//! A failure of such a server is its own: the controller that named it stays in service.
+//! A failure of such a server is its own: the controller that named it stays in service. For the same reason, each
+//! has its own count of wrong passwords, which other nodes do not share.
 
 use std::sync::Arc;
 
@@ -28,7 +29,7 @@ impl ReferredServers {
         if all.len() >= REFERRED_SERVERS_MAX {
             all.remove(0);
         }
-        let endpoint = Arc::new(Endpoint::new(server.clone()));
+        let endpoint = Arc::new(Endpoint::new(server.clone(), Arc::default()));
         all.push((Arc::clone(&endpoint), now));
         endpoint
     }

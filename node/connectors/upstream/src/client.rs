@@ -91,9 +91,7 @@ impl UpstreamClient {
         let mut failure = SendError::Timeout;
         while !servers.is_empty() && Instant::now() < deadline {
             let now = Instant::now();
-            let next = servers
-                .iter()
-                .position(|(_, server)| server.claim_turn(now, now + timeout));
+            let next = (0..servers.len()).min_by_key(|at| servers[*at].1.rank(now));
             let (position, server) = servers.remove(next.unwrap_or(0));
             let result = server
                 .exchange(&group.transport, &request, deadline.min(now + timeout))

@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::time::Duration;
 
 use parking_lot::Mutex;
 use quorate_app::nodes;
 use quorate_message::Message;
-use quorate_outbound::{ConnectError, ConnectTimeout, connect, host_and_port, resolve};
+use quorate_outbound::{ConnectError, ConnectTimeout, connect, host_and_port, resolve, with_next_attempt};
 use quorate_pacing::Fault;
 use quorate_radius::{ReceivedReply, Request, SharedSecret};
 use tokio::sync::Semaphore;
@@ -43,8 +44,6 @@ pub(crate) struct Server {
 #[derive(Default)]
 struct Health {
     server: quorate_pacing::Health<String>,
-    /// Until when a request is finding out whether the server is back.
-    probed_until: Option<Instant>,
     /// When each address that is tried last has failed to answer over UDP.
     silent: BTreeMap<SocketAddr, Instant>,
 }
@@ -59,18 +58,11 @@ impl Server {
         }
     }
 
-    /// Whether to try this server in its configured position. After each pause, a dead server gets one such request,
-    /// which ends by `deadline`.
-    pub(crate) fn claim_turn(&self, now: Instant, deadline: Instant) -> bool {
-        let mut health = self.health.lock();
-        let Some(next_attempt) = health.server.outage().map(|it| it.next_attempt(false)) else {
-            return true;
-        };
-        let is_due = now.into_std() >= next_attempt && health.probed_until.is_none_or(|until| now >= until);
-        if is_due {
-            health.probed_until = Some(deadline);
-        }
-        is_due
+    /// The lowest is tried first: fast servers, then slow ones, then dead ones. After each pause, a slow or dead server
+    /// ranks as fast for one request.
+    pub(crate) fn rank(&self, now: Instant) -> (bool, Option<Duration>) {
+        let (health, now) = (&self.health.lock().server, now.into_std());
+        (health.is_paused(now, false), health.recent_slowness(now))
     }
 
     pub(crate) async fn exchange(
@@ -81,6 +73,7 @@ impl Server {
     ) -> Result<ReceivedReply, SendError> {
         let _permit = self.outstanding.try_acquire().map_err(|_| SendError::Busy)?;
         let sent = Instant::now();
+        self.health.lock().server.started(sent.into_std(), deadline.into_std());
         let result = match transport {
             Transport::Udp { secret, must_be_signed } => match self.addresses(deadline).await {
                 Ok(addresses) => {
@@ -96,7 +89,7 @@ impl Server {
         };
         match &result {
             Ok(_) => self.note_reply(sent, Instant::now()),
-            Err(SendError::Busy | SendError::TooLong(_)) => {}
+            Err(SendError::Busy | SendError::TooLong(_)) => self.health.lock().server.inconclusive(),
             Err(error) => self.note_failure(error, sent, Instant::now()),
         }
         result
@@ -104,8 +97,15 @@ impl Server {
 
     pub(crate) fn report(&self) -> nodes::Connection {
         let health = &self.health.lock().server;
-        let problem = health.outage().map(|it| Message::verbatim(&it.reason));
+        let pause_left = health.pause_left(Instant::now().into_std(), false);
+        let problem = health
+            .outage()
+            .map(|it| with_next_attempt(Message::verbatim(&it.reason), pause_left));
         nodes::Connection {
+            slow_ms: health
+                .slowness()
+                .filter(|_| problem.is_none())
+                .map(|took| took.as_millis() as u64),
             idle: health.last_success().map(|at| Instant::from(at).elapsed()),
             ..nodes::Connection::new(self.name.to_string(), health.last_success().is_some(), problem)
         }
@@ -227,8 +227,6 @@ impl Server {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use super::*;
 
     #[tokio::test]
@@ -252,19 +250,16 @@ mod tests {
     }
 
     #[test]
-    fn a_dead_server_gets_one_request_after_each_pause_until_it_answers() {
-        let (server, start) = (Server::new("radius.test:1812"), Instant::now());
-        let (later, deadline) = (start + Duration::from_secs(30), start + Duration::from_secs(33));
-        server.note_failure(&SendError::Timeout, start, start);
-        assert_eq!(
-            [start, later, later].map(|now| server.claim_turn(now, deadline)),
-            [false, true, false]
-        );
-        server.note_reply(later, later);
-        server.note_failure(&SendError::Timeout, start, later);
-        assert!(
-            server.claim_turn(later, deadline),
-            "it has answered since that request was sent"
-        );
+    fn a_slow_server_ranks_between_a_fast_and_a_dead_one() {
+        let ([fast, slow, dead], start) = ([(); 3].map(|()| Server::new("radius.test:1812")), Instant::now());
+        let now = start + Duration::from_secs(2);
+        (0..2).for_each(|_| slow.note_reply(start, now));
+        // The slow one has answered since this request was sent, so it is alive.
+        for server in [&slow, &dead] {
+            server.note_failure(&SendError::Timeout, start, now);
+        }
+        assert!(fast.rank(now) < slow.rank(now) && slow.rank(now) < dead.rank(now));
+        assert_eq!(slow.report().slow_ms, Some(2_000));
+        assert!(dead.report().problem.contains("the next attempt"));
     }
 }

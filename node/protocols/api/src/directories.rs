@@ -64,6 +64,9 @@ pub struct ControllerState {
     /// `said` with its code and arguments.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub said_message: Option<crate::CodedMessage>,
+    /// When its TLS certificate expires, if this node has seen it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub certificate_expires_ms: Option<u64>,
 }
 
 /// How to reach and search a directory.

@@ -33,7 +33,12 @@ pub(super) async fn serve(
     let front = FrontEnd {
         authenticator: parts.authenticator.clone(),
         replica: parts.isolator.clone(),
-        directories: LdapDirectories::new(keys, parts.replica.clone(), config.node.name.clone()),
+        directories: LdapDirectories::new(
+            keys,
+            parts.replica.clone(),
+            config.node.name.clone(),
+            parts.accounts.clone(),
+        ),
         clock: Arc::new(SystemClock),
         entropy: Arc::new(SystemEntropy),
         drain: parts.drain.clone(),

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use quorate_adapters::accounts::Accounts;
 use quorate_adapters::address_files::AddressFolder;
 use quorate_adapters::directories::sync::SyncFailures;
 use quorate_adapters::gateways::Gateways;
@@ -49,6 +50,7 @@ pub(super) struct UseCases {
     pub(super) accounting: Arc<Accounting>,
     pub(super) radius_accounting: Arc<RadiusAccounting>,
     pub(super) gateways: Arc<Gateways>,
+    pub(super) accounts: Arc<Accounts>,
     pub(super) join_address: String,
     pub(super) statistics: Arc<Statistics>,
     pub(super) backups: Arc<Source>,
@@ -74,7 +76,9 @@ impl UseCases {
         metrics: &Metrics,
     ) -> Result<UseCases, BootError> {
         let replica: Arc<dyn Replica> = stack.replica.clone();
-        let (deps, gateways, isolator) = ports::connect(config, stack, keys.clone(), Arc::new(SystemClock))?;
+        let accounts = ports::accounts(stack);
+        let (deps, gateways, isolator) =
+            ports::connect(config, stack, keys.clone(), Arc::new(SystemClock), accounts.clone())?;
         let administrator = Arc::new(Administrator::new(deps.clone()));
         let serving = Deps {
             replica: isolator.clone(),
@@ -124,6 +128,7 @@ impl UseCases {
             accounting,
             radius_accounting: Arc::new(radius_accounting),
             gateways,
+            accounts,
             join_address,
             statistics: Statistics::new(stack.replica.clone()),
             backups,

@@ -99,6 +99,8 @@ pub(super) fn process(
         restart,
         replica: parts.replica.clone(),
         isolator: parts.isolator.clone(),
+        accounts: parts.accounts.clone(),
+        tested_receivers: Default::default(),
         logins: logins(parts),
         authenticator: parts.authenticator.clone(),
         upstreams: parts.realm_proxy.upstreams.clone(),

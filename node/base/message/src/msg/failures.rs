@@ -9,8 +9,10 @@ messages! {
     controller_failed_once(reason: Message) = "down after 1 failure: {reason}";
     controller_failed(count, reason: Message) = "down after {count} failures: {reason}";
     controller_slow(ms) = "slow, at {ms} ms for each operation; faster controllers are preferred";
-    controller_paused(reason: Message, minutes) =
-        "{reason}; the next attempt is in {minutes} min, or after a successful test of the directory";
+    controller_certificate_expires(controller, date) = "the certificate of {controller} expires on {date}";
+    next_attempt_soon(reason: Message) = "{reason}; the next attempt is due within a minute";
+    next_attempt_later(reason: Message, minutes) =
+        "{reason}; the next attempt is due in {minutes} min, or after a successful test";
     several_failures(first: Message, second: Message) = "{first}; {second}";
     directory_queue_full() = "too many operations are waiting for this directory";
     no_answer_before_deadline() = "no answer before the deadline";

@@ -20,8 +20,10 @@ pub(super) fn rule(rule: &Rule) -> (String, Vec<(String, u64)>) {
 
 pub(super) fn target(outbox: &Outbox) -> Connection {
     let status = outbox.status();
-    let problem = status.last_error.filter(|_| status.failing);
-    Connection::new(without_path(&status.name), status.delivered > 0, problem)
+    Connection {
+        slow_ms: status.slowness.map(|took| took.as_millis() as u64),
+        ..Connection::new(without_path(&status.name), status.delivered > 0, status.problem)
+    }
 }
 
 pub(super) fn firing(alert: &Alert) -> Firing {

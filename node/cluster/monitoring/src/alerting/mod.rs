@@ -40,6 +40,7 @@ pub use self::board::Board;
 pub use self::notice::{Certificates, expiry_ms, overdue_ms};
 use self::notice::{StoredCertificates, audit, clock, conflicts, disk, if_gone, members, of_record, quorum, spraying};
 use self::receivers::Receivers;
+pub use self::receivers::TestedReceivers;
 pub use self::settings::{Alerting, FileSettings, Prepared, Settings};
 pub use self::sinks::Sinks;
 use self::tls_profiles::TlsExpiries;
@@ -186,6 +187,7 @@ impl Watch {
         } = &self.settings;
         self.receivers
             .follow_cluster(receivers, *alerts_administrators, &self.deps.process.sinks);
+        self.receivers.end_pauses(&self.deps.process.tested_receivers);
         let mut rules = [&rules[..], built_in].concat();
         // No one configures a rule for the time after a disaster in advance.
         if self.deps.former.is_some() && rules.iter().all(|rule| rule.rule != RuleKind::FormerNode) {

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use parking_lot::Mutex;
 use quorate_alerts::{Alert, Outbox};
 use quorate_app::nodes::Connection;
-use quorate_core::AlertReceiver;
+use quorate_core::{AlertReceiver, AlertReceiverId};
 use quorate_delivery::MailAddress;
 
 use super::mail::Mail;
@@ -16,6 +17,9 @@ const ADMINISTRATORS_FOOTER: &str = "
 Open the Quorate console, or run `quorate doctor` on the node, to see what to do.
 You get this email because you are an administrator. A super admin can change that in the console, under Alerts.
 ";
+
+/// The receivers that have passed a test since the last evaluation of the rules.
+pub type TestedReceivers = Mutex<Vec<AlertReceiverId>>;
 
 /// A receiver that stays after a change still gets the alerts that wait for it.
 #[derive(Default)]
@@ -53,6 +57,13 @@ impl Receivers {
                 }
             });
         self.of_cluster.extend(current);
+    }
+
+    pub fn end_pauses(&self, tested: &TestedReceivers) {
+        let tested = std::mem::take(&mut *tested.lock());
+        for (_, outbox) in self.of_cluster.iter().filter(|(it, _)| tested.contains(&it.id)) {
+            outbox.end_pause();
+        }
     }
 
     pub fn offer(&self, alert: &Arc<Alert>, includes_file: bool) {

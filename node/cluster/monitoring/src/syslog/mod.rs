@@ -94,6 +94,13 @@ impl Servers {
         all.iter().map(|one| (one.name.clone(), one.server.clone())).collect()
     }
 
+    /// Has a server of the cluster reconnect at once.
+    pub(crate) fn end_pause(&self, id: SyslogServerId) {
+        if let Some(one) = self.0.lock().iter().find(|one| one.source == Source::Server(id)) {
+            one.server.end_pause();
+        }
+    }
+
     /// Those that receive alerts.
     pub fn for_alerts(&self, includes_file: bool) -> Vec<Arc<Server>> {
         let all = self.0.lock();

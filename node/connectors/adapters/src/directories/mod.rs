@@ -7,6 +7,7 @@ mod errors;
 mod mschap;
 mod referred;
 mod settings;
+mod status;
 pub mod sync;
 
 use std::collections::BTreeMap;
@@ -17,13 +18,14 @@ use std::time::Duration;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_app::keys::secret_aad;
+use quorate_app::nodes::AccountOwner;
 use quorate_app::{
     Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, FoundGroups,
     GroupQuery, ListedGroup, NotChanged, People, Person, Replica,
 };
 use quorate_chap::{MsChapV2, Success};
 use quorate_core::{Directory, DirectoryId, Revision};
-use quorate_directory::{AuthenticateError, FindError, Health, Outcome};
+use quorate_directory::{AuthenticateError, FindError, Outcome};
 use quorate_message::{FieldError, Message, msg};
 use quorate_seal::KeyRing;
 use tokio::sync::mpsc;
@@ -33,6 +35,7 @@ use zeroize::Zeroizing;
 use self::mschap::MsChapSupport;
 pub use self::settings::defaults;
 use self::settings::{Addresses, NO_DOMAIN, listed, read};
+use crate::accounts::Accounts;
 
 /// Time limit for a diagnostic run, and for one page of a directory's users.
 const EXAMINATION: Duration = Duration::from_secs(30);
@@ -86,15 +89,17 @@ pub struct LdapDirectories {
     replica: Arc<dyn Replica>,
     /// The name of this node, which selects its computer accounts.
     node: String,
+    accounts: Arc<Accounts>,
     adapters: Mutex<BTreeMap<DirectoryId, (Revision, Adapter)>>,
 }
 
 impl LdapDirectories {
-    pub fn new(keys: Arc<KeyRing>, replica: Arc<dyn Replica>, node: String) -> Self {
+    pub fn new(keys: Arc<KeyRing>, replica: Arc<dyn Replica>, node: String, accounts: Arc<Accounts>) -> Self {
         Self {
             keys,
             replica,
             node,
+            accounts,
             adapters: Mutex::default(),
         }
     }
@@ -122,9 +127,18 @@ impl LdapDirectories {
             false => &directory.domain,
         };
         let read = read(&opened, &directory.name, domain, &self.node).map_err(|problems| listed(&problems))?;
+        // Testing a draft must not affect the account or the connections that logins use.
+        let is_draft = directory.revision == quorate_app::ConfiguredObjects::UNSAVED;
+        let account = match is_draft {
+            true => Arc::default(),
+            false => self
+                .accounts
+                .of(AccountOwner::Directory(directory.id), directory.revision),
+        };
         let made = Arc::new(OpenedDirectory {
             reads_groups: read.settings.groups.is_some(),
-            asked: quorate_directory::Directory::new(read.settings).map_err(|error| error.to_string())?,
+            asked: quorate_directory::Directory::with_account(read.settings, &account)
+                .map_err(|error| error.to_string())?,
             addresses: read.addresses,
             sync_interval: read.sync_interval,
             allowed: read.allowed,
@@ -132,8 +146,7 @@ impl LdapDirectories {
             mschap_support: read.mschap_support,
             synced_ms: AtomicU64::new(0),
         });
-        // Testing a draft must not replace the connections that logins use.
-        if directory.revision == quorate_app::ConfiguredObjects::UNSAVED {
+        if is_draft {
             return Ok(made);
         }
         // Concurrent first logins must share one adapter, or their Netlogon sessions would replace each other.
@@ -409,42 +422,12 @@ impl Directories for LdapDirectories {
         let Ok(adapter) = self.adapter(directory) else {
             return DirectoryStatus::default();
         };
-        let status = adapter.status();
-        let controller = |one: quorate_directory::ControllerStatus| {
-            let (well, said) = match one.health {
-                Health::Untried => (true, msg::controller_untried()),
-                Health::Up if one.is_active => (true, msg::controller_in_use()),
-                Health::Up => (true, msg::controller_on_standby()),
-                Health::Slow(took) => (true, msg::controller_slow(took.as_millis())),
-                Health::Down {
-                    reason,
-                    again_in,
-                    is_account_refused: true,
-                    ..
-                } => (
-                    false,
-                    msg::controller_paused(reason.message(), again_in.as_secs().div_ceil(60)),
-                ),
-                Health::Down {
-                    reason, failures: 1, ..
-                } => (false, msg::controller_failed_once(reason.message())),
-                Health::Down { reason, failures, .. } => (false, msg::controller_failed(failures, reason.message())),
-            };
-            (one.controller.to_string(), well, said)
-        };
-        let netlogon = status.netlogon.into_iter().map(controller);
-        let netlogon = netlogon.map(|(name, well, said)| (format!("{name} ({NETLOGON})"), well, said));
-        let referred = status.referred.into_iter().map(controller);
-        let referred = referred.map(|(name, well, said)| (format!("{name} (referral)"), well, said));
+        let mut status = status::described(&adapter.status());
         let missing_account = self
             .missing_account(&adapter)
             .map(|said| (NETLOGON.to_owned(), false, said));
-        DirectoryStatus {
-            hosts: Vec::from_iter(status.controllers.iter().map(|it| it.controller.host.clone())),
-            netlogon: netlogon.chain(missing_account).collect(),
-            controllers: status.controllers.into_iter().map(controller).collect(),
-            referred: referred.collect(),
-        }
+        status.netlogon.extend(missing_account);
+        status
     }
 }
 

@@ -15,6 +15,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_app::keys::secret_aad;
+use quorate_app::nodes::AccountOwner;
 use quorate_app::{
     CustomTemplates, Delivery, ExaminedStep, GatewayRequest, GatewayStanding, Message, Notifier, Preview, Reach,
     ReadGateway, SendReason, ShownGateway, Turns, WrittenText,
@@ -30,12 +31,14 @@ use zeroize::Zeroizing;
 use self::printer::Printer;
 use self::settings::{RECORD_FIELDS, StoredSettings, adapter_settings, field_error, problem};
 use self::turnstile::LogTurnstile;
+use crate::accounts::Accounts;
 use crate::texts;
 use crate::web_push::PushServices;
 
 /// The cluster's gateways, as used by this node.
 pub struct Gateways {
     keys: Arc<KeyRing>,
+    accounts: Arc<Accounts>,
     routes: Mutex<ActiveRoutes>,
     push: PushServices,
 }
@@ -59,12 +62,13 @@ pub struct OperatorMail<'a> {
 impl Gateways {
     /// # Panics
     /// Never: without gateways, no setting can be wrong.
-    pub fn new(keys: Arc<KeyRing>, turns: Turns, push: PushServices) -> Self {
+    pub fn new(keys: Arc<KeyRing>, turns: Turns, push: PushServices, accounts: Arc<Accounts>) -> Self {
         let console: ConsoleWriter = Arc::new(Mutex::new(Printer::start(io::stdout())));
         let none = Routes::new(&[], console, Some(Arc::new(LogTurnstile(turns))))
             .unwrap_or_else(|_| unreachable!("invariant: without gateways, no setting is wrong"));
         Self {
             keys,
+            accounts,
             push,
             routes: Mutex::new(ActiveRoutes {
                 of: Vec::new(),
@@ -108,6 +112,11 @@ impl Gateways {
         self.routes(gateways).recheck().await;
     }
 
+    /// Lets the next message or recheck try a gateway, because it has passed a test.
+    pub fn end_pauses(&self, gateway: GatewayId) {
+        self.routes.lock().routes.end_pauses(&gateway.to_string());
+    }
+
     /// Routes over these gateways, in their order.
     fn routes(&self, gateways: &[Arc<Gateway>]) -> Arc<Routes> {
         let of: Vec<_> = gateways.iter().map(|one| (one.id, one.revision)).collect();
@@ -119,7 +128,11 @@ impl Gateways {
         let opened: Vec<_> = gateways.iter().filter_map(|one| self.opened(one)).collect();
         // The same settings would fail again.
         at_work.of = of;
-        match at_work.routes.with(&opened) {
+        let account_of = |name: &str| {
+            let gateway = gateways.iter().find(|it| it.id.to_string() == name)?;
+            Some(self.accounts.of(AccountOwner::Gateway(gateway.id), gateway.revision))
+        };
+        match at_work.routes.with_accounts(&opened, account_of) {
             Ok(routes) => {
                 at_work.hosts = opened
                     .iter()
@@ -348,11 +361,8 @@ impl Notifier for Gateways {
             .find(|one| one.name == id)
             .map_or(unasked, |one| GatewayStanding {
                 well: one.unusable.is_none() && one.consecutive_failures == 0,
-                said: match &one.last_error {
-                    _ if one.unusable.is_some() => one.unusable,
-                    Some((said, _)) if one.consecutive_failures > 0 => Some(said.clone()),
-                    _ => None,
-                },
+                said: one.unusable.or(one.problem),
+                slow_ms: one.slowness.map(whole_ms),
                 sent: one.counters.sent,
                 failed: one.counters.failed,
                 unknown: one.counters.unknown,

@@ -10,10 +10,11 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use quorate_message::{Message, msg};
-use quorate_pacing::{Backoff, jittered};
+use quorate_outbound::with_next_attempt;
+use quorate_pacing::{Fault, Health, jittered};
 use tokio::sync::Notify;
 use tokio::task::JoinHandle;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, timeout};
 
 use super::{AlertSink, DeliveryError};
 use crate::rules::Alert;
@@ -42,21 +43,25 @@ pub struct OutboxStatus {
     pub lost: u64,
     /// The last error, which may be long resolved.
     pub last_error: Option<Message>,
-    /// Whether the last attempt failed, and its cause is not known to have ended.
-    pub failing: bool,
+    /// The same while its cause is not known to have ended, with the next attempt if one is planned.
+    pub problem: Option<Message>,
+    /// How long deliveries take, if they work but are slow.
+    pub slowness: Option<Duration>,
 }
 
 struct Shared {
     sink: Box<dyn AlertSink>,
     waiting: Mutex<VecDeque<(Instant, Arc<Alert>)>>,
     status: Mutex<OutboxStatus>,
+    health: Mutex<Health<DeliveryError>>,
     wake: Notify,
+    pause_ended: Notify,
 }
 
 /// The outcome of one alert.
 enum Outcome {
     Delivered,
-    GivenUp(DeliveryError),
+    GivenUp,
 }
 
 impl Outbox {
@@ -71,7 +76,9 @@ impl Outbox {
             sink,
             waiting: Mutex::default(),
             status: Mutex::new(status),
+            health: Mutex::default(),
             wake: Notify::new(),
+            pause_ended: Notify::new(),
         });
         let task = tokio::spawn(crate::vital(deliver_all(shared.clone(), dice)));
         Outbox { shared, task }
@@ -98,14 +105,43 @@ impl Outbox {
         self.shared.wake.notify_one();
     }
 
+    /// Retries at once, because the receiver has passed a test.
+    pub fn end_pause(&self) {
+        self.shared.pause_ended.notify_waiters();
+    }
+
     /// The current status.
     #[must_use]
     pub fn status(&self) -> OutboxStatus {
         let queued = self.shared.waiting.lock().len() as u64;
+        let (status, health) = (self.shared.status.lock().clone(), self.shared.health.lock().clone());
+        let problem = health.outage().zip(status.last_error.clone()).map(|(outage, error)| {
+            match queued > 0 || matches!(outage.reason, DeliveryError::Unreachable(_)) {
+                true => with_next_attempt(error, health.pause_left(Instant::now().into_std(), false)),
+                false => error,
+            }
+        });
         OutboxStatus {
             queued,
-            ..self.shared.status.lock().clone()
+            slowness: health.slowness().filter(|_| problem.is_none()),
+            problem,
+            ..status
         }
+    }
+}
+
+impl Shared {
+    fn record(&self, result: Result<(), DeliveryError>, began: Instant) {
+        let (mut health, began, now) = (self.health.lock(), began.into_std(), Instant::now().into_std());
+        match result {
+            Ok(()) => health.succeeded(began, now),
+            Err(error) => health.failed(error, Fault::Server, began, now),
+        };
+    }
+
+    async fn pause(&self, dice: &Dice) {
+        let pause = self.health.lock().pause_left(Instant::now().into_std(), false);
+        let _ = timeout(jittered(pause, dice()), self.pause_ended.notified()).await;
     }
 }
 
@@ -116,63 +152,60 @@ impl Drop for Outbox {
 }
 
 async fn deliver_all(shared: Arc<Shared>, dice: Dice) {
-    let mut is_unreachable = false;
     loop {
         let front = shared.waiting.lock().front().cloned();
         let Some((since, alert)) = front else {
             tokio::select! {
                 () = shared.wake.notified() => {}
-                () = until_reachable(&*shared.sink), if is_unreachable => {
-                    is_unreachable = false;
-                    shared.status.lock().failing = false;
-                }
+                () = recheck(&shared, &dice) => {}
             }
             continue;
         };
         let outcome = deliver(&shared, &dice, since, &alert).await;
-        is_unreachable = matches!(outcome, Outcome::GivenUp(DeliveryError::Unreachable(_)));
         // Removed only now, so that an alert being delivered still counts as queued.
         shared.waiting.lock().pop_front();
         let mut status = shared.status.lock();
         match outcome {
-            Outcome::Delivered => {
-                status.delivered += 1;
-                status.failing = false;
-            }
-            Outcome::GivenUp(_) => status.given_up += 1,
+            Outcome::Delivered => status.delivered += 1,
+            Outcome::GivenUp => status.given_up += 1,
         }
     }
 }
 
 /// While an alert is waiting, its retries show when the receiver is back. This covers the time after that.
-async fn until_reachable(sink: &dyn AlertSink) {
-    loop {
-        sleep(limits::RETRY_MAX).await;
-        if timeout(limits::ATTEMPT, sink.is_reachable()).await == Ok(true) {
-            return;
-        }
+/// A connection does not show that a refusal has ended, unless a test has passed too.
+async fn recheck(shared: &Shared, dice: &Dice) {
+    let error = shared.health.lock().outage().map(|it| it.reason.clone());
+    let Some(error) = error else {
+        return std::future::pending().await;
+    };
+    match error {
+        DeliveryError::Unreachable(_) => shared.pause(dice).await,
+        DeliveryError::Later(_) | DeliveryError::Refused(_) => shared.pause_ended.notified().await,
     }
+    let began = Instant::now();
+    let is_reachable = timeout(limits::ATTEMPT, shared.sink.is_reachable()).await == Ok(true);
+    shared.record(if is_reachable { Ok(()) } else { Err(error) }, began);
 }
 
 async fn deliver(shared: &Shared, dice: &Dice, since: Instant, alert: &Alert) -> Outcome {
-    let backoff = Backoff::new(limits::RETRY_FIRST, limits::RETRY_MAX);
-    let mut pause = Duration::ZERO;
     let mut refusals = 0;
     loop {
-        let attempt = timeout(limits::ATTEMPT, shared.sink.deliver(alert)).await;
-        let error = match attempt {
-            Ok(Ok(())) => return Outcome::Delivered,
-            Ok(Err(error)) => error,
-            Err(_) => DeliveryError::Later(msg::server_silent(limits::ATTEMPT.as_secs())),
+        let began = Instant::now();
+        let result = timeout(limits::ATTEMPT, shared.sink.deliver(alert)).await;
+        let result =
+            result.unwrap_or_else(|_| Err(DeliveryError::Later(msg::server_silent(limits::ATTEMPT.as_secs()))));
+        shared.record(result.clone(), began);
+        let Err(error) = result else {
+            return Outcome::Delivered;
         };
         refusals += u32::from(matches!(error, DeliveryError::Refused(_)));
         let give_up = refusals >= limits::REFUSALS_MAX || since.elapsed() >= limits::ALERT_AGE;
         note(shared, alert, &error, give_up);
         if give_up {
-            return Outcome::GivenUp(error);
+            return Outcome::GivenUp;
         }
-        pause = backoff.after(pause);
-        sleep(jittered(pause, dice())).await;
+        shared.pause(dice).await;
     }
 }
 
@@ -180,7 +213,6 @@ fn note(shared: &Shared, alert: &Alert, error: &DeliveryError, give_up: bool) {
     let message = error.message().truncated(limits::ERROR_BYTES);
     let mut status = shared.status.lock();
     status.failures += 1;
-    status.failing = true;
     if give_up {
         tracing::error!(to = status.name, alert = %alert.id, error = &*message, "alert not delivered; giving up");
     } else if status.last_error.as_ref() != Some(&message) {
@@ -194,9 +226,12 @@ mod tests {
     use std::sync::atomic::{AtomicU32, Ordering};
 
     use async_trait::async_trait;
+    use tokio::time::sleep;
 
     use super::*;
     use crate::rules::{Fact, Machine, Rule, RuleKind};
+
+    const MINUTE: Duration = Duration::from_secs(60);
 
     /// Fails the given number of times with the same error, then records what it receives.
     struct Fails {
@@ -263,7 +298,7 @@ mod tests {
 
     async fn until(condition: impl Fn() -> bool) {
         while !condition() {
-            sleep(limits::RETRY_FIRST / 10).await;
+            sleep(Duration::from_millis(100)).await;
         }
     }
 
@@ -272,7 +307,7 @@ mod tests {
         let busy = DeliveryError::Later(Message::verbatim("busy"));
         let ((former, _), (successor, taken)) = (outbox(u32::MAX, busy.clone()), outbox(0, busy));
         assert!(alerts(2).into_iter().all(|alert| former.offer(alert)));
-        until(|| former.status().failing).await;
+        until(|| former.status().problem.is_some()).await;
         successor.succeed(former);
         until(|| successor.status().queued == 0).await;
         assert_eq!(taken.lock().len(), 2);
@@ -315,7 +350,7 @@ mod tests {
         outbox.offer(alerts(1)[0].clone());
         until(|| outbox.status().given_up == 1).await;
         let took = begun.elapsed();
-        assert!(took >= limits::ALERT_AGE && took < limits::ALERT_AGE + 2 * limits::RETRY_MAX);
+        assert!(took >= limits::ALERT_AGE && took < limits::ALERT_AGE + MINUTE);
     }
 
     #[tokio::test(start_paused = true)]
@@ -323,11 +358,28 @@ mod tests {
         let errors = [DeliveryError::Unreachable, DeliveryError::Later, DeliveryError::Refused];
         let outboxes = errors.map(|error| outbox(u32::MAX, error(Message::verbatim("no"))).0);
         assert!(outboxes.iter().all(|outbox| outbox.offer(alerts(1).remove(0))));
-        let failing = || outboxes.each_ref().map(|outbox| outbox.status().failing);
+        let failing = || outboxes.each_ref().map(|outbox| outbox.status().problem.is_some());
         sleep(2 * limits::ALERT_AGE).await;
         assert_eq!(failing(), [true; 3]);
-        sleep(2 * limits::RETRY_MAX).await;
+        sleep(MINUTE).await;
         assert_eq!(failing(), [false, true, true]);
+        outboxes[2].end_pause();
+        sleep(MINUTE).await;
+        assert_eq!(failing(), [false, true, false]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_next_attempt_is_shown_and_a_test_brings_it_forward() {
+        let (outbox, _) = outbox(10, DeliveryError::Later(Message::verbatim("busy")));
+        outbox.offer(alerts(1).remove(0));
+        until(|| outbox.status().failures == 10).await;
+        assert_eq!(
+            outbox.status().problem.unwrap(),
+            "busy; the next attempt is due within a minute"
+        );
+        outbox.end_pause();
+        sleep(Duration::from_secs(1)).await;
+        assert_eq!((outbox.status().delivered, outbox.status().problem), (1, None));
     }
 
     #[tokio::test(start_paused = true)]

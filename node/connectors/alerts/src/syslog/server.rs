@@ -6,7 +6,8 @@ use std::time::Duration;
 
 use parking_lot::Mutex;
 use quorate_message::{FieldError, Message};
-use quorate_pacing::{Backoff, jittered};
+use quorate_outbound::with_next_attempt;
+use quorate_pacing::{Fault, Health, jittered};
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
@@ -42,6 +43,8 @@ pub struct ServerStatus {
     pub lost: u64,
     /// The last error, which may be long resolved.
     pub last_error: Option<Message>,
+    /// The same with the next attempt, while there is no connection.
+    pub problem: Option<Message>,
 }
 
 /// One syslog server.
@@ -60,7 +63,9 @@ struct Shared {
     /// Signals that there is room in the queue.
     room: Notify,
     connected: AtomicBool,
-    last_error: Mutex<Option<Message>>,
+    /// A connection is recorded only when it ends.
+    health: Mutex<Health<Message>>,
+    pause_ended: Notify,
 }
 
 impl Server {
@@ -84,7 +89,8 @@ impl Server {
             wake: Notify::new(),
             room: Notify::new(),
             connected: AtomicBool::new(false),
-            last_error: Mutex::new(None),
+            health: Mutex::default(),
+            pause_ended: Notify::new(),
         });
         let (close, closing) = watch::channel(false);
         let task = tokio::spawn(crate::vital(keep_connected(shared.clone(), dice, closing)));
@@ -136,6 +142,11 @@ impl Server {
         self.shared.queue.lock().oldest_unsettled(Instant::now())
     }
 
+    /// Reconnects at once, because the server has passed a test.
+    pub fn end_pause(&self) {
+        self.shared.pause_ended.notify_waiters();
+    }
+
     /// The current status.
     #[must_use]
     pub fn status(&self) -> ServerStatus {
@@ -143,13 +154,17 @@ impl Server {
             let queue = self.shared.queue.lock();
             (queue.len() as u64, queue.counts())
         };
+        let connected = self.shared.connected.load(Ordering::Relaxed);
+        let last_error = self.shared.health.lock().outage().map(|it| it.reason.clone());
+        let problem = last_error.clone().filter(|_| !connected);
         ServerStatus {
-            connected: self.shared.connected.load(Ordering::Relaxed),
+            connected,
             queued,
             sent: counts.sent,
             repeated: counts.repeated,
             lost: counts.lost,
-            last_error: self.shared.last_error.lock().clone(),
+            last_error,
+            problem: problem.map(|it| with_next_attempt(it, self.shared.pause_left())),
         }
     }
 
@@ -206,54 +221,56 @@ impl Shared {
         self.entry(&record, Source::Loss)
     }
 
-    fn note(&self, error: &ConnectionError) {
+    fn pause_left(&self) -> Duration {
+        self.health.lock().pause_left(Instant::now().into_std(), false)
+    }
+
+    fn note(&self, error: &ConnectionError, was_stable: bool) {
         let mut message = error.message().truncated(limits::ERROR_BYTES);
         if message.chars().any(|c| visible(c) != c) {
             message = Message::verbatim(String::from_iter(message.chars().map(visible)));
         }
-        let mut last = self.last_error.lock();
-        if last.as_ref() != Some(&message) {
+        let (mut health, now) = (self.health.lock(), Instant::now().into_std());
+        if health.outage().is_none_or(|it| it.reason != message) {
             tracing::warn!(
                 server = self.settings.address,
                 error = &*message,
                 "syslog delivery interrupted; retrying"
             );
         }
-        *last = Some(message);
+        if was_stable {
+            health.succeeded(now, now);
+        }
+        health.failed(message, Fault::Server, now, now);
     }
 }
 
 /// The task of one server.
 async fn keep_connected(shared: Arc<Shared>, dice: Dice, mut closing: watch::Receiver<bool>) {
-    let backoff = Backoff::new(limits::RECONNECT_FIRST, limits::RECONNECT_MAX);
-    let mut pause = Duration::ZERO;
     loop {
         let opened = tokio::select! {
             opened = connect(&shared.settings) => opened,
             () = closed(&mut closing), if shared.queue.lock().is_drained() => return,
         };
-        let error = match opened {
-            Err(error) => error,
+        let (error, was_stable) = match opened {
+            Err(error) => (error, false),
             Ok(link) => {
                 tracing::info!(server = shared.settings.address, "connected to the syslog server");
                 let since = Instant::now();
                 shared.connected.store(true, Ordering::Relaxed);
                 let ended = serve(&shared, link, &mut closing).await;
                 shared.connected.store(false, Ordering::Relaxed);
-                if since.elapsed() >= limits::STABLE {
-                    pause = Duration::ZERO;
-                }
                 match ended {
                     Ok(()) => return,
-                    Err(error) => error,
+                    Err(error) => (error, since.elapsed() >= limits::STABLE),
                 }
             }
         };
         shared.queue.lock().broken(Instant::now());
-        shared.note(&error);
-        pause = backoff.after(pause);
+        shared.note(&error, was_stable);
         tokio::select! {
-            () = sleep(jittered(pause, dice())) => {}
+            () = sleep(jittered(shared.pause_left(), dice())) => {}
+            () = shared.pause_ended.notified() => {}
             () = closed(&mut closing), if shared.queue.lock().is_drained() => return,
         }
     }

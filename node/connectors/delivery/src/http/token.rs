@@ -137,7 +137,12 @@ impl Fetcher {
         let body = Zeroizing::new(answer.body);
         if answer.status != StatusCode::OK {
             let told = msg::access_token_refused(answer.status, body.as_str());
-            return Err(AttemptError::postponed(told, Blame::Gateway, retry_after));
+            let blame = if matches!(answer.status, 400 | 401) {
+                Blame::Login
+            } else {
+                Blame::Gateway
+            };
+            return Err(AttemptError::postponed(told, blame, retry_after));
         }
         let kept = parse_token(&body).map_err(AttemptError::Broken)?;
         trace.done(&msg::access_token_received());

@@ -140,10 +140,12 @@ impl SmppEngine {
     async fn bind(&self, session: &mut Session, trace: &mut Trace) -> Result<(), AttemptError> {
         trace.begin(StepName::Authenticate, msg::timed_out_logging_in("bind_transmitter"));
         let bind = |sequence| pdu::bind(&self.settings, sequence);
-        let answer = session.ask(CommandId::BindTransmitterResp, bind).await?;
-        if answer.status != CommandStatus::EsmeRok {
-            return Err(status::bind_refusal(answer.status));
-        }
+        let turn = trace.login_turn().await?;
+        let result = match session.ask(CommandId::BindTransmitterResp, bind).await?.status {
+            CommandStatus::EsmeRok => Ok(()),
+            status => Err(status::bind_refusal(status)),
+        };
+        trace.end_login(turn, result)?;
         trace.done(&msg::smpp_bound(&self.settings.system_id));
         Ok(())
     }

@@ -19,6 +19,9 @@ pub(super) fn bind_refusal(status: CommandStatus) -> AttemptError {
         CommandStatus::EsmeRthrottled | CommandStatus::EsmeRmsgqful => postponed(answer, Blame::Busy),
         // A session of another node, or one that the server has not noticed to be closed.
         CommandStatus::EsmeRalybnd => postponed(answer, Blame::Gateway),
+        CommandStatus::EsmeRinvpaswd | CommandStatus::EsmeRinvsysid => AttemptError::refused(answer, Blame::Password),
+        // Servers say this about a wrong password, but also about too many sessions.
+        CommandStatus::EsmeRbindfail => AttemptError::refused(answer, Blame::Login),
         _ => AttemptError::refused(answer, Blame::Gateway),
     }
 }

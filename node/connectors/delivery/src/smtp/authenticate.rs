@@ -53,15 +53,17 @@ impl Authentication {
             return Ok(());
         }
         let mechanism = self.mechanism();
+        trace.begin(StepName::Authenticate, msg::timed_out_logging_in(mechanism));
         let offered = session.mechanisms();
         if !offered.contains(&mechanism) {
-            trace.begin(StepName::Authenticate, msg::timed_out_logging_in(mechanism));
             let answer = match offered.is_empty() {
                 true => msg::smtp_no_authentication(),
                 false => msg::smtp_other_mechanisms(offered.join(", "), mechanism),
             };
             return Err(AttemptError::refused(answer, Blame::Gateway));
         }
+        let has_password = !matches!(self, Self::Xoauth2(..));
+        let turn = if has_password { trace.login_turn().await? } else { None };
         let mut reply = self.converse(session, trace).await?;
         if let (Self::Xoauth2(_, source), true) = (self, reply.code == 535)
             && source.forget().await
@@ -69,7 +71,12 @@ impl Authentication {
             // The cached token may have been revoked: retry with a new one.
             reply = self.converse(session, trace).await?;
         }
-        reply.code(235, Blame::Gateway)?;
+        let blame = match reply.code {
+            535 if has_password => Blame::Password,
+            500.. if has_password => Blame::Login,
+            _ => Blame::Gateway,
+        };
+        trace.end_login(turn, reply.code(235, blame))?;
         trace.done(&reply.text());
         Ok(())
     }

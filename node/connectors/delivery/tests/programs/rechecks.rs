@@ -1,15 +1,17 @@
 //! A failed gateway recovers without a message, but only from a failure whose end a probe can see.
 
-use quorate_delivery::limits::LOGIN_RECHECK_MAX;
-use quorate_delivery::{Gateway, Kind, Routes, Secret};
-use quorate_gateways::{ClosedPort, Server, http_server, smpp_server};
+use std::time::Duration;
+
+use quorate_delivery::{Gateway, Kind, Routes, Secret, SmtpAuthentication, SmtpTls};
+use quorate_gateways::{Certificates, ClosedPort, Server, http_server, mail_server, smpp_server};
 use tokio::time::{self, Instant};
 
-use crate::fixtures::{AMPLE, at, routes, smpp_gateway, sms};
+use crate::fixtures::{AMPLE, at, mail, mail_gateway, routes, smpp_gateway, sms};
 
 async fn failed(gateway: Gateway) -> Routes {
     let routes = routes(&[gateway]);
     routes.send(&sms(), Instant::now() + AMPLE).await;
+    skip(2).await;
     assert!(!recovers(&routes).await);
     routes
 }
@@ -23,9 +25,9 @@ fn commands(server: &Server) -> Vec<serde_json::Value> {
     server.recorded().iter().map(|it| it["command"].clone()).collect()
 }
 
-async fn skip_a_day() {
+async fn skip(seconds: u64) {
     time::pause();
-    time::advance(LOGIN_RECHECK_MAX).await;
+    time::advance(Duration::from_secs(seconds)).await;
     time::resume();
 }
 
@@ -51,13 +53,18 @@ async fn a_connection_does_not_end_the_refusal_of_a_message() {
 }
 
 #[tokio::test]
-async fn a_rejected_password_is_not_tried_again_but_a_new_one_is() {
+async fn a_rejected_password_is_retried_within_an_hour_and_a_new_one_at_once() {
     let server = smpp_server(&["--system-id", "quorate", "--password", "another"]);
     let mut gateway = smpp_gateway("sms", &[server.port("port")]);
-    let routes = failed(gateway.clone()).await.with(&[gateway.clone()]).unwrap();
-    skip_a_day().await;
-    assert!(!recovers(&routes).await);
-    assert_eq!(commands(&server), ["bind_transmitter"]);
+    let routes = failed(gateway.clone()).await;
+    for (seconds, binds) in [(0, 1), (60, 2), (1_800, 2), (1_800, 3)] {
+        skip(seconds).await;
+        assert!(!recovers(&routes).await);
+        assert_eq!(commands(&server).len(), binds);
+        routes.send(&sms(), Instant::now() + AMPLE).await;
+        assert_eq!(commands(&server).len(), binds, "a message has sent the password");
+    }
+    assert!(routes.status()[0].problem.as_ref().unwrap().contains("due in 55 min"));
 
     let Kind::Smpp(smpp) = &mut gateway.kind else { panic!() };
     smpp.password = Secret::new("another");
@@ -68,7 +75,36 @@ async fn a_rejected_password_is_not_tried_again_but_a_new_one_is() {
 async fn a_login_that_broke_off_is_repeated_only_after_a_pause() {
     let server = smpp_server(&["--mode", "dead-bind"]);
     let routes = failed(smpp_gateway("sms", &[server.port("port")])).await;
-    skip_a_day().await;
+    skip(60).await;
     assert!(!recovers(&routes).await && !recovers(&routes).await);
     assert_eq!(commands(&server), ["bind_transmitter"; 2]);
+}
+
+#[tokio::test]
+async fn a_burst_of_emails_sends_one_wrong_password_and_a_test_sends_another() {
+    let certificates = Certificates::new();
+    let server = mail_server(
+        &["--tls", "starttls", "--user", "mfa", "--password", "right"],
+        Some(&certificates),
+    );
+    let authentication = SmtpAuthentication::Plain {
+        user: "mfa".to_owned(),
+        password: Secret::new("wrong"),
+    };
+    let servers = [(server.port("port"), SmtpTls::Starttls)];
+    let (routes, mail) = (
+        routes(&[mail_gateway(&servers, authentication, &certificates.ca_pem)]),
+        mail(),
+    );
+    let send = || routes.send(&mail, Instant::now() + AMPLE);
+    tokio::join!(send(), send(), send());
+    // Only the first wrong password is followed by a short pause.
+    let problem = || routes.status().remove(0).problem.unwrap();
+    assert!(
+        problem().contains("535") && problem().contains("within a minute"),
+        "{}",
+        problem()
+    );
+    routes.test("mail", &mail, Instant::now() + AMPLE).await;
+    assert!(problem().contains("due in 55 min"), "{}", problem());
 }

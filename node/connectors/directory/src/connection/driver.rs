@@ -3,7 +3,7 @@
 //! No task is spawned. The task that needs an answer also polls ldap3's connection and the [`Carrier`], so dropping a
 //! driver closes all of its sockets at once.
 
-use std::{io, os::unix::net::UnixStream as StdUnixStream, sync::Arc};
+use std::{io, os::unix::net::UnixStream as StdUnixStream, sync::Arc, time::Duration};
 
 use futures_util::{FutureExt, future::BoxFuture};
 use ldap3::{Ldap, LdapConnAsync, LdapConnSettings, LdapError, StdStream};
@@ -21,6 +21,8 @@ pub(super) struct Driver {
     library: BoxFuture<'static, Result<(), LdapError>>,
     /// Why an operation did not complete. Every later operation fails with the same reason.
     broken: Option<Failure>,
+    /// How long the fastest operation took.
+    pub(super) fastest: Duration,
 }
 
 impl Driver {
@@ -37,6 +39,7 @@ impl Driver {
             carrier: Carrier::new(controller, ours),
             library: library.drive().boxed(),
             broken: None,
+            fastest: Duration::MAX,
         };
         Ok((driver, ldap))
     }
@@ -56,6 +59,7 @@ impl Driver {
         let begun = Instant::now();
         let done = timeout_at(until, self.poll_together(operation, entries_max)).await;
         let done = done.unwrap_or_else(|_| Err(Failure::TimedOut(begun.elapsed())));
+        self.fastest = self.fastest.min(begun.elapsed());
         self.broken = done.as_ref().err().cloned();
         done
     }

@@ -22,7 +22,7 @@ use self::driver::Driver;
 pub(crate) use self::{answer::Answer, entry::Entry};
 use crate::{
     failure::{Failure, Operation},
-    limits::{CONNECTION_AGE_MAX, IDLE_MAX},
+    limits::{CONNECTION_AGE_MAX, IDLE_MAX, IDLE_UNTESTED_MAX, PING},
     ppolicy,
 };
 
@@ -166,6 +166,17 @@ impl Connection {
     /// Whether the controller has neither closed the connection nor sent anything since the last operation.
     pub(crate) fn is_quiet(&mut self) -> bool {
         self.driver.is_quiet()
+    }
+
+    /// Whether a firewall may have forgotten it, and the controller is fast enough for [`Self::ping`] to find that out.
+    pub(crate) fn needs_ping(&self) -> bool {
+        self.used.elapsed() >= IDLE_UNTESTED_MAX && self.driver.fastest < PING / 2
+    }
+
+    /// Whether the controller answers a search for the root DSE promptly. A refusal is an answer too.
+    pub(crate) async fn ping(&mut self) -> bool {
+        let _ = self.search(Query::entry("", &["1.1"]), Instant::now() + PING).await;
+        self.is_fit()
     }
 
     /// Whether it may be reused after a pause.

@@ -33,13 +33,13 @@ pub use self::{
     people::People,
 };
 use quorate_message::{FieldError, Message, msg};
-use quorate_outbound::{Identity, Leaf};
+use quorate_outbound::{Account, Identity, Leaf};
 
 use crate::{
     attempt::{Attempt, Endpoints},
     bulkhead::{Load, NoSlot},
     connection::Entry,
-    controller::ControllerStatus,
+    controller::{ControllerStatus, Endpoint},
     failure::Failure,
     filter,
     group_cache::GroupCache,
@@ -134,6 +134,14 @@ impl Directory {
     /// # Errors
     /// [`NotUsable`].
     pub fn new(settings: Settings) -> Result<Self, NotUsable> {
+        Self::with_account(settings, &Arc::default())
+    }
+
+    /// The same, for a service account whose wrong passwords are counted together with those of others.
+    ///
+    /// # Errors
+    /// [`NotUsable`].
+    pub fn with_account(settings: Settings, account: &Arc<Account>) -> Result<Self, NotUsable> {
         settings.check().map_err(NotUsable::Settings)?;
         let mut tls = transport::tls(&settings.trust).map_err(NotUsable::Trust)?;
         // The check has shown that it can be read.
@@ -145,7 +153,10 @@ impl Directory {
         let remember = settings.groups.as_ref().map(|groups| groups.remember);
         let endpoints = Endpoints::new(
             settings.name,
-            settings.controllers,
+            settings
+                .controllers
+                .into_iter()
+                .map(|at| Endpoint::new(at, Arc::clone(account))),
             tls,
             settings.account,
             settings.timeouts,
@@ -171,21 +182,24 @@ impl Directory {
         })
     }
 
-    /// Finds out whether failed controllers work again, without waiting for a login.
+    /// Finds out whether failed controllers work again, without waiting for a login, and reads their certificates.
     pub async fn recheck(&self) {
         let kind = self.settings.kind;
-        let bind = |at: Attempt| async move { at.log_in(&mut at.fresh().await?).await };
+        let bind = |at: Attempt| async move { at.fresh_service().await.map(drop) };
         self.endpoints.recheck(kind, |at| Box::pin(bind(at))).await;
-        // Opening a channel also uses the service account.
-        if let Some(netlogon) = self.netlogon().filter(|_| !self.endpoints.risks_lockout(kind)) {
+        if let Some(netlogon) = self.netlogon() {
             let open = |at: Attempt| async move { netlogon.reconnect(&at).await };
             netlogon.endpoints.recheck(kind, |at| Box::pin(open(at))).await;
         }
+        self.endpoints.read_certificates().await;
     }
 
     /// Ends the pauses of all controllers, because a test has found that the service account works.
     pub fn end_pauses(&self) {
         self.endpoints.end_pauses();
+        if let Some(netlogon) = self.netlogon() {
+            netlogon.end_pauses();
+        }
     }
 
     /// The status of every controller, and the load.
@@ -193,7 +207,7 @@ impl Directory {
     pub fn status(&self) -> Status {
         Status {
             controllers: self.endpoints.status(),
-            netlogon: self.netlogon().map_or(Vec::new(), |it| it.endpoints.status()),
+            netlogon: self.netlogon().map_or(Vec::new(), |it| it.status()),
             referred: self.endpoints.referred_status(),
             load: self.endpoints.bulkhead().load(),
         }

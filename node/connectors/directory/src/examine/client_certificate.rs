@@ -9,7 +9,7 @@ use quorate_outbound::CertificateRequest;
 use tokio::time::Instant;
 
 use super::{Outcome, Step, Walk};
-use crate::{clock, failure::Failure, limits::CLIENT_CERTIFICATE_WARNING_S};
+use crate::{clock, failure::Failure, limits::CERTIFICATE_WARNING_S};
 
 impl Walk<'_> {
     /// Reports the configured certificate, if there is one.
@@ -21,7 +21,7 @@ impl Walk<'_> {
         let details = msg::client_certificate_valid_until(&leaf.subject, end.strftime("%Y-%m-%d"));
         let warning = match leaf.expires_s.saturating_sub(clock::now_s()) {
             _ if !request.was_made() => Some(msg::client_certificate_not_requested()),
-            ..CLIENT_CERTIFICATE_WARNING_S => Some(msg::replace_client_certificate()),
+            ..CERTIFICATE_WARNING_S => Some(msg::replace_client_certificate()),
             _ => None,
         };
         let (outcome, says) = match warning {

@@ -1,8 +1,8 @@
 //! The test behind `quorate directory test`: every step of a login, one after another, each with its result, its
 //! duration and a message that helps.
 //!
-//! It opens its own connections, asks every controller whatever its health, and bypasses the bulkhead. It does not
-//! change that health either: testing settings must not take a directory out of service.
+//! It opens its own connections, asks every controller whatever its health, and bypasses the bulkhead. Its failures do
+//! not count: testing settings must not take a directory out of service. A successful login ends all pauses.
 
 mod client_certificate;
 mod groups;
@@ -13,6 +13,7 @@ use std::{sync::Arc, time::Duration};
 
 use quorate_message::{Message, msg};
 use quorate_netlogon::Error as NetlogonError;
+use quorate_outbound::{Leaf, LoginResult};
 use tokio::time::{Instant, timeout_at};
 use zeroize::Zeroizing;
 
@@ -22,6 +23,7 @@ use crate::{
     connection::{Connection, Query},
     controller::Endpoint,
     directory::{Directory, FindError, check},
+    expiry::CertificateExpiry,
     failure::Failure,
     person::Person,
     settings::Security,
@@ -116,6 +118,8 @@ impl Directory {
             };
             if !is_searched {
                 is_searched = true;
+                endpoint.account.tested(&walk.controller, LoginResult::PassedTest).await;
+                self.end_pauses();
                 walk.search_steps(&mut connection, endpoint, name, password).await;
             }
             if walk.outcome(Step::Password).is_some_and(|it| it != Outcome::Failed) {
@@ -154,11 +158,12 @@ impl Walk<'_> {
         let opened = self.unless_rejected(&request, begun, opened)?;
         let opened = self.noted(Step::Tls, begun, opened, |opened| {
             match (&opened.leaf, endpoint.at.security) {
-                (Some(leaf), _) => (Outcome::Passed, msg::certificate_presented(leaf.message())),
+                (Some(leaf), _) => certificate(leaf, &endpoint.at.host),
                 (None, Security::Plain) => (Outcome::Warning, msg::connection_not_encrypted()),
                 (None, _) => (Outcome::Warning, msg::no_certificate_presented()),
             }
         })?;
+        endpoint.presented(opened.leaf.as_ref());
         self.client_certificate(&request);
         let begun = Instant::now();
         let account = self.directory.endpoints.account();
@@ -404,6 +409,20 @@ impl Walk<'_> {
             says,
         });
     }
+}
+
+/// What the test says about a controller's certificate.
+fn certificate(leaf: &Leaf, host: &str) -> (Outcome, Message) {
+    let expiry = CertificateExpiry(leaf.expires_s);
+    let outcome = if expiry.is_near() {
+        Outcome::Warning
+    } else {
+        Outcome::Passed
+    };
+    (
+        outcome,
+        msg::with_advice(msg::certificate_presented(leaf.message()), expiry.message(host)),
+    )
 }
 
 /// The failure, with advice on what to do about it.

@@ -8,6 +8,7 @@ mod slapd_examine;
 mod slapd_failover;
 mod slapd_forest;
 mod slapd_groups;
+mod slapd_lines;
 mod slapd_nt_hash;
 mod slapd_passwords;
 mod slapd_people;

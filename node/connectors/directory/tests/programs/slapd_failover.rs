@@ -3,7 +3,9 @@ use std::{sync::Arc, time::Duration};
 
 use crate::support::{controller, recheck_after, secret, settings, soon, until};
 use quorate_directories::{Authority, PASSWORD, SERVICE, SERVICE_PASSWORD, Slapd};
-use quorate_directory::{AuthenticateError, Directory, Failure, Health, Security, Timeouts, Unavailable};
+use quorate_directory::{
+    AuthenticateError, Directory, Failure, Health, Outcome, Security, Step, Timeouts, Unavailable,
+};
 use tokio::{task::JoinSet, time::Instant};
 
 fn two() -> (Authority, Slapd, Slapd) {
@@ -263,4 +265,20 @@ async fn a_rejected_account_is_rechecked_only_after_a_controller_has_accepted_it
     assert!(is_down(&directory, 1));
     directory.recheck().await;
     assert!(!is_down(&directory, 1));
+}
+
+#[tokio::test]
+async fn the_certificate_of_a_standby_is_read_and_a_test_warns_before_it_expires() {
+    let (authority, first) = crate::support::slapd();
+    let second = Slapd::start(&authority.certify_expiring(&["127.0.0.1"]).unwrap()).unwrap();
+    let directory = Directory::new(settings(&authority, &[&first, &second])).unwrap();
+    directory.recheck().await;
+    let is_near = |at: usize| directory.status().controllers[at].certificate.unwrap().is_near();
+    assert_eq!([0, 1].map(is_near), [false, true]);
+    let mut reports = directory.examine(None, None, soon()).await;
+    reports.retain(|it| it.step == Step::Tls && it.says.contains("expires on"));
+    assert_eq!(
+        Vec::from_iter(reports.iter().map(|it| it.outcome)),
+        [Outcome::Passed, Outcome::Warning]
+    );
 }

@@ -5,6 +5,7 @@
 //!
 //! Caveat: reports are not replicated, and a member is believed.
 
+mod accounts;
 mod address_data;
 mod conditions;
 mod held_pages;
@@ -28,11 +29,12 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use minicbor::{Decode, Encode};
 use quorate_core::audit::Head;
-use quorate_core::{Actor, DirectoryId, NodeId, Permission, UserId};
+use quorate_core::{Actor, NodeId, Permission, UserId};
 use quorate_message::Message;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
+pub use self::accounts::{AccountLogin, AccountNews, AccountOwner, AccountPeers};
 use self::address_data::AddressRequest;
 pub use self::address_data::{AddressSurvey, CopyState, SourceState};
 pub use self::held_pages::{HeldPages, PageAudience, PageKey};
@@ -42,7 +44,7 @@ pub use self::report::*;
 pub use self::resilience::{Condition, Contact, NodeAction, Outlook, Resilience, Shortfall};
 pub use self::restart_turn::TurnError;
 pub use self::services::{Service, ServiceKind};
-pub use self::test_alerts::{AlertSender, AlertTarget};
+pub use self::test_alerts::{AlertSender, AlertTarget, TestedTarget};
 pub use self::upgrades::{Installer, NotSent, Piece};
 use crate::isolation::Isolator;
 use crate::{AddressStore, AdminError, AuditReader, ClusterStatus, Drain, Member, Observations, Replica, limits};
@@ -63,8 +65,16 @@ pub trait Host: Send + Sync + 'static {
         Observations::default()
     }
 
-    /// See [`Nodes::end_pauses`].
-    fn end_pauses(&self, _directory: DirectoryId) {}
+    /// Receives [`AccountPeers::tell`].
+    fn record_login(&self, _login: &AccountLogin, _news: AccountNews) {}
+
+    /// Answers [`AccountPeers::claim_retry`].
+    fn claim_retry(&self, _login: &AccountLogin) -> bool {
+        true
+    }
+
+    /// Retries deliveries at once, because a test alert has arrived.
+    fn end_pause(&self, _target: TestedTarget) {}
 
     /// Only an appliance has one.
     fn installer(&self) -> Option<Box<dyn Installer>> {
@@ -225,7 +235,11 @@ enum NodeRequest {
     #[n(38)]
     HeldPage(#[n(0)] PageKey),
     #[n(39)]
-    EndPauses(#[n(0)] DirectoryId),
+    EndPause(#[n(0)] TestedTarget),
+    #[n(44)]
+    AccountNews(#[n(0)] AccountLogin, #[n(1)] AccountNews),
+    #[n(45)]
+    ClaimRetry(#[n(0)] AccountLogin),
 }
 
 #[derive(Encode, Decode)]
@@ -241,18 +255,7 @@ struct Reported {
 impl Nodes {
     /// How long a member's report is waited for.
     pub fn report_patience(&self) -> std::time::Duration {
-        // A replica may be farther away than any voter.
-        let status = self.replica.status();
-        let own = status
-            .network
-            .links
-            .iter()
-            .filter(|link| link.ends.contains(&status.node));
-        let round_trips = own.filter_map(|link| match link.state {
-            crate::LinkState::Working { round_trip_us, .. } => Some(std::time::Duration::from_micros(round_trip_us)),
-            crate::LinkState::Broken { .. } => None,
-        });
-        limits::REPORT_DEADLINE + round_trips.fold(self.replica.round_trip(), Ord::max)
+        patience(&*self.replica)
     }
 
     /// Asks all members. Needs no quorum.
@@ -315,8 +318,13 @@ impl Nodes {
             Ok(NodeRequest::Health(index)) => minicbor::to_vec(self.health(index).await),
             Ok(NodeRequest::Observations(users)) => minicbor::to_vec(self.host.observations(&users)),
             Ok(NodeRequest::HeldPage(key)) => minicbor::to_vec(self.pages.find(key)),
-            Ok(NodeRequest::EndPauses(directory)) => {
-                self.host.end_pauses(directory);
+            Ok(NodeRequest::ClaimRetry(login)) => minicbor::to_vec(self.host.claim_retry(&login)),
+            Ok(NodeRequest::AccountNews(login, news)) => {
+                self.host.record_login(&login, news);
+                Ok(Vec::new())
+            }
+            Ok(NodeRequest::EndPause(target)) => {
+                self.host.end_pause(target);
                 Ok(Vec::new())
             }
             Ok(NodeRequest::UpgradeProgress) => minicbor::to_vec(self.upgrade_progress_here().await),
@@ -330,11 +338,6 @@ impl Nodes {
             Err(_) => return Vec::new(),
         };
         answer.unwrap_or_default()
-    }
-
-    /// Has every member try a directory's controllers again, because its service account has passed a test.
-    pub async fn end_pauses(&self, directory: DirectoryId) {
-        self.ask_all::<()>(|| NodeRequest::EndPauses(directory)).await;
     }
 
     /// What only the nodes that received these users' logins know about them.
@@ -404,4 +407,20 @@ impl Nodes {
         let permitted = actor.permit(&self.replica.state(), Permission::ManageCluster);
         permitted.map_err(|_| OrderError::NotAllowed)
     }
+}
+
+/// How long a member's answer is waited for.
+fn patience(replica: &dyn Replica) -> std::time::Duration {
+    // A replica may be farther away than any voter.
+    let status = replica.status();
+    let own = status
+        .network
+        .links
+        .iter()
+        .filter(|link| link.ends.contains(&status.node));
+    let round_trips = own.filter_map(|link| match link.state {
+        crate::LinkState::Working { round_trip_us, .. } => Some(std::time::Duration::from_micros(round_trip_us)),
+        crate::LinkState::Broken { .. } => None,
+    });
+    limits::REPORT_DEADLINE + round_trips.fold(replica.round_trip(), Ord::max)
 }

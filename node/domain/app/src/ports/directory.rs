@@ -353,6 +353,12 @@ pub struct DirectoryStatus {
     pub netlogon: Vec<(String, bool, Message)>,
     /// The same for the servers that referrals have named. None of them stands in for another.
     pub referred: Vec<(String, bool, Message)>,
+    /// The servers of every kind that work but are slow, with the time of an operation in ms.
+    pub slow: Vec<(String, u64)>,
+    /// The controllers whose TLS certificate this node has seen, with its expiry in ms since 1970.
+    pub certificates: Vec<(String, u64)>,
+    /// A warning for each of those certificates that expires soon.
+    pub warnings: Vec<Message>,
 }
 
 impl DirectoryStatus {

@@ -298,6 +298,8 @@ pub struct GatewayStanding {
     pub last_error: Option<(quorate_message::Message, u64)>,
     /// The time since it last accepted a message.
     pub idle: Option<Duration>,
+    /// How long its answers take, if it works but is slow.
+    pub slow_ms: Option<u64>,
 }
 
 /// For a node without gateways: every message fails.

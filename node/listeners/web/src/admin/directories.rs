@@ -23,12 +23,6 @@ pub(crate) async fn examine(call: Call<ExamineDirectory>) -> Answer<Examination>
     let person = call.body.user.map(|user| (user, password));
     let directories = &call.site.administrator.directories;
     let steps = directories.examine_directory(&directory, person).await;
-    if steps
-        .iter()
-        .any(|it| it.step.ends_with(": service account") && it.outcome != "failed")
-    {
-        call.site.nodes.end_pauses(directory.id).await;
-    }
     Ok(Reply::plain(examination(steps)))
 }
 

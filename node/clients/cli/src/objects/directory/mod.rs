@@ -9,6 +9,7 @@ mod update;
 
 use clap::Args;
 use quorate_api::{Directory, DirectorySettings};
+use quorate_message::utc;
 use serde_json::Value;
 
 use self::{connection::ConnectionOptions, extras::DirectoryExtras, update::DirectoryUpdate};
@@ -99,6 +100,10 @@ impl Kind for Directory {
         }
         let controllers = self.controllers.iter();
         lines.extend(controllers.map(|one| ("controller", format!("{}: {}", one.controller, one.said))));
+        lines.extend(self.controllers.iter().filter_map(|one| {
+            let end = utc(one.certificate_expires_ms?);
+            Some(("certificate", format!("{}: expires on {end} UTC", one.controller)))
+        }));
         facts(&lines)
     }
 

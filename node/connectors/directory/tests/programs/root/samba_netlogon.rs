@@ -156,9 +156,9 @@ async fn rejected_accounts_recover_without_a_login(domain: &Domain) {
         let response = response("alice", PASSWORD);
         assert!(directory.check_mschap("alice", &response, soon()).await.is_err());
         domain.samba.add(&missing).unwrap();
-        recheck_after(&directory, 30).await;
+        recheck_after(&directory, 0).await;
         assert!(is_down());
-        recheck_after(&directory, 30).await;
+        recheck_after(&directory, 1).await;
         assert!(!is_down(), "{:?}", directory.status());
     }
 }

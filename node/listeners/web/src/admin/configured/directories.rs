@@ -1,5 +1,7 @@
 //! The settings of directories. Their connection is stored, sealed, in the format of the API.
 
+use std::collections::BTreeMap;
+
 use quorate_api::{
     CodedMessage, ComputerAccount, ControllerState, Directory, DirectoryConnection, DirectoryGroups, DirectorySettings,
 };
@@ -60,6 +62,7 @@ impl Served for Directory {
     fn shape(site: &Site, directory: &quorate_core::Directory) -> Result<Self, Failure> {
         let settings = without_secrets(connection(site, directory)?);
         let standing = site.administrator.directories.directory_standing(directory);
+        let certificates = BTreeMap::from_iter(standing.certificates.clone());
         let controllers = standing.into_servers();
         Ok(Directory {
             id: directory.id.to_string(),
@@ -74,6 +77,7 @@ impl Served for Directory {
             settings,
             controllers: controllers
                 .map(|(controller, well, said)| ControllerState {
+                    certificate_expires_ms: certificates.get(&controller).copied(),
                     controller,
                     well,
                     said: said.to_string(),
@@ -88,7 +92,9 @@ impl Served for Directory {
 
     fn with_advice(mut self, site: &Site, _: &quorate_core::DirectorySettings) -> Self {
         if let Ok(directory) = site.administrator.configured.find::<DirectoryId>(&self.id) {
-            let warnings = site.administrator.directories.group_warnings(&directory);
+            let directories = &site.administrator.directories;
+            let mut warnings = directories.group_warnings(&directory);
+            warnings.extend(directories.directory_standing(&directory).warnings);
             self.warnings.extend(warnings.iter().filter_map(CodedMessage::of));
         }
         self

@@ -1,0 +1,141 @@
+//! When our password may be sent again after a refusal. The servers of an account add up its wrong passwords.
+//!
+//! A server that has refused the password pauses like any other. It may be the only one that is wrong, so the others
+//! are still tried, but one at a time and only a few. Those that accept the password are used freely.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use crate::limits::{PASSWORD_RETRY, WRONG_PASSWORDS_KEPT, WRONG_PASSWORDS_MAX};
+use crate::{Fault, Health, Outage};
+
+/// One password at all servers of its account. `R` describes a refusal.
+#[derive(Debug)]
+pub struct PasswordHealth<R> {
+    servers: BTreeMap<String, Health<R>>,
+    refusals_in_a_row: u32,
+    /// The server at which it is being retried, and until when.
+    retry: Option<(String, Instant)>,
+}
+
+impl<R> Default for PasswordHealth<R> {
+    fn default() -> Self {
+        Self {
+            servers: BTreeMap::new(),
+            refusals_in_a_row: 0,
+            retry: None,
+        }
+    }
+}
+
+impl<R> PasswordHealth<R> {
+    /// The refusal that makes a login at this server a retry. None if the server has accepted the password since.
+    pub fn doubt(&self, server: &str) -> Option<&R> {
+        let health = self.servers.get(server);
+        let accepted = health.and_then(Health::last_success);
+        let elsewhere = || self.outages().find(|it| accepted.is_none_or(|at| at < it.since));
+        Some(&health.and_then(Health::outage).or_else(elsewhere)?.reason)
+    }
+
+    /// How long until the password may be sent to this server.
+    pub fn pause_left(&self, server: &str, now: Instant) -> Duration {
+        let own = self
+            .servers
+            .get(server)
+            .map_or(Duration::ZERO, |it| it.pause_left(now, true));
+        let is_wrong = self.refusals_in_a_row >= WRONG_PASSWORDS_MAX && self.outages().count() > 1;
+        match is_wrong && self.doubt(server).is_some() {
+            true => own.max(self.counted_for(now)),
+            false => own,
+        }
+    }
+
+    /// Whether the password may be sent to this server now. If that is a retry, it holds up all others.
+    pub fn claim(&mut self, server: &str, now: Instant) -> bool {
+        if self.doubt(server).is_none() {
+            return true;
+        }
+        let is_free = self.retry.as_ref().is_none_or(|(_, until)| now >= *until);
+        let is_due = is_free && self.pause_left(server, now).is_zero();
+        if is_due {
+            self.retry = Some((server.to_owned(), now + PASSWORD_RETRY));
+        }
+        is_due
+    }
+
+    /// Records a refusal. Each one counts, even in a burst, because the server counts it too.
+    pub fn refused(&mut self, server: &str, reason: R, now: Instant) {
+        self.refusals_in_a_row = match self.counted_for(now).is_zero() {
+            true => 1,
+            false => self.refusals_in_a_row.saturating_add(1),
+        };
+        self.answered(server).failed(reason, Fault::Password, now, now);
+    }
+
+    /// Records a successful login, and returns whether that changes anything. If this server had refused the password,
+    /// the account has been repaired.
+    pub fn accepted(&mut self, server: &str, now: Instant) -> bool {
+        let is_news = std::mem::take(&mut self.refusals_in_a_row) > 0 || self.doubt(server).is_some();
+        if self.answered(server).succeeded(now, now) {
+            *self = Self::default();
+        }
+        is_news
+    }
+
+    fn answered(&mut self, server: &str) -> &mut Health<R> {
+        self.retry.take_if(|(retried, _)| retried == server);
+        self.servers.entry(server.to_owned()).or_default()
+    }
+
+    /// How much longer the refusals so far count.
+    fn counted_for(&self, now: Instant) -> Duration {
+        let ends = self.outages().map(|it| it.last + WRONG_PASSWORDS_KEPT);
+        ends.max()
+            .map_or(Duration::ZERO, |end| end.saturating_duration_since(now))
+    }
+
+    fn outages(&self) -> impl Iterator<Item = &Outage<R>> {
+        self.servers.values().filter_map(Health::outage)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_wrong_password_is_sent_at_most_three_times_in_a_row_and_again_within_an_hour() {
+        for (servers, expected) in [
+            (1, &[0, 1, 56][..]),
+            (2, &[0, 0, 1, 51, 56]),
+            (16, &[0, 0, 0, 50, 50, 50]),
+        ] {
+            let (mut password, start, mut sent) = (PasswordHealth::default(), Instant::now(), Vec::new());
+            for minute in 0..90 {
+                let now = start + Duration::from_secs(minute * 60);
+                for server in (0..servers).map(|number: u32| number.to_string()) {
+                    if password.claim(&server, now) {
+                        password.refused(&server, (), now);
+                        sent.push(minute);
+                    }
+                }
+            }
+            assert_eq!(sent, expected);
+        }
+    }
+
+    #[test]
+    fn one_server_that_refuses_does_not_stop_the_others() {
+        let (mut password, now) = (PasswordHealth::default(), Instant::now());
+        (0..5).for_each(|_| password.refused("a", (), now));
+        assert_eq!(
+            ["a", "b", "b", "c"].map(|it| password.claim(it, now)),
+            [false, true, false, false]
+        );
+        assert!(password.accepted("b", now) && !password.accepted("b", now));
+        assert_eq!(
+            ["a", "b", "b", "c"].map(|it| password.claim(it, now)),
+            [false, true, true, true]
+        );
+    }
+}
