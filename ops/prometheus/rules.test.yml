@@ -211,6 +211,19 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'quorate_renewal_due_timestamp_seconds{instance="ill", item="fido_metadata:a"}', values: '60x40'}
+      - {series: 'quorate_renewal_due_timestamp_seconds{instance="well", item="fido_metadata:a"}', values: '9000x40'}
+      - {series: 'quorate_job_failing{instance="ill"}', values: '1x40'}
+      - {series: 'quorate_job_failing{instance="well"}', values: '0+0x25 1x14'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateRenewalDue", instance="ill"}', value: 1}
+          - {labels: '{alertname="QuorateJobFailing", instance="ill"}', value: 1}
+
+  - interval: 1m
+    input_series:
       - {series: 'quorate_raft_diverged_nodes{instance="ill"}', values: '0+0x29 1x10'}
       - {series: 'quorate_raft_diverged_nodes{instance="well"}', values: '0+0x40'}
     promql_expr_test:

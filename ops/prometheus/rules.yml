@@ -180,6 +180,24 @@ groups:
           description: Renew or replace the certificate.
           manual: "{{ $externalLabels.quorate_console }}/manual/operate/alerts#a-certificate-expires"
 
+      - alert: QuorateRenewalDue
+        expr: quorate_renewal_due_timestamp_seconds{item=~"(revocation_list|fido_metadata):.*"} < time()
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.item }} is overdue on {{ $labels.instance }}"
+          description: Upload the current file, or repair its download.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/alerts#a-certificate-expires"
+
+      - alert: QuorateJobFailing
+        expr: quorate_job_failing == 1 unless on (instance) quorate_can_commit == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The background job {{ $labels.name }} is failing on {{ $labels.instance }}"
+          description: Run quorate doctor to find the cause.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/monitoring#background-jobs"
+
       - alert: QuorateDigestsDiffer
         expr: quorate_raft_diverged_nodes > 0
         labels: {severity: critical}

@@ -3,6 +3,7 @@
 //! | A panic in | ends |
 //! |---|---|
 //! | one request, with its password hash and its questions to a directory | that request |
+//! | writing a scheduled backup | that backup |
 //! | the statistics, including sled's own threads | at most the statistics |
 //! | another background job, or a listener | the node, so that it is restarted with all its parts |
 //! | a sender of syslog records or alerts | the process, before it unwinds |
@@ -30,7 +31,7 @@ compile_error!("build with panic = \"unwind\", or a panic in one request ends th
 pub const SERVING_THREAD: &str = "node";
 
 /// How the names of threads begin whose panics are caught. The last two are sled's.
-const CONTAINED_THREADS: [&str; 5] = [SERVING_THREAD, "argon2-", "chores", "sled-io-", "log flusher"];
+const CONTAINED_THREADS: [&str; 6] = [SERVING_THREAD, "argon2-", "chores", "backup", "sled-io-", "log flusher"];
 
 /// The least time between two reports of contained panics: whoever can cause one can cause thousands.
 const REPORT_INTERVAL: Duration = Duration::from_secs(1);

@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 
 use quorate_adapters::web_push::PushSettings;
-use quorate_alerts::Rule;
+use quorate_alerts::{Rule, RuleKind};
 use quorate_app::AdministratorAlerts;
+use quorate_app::limits::BACKUP_LATE_HOURS;
 use quorate_app::setting_syntax::s3_folder;
 use quorate_backup::{BackupPlace, Bucket, BucketKey, Endpoint};
 use quorate_core::Sealed;
@@ -36,6 +37,12 @@ impl Sources {
             Some(_) => it.enabled && sends_email,
             None => it.enabled && file.webhooks.is_empty(),
         });
+        let follow_schedule = |mut rule: Rule| {
+            if rule.rule == RuleKind::BackupOld {
+                rule.hours = self.backup().map(|it| it.every_hours + BACKUP_LATE_HOURS);
+            }
+            rule
+        };
         alerting::Settings {
             rules: file
                 .alerts
@@ -43,7 +50,11 @@ impl Sources {
                 .cloned()
                 .chain(stored.filter(is_not_in_file))
                 .collect(),
-            built_in: Rule::built_in().filter(is_not_in_file).filter(is_not_stored).collect(),
+            built_in: Rule::built_in()
+                .filter(is_not_in_file)
+                .filter(is_not_stored)
+                .map(follow_schedule)
+                .collect(),
             receivers: receivers.cloned().collect(),
             alerts_administrators: sends_email && AdministratorAlerts::of(state) == AdministratorAlerts::On,
         }

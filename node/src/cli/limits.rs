@@ -37,12 +37,6 @@ pub const DATAGRAM_BYTES: std::ops::RangeInclusive<u32> = 1_200..=1_452;
 /// The search for a path's MTU ends when its steps are under 20 bytes, so it may stay two steps short.
 pub const MTU_SLACK_BYTES: u32 = 40;
 
-/// A certificate that renews itself never gets this close to its end, and there is still time to order another.
-pub const CERTIFICATE_WARNING_MS: u64 = quorate_app::limits::NODE_CERTIFICATE_OVERDUE_MS;
-
-/// The same for a certificate that only an administrator can renew: the default of the alert `certificate_expires`.
-pub const STORED_CERTIFICATE_WARNING_MS: u64 = 30 * quorate_cli::limits::DAY_MS;
-
 /// Log lines in a support bundle: about 1 MB, which passes as an attachment.
 pub const SUPPORT_LOG_LINES: usize = 10_000;
 

@@ -1,10 +1,14 @@
 //! Scheduled backups: they are created, readable, counted and reported, and a failure raises an alert.
 
 use std::fs;
+use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{Cluster, Environment, Node, cluster::audit_of, limits, wait, with_cluster, with_cluster_on};
+use rustix::fs::{Mode, OFlags, open};
 use tempfile::TempDir;
+
+use super::doctor::names;
 
 #[test]
 fn a_node_takes_scheduled_backups_and_reports_failures() {
@@ -43,8 +47,35 @@ fn a_node_takes_scheduled_backups_and_reports_failures() {
         let is_counted = || Ok(node.metric("quorate_backup_failures_total")? > 0.0);
         wait::until_true("the failure to be counted", limits::READY, is_counted)?;
         let status = cluster.nodes[0].quorate(&["status"])?;
-        ensure!(status.contains("FAILED"), "{status}");
+        ensure!(
+            status.contains("FAILED") && status.contains("the job backups"),
+            "{status}"
+        );
+        names(node, "jobs", "cannot create", "remove the cause")?;
+        names(node, "alerts", "reach no one", "alert-receiver")?;
+        ensure!(node.metric("quorate_job_failing{name=\"backups\"}")? == 1.0);
         Ok(())
+    });
+}
+
+/// Opening a named pipe blocks as a hung network share does.
+#[test]
+fn a_place_that_hangs_holds_up_neither_another_place_nor_a_stop() {
+    with_cluster(1, |cluster| {
+        let node = &mut cluster.nodes[0];
+        let [hung, other] = ["hung", "other"].map(|name| node.home.join(name).display().to_string());
+        fs::create_dir(&hung)?;
+        let pipe = format!("{hung}/quorate-2020-01-01T00-00-00Z-{}.backup", node.name);
+        ensure!(Command::new("mkfifo").arg(&pipe).status()?.success());
+        node.quorate(&["settings", "backup", "--directory", &hung])?;
+        // This succeeds only once the node has opened the pipe. It then waits for the content.
+        let _writer = wait::until_ok("the node to read the pipe", limits::READY, || {
+            Ok(open(&pipe, OFlags::WRONLY | OFlags::NONBLOCK, Mode::empty())?)
+        })?;
+        node.quorate(&["settings", "backup", "--directory", &other])?;
+        node.wait_for_log("backup written and verified")?;
+        ensure!(fs::read_dir(&other)?.count() == 1);
+        node.stop()
     });
 }
 

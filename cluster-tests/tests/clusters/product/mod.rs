@@ -19,6 +19,7 @@ mod example_config;
 mod fault_network;
 pub mod first_hour;
 mod group_policy;
+mod jobs;
 pub mod joining;
 pub mod keys;
 pub mod life;

@@ -39,18 +39,18 @@ fn verify(place: &BackupPlace, name: &str, source: &Source) -> Result<(BackupMet
     Ok((format::check(&source.keys, content)?, bytes))
 }
 
-/// Deletes all but the newest `keep` backups, and unfinished files left by a crash. The backup of `at_ms`, which was
-/// just written, always stays; those with a later time were made while the clock was ahead, and count as the oldest.
+/// The names of all but the newest `keep` backups, and of unfinished files left by a crash. The backup of `at_ms`, which
+/// was just written, always stays; those with a later time were made while the clock was ahead, and count as the oldest.
 ///
 /// # Errors
 /// Those of the place.
-pub fn remove_old(place: &BackupPlace, node: &str, at_ms: u64, keep: usize) -> io::Result<()> {
+pub fn old(place: &BackupPlace, node: &str, at_ms: u64, keep: usize) -> io::Result<Vec<String>> {
     let mut names = own(place, node, SUFFIX)?;
     let written = name(node, at_ms);
     names.sort_by_key(|name| *name <= written);
     names.truncate(names.len().saturating_sub(keep.max(1)));
     names.extend(own(place, node, ".backup.tmp")?);
-    names.iter().try_for_each(|name| place::remove(place, name))
+    Ok(names)
 }
 
 /// The newest backup of this node, unless there is none, or it is that of a former cluster.
@@ -65,6 +65,11 @@ pub fn newest(place: &BackupPlace, node: &str, source: &Source) -> Result<Option
     let state = source.published.state();
     let is_ours = state.cluster().is_some_and(|ours| ours.id == cluster);
     Ok(is_ours.then_some(TakenBackup { at_ms, bytes }))
+}
+
+/// Whether the place answers.
+pub fn is_reachable(place: &BackupPlace) -> bool {
+    place::names(place, PREFIX).is_ok()
 }
 
 /// The addresses of the scheduled backups of all nodes, the oldest first.
@@ -109,13 +114,10 @@ mod tests {
             std::fs::write(directory.path().join(name("a", at_ms)), "").unwrap();
         }
         let place = BackupPlace::Directory(directory.path().into());
-        let left = |keep| {
-            remove_old(&place, "a", now, keep).unwrap();
-            own(&place, "a", SUFFIX).unwrap()
-        };
+        let removed = |keep| super::old(&place, "a", now, keep).unwrap();
         let path = |at_ms| name("a", at_ms);
-        assert_eq!(left(3), [path(old), path(now), path(far_ahead)]);
-        assert_eq!(left(2), [path(old), path(now)]);
-        assert_eq!(left(1), [path(now)]);
+        assert_eq!(removed(3), [path(ahead)]);
+        assert_eq!(removed(2), [path(ahead), path(far_ahead)]);
+        assert_eq!(removed(1), [path(ahead), path(far_ahead), path(old)]);
     }
 }

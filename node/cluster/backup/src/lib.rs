@@ -18,6 +18,7 @@ mod place;
 mod s3;
 mod settings;
 mod signature;
+mod worker;
 
 use std::io::{self, Write};
 use std::sync::Arc;
@@ -26,16 +27,17 @@ use parking_lot::Mutex;
 use quorate_alerts::Fact;
 use quorate_api::{BackupStatus, CodedMessage};
 use quorate_app::nodes::Backups;
-use quorate_app::{Administrator, Clock as _, Replica};
+use quorate_app::{AdminError, Administrator, Clock as _, Replica, jobs};
 use quorate_member::{SystemClock, random};
 use quorate_message::Message;
 use quorate_replica::Published;
 use quorate_seal::KeyRing;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
-use self::limits::{CHECK, FIRST_DELAY, QUORUM_POLL, RETRY_DELAY};
+use self::limits::{CHECK, FIRST_DELAY, LISTING, QUORUM_POLL, RETRY_DELAY, TRANSFER};
 use self::place::Reserve;
 pub use self::settings::{BackupPlace, Bucket, BucketKey, Endpoint, Settings};
+use self::worker::Worker;
 
 /// What backups are made from.
 pub struct Source {
@@ -119,60 +121,70 @@ impl Schedule {
     /// Never returns.
     pub async fn run(self: Arc<Self>) {
         while self.replica.barrier(Instant::now() + QUORUM_POLL).await.is_err() {
-            sleep(QUORUM_POLL).await;
+            jobs::fail(AdminError::NoQuorum.job_failure());
+            jobs::pause(QUORUM_POLL).await;
         }
         loop {
             match (self.settings)() {
                 Some(settings) => self.follow(&settings).await,
-                None => sleep(CHECK).await,
+                None => jobs::pause(CHECK).await,
             }
         }
     }
 
-    /// Takes backups until the settings change. A backup that is being written is finished first.
-    async fn follow(self: &Arc<Self>, settings: &Settings) {
+    /// Takes backups until the settings change. A backup that is being written is finished first, if its place stays.
+    async fn follow(&self, settings: &Settings) {
         self.standing.lock().move_to(&settings.place);
-        let mut not_before = Instant::now();
-        if !self.find_newest(settings.clone()).await {
+        let (worker, mut not_before) = (Worker::new(self, &settings.place), Instant::now());
+        if self.find_newest(&worker, settings).await.is_none() {
             tracing::warn!(place = %settings.place, "no backup of this node has been verified yet");
             if settings.is_default {
                 not_before += FIRST_DELAY;
             }
         }
-        let mut recheck = None;
-        while (self.settings)().as_ref() == Some(settings) {
-            if Instant::now() >= not_before
-                && self.is_due(settings)
-                && let Err(why) = self.attempt(settings.clone()).await
-            {
-                self.note_failure(&settings.place, why);
-                not_before = Instant::now() + RETRY_DELAY;
-                recheck = next_recheck(settings).await;
-            } else if recheck.is_some_and(|at| Instant::now() >= at) {
-                recheck = next_recheck(settings).await;
-                if recheck.is_none() {
-                    not_before = Instant::now();
+        // When to look again at a place that did not answer. Unlike an attempt, that leaves no audit record.
+        let mut look_again = None;
+        let is_current = || (self.settings)().as_ref() == Some(settings);
+        while is_current() {
+            let is_time = Instant::now() >= not_before;
+            if self.is_due(settings) && (is_time || look_again.is_some_and(|at| Instant::now() >= at)) {
+                look_again = worker.look().await;
+                if (is_time || look_again.is_none())
+                    && is_current()
+                    && let Err(why) = self.attempt(&worker, settings).await
+                    && is_current()
+                {
+                    self.note_failure(&settings.place, why);
+                    not_before = Instant::now() + RETRY_DELAY;
+                    if look_again.is_none() {
+                        look_again = worker.look().await;
+                    }
                 }
             }
-            sleep(CHECK).await;
+            if let Some(why) = &self.standing.lock().failed {
+                jobs::fail(why.clone());
+            }
+            jobs::pause(CHECK).await;
         }
     }
 
-    /// Whether a good backup is already there.
-    async fn find_newest(self: &Arc<Self>, settings: Settings) -> bool {
-        let this = self.clone();
-        let found = tokio::task::spawn_blocking(move || {
-            files::newest(&settings.place, &settings.node, &this.source)
-                .inspect_err(|error| tracing::warn!(%error, "cannot verify the newest backup"))
-        });
-        let Ok(Ok(Some(last))) = found.await else { return false };
+    /// The good backup that is already there.
+    async fn find_newest(&self, worker: &Worker<'_>, settings: &Settings) -> Option<TakenBackup> {
+        worker.run(LISTING, files::is_reachable).await.ok()?;
+        let (node, source) = (settings.node.clone(), self.source.clone());
+        let found = worker.run(TRANSFER, move |place| files::newest(place, &node, &source));
+        let found = found.await.ok()?;
+        let last = found
+            .inspect_err(|error| tracing::warn!(%error, "cannot verify the newest backup"))
+            .ok()??;
         let mut standing = self.standing.lock();
         (standing.last, standing.ended_ms) = (Some(last), Some(last.at_ms));
-        true
+        Some(last)
     }
 
     fn note_failure(&self, place: &BackupPlace, why: Message) {
-        tracing::error!(why = &*why, %place, "backup failed; retrying in 10 minutes");
+        tracing::error!(why = &*why, %place, "backup failed; retrying");
+        jobs::fail(why.clone());
         let mut standing = self.standing.lock();
         standing.failed = Some(why);
         standing.failures += 1;
@@ -185,29 +197,25 @@ impl Schedule {
         standing.failed.is_some() || standing.last.is_none_or(is_old)
     }
 
-    async fn attempt(self: &Arc<Self>, settings: Settings) -> Result<(), Message> {
+    async fn attempt(&self, worker: &Worker<'_>, settings: &Settings) -> Result<(), Message> {
         let permitted = self.administrator.cluster.permit_backup(None).await;
         permitted.map_err(|error| error.job_failure())?;
-        let this = self.clone();
-        let written = tokio::task::spawn_blocking(move || this.write_and_check(&settings)).await;
-        let taken = written.map_err(Message::verbatim)??;
-        let mut standing = self.standing.lock();
-        standing.last = Some(taken);
-        standing.ended_ms = Some(taken.at_ms);
-        standing.failed = None;
-        Ok(())
-    }
-
-    fn write_and_check(&self, settings: &Settings) -> Result<TakenBackup, Message> {
-        let at_ms = SystemClock.now_ms();
-        let place = &settings.place;
-        let bytes = files::write(place, &settings.node, at_ms, &self.source, &Reserve::of(settings))?;
+        let (place, at_ms) = (&settings.place, SystemClock.now_ms());
+        let (node, source, reserve) = (settings.node.clone(), self.source.clone(), Reserve::of(settings));
+        let written = worker.run(TRANSFER, move |place| {
+            files::write(place, &node, at_ms, &source, &reserve)
+        });
+        let bytes = written.await??;
         // The new backup is complete and valid, whether or not old ones can be deleted.
-        if let Err(error) = files::remove_old(place, &settings.node, at_ms, settings.keep as usize) {
+        if let Err(error) = remove_old(worker, settings, at_ms).await {
             tracing::warn!(%error, %place, "cannot delete old backups");
         }
         tracing::info!(bytes, %place, "backup written and verified");
-        Ok(TakenBackup { at_ms, bytes })
+        let mut standing = self.standing.lock();
+        standing.last = Some(TakenBackup { at_ms, bytes });
+        standing.ended_ms = Some(at_ms);
+        standing.failed = None;
+        Ok(())
     }
 
     /// Where backups are stored; `None` while they are turned off, as for the report and the status.
@@ -265,13 +273,15 @@ impl Schedule {
     }
 }
 
-/// When to look at the bucket again, if it is unavailable now. A listing costs far less than a backup.
-async fn next_recheck(settings: &Settings) -> Option<Instant> {
-    let BackupPlace::Bucket(bucket) = settings.place.clone() else {
-        return None;
-    };
-    let listed = tokio::task::spawn_blocking(move || s3::list(&bucket, "")).await.ok()?;
-    listed.is_err().then(|| Instant::now() + limits::BUCKET_RECHECK)
+/// In two steps, so that an abandoned thread that wakes up cannot choose backups that were written since.
+async fn remove_old(worker: &Worker<'_>, settings: &Settings, at_ms: u64) -> Result<(), Message> {
+    let (node, keep) = (settings.node.clone(), settings.keep as usize);
+    let old = worker.run(LISTING, move |place| files::old(place, &node, at_ms, keep));
+    let old = old.await?.map_err(Message::verbatim)?;
+    let removed = worker.run(TRANSFER, move |place| {
+        old.iter().try_for_each(|name| place::remove(place, name))
+    });
+    removed.await?.map_err(Message::verbatim)
 }
 
 /// Time until the next backup; `None` if it is due. A backup with a time in the future has an unknown age, so the next

@@ -16,8 +16,17 @@ pub const FIRST_DELAY: Duration = Duration::from_secs(600);
 /// Pause after a failed backup: a full disk or a missing quorum is rarely fixed sooner.
 pub const RETRY_DELAY: Duration = Duration::from_secs(600);
 
-/// Pause between listings of a bucket that is unavailable, so that a backup follows its repair within a minute.
-pub const BUCKET_RECHECK: Duration = Duration::from_secs(15);
+/// How long a place may take to list its backups. A network share or a bucket that takes longer has probably hung.
+pub const LISTING: Duration = Duration::from_secs(15);
+
+/// How often a place that could not be listed is tried again, so that it is in use within a minute of its repair.
+pub const PLACE_RETRY: Duration = Duration::from_secs(15);
+
+/// When to stop waiting for an operation, in case a new one would succeed. It exceeds every timeout of S3.
+pub const ABANDON: Duration = Duration::from_secs(4 * TRANSFER.as_secs());
+
+/// Threads that may hang at one place. Each can hold a copy of the state.
+pub const ABANDONED_THREADS: usize = 4;
 
 /// Pause between checks whether the node has reached a quorum after its start.
 pub const QUORUM_POLL: Duration = Duration::from_secs(1);

@@ -3,8 +3,9 @@
 
 use std::sync::Arc;
 
+use quorate_app::jobs;
+use quorate_message::Message;
 use tokio::task::spawn_blocking;
-use tokio::time::sleep;
 
 use crate::pair::Pair;
 use crate::settings::OwnCertificate;
@@ -15,7 +16,7 @@ use crate::{limits, now_s};
 pub async fn follow(files: OwnCertificate, store: Arc<CertificateStore>) {
     let mut told = None;
     loop {
-        sleep(limits::CHECK).await;
+        jobs::pause(limits::CHECK).await;
         let (files, store) = (files.clone(), store.clone());
         let Ok(reloaded) = spawn_blocking(move || reload(&files, &store)).await else {
             return;
@@ -27,7 +28,7 @@ pub async fn follow(files: OwnCertificate, store: Arc<CertificateStore>) {
                 "cannot load the new HTTPS certificate; the previous one stays in use"
             );
         }
-        told = problem;
+        told = problem.inspect(|why| jobs::fail(Message::verbatim(why)));
     }
 }
 

@@ -4,11 +4,11 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use quorate_app::Administrator;
+use quorate_app::jobs::{self, Background, Job};
 use quorate_member::certificates::Certificates;
 use quorate_member::identity;
 use quorate_member::witness::is_witness;
 use tokio::task::JoinSet;
-use tokio::time::sleep;
 
 use crate::pair::Pair;
 use crate::save::save;
@@ -49,7 +49,7 @@ impl Keeper {
     pub async fn follow(mut self, current: CurrentSettings) {
         save_uploaded(&self.settings).await;
         loop {
-            sleep(limits::CHECK).await;
+            jobs::pause(limits::CHECK).await;
             // A node must not continue without renewals, so it has to see their panics.
             if let Some(Err(error)) = self.tasks.try_join_next()
                 && let Ok(panic) = error.try_into_panic()
@@ -75,18 +75,22 @@ impl Keeper {
         *store.fixed.write() = fixed;
         store.ordered.write().clear();
         store.failures.write().clear();
+        let mut background = Background::default();
         if let Some(own) = &settings.certificate {
             *store.source.write() = Source::Files;
-            self.tasks.spawn(files::follow(own.clone(), store.clone()));
+            background.spawn(Job::HttpsCertificates, files::follow(own.clone(), store.clone()));
         } else {
             *store.source.write() = Source::ClusterCa;
             let (certificates, administrator) = (self.certificates.clone(), self.administrator.clone());
-            self.tasks
-                .spawn(named::keep(settings, certificates, administrator, store.clone()));
+            background.spawn(
+                Job::HttpsCertificates,
+                named::keep(settings, certificates, administrator, store.clone()),
+            );
         }
         if let Some(peers) = self.peers.clone() {
-            acme::start(settings, &self.administrator, peers, store, &mut self.tasks);
+            acme::start(settings, &self.administrator, peers, store, &mut background);
         }
+        self.tasks = background.into_tasks();
     }
 
     /// These stay in use until ACME delivers, so that a mistake in its settings does not lock browsers out.

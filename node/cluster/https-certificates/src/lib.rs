@@ -19,12 +19,12 @@ mod store;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use quorate_app::jobs::{Background, Job};
 use quorate_app::{Administrator, Clock};
 use quorate_member::SystemClock;
 use quorate_member::certificates::Certificates;
 use quorate_raft::{Identity, Raft};
 use quorate_replica::PeerAnswers;
-use tokio::task::JoinSet;
 
 pub use self::acme::portal_files;
 use self::keeper::{Keeper, uploaded_file};
@@ -64,11 +64,14 @@ pub fn load(settings: &Settings, node: &Identity) -> Result<Arc<CertificateStore
 pub fn start(
     current: CurrentSettings,
     deps: &Deps<'_>,
-    background: &mut JoinSet<()>,
+    background: &mut Background,
 ) -> Result<Arc<CertificateStore>, PairError> {
     let settings = current();
     let store = load(&settings, &deps.certificates.identity())?;
-    background.spawn(Keeper::start(settings, deps, store.clone()).follow(current));
+    background.spawn(
+        Job::HttpsCertificates,
+        Keeper::start(settings, deps, store.clone()).follow(current),
+    );
     Ok(store)
 }
 

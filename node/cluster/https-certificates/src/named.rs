@@ -10,12 +10,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use quorate_app::{AdminError, Administrator};
+use quorate_app::{AdminError, Administrator, jobs};
 use quorate_member::certificates::Certificates;
 use quorate_member::identity;
+use quorate_message::Message;
 use quorate_raft::pki::{ClusterCa, NodeKey, PkiError, node_name};
 use quorate_signing::pem;
-use tokio::time::sleep;
 use zeroize::Zeroizing;
 
 use crate::pair::{Pair, PairError};
@@ -75,8 +75,8 @@ pub fn keep(
                     "cannot issue a certificate for HTTPS; the previous one stays in use"
                 );
             }
-            told = problem;
-            sleep(limits::CHECK).await;
+            told = problem.inspect(|why| jobs::fail(Message::verbatim(why)));
+            jobs::pause(limits::CHECK).await;
         }
     }
 }

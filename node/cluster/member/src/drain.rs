@@ -10,9 +10,9 @@ use std::time::Duration;
 use prometheus::{PullingGauge, Registry};
 use quorate_app::limits::HAND_OVER_DEADLINE;
 use quorate_app::nodes::Nodes;
-use quorate_app::{Drain, DrainStage};
+use quorate_app::{Drain, DrainStage, jobs};
 use quorate_raft::{Raft, ReluctanceGuard, Role};
-use tokio::time::{Instant, sleep, sleep_until};
+use tokio::time::{Instant, sleep_until};
 
 /// How long a stopping leader tries to hand over leadership before it stops anyway. An election takes less than a
 /// second.
@@ -58,7 +58,7 @@ impl Steps {
             standing_back = standing_back.filter(|_| !stage.is_in_service());
             tokio::select! {
                 biased;
-                _ = stages.changed() => {}
+                _ = jobs::idle(stages.changed()) => {}
                 next = self.complete(stage, &raft) => self.drain.advance(|now| now == stage, next),
             }
         }
@@ -119,7 +119,7 @@ fn is_only_voter(raft: &Raft) -> bool {
 pub async fn stand_in_when_needed(nodes: Arc<Nodes>) {
     let mut stages = nodes.drain.stages();
     loop {
-        let _ = stages.wait_for(|stage| !stage.is_in_service()).await;
+        let _ = jobs::idle(stages.wait_for(|stage| !stage.is_in_service())).await;
         tokio::select! {
             biased;
             _ = stages.wait_for(|stage| stage.is_in_service() || *stage == DrainStage::Stopping) => {}
@@ -127,7 +127,7 @@ pub async fn stand_in_when_needed(nodes: Arc<Nodes>) {
         }
         nodes.drain.stand_in(false);
         if nodes.drain.stage() == DrainStage::Stopping {
-            return pending().await;
+            return jobs::idle(pending()).await;
         }
     }
 }
@@ -140,7 +140,7 @@ async fn watch_others(nodes: &Nodes) {
             (true, false) => tracing::info!("another full node is ready; this drained node reports not ready again"),
             (false, _) => {}
         }
-        sleep(STAND_IN_CHECK).await;
+        jobs::pause(STAND_IN_CHECK).await;
     }
 }
 

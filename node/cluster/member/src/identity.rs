@@ -30,9 +30,6 @@ const PEERS: &str = "peers.json";
 /// The key for this node's successor, should this node be damaged.
 const SUCCESSOR_KEY: &str = "successor.key.der";
 
-/// What alerts call the node's own certificate.
-pub const OWN_PURPOSE: &str = "this node in the cluster";
-
 #[derive(Default, Serialize, Deserialize)]
 struct StoredTrust {
     /// DER.
@@ -126,13 +123,9 @@ pub fn load(data_dir: &DataDir) -> Result<(Identity, BTreeMap<u64, NodeInfo>), M
     Ok((identity, peers))
 }
 
-/// The certificates of this node and of the cluster's CA, each with its purpose.
-pub fn certificate_files(data_dir: &Path) -> [(&'static str, PathBuf); 2] {
-    let folder = folder(data_dir);
-    [
-        (OWN_PURPOSE, folder.join(CERTIFICATE)),
-        ("the cluster's CA", folder.join(CA)),
-    ]
+/// The files of this node's certificate and of the cluster's CA.
+pub fn certificate_files(data_dir: &Path) -> [PathBuf; 2] {
+    [CERTIFICATE, CA].map(|name| folder(data_dir).join(name))
 }
 
 /// Saves the current members, for the case that the log cannot be read.

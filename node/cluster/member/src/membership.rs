@@ -6,11 +6,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_app::Administrator;
+use quorate_app::jobs;
 use quorate_core::{NodeId, Replacement, State};
+use quorate_message::Message;
 use quorate_raft::{NodeInfo, PromotionProgress, Raft};
 use quorate_replica::Published;
 use quorate_storage::DataDir;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use crate::identity;
 
@@ -48,9 +50,9 @@ pub async fn take_part(
         if let Err(error) = data_dir.forget_damaged() {
             tracing::warn!(%error, "cannot delete the files that an earlier replacement left in the data directory");
         }
-        sleep(PROMOTION_INTERVAL).await;
+        jobs::pause(PROMOTION_INTERVAL).await;
         while !is_promoted(&raft, &published.state()) {
-            sleep(PROMOTION_INTERVAL).await;
+            jobs::pause(PROMOTION_INTERVAL).await;
         }
     }
 }
@@ -77,9 +79,10 @@ async fn stand_by(raft: &Raft, peers: &BTreeMap<u64, NodeInfo>, published: &Publ
         if !status.learners.contains(&status.id)
             && let Err(error) = raft.follow(peers.clone(), Instant::now() + ENTER_WITHIN).await
         {
+            jobs::fail(Message::verbatim(&error));
             tracing::warn!(%error, "this spare is not a learner yet; retrying");
         }
-        sleep(ENTER_AGAIN).await;
+        jobs::pause(ENTER_AGAIN).await;
     }
 }
 
@@ -99,16 +102,19 @@ async fn enter(raft: &Raft, peers: &BTreeMap<u64, NodeInfo>) {
         let deadline = Instant::now() + ENTER_WITHIN;
         match raft.enter(peers.clone(), deadline, &mut progress).await {
             Ok(()) => return,
-            Err(error) => tracing::warn!(%error, "this node is not a voter yet; retrying"),
+            Err(error) => {
+                jobs::fail(Message::verbatim(&error));
+                tracing::warn!(%error, "this node is not a voter yet; retrying");
+            }
         }
-        sleep(ENTER_AGAIN).await;
+        jobs::pause(ENTER_AGAIN).await;
     }
 }
 
 /// While this node leads: fences a damaged node once its successor votes in its place.
 pub async fn complete_replacements(raft: Raft, administrator: Arc<Administrator>) {
     loop {
-        sleep(REPLACEMENTS_INTERVAL).await;
+        jobs::pause(REPLACEMENTS_INTERVAL).await;
         let status = raft.status();
         let replacement = administrator.state().cluster().and_then(|cluster| cluster.replacement);
         let votes = |node: NodeId| status.voters.contains(&node.0);
@@ -122,7 +128,10 @@ pub async fn complete_replacements(raft: Raft, administrator: Arc<Administrator>
             Ok(()) => {
                 tracing::info!(damaged = %last.damaged, successor = %last.successor, "damaged node replaced")
             }
-            Err(error) => tracing::warn!(%error, "cannot exclude a replaced node from the cluster yet; retrying"),
+            Err(error) => {
+                jobs::fail(error.job_failure());
+                tracing::warn!(%error, "cannot exclude a replaced node from the cluster yet; retrying");
+            }
         }
     }
 }
@@ -135,10 +144,13 @@ pub async fn keep_peers(raft: Raft, data_dir: Arc<DataDir>) {
         if !nodes.is_empty() && nodes != kept {
             match identity::keep_peers(data_dir.root(), &nodes) {
                 Ok(()) => kept = nodes,
-                Err(error) => tracing::warn!(%error, "cannot save the list of members; retrying"),
+                Err(error) => {
+                    jobs::fail(Message::verbatim(&error));
+                    tracing::warn!(%error, "cannot save the list of members; retrying");
+                }
             }
         }
         raft.recall_absences().await;
-        sleep(KEEP_PEERS_INTERVAL).await;
+        jobs::pause(KEEP_PEERS_INTERVAL).await;
     }
 }

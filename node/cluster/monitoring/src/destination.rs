@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_address::url::UrlParts;
+use quorate_app::jobs;
 use quorate_outbound::{ServiceKind, host_and_port};
 use strum::IntoEnumIterator;
 
@@ -53,6 +54,6 @@ pub(crate) async fn keep_names(destinations: Destinations) {
     loop {
         let all = Vec::from_iter(ServiceKind::iter().flat_map(&*destinations));
         quorate_outbound::keep_names(all.iter().filter_map(|it| it.host.as_deref()));
-        tokio::time::sleep(NAMES_INTERVAL).await;
+        jobs::pause(NAMES_INTERVAL).await;
     }
 }

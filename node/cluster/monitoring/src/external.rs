@@ -1,12 +1,14 @@
 //! Gateways and directories as seen from this node, for Prometheus, the alert rules and the console.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use prometheus::{IntCounterVec, Opts, Registry};
 use quorate_adapters::gateways::Gateways;
+use quorate_app::expiry::{Expiry, ExpiryKind};
 use quorate_app::nodes::{Connection, Service, ServiceKind};
-use quorate_app::{Administrator, DirectoryStatus, GatewayStanding};
+use quorate_app::{Administrator, DirectoryStatus, GatewayStanding, jobs};
 use quorate_core::{Directory, DirectoryId, Gateway, GatewayId};
 use quorate_message::{Message, msg};
 
@@ -27,7 +29,7 @@ impl ExternalServices {
     /// Tries failed servers again, so that their alarms end even on a node that gets no logins.
     pub(crate) async fn keep_rechecking(self, gateways: Arc<Gateways>) {
         loop {
-            tokio::time::sleep(RECHECK_INTERVAL).await;
+            jobs::pause(RECHECK_INTERVAL).await;
             for (directory, _) in self.directories() {
                 self.administrator.directories.recheck(&directory).await;
             }
@@ -50,6 +52,16 @@ impl ExternalServices {
     pub fn controller_connections(&self) -> Vec<(DirectoryId, Vec<Connection>)> {
         let all = self.directories().into_iter();
         Vec::from_iter(all.map(|(it, standing)| (it.id, directory_service(&it, standing).servers)))
+    }
+
+    /// The certificates that the servers of directories have presented to this node.
+    pub(crate) fn certificates(&self) -> impl Iterator<Item = Expiry> {
+        let all = self
+            .directories()
+            .into_iter()
+            .flat_map(|(_, standing)| standing.certificates);
+        let by_server = BTreeMap::from_iter(all).into_iter();
+        by_server.map(|(server, at_ms)| Expiry::new(ExpiryKind::DirectoryServer, &server, at_ms))
     }
 
     pub(crate) fn directory_services(&self) -> Vec<Service> {

@@ -5,6 +5,7 @@
 //! | [`alerting`] | evaluates the alert rules, and sends the alerts |
 //! | [`syslog`] | exports the audit log to syslog servers |
 //! | [`metrics`] | Prometheus metrics of consensus, state and process |
+//! | [`certificates`] | when the certificates in this node's files expire |
 //! | [`resilience`] | the metrics of how many failures the cluster survives |
 //! | [`services`] | the one list of outside services and their health |
 //! | [`destination`] | the configured servers, whose names are kept resolved |
@@ -18,6 +19,7 @@
 #![cfg_attr(test, allow(clippy::unwrap_used, reason = "a panic is a failing test"))]
 
 pub mod alerting;
+pub mod certificates;
 pub mod destination;
 pub mod external;
 pub mod metrics;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use parking_lot::Mutex;
-use quorate_app::nodes::{Connection, Health, JobState, NodeReport};
+use quorate_app::nodes::{Connection, Health, NodeReport};
 
 /// The times, in ms since 1970, by problem. A problem is forgotten as soon as a report does not have it.
 #[derive(Default)]
@@ -26,7 +26,7 @@ impl Onsets {
         ];
         let worst = hindrances.iter().position(|applies| *applies);
         report.alerts.hindered_since_ms = worst.map(|worst| since(format!("hindrance {worst}")));
-        let is_failing = report.jobs.iter().any(|(_, state)| *state > JobState::CatchingUp);
+        let is_failing = report.jobs().iter().any(|job| job.state.is_failing());
         report.alerts.jobs_failing_since_ms = is_failing.then(|| since("jobs".to_owned()));
         let mut stamp = |owner: &str, to: &mut Connection| {
             to.down_since_ms = (to.health == Health::Down).then(|| since(format!("{owner} {}", to.name)));

@@ -1,17 +1,17 @@
 //! Collects the report that the console and the other nodes receive about this node, and lets them restart it.
 
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_adapters::accounts::Accounts;
-use quorate_adapters::directories::sync::SyncFailures;
 use quorate_adapters::installer::Spool;
 use quorate_alerts::syslog::Server;
+use quorate_app::expiry::Expiry;
 use quorate_app::isolation::Isolator;
+use quorate_app::jobs::{self, Job};
 use quorate_app::nodes::{
-    AccountLogin, AccountNews, AccountOwner, AlertSender, BackupStore, CertificateUse, Connection, Host, Installer,
-    Job, JobState, NodeReport, NodeSetting, TestedTarget,
+    AccountLogin, AccountNews, AccountOwner, AlertSender, BackupStore, Connection, Host, Installer, JobReport,
+    JobState, NodeReport, NodeSetting, TestedTarget,
 };
 use quorate_app::{
     AddressStore, AuditReader, Authenticator, Clock as _, Drain, LoginStatistics, Observations, Replica,
@@ -22,9 +22,9 @@ use quorate_member::SystemClock;
 use quorate_message::Message;
 use quorate_net::{AppLogins, Logins as _, RecentDrops};
 use quorate_upstream::UpstreamClient;
-use tokio::task::AbortHandle;
 
-use crate::alerting::{Board, Sinks, TestedReceivers, expiry_ms, overdue_ms};
+use crate::alerting::{Board, Sinks, TestedReceivers};
+use crate::certificates::CertificateFile;
 use crate::destination::Destinations;
 use crate::external::ExternalServices;
 use crate::onsets::Onsets;
@@ -46,12 +46,11 @@ pub struct Process {
     pub authenticator: Arc<Authenticator>,
     pub audit: AuditReader,
     pub statistics: Arc<dyn LoginStatistics>,
-    pub certificates: Vec<(CertificateUse, PathBuf)>,
-    pub https: Box<dyn Fn() -> HttpsCertificate + Send + Sync>,
+    pub certificates: Arc<dyn Fn() -> Vec<CertificateFile> + Send + Sync>,
+    /// The HTTPS certificate in use.
+    pub https: Box<dyn Fn() -> Connection + Send + Sync>,
     pub settings: Arc<dyn Fn() -> Vec<NodeSetting> + Send + Sync>,
     pub backups: Option<Arc<Schedule>>,
-    pub jobs: Vec<(Job, AbortHandle)>,
-    pub sync_failures: SyncFailures,
     pub alerts: Board,
     pub sinks: Sinks,
     pub tested_receivers: TestedReceivers,
@@ -66,28 +65,10 @@ pub struct Process {
     pub address_store: Option<Arc<AddressStore>>,
 }
 
-/// The HTTPS certificate in use.
-pub struct HttpsCertificate {
-    /// None for a certificate from the cluster's CA, whose expiry is not monitored.
-    pub file: Option<PathBuf>,
-    pub is_from_acme: bool,
-    pub report: Connection,
-}
-
 impl Host for Process {
     fn report(&self) -> NodeReport {
         let status = self.replica.status();
-        let expiry = |(purpose, file): &(CertificateUse, PathBuf)| Some((*purpose, expiry_ms(file)?));
-        let job = |(job, task): &(Job, AbortHandle)| match task.is_finished() {
-            true => (*job, JobState::Stopped),
-            false => (*job, self.progress(*job).unwrap_or(JobState::Running)),
-        };
-        let (https, backups) = ((self.https)(), self.backups.as_ref().and_then(|it| it.report()));
-        let jobs = self
-            .jobs
-            .iter()
-            .filter(|(job, _)| *job != Job::Backups || backups.is_some());
-        let report = NodeReport {
+        let mut report = NodeReport {
             started_ms: self.started_ms,
             serves: self.logins.hindrance().is_none(),
             sealed: self.logins.is_sealed(),
@@ -96,14 +77,7 @@ impl Host for Process {
             clock_ahead_ms: status.clock.ahead_ms,
             disk_failing: status.disk.short || status.disk.stalled,
             disk_free_bytes: status.disk.free_bytes,
-            certificates: self.certificate_files().iter().filter_map(expiry).collect(),
-            https_overdue_ms: https
-                .file
-                .as_deref()
-                .filter(|_| https.is_from_acme)
-                .and_then(overdue_ms),
-            jobs: jobs.map(job).collect(),
-            backups,
+            backups: self.backups.as_ref().and_then(|it| it.report()),
             syslog: self.syslog.all().into_iter().map(syslog).collect(),
             directories: self.outside.controller_connections(),
             gateways: self.outside.gateway_connections(),
@@ -111,9 +85,12 @@ impl Host for Process {
             impaired: Some(self.impaired_services()),
             drops: self.drops.list(),
             settings: Some((self.settings)()),
-            https: Some(https.report),
+            https: Some((self.https)()),
             alerts: self.alerts.lock().clone(),
+            ..NodeReport::default()
         };
+        report.set_expiries(self.own_expiries());
+        report.set_jobs(self.jobs());
         self.onsets.stamp(report, SystemClock.now_ms())
     }
 
@@ -179,35 +156,50 @@ impl Process {
     /// Makes reports that no one has asked for, because making one records when problems start.
     pub(crate) async fn keep_onsets(self: Arc<Self>) {
         loop {
-            tokio::time::sleep(ONSET_INTERVAL).await;
+            jobs::pause(ONSET_INTERVAL).await;
             let process = self.clone();
             let _ = tokio::task::spawn_blocking(move || process.report()).await;
         }
     }
 
-    /// The files of the certificates whose expiry is reported.
-    pub(crate) fn certificate_files(&self) -> Vec<(CertificateUse, PathBuf)> {
-        let https = (self.https)().file.map(|file| (CertificateUse::Https, file));
-        self.certificates.iter().cloned().chain(https).collect()
+    /// Everything that this node uses and that expires.
+    pub(crate) fn expiries(&self) -> Vec<Expiry> {
+        [self.own_expiries(), self.outside.administrator.configured.expiries()].concat()
+    }
+
+    fn own_expiries(&self) -> Vec<Expiry> {
+        let files = (self.certificates)();
+        files
+            .iter()
+            .filter_map(CertificateFile::expiry)
+            .chain(self.outside.certificates())
+            .collect()
     }
 
     pub(crate) fn has_backups(&self) -> bool {
         self.backups.as_ref().and_then(|schedule| schedule.report()).is_some()
     }
 
-    /// What there is to say about a job besides that it runs. One segment of backlog is usual on a busy node.
-    fn progress(&self, job: Job) -> Option<JobState> {
+    pub(crate) fn jobs(&self) -> Vec<JobReport> {
+        let mut reports = jobs::reports(SystemClock.now_ms());
+        reports.retain(|it| it.job() != Some(Job::Backups) || self.has_backups());
+        for report in reports.iter_mut().filter(|it| it.state == JobState::Running) {
+            if report.job().is_some_and(|job| self.is_catching_up(job)) {
+                report.state = JobState::CatchingUp;
+            }
+        }
+        reports
+    }
+
+    /// One segment of backlog is usual on a busy node.
+    fn is_catching_up(&self, job: Job) -> bool {
         match job {
-            Job::Synchronisation => self.sync_failures.lock().values().next().cloned().map(JobState::failed),
-            Job::Backups => self.backups.as_ref()?.report()?.failed_message.map(JobState::failed),
             Job::Archive => {
                 let archive = self.audit.archive_standing();
-                (archive.missing > 0 || archive.indexed + 1 < archive.segments).then_some(JobState::CatchingUp)
+                archive.missing > 0 || archive.indexed + 1 < archive.segments
             }
-            Job::Statistics => {
-                (self.statistics.standing().behind > RECORDS_PER_SEGMENT).then_some(JobState::CatchingUp)
-            }
-            Job::Signing | Job::Undo => None,
+            Job::Statistics => self.statistics.standing().behind > RECORDS_PER_SEGMENT,
+            _ => false,
         }
     }
 }

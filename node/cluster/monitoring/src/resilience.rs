@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use prometheus::{IntGauge, Registry};
+use quorate_app::jobs;
 use quorate_app::limits::HEALTH_DEADLINE;
 use quorate_app::nodes::Nodes;
 
@@ -27,7 +28,7 @@ pub fn watch(nodes: Arc<Nodes>, registry: &Registry) -> prometheus::Result<impl 
     Ok(async move {
         loop {
             // A node that has just started reaches no quorum yet.
-            tokio::time::sleep(INTERVAL).await;
+            jobs::pause(INTERVAL).await;
             let resilience = nodes.resilience(HEALTH_DEADLINE).await;
             tolerated.set(resilience.outlook().failures().map_or(-1, |failures| failures as i64));
             changing.set(resilience.is_changing().into());

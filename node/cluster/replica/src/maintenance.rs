@@ -10,9 +10,10 @@ use std::time::Duration;
 use async_trait::async_trait;
 use bytes::Bytes;
 use parking_lot::Mutex;
+use quorate_app::jobs;
 use quorate_core::audit::{Chain, Head};
 use quorate_raft::Raft;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use crate::answers::Topic;
 use crate::limits::{CARE_INTERVAL, CHECK_INTERVAL, FETCH_AGAIN, SEGMENT_FETCH_MS};
@@ -99,8 +100,8 @@ impl ArchiveMaintenance {
         loop {
             let begun = Instant::now();
             match self.step().await {
-                true => sleep(begun.elapsed()).await,
-                false => sleep(CARE_INTERVAL).await,
+                true => jobs::pause(begun.elapsed()).await,
+                false => jobs::pause(CARE_INTERVAL).await,
             }
         }
     }

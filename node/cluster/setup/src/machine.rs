@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use quorate_app::Replica;
+use quorate_app::jobs::{Background, Job};
 use quorate_console::setup::{Gate, Installation, Machine, Step};
 use quorate_core::{State, UserId};
 use quorate_seal::{KeyRing, constant_time_eq};
-use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 use zeroize::Zeroizing;
 
@@ -26,9 +26,9 @@ pub struct FirstNode {
 
 impl FirstNode {
     /// Continues the setup: shows its code, or invalidates the code if the cluster already has an administrator.
-    pub fn resume(self, background: &mut JoinSet<()>) -> Arc<dyn Machine> {
+    pub fn resume(self, background: &mut Background) -> Arc<dyn Machine> {
         let node = Arc::new(self);
-        background.spawn(announce_or_close(node.clone()));
+        background.spawn(Job::Membership, announce_or_close(node.clone()));
         node
     }
 }

@@ -7,9 +7,10 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use quorate_app::{AuditReader, Replica};
+use quorate_app::{AdminError, AuditReader, Replica, jobs};
 use quorate_core::audit::Segment;
 use quorate_core::limits::RECORDS_PER_SEGMENT;
+use quorate_message::Message;
 use quorate_pacing::Backoff;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -42,8 +43,9 @@ impl Follower {
             } else {
                 tracing::warn!(%error, "cannot read or write the statistics; retrying");
             }
+            jobs::fail(Message::verbatim(&error));
             self.close(is_damaged).await;
-            sleep(pause).await;
+            jobs::pause(pause).await;
             pause = Backoff::new(GATHER, RETRY_MAX).after(pause);
         }
     }
@@ -64,7 +66,7 @@ impl Follower {
             let took = step_begun.elapsed();
             if is_behind {
                 // At most half of one processor.
-                sleep(took).await;
+                jobs::pause(took).await;
                 continue;
             }
             let records = self.statistics.reached.lock().next_seq - first;
@@ -80,7 +82,7 @@ impl Follower {
                 self.change(Store::write).await?;
                 written = Instant::now();
             }
-            let _ = timeout(WRITE_EVERY, applied.changed()).await;
+            let _ = jobs::idle(timeout(WRITE_EVERY, applied.changed())).await;
             sleep(GATHER).await;
         }
     }
@@ -101,7 +103,8 @@ impl Follower {
     /// after it has caught up with the cluster.
     async fn refuse_counts_ahead(&self) -> Result<(), Unusable> {
         while self.replica.barrier(Instant::now() + BARRIER).await.is_err() {
-            sleep(GATHER).await;
+            jobs::fail(AdminError::NoQuorum.job_failure());
+            jobs::pause(GATHER).await;
         }
         let counted = self.statistics.reached.lock().next_seq;
         let records = self.replica.state().audit().next_seq();

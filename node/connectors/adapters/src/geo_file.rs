@@ -7,8 +7,9 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use quorate_app::Administrator;
+use quorate_app::jobs;
+use quorate_message::Message;
 use tokio::task::{JoinError, spawn_blocking};
-use tokio::time::sleep;
 
 /// How often the file is looked at: whoever has replaced it is waiting to see the result.
 const CHECK: Duration = Duration::from_secs(1);
@@ -31,18 +32,19 @@ pub fn follow(file: PathBuf, administrator: Arc<Administrator>) -> impl Future<O
         if problem != told {
             administrator.geo.geography().set_file_problem(problem.clone());
         }
-        told = problem;
+        told.clone_from(&problem);
+        problem
     };
-    look();
+    let mut problem = look();
     async move {
         loop {
-            sleep(CHECK).await;
-            let looking = spawn_blocking(move || {
-                look();
-                look
-            });
-            look = match looking.await.map_err(JoinError::try_into_panic) {
-                Ok(look) => look,
+            if let Some(why) = problem {
+                jobs::fail(Message::verbatim(why));
+            }
+            jobs::pause(CHECK).await;
+            let looking = spawn_blocking(move || (look(), look));
+            (problem, look) = match looking.await.map_err(JoinError::try_into_panic) {
+                Ok(looked) => looked,
                 Err(Ok(panic)) => std::panic::resume_unwind(panic),
                 // The node is stopping.
                 Err(Err(_)) => return,

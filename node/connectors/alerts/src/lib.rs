@@ -35,7 +35,7 @@ mod vital;
 pub use delivery::{
     AlertSink, DeliveryError, Outbox, OutboxStatus, Webhook, WebhookError, WebhookSecret, WebhookSettings, sign, verify,
 };
-pub use rules::{Alert, AlertId, Fact, Machine, Phase, Rule, RuleKind, TEST_HELP, Urgency};
+pub use rules::{Alert, AlertId, Expiring, Fact, Machine, Phase, Rule, RuleKind, TEST_HELP, Urgency};
 pub use timestamp::rfc3339;
 pub use tls::{Pem, TlsError};
 pub use vital::{is_in_vital_task, vital};

@@ -16,11 +16,12 @@ use std::time::Duration;
 
 use quorate_core::command::{NoteRunningTime, TurnBackTime};
 use quorate_core::{Command, Level, NodeId, Outcome, State, limits as core_limits};
-use quorate_message::utc;
+use quorate_message::{Message, utc};
 use tokio::time::Instant;
 
 use crate::administer::common_level;
 use crate::audit::AuditReader;
+use crate::jobs;
 use crate::limits;
 use crate::ports::{Clock, ClusterStatus, Replica};
 
@@ -146,7 +147,7 @@ impl TimeKeeper {
     pub async fn run(&self) {
         let mut ahead_since: Option<(u64, Instant)> = None;
         loop {
-            tokio::time::sleep(limits::TIME_INTERVAL).await;
+            jobs::pause(limits::TIME_INTERVAL).await;
             self.note_running_time().await;
             ahead_since = match (self.wrong_ms(), ahead_since) {
                 (Some(wrong_ms), Some((former_ms, since))) if wrong_ms == former_ms => Some((wrong_ms, since)),
@@ -214,7 +215,10 @@ impl TimeKeeper {
                 "the log's time was ahead, because the clocks were wrong before; it was turned back"
             ),
             Ok(outcome) => tracing::warn!(?outcome, "the log's time was not turned back; retrying"),
-            Err(error) => tracing::warn!(%error, "the log's time was not turned back; retrying"),
+            Err(error) => {
+                jobs::fail(Message::verbatim(error));
+                tracing::warn!(%error, "the log's time was not turned back; retrying");
+            }
         }
     }
 }

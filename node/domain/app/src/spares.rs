@@ -9,15 +9,16 @@ use std::time::Duration;
 
 use quorate_core::command::ReplaceDeadNode;
 use quorate_core::{Command, NodeId, Outcome};
-use tokio::time::{Instant, sleep};
+use quorate_message::Message;
+use tokio::time::Instant;
 
-use crate::{Member, MemberKind, Replica, Role, limits};
+use crate::{Member, MemberKind, Replica, Role, jobs, limits};
 
 /// Has voters replaced that were silent for `patience`. Never returns.
 pub async fn replace_dead_nodes(replica: Arc<dyn Replica>, patience: Duration) {
     let (mut watch, mut term) = (Watch::default(), 0);
     loop {
-        sleep(limits::SPARE_CHECK).await;
+        jobs::pause(limits::SPARE_CHECK).await;
         let status = replica.status();
         if status.role != Role::Leader || status.term != term || !status.survives(|_| false) {
             (watch, term) = (Watch::default(), status.term);
@@ -40,7 +41,10 @@ pub async fn replace_dead_nodes(replica: Arc<dyn Replica>, patience: Duration) {
             }
             Ok(Outcome::Refused(why)) => tracing::warn!(%dead, %spare, %why, "a dead node is not replaced yet"),
             Ok(_) => tracing::warn!(%dead, %spare, "a spare takes the place of a dead node"),
-            Err(error) => tracing::warn!(%dead, %spare, %error, "cannot replace a dead node yet; retrying"),
+            Err(error) => {
+                jobs::fail(Message::verbatim(error));
+                tracing::warn!(%dead, %spare, %error, "cannot replace a dead node yet; retrying");
+            }
         }
         watch = Watch::default();
     }

@@ -53,11 +53,8 @@ pub(crate) const PULSE_S: u64 = 60;
 /// Characters of a node's name that fit into the drawing.
 pub(crate) const DRAWN_NAME_CHARS: usize = 16;
 
-/// How long before its expiry a certificate that does not renew itself needs a person, in ms.
-pub(crate) const RENEW_WITHIN_MS: u64 = 28 * 86_400_000;
-
 /// How late a scheduled backup may be, in ms: as in the default of the alert.
-pub(crate) const BACKUP_LATE_MS: u64 = 2 * 3_600_000;
+pub(crate) const BACKUP_LATE_MS: u64 = quorate_app::limits::BACKUP_LATE_HOURS as u64 * 3_600_000;
 
 /// People named on the page of an outage. Its export has all.
 pub(crate) const STRANDED_SHOWN: usize = 100;

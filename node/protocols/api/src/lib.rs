@@ -201,8 +201,8 @@ pub use upgrade::{EndRestartTurn, FinalizeQuery, NodeRelease, RestartTurn, Stric
 pub use upstreams::{Upstream, UpstreamSettings};
 pub use users::{ChangeOwnPassword, ChangeUser, CreateUser, SetPassword, SetPin, User, UserQuery};
 pub use vitals::{
-    ActiveAlert, CertificateExpiry, FailingServer, NodeTolerance, NodeVitals, RecentFailure, Resilience, Tolerance,
-    Vitals,
+    ActiveAlert, BackgroundJob, CertificateExpiry, Expiry, FailingServer, NodeTolerance, NodeVitals, RecentFailure,
+    Resilience, Tolerance, Vitals,
 };
 pub use weakest::{WEAKENED_HEADER, WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing, WaysIn, WaysInQuery};
 

@@ -26,6 +26,12 @@ pub struct Vitals {
     /// The certificates of enabled directories, syslog servers and TLS profiles, and the SAML keys in use.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub certificates: Vec<CertificateExpiry>,
+    /// Everything that expires, at any node.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub expiries: Vec<Expiry>,
+    /// Whether alerts only go to the nodes' logs.
+    #[serde(default)]
+    pub alerts_reach_no_one: bool,
 }
 
 /// How many failures the cluster survives, now and without each of its members.
@@ -80,6 +86,8 @@ pub struct NodeVitals {
     pub disk_failing: bool,
     pub disk_free_bytes: Option<u64>,
     pub certificates: Vec<CertificateExpiry>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub jobs: Vec<BackgroundJob>,
     /// RADIUS requests that it left unanswered, by sender and cause, if the last one came within five minutes.
     pub drops: Vec<RecentFailure>,
     /// Its hash over as many audit records as the responding node has, in hexadecimal. Absent if it has fewer.
@@ -116,6 +124,32 @@ pub struct ActiveAlert {
     pub rule: String,
     /// In milliseconds since 1970.
     pub since_ms: u64,
+}
+
+/// Work that a node does in the background.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct BackgroundJob {
+    /// Such as `backups`.
+    pub name: String,
+    /// Why it is failing.
+    pub problem: Option<String>,
+    /// When it last had no work left undone, in milliseconds since 1970. Null if not since the node started.
+    pub last_success_ms: Option<u64>,
+}
+
+/// A certificate, revocation list or metadata file that has to be renewed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct Expiry {
+    /// Its kind, and its name if it has one: `https`, `directory:office`, `fido_metadata:fido`.
+    pub item: String,
+    /// Null if all nodes share it.
+    pub node: Option<u64>,
+    /// In milliseconds since 1970.
+    pub expires_ms: u64,
+    /// When it starts to need attention, in milliseconds since 1970.
+    pub due_ms: u64,
 }
 
 /// When a certificate expires.

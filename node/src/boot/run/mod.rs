@@ -15,7 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_app::isolation::Isolator;
-use quorate_app::nodes::Job;
+use quorate_app::jobs::{Background, Job};
 use quorate_app::{AdminError, Authenticator};
 use quorate_member::{SystemClock, drain, former, key_store};
 use quorate_monitoring::alerting::Alerting;
@@ -80,7 +80,7 @@ pub async fn run(
         never = remote.obey(&node.stack.raft, parts) => match never {},
         () = &mut stop => Ok(()),
         why = consensus_ended(&node.stack) => Err(record_divergence(&node.stack, why)),
-        why = panics::first_in(&mut node.background, node.statistics) => Err(BootError::Panicked(why)),
+        why = panics::first_in(&mut node.background, Some(node.statistics)) => Err(BootError::Panicked(why)),
         why = panics::first_in(&mut node.http.tasks, None) => Err(BootError::Panicked(why)),
     };
     if node.stack.raft.status().removed {
@@ -154,7 +154,7 @@ struct Node {
     http_stop: watch::Sender<bool>,
     background: JoinSet<()>,
     /// The only background job that the node can do without.
-    statistics: Option<task::Id>,
+    statistics: task::Id,
     _chores: Chores,
     reporting: Reporting,
     alerting: Alerting,
@@ -185,29 +185,27 @@ impl Node {
         stack.admissions.serve_with(parts.administrator.clone());
         stack.answers.judge_with(parts.authenticator.clone());
 
-        let mut background = JoinSet::new();
+        let mut background = Background::default();
         stack.certificates.keep(&stack.answers, &mut background).await;
         let tls = tls(&parts, &stack, &mut background)?;
         key_store::register(&metrics.registry, &parts.keys)?;
-        let jobs = jobs::start(config, &parts, &stack, chores.handle(), &mut background);
-        let statistics = jobs.iter().find(|(job, _)| *job == Job::Statistics);
-        let statistics = statistics.map(|(_, task)| task.id());
+        let statistics = jobs::start(config, &parts, &stack, chores.handle(), &mut background);
         panics::register(&metrics.registry)?;
         super::log_queue::register(&metrics.registry)?;
         former::register(&metrics.registry, stack.former.clone())?;
         let reporting = report(config, &parts, &stack)?;
-        let process = process(&tls, &parts, &stack, &reporting, jobs, restart.clone());
+        let process = process(&tls, &parts, &stack, &reporting, restart.clone());
         metrics.collect_from(process.clone(), stack.raft.clone(), parts.hashes.clone())?;
         let nodes = nodes(&parts, &stack, process.clone());
         stack.answers.report_with(nodes.clone());
         let alerting = alert(config, &parts, &stack, process, &mut background)?;
         let drain_wait = Duration::from_secs(config.node.drain_wait_s);
         let drain = drain::Steps::new(parts.drain.clone(), drain_wait, &metrics.registry)?;
-        background.spawn(drain.clone().follow(stack.raft.clone()));
-        background.spawn(drain::stand_in_when_needed(nodes.clone()));
-        background.spawn(resilience::watch(nodes.clone(), &metrics.registry)?);
+        background.spawn(Job::Membership, drain.clone().follow(stack.raft.clone()));
+        background.spawn(Job::Membership, drain::stand_in_when_needed(nodes.clone()));
+        background.spawn(Job::Monitoring, resilience::watch(nodes.clone(), &metrics.registry)?);
         if let Some(store) = parts.address_store.clone() {
-            background.spawn(nodes.clone().keep_address_data(store));
+            background.spawn(Job::AddressData, nodes.clone().keep_address_data(store));
         }
         let (http_stop, stopping) = watch::channel(false);
         let ldap = ldap::serve(config, &parts, keys.clone(), &tls, &metrics).await?;
@@ -229,7 +227,7 @@ impl Node {
             ldap,
             http,
             http_stop,
-            background,
+            background: background.into_tasks(),
             statistics,
             _chores: chores,
             reporting,

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use quorate_adapters::accounts::Accounts;
 use quorate_adapters::address_files::AddressFolder;
-use quorate_adapters::directories::sync::SyncFailures;
 use quorate_adapters::gateways::Gateways;
 use quorate_adapters::peers::PeerHttps;
 use quorate_app::federation::IdentityProvider;
@@ -57,7 +56,6 @@ pub(super) struct UseCases {
     /// The scheduled backups of this node. A witness has none.
     pub(super) schedule: Option<Arc<Schedule>>,
     pub(super) drain: Arc<Drain>,
-    pub(super) sync_failures: SyncFailures,
     pub(super) drops: Arc<RecentDrops>,
     pub(super) radsec: Arc<RadSec>,
     pub(super) realm_proxy: Arc<Proxy>,
@@ -134,7 +132,6 @@ impl UseCases {
             backups,
             schedule,
             drain: Arc::default(),
-            sync_failures: Arc::default(),
             drops: Arc::default(),
             radsec: Arc::new(RadSec {
                 listen: config.radius.radsec_addresses(),

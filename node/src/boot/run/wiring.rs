@@ -1,23 +1,24 @@
 //! Gives listeners and monitoring the use cases and the settings that they need.
 
-use std::path::PathBuf;
 use std::sync::Arc;
 
 use quorate_adapters::recaptcha::SiteVerify;
 use quorate_api::Check;
-use quorate_app::nodes::{CertificateUse, Job, Nodes};
+use quorate_app::expiry::ExpiryKind;
+use quorate_app::jobs::Background;
+use quorate_app::nodes::Nodes;
 use quorate_app::{Clock as _, IssuedJoinToken};
 use quorate_console::{Console, setup::Machine};
 use quorate_member::{SystemClock, identity};
 use quorate_monitoring::alerting;
+use quorate_monitoring::certificates::CertificateFile;
 use quorate_monitoring::external::GatewayAttempts;
 use quorate_monitoring::metrics::Metrics;
-use quorate_monitoring::report::{HttpsCertificate, Process, Restart};
+use quorate_monitoring::report::{Process, Restart};
 use quorate_monitoring::syslog::{self, Reporting};
 use quorate_net::{AppLogins, RadiusServer};
 use quorate_raft::{Raft, join::Token};
 use quorate_web::{Deps, Web};
-use tokio::task::{AbortHandle, JoinSet};
 use zeroize::Zeroizing;
 
 use super::UseCases;
@@ -28,7 +29,7 @@ use crate::boot::stack::Stack;
 use crate::config::Config;
 
 /// TLS with the configured certificates, which tasks in `background` keep up to date.
-pub(super) fn tls(parts: &UseCases, stack: &Stack, background: &mut JoinSet<()>) -> Result<Tls, BootError> {
+pub(super) fn tls(parts: &UseCases, stack: &Stack, background: &mut Background) -> Result<Tls, BootError> {
     let deps = quorate_https::Deps {
         raft: &stack.raft,
         answers: &stack.answers,
@@ -60,24 +61,13 @@ pub(super) fn alert(
     parts: &UseCases,
     stack: &Stack,
     process: Arc<Process>,
-    background: &mut JoinSet<()>,
+    background: &mut Background,
 ) -> Result<alerting::Alerting, BootError> {
-    let certificates = identity::certificate_files(stack.data_dir.root()).to_vec();
-    let reporter = process.clone();
-    let https = move || {
-        let https = (reporter.https)();
-        Some((https.file?, https.is_from_acme))
-    };
-    let (settings, administrator) = (stack.settings.clone(), parts.administrator.clone());
-    let of_portals = move || quorate_https::portal_files(&settings.now().https(), &administrator);
     let deps = alerting::Deps {
         name: config.node.name.clone(),
         process,
         raft: stack.raft.clone(),
         identity_provider: parts.identity_provider.clone(),
-        certificates: alerting::Certificates::new(certificates)
-            .with_https(https)
-            .with_portals(of_portals),
         settings: stack.settings.live(Sources::alerts),
         former: stack.former.clone(),
     };
@@ -90,10 +80,10 @@ pub(super) fn process(
     parts: &UseCases,
     stack: &Stack,
     reporting: &Reporting,
-    jobs: Vec<(Job, AbortHandle)>,
     restart: Restart,
 ) -> Arc<Process> {
     let Sources { file, keys, .. } = stack.settings.now();
+    let (merged, store) = (stack.settings.clone(), tls.store.clone());
     Arc::new(Process {
         started_ms: SystemClock.now_ms(),
         restart,
@@ -106,12 +96,10 @@ pub(super) fn process(
         upstreams: parts.realm_proxy.upstreams.clone(),
         audit: parts.audit.clone(),
         statistics: parts.statistics.clone(),
-        certificates: certificates(stack),
-        https: https_certificate(stack, tls),
+        certificates: certificates(parts, stack),
+        https: Box::new(move || store.report(&merged.now().https())),
         settings: stack.settings.live(Sources::compared),
         backups: parts.schedule.clone(),
-        jobs,
-        sync_failures: parts.sync_failures.clone(),
         alerts: Arc::default(),
         sinks: alerting::Sinks {
             node: file.node.name.clone(),
@@ -142,21 +130,36 @@ pub(super) fn nodes(parts: &UseCases, stack: &Stack, process: Arc<Process>) -> A
     })
 }
 
-/// The files of the certificates whose expiry a node reports.
-fn certificates(stack: &Stack) -> Vec<(CertificateUse, PathBuf)> {
-    let [(_, node), (_, authority)] = identity::certificate_files(stack.data_dir.root());
-    vec![(CertificateUse::Node, node), (CertificateUse::Authority, authority)]
-}
-
-fn https_certificate(stack: &Stack, tls: &Tls) -> Box<dyn Fn() -> HttpsCertificate + Send + Sync> {
-    let (merged, store) = (stack.settings.clone(), tls.store.clone());
-    Box::new(move || {
-        let settings = merged.now().https();
-        HttpsCertificate {
-            file: quorate_https::certificate_file(&settings),
-            is_from_acme: settings.acme.is_some(),
-            report: store.report(&settings),
+/// Lists the files of the certificates that this node presents now.
+fn certificates(parts: &UseCases, stack: &Stack) -> Arc<dyn Fn() -> Vec<CertificateFile> + Send + Sync> {
+    let (merged, administrator) = (stack.settings.clone(), parts.administrator.clone());
+    Arc::new(move || {
+        let (sources, mut files) = (merged.now(), Vec::new());
+        let mut add = |kind, name: &str, path, is_from_acme| {
+            let name = name.to_owned();
+            files.push(CertificateFile {
+                kind,
+                name,
+                path,
+                is_from_acme,
+            });
+        };
+        let https = sources.https();
+        let [node, authority] = identity::certificate_files(&https.data_dir);
+        add(ExpiryKind::Node, "", node, false);
+        add(ExpiryKind::Authority, "", authority, false);
+        if let Some(path) = quorate_https::certificate_file(&https) {
+            add(ExpiryKind::Https, "", path, https.acme.is_some());
         }
+        for (host, path) in quorate_https::portal_files(&https, &administrator) {
+            add(ExpiryKind::Portal, &host, path, true);
+        }
+        for server in &sources.file.syslog {
+            if let Some(path) = server.certificate.clone() {
+                add(ExpiryKind::SyslogServer, &server.address, path, false);
+            }
+        }
+        files
     })
 }
 

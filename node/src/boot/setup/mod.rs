@@ -7,6 +7,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use data_encoding::HEXLOWER;
+use quorate_app::jobs::Background;
 use quorate_console::setup::{Installation, Machine, UninitialisedNode};
 use quorate_member::SystemClock;
 use quorate_member::identity::ca_file;
@@ -61,7 +62,7 @@ pub(super) fn resume(
     config: &Config,
     stack: &Stack,
     keys: Arc<KeyRing>,
-    background: &mut JoinSet<()>,
+    background: &mut Background,
 ) -> Option<Arc<dyn Machine>> {
     let node = first_node(config, stack, keys)
         .inspect_err(|error| tracing::warn!(%error, "cannot continue the setup; the node runs without it"))

@@ -51,6 +51,7 @@ pub const DNS: Check = Check("DNS", Help::at("docs/guide/operate/monitoring.md#d
 pub const FLUSH_SPEED: Check = Check("flush speed", Help::at("docs/guide/operate/monitoring.md#flush-speed"));
 pub const HTTPS_PORT: Check = Check("HTTPS port", Help::at("docs/guide/operate/monitoring.md#ports"));
 pub const ISOLATION: Check = Check("isolation", Help::at("docs/guide/operate/monitoring.md#isolation"));
+pub const JOBS: Check = Check("jobs", Help::at("docs/guide/operate/monitoring.md#background-jobs"));
 pub const LINK: Check = Check("link", Help::at("docs/guide/install/sites.md#a-broken-link"));
 pub const PROGRESS: Check = Check("progress", Help::at("docs/guide/install/sites.md#a-node-cannot-commit"));
 pub const LOCAL_READS: Check = Check("local reads", Help::at("docs/guide/install/sites.md#local-reads"));
@@ -85,6 +86,10 @@ pub const TLS_PROFILE: Check = Check(
     Help::at("docs/guide/connect/tls-profiles.md#expiry-warnings"),
 );
 pub const UDP_BUFFERS: Check = Check("UDP buffers", Help::at("docs/guide/operate/monitoring.md#udp-buffers"));
+pub const UNSEALING: Check = Check(
+    "application key",
+    Help::at("docs/guide/operate/keys.md#unseal-automatically"),
+);
 pub const WAYS_IN: Check = Check("ways in", Help::at("docs/guide/operate/weakest-way-in.md#warnings"));
 
 /// One of the checks of `/readyz`. The node names them, and may be of another version than this program.

@@ -5,6 +5,7 @@ use std::{
     io::{self, Write},
     os::unix::fs::{MetadataExt, PermissionsExt},
     path::{Path, PathBuf},
+    process::Command,
     time::{Duration, Instant},
 };
 
@@ -45,6 +46,27 @@ fn data_directory(config: &Config) -> Finding {
     }
 }
 
+fn unsealing() -> Finding {
+    let (check, found) = (checks::UNSEALING, "protected by a passphrase");
+    let unit = |question| {
+        let answer = Command::new("systemctl").args([question, "quorate-unseal"]).output();
+        answer.is_ok_and(|it| it.status.success())
+    };
+    match (unit("is-enabled"), unit("is-active")) {
+        (true, true) => good(check, format!("{found}, which quorate-unseal enters")),
+        (true, false) => warning(
+            check,
+            format!("{found}, and quorate-unseal is not running"),
+            "journalctl -u quorate-unseal",
+        ),
+        (false, _) => warning(
+            check,
+            format!("{found} that is entered after each start"),
+            "to recover from a power failure unattended, set up and enable the unit quorate-unseal",
+        ),
+    }
+}
+
 fn application_key(config: &Config) -> Finding {
     let check = checks::APPLICATION_KEY;
     let file = match &config.key {
@@ -55,9 +77,7 @@ fn application_key(config: &Config) -> Finding {
         KeySource::SystemdCredential(name) => {
             return good(check, format!("credential {name}, which only the service can read"));
         }
-        KeySource::Unseal(_) => {
-            return good(check, "protected by a passphrase that is entered after each start");
-        }
+        KeySource::Unseal(_) => return unsealing(),
         KeySource::PassphraseEnv(name) => return good(check, format!("passphrase in ${name} of the service")),
     };
     let path = file.display();

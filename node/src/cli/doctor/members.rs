@@ -1,8 +1,8 @@
-//! Checks of the cluster, from what the node knows: quorum, members, certificates, backups.
+//! Checks of the cluster, from what the node knows: quorum, members, backups, alerts.
 
 use std::collections::BTreeMap;
 
-use quorate_api::{BackupStatus, CertificateExpiry, ClusterStatus, NodeRole, NodeStatus, NodeVitals, Tolerance};
+use quorate_api::{BackupStatus, ClusterStatus, NodeRole, NodeStatus, NodeVitals, Tolerance};
 use quorate_cli::{
     limits::DAY_MS,
     status::{View, down_since, hindrance, not_started},
@@ -32,14 +32,13 @@ pub fn check(view: &View, now_ms: u64) -> Vec<Finding> {
     for (node, report) in view.nodes().filter(|(node, _)| is_checked(node)) {
         findings.push(super::progress::of_member(&view.status, node).unwrap_or_else(|| member(node, report, now_ms)));
     }
-    if let Some((node, Some(own))) = view.nodes().find(|(node, _)| node.id == view.status.node) {
-        findings.extend(own.certificates.iter().map(|one| certificate(one, now_ms)));
+    if let Some((node, Some(_))) = view.nodes().find(|(node, _)| node.id == view.status.node) {
         findings.extend((!node.witness).then(|| backups(view.status.backups.as_ref())));
     }
-    // TLS profiles have a check of their own.
-    let stored = view.vitals.iter().flat_map(|vitals| &vitals.certificates);
-    let stored = stored.filter(|one| !one.certificate.starts_with("tls_profile:"));
-    findings.extend(stored.map(|one| certificate(one, now_ms)));
+    if view.vitals.as_ref().is_some_and(|it| it.alerts_reach_no_one) {
+        let remedy = "add a mail server and an administrator's address, or see: quorate alert-receiver --help";
+        findings.push(warning(checks::ALERTS, "they reach no one", remedy));
+    }
     findings
 }
 
@@ -172,29 +171,6 @@ fn member(node: &NodeStatus, report: Option<&NodeVitals>, now_ms: u64) -> Findin
     }
 }
 
-fn certificate(expiry: &CertificateExpiry, now_ms: u64) -> Finding {
-    let (check, name, at) = (checks::CERTIFICATE, &expiry.certificate, utc(expiry.expires_ms));
-    let owner = name.split_once(':').map(|(owner, _)| owner);
-    let warning_ms = owner.map_or(limits::CERTIFICATE_WARNING_MS, |_| {
-        limits::STORED_CERTIFICATE_WARNING_MS
-    });
-    let remedy = match owner.unwrap_or(name) {
-        "directory" => "quorate directory set NAME --client-certificate FILE --client-key FILE",
-        "syslog_server" => "replace its client certificate: quorate syslog-server --help",
-        "saml_key" => "give its clients a new key: quorate signing-key --help",
-        "https" => "renew https.certificate; with ACME, see the node's log",
-        "authority" => "quorate authority rotate",
-        _ => "check the clock, then see: quorate certificate --help",
-    };
-    match expiry.expires_ms.checked_sub(now_ms) {
-        // Many service providers ignore the expiry, so logins may well work.
-        None if owner == Some("saml_key") => warning(check, format!("{name}: expired on {at} UTC"), remedy),
-        None => bad(check, format!("{name}: expired on {at} UTC"), remedy),
-        Some(left_ms) if left_ms < warning_ms => warning(check, format!("{name}: expires on {at} UTC"), remedy),
-        Some(_) => good(check, format!("{name}: valid until {at} UTC")),
-    }
-}
-
 fn backups(status: Option<&BackupStatus>) -> Finding {
     let check = checks::BACKUPS;
     let Some(status) = status else {
@@ -223,18 +199,5 @@ mod tests {
         assert_eq!(is_ok(&[("n1", "aa")]), None);
         assert_eq!(is_ok(&[("n1", "aa"), ("n2", "aa")]), Some(true));
         assert_eq!(is_ok(&[("n1", "aa"), ("n2", "aa"), ("n3", "bb")]), Some(false));
-    }
-
-    #[test]
-    fn a_certificate_is_a_warning_for_two_weeks_and_then_a_failure() {
-        let expiry = CertificateExpiry {
-            certificate: "node".into(),
-            expires_ms: 30 * DAY_MS,
-        };
-        let found = [15, 17, 31].map(|day| certificate(&expiry, day * DAY_MS));
-        assert_eq!(
-            found.map(|it| (it.ok, it.warning)),
-            [(true, false), (true, true), (false, false)]
-        );
     }
 }

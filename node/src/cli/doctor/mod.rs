@@ -3,8 +3,10 @@
 mod addresses;
 mod admins;
 mod checks;
+mod expiries;
 mod finding;
 mod isolation;
+mod jobs;
 mod links;
 mod local_reads;
 mod machine;
@@ -77,6 +79,8 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
                 Err(e) => findings.push(bad(checks::CLUSTER, e.message, "quorate status")),
             }
             if let Some(view) = &view {
+                findings.extend(expiries::check(view, now_ms()));
+                findings.extend(jobs::check(view));
                 findings.extend(isolation::check(&api, &view.status).await);
                 findings.extend(services::check(view));
             }

@@ -12,6 +12,7 @@ messages! {
         "the audit log will fill this node's disk by {time}; limit its retention or enlarge the disk";
     alert_audit_damaged(reason: Message) = "the audit log is damaged: {reason}";
     alert_backup_failed(reason: Message) = "the backup failed: {reason}";
+    alert_job_failing(name, reason: Message) = "the background job {name} is failing: {reason}";
     alert_backup_old(time) = "no backup since {time}";
     alert_clock_fenced(offset) =
         "this node's clock is {offset} ms off the cluster's time, so the node is not verifying one-time codes";
@@ -19,6 +20,7 @@ messages! {
         "the cluster's time jumped from {before} to {after}, so deletion by age is paused for a day; check the clocks";
     alert_lockouts(count, seconds, user) = "{count} or more lockouts within {seconds} s; last user: {user}";
     alert_failure_rate(rejected, total, seconds) = "{rejected} of {total} logins were rejected within {seconds} s";
+    alert_fido_metadata_outdated(name, time) = "the FIDO metadata of {name} has been out of date since {time}";
     alert_certificate_expired(name, time) = "the certificate of {name} has expired: {time}";
     alert_certificate_expires(name, time) = "the certificate of {name} expires: {time}";
     alert_login_disowned(user) = "{user} reported a login by someone else; ask the user to change their password";

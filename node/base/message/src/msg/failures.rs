@@ -37,6 +37,11 @@ messages! {
         "{count} segments are missing or damaged on this node, and no other node has supplied them";
     backup_not_created(address, cause: Message) = "cannot create {address}: {cause}";
     backup_not_verified(address, cause) = "{address} was written but failed verification: {cause}";
+    job_overdue(minutes) = "it has not finished its work within {minutes} minutes";
+    address_data_not_current(names) = "the data of these sources is missing or due: {names}";
+    notices_not_sent() = "notices about changed accounts could not be sent yet";
+    job_stopped() = "an internal error has stopped it";
+    rotation_waits_for_secret() = "a secret cannot be decrypted; the leader's log names it";
     backup_space_reserved() =
         "the remaining disk space is reserved for the node; free up space, or store backups on another disk";
     s3_backup_too_large() = "the backup is too large for S3; store backups in a directory instead";

@@ -7,12 +7,13 @@ use std::{
 
 use clap::Args;
 use quorate_api::{AttestationSource, AttestationSourceSettings, limits::FIDO_METADATA_MAX_BYTES};
+use quorate_message::utc;
 
 use super::{Help, Kind, NoExtras, Options};
 use crate::{
     exit::{Done, Failure},
     options::{given, pair},
-    output::{Table, enabled, facts, shown_or, yes_no},
+    output::{Table, enabled, facts, now_ms, shown_or, yes_no},
     terminal,
 };
 
@@ -62,9 +63,20 @@ impl Kind for AttestationSource {
             ("id", self.id.clone()),
             ("state", enabled(self.enabled)),
             ("content", content(self)),
-            ("next update", shown_or(self.next_update.as_ref(), "-")),
+            (
+                "next update",
+                shown_or(self.next_update.as_deref().map(next_update), "-"),
+            ),
         ]);
         format!("{}\n\n{models}", facts.trim_end())
+    }
+}
+
+/// Dates in this form are in order as texts.
+fn next_update(date: &str) -> String {
+    match utc(now_ms()).split(' ').next().is_some_and(|today| date < today) {
+        true => format!("{date} (OVERDUE: upload the current edition)"),
+        false => date.to_owned(),
     }
 }
 

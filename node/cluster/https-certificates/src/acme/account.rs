@@ -8,10 +8,10 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use instant_acme::AccountCredentials;
+use quorate_app::jobs;
 use quorate_outbound::read_pem;
 use ring::digest::{SHA256, digest};
 use tokio::sync::Mutex;
-use tokio::time::sleep;
 
 use super::{Bundle, Peers, limits};
 use crate::save::save;
@@ -39,7 +39,7 @@ impl SharedAccount {
     pub async fn share(self: Arc<Self>) {
         loop {
             self.find().await;
-            sleep(limits::ACCOUNT).await;
+            jobs::pause(limits::ACCOUNT).await;
         }
     }
 

@@ -21,12 +21,14 @@ use std::time::Duration;
 
 use data_encoding::HEXLOWER;
 use quorate_app::Administrator;
+use quorate_app::jobs::{self, Background, Job};
 use quorate_member::identity;
+use quorate_message::Message;
 use quorate_outbound::read_pem;
 use quorate_replica::Topic;
 use ring::digest::{SHA256, digest};
 use tokio::task::{AbortHandle, JoinSet};
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
 
 use self::account::SharedAccount;
@@ -52,10 +54,14 @@ pub fn file(settings: &Settings, acme: &Acme, ending: &str) -> PathBuf {
 }
 
 /// The files with the certificates that are ordered for portals.
-pub fn portal_files(settings: &Settings, administrator: &Administrator) -> Vec<PathBuf> {
+pub fn portal_files(settings: &Settings, administrator: &Administrator) -> Vec<(String, PathBuf)> {
     let Some(acme) = &settings.acme else { return Vec::new() };
     let hosts = portal_hosts(administrator, &acme.names);
-    Vec::from_iter(hosts.iter().map(|host| file(settings, acme, &portal_ending(host))))
+    Vec::from_iter(
+        hosts
+            .iter()
+            .map(|host| (host.clone(), file(settings, acme, &portal_ending(host)))),
+    )
 }
 
 fn portal_ending(host: &str) -> String {
@@ -82,13 +88,13 @@ pub fn start(
     administrator: &Arc<Administrator>,
     peers: Arc<Peers>,
     store: &Arc<CertificateStore>,
-    background: &mut JoinSet<()>,
+    background: &mut Background,
 ) {
     peers.forget_all_failures();
     let Some(acme) = &settings.acme else { return };
     let account_file = file(settings, acme, ACCOUNT);
     let account = Arc::new(SharedAccount::new(account_file, &acme.directory, peers.clone()));
-    background.spawn(account.clone().share());
+    background.spawn(Job::HttpsCertificates, account.clone().share());
     let configured = acme.names.clone();
     let (settings, acme, store) = (settings.clone(), acme.clone(), store.clone());
     let renewal = move |portal: Option<String>| {
@@ -112,8 +118,11 @@ pub fn start(
         }
         renewal
     };
-    background.spawn(renewal(None).run());
-    background.spawn(follow_portals(administrator.clone(), configured, renewal));
+    background.spawn(Job::HttpsCertificates, renewal(None).run());
+    background.spawn(
+        Job::HttpsCertificates,
+        follow_portals(administrator.clone(), configured, renewal),
+    );
 }
 
 /// Each portal has a certificate of its own, so that a name that cannot be validated holds up no other.
@@ -132,9 +141,9 @@ async fn follow_portals(
         for host in hosts {
             running
                 .entry(host.clone())
-                .or_insert_with(|| tasks.spawn(renewal(Some(host)).run()));
+                .or_insert_with(|| tasks.spawn(Job::HttpsCertificates.watch(renewal(Some(host)).run())));
         }
-        sleep(limits::CHECK).await;
+        jobs::pause(limits::CHECK).await;
     }
 }
 
@@ -155,7 +164,7 @@ impl Renewal {
         loop {
             // At random, so that two nodes that gave way to each other do not meet again.
             let share = f64::from(getrandom::u32().unwrap_or_default()) / f64::from(u32::MAX);
-            sleep(limits::CHECK.mul_f64(0.5 + share)).await;
+            jobs::pause(limits::CHECK.mul_f64(0.5 + share)).await;
             let current = self.store.ordered.read().get(&self.portal).cloned();
             if let Some(pair) = current.filter(|pair| self.suffices(pair)) {
                 self.peers.forget_failures(&self.offered_as());
@@ -164,6 +173,9 @@ impl Renewal {
                     next_advice = Instant::now() + limits::RENEWAL_INFO;
                 }
                 continue;
+            }
+            if let Some(why) = self.store.failures.read().get(&self.portal) {
+                jobs::fail(Message::verbatim(why));
             }
             // The turn is taken first: whoever had it before has their certificate on offer by then, or has reported
             // their failure.

@@ -21,14 +21,15 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use quorate_app::Clock;
+use quorate_app::jobs::{self, Background, Job};
 use quorate_core::{Level, NodeId, State};
+use quorate_message::Message;
 use quorate_raft::pki::{self, NodeKey, Validity};
 use quorate_raft::trust::Dates;
 use quorate_raft::{Identity, Raft};
 use quorate_replica::{PeerAnswers, Published, Topic};
 use tokio::sync::Mutex as Turn;
-use tokio::task::{JoinSet, spawn_blocking};
-use tokio::time::sleep;
+use tokio::task::spawn_blocking;
 
 pub use self::heads::sign_head;
 use self::plan::Situation;
@@ -81,13 +82,13 @@ impl Certificates {
     }
 
     /// Renews the certificate now if it is due, and continues in `background`.
-    pub async fn keep(self: &Arc<Self>, answers: &PeerAnswers, background: &mut JoinSet<()>) {
+    pub async fn keep(self: &Arc<Self>, answers: &PeerAnswers, background: &mut Background) {
         answers.serve(Topic::NodeCertificate, self.clone());
         self.update().await;
         let keeper = self.clone();
-        background.spawn(async move {
+        background.spawn(Job::NodeCertificate, async move {
             loop {
-                sleep(limits::CHECK).await;
+                jobs::pause(limits::CHECK).await;
                 keeper.update().await;
             }
         });
@@ -124,7 +125,7 @@ impl Certificates {
         if let Some(problem) = problem.as_ref().filter(|_| problem != kept.problem) {
             tracing::error!("{problem}");
         }
-        kept.problem = problem;
+        kept.problem = problem.inspect(|why| jobs::fail(Message::verbatim(why)));
         kept.is_saved.then_some(who)
     }
 

@@ -45,10 +45,15 @@ fn lines(rule: RuleKind, subject: &str) -> [&'static str; 3] {
             "Directory {name} is still down",
             "Resolved: Directory {name} was down",
         ],
-        RuleKind::CertificateExpires if super::tls_profiles::is_about_lists(subject) => [
+        RuleKind::CertificateExpires if super::expiries::is_about_lists(subject) => [
             "The {name} need attention",
             "The {name} still need attention",
             "Resolved: The {name} needed attention",
+        ],
+        RuleKind::CertificateExpires if subject.starts_with(super::expiries::FIDO_METADATA) => [
+            "The {name} is out of date",
+            "The {name} is still out of date",
+            "Resolved: The {name} was out of date",
         ],
         RuleKind::CertificateExpires => [
             "The certificate of {name} must be renewed",
@@ -79,6 +84,11 @@ fn lines(rule: RuleKind, subject: &str) -> [&'static str; 3] {
             "A backup failed",
             "Backups are still failing",
             "Resolved: A backup had failed",
+        ],
+        RuleKind::JobFailing => [
+            "The background job {name} is failing",
+            "The background job {name} is still failing",
+            "Resolved: The background job {name} was failing",
         ],
         RuleKind::BackupOld => [
             "The last backup is too old",

@@ -11,6 +11,7 @@
 //! for a webhook are kept in memory and are lost when the node stops.
 
 mod board;
+mod expiries;
 mod headline;
 mod isolation;
 mod mail;
@@ -19,7 +20,6 @@ mod receivers;
 mod services;
 mod settings;
 mod sinks;
-mod tls_profiles;
 mod upgrade;
 
 use std::sync::Arc;
@@ -28,22 +28,22 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use quorate_alerts::{Alert, Fact, Machine, Phase, Rule, RuleKind};
 use quorate_app::federation::IdentityProvider;
+use quorate_app::jobs::{self, Background, Job};
 use quorate_app::{AuditFilter, Clock as _};
 use quorate_core::audit::AuditRecord;
+use quorate_delivery::MailAddress;
 use quorate_member::SystemClock;
 use quorate_raft::previous_cluster::PreviousCluster;
 use quorate_raft::{Raft, Role};
-use tokio::task::JoinSet;
+use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
 pub use self::board::Board;
-pub use self::notice::{Certificates, expiry_ms, overdue_ms};
-use self::notice::{StoredCertificates, audit, clock, conflicts, disk, if_gone, members, of_record, quorum, spraying};
+use self::notice::{audit, clock, conflicts, disk, if_gone, members, of_record, quorum, spraying};
 use self::receivers::Receivers;
 pub use self::receivers::TestedReceivers;
 pub use self::settings::{Alerting, FileSettings, Prepared, Settings};
 pub use self::sinks::Sinks;
-use self::tls_profiles::TlsExpiries;
 use crate::MonitoringError;
 use crate::report::Process;
 
@@ -69,7 +69,6 @@ pub struct Deps {
     pub process: Arc<Process>,
     pub raft: Raft,
     pub identity_provider: Arc<IdentityProvider>,
-    pub certificates: Certificates,
     pub settings: Arc<dyn Fn() -> Settings + Send + Sync>,
     pub former: Option<Arc<PreviousCluster>>,
 }
@@ -78,21 +77,22 @@ pub struct Deps {
 ///
 /// # Errors
 /// See [`Alerting::prepare`].
-pub fn start(
-    settings: FileSettings<'_>,
-    deps: Deps,
-    background: &mut JoinSet<()>,
-) -> Result<Alerting, MonitoringError> {
+pub fn start(settings: FileSettings<'_>, deps: Deps, background: &mut Background) -> Result<Alerting, MonitoringError> {
     let alerting = Alerting {
         process: deps.process.clone(),
         next: Arc::default(),
     };
     alerting.apply(alerting.prepare(settings)?);
-    background.spawn(deps.process.clone().keep_onsets());
+    background.spawn(Job::Monitoring, deps.process.clone().keep_onsets());
     let (outside, gateways) = (&deps.process.outside, &deps.process.sinks.gateways);
-    background.spawn(outside.clone().keep_rechecking(gateways.clone()));
-    background.spawn(crate::destination::keep_names(deps.process.destinations.clone()));
+    background.spawn(Job::OutsideServers, outside.clone().keep_rechecking(gateways.clone()));
+    background.spawn(
+        Job::OutsideServers,
+        crate::destination::keep_names(deps.process.destinations.clone()),
+    );
     let now_ms = SystemClock.now_ms();
+    let (current, expiries) = watch::channel(Fact::Expiries(Default::default()));
+    background.spawn(Job::Monitoring, expiries::keep(deps.process.clone(), current));
     let mut watch = Watch {
         firing: Vec::new(),
         looks_at_audit: false,
@@ -106,8 +106,7 @@ pub fn start(
         next: 0,
         first_own: 0,
         backup_seen_ms: None,
-        stored: StoredCertificates::default(),
-        tls: TlsExpiries::default(),
+        expiries,
         tightenings: upgrade::Tightenings::default(),
         deps,
     };
@@ -115,7 +114,7 @@ pub fn start(
     // How much of its log a node has applied by now is a matter of timing, and must not decide what the rules remember.
     watch.first_own = watch.next;
     watch.next = watch.next.saturating_sub(RECALLED);
-    background.spawn(watch.run());
+    background.spawn(Job::Monitoring, watch.run());
     Ok(alerting)
 }
 
@@ -139,8 +138,7 @@ struct Watch {
     looks_at_audit: bool,
     /// End of the last backup that the rules have seen, in ms since 1970.
     backup_seen_ms: Option<u64>,
-    stored: StoredCertificates,
-    tls: TlsExpiries,
+    expiries: watch::Receiver<Fact>,
     tightenings: upgrade::Tightenings,
     deps: Deps,
 }
@@ -154,7 +152,7 @@ impl Watch {
                 // Reading records may be slow; the checks of clock and quorum must not wait for it.
                 let _ = timeout(RETRY_DELAY, self.follow(deadline)).await;
             }
-            sleep(deadline.saturating_duration_since(Instant::now())).await;
+            jobs::pause(deadline.saturating_duration_since(Instant::now())).await;
             self.adopt_settings();
             if !self.rules.is_empty() {
                 self.evaluate();
@@ -227,8 +225,6 @@ impl Watch {
 
     /// A rule that stays does not fire again.
     fn set_rules(&mut self, rules: Vec<Rule>) {
-        self.deps.certificates.forget();
-        self.stored.forget();
         let mut added = rules.iter().filter(|rule| !self.rules.contains(rule));
         if added.any(|rule| rule.rule == RuleKind::BackupOld) {
             self.backup_seen_ms = None;
@@ -308,9 +304,7 @@ impl Watch {
     fn evaluate(&mut self) {
         let now_ms = self.look_at_clock();
         let status = self.deps.raft.status();
-        let mut certificates = self.deps.certificates.facts(now_ms);
-        certificates.extend(self.stored.facts(&self.deps.process, now_ms));
-        certificates.extend(self.tls.facts(&self.deps.process.replica.state(), now_ms));
+        self.machine.observe(now_ms, &self.expiries.borrow());
         let outside = self.outside_facts();
         let seen = self.deps.process.replica.status();
         let quorum = match !seen.can_commit() && self.deps.process.isolator.is_serving() {
@@ -328,13 +322,7 @@ impl Watch {
         }
         let reader = &self.deps.process.audit;
         let archive = self.looks_at_audit.then(|| audit(reader.archive_standing()));
-        for fact in own
-            .iter()
-            .chain(&members)
-            .chain(&archive)
-            .chain(&certificates)
-            .chain(&outside)
-        {
+        for fact in own.iter().chain(&members).chain(&archive).chain(&outside) {
             self.machine.observe(now_ms, fact);
         }
         self.machine
@@ -349,6 +337,13 @@ impl Watch {
         }
         self.machine.observe(now_ms, &self.tightenings.fact());
         self.observe_backup();
+        // Without a quorum many jobs fail, and that has its own alert.
+        let reports = if seen.can_commit() {
+            jobs::reports(now_ms)
+        } else {
+            Vec::new()
+        };
+        self.machine.observe(now_ms, &notice::failing_jobs(reports));
     }
 
     fn observe_isolation(&mut self, now_ms: u64) {
@@ -399,9 +394,30 @@ impl Watch {
 
     fn show(&self, leads: bool) {
         let own = self.firing.iter().filter(|it| !it.rule.is_of_the_cluster() || leads);
+        let has_recipient = self.has_recipient();
         let mut shown = self.deps.process.alerts.lock();
+        shown.has_recipient = Some(has_recipient);
         shown.firing = own.map(board::firing).collect();
         shown.targets = self.receivers.connections();
+    }
+
+    /// The receivers in a node's file get no alerts of built-in rules.
+    fn has_recipient(&self) -> bool {
+        let (process, includes_file) = (&self.deps.process, !self.settings.rules.is_empty());
+        self.receivers.has_any(includes_file)
+            || !process.syslog.for_alerts(includes_file).is_empty()
+            || (self.settings.alerts_administrators && !self.administrators().is_empty())
+    }
+
+    fn administrators(&self) -> Vec<MailAddress> {
+        let found = self
+            .deps
+            .process
+            .outside
+            .administrator
+            .configured
+            .alerted_administrators();
+        found.into_iter().filter_map(|(_, address)| address).collect()
     }
 
     fn send(&mut self, mut alert: Alert) {
@@ -418,8 +434,7 @@ impl Watch {
         }
         self.receivers.offer(&alert, includes_file);
         if self.settings.alerts_administrators && alert.rule.is_important() {
-            let found = process.outside.administrator.configured.alerted_administrators();
-            let addresses = Vec::from_iter(found.into_iter().filter_map(|(_, address)| address));
+            let addresses = self.administrators();
             self.receivers
                 .offer_to_administrators(&alert, &addresses, &process.sinks);
         }

@@ -66,6 +66,10 @@ impl Receivers {
         }
     }
 
+    pub fn has_any(&self, includes_file: bool) -> bool {
+        !self.of_cluster.is_empty() || (includes_file && !self.of_file.is_empty())
+    }
+
     pub fn offer(&self, alert: &Arc<Alert>, includes_file: bool) {
         let of_file = self.of_file.iter().filter(|_| includes_file);
         for outbox in of_file.chain(self.of_cluster.iter().map(|(_, outbox)| outbox)) {

@@ -118,7 +118,8 @@ impl Collector for Sources {
         node::audit(&mut scrape, process, &state, status.disk.free_bytes);
         risk::collect(&mut scrape, &state, &process.statistics.standing().rated);
         node::hashing(&mut scrape, &self.hashes.figures());
-        node::certificates(&mut scrape, process);
+        node::jobs(&mut scrape, process);
+        node::expiries(&mut scrape, process);
         if let Some(schedule) = &process.backups {
             node::backups(&mut scrape, schedule);
         }

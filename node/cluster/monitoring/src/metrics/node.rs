@@ -9,7 +9,6 @@ use quorate_core::State;
 use quorate_member::{SystemClock, release};
 
 use super::Scrape;
-use crate::alerting::expiry_ms;
 use crate::report::Process;
 
 pub fn state(scrape: &mut Scrape, state: &State) {
@@ -59,17 +58,32 @@ pub fn hashing(scrape: &mut Scrape, figures: &HashFigures) {
     scrape.counter("quorate_hash_queue_refused_total", help, refused as f64);
 }
 
-pub fn certificates(scrape: &mut Scrape, process: &Process) {
+pub fn jobs(scrape: &mut Scrape, process: &Process) {
+    // Prometheus sets the label `job` itself.
+    let help = "1 if this background job has failed its last round, missed its deadline or stopped, else 0.";
+    let failing = scrape.gauges("quorate_job_failing", help, &["name"]);
+    let help = "When this background job last had no work left undone; 0 if not since the node started.";
+    let success = scrape.gauges("quorate_job_last_success_timestamp_seconds", help, &["name"]);
+    for job in process.jobs() {
+        let at_s = job.last_success_ms.unwrap_or(0) / 1_000;
+        failing
+            .with_label_values(&[&job.name])
+            .set(job.state.is_failing().into());
+        success.with_label_values(&[&job.name]).set(at_s as f64);
+    }
+}
+
+pub fn expiries(scrape: &mut Scrape, process: &Process) {
     let help = "When this certificate of this node, or of a configured object, expires.";
     let expiry = scrape.gauges("quorate_certificate_expiry_timestamp_seconds", help, &["certificate"]);
-    for (purpose, file) in &process.certificate_files() {
-        if let Some(at_s) = expiry_ms(file).map(|ms| ms / 1_000) {
-            expiry.with_label_values(&[purpose.into_str()]).set(at_s as f64);
+    let help = "When this certificate, revocation list or metadata file starts to need attention.";
+    let due = scrape.gauges("quorate_renewal_due_timestamp_seconds", help, &["item"]);
+    for item in process.expiries() {
+        let label = [item.label()];
+        due.with_label_values(&label).set((item.due_ms() / 1_000) as f64);
+        if item.kind.is_certificate() {
+            expiry.with_label_values(&label).set((item.expires_ms / 1_000) as f64);
         }
-    }
-    for stored in process.outside.administrator.configured.stored_certificates() {
-        let (label, at_s) = (stored.label(), stored.expires_ms / 1_000);
-        expiry.with_label_values(&[label.as_str()]).set(at_s as f64);
     }
 }
 

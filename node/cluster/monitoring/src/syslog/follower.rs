@@ -4,9 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_alerts::syslog::{Kind, Record, Server};
-use quorate_app::{AuditError, AuditFilter, AuditPage, AuditQuery, AuditReader, Order, Replica};
+use quorate_app::{AuditError, AuditFilter, AuditPage, AuditQuery, AuditReader, Order, Replica, jobs};
 use quorate_core::audit::{AuditRecord, Entry};
 use quorate_core::{NodeId, SyslogProfileId};
+use quorate_message::Message;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -68,6 +69,7 @@ impl Follower {
                 _ = stopping.wait_for(|stop| *stop) => break,
             }
             self.keep_position().await;
+            jobs::next_round().await;
         }
         let _ = timeout(DRAIN_TIMEOUT / 2, self.drain()).await;
         self.server.stop(DRAIN_TIMEOUT / 2).await;
@@ -111,6 +113,7 @@ impl Follower {
             }
             Err(error) => {
                 let source = std::error::Error::source(&error).map(ToString::to_string);
+                jobs::fail(Message::verbatim(&error));
                 tracing::warn!(%error, source, "cannot read the audit log for syslog; retrying");
                 sleep(FETCHING).await;
             }

@@ -30,6 +30,7 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use quorate_alerts::syslog::{Origin, Server, ServerSettings};
 use quorate_alerts::{Dice, vital};
+use quorate_app::jobs::Job;
 use quorate_app::{AuditReader, Replica};
 use quorate_core::{NodeId, SyslogProfileId, SyslogServerId};
 use quorate_member::random;
@@ -172,7 +173,8 @@ impl Reporting {
                 source: Source::File,
             });
             let follower = Follower::new(&self.deps, server, position, since, None);
-            self.followers.spawn(vital(follower.run(self.stop.subscribe())));
+            self.followers
+                .spawn(vital(Job::Syslog.watch(follower.run(self.stop.subscribe()))));
         }
         *self.servers.0.lock() = servers;
         let replicated = Replicated {
@@ -180,7 +182,8 @@ impl Reporting {
             folder: self.folder.clone(),
             servers: self.servers(),
         };
-        self.followers.spawn(vital(replicated.run(self.stop.subscribe())));
+        self.followers
+            .spawn(vital(Job::Syslog.watch(replicated.run(self.stop.subscribe()))));
     }
 
     /// The servers, so that alerts can be sent to them, too.

@@ -8,6 +8,7 @@ use std::time::Duration;
 use quorate_alerts::syslog::{Kind, Record, Server, ServerSettings, StartError, Transport};
 use quorate_alerts::{Pem, TEST_TEXT};
 use quorate_app::Clock as _;
+use quorate_app::jobs::{self, Job};
 use quorate_app::keys::secret_aad;
 use quorate_core::{SyslogProfile, SyslogServer, SyslogTransport};
 use quorate_member::SystemClock;
@@ -119,11 +120,17 @@ impl Replicated {
             for target in targets {
                 match self.start(target, since) {
                     Ok(started) => running.extend([(started.target.source, started)]),
-                    Err(error) => tracing::warn!(%error, "cannot use a syslog server"),
+                    Err(error) => {
+                        jobs::fail(Message::verbatim(&error));
+                        tracing::warn!(%error, "cannot use a syslog server");
+                    }
                 }
             }
             since = end;
-            if timeout(CHECK, stopping.wait_for(|stop| *stop)).await.is_ok() {
+            if jobs::idle(timeout(CHECK, stopping.wait_for(|stop| *stop)))
+                .await
+                .is_ok()
+            {
                 break;
             }
         }
@@ -145,7 +152,7 @@ impl Replicated {
         };
         let (stop, stopping) = watch::channel(false);
         let follower = Follower::new(&self.deps, server, position, since, profile);
-        let task = tokio::spawn(quorate_alerts::vital(follower.run(stopping)));
+        let task = tokio::spawn(quorate_alerts::vital(Job::Syslog.watch(follower.run(stopping))));
         Ok(Running { target, stop, task })
     }
 

@@ -6,8 +6,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use parking_lot::Mutex;
-use quorate_app::{Administrator, SyncOrder};
+use quorate_app::{Administrator, SyncOrder, jobs};
 use quorate_core::{Directory, DirectoryId, Level, Revision};
 use quorate_message::{Message, msg};
 use tokio::time::{Instant, sleep};
@@ -21,20 +20,30 @@ const GROUPS_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// How long the default schedule waits after a change of the settings, so that an operator can test and preview first.
 const PREVIEW_TIME: Duration = Duration::from_secs(300);
 
+/// How soon a failed synchronisation is repeated: with the poll, within a minute of the directory's repair.
+const RETRY: Duration = Duration::from_secs(45);
+
+/// One that fails late waits this many times as long as it took, so that it does not keep the directory busy.
+const RETRY_FACTOR: u32 = 10;
+
 /// When each directory is synchronised next, as long as its settings have this revision.
 type Schedule = BTreeMap<DirectoryId, (Revision, Instant)>;
 
 /// Why the last synchronisation of a directory failed, with its name.
-pub type SyncFailures = Arc<Mutex<BTreeMap<DirectoryId, Message>>>;
+type Failures = BTreeMap<DirectoryId, Message>;
 
 /// Never returns.
-pub async fn synchronise(is_leader: impl Fn() -> bool, administrator: Arc<Administrator>, failures: SyncFailures) {
+pub async fn synchronise(is_leader: impl Fn() -> bool, administrator: Arc<Administrator>) {
+    let mut failures = Failures::new();
     let (mut schedule, mut are_groups_folded) = (Schedule::new(), false);
     loop {
-        pause(&administrator, &schedule).await;
+        if let Some(all) = failures.values().cloned().reduce(msg::several_failures) {
+            jobs::fail(all);
+        }
+        jobs::idle(pause(&administrator, &schedule)).await;
         if !is_leader() {
             schedule.clear();
-            failures.lock().clear();
+            failures.clear();
             continue;
         }
         let state = administrator.state();
@@ -42,17 +51,20 @@ pub async fn synchronise(is_leader: impl Fn() -> bool, administrator: Arc<Admini
             are_groups_folded = administrator.directories.fold_groups().await.is_ok();
         }
         let is_scheduled = |it: &Arc<Directory>| it.enabled && administrator.directories.sync_interval(it).is_some();
-        failures
-            .lock()
-            .retain(|id, _| state.directory(*id).is_some_and(is_scheduled));
+        failures.retain(|id, _| state.directory(*id).is_some_and(is_scheduled));
         for directory in state.directories().filter(|directory| directory.enabled) {
             let Some(interval) = administrator.directories.sync_interval(directory) else {
                 continue;
             };
             let next = next_time(&mut schedule, directory);
             if *next <= Instant::now() {
-                *next = Instant::now() + interval;
-                synchronise_directory(&administrator, directory, &failures).await;
+                let began = Instant::now();
+                synchronise_directory(&administrator, directory, &mut failures).await;
+                *next = began
+                    + match failures.contains_key(&directory.id) {
+                        true => RETRY.max(RETRY_FACTOR * began.elapsed()).min(interval),
+                        false => interval,
+                    };
             }
         }
     }
@@ -97,13 +109,13 @@ fn next_time<'a>(schedule: &'a mut Schedule, directory: &Directory) -> &'a mut I
     &mut next.1
 }
 
-async fn synchronise_directory(administrator: &Administrator, directory: &Directory, failures: &SyncFailures) {
+async fn synchronise_directory(administrator: &Administrator, directory: &Directory, failures: &mut Failures) {
     let name = &directory.name;
     let result = administrator
         .directories
         .sync_directory(directory, SyncOrder::default())
         .await;
-    failures.lock().remove(&directory.id);
+    failures.remove(&directory.id);
     match result {
         Ok(report) => tracing::info!(
             directory = %name, seen = report.seen, created = report.created, updated = report.updated,
@@ -112,8 +124,8 @@ async fn synchronise_directory(administrator: &Administrator, directory: &Direct
         ),
         Err(error) => {
             let failure = msg::with_detail(Message::verbatim(name), error.job_failure());
-            failures.lock().insert(directory.id, failure);
-            tracing::warn!(directory = %name, %error, "cannot synchronise a directory; retrying at the next interval")
+            failures.insert(directory.id, failure);
+            tracing::warn!(directory = %name, %error, "cannot synchronise a directory; retrying")
         }
     }
 }

@@ -1,5 +1,7 @@
 //! Facts that the rules evaluate.
 
+use std::collections::BTreeMap;
+
 use quorate_message::Message;
 
 use super::RuleKind;
@@ -57,20 +59,8 @@ pub enum Fact {
         /// The name and the description of each.
         down: Vec<(String, Message)>,
     },
-    /// A certificate is in use.
-    Certificate {
-        /// What the certificate is for.
-        name: String,
-        /// Expiry time, in ms since 1970.
-        expires_ms: u64,
-    },
-    /// Revocation lists are in use. They live for days, so the notice for certificates would be too long for them.
-    RevocationLists {
-        /// What the lists are for.
-        name: String,
-        /// Set if one of them should have been replaced by now.
-        overdue: Option<Message>,
-    },
+    /// These subjects expire, and no others.
+    Expiries(BTreeMap<String, Expiring>),
     /// The node reaches a quorum or does not.
     Quorum {
         /// Whether there is a quorum.
@@ -115,6 +105,11 @@ pub enum Fact {
         /// The name and the description of each.
         subjects: Vec<(String, Message)>,
     },
+    /// These background jobs are failing, and no others.
+    Jobs {
+        /// The name of each, and the reason.
+        failing: Vec<(String, Message)>,
+    },
     /// A backup finished.
     Backup {
         /// The error; `None` if it succeeded.
@@ -142,4 +137,13 @@ pub enum Fact {
         /// What is damaged; `None` if nothing is.
         damaged: Option<Message>,
     },
+}
+
+/// Something that has to be renewed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Expiring {
+    /// In ms since 1970. `None` if it is overdue, however many days of notice the rule asks for.
+    pub expires_ms: Option<u64>,
+    /// The text of its alert.
+    pub text: Message,
 }

@@ -22,6 +22,7 @@ impl RuleKind {
             Self::MemberDown => Help::at("docs/guide/operate/runbooks/dead-node.md"),
             Self::MemberBlocked => Help::at("docs/guide/install/sites.md#a-node-cannot-commit"),
             Self::ReplicaDown => Help::at("docs/guide/install/replicas.md#a-replica-is-down"),
+            Self::JobFailing => Help::at("docs/guide/operate/monitoring.md#background-jobs"),
             Self::BackupFailed | Self::BackupOld => Help::at("docs/guide/operate/backup.md#failed-or-overdue-backups"),
             Self::ClockJumped => Help::at("docs/guide/operate/runbooks/wrong-clock.md#if-the-time-has-jumped"),
             Self::ClockFenced => Help::at("docs/guide/operate/runbooks/wrong-clock.md"),

@@ -17,7 +17,7 @@ mod rule;
 mod watch;
 
 pub use alert::{Alert, AlertId, Phase, Urgency};
-pub use fact::Fact;
+pub use fact::{Expiring, Fact};
 pub use help::TEST_HELP;
 pub use machine::Machine;
 pub use rule::{Rule, RuleKind};

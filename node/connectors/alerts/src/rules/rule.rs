@@ -62,6 +62,8 @@ pub enum RuleKind {
     BackupFailed,
     /// There has been no backup for too long.
     BackupOld,
+    /// A background job fails, or has missed its deadline.
+    JobFailing,
     /// The node is fenced because of its clock.
     ClockFenced,
     /// The cluster's time has jumped, so deletion by age is paused.
@@ -154,6 +156,7 @@ impl RuleKind {
             | RuleKind::CertificateExpires
             | RuleKind::BackupFailed
             | RuleKind::BackupOld
+            | RuleKind::JobFailing
             | RuleKind::DiskFilling
             | RuleKind::AddressSourceStale
             | RuleKind::LoginDisowned
@@ -184,6 +187,7 @@ impl RuleKind {
             | RuleKind::ClockFenced
             | RuleKind::DiskFull
             | RuleKind::AddressSourceStale
+            | RuleKind::JobFailing
             | RuleKind::NodeIsolated
             | RuleKind::MemberIsolated
             | RuleKind::AuditDamaged => &["after_s"],
@@ -234,6 +238,8 @@ impl Rule {
             (RuleKind::GatewayDown, Some(120)),
             (RuleKind::ServiceDown, Some(120)),
             (RuleKind::BackupFailed, None),
+            (RuleKind::BackupOld, None),
+            (RuleKind::JobFailing, None),
             (RuleKind::AddressSourceStale, None),
         ];
         rules.into_iter().map(|(kind, after_s)| Rule {
@@ -346,7 +352,7 @@ impl Rule {
     }
 
     /// Defaults: half a minute for gateways and directories that restart; five seconds for an election; ten minutes for
-    /// the audit and address sources, in which missing data is fetched; none for the rest.
+    /// the audit, address sources and jobs, which try again in that time; none for the rest.
     pub(super) fn after_ms(&self) -> u64 {
         let default = match self.rule {
             RuleKind::GatewayDown | RuleKind::DirectoryDown | RuleKind::ServiceDown | RuleKind::MemberIsolated => 30,
@@ -355,7 +361,7 @@ impl Rule {
             | RuleKind::ReplicaDown
             | RuleKind::MemberBlocked
             | RuleKind::ClockFenced => 5,
-            RuleKind::AuditDamaged | RuleKind::AddressSourceStale => 600,
+            RuleKind::AuditDamaged | RuleKind::AddressSourceStale | RuleKind::JobFailing => 600,
             _ => 0,
         };
         self.after_s.unwrap_or(default).saturating_mul(1_000)

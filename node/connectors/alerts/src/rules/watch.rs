@@ -30,8 +30,6 @@ enum History {
     Locks(VecDeque<u64>),
     /// Logins per interval of the time window: interval, total, rejected.
     Logins(VecDeque<(u64, u64, u64)>),
-    /// Expiry times of certificates.
-    Certificates(BTreeMap<String, u64>),
     /// Time of the last backup, or the start of monitoring.
     Backup(u64),
 }
@@ -51,7 +49,6 @@ impl Watch {
         let history = match rule.rule {
             RuleKind::Lockouts => History::Locks(VecDeque::new()),
             RuleKind::FailureRate => History::Logins(VecDeque::new()),
-            RuleKind::CertificateExpires => History::Certificates(BTreeMap::new()),
             RuleKind::BackupOld => History::Backup(now_ms),
             _ => History::Nothing,
         };
@@ -91,11 +88,12 @@ impl Watch {
                 let sentence = down.clone().map(|why| msg::alert_directory_down(name, why));
                 self.state(now_ms, name, sentence);
             }
-            (RuleKind::CertificateExpires, Fact::Certificate { name, expires_ms }) => {
-                self.certificate(now_ms, name, *expires_ms);
-            }
-            (RuleKind::CertificateExpires, Fact::RevocationLists { name, overdue }) => {
-                self.state(now_ms, name, overdue.clone());
+            (RuleKind::CertificateExpires, Fact::Expiries(all)) => {
+                let soon_ms = now_ms.saturating_add(self.rule.ahead_ms());
+                let due = all
+                    .iter()
+                    .filter(|(_, it)| it.expires_ms.is_none_or(|at_ms| at_ms <= soon_ms));
+                self.only(now_ms, due.map(|(name, it)| (name.as_str(), it.text.clone())).collect());
             }
             (RuleKind::QuorumLost, Fact::Quorum { held }) => {
                 let sentence = msg::alert_quorum_lost();
@@ -130,6 +128,12 @@ impl Watch {
             (RuleKind::BackupFailed, Fact::Backup { failed }) => {
                 let sentence = failed.clone().map(msg::alert_backup_failed);
                 self.state(now_ms, "", sentence);
+            }
+            (RuleKind::JobFailing, Fact::Jobs { failing }) => {
+                let subjects = failing
+                    .iter()
+                    .map(|(name, why)| (name.as_str(), msg::alert_job_failing(name, why.clone())));
+                self.only(now_ms, subjects.collect());
             }
             (RuleKind::BackupOld, Fact::Backup { failed: None }) => {
                 self.history = History::Backup(now_ms);
@@ -334,30 +338,7 @@ impl Watch {
         (self.rule.within_ms() / limits::RATE_PARTS as u64).max(1)
     }
 
-    fn certificate(&mut self, now_ms: u64, name: &str, expires_ms: u64) {
-        if let History::Certificates(certificates) = &mut self.history
-            && (certificates.len() < limits::SUBJECTS_MAX || certificates.contains_key(name))
-        {
-            // One that is no longer in use must not take up a place.
-            match expires_ms {
-                u64::MAX => certificates.remove(name),
-                _ => certificates.insert(name.to_owned(), expires_ms),
-            };
-            self.judge_certificate(now_ms, name, expires_ms);
-        }
-    }
-
-    fn judge_certificate(&mut self, now_ms: u64, name: &str, expires_ms: u64) {
-        let soon = now_ms.saturating_add(self.rule.ahead_ms()) >= expires_ms;
-        let when = rfc3339(expires_ms).unwrap_or_else(|| "never".to_owned());
-        let sentence = match now_ms >= expires_ms {
-            true => msg::alert_certificate_expired(name, when),
-            false => msg::alert_certificate_expires(name, when),
-        };
-        self.state(now_ms, name, soon.then_some(sentence));
-    }
-
-    /// Re-evaluates what changes without a new fact: events, certificates and backups age.
+    /// Re-evaluates what changes without a new fact: events and backups age.
     fn pass_time(&mut self, now_ms: u64) {
         let within_ms = self.rule.within_ms();
         match &mut self.history {
@@ -369,12 +350,6 @@ impl Watch {
                 }
             }
             History::Logins(_) => self.judge_rate(now_ms),
-            History::Certificates(certificates) => {
-                let all: Vec<(String, u64)> = certificates.iter().map(|(name, at)| (name.clone(), *at)).collect();
-                for (name, expires_ms) in all {
-                    self.judge_certificate(now_ms, &name, expires_ms);
-                }
-            }
             History::Backup(last_ms) => {
                 let since = *last_ms;
                 let old = now_ms.saturating_sub(since) >= self.rule.backup_within_ms();

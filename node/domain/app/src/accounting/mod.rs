@@ -13,10 +13,11 @@ use quorate_core::command::{AccountingReport, RecordAccounting};
 use quorate_core::{ClientId, Command, Level, NodeId, Outcome, Sealed, State};
 use quorate_seal::Field;
 use tokio::sync::Notify;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use self::queue::Queue;
+use crate::jobs;
 use crate::limits;
 use crate::ports::{Deps, aad};
 
@@ -98,13 +99,13 @@ impl Accounting {
         loop {
             let batch = self.queue.lock().take_batch(is_costly);
             if batch.is_empty() {
-                self.queued.notified().await;
+                jobs::idle(self.queued.notified()).await;
                 continue;
             }
             let (reports, waiting): (Vec<_>, Vec<_>) = batch.into_iter().map(|it| (it.report, it.done)).unzip();
             let is_committed = self.commit(reports).await;
             waiting.into_iter().for_each(|done| done(is_committed));
-            sleep(limits::ACCOUNTING_PAUSE).await;
+            jobs::pause(limits::ACCOUNTING_PAUSE).await;
         }
     }
 

@@ -61,8 +61,8 @@ pub use self::cluster::{
     UpgradeBlockers, certificate_fingerprint, common_level, found_cluster, is_key_of, trusted_pem, unseal_ca_keys,
 };
 pub use self::configured::{
-    AdministratorAlerts, CertificateOwner, ConfiguredObjects, Credentials, Destination, Edit, LARGE_LISTS,
-    RedirectedSecret, SecretChange, Stored, StoredCertificate, TlsFiles, upstream_secret,
+    AdministratorAlerts, ConfiguredObjects, Credentials, Destination, Edit, LARGE_LISTS, RedirectedSecret,
+    SecretChange, Stored, TlsFiles, upstream_secret,
 };
 pub use self::directories::{
     GroupProblem, GroupSearch, Relink, RelinkPlan, RelinkSelection, SyncOrder, SyncReport, UserDirectories,

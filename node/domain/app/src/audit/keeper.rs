@@ -5,8 +5,10 @@ use std::sync::Arc;
 
 use quorate_core::command::{PruneAudit, SignHead};
 use quorate_core::{Command, NodeId};
+use quorate_message::Message;
 use tokio::time::Instant;
 
+use crate::jobs;
 use crate::limits;
 use crate::ports::{Clock, HeadSigner, Replica};
 
@@ -32,7 +34,7 @@ impl AuditKeeper {
     /// Does what is due, in a loop. Never returns.
     pub async fn run(&self) {
         loop {
-            tokio::time::sleep(limits::AUDIT_KEEPING_INTERVAL).await;
+            jobs::pause(limits::AUDIT_KEEPING_INTERVAL).await;
             self.look().await;
         }
     }
@@ -42,6 +44,7 @@ impl AuditKeeper {
         for command in self.due() {
             let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
             if let Err(error) = self.replica.propose(&command, deadline).await {
+                jobs::fail(Message::verbatim(error));
                 tracing::debug!(%error, "audit maintenance failed; retrying");
             }
         }

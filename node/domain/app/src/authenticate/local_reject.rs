@@ -9,6 +9,7 @@ use super::average::Average;
 use super::budget::{BudgetKey, Budgets, Uncommitted};
 use super::evaluate::{Interrupted, refused};
 use super::{Answer, Authenticator, Decision, Login};
+use crate::jobs;
 use crate::limits;
 
 /// The budgets, and how long a commit currently takes.
@@ -98,7 +99,7 @@ impl Authenticator {
     pub async fn summarize_rejects(&self) {
         let mut interval = interval(limits::SUMMARY_INTERVAL);
         loop {
-            interval.tick().await;
+            jobs::idle(interval.tick()).await;
             self.summarize_rejects_now().await;
         }
     }

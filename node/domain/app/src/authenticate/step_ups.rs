@@ -13,6 +13,7 @@ use quorate_core::{ConversationId, Failure, Level, Outcome, Refusal, State, User
 use tokio::time::{Instant, interval};
 
 use super::{Authenticator, Login};
+use crate::jobs;
 use crate::limits;
 
 /// The step-ups that this node has asked for, by user.
@@ -66,7 +67,7 @@ impl Authenticator {
     pub async fn audit_step_ups(&self) {
         let mut interval = interval(limits::STEP_UP_POLL);
         loop {
-            interval.tick().await;
+            jobs::idle(interval.tick()).await;
             self.audit_step_ups_now().await;
         }
     }

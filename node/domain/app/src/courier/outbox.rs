@@ -9,13 +9,15 @@ use std::time::Duration;
 use minicbor::{Decode, Encode};
 use quorate_core::command::{Notice, SettleNotice, WithNotices};
 use quorate_core::{Channel, CodeId, Command, Domain, Level, Report, State, TextPurpose, limits as core_limits};
+use quorate_message::msg;
 use quorate_pacing::Backoff;
 use quorate_seal::Field;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::Courier;
 use super::notices::log_unsent;
+use crate::jobs;
 use crate::limits;
 use crate::ports::{AccountChange, Message, SendReason, aad};
 
@@ -63,7 +65,11 @@ impl Courier {
         let mut retries = Retries::new();
         loop {
             let pause = self.send_next(&mut retries).await;
-            sleep(pause.unwrap_or(limits::NOTICE_POLL)).await;
+            let has_unsent = retries.keys().any(|id| self.deps.state().notice(*id).is_some());
+            if has_unsent && self.deps.replica.status().leader == Some(self.deps.node) {
+                jobs::fail(msg::notices_not_sent());
+            }
+            jobs::pause(pause.unwrap_or(limits::NOTICE_POLL)).await;
         }
     }
 

@@ -9,23 +9,28 @@ use quorate_core::federation::Logout;
 use quorate_core::{ClientId, KeyPurpose, SessionId, UserId};
 use serde_json::json;
 use tokio::task::JoinSet;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use super::{IdentityProvider, Rejection, detail, form, limits};
 use crate::CommitBlocker;
+use crate::jobs::{self, Job};
 use crate::nodes::ServiceKind;
 
 impl IdentityProvider {
     /// Never returns.
     pub async fn run(self: Arc<Self>) {
-        tokio::join!(self.deliver_logouts(), self.keep_metadata(), self.watch_quorum());
+        tokio::join!(
+            self.deliver_logouts(),
+            Job::SamlMetadata.watch(self.keep_metadata()),
+            Job::Sessions.watch(self.watch_quorum())
+        );
     }
 
     async fn watch_quorum(&self) {
         loop {
             let (status, from_ms) = (self.deps.replica.status(), self.now_ms());
             let is_down = CommitBlocker::of(&status).is_some() || self.deps.keys.is_empty();
-            sleep(limits::KEEPER_INTERVAL).await;
+            jobs::pause(limits::KEEPER_INTERVAL).await;
             if is_down {
                 self.quorum.lock().note_outage(from_ms..self.now_ms());
             }
@@ -40,7 +45,7 @@ impl IdentityProvider {
     async fn keep_metadata(&self) {
         let (mut due, mut retry) = (Instant::now(), Instant::now());
         loop {
-            sleep(limits::KEEPER_INTERVAL).await;
+            jobs::pause(limits::KEEPER_INTERVAL).await;
             if Instant::now() >= due && self.is_leader() {
                 due = Instant::now() + limits::METADATA_INTERVAL;
                 let clients = Vec::from_iter(
@@ -65,7 +70,7 @@ impl IdentityProvider {
         let (mut sending, mut under_way, mut retry_ms) =
             (JoinSet::new(), HashMap::<SessionId, ClientId>::new(), HashMap::new());
         loop {
-            sleep(limits::KEEPER_INTERVAL).await;
+            jobs::pause(limits::KEEPER_INTERVAL).await;
             while let Some(Ok(session)) = sending.try_join_next() {
                 under_way.remove(&session);
             }

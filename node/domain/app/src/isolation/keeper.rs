@@ -9,12 +9,13 @@ use std::time::Duration;
 use quorate_core::audit::IsolationAct;
 use quorate_core::isolation::{Fork, IsolationId, Start};
 use quorate_core::{Command, Outcome};
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use super::journal::OpenJournal;
 use super::renewal::Renewals;
 use super::replay::Replay;
 use super::{Current, Isolator, Stop};
+use crate::jobs::{self, Job};
 use crate::ports::{ClusterStatus, Member, MemberKind, Role, random_id};
 use crate::{limits, propose_until_known};
 
@@ -29,7 +30,7 @@ struct Rebuilt {
 impl Isolator {
     /// Never returns.
     pub async fn run(self: Arc<Self>) {
-        tokio::join!(self.watch_link(), self.keep());
+        tokio::join!(self.watch_link(), Job::Isolation.watch(self.keep()));
     }
 
     /// Apart from [`Self::keep`], which waits for the cluster at times.
@@ -43,7 +44,7 @@ impl Isolator {
                 view.is_long_without_quorum = lost.is_some_and(|at| now - at >= limits::ISOLATION_AFTER);
                 view.outages.note(now, status.can_commit());
             }
-            sleep(limits::ISOLATION_TICK).await;
+            jobs::pause(limits::ISOLATION_TICK).await;
         }
     }
 
@@ -60,6 +61,7 @@ impl Isolator {
                     let is_good = self.return_in(&status, current.start) == Some(Duration::ZERO);
                     let returns = status.can_commit() && (is_good || !self.is_serving());
                     if returns && self.record(current.start, &mut part_bytes).await {
+                        jobs::next_round().await;
                         continue;
                     }
                 }
@@ -71,7 +73,7 @@ impl Isolator {
                 None => {}
             }
             self.view.write().not_started = not_started;
-            self.until_next_look(revision).await;
+            jobs::idle(self.until_next_look(revision)).await;
         }
     }
 

@@ -8,12 +8,17 @@ use quorate_message::msg;
 use tokio::time::{Instant, sleep};
 
 use super::{Keys, aad_of};
+use crate::jobs::{self, Job};
 use crate::{AdminError, limits};
 
 impl Keys {
     /// Does this node's part in every rotation. Runs on every node, also without a key. Never returns.
     pub async fn run(&self) {
-        tokio::join!(self.keep_state(), self.keep_files(), self.report_missed_rotation());
+        tokio::join!(
+            self.keep_state(),
+            Job::KeyRotation.watch(self.keep_files()),
+            self.report_missed_rotation()
+        );
     }
 
     /// A replica that was left behind learns of the rotation only when it has caught up.
@@ -28,7 +33,7 @@ impl Keys {
     async fn keep_state(&self) {
         let (mut key, mut since, mut is_resealed) = (0, Instant::now(), false);
         loop {
-            sleep(limits::KEY_INTERVAL).await;
+            jobs::pause(limits::KEY_INTERVAL).await;
             let keys = self.deps.state().keys().cloned();
             let Some(keys) = keys.filter(|keys| keys.is_rotating()) else {
                 continue;
@@ -51,7 +56,7 @@ impl Keys {
     async fn keep_files(&self) {
         let mut erased = None;
         loop {
-            sleep(limits::KEY_INTERVAL).await;
+            jobs::pause(limits::KEY_INTERVAL).await;
             let keys = self.deps.state().keys().cloned();
             let Some(keys) = keys.filter(|keys| !keys.is_rotating() && !keys.clean.contains(&self.deps.node)) else {
                 continue;
@@ -92,6 +97,7 @@ impl Keys {
                 ?place,
                 "the key rotation waits for a secret that cannot be decrypted; replace or delete it"
             );
+            jobs::fail(msg::rotation_waits_for_secret());
             sleep(limits::KEY_STUCK_PAUSE).await;
         }
         Ok(())
@@ -110,8 +116,9 @@ impl Keys {
     async fn step(&self, key: u32, step: KeyStep) -> Result<(), AdminError> {
         let command = self.command(key, step);
         let taken = self.submitter.submit(&command, limits::ADMINISTRATION_DEADLINE).await;
-        taken
-            .map(drop)
-            .inspect_err(|error| tracing::debug!(%error, "a step of the key rotation failed; retrying"))
+        taken.map(drop).inspect_err(|error| {
+            jobs::fail(error.job_failure());
+            tracing::debug!(%error, "a step of the key rotation failed; retrying");
+        })
     }
 }

@@ -43,3 +43,6 @@ pub const AUTHORITY_QUORUM: Duration = Duration::from_secs(4);
 
 /// How long before a certificate of a TLS profile expires its page warns: enough time to order a new one.
 pub const TLS_EXPIRY_WARNING_S: u64 = 30 * 86_400;
+
+/// The same for HTTPS, whose files a program such as Certbot renews when 30 days are left.
+pub const HTTPS_EXPIRY_WARNING_S: u64 = 28 * 86_400;

@@ -40,6 +40,15 @@ pub const KEY_REPORT_PATIENCE: Duration = Duration::from_secs(2);
 /// Pause of a rotation that needs an operator, so that it floods neither the log nor a processor.
 pub const KEY_STUCK_PAUSE: Duration = Duration::from_secs(60);
 
+/// A scheduled backup is overdue when it is this late: enough for a slow one, or for several attempts.
+pub const BACKUP_LATE_HOURS: u32 = 2;
+
+/// The deadline for a round of a background job: twice the longest single step, which is an ACME order.
+pub const JOB_ROUND: Duration = Duration::from_secs(600);
+
+/// The same for jobs whose rounds grow with the number of users.
+pub const LONG_JOB_ROUND: Duration = Duration::from_secs(3_600);
+
 /// Sealed bytes after which a command of a rotation is full: some 400 values, which delay a login by about a
 /// millisecond. The largest value still fits behind them.
 pub const RESEAL_BYTES: usize = 32 << 10;

@@ -46,8 +46,12 @@ pub use self::restart_turn::TurnError;
 pub use self::services::{Service, ServiceKind};
 pub use self::test_alerts::{AlertSender, AlertTarget, TestedTarget};
 pub use self::upgrades::{Installer, NotSent, Piece};
+use crate::expiry::Expiry;
 use crate::isolation::Isolator;
-use crate::{AddressStore, AdminError, AuditReader, ClusterStatus, Drain, Member, Observations, Replica, limits};
+use crate::{
+    AddressStore, AdminError, AuditReader, ClusterStatus, ConfiguredObjects, Drain, Member, Observations, Replica,
+    limits,
+};
 
 /// Port for the channel between the members.
 #[async_trait]
@@ -168,6 +172,17 @@ pub enum Heads {
 }
 
 impl Survey {
+    /// Everything that expires: what each member has reported, and then what they all share.
+    #[must_use]
+    pub fn expiries(&self, configured: &ConfiguredObjects) -> Vec<(Option<&Member>, Expiry)> {
+        let mut all = Vec::new();
+        for (member, report) in self.reports() {
+            all.extend(report.expiries().into_iter().map(|expiry| (Some(member), expiry)));
+        }
+        all.extend(configured.expiries().into_iter().map(|expiry| (None, expiry)));
+        all
+    }
+
     /// The members that have reported.
     pub fn reports(&self) -> impl Iterator<Item = (&Member, &NodeReport)> {
         let nodes = self.nodes.iter();
@@ -397,7 +412,11 @@ impl Nodes {
         let deadline = Instant::now() + limits::REPORT_CATCH_UP;
         let _ = self.replica.wait_applied(index, deadline).await;
         let host = self.host.clone();
-        let report = crate::run_blocking(move || host.report()).await.ok()?;
+        let mut report = crate::run_blocking(move || host.report()).await.ok()?;
+        // Without an index, it is a check of readiness. Those cross every link every few seconds.
+        if index == 0 {
+            (report.named_jobs, report.all_expiries) = (None, None);
+        }
         let head = self.audit.head_over(records).await;
         let applied = self.replica.status().applied;
         Some(Reported { report, applied, head })

@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use quorate_core::command::NoteAddress;
 use quorate_core::{Command, Level};
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
-use crate::{Member, Replica, Role, limits};
+use crate::{Member, Replica, Role, jobs, limits};
 
 /// While this node leads, copies each member's address from the membership into the state. Never returns.
 pub async fn audit_moves(replica: Arc<dyn Replica>) {
     loop {
-        sleep(limits::ADDRESS_CHECK).await;
+        jobs::pause(limits::ADDRESS_CHECK).await;
         let (status, state) = (replica.status(), replica.state());
         if status.role != Role::Leader || state.level() < Level::FOURTH {
             continue;

@@ -6,7 +6,10 @@ use std::time::Duration;
 
 use minicbor::{Decode, Encode};
 use quorate_core::{DirectoryId, GatewayId, UpstreamId};
-use quorate_message::Message;
+use quorate_message::{Message, msg};
+
+use crate::expiry::{Expiry, ExpiryKind};
+use crate::jobs::Job;
 
 /// What only the node itself knows. Times are in ms since 1970, by its own clock.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
@@ -32,17 +35,23 @@ pub struct NodeReport {
     pub disk_failing: bool,
     #[n(5)]
     pub disk_free_bytes: Option<u64>,
-    /// When each certificate expires.
+    /// Read it with [`Self::expiries`].
+    #[n(41)]
+    pub all_expiries: Option<Vec<Expiry>>,
+    /// The entries that releases up to 0.4 know.
     #[n(6)]
-    pub certificates: Vec<(CertificateUse, u64)>,
+    pub certificates: Vec<(ExpiryKind, u64)>,
     /// When ACME should have renewed the certificate for HTTPS. None without ACME.
     #[n(47)]
     pub https_overdue_ms: Option<u64>,
     /// None without scheduled backups.
     #[n(7)]
     pub backups: Option<Backups>,
+    /// The jobs that releases up to 0.4 know, by their numbers. Read [`Self::jobs`] instead.
     #[n(8)]
-    pub jobs: Vec<(Job, JobState)>,
+    pub numbered_jobs: Vec<(usize, JobState)>,
+    #[n(40)]
+    pub named_jobs: Option<Vec<JobReport>>,
     #[n(9)]
     pub alerts: Alerts,
     #[n(10)]
@@ -70,6 +79,60 @@ pub struct NodeReport {
     pub impaired: Option<Vec<super::Service>>,
 }
 
+/// By their numbers in [`NodeReport::numbered_jobs`].
+const NUMBERED_JOBS: [Job; 6] = [
+    Job::Synchronisation,
+    Job::Archive,
+    Job::Signing,
+    Job::Undo,
+    Job::Statistics,
+    Job::Backups,
+];
+
+impl NodeReport {
+    /// What expires on this node alone, whatever its release.
+    #[must_use]
+    pub fn expiries(&self) -> Vec<Expiry> {
+        let released = self.certificates.iter().map(|&(kind, expires_ms)| {
+            let mut expiry = Expiry::new(kind, "", expires_ms);
+            if kind == ExpiryKind::Https {
+                expiry.overdue_ms = self.https_overdue_ms;
+            }
+            expiry
+        });
+        self.all_expiries.clone().unwrap_or_else(|| released.collect())
+    }
+
+    pub fn set_expiries(&mut self, all: Vec<Expiry>) {
+        let find = |kind| all.iter().find(|it| it.kind == kind);
+        let released = [ExpiryKind::Node, ExpiryKind::Authority, ExpiryKind::Https]
+            .into_iter()
+            .filter_map(find);
+        self.certificates = released.map(|it| (it.kind, it.expires_ms)).collect();
+        self.https_overdue_ms = find(ExpiryKind::Https).and_then(|it| it.overdue_ms);
+        self.all_expiries = Some(all);
+    }
+
+    /// The node's background jobs, whatever its release.
+    #[must_use]
+    pub fn jobs(&self) -> Vec<JobReport> {
+        let numbered = self.numbered_jobs.iter().filter_map(|(number, state)| {
+            Some(JobReport {
+                name: NUMBERED_JOBS.get(*number)?.into_str().to_owned(),
+                state: state.clone(),
+                last_success_ms: None,
+            })
+        });
+        self.named_jobs.clone().unwrap_or_else(|| numbered.collect())
+    }
+
+    pub fn set_jobs(&mut self, jobs: Vec<JobReport>) {
+        let number = |report: &JobReport| NUMBERED_JOBS.iter().position(|job| report.job() == Some(*job));
+        self.numbered_jobs = Vec::from_iter(jobs.iter().filter_map(|it| Some((number(it)?, it.state.clone()))));
+        self.named_jobs = Some(jobs);
+    }
+}
+
 /// A section or key of the configuration file, with descriptions of its values.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct NodeSetting {
@@ -81,19 +144,6 @@ pub struct NodeSetting {
     /// None if the cluster has no such setting.
     #[n(2)]
     pub cluster: Option<String>,
-}
-
-/// What a certificate is for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode, strum::IntoStaticStr)]
-#[cbor(index_only)]
-#[strum(serialize_all = "snake_case", const_into_str)]
-pub enum CertificateUse {
-    #[n(0)]
-    Node,
-    #[n(1)]
-    Authority,
-    #[n(2)]
-    Https,
 }
 
 /// A node's scheduled backups.
@@ -124,25 +174,24 @@ impl Backups {
     }
 }
 
-/// Work that a node does in the background.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
-#[cbor(index_only)]
-pub enum Job {
+/// A background job of one node.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct JobReport {
     #[n(0)]
-    Synchronisation,
-    /// Checks, repairs and indexes audit segments.
+    pub name: String,
     #[n(1)]
-    Archive,
-    /// Signs heads, and prunes by the retention rule.
+    pub state: JobState,
+    /// When it last had no work left undone, since the node started.
     #[n(2)]
-    Signing,
-    /// Undoes changes that were not confirmed.
-    #[n(3)]
-    Undo,
-    #[n(4)]
-    Statistics,
-    #[n(5)]
-    Backups,
+    pub last_success_ms: Option<u64>,
+}
+
+impl JobReport {
+    /// None for a job of a later release.
+    #[must_use]
+    pub fn job(&self) -> Option<Job> {
+        self.name.parse().ok()
+    }
 }
 
 /// How a job is doing, from good to bad.
@@ -166,12 +215,18 @@ impl JobState {
         Self::Failed(reason.to_string(), Some(reason))
     }
 
-    /// Why the last attempt failed; empty in any other state.
+    #[must_use]
+    pub fn is_failing(&self) -> bool {
+        *self > Self::CatchingUp
+    }
+
+    /// Why the job is failing; empty if it is not.
     #[must_use]
     pub fn failure(&self) -> Message {
         match self {
             Self::Failed(text, message) => or_text(message.as_ref(), text),
-            Self::Running | Self::CatchingUp | Self::Stopped => Message::verbatim(""),
+            Self::Stopped => msg::job_stopped(),
+            Self::Running | Self::CatchingUp => Message::verbatim(""),
         }
     }
 }
@@ -192,6 +247,9 @@ pub struct Alerts {
     /// Since when a background job has been failing.
     #[n(4)]
     pub jobs_failing_since_ms: Option<u64>,
+    /// Whether its alerts go anywhere but to its log. Earlier releases do not say.
+    #[n(5)]
+    pub has_recipient: Option<bool>,
 }
 
 /// An alert that has begun and is not over.
@@ -330,8 +388,6 @@ fn or_text(message: Option<&Message>, text: &str) -> Message {
 
 #[cfg(test)]
 mod tests {
-    use quorate_message::msg;
-
     use super::*;
 
     #[derive(Encode, Decode)]
@@ -348,6 +404,26 @@ mod tests {
 
     fn sent<T: for<'a> Decode<'a, ()>>(value: impl Encode<()>) -> T {
         minicbor::decode(&minicbor::to_vec(value).expect("encodes")).expect("decodes")
+    }
+
+    #[test]
+    fn earlier_releases_exchange_only_the_jobs_and_certificates_that_they_know() {
+        let job = |job: Job| JobReport {
+            name: job.into_str().to_owned(),
+            state: JobState::Stopped,
+            last_success_ms: None,
+        };
+        let expiry = |kind| Expiry {
+            overdue_ms: Some(5),
+            ..Expiry::new(kind, "", 9)
+        };
+        let mut report = NodeReport::default();
+        report.set_jobs(vec![job(Job::Backups), job(Job::Clock)]);
+        report.set_expiries(vec![expiry(ExpiryKind::Https), expiry(ExpiryKind::Portal)]);
+        assert_eq!(report.numbered_jobs, [(5, JobState::Stopped)]);
+        (report.named_jobs, report.all_expiries) = (None, None);
+        assert_eq!(report.jobs(), [job(Job::Backups)]);
+        assert_eq!(report.expiries(), [expiry(ExpiryKind::Https)]);
     }
 
     #[test]

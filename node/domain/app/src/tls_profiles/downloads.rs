@@ -15,9 +15,9 @@ use quorate_core::{Command, CrlUrl, Outcome, Revision, SerialBlock, TlsProfile, 
 use quorate_message::{Message, msg};
 use quorate_tls_profile::{RevocationList, now_s, overdue_s, read_downloaded_lists};
 use tokio::task::{AbortHandle, JoinSet};
-use tokio::time::{Instant, sleep, timeout_at};
+use tokio::time::{Instant, timeout_at};
 
-use crate::{Replica, Role, limits, propose_until_known, run_blocking};
+use crate::{Replica, Role, jobs, limits, propose_until_known, run_blocking};
 
 /// Port for the URLs of revocation lists.
 #[async_trait]
@@ -38,7 +38,7 @@ pub async fn refresh_revocation_lists(replica: Arc<dyn Replica>, downloads: Arc<
     let mut attempts: HashMap<(TlsProfileId, Box<str>), Attempt> = HashMap::new();
     let mut tasks = JoinSet::new();
     loop {
-        sleep(limits::CRL_CHECK_INTERVAL).await;
+        jobs::pause(limits::CRL_CHECK_INTERVAL).await;
         while tasks.try_join_next().is_some() {}
         let (state, mut previous) = (replica.state(), std::mem::take(&mut attempts));
         let profiles = state.tls_profiles().filter(|it| it.enabled);
@@ -49,6 +49,13 @@ pub async fn refresh_revocation_lists(replica: Arc<dyn Replica>, downloads: Arc<
         // The longest wait first, so that no URL is starved by the limit.
         urls.sort_by_cached_key(|(profile, url)| previous.get(&(profile.id, url.url.clone())).map(|it| it.started));
         for (profile, url) in urls {
+            if let Some(problem) = url.problem.clone() {
+                jobs::fail(msg::alert_revocation_list_not_refreshed(
+                    &profile.name,
+                    &url.url,
+                    problem,
+                ));
+            }
             let key = (profile.id, url.url.clone());
             let mut attempt = previous.remove(&key);
             if tasks.len() < limits::CRL_DOWNLOADS && attempt.as_ref().is_none_or(|it| it.is_over(profile, url)) {

@@ -15,29 +15,12 @@ pub struct TlsStatus {
     pub peer_cas: Vec<Certificate>,
     /// The newest edition of each list.
     pub lists: Vec<CrlHeader>,
-    /// One message for each URL whose last download was not used.
-    pub failed_downloads: Vec<Message>,
+    failed_downloads: Vec<Message>,
 }
 
 impl TlsStatus {
     #[must_use]
     pub fn of(profile: &TlsProfileSettings) -> Self {
-        let failed = profile.crl_urls.iter().filter_map(|it| {
-            Some(msg::alert_revocation_list_not_refreshed(
-                &profile.name,
-                &it.url,
-                it.problem.clone()?,
-            ))
-        });
-        Self {
-            lists: newest_lists(profile),
-            failed_downloads: failed.collect(),
-            ..Self::of_certificates(profile)
-        }
-    }
-
-    /// Without the revocation lists, which take long to verify.
-    pub(crate) fn of_certificates(profile: &TlsProfileSettings) -> Self {
         let own_pem = profile
             .own_ca
             .as_ref()
@@ -47,9 +30,20 @@ impl TlsStatus {
             own: Certificate::all_in(own_pem),
             is_generated: profile.own_ca.is_some(),
             peer_cas: Certificate::all_in(profile.peer_ca_pem.as_deref().unwrap_or_default()),
-            lists: Vec::new(),
-            failed_downloads: Vec::new(),
+            lists: newest_lists(profile),
+            failed_downloads: Self::failed_downloads(profile).collect(),
         }
+    }
+
+    /// One message for each URL whose last download was not used.
+    pub fn failed_downloads(profile: &TlsProfileSettings) -> impl Iterator<Item = Message> {
+        profile.crl_urls.iter().filter_map(|it| {
+            Some(msg::alert_revocation_list_not_refreshed(
+                &profile.name,
+                &it.url,
+                it.problem.clone()?,
+            ))
+        })
     }
 
     /// The subject and the expiry of the certificate that an administrator has to replace first.
@@ -60,11 +54,18 @@ impl TlsStatus {
             .min_by_key(|it| it.1)
     }
 
-    /// Describes the most urgent of the revocation lists that are overdue.
-    #[must_use]
-    pub fn overdue_list(&self, now_s: u64) -> Option<Message> {
-        let overdue = self.lists.iter().filter(|list| overdue_s(list) <= now_s);
-        let expires_s = overdue.map(|list| list.expires_s).min()?;
+    /// The overdue revocation list that expires first, or else the one that will be overdue first.
+    pub(crate) fn most_urgent_list(&self, now_s: u64) -> Option<&CrlHeader> {
+        self.lists
+            .iter()
+            .min_by_key(|list| (overdue_s(list).max(now_s), list.expires_s))
+    }
+
+    fn overdue_list(&self, now_s: u64) -> Option<Message> {
+        let expires_s = self
+            .most_urgent_list(now_s)
+            .filter(|list| overdue_s(list) <= now_s)?
+            .expires_s;
         Some(match expires_s <= now_s {
             true => msg::alert_revocation_list_expired(&self.name, time(expires_s)),
             false => msg::alert_revocation_list_expires(&self.name, time(expires_s)),

@@ -7,6 +7,7 @@ use std::collections::HashMap;
 use std::net::IpAddr;
 use std::sync::Arc;
 
+use quorate_app::jobs;
 use quorate_core::accounting::{DisconnectResult, RadiusSession, SessionFacts};
 use quorate_core::command::{AccountingReport, AccountingStatus};
 use quorate_core::{ClientId, Station};
@@ -30,7 +31,7 @@ impl RadiusAccounting {
         let mut tasks = JoinSet::new();
         let mut running = HashMap::<_, (Device, AbortHandle)>::new();
         loop {
-            sleep(DISCONNECT_INTERVAL).await;
+            jobs::pause(DISCONNECT_INTERVAL).await;
             while tasks.try_join_next().is_some() {}
             running.retain(|_, (_, task)| !task.is_finished());
             let state = self.accounting.state();

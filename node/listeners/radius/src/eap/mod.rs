@@ -28,6 +28,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use parking_lot::Mutex;
 use prometheus::Registry;
+use quorate_app::jobs::Job;
 use quorate_app::{Entropy, TlsProfiles};
 use quorate_core::{Client, NodeId};
 use tokio::sync::OwnedSemaphorePermit;
@@ -103,7 +104,7 @@ impl Eap {
             is_closed: AtomicBool::new(false),
             deps,
         });
-        tokio::spawn(Self::expire(Arc::downgrade(&eap)));
+        tokio::spawn(Job::Sessions.watch(Self::expire(Arc::downgrade(&eap))));
         Ok(eap)
     }
 

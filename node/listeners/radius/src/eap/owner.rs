@@ -3,11 +3,11 @@
 use std::collections::HashSet;
 use std::sync::{Arc, Weak};
 
-use quorate_app::{AccessRequest, Answer, Decision, user_field};
+use quorate_app::{AccessRequest, Answer, Decision, jobs, user_field};
 use quorate_core::{Failure, Fingerprint};
 use quorate_eap::{Conversation, Login, SessionLookup, Settings, StoredSession, TlsSettings};
 use tokio::sync::{Mutex, OwnedMutexGuard};
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use super::copies::Copies;
 use super::dialogue::Dialogue;
@@ -127,7 +127,7 @@ impl Eap {
     /// each client: enough to explain the problem, and too few to fill the audit.
     pub(super) async fn expire(eap: Weak<Self>) {
         loop {
-            sleep(EAP_SWEEP).await;
+            jobs::pause(EAP_SWEEP).await;
             let Some(eap) = eap.upgrade() else { return };
             let expired = eap.change_table(|table| table.expire(Instant::now()));
             let mut recorded = HashSet::new();

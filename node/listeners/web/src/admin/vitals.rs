@@ -5,7 +5,8 @@ use std::collections::HashMap;
 
 use data_encoding::HEXLOWER;
 use quorate_api::{
-    ActiveAlert, CertificateExpiry, FailingServer, NodeTolerance, NodeVitals, Nothing, RecentFailure, Tolerance, Vitals,
+    ActiveAlert, BackgroundJob, CertificateExpiry, Expiry, FailingServer, NodeTolerance, NodeVitals, Nothing,
+    RecentFailure, Tolerance, Vitals,
 };
 use quorate_app::limits::{AUDIT_LOOK, AUDIT_PAGE_MAX, REPORT_DEADLINE};
 use quorate_app::nodes::{Health, NodeAction, Outlook, Resilience, Service, Shortfall, Surveyed};
@@ -25,8 +26,18 @@ pub(crate) async fn show(call: Call<Nothing>) -> Answer<Vitals> {
     let (survey, resilience) = tokio::join!(site.nodes.survey(call.actor), site.nodes.resilience(REPORT_DEADLINE));
     let survey = survey?;
     let since_ms = site.clock.now_ms().saturating_sub(limits::RECENT_FAILURES_MS);
-    let stored = site.administrator.configured.stored_certificates();
-    let certificates = Vec::from_iter(stored.iter().map(|it| CertificateExpiry {
+    let expiring = survey.expiries(&site.administrator.configured);
+    let expiries = Vec::from_iter(expiring.iter().map(|(member, it)| Expiry {
+        item: it.label(),
+        node: member.map(|member| member.id.0),
+        expires_ms: it.expires_ms,
+        due_ms: it.due_ms(),
+    }));
+    let has_recipient = survey.reports().filter_map(|(_, it)| it.alerts.has_recipient).max();
+    let stored = expiring
+        .iter()
+        .filter(|(member, it)| member.is_none() && it.kind.is_certificate());
+    let certificates = Vec::from_iter(stored.map(|(_, it)| CertificateExpiry {
         certificate: it.label(),
         expires_ms: it.expires_ms,
     }));
@@ -39,6 +50,8 @@ pub(crate) async fn show(call: Call<Nothing>) -> Answer<Vitals> {
     Ok(Reply::plain(Vitals {
         nodes,
         certificates,
+        expiries,
+        alerts_reach_no_one: has_recipient == Some(false),
         accepted_per_second: rate(site, LoginResult::Accepted).await?,
         rejected_per_second: rate(site, LoginResult::Rejected).await?,
         failures: failures(site, &site.audit.list(rejects(since_ms)).await?.records),
@@ -83,6 +96,11 @@ fn node(surveyed: &Surveyed, since_ms: u64) -> Option<NodeVitals> {
         count: dropped.count,
         last_ms: dropped.at_ms,
     });
+    let jobs = report.jobs().into_iter().map(|job| BackgroundJob {
+        problem: job.state.is_failing().then(|| job.state.failure().to_string()),
+        name: job.name,
+        last_success_ms: job.last_success_ms,
+    });
     // Their texts may name users.
     let alerts = report.alerts.firing.iter().map(|it| ActiveAlert {
         rule: it.rule.clone(),
@@ -99,6 +117,7 @@ fn node(surveyed: &Surveyed, since_ms: u64) -> Option<NodeVitals> {
         disk_failing: report.disk_failing,
         disk_free_bytes: report.disk_free_bytes,
         certificates: certificates.collect(),
+        jobs: jobs.collect(),
         drops: drops.collect(),
         audit_head: surveyed.head.map(|head| HEXLOWER.encode(&head)),
         failing_servers: report.impaired.iter().flatten().flat_map(failing_servers).collect(),

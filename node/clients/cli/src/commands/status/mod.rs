@@ -6,6 +6,7 @@ mod overview;
 mod services;
 #[cfg(test)]
 pub(super) mod tests;
+mod upkeep;
 
 use std::io::{IsTerminal, stdout};
 
@@ -26,6 +27,7 @@ use crate::{
 pub use self::network::{conflicts, describe_link};
 pub use self::overview::{hindrance, not_started};
 pub use self::services::ImpairedServer;
+pub use self::upkeep::{describe_expiry, describe_job, expiries};
 
 /// Show the cluster as seen from one node
 ///

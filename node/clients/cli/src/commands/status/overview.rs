@@ -3,7 +3,7 @@
 use quorate_api::{AdmittedNode, NodeRole, NodeStatus, NodeVitals, RecentFailure, Resilience, Tolerance};
 use quorate_message::{counted, utc};
 
-use super::{View, cannot_commit, details, down_since, network};
+use super::{View, cannot_commit, details, down_since, network, upkeep};
 use crate::{
     commands::{isolation, isolation_journal},
     limits::DAY_MS,
@@ -41,6 +41,11 @@ pub fn text(view: &View, now_ms: u64) -> String {
             format!("{name}: may be serving in isolation until {until} UTC"),
         ));
     }
+    head.extend(
+        upkeep::warnings(view, now_ms)
+            .into_iter()
+            .map(|warning| ("WARNING", warning)),
+    );
     if status.membership_changing {
         head.push(("WARNING", "a membership change is in progress".to_owned()));
     }

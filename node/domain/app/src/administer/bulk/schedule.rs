@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use quorate_core::{Actor, Change, Report, Revision, TokenId, UserId};
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use super::BulkActions;
-use crate::{AdminError, Message, limits};
+use crate::{AdminError, Message, jobs, limits};
 
 pub(super) const THIS_NODE: Actor = Actor::Root { uid: 0 };
 
@@ -21,7 +21,7 @@ impl BulkActions {
     /// Sends the invitations and reminders that are due, while this node leads. Never returns.
     pub async fn send_on_schedule(self) {
         loop {
-            sleep(limits::REMINDER_POLL).await;
+            jobs::pause(limits::REMINDER_POLL).await;
             if self.submitter.replica.status().leader != Some(self.submitter.node) || self.submitter.keys.is_empty() {
                 continue;
             }
@@ -32,11 +32,12 @@ impl BulkActions {
             }
             let revision = self.submitter.state().revision();
             match self.send_due().await {
-                Ok(Some(pause)) => sleep(pause).await,
+                Ok(Some(pause)) => jobs::pause(pause).await,
                 Ok(None) => self.idle(revision).await,
                 Err(error) => {
+                    jobs::fail(error.job_failure());
                     tracing::warn!(%error, "scheduled invitations and reminders were interrupted; they continue later");
-                    sleep(limits::REMINDER_PAUSE).await;
+                    jobs::pause(limits::REMINDER_PAUSE).await;
                 }
             }
         }
@@ -46,7 +47,7 @@ impl BulkActions {
     async fn idle(&self, searched: Revision) {
         let until = Instant::now() + limits::REMINDER_IDLE;
         while Instant::now() < until {
-            sleep(limits::NEW_USER_POLL).await;
+            jobs::pause(limits::NEW_USER_POLL).await;
             let state = self.submitter.state();
             if state.revision() != searched && state.directories().any(|it| it.invites_new_users) {
                 return;

@@ -9,10 +9,12 @@ use std::time::Duration;
 
 use quorate_core::command::RaiseLevel;
 use quorate_core::{Actor, Command, Level, NodeId, Outcome};
+use quorate_message::Message;
 use tokio::time::Instant;
 
 use super::ClusterOperations;
 use crate::administer::AdminError;
+use crate::jobs;
 use crate::limits;
 use crate::ports::{ClusterStatus, MemberKind, Proposed, Replica};
 
@@ -119,7 +121,7 @@ impl LevelKeeper {
     pub async fn run(&self) {
         let mut ready_since: Option<(Level, Instant)> = None;
         loop {
-            tokio::time::sleep(limits::LEVEL_INTERVAL).await;
+            jobs::pause(limits::LEVEL_INTERVAL).await;
             let status = self.replica.status();
             let next = self.next_level(&status);
             ready_since = match (next, ready_since) {
@@ -154,7 +156,10 @@ impl LevelKeeper {
                 ..
             }) => tracing::info!(%to, "every member knows the new cluster level; it is in force now"),
             Ok(Proposed { outcome, .. }) => tracing::warn!(?outcome, %to, "the cluster level was not raised; retrying"),
-            Err(error) => tracing::debug!(%error, %to, "the cluster level was not raised; retrying"),
+            Err(error) => {
+                jobs::fail(Message::verbatim(error));
+                tracing::debug!(%error, %to, "the cluster level was not raised; retrying");
+            }
         }
     }
 }

@@ -7,13 +7,13 @@
 mod address_sources;
 mod alerts;
 mod captchas;
-mod certificates;
 mod client_warnings;
 mod clients;
 mod destination;
 mod directories;
 mod drafts;
 mod edit;
+mod expiries;
 mod gateways;
 mod outline;
 mod portals;
@@ -36,7 +36,6 @@ use quorate_seal::Aad;
 use zeroize::Zeroizing;
 
 pub use self::alerts::AdministratorAlerts;
-pub use self::certificates::{CertificateOwner, StoredCertificate};
 pub use self::clients::{Credentials, SecretChange};
 pub use self::destination::{Destination, RedirectedSecret};
 pub use self::edit::{Edit, Stored};
@@ -55,6 +54,7 @@ pub struct ConfiguredObjects {
     submitter: Arc<Submitter>,
     directories: Arc<dyn Directories>,
     notifier: Arc<dyn Notifier>,
+    read_profiles: expiries::ReadProfiles,
 }
 
 impl ConfiguredObjects {
@@ -63,6 +63,7 @@ impl ConfiguredObjects {
             submitter: Arc::clone(submitter),
             directories: Arc::clone(&deps.directories),
             notifier: Arc::clone(&deps.notifier),
+            read_profiles: Arc::default(),
         }
     }
 

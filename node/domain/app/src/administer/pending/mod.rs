@@ -7,9 +7,11 @@ use std::sync::Arc;
 
 use quorate_core::command::{ConfirmChange, TakeBack, TakeBackOverdue};
 use quorate_core::{Actor, Command, NodeId, Outcome, Pending, PendingId};
+use quorate_message::Message;
 use tokio::time::Instant;
 
 use super::{AdminError, Submitter};
+use crate::jobs;
 use crate::limits;
 use crate::ports::{Clock, Proposed, Replica};
 
@@ -82,7 +84,7 @@ impl PendingKeeper {
     /// Checks for overdue changes in a loop. Never returns.
     pub async fn run(&self) {
         loop {
-            tokio::time::sleep(limits::PENDING_INTERVAL).await;
+            jobs::pause(limits::PENDING_INTERVAL).await;
             self.look().await;
         }
     }
@@ -104,7 +106,10 @@ impl PendingKeeper {
                 Ok(Proposed { outcome, .. }) => {
                     tracing::debug!(?outcome, %pending, "an overdue change was not undone; retrying")
                 }
-                Err(error) => tracing::debug!(%error, %pending, "an overdue change was not undone; retrying"),
+                Err(error) => {
+                    jobs::fail(Message::verbatim(error));
+                    tracing::debug!(%error, %pending, "an overdue change was not undone; retrying");
+                }
             }
         }
     }

@@ -5,11 +5,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use quorate_core::{AddressSourceId, Revision};
+use quorate_message::msg;
 use quorate_pacing::Backoff;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
 use crate::nodes::Nodes;
-use crate::{AddressStore, CopyVersion, Role, limits};
+use crate::{AddressStore, CopyVersion, Role, jobs, limits};
 
 /// The settings and the newest version at the time of an attempt. If either changes, the next attempt need not wait.
 type Situation = (Revision, Option<CopyVersion>);
@@ -41,7 +42,12 @@ impl Nodes {
         loop {
             self.check_address_data(&store, &mut copies, &mut refreshes).await;
             store.remove_unused().await;
-            sleep(limits::ADDRESS_CHECK_INTERVAL).await;
+            let stale = store.geography().stale_sources(store.now_ms());
+            if !stale.is_empty() {
+                let names = Vec::from_iter(stale.into_iter().map(|(name, _)| name));
+                jobs::fail(msg::address_data_not_current(names.join(", ")));
+            }
+            jobs::pause(limits::ADDRESS_CHECK_INTERVAL).await;
         }
     }
 

@@ -45,6 +45,7 @@ pub(crate) fn condition(label: &str) -> Text {
         "password_spraying" => t("Password spraying"),
         "address_source_stale" => t("Address data is missing or out of date"),
         "backup_failed" => t("A backup failed"),
+        "job_failing" => t("A background job is failing"),
         "backup_old" => t("The last backup is too old"),
         "clock_jumped" => t("The cluster’s time has jumped"),
         "clock_fenced" => t("A node’s clock is wrong"),

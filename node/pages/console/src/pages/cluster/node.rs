@@ -37,11 +37,14 @@ pub(super) async fn show(visit: Visit) -> Outcome {
 }
 
 fn jobs(report: &NodeReport) -> Card {
-    let rows = report.jobs.iter().map(|(job, state)| {
-        let why = state.failure();
-        [words::job(*job).html(), words::because(words::job_state(state), why)]
+    let mut jobs = report.jobs();
+    jobs.sort_by_key(|job| !job.state.is_failing());
+    let rows = jobs.iter().map(|job| {
+        let state = words::because(words::job_state(&job.state), job.state.failure());
+        let last = job.last_success_ms.map_or("–".text(), Text::Time);
+        [words::job(job).html(), state, last.html()]
     });
-    Card::new(t("Background jobs")).part(Table::new([t("Job"), t("Status")], rows))
+    Card::new(t("Background jobs")).part(Table::new([t("Job"), t("Status"), t("Last success")], rows))
 }
 
 pub(crate) fn restart_button(visit: &Visit, survey: &Survey, node: &Surveyed) -> Option<Action> {

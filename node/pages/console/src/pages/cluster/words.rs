@@ -1,6 +1,7 @@
 //! How nodes and what they report are named, on every page alike.
 
-use quorate_app::nodes::{Connection, Heads, Job, JobState, Outlook, Survey, Surveyed};
+use quorate_app::jobs::Job;
+use quorate_app::nodes::{Connection, Heads, JobReport, JobState, Outlook, Survey, Surveyed};
 use quorate_app::{Member, MemberKind};
 
 use crate::objects::connections;
@@ -158,7 +159,10 @@ pub(crate) fn heads(survey: &Survey) -> (Tone, Text, Text) {
     }
 }
 
-pub(crate) fn job(job: Job) -> Text {
+pub(crate) fn job(report: &JobReport) -> Text {
+    let Some(job) = report.job() else {
+        return report.name.text();
+    };
     match job {
         Job::Synchronisation => t("Directory synchronisation"),
         Job::Archive => t("Audit log checks and indexing"),
@@ -166,6 +170,22 @@ pub(crate) fn job(job: Job) -> Text {
         Job::Undo => t("Undoing unconfirmed changes"),
         Job::Statistics => t("Statistics"),
         Job::Backups => t("Scheduled backups"),
+        Job::AuditSummaries => t("Summaries for the audit log"),
+        Job::Syslog => t("Sending to syslog"),
+        Job::Membership => t("Cluster membership"),
+        Job::Isolation => t("Starting and ending isolation"),
+        Job::Clock => t("Correcting the cluster’s time"),
+        Job::KeyRotation => t("Completing key rotations"),
+        Job::NodeCertificate => t("Renewing the node’s certificate"),
+        Job::HttpsCertificates => t("Renewing HTTPS certificates"),
+        Job::RevocationLists => t("Downloading revocation lists"),
+        Job::SamlMetadata => t("Refreshing SAML metadata"),
+        Job::AddressData => t("Refreshing address data"),
+        Job::Sessions => t("Ending sessions"),
+        Job::Accounting => t("Recording RADIUS accounting"),
+        Job::Emails => t("Sending invitations and notices"),
+        Job::OutsideServers => t("Checking outside servers"),
+        Job::Monitoring => t("Alerts and metrics"),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use quorate_app::nodes::{Heads, JobState, Survey, recent_returns};
+use quorate_app::nodes::{Heads, Survey, recent_returns};
 
 use super::impaired;
 use crate::pages::cluster::alert_words::condition;
@@ -11,12 +11,13 @@ use crate::prelude::*;
 use crate::{isolation, ways_in};
 
 /// Conditions that have a finding of their own. Their alerts would repeat it, and outlast it by a minute.
-const SEEN_DIRECTLY: [&str; 11] = [
+const SEEN_DIRECTLY: &[&str] = &[
     "quorum_lost",
     "member_down",
     "replica_down",
     "clock_fenced",
     "disk_full",
+    "job_failing",
     "directory_down",
     "gateway_down",
     "service_down",
@@ -148,7 +149,7 @@ fn of_upkeep(survey: &Survey) -> Vec<Finding> {
         found.push(Finding::new(Tone::Warning, what, remedy, address).since(since_ms))
     };
     for (member, report) in survey.reports() {
-        if report.jobs.iter().any(|(_, state)| *state > JobState::CatchingUp) {
+        if report.jobs().iter().any(|job| job.state.is_failing()) {
             let what = t("A background job is failing on {node}").with("node", &member.name);
             note(
                 what,

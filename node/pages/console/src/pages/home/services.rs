@@ -46,14 +46,22 @@ fn nodes(visit: &Visit, survey: &Survey) -> Vec<Html> {
     lines.collect()
 }
 
+/// The jobs that are simply running share one line. A node's page lists them all.
 fn jobs(survey: &Survey) -> Vec<Html> {
-    let mut worst = BTreeMap::<_, &JobState>::new();
-    for (job, state) in survey.reports().flat_map(|(_, report)| &report.jobs) {
-        let so_far = worst.entry(*job).or_insert(state);
-        *so_far = state.max(*so_far);
-    }
-    let line = |(job, state)| line(words::job(job), words::job_state(state));
-    worst.into_iter().map(line).collect()
+    let mut jobs = Vec::from_iter(survey.reports().flat_map(|(_, report)| report.jobs()));
+    jobs.sort_by(|a, b| (&a.name, &b.state).cmp(&(&b.name, &a.state)));
+    jobs.dedup_by(|a, b| a.name == b.name);
+    let (running, others): (Vec<_>, Vec<_>) = jobs.iter().partition(|job| job.state == JobState::Running);
+    let rest = if others.is_empty() {
+        t("All jobs")
+    } else {
+        t("All other jobs")
+    };
+    let rest = running.first().map(|job| line(rest, words::job_state(&job.state)));
+    let others = others
+        .iter()
+        .map(|job| line(words::job(job), words::job_state(&job.state)));
+    others.chain(rest).collect()
 }
 
 fn directories(state: &State, survey: &Survey) -> Vec<Html> {

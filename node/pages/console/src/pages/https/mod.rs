@@ -2,7 +2,8 @@
 
 use quorate_api::{HttpsCertificate, HttpsSettings};
 use quorate_app::Member;
-use quorate_app::nodes::{CertificateUse, Health, NodeReport, Survey};
+use quorate_app::expiry::ExpiryKind;
+use quorate_app::nodes::{Health, NodeReport, Survey};
 use quorate_core::Actor;
 
 use super::cluster::words;
@@ -144,7 +145,7 @@ fn row(member: &Member, report: &NodeReport, now_ms: u64) -> [Html; 4] {
     let expires_ms = report
         .certificates
         .iter()
-        .find(|it| it.0 == CertificateUse::Https)
+        .find(|it| it.0 == ExpiryKind::Https)
         .map(|it| it.1);
     let issuer = match https.name.starts_with("CN=Quorate cluster ") {
         true => t("The cluster’s own CA"),

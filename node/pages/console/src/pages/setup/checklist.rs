@@ -1,6 +1,7 @@
 //! The checklist on Home. It follows from the cluster's state, so skipping a step of the setup ticks nothing off.
 
-use quorate_app::nodes::{CertificateUse, Survey};
+use quorate_app::expiry::ExpiryKind;
+use quorate_app::nodes::Survey;
 use quorate_ui::protect::{redirect, set_cookie};
 
 use super::{MAY, Step, organisation};
@@ -55,7 +56,7 @@ fn tasks(visit: &Visit, survey: &Survey) -> Vec<Task> {
     };
     // Nodes report an HTTPS certificate only if it is not from the cluster's CA.
     let mut certificates = survey.reports().flat_map(|(_, report)| &report.certificates);
-    let has_certificate = certificates.any(|(purpose, _)| matches!(purpose, CertificateUse::Https));
+    let has_certificate = certificates.any(|(purpose, _)| matches!(purpose, ExpiryKind::Https));
     let certificate = Link::new(t("Install a certificate"), "/https");
     let client = Link::new(t("Add a RADIUS client"), "/clients/new");
     vec![
