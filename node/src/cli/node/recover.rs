@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 use quorate_cli::{
     Context,
-    exit::Done,
+    exit::{Done, Failure},
     output::{Table, duration, facts, now_ms},
 };
 use quorate_core::restore::LaterAudit;
@@ -64,7 +64,7 @@ pub struct Recover {
     #[arg(long)]
     reverted: bool,
     /// Leave out this log entry and all later ones. Use this if all nodes crash because they cannot apply it
-    #[arg(long, value_name = "ENTRY", conflicts_with = "audit")]
+    #[arg(long, value_name = "ENTRY")]
     stop_before: Option<u64>,
 }
 
@@ -118,8 +118,13 @@ impl Recover {
             context.format.show(&findings, |findings| findings.text(&gone));
             return Ok(());
         }
+        let export = |dir| audit_export::since(dir, &survivor.remains.state, audit_export::Source::Survivor);
         let since = match (&self.audit, &survivor.remains.lost) {
-            (Some(dir), _) => audit_export::since(dir, &survivor.remains.state, audit_export::Source::Survivor)?,
+            (Some(dir), None) => export(dir)?,
+            (Some(dir), Some(lost)) => lost.effects.replaced_by(export(dir)?).ok_or_else(|| {
+                Failure::refused("the export ends before this node's log does")
+                    .advise("use a newer one, or omit --audit")
+            })?,
             (None, Some(lost)) => lost.effects.clone(),
             (None, None) => LaterAudit::default(),
         };

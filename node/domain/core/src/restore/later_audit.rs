@@ -114,6 +114,12 @@ impl LaterAudit {
         self.lost_timesteps.take(command);
     }
 
+    /// Replaces the effects of lost commands by an export that has them all. None if the export ends before them.
+    pub fn replaced_by(&self, mut export: LaterAudit) -> Option<LaterAudit> {
+        export.lost_timesteps = self.lost_timesteps.clone();
+        (export.until_ms >= self.until_ms).then_some(export)
+    }
+
     /// The number of records; none if there is no newer audit.
     pub fn records(&self) -> Option<u64> {
         self.records
