@@ -146,7 +146,8 @@ impl IdentityProvider {
             || verifier.is_some_and(|it| !crate::limits::VERIFIER_CHARS.contains(&it.len()))
         {
             "code_verifier does not match code_challenge"
-        } else if self.now_ms() > code.issued_ms + limits::CODE_MS && state.grant(code.user, code.id).is_none() {
+        } else if self.now_ms().abs_diff(code.issued_ms) > limits::CODE_MS && state.grant(code.user, code.id).is_none()
+        {
             "the code has expired"
         } else {
             return Ok(code);

@@ -299,10 +299,21 @@ impl Sessions {
     ///
     /// # Errors
     /// [`SessionRefused`].
-    pub async fn sign_out(&self, resumed: Result<Session, SessionRefused>) -> Result<(), SessionRefused> {
+    pub async fn sign_out(
+        &self,
+        resumed: Result<Session, SessionRefused>,
+        cookie: Option<&str>,
+        source: IpAddr,
+    ) -> Result<(), SessionRefused> {
         match resumed {
             Ok(session) => self.end(&session, session.id).await,
-            Err(SessionRefused::Ended) => Err(self.already_ended().await),
+            // A session that is only refused for now could work again, as after a correction of the clocks.
+            Err(SessionRefused::Ended) => match cookie.and_then(|it| self.named_by(it)) {
+                Some((user, session)) if self.deps.state().session(user, session).is_some() => {
+                    self.end_as(Actor::Session { user, session, source }, session).await
+                }
+                _ => Err(self.already_ended().await),
+            },
             Err(SessionRefused::NoQuorum) => Err(SessionRefused::NoQuorum),
         }
     }

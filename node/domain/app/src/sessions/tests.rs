@@ -78,6 +78,19 @@ async fn an_idle_session_ends_and_a_longer_limit_does_not_bring_it_back() {
 }
 
 #[tokio::test]
+async fn signing_out_of_an_idle_session_removes_it() {
+    let desk = Desk::new().await;
+    let session = desk.sign_in(None).await;
+    assert!(desk.after(15, &session).await.is_none());
+    let (idle, source) = (Err(SessionRefused::Ended), [192, 0, 2, 1].into());
+    assert_eq!(
+        desk.sessions.sign_out(idle, Some(&session.cookie), source).await,
+        Ok(())
+    );
+    assert!(desk.world.admin.state().session(session.user.id, session.id).is_none());
+}
+
+#[tokio::test]
 async fn a_step_up_keeps_the_forms_and_does_nothing_for_a_copy_of_the_cookie() {
     let desk = Desk::new().await;
     let stale = desk.after(5, &desk.sign_in(None).await).await.unwrap();

@@ -198,7 +198,8 @@ impl SyncPerson {
             let mut begun = state
                 .active_sessions(user.id, 0)
                 .into_iter()
-                .filter_map(|it| it.begun_ms);
+                .filter_map(|it| it.begun_ms)
+                .chain(state.retained_logins_ms(user.id));
             begun.any(|begun_ms| begun_ms < stamp.set_ms)
         };
         let is_new = match former.password {

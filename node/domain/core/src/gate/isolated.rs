@@ -32,7 +32,7 @@ impl IsolatedAccess<'_> {
         let Some(login) = self.login else { return Ok(()) };
         let is_in_use = |id| (state.token(id)).is_some_and(|it| it.user == user.id && it.standing == Standing::Enabled);
         require(login.tokens.iter().copied().all(is_in_use), Reason::Voided)?;
-        require(login.device.is_none_or(|id| state.device(id).is_some()), Reason::Voided)?;
+        require(login.device.is_none_or(|id| state.has_device(id)), Reason::Voided)?;
         require(!self.has_new_password(user, login), Reason::PasswordChanged)?;
         let context = LoginContext {
             rating: None,

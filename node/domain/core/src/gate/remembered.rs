@@ -79,7 +79,7 @@ impl<'a> Remembered<'a> {
     /// When it expires, in ms since 1970; none if it was revoked. Later settings can shorten it but not extend it.
     pub fn ends_ms(self, state: &State) -> Option<u64> {
         let has_epochs = |client, epochs| state.epochs(client, self.user()) == Some(epochs);
-        let has_device = |device: Option<_>| device.is_none_or(|id| state.device(id).is_some());
+        let has_device = |device: Option<_>| device.is_none_or(|id| state.has_device(id));
         match self {
             Self::Session(session) | Self::Pass(session) => {
                 let is_current = |client: &Arc<Client>| client.enabled && client.epoch == session.epoch;

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
 
-use crate::{level::Level, limits, state::State};
+use crate::{DeviceId, UserId, level::Level, limits, state::State};
 
 /// A large change of the log's time between two entries.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -53,6 +53,23 @@ impl State {
     /// How long the cluster has run, as far as its leaders have noted it, in ms.
     pub fn running_ms(&self) -> u64 {
         self.time_history.running_ms
+    }
+
+    /// Whether a browser is still trusted. From level 5, its row can outlast its expiry by a pause.
+    pub(crate) fn has_device(&self, id: DeviceId) -> bool {
+        self.device(id)
+            .is_some_and(|it| self.level < Level::FIFTH || self.stamp.ms < it.expires_ms)
+    }
+
+    /// When those of a user's logins started that a correction can bring back after they have expired.
+    pub(crate) fn retained_logins_ms(&self, user: UserId) -> impl Iterator<Item = u64> {
+        let grants = self.grants_of(user).map(|it| it.issued_ms);
+        let devices = self.devices_of(user).map(|it| it.trusted_ms);
+        let stations = self.memory.network_sessions.of_user(user).map(|(_, it)| it.proof.at_ms);
+        grants
+            .chain(devices)
+            .chain(stations)
+            .filter(|_| self.level >= Level::FIFTH)
     }
 
     /// How often the time was turned back at level 5 or later.

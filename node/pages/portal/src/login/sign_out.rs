@@ -45,8 +45,8 @@ async fn end(services: &Services, browser: &Browser, site: &Site) -> bool {
     if sessions.end_by_ticket(site.client.id, ticket, browser.source).await == Err(SessionRefused::NoQuorum) {
         return false;
     }
-    let ended = sessions
-        .sign_out(resume_at(services, browser, site.client.id).await)
-        .await;
+    let cookie = browser.cookie(&protect::session_cookie(site.client.id));
+    let resumed = resume_at(services, browser, site.client.id).await;
+    let ended = sessions.sign_out(resumed, cookie, browser.source).await;
     ended != Err(SessionRefused::NoQuorum) && (!site.client.single_sign_on || sso::end(services, browser).await)
 }

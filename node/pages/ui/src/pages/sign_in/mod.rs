@@ -148,7 +148,9 @@ pub async fn sign_out(services: Arc<Services>, browser: Browser) -> Response {
     if !browser.is_post {
         return protect::redirect("/");
     }
-    let ended = services.sessions.sign_out(resume(&services, &browser).await).await;
+    let cookie = browser.cookie(&protect::session_cookie(browser.client()));
+    let resumed = resume(&services, &browser).await;
+    let ended = services.sessions.sign_out(resumed, cookie, browser.source).await;
     let notice = match ended {
         Ok(()) | Err(SessionRefused::Ended) => Notice::good(t("You are signed out.")),
         Err(SessionRefused::NoQuorum) => {
