@@ -28,11 +28,12 @@ impl Process {
             services.retain_mut(|Service { servers, .. }| {
                 servers.retain(|it| it.health == Health::Down || it.slow_ms.is_some());
                 servers.sort_by_key(|it| it.health != Health::Down);
-                servers.truncate(REPORTED);
+                shorten(servers, |it| &mut it.name);
                 !servers.is_empty()
             });
             services.sort_by_key(|it| (!it.stops_logins, it.outage.is_none()));
-            services.into_iter().take(REPORTED)
+            shorten(&mut services, |it| &mut it.name);
+            services
         };
         ServiceKind::iter().flat_map(of_kind).collect()
     }
@@ -75,6 +76,14 @@ impl Process {
             | ServiceKind::BackupStorage
             | ServiceKind::Acme => of_destinations(kind, &(self.destinations)(kind)),
         }
+    }
+}
+
+/// The last name that remains says how many were left out.
+fn shorten<T>(all: &mut Vec<T>, name: fn(&mut T) -> &mut String) {
+    if let more @ 1.. = all.len().saturating_sub(REPORTED) {
+        all.truncate(REPORTED);
+        *name(&mut all[REPORTED - 1]) += &format!(" and {more} more");
     }
 }
 

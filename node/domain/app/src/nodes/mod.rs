@@ -415,7 +415,7 @@ impl Nodes {
         let mut report = crate::run_blocking(move || host.report()).await.ok()?;
         // Without an index, it is a check of readiness. Those cross every link every few seconds.
         if index == 0 {
-            (report.named_jobs, report.all_expiries) = (None, None);
+            (report.named_jobs, report.all_expiries, report.impaired) = (None, None, None);
         }
         let head = self.audit.head_over(records).await;
         let applied = self.replica.status().applied;
