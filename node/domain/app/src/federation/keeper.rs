@@ -11,6 +11,7 @@ use serde_json::json;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
+use super::metadata::Failures;
 use super::{IdentityProvider, Rejection, detail, form, limits};
 use crate::CommitBlocker;
 use crate::jobs::{self, Job};
@@ -44,7 +45,13 @@ impl IdentityProvider {
     /// A node that becomes the leader starts at once, so frequent restarts cannot postpone a refresh forever.
     async fn keep_metadata(&self) {
         let (mut due, mut retry) = (Instant::now(), Instant::now());
+        let mut failures = Failures::new();
         loop {
+            let revision_of = |id| self.deps.state().client(id).map(|it| it.revision);
+            failures.retain(|id, (revision, _)| revision_of(*id) == Some(*revision));
+            if let Some((_, why)) = failures.values().next().filter(|_| self.is_leader()) {
+                jobs::fail(why.clone());
+            }
             jobs::pause(limits::KEEPER_INTERVAL).await;
             if Instant::now() >= due && self.is_leader() {
                 due = Instant::now() + limits::METADATA_INTERVAL;
@@ -56,10 +63,10 @@ impl IdentityProvider {
                         .cloned(),
                 );
                 for client in clients {
-                    self.refresh_metadata(&client).await;
+                    self.refresh_metadata(&client, &mut failures).await;
                 }
             } else if Instant::now() >= retry {
-                self.retry_metadata().await;
+                self.retry_metadata(&mut failures).await;
                 retry = Instant::now() + limits::METADATA_RETRY;
             }
         }

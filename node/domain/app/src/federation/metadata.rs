@@ -1,15 +1,20 @@
 //! SAML metadata: Quorate's own, and that of service providers.
 
+use std::collections::BTreeMap;
+
 use quorate_core::audit::{FederationAct, FederationEntry, FederationProblem as Problem};
 use quorate_core::command::FederationStep;
 use quorate_core::federation::{ConsumerService, Federation, LogoutService, NameIdFormat, Protocol, ServiceProvider};
-use quorate_core::{Client, Der, KeyPurpose, Portal, Settings, SigningAlgorithm};
+use quorate_core::{Client, ClientId, Der, KeyPurpose, Portal, Revision, Settings, SigningAlgorithm};
 use quorate_message::{Message, msg};
 use quorate_saml::{RequestedAttribute, SpMetadata};
 use strum::IntoEnumIterator;
 
 use super::{IdentityProvider, Rejection, detail, entity_id};
 use crate::nodes::ServiceKind;
+
+/// Why the last refresh of each client has failed, with the client's revision at that time.
+pub(super) type Failures = BTreeMap<ClientId, (Revision, Message)>;
 
 /// What a service provider's metadata says.
 pub struct ProviderMetadata {
@@ -102,8 +107,8 @@ impl IdentityProvider {
     }
 
     /// Fetches a client's metadata again, if it has a URL. After a failure, the last good copy stays in use.
-    pub(super) async fn refresh_metadata(&self, client: &Client) {
-        if let Err(why) = self.try_refresh(client).await {
+    pub(super) async fn refresh_metadata(&self, client: &Client, failures: &mut Failures) {
+        if let Err(why) = self.refresh_noting(client, failures).await {
             let (act, problem) = (FederationAct::MetadataFailed, Some(Problem::Unreachable));
             self.count(act, problem);
             self.record(FederationEntry {
@@ -117,7 +122,7 @@ impl IdentityProvider {
     }
 
     /// Repeats the downloads that have failed, without an audit record for each further failure.
-    pub(super) async fn retry_metadata(&self) {
+    pub(super) async fn retry_metadata(&self, failures: &mut Failures) {
         let urls = std::mem::take(&mut *self.unreachable_metadata.lock());
         let has_failed = |it: &Client| {
             it.saml()
@@ -132,10 +137,18 @@ impl IdentityProvider {
                 .cloned(),
         );
         for client in clients {
-            if let Err(why) = self.try_refresh(&client).await {
+            if let Err(why) = self.refresh_noting(&client, failures).await {
                 tracing::debug!(client = %client.name, why, "cannot refresh SAML metadata");
             }
         }
+    }
+
+    async fn refresh_noting(&self, client: &Client, failures: &mut Failures) -> Result<(), String> {
+        failures.remove(&client.id);
+        self.try_refresh(client).await.inspect_err(|why| {
+            let failure = msg::with_detail(Message::verbatim(&client.name), Message::verbatim(detail(why)));
+            failures.insert(client.id, (client.revision, failure));
+        })
     }
 
     async fn try_refresh(&self, client: &Client) -> Result<(), String> {
