@@ -117,7 +117,10 @@ impl LaterAudit {
     /// Replaces the effects of lost commands by an export that has them all. None if the export ends before them.
     pub fn replaced_by(&self, mut export: LaterAudit) -> Option<LaterAudit> {
         export.lost_timesteps = self.lost_timesteps.clone();
-        (export.until_ms >= self.until_ms).then_some(export)
+        // The times alone prove nothing if the clocks were corrected.
+        let has = |object| export.withdrawn.contains_key(object) || export.given_back.contains_key(object);
+        let is_complete = export.until_ms >= self.until_ms && self.withdrawn.keys().all(has);
+        is_complete.then_some(export)
     }
 
     /// The number of records; none if there is no newer audit.
