@@ -159,8 +159,12 @@ fn of_upkeep(survey: &Survey) -> Vec<Finding> {
             );
         }
     }
-    let mut firing = Vec::from_iter(survey.reports().flat_map(|(_, report)| &report.alerts.firing));
-    firing.retain(|alert| !SEEN_DIRECTLY.contains(&alert.rule.as_str()));
+    let mut firing = Vec::from_iter(survey.reports().flat_map(|(_, report)| {
+        // Earlier releases do not list their failing services.
+        let is_unlisted = |rule: &str| report.impaired.is_none() && matches!(rule, "directory_down" | "gateway_down");
+        let alerts = report.alerts.firing.iter();
+        alerts.filter(move |it| !SEEN_DIRECTLY.contains(&it.rule.as_str()) || is_unlisted(&it.rule))
+    }));
     firing.sort_by_key(|alert| (&alert.rule, alert.since_ms));
     firing.dedup_by_key(|alert| &alert.rule);
     for alert in firing {
