@@ -53,7 +53,7 @@ impl IdentityProvider {
         } else if now_ms.abs_diff(set.fetched_ms) > limits::KEY_SET_MS {
             let fetch = self.fetch_keys(source.clone(), federation, url);
             // The key may have been withdrawn.
-            if set.failure.is_none() {
+            if set.failure.is_none() || now_ms.abs_diff(set.tried_ms) > limits::KEY_SET_FAILURE_MS {
                 let _ = timeout(limits::KEY_SET_WAIT, fetch).await;
             }
         }

@@ -69,6 +69,9 @@ pub const CERTIFICATE_DAYS: u32 = 3_650;
 pub const KEY_SET_MS: u64 = 3_600_000;
 pub const KEY_SET_RETRY_MS: u64 = 10_000;
 
+/// For so long after a failed refresh, tokens with known keys do not wait for the next one.
+pub const KEY_SET_FAILURE_MS: u64 = 60_000;
+
 /// How long a token with a known key waits for the refresh of the keys. A healthy server answers sooner.
 pub const KEY_SET_WAIT: Duration = Duration::from_secs(1);
 
