@@ -19,5 +19,6 @@ pub use backoff::{Backoff, jittered};
 pub use bucket::{Bucket, Rate};
 pub use buckets::Buckets;
 pub use health::{Fault, Health, Outage};
+pub use limits::LONGEST_PAUSE;
 pub use password::PasswordHealth;
 pub use service::ServiceKind;

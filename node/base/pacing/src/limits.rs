@@ -20,7 +20,7 @@ pub const PAUSE_AFTER_WRONG_PASSWORD: Duration = Duration::from_secs(60);
 /// The pause after further wrong passwords: the retry comes within an hour, and after [`WRONG_PASSWORDS_KEPT`].
 pub const PAUSE_AFTER_WRONG_PASSWORDS: Duration = Duration::from_secs(55 * 60);
 
-/// Wrong passwords in a row after which no further server of an account is tried. Strict policies lock it at five.
+/// Wrong passwords in a row after which an account gets only one more attempt. Strict policies lock it at five.
 pub const WRONG_PASSWORDS_MAX: u32 = 3;
 
 /// For so long after the last one, wrong passwords count. Usual lockout policies forget them sooner: Active Directory

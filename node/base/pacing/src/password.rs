@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use crate::limits::{PASSWORD_RETRY, WRONG_PASSWORDS_KEPT, WRONG_PASSWORDS_MAX};
+use crate::limits::{PASSWORD_RETRY, PAUSE_AFTER_WRONG_PASSWORD, WRONG_PASSWORDS_KEPT, WRONG_PASSWORDS_MAX};
 use crate::{Fault, Health, Outage};
 
 /// One password at all servers of its account. `R` describes a refusal.
@@ -43,11 +43,16 @@ impl<R> PasswordHealth<R> {
             .servers
             .get(server)
             .map_or(Duration::ZERO, |it| it.pause_left(now, true));
-        let is_wrong = self.refusals_in_a_row >= WRONG_PASSWORDS_MAX && self.outages().count() > 1;
-        match is_wrong && self.doubt(server).is_some() {
-            true => own.max(self.counted_for(now)),
-            false => own,
-        }
+        let refusing = self.outages().count();
+        // The only server that refuses may be the one that is wrong.
+        let is_suspect = refusing > 1 || self.servers.get(server).is_some_and(|it| it.outage().is_some());
+        let of_account = match self.refusals_in_a_row {
+            _ if !is_suspect || self.doubt(server).is_none() => return own,
+            ..WRONG_PASSWORDS_MAX => return own,
+            WRONG_PASSWORDS_MAX => PAUSE_AFTER_WRONG_PASSWORD,
+            _ => WRONG_PASSWORDS_KEPT,
+        };
+        own.max(self.left_of(of_account, now))
     }
 
     /// Whether the password may be sent to this server now. If that is a retry, it holds up all others.
@@ -63,13 +68,14 @@ impl<R> PasswordHealth<R> {
         is_due
     }
 
-    /// Records a refusal. Each one counts, even in a burst, because the server counts it too.
+    /// Records a refusal. Each one counts for the account, but those of one moment count once for the server's pause.
     pub fn refused(&mut self, server: &str, reason: R, now: Instant) {
-        self.refusals_in_a_row = match self.counted_for(now).is_zero() {
+        self.refusals_in_a_row = match self.left_of(WRONG_PASSWORDS_KEPT, now).is_zero() {
             true => 1,
             false => self.refusals_in_a_row.saturating_add(1),
         };
-        self.answered(server).failed(reason, Fault::Password, now, now);
+        let began = now.checked_sub(PASSWORD_RETRY).unwrap_or(now);
+        self.answered(server).failed(reason, Fault::Password, began, now);
     }
 
     /// Records a successful login, and returns whether that changes anything. If this server had refused the password,
@@ -87,9 +93,9 @@ impl<R> PasswordHealth<R> {
         self.servers.entry(server.to_owned()).or_default()
     }
 
-    /// How much longer the refusals so far count.
-    fn counted_for(&self, now: Instant) -> Duration {
-        let ends = self.outages().map(|it| it.last + WRONG_PASSWORDS_KEPT);
+    /// What remains of a time that starts with the last refusal.
+    fn left_of(&self, time: Duration, now: Instant) -> Duration {
+        let ends = self.outages().map(|it| it.last + time);
         ends.max()
             .map_or(Duration::ZERO, |end| end.saturating_duration_since(now))
     }
@@ -104,11 +110,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_wrong_password_is_sent_at_most_three_times_in_a_row_and_again_within_an_hour() {
+    fn a_wrong_password_is_sent_at_most_four_times_in_a_row_and_again_within_an_hour() {
         for (servers, expected) in [
             (1, &[0, 1, 56][..]),
-            (2, &[0, 0, 1, 51, 56]),
-            (16, &[0, 0, 0, 50, 50, 50]),
+            (2, &[0, 0, 1, 2, 56, 57]),
+            (16, &[0, 0, 0, 1, 51, 51, 51, 52]),
         ] {
             let (mut password, start, mut sent) = (PasswordHealth::default(), Instant::now(), Vec::new());
             for minute in 0..90 {
@@ -122,6 +128,15 @@ mod tests {
             }
             assert_eq!(sent, expected);
         }
+    }
+
+    #[test]
+    fn three_nodes_that_are_refused_at_once_retry_after_a_minute() {
+        let (mut password, now) = (PasswordHealth::default(), Instant::now());
+        (0..3).for_each(|_| password.refused("a", (), now));
+        assert_eq!(password.pause_left("a", now), PAUSE_AFTER_WRONG_PASSWORD);
+        password.refused("a", (), now);
+        assert_eq!(password.pause_left("a", now), WRONG_PASSWORDS_KEPT);
     }
 
     #[test]

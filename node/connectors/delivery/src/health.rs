@@ -12,7 +12,7 @@ use std::{
 use parking_lot::Mutex;
 use quorate_message::Message;
 use quorate_outbound::with_next_attempt;
-use quorate_pacing::{Fault, Health};
+use quorate_pacing::{Fault, Health, LONGEST_PAUSE, Outage};
 use tokio::time::Instant;
 
 use crate::{
@@ -241,8 +241,10 @@ impl Tried {
     }
 }
 
+/// The long pause after a failed login holds up only rechecks, because the password may well be right.
 fn backs_off(server: &Health<Failure>, now: Instant) -> bool {
-    keeps_failing(server) && server.is_paused(now.into_std(), false)
+    let is_login_over = |it: &Outage<_>| it.fault == Fault::Password && now.into_std() >= it.last + LONGEST_PAUSE;
+    keeps_failing(server) && !server.outage().is_some_and(is_login_over) && server.is_paused(now.into_std(), false)
 }
 
 /// A server that says that our account is over its limits is believed at once.

@@ -238,6 +238,7 @@ impl Failure {
     pub(crate) fn is_wrong_password(&self) -> bool {
         use Denied::{NotFound, WrongPassword};
         const INVALID_CREDENTIALS: u32 = 49;
+        const STATUS_ACCESS_DENIED: u32 = 0xc000_0022;
         match self {
             Self::ServiceAccount { answer, .. } => {
                 answer.code == INVALID_CREDENTIALS
@@ -246,7 +247,7 @@ impl Failure {
                         None | Some(NotFound | WrongPassword)
                     )
             }
-            Self::Netlogon(why) => matches!(**why, NetlogonError::Account(_)),
+            Self::Netlogon(why) => matches!(**why, NetlogonError::Account(STATUS_ACCESS_DENIED)),
             _ => false,
         }
     }

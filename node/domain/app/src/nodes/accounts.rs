@@ -52,13 +52,13 @@ pub struct AccountPeers {
 }
 
 impl AccountPeers {
-    /// Tells every other member that is up.
+    /// Tells every other member that is up, except witnesses, which must not learn sealed settings.
     pub async fn tell(self, login: AccountLogin, news: AccountNews) {
         let (status, mut told) = (self.replica.status(), JoinSet::new());
         for member in status
             .members
             .iter()
-            .filter(|it| it.id != status.node && it.release.is_some())
+            .filter(|it| it.id != status.node && it.release.is_some() && !it.witness)
         {
             told.spawn(
                 self.clone()
@@ -71,7 +71,8 @@ impl AccountPeers {
     /// Whether the leader lets this node retry a refused password. Without its answer, the node decides alone.
     pub async fn claim_retry(self, login: AccountLogin) -> bool {
         let status = self.replica.status();
-        let Some(leader) = status.leader.filter(|leader| *leader != status.node) else {
+        let keeps_count = |node: &NodeId| *node != status.node && self.replica.state().is_full_node(*node);
+        let Some(leader) = status.leader.filter(keeps_count) else {
             return true;
         };
         self.ask(leader, NodeRequest::ClaimRetry(login)).await.unwrap_or(true)
