@@ -42,7 +42,7 @@ fn until_session(cluster: &Cluster, user: &str, expected: &Value) -> Result<()> 
 }
 
 /// Acknowledges Disconnect-Requests, except for the session `stuck`.
-fn gateway(cluster: &Cluster, port: u16) -> Result<Background> {
+pub fn gateway(cluster: &Cluster, port: u16) -> Result<Background> {
     let folder = cluster.folder();
     let settings = format!(
         "libdir = /usr/lib/freeradius\nlogdir = {0}\nrun_dir = {0}\n\

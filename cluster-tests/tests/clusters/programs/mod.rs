@@ -1,6 +1,6 @@
 //! Tests that need outside programs.
 
-mod accounting;
+pub mod accounting;
 mod address_data;
 mod advance_codes;
 pub mod alerts;
@@ -16,7 +16,7 @@ mod directory_relink;
 mod directory_users;
 pub mod eap;
 mod fault_clock;
-mod federation;
+pub mod federation;
 mod gateway_domains;
 mod gateway_limits;
 pub mod guide;

@@ -8,6 +8,8 @@ use cluster_tests::crowd::{Crowd, Login};
 use cluster_tests::radclient::{self, Habits};
 use cluster_tests::wire::{self, Request};
 use cluster_tests::{Cluster, Expect, api::Api, cluster::audit_of, limits, users::PASSWORD, wait, with_cluster};
+use data_encoding::HEXLOWER;
+use quorate_signing::PrivateKey;
 use serde_json::{Value, json};
 
 /// A user's phone, stored in a file.
@@ -42,6 +44,28 @@ impl Phone {
         let key_file = self.key_file.to_str().context("the path is not UTF-8")?;
         let words = [&["phone"], words, &["--key-file", key_file, "--json"]].concat();
         cluster.nodes[node].json(&words)
+    }
+
+    /// Has the phone woken at this URL. Its own key pair also serves for the subscription.
+    pub fn subscribe(&self, api: &Api, endpoint: &str) -> Result<()> {
+        let line = std::fs::read_to_string(&self.key_file)?;
+        let (_, pkcs8) = line.trim().split_once(' ').context("no key")?;
+        // Where ring puts the two halves, in hexadecimal digits.
+        let (private, public) = (&pkcs8[72..136], &pkcs8[146..]);
+        let at_ms = cluster_tests::otp::now_s() * 1_000;
+        let parts = [
+            "quorate phone subscribes",
+            &self.id,
+            &at_ms.to_string(),
+            endpoint,
+            public,
+        ];
+        let text = parts.map(|part| format!("{}:{part}\n", part.len())).concat();
+        let signature = PrivateKey::from_pkcs8(&HEXLOWER.decode(pkcs8.as_bytes())?)?.sign(text.as_bytes());
+        let subscription = json!({"endpoint": endpoint, "public_key": public, "private_key": private});
+        let body = json!({"subscription": subscription, "at_ms": at_ms, "signature": HEXLOWER.encode(&signature)});
+        api.post(&format!("/api/v1/phones/{}/subscribe", self.id), &body)
+            .map(drop)
     }
 
     /// How many questions it was asked.

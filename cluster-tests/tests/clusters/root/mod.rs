@@ -9,6 +9,7 @@ mod host_names;
 mod namespaces;
 mod openvpn;
 mod outages;
+mod outside_services;
 mod package;
 pub mod pam;
 pub mod quiet;

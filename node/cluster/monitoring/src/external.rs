@@ -30,11 +30,15 @@ impl ExternalServices {
     pub(crate) async fn keep_rechecking(self, gateways: Arc<Gateways>) {
         loop {
             jobs::pause(RECHECK_INTERVAL).await;
+            // Side by side, so that a server that hangs does not delay the others.
+            let mut rechecks = tokio::task::JoinSet::new();
             for (directory, _) in self.directories() {
-                self.administrator.directories.recheck(&directory).await;
+                let administrator = self.administrator.clone();
+                rechecks.spawn(async move { administrator.directories.recheck(&directory).await });
             }
             let all = Vec::from_iter(self.administrator.state().gateways().cloned());
             gateways.recheck(&all).await;
+            rechecks.join_all().await;
         }
     }
 

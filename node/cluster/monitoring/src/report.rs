@@ -206,5 +206,8 @@ impl Process {
 
 pub(crate) fn syslog((name, server): (String, Arc<Server>)) -> Connection {
     let status = server.status();
-    Connection::new(name, status.connected, status.problem)
+    Connection {
+        slow_ms: status.slowness.map(|took| took.as_millis() as u64),
+        ..Connection::new(name, status.connected, status.problem)
+    }
 }

@@ -24,19 +24,19 @@ mod gate;
 mod isolated;
 mod local_reads;
 mod logout;
-mod peer;
-mod relying_party;
+pub mod peer;
+pub mod relying_party;
 mod risk;
 mod saml_requests;
-mod saml_settings;
+pub mod saml_settings;
 mod service_provider;
-mod site;
+pub mod site;
 mod tokens;
 mod web_passes;
 
 use serde_json::Value;
 
 /// Empty if the value is not a string.
-fn text(value: &Value) -> &str {
+pub fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }

@@ -222,7 +222,7 @@ fn metadata_by_url(node: &mut Node) -> Result<()> {
         .must_have(["urn:new"])
 }
 
-fn metadata(entity_id: &str, acs: &str) -> String {
+pub fn metadata(entity_id: &str, acs: &str) -> String {
     format!(
         "<EntityDescriptor xmlns='urn:oasis:names:tc:SAML:2.0:metadata' entityID='{entity_id}'>\
          <SPSSODescriptor protocolSupportEnumeration='urn:oasis:names:tc:SAML:2.0:protocol'>\

@@ -45,6 +45,8 @@ pub struct ServerStatus {
     pub last_error: Option<Message>,
     /// The same with the next attempt, while there is no connection.
     pub problem: Option<Message>,
+    /// How long connecting or writing has recently taken, if it works but is slow.
+    pub slowness: Option<Duration>,
 }
 
 /// One syslog server.
@@ -65,6 +67,9 @@ struct Shared {
     connected: AtomicBool,
     /// A connection is recorded only when it ends.
     health: Mutex<Health<Message>>,
+    /// The times of each are kept apart, because a write is fast until the buffers are full.
+    connects: Mutex<Health<()>>,
+    writes: Mutex<Health<()>>,
     pause_ended: Notify,
 }
 
@@ -90,6 +95,8 @@ impl Server {
             room: Notify::new(),
             connected: AtomicBool::new(false),
             health: Mutex::default(),
+            connects: Mutex::default(),
+            writes: Mutex::default(),
             pause_ended: Notify::new(),
         });
         let (close, closing) = watch::channel(false);
@@ -157,7 +164,10 @@ impl Server {
         let connected = self.shared.connected.load(Ordering::Relaxed);
         let last_error = self.shared.health.lock().outage().map(|it| it.reason.clone());
         let problem = last_error.clone().filter(|_| !connected);
+        let slowness = |it: &Mutex<Health<()>>| it.lock().recent_slowness(Instant::now().into_std());
+        let slowness = slowness(&self.shared.connects).max(slowness(&self.shared.writes));
         ServerStatus {
+            slowness: slowness.filter(|_| connected),
             connected,
             queued,
             sent: counts.sent,
@@ -248,6 +258,7 @@ impl Shared {
 /// The task of one server.
 async fn keep_connected(shared: Arc<Shared>, dice: Dice, mut closing: watch::Receiver<bool>) {
     loop {
+        let began = Instant::now().into_std();
         let opened = tokio::select! {
             opened = connect(&shared.settings) => opened,
             () = closed(&mut closing), if shared.queue.lock().is_drained() => return,
@@ -257,6 +268,7 @@ async fn keep_connected(shared: Arc<Shared>, dice: Dice, mut closing: watch::Rec
             Ok(link) => {
                 tracing::info!(server = shared.settings.address, "connected to the syslog server");
                 let since = Instant::now();
+                shared.connects.lock().succeeded(began, since.into_std());
                 shared.connected.store(true, Ordering::Relaxed);
                 let ended = serve(&shared, link, &mut closing).await;
                 shared.connected.store(false, Ordering::Relaxed);
@@ -290,10 +302,12 @@ async fn serve(shared: &Shared, link: Connection, closing: &mut watch::Receiver<
             continue;
         }
         writing.check_address(&shared.settings).await?;
+        let began = Instant::now().into_std();
         tokio::select! {
             error = reading.ended() => return Err(error),
             written = timeout(limits::WRITE, writing.write(&batch)) => written.unwrap_or(Err(ConnectionError::Stuck))?,
         }
+        shared.writes.lock().succeeded(began, Instant::now().into_std());
         shared.queue.lock().wrote(batch.len(), Instant::now());
         shared.room.notify_waiters();
     }
