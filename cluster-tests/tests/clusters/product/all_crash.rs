@@ -69,7 +69,7 @@ fn a_code_from_a_lost_entry_stays_used_on_a_single_node() {
         let tokens = cluster.api()?.get(&format!("/api/v1/users/{}/tokens", alice.name))?;
         let token = tokens["items"][0]["id"].as_str().context("no ID")?;
         let ahead = otp::timestep() + 20;
-        let codes = [0, 1, 2, 3].map(|step| otp::code(&alice.seed, ahead + step));
+        let codes = [0, 1, 2].map(|step| otp::code(&alice.seed, ahead + step));
         let entry = (cluster.nodes[0].applied()? + 1).to_string();
         cluster.nodes[0].quorate(&["token", "resync", token, &codes[0], &codes[1]])?;
         ensure!(cluster.passcode_login(0, &alice.name, &codes[2])?.is_accept());
@@ -80,7 +80,7 @@ fn a_code_from_a_lost_entry_stays_used_on_a_single_node() {
         let report = node.json(&["recover", "--stop-before", &entry, "--json"])?;
         ensure!(report["lost_entries"]["commands"]["ResyncToken"] == 1, "{report}");
         node.start_and_wait()?;
-        node.exits_with(3, &["token", "resync", token, &codes[2], &codes[3]], "code")
+        node.exits_with(3, &["token", "resync", token, &codes[1], &codes[2]], "used")
     });
 }
 

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, anyhow, ensure};
 use cluster_tests::cluster::Sources;
-use cluster_tests::{Cluster, Expect, Node, Person, limits, namespaces::Network, process, wait};
+use cluster_tests::{Cluster, Expect, Node, Person, namespaces::Network, process, wait};
 use quorate_pacing::ServiceKind;
 use serde_json::Value;
 use strum::IntoEnumIterator;
@@ -139,7 +139,7 @@ impl<'a> Cell<'a> {
         }
         let traffic = &self.configure().context("cannot configure it")?;
         let is_resolved = || Ok(self.kind == ServiceKind::RadiusDevice || self.table.dns.was_asked(&self.host));
-        wait::until_true("its name to be resolved ahead", limits::READY, is_resolved)?;
+        wait::until_true("its name to be resolved ahead", PATIENCE, is_resolved)?;
         if !starts_broken {
             self.until_used("its first use", traffic)?;
             self.fail()?;

@@ -51,6 +51,9 @@ fn unique() -> u32 {
 /// Creates what several cells share.
 pub fn prepare(table: &Table<'_>) -> Result<()> {
     Site::create(table.node)?;
+    let services = Vec::from_iter(Fault::iter().map(|it| format!("{}:{PORT}", host(ServiceKind::PushService, it))));
+    let push = json!({"services": services, "ca_pem": table.servers.certificates.ca_pem});
+    table.node.api().patch("/api/v1/web-push", &push)?;
     for rule in [
         json!({"name": "services", "rule": "service_down", "after_s": 0, "interval_s": 1}),
         json!({"name": "always", "rule": "certificate_expires", "days": 3_650}),
@@ -87,7 +90,7 @@ impl Cell<'_> {
                 // A rule fires again when it has changed.
                 everyday(move || api.patch("/api/v1/alert-rules/always", &json!({"interval_s": unique()})))
             }
-            ServiceKind::PushService => self.push_service(ca)?,
+            ServiceKind::PushService => self.push_service(),
             ServiceKind::Recaptcha => self.recaptcha(ca)?,
             ServiceKind::KeySet => self.entra()?,
             ServiceKind::LogoutReceiver => self.logout_receiver()?,
@@ -177,15 +180,12 @@ impl Cell<'_> {
         }))
     }
 
-    fn push_service(&self, ca: &str) -> Result<Traffic<'_>> {
-        let services = Vec::from_iter(Fault::iter().map(|fault| format!("{}:{PORT}", host(self.kind, fault))));
-        let api = self.table.node.api();
-        api.patch("/api/v1/web-push", &json!({"services": services, "ca_pem": ca}))?;
-        Ok(everyday(move || {
-            let user = self.new_user()?;
+    fn push_service(&self) -> Traffic<'_> {
+        everyday(|| {
+            let (user, api) = (self.new_user()?, self.table.node.api());
             Phone::given_to(self.table.cluster, &user, 0)?.subscribe(&api, &format!("{}/push", self.url()))?;
             self.log_in(&user, PASSWORD)
-        }))
+        })
     }
 
     fn recaptcha(&self, ca: &str) -> Result<Traffic<'_>> {
@@ -259,7 +259,7 @@ impl Cell<'_> {
             self.table
                 .node
                 .api()
-                .post(&format!("/api/v1/users/{user}/disable"), &json!({}))
+                .ask("POST", &format!("/api/v1/users/{user}/disable"), None)
         }))
     }
 
