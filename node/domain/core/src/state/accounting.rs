@@ -50,7 +50,8 @@ impl State {
     pub(crate) fn account(&mut self, report: &AccountingReport) {
         let at_ms = report.at_ms.min(self.stamp.ms);
         // Each report can add a row, so the pruning of the command alone would not keep up.
-        RadiusSessions::prune(&mut self.memory.accounting, self.stamp.ms);
+        let deletion_ms = self.deletion_time_ms(self.stamp.ms);
+        RadiusSessions::prune(&mut self.memory.accounting, deletion_ms);
         match &report.status {
             AccountingStatus::Active(facts) => self.update_radius_session(facts, None, at_ms),
             AccountingStatus::Stopped(facts) => self.update_radius_session(facts, Some(SessionEnd::Reported), at_ms),
