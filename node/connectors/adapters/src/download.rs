@@ -11,6 +11,18 @@ use quorate_outbound::{BoxError, HttpsClient, Server, http::Response};
 use tokio::time::timeout;
 use url::{Position, Url};
 
+/// The first request has got no response, so it counts towards no limit of the publisher.
+#[derive(Debug)]
+pub(crate) struct Unanswered(BoxError);
+
+impl std::fmt::Display for Unanswered {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.0.fmt(f)
+    }
+}
+
+impl std::error::Error for Unanswered {}
+
 /// Stops after the first piece beyond `max_bytes`.
 pub(crate) async fn download(
     client: &HttpsClient,
@@ -19,11 +31,14 @@ pub(crate) async fn download(
     max_bytes: usize,
 ) -> Result<Vec<u8>, BoxError> {
     let mut url = Url::parse(url)?;
-    for _ in 0..=ADDRESS_REDIRECTS {
+    for redirects in 0..=ADDRESS_REDIRECTS {
         if !client.allows(url.scheme()) {
             return Err("the server redirected to a URL without HTTPS".into());
         }
-        let response = client.send(server, request(&url)?).await?;
+        let response = match client.send(server, request(&url)?).await {
+            Err(error) if redirects == 0 => return Err(Unanswered(error).into()),
+            sent => sent?,
+        };
         match (response.status(), response.header(header::LOCATION)) {
             (StatusCode::OK, _) => return body(response, max_bytes).await,
             // Only a relative location keeps the user name and password.

@@ -146,6 +146,7 @@ impl UseCases {
 
 fn address_store(config: &Config, deps: &Deps, chores: &tokio::runtime::Handle) -> Option<Arc<AddressStore>> {
     let folder = AddressFolder {
+        unanswered: Default::default(),
         path: config.node.data_dir.join("addresses"),
         reserve_bytes: u64::from(config.limits.disk_reserve_mib) << 20,
     };

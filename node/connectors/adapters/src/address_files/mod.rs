@@ -2,6 +2,7 @@
 
 mod unpack;
 
+use std::collections::BTreeSet;
 use std::fs::{self, DirBuilder, File};
 use std::io::{self, Read, Write};
 use std::os::unix::fs::DirBuilderExt;
@@ -9,24 +10,31 @@ use std::path::PathBuf;
 use std::time::UNIX_EPOCH;
 
 use async_trait::async_trait;
+use parking_lot::Mutex;
 use quorate_app::{AddressFiles, limits};
 use quorate_core::{AddressSourceId, AddressSourceSettings};
 use quorate_message::{Message, msg};
 use quorate_outbound::{Server, ServiceKind, plain};
 use rustix::fs::statvfs;
 
-use crate::{download::download, peers::https_client};
+use crate::{
+    download::{Unanswered, download},
+    peers::https_client,
+};
 
 /// A folder with one file for each source, named after its ID.
 pub struct AddressFolder {
     pub path: PathBuf,
     /// Bytes that saving a copy must leave free. A node whose disk is full stops answering logins.
     pub reserve_bytes: u64,
+    /// The names of the sources whose server has not answered the last download.
+    pub unanswered: Mutex<BTreeSet<Box<str>>>,
 }
 
 #[async_trait]
 impl AddressFiles for AddressFolder {
     async fn download(&self, url: &str, source: &AddressSourceSettings) -> Result<Vec<u8>, Message> {
+        self.unanswered.lock().remove(&source.name);
         let client = https_client(
             source.ca_pem.as_deref(),
             source.proxy.as_deref(),
@@ -38,7 +46,14 @@ impl AddressFiles for AddressFolder {
             source.url.as_ref().map_or("", |it| &it.host),
         );
         let content = download(&client, &server, url, limits::ADDRESS_FILE_BYTES).await;
+        if content.as_ref().is_err_and(|error| error.is::<Unanswered>()) {
+            self.unanswered.lock().insert(source.name.clone());
+        }
         within_limit(content.map_err(msg::address_data_not_downloaded)?)
+    }
+
+    fn was_unanswered(&self, source: &AddressSourceSettings) -> bool {
+        source.url.is_some() && self.unanswered.lock().contains(&source.name)
     }
 
     fn read(&self, file: &str) -> Result<Vec<u8>, Message> {

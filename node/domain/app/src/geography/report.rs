@@ -38,6 +38,9 @@ pub struct SourceReport {
     /// Whether the node is coordinating a refresh of the cluster.
     #[n(4)]
     pub is_coordinating: bool,
+    /// Whether its last download has got no response at all. Earlier releases do not say.
+    #[n(6)]
+    pub was_unanswered: Option<bool>,
 }
 
 impl SourceReport {

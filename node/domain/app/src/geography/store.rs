@@ -27,6 +27,8 @@ use crate::ports::Deps;
 pub trait AddressFiles: Send + Sync + 'static {
     /// An error never contains the URL.
     async fn download(&self, url: &str, source: &AddressSourceSettings) -> Result<Vec<u8>, Message>;
+    /// Whether the last download has got no response at all.
+    fn was_unanswered(&self, source: &AddressSourceSettings) -> bool;
     fn read(&self, file: &str) -> Result<Vec<u8>, Message>;
     /// When a file was last changed; None if this node does not have it.
     fn modified_ms(&self, file: &str) -> Option<u64>;
@@ -104,6 +106,7 @@ impl AddressStore {
                 summary: copy.map(|copy| copy.summary).unwrap_or_default(),
                 problem: failure.map(|it| it.1).or_else(|| progress.disk_problem.clone()),
                 is_working,
+                was_unanswered: Some(self.files.was_unanswered(source)),
                 is_coordinating: Arc::strong_count(&progress.coordinators) > 1,
             }
         })

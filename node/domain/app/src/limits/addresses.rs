@@ -33,6 +33,9 @@ pub const ADDRESS_REDIRECTS: usize = 5;
 /// The first and the longest pause after a failed refresh. Publishers limit the downloads per day.
 pub const ADDRESS_RETRY: std::ops::RangeInclusive<Duration> = Duration::from_secs(60)..=Duration::from_secs(4 * 3_600);
 
+/// The pause while the server answers no node. Such attempts count towards no limit of the publisher.
+pub const ADDRESS_RETRY_UNANSWERED: Duration = Duration::from_secs(30);
+
 /// The shortest pause after a download whose content was rejected. Spamhaus allows one download an hour, and MaxMind's
 /// free accounts 30 a day.
 pub const ADDRESS_RETRY_REJECTED: Duration = Duration::from_secs(3_600);

@@ -32,6 +32,13 @@ impl Retries {
         self.0.insert(id, (situation, Instant::now(), pause));
         true
     }
+
+    /// Keeps the pause short, because the last attempt has not reached the server.
+    fn shorten(&mut self, id: AddressSourceId) {
+        if let Some((.., pause)) = self.0.get_mut(&id) {
+            *pause = limits::ADDRESS_RETRY_UNANSWERED;
+        }
+    }
 }
 
 impl Nodes {
@@ -73,6 +80,9 @@ impl Nodes {
                 false => Duration::ZERO,
             };
             let may_refresh = is_due && status.role == Role::Leader && !survey.is_updating(id);
+            if may_refresh && survey.reports(id).all(|(_, it)| it.was_unanswered == Some(true)) {
+                refreshes.shorten(id);
+            }
             if may_refresh && refreshes.admit(id, situation, pause) {
                 tokio::spawn(self.clone().coordinate(store.clone(), source));
             }
@@ -95,6 +105,16 @@ mod tests {
         }
         assert_eq!(attempts, [0, 1, 3, 7]);
         assert!(admit(2));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_server_that_does_not_answer_is_tried_every_minute() {
+        let (mut retries, id) = (Retries::default(), AddressSourceId(1));
+        for _ in 0..10 {
+            assert!(retries.admit(id, (Revision(1), None), Duration::ZERO));
+            retries.shorten(id);
+            tokio::time::advance(Duration::from_secs(60)).await;
+        }
     }
 
     #[tokio::test(start_paused = true)]
