@@ -27,9 +27,9 @@ use parking_lot::Mutex;
 use quorate_alerts::Fact;
 use quorate_api::{BackupStatus, CodedMessage};
 use quorate_app::nodes::Backups;
-use quorate_app::{AdminError, Administrator, Clock as _, Replica, jobs};
+use quorate_app::{Administrator, Clock as _, Replica, jobs};
 use quorate_member::{SystemClock, random};
-use quorate_message::Message;
+use quorate_message::{Message, msg};
 use quorate_replica::Published;
 use quorate_seal::KeyRing;
 use tokio::time::Instant;
@@ -121,7 +121,7 @@ impl Schedule {
     /// Never returns.
     pub async fn run(self: Arc<Self>) {
         while self.replica.barrier(Instant::now() + QUORUM_POLL).await.is_err() {
-            jobs::fail(AdminError::NoQuorum.job_failure());
+            jobs::fail(msg::job_waits_for_cluster());
             jobs::pause(QUORUM_POLL).await;
         }
         loop {

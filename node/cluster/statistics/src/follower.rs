@@ -7,10 +7,10 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use quorate_app::{AdminError, AuditReader, Replica, jobs};
+use quorate_app::{AuditReader, Replica, jobs};
 use quorate_core::audit::Segment;
 use quorate_core::limits::RECORDS_PER_SEGMENT;
-use quorate_message::Message;
+use quorate_message::{Message, msg};
 use quorate_pacing::Backoff;
 use tokio::time::{Instant, sleep, timeout};
 
@@ -103,7 +103,7 @@ impl Follower {
     /// after it has caught up with the cluster.
     async fn refuse_counts_ahead(&self) -> Result<(), Unusable> {
         while self.replica.barrier(Instant::now() + BARRIER).await.is_err() {
-            jobs::fail(AdminError::NoQuorum.job_failure());
+            jobs::fail(msg::job_waits_for_cluster());
             jobs::pause(GATHER).await;
         }
         let counted = self.statistics.reached.lock().next_seq;

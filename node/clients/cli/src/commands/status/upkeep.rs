@@ -8,6 +8,8 @@ use super::View;
 pub(super) fn warnings(view: &View, now_ms: u64) -> Vec<String> {
     let mut warnings = Vec::new();
     for (node, report) in view.nodes() {
+        // Jobs fail on a node that cannot serve, and another line names that cause.
+        let report = report.filter(|it| (it.serves || node.witness) && !it.disk_failing);
         let failing = report.iter().flat_map(|it| &it.jobs).filter_map(describe_job);
         warnings.extend(failing.map(|text| format!("{}: {text}", node.name)));
     }
