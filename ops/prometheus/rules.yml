@@ -181,12 +181,12 @@ groups:
           manual: "{{ $externalLabels.quorate_console }}/manual/operate/alerts#a-certificate-expires"
 
       - alert: QuorateRenewalDue
-        expr: quorate_renewal_due_timestamp_seconds{item=~"(revocation_list|fido_metadata):.*"} < time()
+        expr: quorate_renewal_due_timestamp_seconds < time()
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.item }} is overdue on {{ $labels.instance }}"
-          description: Upload the current file, or repair its download.
+          summary: "{{ $labels.item }} is due for renewal on {{ $labels.instance }}"
+          description: Run quorate doctor to see how to renew it.
           manual: "{{ $externalLabels.quorate_console }}/manual/operate/alerts#a-certificate-expires"
 
       - alert: QuorateJobFailing

@@ -28,8 +28,9 @@ impl Recording {
             };
             json!({"labels": labels, "value": 1})
         };
-        // Left out: these nodes take no backups and their simulated disks are small, in an outage or not.
-        let firing = r#"ALERTS{alertstate="firing", alertname!~"QuorateBackupOld|QuorateDiskLow"}"#;
+        // Left out: these nodes take no backups and their simulated disks are small, in an outage or not. A job
+        // counts as failing until its next round, which a single scrape would stretch to minutes.
+        let firing = r#"ALERTS{alertstate="firing", alertname!~"QuorateBackupOld|QuorateDiskLow|QuorateJobFailing"}"#;
         self.expectations.push(json!({
             "expr": format!("group by (alertname, instance) ({firing})"),
             "eval_time": format!("{}m", self.scrapes.len() * MINUTES_PER_SCRAPE - 1),
