@@ -153,6 +153,10 @@ impl<'a> Cell<'a> {
             Traffic::Operator(_) if self.fault != Fault::Slow => &Traffic::Scheduled,
             other => other,
         };
+        // A device has no name, so the sessions that it has reported from its previous address stay unreachable.
+        if (self.kind, self.fault) == (ServiceKind::RadiusDevice, Fault::Moving) {
+            return self.until_used("a request at its new address", traffic);
+        }
         self.until("its recovery", traffic, || {
             self.finding()?.map_or(Ok(()), |finding| Err(anyhow!("{finding}")))?;
             self.front.was_used()

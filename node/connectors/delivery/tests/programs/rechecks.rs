@@ -98,7 +98,10 @@ async fn a_burst_of_emails_sends_one_wrong_password_and_a_test_sends_another() {
     );
     let send = || routes.send(&mail, Instant::now() + AMPLE);
     tokio::join!(send(), send(), send());
-    // Only the first wrong password is followed by a short pause.
+    for _ in 0..2 {
+        routes.test("mail", &mail, Instant::now() + AMPLE).await;
+    }
+    // Only the fourth wrong password is followed by a long pause.
     let problem = || routes.status().remove(0).problem.unwrap();
     assert!(
         problem().contains("535") && problem().contains("within a minute"),
@@ -106,5 +109,5 @@ async fn a_burst_of_emails_sends_one_wrong_password_and_a_test_sends_another() {
         problem()
     );
     routes.test("mail", &mail, Instant::now() + AMPLE).await;
-    assert!(problem().contains("due in 55 min"), "{}", problem());
+    assert!(problem().contains("due in 50 min"), "{}", problem());
 }
