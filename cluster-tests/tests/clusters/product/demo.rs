@@ -37,6 +37,8 @@ fn the_demo_serves_logins_survives_its_leader_and_restarts() -> Result<()> {
     demo.kill_leader()?;
     users[3..6].iter_mut().try_for_each(|person| demo.one_step(person))?;
     demo.stop()?;
+    let log = fs::read_to_string(directory.join("node1/node.log"))?;
+    ensure!(!log.contains("clock_jumped"), "the sample history has raised an alert");
 
     // Restart: the users are the same, and used codes stay used.
     let mut again = Demo::start(&directory.to_string_lossy(), &[])?;

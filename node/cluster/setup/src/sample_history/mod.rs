@@ -13,14 +13,17 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use data_encoding::BASE64URL_NOPAD;
+use quorate_app::limits::ADMINISTRATION_DEADLINE;
 use quorate_app::{
     AccessRequest, AdminError, Administrator, Authenticator, Clock, Credentials, Decision, Deps, Material, NewUser,
-    TokenSpec,
+    Replica, TokenSpec,
 };
+use quorate_core::command::NoteRunningTime;
+use quorate_core::limits::{DELETION_PAUSE_MS, RUNNING_TIME_STEP_MS};
 use quorate_core::login::Credential;
 use quorate_core::{
-    Actor, Appearance, ApplicationRisk, ApplicationSettings, Client, ClientSettings, Factor, Fingerprint, Modes,
-    OtpAlgorithm, Policy, RiskPolicyId, RiskPolicySettings, otp,
+    Actor, Appearance, ApplicationRisk, ApplicationSettings, Client, ClientSettings, Command, Factor, Fingerprint,
+    Modes, OtpAlgorithm, Policy, RiskPolicyId, RiskPolicySettings, otp,
 };
 use quorate_member::{SystemClock, random};
 use quorate_raft::WallClock;
@@ -70,6 +73,7 @@ impl SampleHistory {
     /// A sample object cannot be created, or a sample login is rejected.
     pub async fn record(&self, deps: Deps) -> Result<(), String> {
         let failed = |why: String| format!("cannot create the sample history: {why}");
+        let replica = deps.replica.clone();
         let company = Company::create(deps).await.map_err(|error| failed(error.to_string()))?;
         for login in schedule::logins(self.until_ms) {
             self.clock.0.store(login.at_ms, Ordering::Relaxed);
@@ -77,8 +81,20 @@ impl SampleHistory {
                 return Err(failed(format!("{} was not accepted", company.users[login.user])));
             }
         }
-        Ok(())
+        self.clock.0.store(self.until_ms, Ordering::Relaxed);
+        end_pauses(&*replica).await.map_err(failed)
     }
+}
+
+/// The nights of the history look like jumps of the clock. Enough running time ends their pauses, and so their alert.
+async fn end_pauses(replica: &dyn Replica) -> Result<(), String> {
+    for step in 1..=DELETION_PAUSE_MS / RUNNING_TIME_STEP_MS + 1 {
+        let running_ms = step * RUNNING_TIME_STEP_MS;
+        let note = Command::NoteRunningTime(NoteRunningTime { running_ms });
+        let noted = replica.propose(&note, Instant::now() + ADMINISTRATION_DEADLINE).await;
+        noted.map_err(|error| error.to_string())?;
+    }
+    Ok(())
 }
 
 impl Company {
