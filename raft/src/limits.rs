@@ -167,6 +167,10 @@ pub const PROBE_MS: u64 = 100;
 /// The same between two learners, in milliseconds. Nothing waits for these probes, and twenty replicas have 380 such paths.
 pub const LEARNER_PROBE_MS: u64 = 2_000;
 
+/// How long requests may continue on a connection whose pace has changed, in milliseconds: enough for a commit between
+/// continents. New requests wait meanwhile.
+pub const PACE_CHANGE_MS: u64 = 1_000;
+
 /// Interval of probes between a paced replica and a voter, in milliseconds. Each costs about 500 bytes.
 pub const PACED_PROBE_MS: u64 = 2_000;
 

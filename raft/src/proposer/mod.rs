@@ -34,7 +34,6 @@ use crate::fence::Fence;
 use crate::ports::CallError;
 use crate::standing::Gate;
 use crate::status::Tally;
-use crate::transport::path::Heard;
 use crate::transport::peers::Peers;
 use crate::transport::wire::{self, Declined, Request, Response};
 use crate::types::{Batch, Engine, EngineMetrics, engine_log_id, engine_vote, stored_log_id};
@@ -342,8 +341,7 @@ impl Proposer {
             routes.wait_for(|route| route.leader.is_some() && (route.leader != Some(leader) || route.term != term));
         let _ = changed.await;
         // A dead leader has been silent for a whole lease by now. One that has handed over still answers.
-        let is_recent = |heard: &Heard| Some(heard.latest()?.age() < self.peers.timers.answer(heard.round_trip()));
-        if leader == self.id || self.peers.of(leader, is_recent) == Some(true) {
+        if leader == self.id || self.peers.of(leader, |heard| Some(heard.has_just_answered())) == Some(true) {
             sleep(Duration::from_millis(limits::DEPOSED_GRACE_MS) + 2 * self.peers.farthest()).await;
         }
     }

@@ -116,8 +116,7 @@ impl Dialer {
                     // The interval changes with the membership, so it is read at each tick.
                     let mut heard = self.path.heard();
                     if heard.pace() != pace {
-                        link.close();
-                        return "its pace has changed".to_owned();
+                        break;
                     }
                     if heard.take_hurry() || last.is_none_or(|last| tick >= last + heard.probe_pause()) {
                         last = Some(tick);
@@ -126,6 +125,20 @@ impl Dialer {
                 }
             }
         }
+        drop(probes);
+        self.close_when_unused(link).await;
+        "its pace has changed".to_owned()
+    }
+
+    /// Closing at once would leave the outcome of forwarded commands unknown. New requests wait for the next link.
+    async fn close_when_unused(&self, link: &Arc<dyn Link>) {
+        self.path.note_connection(None);
+        let until = Instant::now() + Duration::from_millis(limits::PACE_CHANGE_MS);
+        // Each request holds a reference.
+        while Arc::strong_count(link) > 1 && Instant::now() < until {
+            sleep(Duration::from_millis(limits::ROUTE_CHECK_MS)).await;
+        }
+        link.close();
     }
 
     async fn probe(&self, link: &Arc<dyn Link>) -> Probe {

@@ -201,6 +201,16 @@ impl Heard {
         self.latest().filter(|probe| probe.age() < self.reach())
     }
 
+    /// Whether the last probe is as recent as that of a working leader would be.
+    pub fn has_just_answered(&self) -> bool {
+        let pause = match self.pace() {
+            Pace::Full => Duration::ZERO,
+            Pace::Slow | Pace::Rare => Duration::from_millis(limits::PACED_LEADER_PROBE_MS),
+        };
+        let longest = self.timers.answer(self.round_trip()) + pause;
+        self.latest().is_some_and(|probe| probe.age() < longest)
+    }
+
     /// The member through which requests to the peer go at present.
     pub fn relay(&self) -> Option<u64> {
         self.working_relay().map(|relayed| relayed.via)

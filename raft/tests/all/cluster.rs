@@ -166,13 +166,6 @@ async fn a_node_far_behind_gets_a_snapshot() {
 async fn leadership_is_handed_over_and_nothing_is_lost_meanwhile() {
     let nodes = cluster_of(3).await;
     let leader = leader_of(&nodes).await;
-    // A node that has just joined changes the pace of its connection. Until its next probe, a hand-over can leave the
-    // outcome of its commands unknown.
-    for follower in nodes.iter().filter(|node| !node.leads()) {
-        let probe = || follower.status().peers_rtt_us.get(&nodes[leader].id).copied();
-        let previous = probe();
-        eventually("a new probe", || probe().is_some() && probe() != previous).await;
-    }
     let mut load = tokio::task::JoinSet::new();
     for number in 0..300 {
         let raft = nodes[number % 3].raft.clone();
