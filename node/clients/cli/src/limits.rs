@@ -39,6 +39,9 @@ pub const LOOK_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub const DAY_MS: u64 = 86_400_000;
 
+/// When to warn about a certificate if its node does not say. Every automatic renewal is overdue by then.
+pub const EXPIRY_NOTICE_MS: u64 = 14 * DAY_MS;
+
 /// How often `address-source refresh` asks whether the nodes have finished.
 pub const ADDRESS_REFRESH_POLL: Duration = Duration::from_millis(250);
 /// How long it waits for them: the slowest download that a node accepts, and the slowest copy.

@@ -106,7 +106,11 @@ pub const FULL_DISK_ADVICE: &str = "free some disk space, or limit the audit log
 impl View {
     pub async fn of(api: &Api) -> Done<Self> {
         let status = api.ask(endpoints::SHOW_CLUSTER, &[]).await?;
-        let vitals = api.ask(endpoints::SHOW_VITALS, &[]).await.ok();
+        let vitals = api
+            .ask(endpoints::SHOW_VITALS, &[])
+            .await
+            .ok()
+            .map(upkeep::with_expiries);
         Ok(View { status, vitals })
     }
 
