@@ -41,6 +41,8 @@ impl Process {
     fn services_of(&self, kind: ServiceKind) -> Vec<Service> {
         let single = |server: Connection| Service::new(kind, &server.name).with(vec![server], false);
         match kind {
+            // A witness or a sealed node cannot decrypt their settings, and does not use them.
+            ServiceKind::Directory | ServiceKind::Gateway if self.sinks.keys.is_empty() => Vec::new(),
             ServiceKind::Directory => self.outside.directory_services(),
             ServiceKind::Upstream => {
                 let state = self.replica.state();

@@ -338,12 +338,10 @@ impl Watch {
         self.machine.observe(now_ms, &self.tightenings.fact());
         self.observe_backup();
         // Without a quorum many jobs fail, and that has its own alert.
-        let reports = if seen.can_commit() {
-            jobs::reports(now_ms)
-        } else {
-            Vec::new()
-        };
-        self.machine.observe(now_ms, &notice::failing_jobs(reports));
+        if seen.can_commit() {
+            self.machine
+                .observe(now_ms, &notice::failing_jobs(jobs::reports(now_ms)));
+        }
     }
 
     fn observe_isolation(&mut self, now_ms: u64) {
