@@ -48,7 +48,7 @@ pub(super) fn members(state: &State, status: &ClusterStatus, now_ms: u64) -> Fac
             msg::alert_member_isolated(&it.name, time(it.until_ms())),
         )
     });
-    Fact::Isolation {
+    Fact::Subjects {
         rule: RuleKind::MemberIsolated,
         subjects: subjects.collect(),
     }
@@ -62,7 +62,7 @@ pub(super) fn findings(state: &State, now_ms: u64) -> [Fact; 2] {
             Some((it.isolation.to_string(), sentence(it, name)?))
         });
         let subjects = subjects.collect();
-        Fact::Isolation { rule, subjects }
+        Fact::Subjects { rule, subjects }
     };
     [
         fact(RuleKind::IsolationCodeReused, |it, name| {
@@ -93,7 +93,7 @@ fn ending(state: &State, status: &IsolationStatus, now_ms: u64) -> Option<Messag
 /// A fact for a rule with a single subject.
 fn alone(rule: RuleKind, sentence: Option<Message>) -> Fact {
     let subjects = Vec::from_iter(sentence.map(|sentence| (String::new(), sentence)));
-    Fact::Isolation { rule, subjects }
+    Fact::Subjects { rule, subjects }
 }
 
 fn time(at_ms: u64) -> String {

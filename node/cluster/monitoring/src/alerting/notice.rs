@@ -1,6 +1,6 @@
 //! Turns what a node observes into facts for the alert rules.
 
-use quorate_alerts::Fact;
+use quorate_alerts::{Fact, RuleKind};
 use quorate_app::jobs::Job;
 use quorate_app::nodes::JobReport;
 use quorate_app::{ArchiveStatus, AuditGrowth, RiskClass};
@@ -14,8 +14,10 @@ use quorate_raft::RaftStatus;
 pub fn failing_jobs(mut reports: Vec<JobReport>) -> Fact {
     let has_rule = |job| matches!(job, Job::Backups | Job::AddressData | Job::RevocationLists);
     reports.retain(|it| it.state.is_failing() && !it.job().is_some_and(has_rule));
-    Fact::Jobs {
-        failing: Vec::from_iter(reports.into_iter().map(|it| (it.name, it.state.failure()))),
+    let subject = |it: &JobReport| (it.name.clone(), msg::alert_job_failing(&it.name, it.state.failure()));
+    Fact::Subjects {
+        rule: RuleKind::JobFailing,
+        subjects: reports.iter().map(subject).collect(),
     }
 }
 
@@ -124,7 +126,10 @@ pub fn if_gone(previous: Fact, current: &[Fact]) -> Option<Fact> {
     let working = |fact| match fact {
         Fact::Gateway { name, .. } => Fact::Gateway { name, down: None },
         Fact::Directory { name, .. } => Fact::Directory { name, down: None },
-        Fact::Services { .. } => Fact::Services { down: Vec::new() },
+        Fact::Subjects { rule, .. } => Fact::Subjects {
+            rule,
+            subjects: Vec::new(),
+        },
         other => other,
     };
     Some(working(previous)).filter(|ended| current.iter().all(|fact| working(fact.clone()) != *ended))

@@ -1,6 +1,6 @@
 //! What the alert rules learn about outside services.
 
-use quorate_alerts::Fact;
+use quorate_alerts::{Fact, RuleKind};
 use quorate_app::nodes::{Service, ServiceKind};
 use quorate_message::msg;
 
@@ -24,6 +24,9 @@ pub(super) fn facts(services: Vec<Service>) -> Vec<Fact> {
             })),
         }
     }
-    facts.push(Fact::Services { down: others });
+    facts.push(Fact::Subjects {
+        rule: RuleKind::ServiceDown,
+        subjects: others,
+    });
     facts
 }

@@ -1,6 +1,6 @@
 //! Turns what the next cluster level makes stricter into a fact for the alert rules.
 
-use quorate_alerts::Fact;
+use quorate_alerts::{Fact, RuleKind};
 use quorate_app::federation::IdentityProvider;
 use quorate_core::tightening::{self, Affected, Tightening};
 use quorate_core::{Level, Revision, State};
@@ -36,8 +36,9 @@ impl Tightenings {
     }
 
     pub(super) fn fact(&self) -> Fact {
-        Fact::StricterUpgrade {
-            changes: self.changes.clone(),
+        Fact::Subjects {
+            rule: RuleKind::StricterUpgrade,
+            subjects: self.changes.clone(),
         }
     }
 }

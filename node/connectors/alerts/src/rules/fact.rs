@@ -54,11 +54,6 @@ pub enum Fact {
         /// Why it does not respond; `None` if it does.
         down: Option<Message>,
     },
-    /// These outside services are down, and no others, apart from those with a fact of their own.
-    Services {
-        /// The name and the description of each.
-        down: Vec<(String, Message)>,
-    },
     /// These subjects expire, and no others.
     Expiries(BTreeMap<String, Expiring>),
     /// The node reaches a quorum or does not.
@@ -93,22 +88,12 @@ pub enum Fact {
         /// The names of those whose history conflicts with the leader's.
         contradicted: Vec<String>,
     },
-    /// The next cluster level makes these things stricter, and no others.
-    StricterUpgrade {
-        /// The name and the description of each.
-        changes: Vec<(String, Message)>,
-    },
-    /// Because of an isolation, a rule's condition holds for these subjects, and no others.
-    Isolation {
-        /// One of [`RuleKind::OF_ISOLATION`], or the lost quorum that has caused it.
+    /// A rule's condition holds for these subjects, and no others.
+    Subjects {
+        /// A rule without thresholds, so that the caller can evaluate its condition.
         rule: RuleKind,
         /// The name and the description of each.
         subjects: Vec<(String, Message)>,
-    },
-    /// These background jobs are failing, and no others.
-    Jobs {
-        /// The name of each, and the reason.
-        failing: Vec<(String, Message)>,
     },
     /// A backup finished.
     Backup {

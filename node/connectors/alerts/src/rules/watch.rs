@@ -80,10 +80,6 @@ impl Watch {
                 let sentence = down.clone().map(|why| msg::alert_gateway_down(name, why));
                 self.state(now_ms, name, sentence);
             }
-            (RuleKind::ServiceDown, Fact::Services { down }) => {
-                let subjects = down.iter().map(|(name, sentence)| (name.as_str(), sentence.clone()));
-                self.only(now_ms, subjects.collect());
-            }
             (RuleKind::DirectoryDown, Fact::Directory { name, down }) => {
                 let sentence = down.clone().map(|why| msg::alert_directory_down(name, why));
                 self.state(now_ms, name, sentence);
@@ -115,11 +111,7 @@ impl Watch {
             (RuleKind::NodeConflict, Fact::NodeConflicts { cloned, contradicted }) => {
                 self.node_conflicts(now_ms, cloned, contradicted)
             }
-            (RuleKind::StricterUpgrade, Fact::StricterUpgrade { changes }) => {
-                let subjects = changes.iter().map(|(name, sentence)| (name.as_str(), sentence.clone()));
-                self.only(now_ms, subjects.collect());
-            }
-            (own, Fact::Isolation { rule, subjects }) if own == *rule => {
+            (own, Fact::Subjects { rule, subjects }) if own == *rule => {
                 let subjects = subjects
                     .iter()
                     .map(|(name, sentence)| (name.as_str(), sentence.clone()));
@@ -128,12 +120,6 @@ impl Watch {
             (RuleKind::BackupFailed, Fact::Backup { failed }) => {
                 let sentence = failed.clone().map(msg::alert_backup_failed);
                 self.state(now_ms, "", sentence);
-            }
-            (RuleKind::JobFailing, Fact::Jobs { failing }) => {
-                let subjects = failing
-                    .iter()
-                    .map(|(name, why)| (name.as_str(), msg::alert_job_failing(name, why.clone())));
-                self.only(now_ms, subjects.collect());
             }
             (RuleKind::BackupOld, Fact::Backup { failed: None }) => {
                 self.history = History::Backup(now_ms);
