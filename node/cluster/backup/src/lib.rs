@@ -76,6 +76,8 @@ struct Standing {
     last: Option<TakenBackup>,
     failed: Option<Message>,
     failures: u64,
+    /// Whether `failures` includes the current attempt, which can pass a deadline and then fail as well.
+    is_counted: bool,
     /// When the last attempt ended, in ms since 1970. `None` before the first, unless an older backup was found at
     /// startup.
     ended_ms: Option<u64>,
@@ -148,6 +150,7 @@ impl Schedule {
         while is_current() {
             let is_time = Instant::now() >= not_before;
             if self.is_due(settings) && (is_time || look_again.is_some_and(|at| Instant::now() >= at)) {
+                self.standing.lock().is_counted = false;
                 look_again = worker.look().await;
                 if (is_time || look_again.is_none())
                     && is_current()
@@ -187,7 +190,8 @@ impl Schedule {
         jobs::fail(why.clone());
         let mut standing = self.standing.lock();
         standing.failed = Some(why);
-        standing.failures += 1;
+        standing.failures += u64::from(!standing.is_counted);
+        standing.is_counted = true;
         standing.ended_ms = Some(SystemClock.now_ms());
     }
 
