@@ -70,8 +70,14 @@ impl<'a> Evaluation<'a> {
         let rating = quorate_risk::rate(&self.model, &self.policy, login);
         if rating.level != RiskLevel::High {
             let has_token = rating.level != RiskLevel::Safe;
-            self.model
-                .learn(user, &rating.sighting, self.policy.id, has_token, login.now_ms);
+            self.model.learn(
+                user,
+                &rating.sighting,
+                self.policy.id,
+                has_token,
+                login.now_ms,
+                login.now_ms,
+            );
             if let Some(address) = login.address {
                 self.model.forget_failed_name(Site::of(address), &user.0.to_be_bytes());
             }

@@ -99,6 +99,9 @@ pub struct MachineToken {
     pub expires_ms: u64,
     #[n(4)]
     pub uses_left: u32,
+    /// When the log issued it, in ms since 1970; none below level 5.
+    #[n(5)]
+    pub issued_ms: Option<u64>,
 }
 
 impl MachineToken {

@@ -169,7 +169,8 @@ impl Pending {
         self.former.object()
     }
 
-    /// Whether its deadline has passed without a confirmation.
+    /// Whether its deadline has passed without a confirmation. This does not wait after a jump of the clocks: the
+    /// change may have locked the administrators out, and undoing it is their way back in.
     pub fn is_overdue(&self, now_ms: u64) -> bool {
         now_ms >= self.until_ms
     }

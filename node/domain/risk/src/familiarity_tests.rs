@@ -75,7 +75,7 @@ fn model() -> RiskModel {
     let mut model = RiskModel::default();
     for (user, address, agent, logins) in HISTORY {
         let sighting = Subject::new(&model, POLICY, &login(user, address, Some(agent))).sighting;
-        (0..logins).for_each(|_| model.learn(UserId(user), &sighting, POLICY, true, 0));
+        (0..logins).for_each(|_| model.learn(UserId(user), &sighting, POLICY, true, 0, 0));
     }
     model
 }

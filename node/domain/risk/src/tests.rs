@@ -57,6 +57,7 @@ impl Organisation {
             self.policy.id,
             true,
             self.now_ms,
+            self.now_ms,
         );
     }
 
@@ -308,6 +309,7 @@ fn a_password_at_a_lenient_application_teaches_no_other_policy() {
         &site.rate(intruder).sighting,
         RiskPolicyId(2),
         false,
+        site.now_ms,
         site.now_ms,
     );
     assert!(site.finds(intruder, "new_device"));

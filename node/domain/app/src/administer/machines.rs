@@ -70,6 +70,7 @@ impl Machines {
             verifier: Sha256::digest(secret.as_slice()).into(),
             expires_ms: self.submitter.clock.now_ms().saturating_add(lifetime_s * 1_000),
             uses_left: uses,
+            issued_ms: None,
         };
         let change = Change::CreateMachineToken(CreateMachineToken { token: token.clone() });
         self.submitter.administer(actor, vec![change]).await?;

@@ -34,13 +34,18 @@ impl Decide for CreateMachineToken {
     fn decide(&self, state: &State, _: Revision) -> Result<Effect, Refusal> {
         require(state.is_machine_client(self.token.client), Field::Client)?;
         Refusal::IdTaken.unless(state.machine_token(self.token.id).is_none())?;
-        let (valid, expired): (Vec<_>, Vec<_>) =
-            state.machine_tokens().partition(|it| state.stamp().ms < it.expires_ms);
-        Refusal::LimitReached.unless(valid.len() < limits::HAND_MADE)?;
+        let times = state.prune_times();
+        let until_ms = times.unless_crowded(times.deletion_ms, state.machine_tokens().count(), limits::HAND_MADE);
+        let (kept, expired): (Vec<_>, Vec<_>) = state.machine_tokens().partition(|it| until_ms < it.expires_ms);
+        Refusal::LimitReached.unless(kept.len() < limits::HAND_MADE)?;
         let removed = expired
             .iter()
             .map(|it| Event::Machine(MachineEvent::TokenDeleted(it.id)));
-        Ok(of_token(self.token.id, MachineEvent::TokenSaved(self.token.clone())).with(removed))
+        let token = MachineToken {
+            issued_ms: state.issue_time_ms(),
+            ..self.token
+        };
+        Ok(of_token(self.token.id, MachineEvent::TokenSaved(token)).with(removed))
     }
 }
 

@@ -189,6 +189,8 @@ impl SyncPerson {
         if self.changes_nothing(state, user) {
             return Ok(Effect::of_user(user, Vec::new()));
         }
+        // An expired account leaves even after a jump of the clocks. Administrators revoke access by expiring accounts,
+        // and disabling an inactive one changes nothing here, so sessions that were kept could outlast a revocation.
         let leaves = former.active && !self.origin.active;
         let origin = Origin {
             password: former.password.max(self.origin.password),

@@ -89,7 +89,11 @@ impl ChangeOwnPassword {
 
     fn count(&self, state: &State, user: &User, now_ms: u64) -> Decided {
         let source = SourceDigest::of_own(self.source);
-        let delay = Delay::after(state.memory().delays.find(&(user.id, source)), now_ms);
+        let previous = state
+            .memory()
+            .delays
+            .find_at(&(user.id, source), state.expiry_time_ms());
+        let delay = Delay::after(previous, now_ms);
         let revision = state.revision();
         let (record, user) = (recorded(user, self.node, ChangeKind::OwnPasswordWrong), user.id);
         let counted = Event::Login(LoginEvent::WrongPasswordCounted { user, source, delay });

@@ -50,13 +50,14 @@ impl IssueJoinToken {
         require(self.expires_ms > now_ms, Field::Expiry)?;
         require(is_sealed(&self.secret), Field::Secret)?;
         Refusal::IdTaken.unless(state.join_token(self.id).is_none())?;
-        let mut events = forget_expired(state, now_ms);
+        let mut events = forget_expired(state);
         Refusal::LimitReached.unless(state.join_tokens().count() - events.len() < limits::HAND_MADE)?;
         let token = JoinToken {
             id: self.id,
             secret: self.secret.clone(),
             expires_ms: self.expires_ms,
             spent_by: None,
+            issued_ms: state.issue_time_ms(),
         };
         let (actor, node) = (self.actor, self.node);
         events.push(Event::Cluster(ClusterEvent::JoinTokenIssued { actor, node, token }));
@@ -65,8 +66,10 @@ impl IssueJoinToken {
 }
 
 /// Deletes tokens that can no longer be used, to make room for new ones. The audit keeps their records.
-fn forget_expired(state: &State, now_ms: u64) -> Vec<Event> {
-    let expired = |token: &&Arc<JoinToken>| token.expires_ms.saturating_add(limits::ANSWER_MEMORY_MS) <= now_ms;
+fn forget_expired(state: &State) -> Vec<Event> {
+    let times = state.prune_times();
+    let until_ms = times.unless_crowded(times.deletion_ms, state.join_tokens().count(), limits::HAND_MADE);
+    let expired = |token: &&Arc<JoinToken>| token.expires_ms.saturating_add(limits::ANSWER_MEMORY_MS) <= until_ms;
     let forgotten = |token: &Arc<JoinToken>| Event::Cluster(ClusterEvent::JoinTokenForgotten(token.id));
     state.join_tokens().filter(expired).map(forgotten).collect()
 }

@@ -573,7 +573,8 @@ impl RecordFailure {
     fn count_for_name(&self, state: &State, now_ms: u64) -> Option<Event> {
         let name = self.refused_by.and(self.judged.absent.as_ref())?;
         let source = SourceDigest::of(&self.judged, state.level()).with_name(name);
-        let delay = Delay::after(state.memory().name_delays.find(&source), now_ms);
+        let previous = state.memory().name_delays.find_at(&source, state.expiry_time_ms());
+        let delay = Delay::after(previous, now_ms);
         Some(Event::Login(LoginEvent::WrongPasswordCountedForName { source, delay }))
     }
 }
@@ -593,7 +594,8 @@ fn has_future_token(subject: &Subject<'_>, user: &User) -> bool {
 /// Counts another wrong password from its source.
 fn wrong_password(state: &State, user: &User, judged: &Evaluation, now_ms: u64) -> Event {
     let (user, source) = (user.id, state.password_source(user.id, judged));
-    let delay = Delay::after(state.memory().delays.find(&(user, source)), now_ms);
+    let previous = state.memory().delays.find_at(&(user, source), state.expiry_time_ms());
+    let delay = Delay::after(previous, now_ms);
     Event::Login(LoginEvent::WrongPasswordCounted { user, source, delay })
 }
 

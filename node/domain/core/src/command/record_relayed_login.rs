@@ -70,7 +70,8 @@ impl RelayedEntry {
         let is_guess = self.kind == RelayedKind::ExemptBind && self.verdict == Verdict::Reject(Reason::WrongPassword);
         (is_guess && self.logins.is_none()).then(|| {
             let source = SourceDigest::of_exempt_bind(self.client, self.source, &self.name);
-            let delay = Delay::after(state.memory().name_delays.find(&source), now_ms);
+            let previous = state.memory().name_delays.find_at(&source, state.expiry_time_ms());
+            let delay = Delay::after(previous, now_ms);
             LoginEvent::WrongPasswordCountedForName { source, delay }
         })
     }

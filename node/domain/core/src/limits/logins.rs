@@ -12,6 +12,9 @@ pub const CONVERSATIONS: usize = 1_000_000;
 /// Spent tickets remembered at once: 1,600 proofs of work a second. Beyond that, tickets expire sooner.
 pub const TICKETS: usize = 1_000_000;
 
+/// Spent tickets that stay after their expiry, in case the clocks are set back: a day's worth at one per second.
+pub(crate) const TICKETS_KEPT: usize = 100_000;
+
 /// The shortest time that a fingerprint is remembered, in ms: the longest sum of retries seen in practice is 90 s.
 pub const RETENTION_MS_MIN: u64 = 120_000;
 

@@ -61,4 +61,7 @@ pub struct JoinToken {
     /// The node that has used it.
     #[n(3)]
     pub spent_by: Option<NodeId>,
+    /// When the log issued it, in ms since 1970; none below level 5.
+    #[n(4)]
+    pub issued_ms: Option<u64>,
 }

@@ -75,7 +75,7 @@ impl LaterRisk {
             for (login, at_ms) in &later.logins {
                 let has_token = state.has_held_token(&login.tokens);
                 let model = &mut state.memory_mut().risk;
-                model.learn(user, &login.sighting, login.policy, has_token, *at_ms);
+                model.learn(user, &login.sighting, login.policy, has_token, *at_ms, *at_ms);
             }
         }
     }

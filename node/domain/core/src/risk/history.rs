@@ -141,14 +141,21 @@ impl History {
         Some(self.cleared?.ms() + limits::RISK_CLEARED_MS).filter(|until_ms| now_ms < *until_ms)
     }
 
-    pub(super) fn learn(&mut self, sighting: &Sighting, policy: RiskPolicyId, has_token: bool, now_ms: u64) {
+    pub(super) fn learn(
+        &mut self,
+        sighting: &Sighting,
+        policy: RiskPolicyId,
+        has_token: bool,
+        now_ms: u64,
+        deletion_ms: u64,
+    ) {
         let lesson = Lesson {
             policy,
             has_token,
             now_ms,
         };
-        self.addresses.retain(|it| !it.has_expired(now_ms));
-        self.browsers.retain(|it| !it.has_expired(now_ms));
+        self.addresses.retain(|it| !it.has_expired(deletion_ms));
+        self.browsers.retain(|it| !it.has_expired(deletion_ms));
         if let Some(address) = sighting.address {
             lesson.add(&mut self.addresses, address, |it| it.site == address.site);
             evict(&mut self.addresses, limits::RISK_ADDRESSES, SeenAddress::network);
@@ -164,7 +171,7 @@ impl History {
             self.hours = self.hours.map(|count| count / 2);
         }
         self.hours[hour] += 1;
-        self.trip.take_if(|trip| trip.until_ms <= now_ms);
+        self.trip.take_if(|trip| trip.until_ms <= deletion_ms);
     }
 
     pub(super) fn note_failure(&mut self, now_ms: u64) {
@@ -288,6 +295,7 @@ mod tests {
                 RiskPolicyId(u64::MAX),
                 false,
                 now_ms,
+                now_ms,
             );
         }
         let bytes = crate::codec::to_bytes(&history).len();
@@ -297,8 +305,8 @@ mod tests {
     #[test]
     fn changing_addresses_do_not_displace_the_home_address() {
         let mut history = History::default();
-        history.learn(&at(1, 1), RiskPolicyId(1), true, 0);
-        (2..100).for_each(|site| history.learn(&at(site, 2), RiskPolicyId(1), true, 0));
+        history.learn(&at(1, 1), RiskPolicyId(1), true, 0, 0);
+        (2..100).for_each(|site| history.learn(&at(site, 2), RiskPolicyId(1), true, 0, 0));
         assert_eq!(history.addresses.len(), limits::RISK_ADDRESSES);
         assert_eq!(history.addresses.last().unwrap().seen.site, Site(1));
     }

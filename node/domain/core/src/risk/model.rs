@@ -62,9 +62,18 @@ impl RiskModel {
     }
 
     /// Learns from a completed login. `has_token` says whether it has proven a token that only the user holds.
-    pub fn learn(&mut self, user: UserId, sighting: &Sighting, policy: RiskPolicyId, has_token: bool, now_ms: u64) {
+    /// Forgets what had expired by `deletion_ms`; see [`crate::State::deletion_time_ms`].
+    pub fn learn(
+        &mut self,
+        user: UserId,
+        sighting: &Sighting,
+        policy: RiskPolicyId,
+        has_token: bool,
+        now_ms: u64,
+        deletion_ms: u64,
+    ) {
         self.renew(user, now_ms, |history| {
-            history.learn(sighting, policy, has_token, now_ms)
+            history.learn(sighting, policy, has_token, now_ms, deletion_ms)
         });
     }
 
@@ -223,7 +232,10 @@ mod tests {
                     0 => model.forget(UserId(user)),
                     1 => model.note_incident(UserId(user), Incident::Reported, now_ms),
                     2 => now_ms += limits::RISK_HISTORY_MS / 2,
-                    _ => model.learn(UserId(user), &sighting, RiskPolicyId(action % 2), action % 3 == 0, now_ms),
+                    _ => {
+                        let policy = RiskPolicyId(action % 2);
+                        model.learn(UserId(user), &sighting, policy, action % 3 == 0, now_ms, now_ms);
+                    }
                 }
                 model.prune(now_ms);
             }

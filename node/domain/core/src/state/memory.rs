@@ -312,6 +312,7 @@ impl Memory {
             now_ms,
             deletion_ms,
             spent_ms,
+            tickets_kept,
         } = times;
         let Memory {
             verdicts,
@@ -347,9 +348,9 @@ impl Memory {
         } = self;
         verdicts.prune(now_ms, limits::PRUNED_PER_COMMAND);
         conversations.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        delays.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        name_delays.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        wrong_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        delays.prune(deletion_ms, limits::PRUNED_PER_COMMAND);
+        name_delays.prune(deletion_ms, limits::PRUNED_PER_COMMAND);
+        wrong_codes.prune(deletion_ms, limits::PRUNED_PER_COMMAND);
         known_stations.prune(deletion_ms, limits::PRUNED_PER_COMMAND);
         outer_names.prune(deletion_ms, limits::PRUNED_PER_COMMAND);
         answers.prune(now_ms, limits::PRUNED_PER_COMMAND);
@@ -358,12 +359,15 @@ impl Memory {
         waiting.prune(now_ms, limits::PRUNED_PER_COMMAND);
         approvers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         dispatches.prune(now_ms, limits::PRUNED_PER_COMMAND);
-        send_counts.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        // Resets are the first to be refused when this table fills.
+        let counts_ms = times.unless_crowded(deletion_ms, send_counts.len(), limits::RESET_COUNTS);
+        send_counts.prune(counts_ms, limits::PRUNED_PER_COMMAND);
         notices.prune(deletion_ms, limits::PRUNED_PER_COMMAND);
         resets.prune(now_ms, limits::PRUNED_PER_COMMAND);
         let passwords_ms = times.unless_crowded(spent_ms, recent_passwords.len(), limits::RECENT_PASSWORDS);
         recent_passwords.prune(passwords_ms, limits::PRUNED_PER_COMMAND);
-        tickets.prune(spent_ms, limits::PRUNED_PER_COMMAND);
+        let surplus = tickets.len().saturating_sub(tickets_kept);
+        tickets.prune(spent_ms, surplus.min(limits::PRUNED_PER_COMMAND));
         sessions.prune(now_ms, limits::PRUNED_PER_COMMAND);
         sso_sessions.prune(now_ms, limits::PRUNED_PER_COMMAND);
         let grants_ms = times.unless_crowded(deletion_ms, grants.len(), limits::GRANTS);
@@ -498,6 +502,21 @@ impl Memory {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn send_counts_stay_until_the_pause_after_a_jump_ends() {
+        let (mut memory, count) = (Memory::default(), SendCount::of_user(UserId(1), 0));
+        memory.count(&[count], 0);
+        for (deletion_ms, sends) in [(0, 1), (limits::DAY_MS, 0)] {
+            memory.prune(PruneTimes {
+                now_ms: limits::DAY_MS,
+                deletion_ms,
+                spent_ms: 0,
+                tickets_kept: 0,
+            });
+            assert_eq!(memory.sends(count), sends);
+        }
+    }
 
     #[test]
     fn invented_names_displace_only_each_other_and_leave_room_for_verdicts() {

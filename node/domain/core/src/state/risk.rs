@@ -48,10 +48,10 @@ impl State {
         // Without a code, the accept rests on nothing but what the machine says.
         let is_claim = tokens.is_empty() && self.is_machine_client(judged.client);
         if verdict == Verdict::Accept && !is_claim && rating.teaches(action, !tokens.is_empty()) {
-            let has_token = self.has_held_token(tokens);
+            let (has_token, deletion_ms) = (self.has_held_token(tokens), self.deletion_time_ms(now_ms));
             self.memory
                 .risk
-                .learn(user, &rating.sighting, rating.policy, has_token, now_ms);
+                .learn(user, &rating.sighting, rating.policy, has_token, now_ms, deletion_ms);
         }
     }
 

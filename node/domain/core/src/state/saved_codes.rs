@@ -8,7 +8,7 @@ use crate::{ids::LoginDigest, limits, state::State};
 impl State {
     /// Whether the wrong code with this keyed digest has been counted.
     pub fn knows_wrong_code(&self, code: LoginDigest) -> bool {
-        self.memory.wrong_codes.find(&code).is_some()
+        self.memory.wrong_codes.find_at(&code, self.expiry_time_ms()).is_some()
     }
 
     pub(crate) fn remember_wrong_code(&mut self, code: LoginDigest) {

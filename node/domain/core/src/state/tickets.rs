@@ -1,7 +1,12 @@
-//! Tickets that were used up, until they expire.
+//! Tickets that were used up.
 //!
 //! Strangers can fill this table, and must not lock anyone out by that. So a full table forgets the ticket that
 //! expires first, and takes none that expires as early: nothing works twice, and a fresh ticket still works.
+//!
+//! From level 5, the last [`limits::TICKETS_KEPT`] stay after they expire, because the clocks may be set back.
+//!
+//! Caveat: an older one works again if the clocks are set back to its time. Refusing all that expire as early would
+//! refuse fresh tickets too, for years if the clocks had been that far ahead.
 
 use crate::{
     command::SpendTicket,
@@ -17,11 +22,11 @@ pub(crate) type Tickets = Expiring<Fingerprint, u64>;
 impl State {
     /// Whether a ticket that has not expired was used up.
     pub fn is_ticket_spent(&self, ticket: Fingerprint) -> bool {
-        self.memory.tickets.find(&ticket).is_some()
+        self.memory.tickets.find_at(&ticket, self.expiry_time_ms()).is_some()
     }
 
     pub(crate) fn admit_ticket(&self, spend: &SpendTicket) -> Result<(), Refusal> {
-        admit(&self.memory.tickets, spend, limits::TICKETS)
+        admit(&self.memory.tickets, spend, limits::TICKETS, self.expiry_time_ms())
     }
 
     pub(crate) fn spend_ticket(&mut self, spend: &SpendTicket) {
@@ -29,9 +34,9 @@ impl State {
     }
 }
 
-fn admit(tickets: &Tickets, spend: &SpendTicket, most: usize) -> Result<(), Refusal> {
+fn admit(tickets: &Tickets, spend: &SpendTicket, most: usize, now_ms: u64) -> Result<(), Refusal> {
     let may_be_forgotten = tickets.len() >= most && Some(spend.expires_ms) <= tickets.first_expiry_ms();
-    match tickets.find(&spend.ticket) {
+    match tickets.find_at(&spend.ticket, now_ms) {
         Some(request) if *request != spend.request => Err(Refusal::Spent),
         None if may_be_forgotten => Err(Refusal::Expired),
         Some(_) | None => Ok(()),
@@ -57,10 +62,10 @@ mod tests {
         };
         let mut tickets = Tickets::default();
         for number in 1..=5 {
-            assert_eq!(admit(&tickets, &spend(number, 1), 3), Ok(()));
+            assert_eq!(admit(&tickets, &spend(number, 1), 3, 0), Ok(()));
             remember(&mut tickets, &spend(number, 1), 3);
         }
         assert_eq!(tickets.len(), 3);
-        assert!((1..=5).all(|number| admit(&tickets, &spend(number, 2), 3).is_err()));
+        assert!((1..=5).all(|number| admit(&tickets, &spend(number, 2), 3, 0).is_err()));
     }
 }

@@ -4,6 +4,8 @@
 //! Whatever deletes by age uses [`State::deletion_time_ms`], which stays at the time before the jump until the cluster
 //! has run for a day. Expiry does not wait: what has expired is refused, but it is still there after a correction.
 //!
+//! The exceptions each say why: pending changes, expired directory accounts, browser sessions and logins in progress.
+//!
 //! Caveat: a cluster that was stopped or restored cannot tell that from a jump, and pauses too.
 
 use std::sync::Arc;
@@ -61,6 +63,16 @@ impl State {
             .is_some_and(|it| self.level < Level::FIFTH || self.stamp.ms < it.expires_ms)
     }
 
+    /// The time at which to read a table that keeps expired rows. Below level 5, a row counts until it is removed.
+    pub(crate) fn expiry_time_ms(&self) -> u64 {
+        if self.level >= Level::FIFTH { self.stamp.ms } else { 0 }
+    }
+
+    /// What a join token or machine token records as the time of its issue.
+    pub(crate) fn issue_time_ms(&self) -> Option<u64> {
+        (self.level >= Level::FIFTH).then_some(self.stamp.ms)
+    }
+
     /// When those of a user's logins started that a correction can bring back after they have expired.
     pub(crate) fn retained_logins_ms(&self, user: UserId) -> impl Iterator<Item = u64> {
         let grants = self.grants_of(user).map(|it| it.issued_ms);
@@ -112,7 +124,7 @@ impl State {
             && self.forked.is_none()
     }
 
-    pub(super) fn prune_times(&self) -> PruneTimes {
+    pub(crate) fn prune_times(&self) -> PruneTimes {
         let deletion_ms = self.deletion_time_ms(self.stamp.ms);
         PruneTimes {
             now_ms: self.stamp.ms,
@@ -121,6 +133,11 @@ impl State {
                 true => deletion_ms.saturating_sub(limits::TIME_JUMP_MS),
                 false => deletion_ms,
             },
+            tickets_kept: if self.level >= Level::FIFTH {
+                limits::TICKETS_KEPT
+            } else {
+                0
+            },
         }
     }
 }
@@ -128,12 +145,15 @@ impl State {
 /// The times up to which expired rows are removed, in ms since 1970.
 #[derive(Clone, Copy)]
 pub(crate) struct PruneTimes {
-    /// For rows that a correction would not need or keep.
+    /// For browser sessions, which `turn_back_logins` cannot safely keep, and for logins in progress, whose challenges
+    /// a correction voids.
     pub now_ms: u64,
     /// For rows that count again after a correction.
     pub deletion_ms: u64,
     /// For rows without which something would work a second time. They also outlast a jump that is too small to notice.
     pub spent_ms: u64,
+    /// How many spent tickets stay whatever their age.
+    pub tickets_kept: usize,
 }
 
 impl PruneTimes {

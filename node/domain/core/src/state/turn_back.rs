@@ -20,6 +20,7 @@ use crate::{
     configuration::Item,
     configured::{Directory, DirectorySettings},
     ids::{Stamp, TokenId, UserId},
+    level::Level,
     limits,
     machine::MachineToken,
     otp,
@@ -32,6 +33,8 @@ use crate::{
 struct Turn {
     from_ms: u64,
     to_ms: u64,
+    /// [`State::deletion_time_ms`] before the turn. What had expired by then did not expire because of a jump.
+    deletion_ms: u64,
 }
 
 impl Turn {
@@ -55,8 +58,11 @@ impl Turn {
         settings.synced_ms = settings.synced_ms.map(|at_ms| self.past(at_ms));
     }
 
-    /// The end of something that is harmless to lose.
-    fn end_of_right(self, end_ms: u64) -> u64 {
+    /// The end of a join token or machine token. One that was revoked has no row, and its uses stay counted.
+    fn end_of_right(self, end_ms: u64, issued_ms: Option<u64>) -> u64 {
+        if issued_ms.is_some_and(|at_ms| at_ms <= self.to_ms) && self.deletion_ms < end_ms {
+            return end_ms;
+        }
         let left_ms = end_ms.saturating_sub(self.from_ms);
         end_ms.min(self.to_ms.saturating_add(left_ms))
     }
@@ -68,16 +74,32 @@ impl State {
         let turn = Turn {
             from_ms: self.stamp.ms,
             to_ms,
+            deletion_ms: self.deletion_time_ms(self.stamp.ms),
         };
         self.turn_back_logins(to_ms);
         self.note_jump(to_ms);
         self.stamp = Stamp { ms: to_ms };
+        self.turn_strains(turn);
         self.memory.turn_back(turn);
         self.turn_users(turn);
         self.turn_tokens(turn, leap);
         self.turn_devices(turn);
         self.turn_back_allowances();
         self.turn_what_is_administered(turn);
+    }
+
+    /// Keeps phones from staying quiet for too long. Strains are the only send counts that do not end at midnight.
+    fn turn_strains(&mut self, turn: Turn) {
+        if self.level < Level::FIFTH {
+            return;
+        }
+        let counts = self.memory.send_counts.clone();
+        for (count, row) in counts.rows() {
+            if !row.expires_ms.is_multiple_of(limits::DAY_MS) {
+                let expires_ms = turn.end(row.expires_ms, limits::QUIET_MS);
+                self.memory.send_counts.insert(*count, row.value, expires_ms);
+            }
+        }
     }
 
     fn turn_users(&mut self, turn: Turn) {
@@ -158,13 +180,15 @@ impl State {
     fn turn_what_is_administered(&mut self, turn: Turn) {
         for token in self.machine_tokens().cloned().collect::<Vec<_>>() {
             self.put_machine_token(MachineToken {
-                expires_ms: turn.end_of_right(token.expires_ms),
+                expires_ms: turn.end_of_right(token.expires_ms, token.issued_ms),
+                issued_ms: token.issued_ms.map(|at_ms| turn.past(at_ms)),
                 ..*token
             });
         }
         for token in self.join_tokens().cloned().collect::<Vec<_>>() {
             self.put_join_token(JoinToken {
-                expires_ms: turn.end_of_right(token.expires_ms),
+                expires_ms: turn.end_of_right(token.expires_ms, token.issued_ms),
+                issued_ms: token.issued_ms.map(|at_ms| turn.past(at_ms)),
                 ..JoinToken::clone(&token)
             });
         }

@@ -117,6 +117,81 @@ fn a_correction_keeps_trusted_browsers_and_revives_no_invitation_or_challenge() 
     assert_eq!(loaded.challenge_scope(), world.state.challenge_scope());
 }
 
+const JUMP: &str = "jump 63072000s";
+const CORRECTION: [&str; 2] = ["back 63072000s", "turn-back"];
+
+#[test]
+fn a_correction_keeps_join_and_machine_tokens_and_prolongs_none() {
+    let mut world = World::founded(Level::FIFTH);
+    world.run_lines(&[
+        "admin create-application app ; create-client laptops secrets=none networks=none modes=two machines=7",
+        "admin machine early do=create-token ; machine leaked do=create-token",
+        "join-token early",
+        "join-token leaked",
+        JUMP,
+        "admin machine late do=create-token",
+        "join-token late",
+        "admin machine leaked do=revoke-token",
+        "delete-join-token leaked",
+    ]);
+    world.run_lines(&CORRECTION);
+    let joins = world.state.join_tokens().map(|it| it.expires_ms);
+    let machines = world.state.machine_tokens().map(|it| it.expires_ms);
+    assert_eq!(Vec::from_iter(joins.chain(machines)), [world.now_ms + 3_600_000; 4]);
+}
+
+#[test]
+fn a_login_during_a_jump_keeps_familiar_places() {
+    let mut world = World::founded(Level::FIFTH);
+    world.run_lines(&[
+        "admin create-risk-policy staff ; create-application app factors=password risk=staff extra=hotp",
+        "admin create-client vpn modes=one,two",
+        "admin create-user alice password=pw ; create-token fob kind=hotp user=alice",
+        "login vpn alice pw{fob} station=203.0.113.6 rated=low",
+        JUMP,
+        "login vpn alice pw{fob} station=203.0.113.7 rated=low",
+    ]);
+    world.run_lines(&CORRECTION);
+    assert_eq!(
+        world.answer("show history alice"),
+        "1 × 203.0.113.7; 1 × 203.0.113.6; 0 failures"
+    );
+}
+
+#[test]
+fn password_delays_expire_during_a_jump_and_count_again_after_it() {
+    let mut world = World::founded(Level::FIFTH);
+    world.run_lines(&[
+        "admin create-application app ; create-client vpn",
+        "admin create-user alice password=pw ; create-token phone user=alice",
+        "admin create-user bob password=pw ; create-token fob user=bob",
+    ]);
+    let guesses = ["fail vpn alice WrongPassword", "fail vpn bob WrongPassword"];
+    world.run_lines(&guesses.repeat(4));
+    world.run_lines(&[JUMP, guesses[1]]);
+    assert_eq!(world.answer("consume vpn bob fob"), "accept");
+    world.run_lines(&CORRECTION);
+    assert_eq!(world.answer("consume vpn alice phone"), "reject password_delayed");
+}
+
+#[test]
+fn clocks_that_are_set_back_revive_no_ticket_or_expired_join_token() {
+    let mut world = World::founded(Level::FIFTH);
+    world.run_lines(&[
+        "ticket puzzle first 60s",
+        "join-token old",
+        "run 10800s",
+        "back 10800s",
+        "turn-back",
+    ]);
+    assert_eq!(
+        world.answer("ticket puzzle second 60s"),
+        "refused: it has already been used"
+    );
+    assert!(world.answer("ticket fresh third 60s").starts_with("done"));
+    assert_eq!(world.state.join_tokens().next().unwrap().expires_ms, world.now_ms);
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 100, ..ProptestConfig::default() })]
 

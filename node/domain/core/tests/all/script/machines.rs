@@ -95,6 +95,7 @@ pub fn change(name: &str, words: &Words, now_ms: u64) -> Change {
                 verifier: [7; 32],
                 expires_ms: now_ms + 3_600_000,
                 uses_left: words.parsed("uses").unwrap_or(1),
+                issued_ms: None,
             },
         }),
         "revoke-token" => Change::RevokeMachineToken(RevokeMachineToken { token }),
