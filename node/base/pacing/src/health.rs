@@ -70,9 +70,13 @@ impl<R> Health<R> {
         self.last_success
     }
 
-    /// How long its operations take, if they are slow. Sort servers by this to prefer the fast ones. One slow operation
-    /// says little, because it may have had more to do.
+    /// How long its operations take, if it works but is slow. Sort servers by this to prefer the fast ones.
     pub fn slowness(&self) -> Option<Duration> {
+        self.last_slowness().filter(|_| self.outage.is_none())
+    }
+
+    /// One slow operation says little, because it may have had more to do.
+    fn last_slowness(&self) -> Option<Duration> {
         Some(self.took[0].min(self.took[1])).filter(|took| *took >= SLOW_ANSWER)
     }
 
@@ -82,10 +86,10 @@ impl<R> Health<R> {
             .is_some_and(|it| now < it.next_attempt(is_alone) || self.is_probed(now))
     }
 
-    /// Its [slowness](Self::slowness), except when it is time for an operation to measure that again.
+    /// How slow it was when it last worked, except when it is time for an operation to measure that again.
     pub fn recent_slowness(&self, now: Instant) -> Option<Duration> {
         let is_recent = self.last_success.is_some_and(|at| now < at + LONGEST_PAUSE);
-        self.slowness().filter(|_| is_recent || self.is_probed(now))
+        self.last_slowness().filter(|_| is_recent || self.is_probed(now))
     }
 
     /// Records the start of an operation. If the server is down or slow, others avoid it until the result is known.

@@ -187,7 +187,7 @@ impl GatewayHealth {
             name: name.to_owned(),
             unusable: unusable.cloned(),
             problem: outage.map(|it| with_next_attempt(it.reason.reason.clone(), pause.max(account_pause))),
-            slowness: best.and_then(Health::slowness).filter(|_| outage.is_none()),
+            slowness: best.and_then(Health::slowness),
             consecutive_failures: outage.map_or(0, |it| it.failures),
             backing_off_for: best.is_some_and(|it| backs_off(it, now)).then_some(pause),
             last_success: state.last_sent.map(ago),

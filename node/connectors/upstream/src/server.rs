@@ -102,10 +102,7 @@ impl Server {
             .outage()
             .map(|it| with_next_attempt(Message::verbatim(&it.reason), pause_left));
         nodes::Connection {
-            slow_ms: health
-                .slowness()
-                .filter(|_| problem.is_none())
-                .map(|took| took.as_millis() as u64),
+            slow_ms: health.slowness().map(|took| took.as_millis() as u64),
             idle: health.last_success().map(|at| Instant::from(at).elapsed()),
             ..nodes::Connection::new(self.name.to_string(), health.last_success().is_some(), problem)
         }

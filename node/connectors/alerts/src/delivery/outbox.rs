@@ -123,7 +123,7 @@ impl Outbox {
         });
         OutboxStatus {
             queued,
-            slowness: health.slowness().filter(|_| problem.is_none()),
+            slowness: health.slowness(),
             problem,
             ..status
         }
