@@ -145,3 +145,38 @@ impl LoginTurn {
         self.account.share(&self.server, result);
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    struct Leader(Arc<Account>);
+
+    impl OtherNodes for Leader {
+        fn tell(&self, server: &str, result: LoginResult) -> JoinHandle<()> {
+            self.0.record(server, result);
+            tokio::spawn(async {})
+        }
+
+        fn claim<'a>(&'a self, server: &'a str) -> Pin<Box<dyn Future<Output = bool> + Send + 'a>> {
+            Box::pin(std::future::ready(self.0.claim(server)))
+        }
+    }
+
+    #[tokio::test]
+    async fn the_leader_grants_a_retry_to_one_node_and_is_not_asked_about_a_first_attempt() {
+        let leader = Arc::new(Account::default());
+        let node = || Arc::new(Account::shared_with(Box::new(Leader(Arc::clone(&leader)))));
+        let (first, second, third) = (node(), node(), node());
+        let refused = || LoginResult::Refused(Message::verbatim("wrong password"));
+        first.turn("a").await.unwrap().end(refused());
+        second.record("a", refused());
+        third.record("a", refused());
+
+        let retry = first.turn("b").await.unwrap();
+        assert!(second.turn("b").await.is_err());
+        assert!(node().turn("b").await.is_ok());
+        retry.end(LoginResult::Accepted);
+        assert!(third.turn("b").await.is_ok());
+    }
+}
