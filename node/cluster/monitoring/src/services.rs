@@ -2,9 +2,10 @@
 
 use std::time::Instant;
 
+use quorate_app::jobs;
 use quorate_app::nodes::{Connection, Health, Service, ServiceKind};
 use quorate_message::{Message, msg};
-use quorate_outbound::{Server, name_health, plain};
+use quorate_outbound::{Server, name_health, plain, with_next_attempt};
 use strum::IntoEnumIterator;
 
 use crate::destination::{Destination, authority};
@@ -102,7 +103,14 @@ fn of_destinations(kind: ServiceKind, destinations: &[Destination]) -> Vec<Servi
     };
     let service = |of_owner: &[Destination]| {
         let servers = of_owner.iter().flat_map(servers);
-        let servers = servers.map(|(address, health)| connection(authority(address), health, Message::clone));
+        let servers = servers.map(|(address, health)| {
+            connection(authority(address), health, |why: &Message| {
+                match jobs::next_attempt(kind, address) {
+                    Some(left) => with_next_attempt(why.clone(), left),
+                    None => why.clone(),
+                }
+            })
+        });
         of_separate_servers(kind, &of_owner[0].owner, servers)
     };
     destinations.chunk_by(|a, b| a.owner == b.owner).map(service).collect()
@@ -115,9 +123,8 @@ fn of_separate_servers(kind: ServiceKind, name: &str, servers: impl Iterator<Ite
 
 fn connection<R>(name: &str, health: &quorate_pacing::Health<R>, describe: impl Fn(&R) -> Message) -> Connection {
     let problem = health.outage().map(|outage| describe(&outage.reason));
-    let slowness = health.slowness().filter(|_| problem.is_none());
     Connection {
-        slow_ms: slowness.map(|took| took.as_millis() as u64),
+        slow_ms: health.slowness().map(|took| took.as_millis() as u64),
         ..Connection::new(name.to_owned(), health.last_success().is_some(), problem)
     }
 }

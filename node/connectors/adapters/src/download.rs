@@ -11,7 +11,7 @@ use quorate_outbound::{BoxError, HttpsClient, Server, http::Response};
 use tokio::time::timeout;
 use url::{Position, Url};
 
-/// The first request has got no response, so it counts towards no limit of the publisher.
+/// The first request has got no response or a server error, so it counts towards no limit of the publisher.
 #[derive(Debug)]
 pub(crate) struct Unanswered(BoxError);
 
@@ -43,6 +43,11 @@ pub(crate) async fn download(
             (StatusCode::OK, _) => return body(response, max_bytes).await,
             // Only a relative location keeps the user name and password.
             (status, Some(location)) if status.is_redirection() => url = url.join(location)?,
+            (status, _)
+                if status.is_server_error() && redirects == 0 && response.header(header::RETRY_AFTER).is_none() =>
+            {
+                return Err(Unanswered(format!("the server returned {status}").into()).into());
+            }
             (status, _) => return Err(format!("the server returned {status}").into()),
         }
     }

@@ -35,11 +35,12 @@ impl Client {
 
     pub(super) async fn send(&self, request: Request<Bytes>) -> Result<http::Response, BoxError> {
         let response = self.https.send(&self.server, request).await?;
-        self.was_answered.store(true, Ordering::Relaxed);
+        self.was_answered
+            .fetch_or(!response.status().is_server_error(), Ordering::Relaxed);
         Ok(response)
     }
 
-    /// Whether the authority has answered any request.
+    /// Whether the authority has answered any request, other than with a server error.
     pub(super) fn was_answered(&self) -> bool {
         self.was_answered.load(Ordering::Relaxed)
     }

@@ -19,6 +19,10 @@ impl Failures {
         self.until.is_none_or(|until| until <= now)
     }
 
+    pub fn until(&self) -> Option<Instant> {
+        self.until
+    }
+
     /// Returns the time until the next order, which does not grow.
     pub fn postpone(&mut self, now: Instant) -> Duration {
         self.until = self.until.max(Some(now + limits::PAUSE_UNANSWERED));

@@ -24,7 +24,7 @@ use quorate_app::Administrator;
 use quorate_app::jobs::{self, Background, Job};
 use quorate_member::identity;
 use quorate_message::Message;
-use quorate_outbound::read_pem;
+use quorate_outbound::{ServiceKind, read_pem};
 use quorate_replica::Topic;
 use ring::digest::{SHA256, digest};
 use tokio::task::{AbortHandle, JoinSet};
@@ -172,11 +172,14 @@ impl Renewal {
                     self.ask_for_advice(pair).await;
                     next_advice = Instant::now() + limits::RENEWAL_INFO;
                 }
+                jobs::plan(ServiceKind::Acme, &self.order.acme.directory, next_advice);
                 continue;
             }
             if let Some(why) = self.store.failures.read().get(&self.portal) {
                 jobs::fail(Message::verbatim(why));
             }
+            let next_order = self.peers.next_order(&self.offered_as()).unwrap_or_else(Instant::now);
+            jobs::plan(ServiceKind::Acme, &self.order.acme.directory, next_order);
             // The turn is taken first: whoever had it before has their certificate on offer by then, or has reported
             // their failure.
             let may_order = || self.peers.may_order(&self.offered_as());
@@ -208,7 +211,7 @@ impl Renewal {
     async fn back_off(&self, error: &OrderError, client: Option<Client>) {
         let retry_after = client.as_ref().and_then(Client::retry_after);
         let (certificate, asked) = (self.offered_as(), retry_after.unwrap_or_default());
-        let pause = match client.is_some_and(|it| !it.was_answered()) {
+        let pause = match retry_after.is_none() && client.is_some_and(|it| !it.was_answered()) {
             true => self.peers.postpone(&certificate),
             false => self.peers.back_off(&certificate, asked),
         };

@@ -82,6 +82,11 @@ impl Peers {
         backoffs.get(certificate).is_none_or(|it| it.is_over(Instant::now()))
     }
 
+    /// When the pause after the last failed order ends.
+    pub fn next_order(&self, certificate: &str) -> Option<Instant> {
+        self.backoffs.lock().get(certificate)?.until()
+    }
+
     /// Counts a failed order on this node, and returns the time until the next.
     pub fn back_off(&self, certificate: &str, retry_after: Duration) -> Duration {
         let mut backoffs = self.backoffs.lock();

@@ -22,7 +22,7 @@ use tokio::task::{Id, JoinSet};
 use tokio::time::{Instant, sleep};
 
 pub use self::kinds::Job;
-use crate::nodes::{JobReport, JobState};
+use crate::nodes::{JobReport, JobState, ServiceKind};
 
 static WATCHED: Mutex<Vec<Arc<Mutex<Progress>>>> = Mutex::new(Vec::new());
 
@@ -89,6 +89,22 @@ pub fn fail(reason: Message) {
     update(|progress| (progress.state, progress.has_failed) = (JobState::failed(reason), true));
 }
 
+/// Announces when this job next tries the server at an address. The job repeats this in each round while it holds.
+pub fn plan(kind: ServiceKind, address: &str, at: Instant) {
+    update(|progress| progress.planning.push((kind, address.to_owned(), at)));
+}
+
+/// How long until a job of this node tries that server. None if no job [plans](plan) to.
+#[must_use]
+pub fn next_attempt(kind: ServiceKind, address: &str) -> Option<Duration> {
+    let earliest = |progress: &Progress| {
+        let plans = progress.plans.iter().filter(|(of, to, _)| *of == kind && to == address);
+        plans.map(|(.., at)| *at).min()
+    };
+    let at = WATCHED.lock().iter().filter_map(|it| earliest(&it.lock())).min()?;
+    Some(at.saturating_duration_since(Instant::now()))
+}
+
 /// Every job that runs. One with several loops has the worst of their states, and the oldest of their last successes.
 #[must_use]
 pub fn reports(now_ms: u64) -> Vec<JobReport> {
@@ -118,10 +134,15 @@ struct Progress {
     has_failed: bool,
     state: JobState,
     last_success: Option<Instant>,
+    /// The attempts that the last complete round has announced.
+    plans: Vec<(ServiceKind, String, Instant)>,
+    /// Those of the current round.
+    planning: Vec<(ServiceKind, String, Instant)>,
 }
 
 impl Progress {
     fn end_round(&mut self) {
+        self.plans = std::mem::take(&mut self.planning);
         if self.round.take().is_some() && !std::mem::take(&mut self.has_failed) {
             (self.state, self.last_success) = (JobState::Running, Some(Instant::now()));
         }
@@ -158,6 +179,8 @@ impl Listed {
             has_failed: false,
             state: JobState::Running,
             last_success: None,
+            plans: Vec::new(),
+            planning: Vec::new(),
         }));
         let is_replaced = |other: &Progress| other.job == job && other.state == JobState::Stopped;
         let mut watched = WATCHED.lock();

@@ -60,3 +60,16 @@ async fn a_job_that_has_panicked_stays_in_the_list() {
     );
     assert_eq!(seen(job), Some((msg::job_stopped().to_string(), None)));
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_planned_attempt_is_shown_until_a_round_does_not_repeat_it() {
+    let kind = ServiceKind::Acme;
+    let work = async {
+        plan(kind, "a", Instant::now() + 3 * SECOND);
+        pause(SECOND).await;
+        assert_eq!(["a", "b"].map(|it| next_attempt(kind, it)), [Some(2 * SECOND), None]);
+        next_round().await;
+        assert_eq!(next_attempt(kind, "a"), None);
+    };
+    Job::HttpsCertificates.watch(work).await;
+}

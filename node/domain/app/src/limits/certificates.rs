@@ -15,7 +15,7 @@ pub const CRL_DOWNLOAD_DEADLINE: Duration = Duration::from_secs(150);
 pub const CRL_CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The pause after a failed download, and while a list is about to expire. An expired list stops logins.
-pub const CRL_RETRY: Duration = Duration::from_secs(60);
+pub const CRL_RETRY: Duration = Duration::from_secs(45);
 
 /// How often the leader looks for downloads that are due: the shortest interval of a profile.
 pub const CRL_CHECK_INTERVAL: Duration = Duration::from_secs(1);

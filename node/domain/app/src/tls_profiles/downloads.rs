@@ -17,6 +17,7 @@ use quorate_tls_profile::{RevocationList, now_s, overdue_s, read_downloaded_list
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{Instant, timeout_at};
 
+use crate::nodes::ServiceKind;
 use crate::{Replica, Role, jobs, limits, propose_until_known, run_blocking};
 
 /// Port for the URLs of revocation lists.
@@ -66,7 +67,10 @@ pub async fn refresh_revocation_lists(replica: Arc<dyn Replica>, downloads: Arc<
                     task: tasks.spawn(refresh),
                 });
             }
-            attempts.extend(attempt.map(|attempt| (key, attempt)));
+            if let Some(attempt) = attempt {
+                jobs::plan(ServiceKind::RevocationList, &url.url, attempt.next_at(profile, url));
+                attempts.insert(key, attempt);
+            }
         }
     }
 }
@@ -74,11 +78,15 @@ pub async fn refresh_revocation_lists(replica: Arc<dyn Replica>, downloads: Arc<
 impl Attempt {
     /// Whether it is time for the next one.
     fn is_over(&self, profile: &TlsProfile, url: &CrlUrl) -> bool {
+        self.task.is_finished() && (self.revision != profile.revision || Instant::now() >= self.next_at(profile, url))
+    }
+
+    fn next_at(&self, profile: &TlsProfile, url: &CrlUrl) -> Instant {
         let mut pause = Duration::from_secs(profile.crl_interval_s().into());
         if url.problem.is_some() || url.lists.iter().any(|list| overdue_s(list) <= now_s()) {
             pause = pause.min(limits::CRL_RETRY);
         }
-        self.task.is_finished() && (self.revision != profile.revision || self.started.elapsed() >= pause)
+        self.started + pause
     }
 }
 

@@ -9,7 +9,7 @@ use quorate_message::msg;
 use quorate_pacing::Backoff;
 use tokio::time::Instant;
 
-use crate::nodes::Nodes;
+use crate::nodes::{Nodes, ServiceKind};
 use crate::{AddressStore, CopyVersion, Role, jobs, limits};
 
 /// The settings and the newest version at the time of an attempt. If either changes, the next attempt need not wait.
@@ -31,6 +31,10 @@ impl Retries {
         let pause = Backoff::new(*limits::ADDRESS_RETRY.start(), *limits::ADDRESS_RETRY.end()).after(previous);
         self.0.insert(id, (situation, Instant::now(), pause));
         true
+    }
+
+    fn next_at(&self, id: AddressSourceId, shortest: Duration) -> Option<Instant> {
+        self.0.get(&id).map(|(_, at, pause)| *at + shortest.max(*pause))
     }
 
     /// Keeps the pause short, because the last attempt has not reached the server.
@@ -82,6 +86,9 @@ impl Nodes {
             let may_refresh = is_due && status.role == Role::Leader && !survey.is_updating(id);
             if may_refresh && survey.reports(id).all(|(_, it)| it.was_unanswered == Some(true)) {
                 refreshes.shorten(id);
+            }
+            if may_refresh && let (Some(url), Some(at)) = (&source.url, refreshes.next_at(id, pause)) {
+                jobs::plan(ServiceKind::AddressSource, &url.host, at);
             }
             if may_refresh && refreshes.admit(id, situation, pause) {
                 tokio::spawn(self.clone().coordinate(store.clone(), source));
