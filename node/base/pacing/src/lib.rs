@@ -20,5 +20,5 @@ pub use bucket::{Bucket, Rate};
 pub use buckets::Buckets;
 pub use health::{Fault, Health, Outage};
 pub use limits::LONGEST_PAUSE;
-pub use password::PasswordHealth;
+pub use password::{PasswordHealth, REFERRED};
 pub use service::ServiceKind;

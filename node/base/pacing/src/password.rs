@@ -9,6 +9,10 @@ use std::time::{Duration, Instant};
 use crate::limits::{PASSWORD_RETRY, PAUSE_AFTER_WRONG_PASSWORD, WRONG_PASSWORDS_KEPT, WRONG_PASSWORDS_MAX};
 use crate::{Fault, Health, Outage};
 
+/// Starts the name of a server that a referral has named. It may not know the account at all, so its refusals count for
+/// the account's retries, but raise no doubt at other servers.
+pub const REFERRED: &str = "referred to ";
+
 /// One password at all servers of its account. `R` describes a refusal.
 #[derive(Debug)]
 pub struct PasswordHealth<R> {
@@ -33,7 +37,7 @@ impl<R> PasswordHealth<R> {
     pub fn doubt(&self, server: &str) -> Option<&R> {
         let health = self.servers.get(server);
         let accepted = health.and_then(Health::last_success);
-        let elsewhere = || self.outages().find(|it| accepted.is_none_or(|at| at < it.since));
+        let elsewhere = || self.own_outages().find(|it| accepted.is_none_or(|at| at < it.since));
         Some(&health.and_then(Health::outage).or_else(elsewhere)?.reason)
     }
 
@@ -43,7 +47,7 @@ impl<R> PasswordHealth<R> {
             .servers
             .get(server)
             .map_or(Duration::ZERO, |it| it.pause_left(now, true));
-        let refusing = self.outages().count();
+        let refusing = self.own_outages().count();
         // The only server that refuses may be the one that is wrong.
         let is_suspect = refusing > 1 || self.servers.get(server).is_some_and(|it| it.outage().is_some());
         let of_account = match self.refusals_in_a_row {
@@ -100,6 +104,12 @@ impl<R> PasswordHealth<R> {
             .map_or(Duration::ZERO, |end| end.saturating_duration_since(now))
     }
 
+    /// Those of the account's own servers.
+    fn own_outages(&self) -> impl Iterator<Item = &Outage<R>> {
+        let own = self.servers.iter().filter(|(name, _)| !name.starts_with(REFERRED));
+        own.filter_map(|(_, health)| health.outage())
+    }
+
     fn outages(&self) -> impl Iterator<Item = &Outage<R>> {
         self.servers.values().filter_map(Health::outage)
     }
@@ -137,6 +147,17 @@ mod tests {
         assert_eq!(password.pause_left("a", now), PAUSE_AFTER_WRONG_PASSWORD);
         password.refused("a", (), now);
         assert_eq!(password.pause_left("a", now), WRONG_PASSWORDS_KEPT);
+    }
+
+    #[test]
+    fn servers_named_in_referrals_share_the_retries_and_stop_no_other_server() {
+        let (mut password, now) = (PasswordHealth::default(), Instant::now());
+        let referred = |number: u32| format!("{REFERRED}{number}");
+        (0..4).for_each(|number| password.refused(&referred(number), (), now));
+        assert_eq!(password.pause_left(&referred(0), now), WRONG_PASSWORDS_KEPT);
+        assert!(password.doubt("a").is_none() && password.doubt(&referred(4)).is_none());
+        password.refused("a", (), now);
+        assert!(password.claim("b", now) && !password.claim(&referred(4), now));
     }
 
     #[test]

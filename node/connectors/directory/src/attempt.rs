@@ -73,11 +73,13 @@ impl Endpoints {
         timeouts: Timeouts,
         width: usize,
     ) -> Self {
+        let all = Vec::from_iter(controllers.map(Arc::new));
+        let logins = all.first().map(|it| Arc::clone(&it.account)).unwrap_or_default();
         Self {
             name,
-            all: controllers.map(Arc::new).collect(),
+            all,
             shared: Arc::new(Shared { tls, account, timeouts }),
-            referred: Arc::default(),
+            referred: Arc::new(ReferredServers::new(logins)),
             bulkhead: Bulkhead::new(width),
             active: AtomicUsize::new(usize::MAX),
         }
@@ -169,7 +171,7 @@ impl Endpoints {
         // Active Directory forgets failed logins after a while. OpenLDAP by default counts them until one succeeds, so
         // a refused password is retried there only when the directory is needed.
         let is_due = |it: &Endpoint| {
-            it.needs_recheck() && (kind == Kind::ActiveDirectory || it.account.doubt(&it.at.to_string()).is_none())
+            it.needs_recheck() && (kind == Kind::ActiveDirectory || it.account.doubt(&it.account_key).is_none())
         };
         for (index, endpoint) in self.all.iter().enumerate() {
             if !is_due(endpoint) {
@@ -206,12 +208,7 @@ impl Endpoints {
     /// Lets the next operation or recheck try every controller, because the account has been found to work.
     pub(crate) fn end_pauses(&self) {
         self.all.iter().for_each(|it| it.end_pause());
-        for endpoint in self.referred.all() {
-            endpoint
-                .account
-                .record(&endpoint.at.to_string(), LoginResult::PassedTest);
-            endpoint.end_pause();
-        }
+        self.referred.all().iter().for_each(|it| it.end_pause());
     }
 
     /// An attempt on this controller, whatever its health.
@@ -451,7 +448,7 @@ impl Attempt {
     /// Fails while the account's password may not be sent to this controller.
     pub(crate) fn check_pause(&self, account: &Account) -> Result<(), Failure> {
         account
-            .check_pause(&self.endpoint.at.to_string())
+            .check_pause(&self.endpoint.account_key)
             .map_err(Failure::PasswordWithheld)
     }
 
@@ -461,8 +458,8 @@ impl Attempt {
         account: &Arc<Account>,
         login: impl Future<Output = Result<T, Failure>>,
     ) -> Result<T, Failure> {
-        let (begun, server) = (Instant::now(), self.endpoint.at.to_string());
-        let turn = timeout_at(self.soon(), account.turn(&server)).await;
+        let begun = Instant::now();
+        let turn = timeout_at(self.soon(), account.turn(&self.endpoint.account_key)).await;
         let turn = turn
             .map_err(|_| Failure::TimedOut(begun.elapsed()))?
             .map_err(Failure::PasswordWithheld)?;

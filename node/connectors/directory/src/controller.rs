@@ -25,6 +25,8 @@ pub(crate) struct Endpoint {
     pub(crate) at: Controller,
     /// Decides when the service account may log in.
     pub(crate) account: Arc<Account>,
+    /// The name under which an account records this server.
+    pub(crate) account_key: String,
     health: Mutex<quorate_pacing::Health<Failure>>,
     certificate: Mutex<SeenCertificate>,
     /// Indexed by [`Purpose`].
@@ -87,6 +89,7 @@ pub struct ControllerStatus {
 impl Endpoint {
     pub(crate) fn new(at: Controller, account: Arc<Account>) -> Self {
         Self {
+            account_key: at.to_string(),
             at,
             account,
             health: Mutex::default(),
@@ -174,7 +177,7 @@ impl Endpoint {
                 failures: outage.failures,
                 again_in: state
                     .pause_left(now, alone)
-                    .max(self.account.pause_left(&self.at.to_string())),
+                    .max(self.account.pause_left(&self.account_key)),
             },
         };
         ControllerStatus {

@@ -1,11 +1,12 @@
 //! The servers that referrals have named, each with its health and its idle connections, like a controller.
 //!
-//! A failure of such a server is its own: the controller that named it stays in service. For the same reason, each
-//! has its own count of wrong passwords, which other nodes do not share.
+//! A failure of such a server is its own: the controller that named it stays in service.
 
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use quorate_outbound::Account;
+use quorate_pacing::REFERRED;
 use tokio::time::Instant;
 
 use crate::{
@@ -14,14 +15,24 @@ use crate::{
     settings::Controller,
 };
 
-/// Each server with the time at which it was last named.
 #[derive(Default)]
-pub(crate) struct ReferredServers(Mutex<Vec<(Arc<Endpoint>, Instant)>>);
+pub(crate) struct ReferredServers {
+    /// Each server with the time at which it was last named.
+    servers: Mutex<Vec<(Arc<Endpoint>, Instant)>>,
+    account: Arc<Account>,
+}
 
 impl ReferredServers {
+    pub(crate) fn new(account: Arc<Account>) -> Self {
+        Self {
+            servers: Mutex::default(),
+            account,
+        }
+    }
+
     /// The server that a referral has just named.
     pub(crate) fn named(&self, server: &Controller) -> Arc<Endpoint> {
-        let (mut all, now) = (self.0.lock(), Instant::now());
+        let (mut all, now) = (self.servers.lock(), Instant::now());
         if let Some((endpoint, named)) = all.iter_mut().find(|(endpoint, _)| endpoint.at == *server) {
             *named = now;
             return Arc::clone(endpoint);
@@ -29,14 +40,16 @@ impl ReferredServers {
         if all.len() >= REFERRED_SERVERS_MAX {
             all.remove(0);
         }
-        let endpoint = Arc::new(Endpoint::new(server.clone(), Arc::default()));
+        let mut endpoint = Endpoint::new(server.clone(), Arc::clone(&self.account));
+        endpoint.account_key.insert_str(0, REFERRED);
+        let endpoint = Arc::new(endpoint);
         all.push((Arc::clone(&endpoint), now));
         endpoint
     }
 
     /// Those that were named recently.
     pub(crate) fn all(&self) -> Vec<Arc<Endpoint>> {
-        let mut all = self.0.lock();
+        let mut all = self.servers.lock();
         all.retain(|(_, named)| named.elapsed() < REFERRED_SERVER_KEPT);
         all.iter().map(|(endpoint, _)| Arc::clone(endpoint)).collect()
     }
