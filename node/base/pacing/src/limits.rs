@@ -11,6 +11,9 @@ pub const FIRST_PAUSE: Duration = Duration::from_secs(1);
 /// The longest pause while another server works. One request in half a minute finds out whether this one is back.
 pub const LONGEST_PAUSE: Duration = Duration::from_secs(30);
 
+/// How often a receiver with a backlog is tried. An attempt that hangs and the next one both fit into a minute.
+pub const BACKLOG_PROBE: Duration = Duration::from_secs(20);
+
 /// The pause while no other server works: another attempt costs nothing then.
 pub const PAUSE_WHEN_ALONE: Duration = Duration::from_secs(1);
 

@@ -82,13 +82,13 @@ impl Accounting {
         }
     }
 
-    /// The sessions for which this node has to send a Disconnect-Request now. Only the leader sends any.
-    pub fn due_disconnects<'a>(
+    /// The sessions for which this node has to send a Disconnect-Request, earliest first. Only the leader sends any.
+    pub fn pending_disconnects<'a>(
         &self,
         state: &'a State,
     ) -> impl Iterator<Item = (RadiusSessionId, &'a Arc<RadiusSession>)> + use<'a> {
         let is_leader = !self.deps.keys.is_empty() && self.deps.replica.status().leader == Some(self.deps.node);
-        let due = state.due_disconnects(self.now_ms()).take_while(move |_| is_leader);
+        let due = state.due_disconnects(u64::MAX).take_while(move |_| is_leader);
         due.filter_map(|(_, id)| Some((id, state.radius_session(id)?)))
     }
 

@@ -7,6 +7,7 @@ use quorate_core::audit::{FederationAct, FederationProblem};
 use quorate_core::command::FederationStep;
 use quorate_core::federation::Logout;
 use quorate_core::{ClientId, KeyPurpose, SessionId, UserId};
+use quorate_pacing::Backlog;
 use serde_json::json;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
@@ -52,6 +53,9 @@ impl IdentityProvider {
             if let Some((_, why)) = failures.values().next().filter(|_| self.is_leader()) {
                 jobs::fail(why.clone());
             }
+            for url in self.unreachable_metadata.lock().iter() {
+                jobs::plan(ServiceKind::SamlMetadata, url, retry);
+            }
             jobs::pause(limits::KEEPER_INTERVAL).await;
             if Instant::now() >= due && self.is_leader() {
                 due = Instant::now() + limits::METADATA_INTERVAL;
@@ -72,24 +76,37 @@ impl IdentityProvider {
         }
     }
 
-    /// Delivers each message at least once. The pause before a retry equals the age of the message.
+    /// Delivers each message at least once. The pause before a retry equals the age of the message, unless the
+    /// [`Backlog`] ends it.
     async fn deliver_logouts(self: &Arc<Self>) {
-        let (mut sending, mut under_way, mut retry_ms) =
-            (JoinSet::new(), HashMap::<SessionId, ClientId>::new(), HashMap::new());
+        let (mut sending, mut under_way, mut retry_ms) = (
+            JoinSet::<(SessionId, bool)>::new(),
+            HashMap::<SessionId, ClientId>::new(),
+            HashMap::new(),
+        );
+        let mut backlog = Backlog::<ClientId, SessionId>::default();
         loop {
             jobs::pause(limits::KEEPER_INTERVAL).await;
-            while let Some(Ok(session)) = sending.try_join_next() {
-                under_way.remove(&session);
+            let now = Instant::now().into_std();
+            while let Some(Ok((session, is_delivered))) = sending.try_join_next() {
+                if let Some(client) = under_way.remove(&session).filter(|_| is_delivered) {
+                    backlog.delivered(client, now);
+                }
             }
             let (state, now_ms) = (self.deps.state(), self.now_ms());
             let queued = || state.logouts().filter(|logout| logout.saml.is_none());
             if queued().next().is_none() || !self.is_leader() {
                 retry_ms.clear();
+                backlog = Backlog::default();
                 continue;
             }
             let waiting = HashSet::<_>::from_iter(queued().map(|logout| logout.session));
             retry_ms.retain(|session, at_ms| now_ms < *at_ms && waiting.contains(session));
-            let is_due = |it: &&Logout| !retry_ms.contains_key(&it.session) && !under_way.contains_key(&it.session);
+            let early = backlog.early(queued().map(|logout| (logout.client, logout.session)), now);
+            let is_due = |it: &&Logout| {
+                (!retry_ms.contains_key(&it.session) || early.contains(&it.session))
+                    && !under_way.contains_key(&it.session)
+            };
             for logout in in_turn(queued().filter(is_due)) {
                 let has_room = || {
                     under_way.len() < limits::LOGOUTS_AT_ONCE
@@ -97,22 +114,37 @@ impl IdentityProvider {
                 };
                 if has_room() {
                     under_way.insert(logout.session, logout.client);
-                    retry_ms.insert(logout.session, now_ms + now_ms.saturating_sub(logout.ended_ms));
-                    sending.spawn(self.clone().deliver(logout.clone()));
+                    backlog.sent(logout.client, logout.session, now);
+                    let is_early = retry_ms.contains_key(&logout.session);
+                    let next_ms = now_ms + now_ms.saturating_sub(logout.ended_ms);
+                    retry_ms.entry(logout.session).or_insert(next_ms);
+                    sending.spawn(self.clone().deliver(logout.clone(), is_early));
+                }
+            }
+            for (client, at) in backlog.next_attempts() {
+                if let Some(url) = state
+                    .client(client)
+                    .and_then(|it| it.oidc()?.backchannel_logout_uri.as_deref())
+                {
+                    jobs::plan(ServiceKind::LogoutReceiver, url, at.into());
                 }
             }
         }
     }
 
-    async fn deliver(self: Arc<Self>, logout: Logout) -> SessionId {
-        match self.send_logout_token(&logout).await {
+    /// Also returns whether the client has taken the message.
+    async fn deliver(self: Arc<Self>, logout: Logout, is_early: bool) -> (SessionId, bool) {
+        let result = self.send_logout_token(&logout).await;
+        let is_delivered = result.is_ok();
+        match result {
+            Err(_) if is_early => {}
             Err(why) if self.now_ms() < logout.ended_ms + limits::LOGOUT_PATIENCE_MS => {
                 tracing::warn!(client = %logout.client, why, "cannot deliver a back-channel logout; retrying");
             }
             // Without a report, the message stays queued and is sent again.
             result => drop(self.report_logout(logout.user, logout.session, result).await),
         }
-        logout.session
+        (logout.session, is_delivered)
     }
 
     /// OpenID Connect Back-Channel Logout 1.0, section 2.4.

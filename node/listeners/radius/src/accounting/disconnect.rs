@@ -2,6 +2,8 @@
 //!
 //! What is due, and how often it was tried, is replicated. A new leader therefore continues where the previous one
 //! stopped. It may repeat a request whose answer was not committed, which does no harm.
+//!
+//! During the long pauses, a [`Backlog`] has requests sent early. Those leave no record unless they are answered.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -13,10 +15,11 @@ use quorate_core::command::{AccountingReport, AccountingStatus};
 use quorate_core::{ClientId, Station};
 use quorate_message::Message;
 use quorate_outbound::{Server, ServiceKind};
+use quorate_pacing::Backlog;
 use quorate_radius::{AttributeType, Code, Request, SharedSecret};
 use tokio::sync::oneshot;
 use tokio::task::{AbortHandle, JoinSet};
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use super::RadiusAccounting;
 use crate::limits::{
@@ -28,29 +31,47 @@ type Device = (ClientId, IpAddr);
 impl RadiusAccounting {
     /// Never returns.
     pub async fn send_disconnects(self: Arc<Self>) {
-        let mut tasks = JoinSet::new();
+        let mut tasks = JoinSet::<Option<Device>>::new();
         let mut running = HashMap::<_, (Device, AbortHandle)>::new();
+        let mut backlog = Backlog::default();
         loop {
             jobs::pause(DISCONNECT_INTERVAL).await;
-            while tasks.try_join_next().is_some() {}
+            let (now, now_ms) = (Instant::now().into_std(), self.accounting.now_ms());
+            while let Some(ended) = tasks.try_join_next() {
+                if let Ok(Some(device)) = ended {
+                    backlog.delivered(device, now);
+                }
+            }
             running.retain(|_, (_, task)| !task.is_finished());
             let state = self.accounting.state();
-            for (id, session) in self.accounting.due_disconnects(&state) {
+            let pending = self.accounting.pending_disconnects(&state);
+            let early = backlog.early(pending.map(|(id, session)| (device_of(session), id)), now);
+            for (id, session) in self.accounting.pending_disconnects(&state) {
                 if running.len() >= DISCONNECTS_AT_ONCE {
                     break;
                 }
-                let device = (session.facts.nas.client, session.facts.nas.source);
-                if has_turn(device, running.values().map(|(other, _)| *other)) {
-                    running
-                        .entry(id)
-                        .or_insert_with(|| (device, tasks.spawn(self.clone().attempt(session.clone()))));
+                let (device, is_early) = (device_of(session), session.disconnect_due_ms() > Some(now_ms));
+                if (!is_early || early.contains(&id)) && has_turn(device, running.values().map(|(other, _)| *other)) {
+                    running.entry(id).or_insert_with(|| {
+                        backlog.sent(device, id, now);
+                        (device, tasks.spawn(self.clone().attempt(session.clone(), is_early)))
+                    });
                 }
             }
         }
     }
 
-    async fn attempt(self: Arc<Self>, session: Arc<RadiusSession>) {
+    /// Returns the device if it has answered.
+    async fn attempt(self: Arc<Self>, session: Arc<RadiusSession>, is_early: bool) -> Option<Device> {
         let result = self.ask(&session).await.unwrap_or(DisconnectResult::NotSent);
+        let is_answered = matches!(result, DisconnectResult::Acknowledged | DisconnectResult::Rejected(_));
+        if is_answered || !is_early {
+            self.record_disconnect(&session, result).await;
+        }
+        is_answered.then(|| device_of(&session))
+    }
+
+    async fn record_disconnect(&self, session: &RadiusSession, result: DisconnectResult) {
         let label = match result {
             DisconnectResult::Acknowledged => "acknowledged",
             DisconnectResult::Rejected(_) => "rejected",
@@ -115,6 +136,10 @@ impl RadiusAccounting {
             Err(_) => DisconnectResult::Unanswered,
         })
     }
+}
+
+fn device_of(session: &RadiusSession) -> Device {
+    (session.facts.nas.client, session.facts.nas.source)
 }
 
 fn has_turn(device: Device, running: impl Iterator<Item = Device> + Clone) -> bool {
