@@ -6,7 +6,7 @@ use anyhow::{Context, Result, ensure};
 use cluster_tests::cluster::user_names;
 use cluster_tests::{Expect, Node, otp, users, with_cluster};
 
-use crate::product::backup::{create_users, refuse, use_codes, verify_the_device};
+use crate::product::backup::{create_users, path, refuse, use_codes, verify_the_device};
 use crate::root::repairs::{invite_and_join, serves};
 use crate::support::runbook::Runbook;
 
@@ -81,6 +81,32 @@ fn a_code_from_a_lost_entry_stays_used_on_a_single_node() {
         ensure!(report["lost_entries"]["commands"]["ResyncToken"] == 1, "{report}");
         node.start_and_wait()?;
         node.exits_with(3, &["token", "resync", token, &codes[1], &codes[2]], "used")
+    });
+}
+
+/// The first entry that is left out is never evaluated, so only an export tells whom it has disabled.
+#[test]
+fn an_audit_export_of_all_lost_entries_disables_again_what_the_first_one_disabled() {
+    with_cluster(1, |cluster| {
+        let leavers = users::import(&cluster.api()?, "leaver", 2)?;
+        let (early, complete) = (cluster.folder().join("early"), cluster.folder().join("complete"));
+        let node = &mut cluster.nodes[0];
+        let entry = (node.applied()? + 1).to_string();
+        node.quorate(&["user", "disable", &leavers[0].name])?;
+        node.quorate(&["audit", "export", path(&early)?])?;
+        node.quorate(&["user", "disable", &leavers[1].name])?;
+        node.stop()?;
+        node.quorate(&["audit", "export", path(&complete)?])?;
+
+        let too_early = ["recover", "--stop-before", &entry, "--audit", path(&early)?];
+        node.exits_with(3, &too_early, "the export ends before")?;
+        node.quorate(&["recover", "--stop-before", &entry, "--audit", path(&complete)?])?
+            .must_have(["DisableUser", "2 disabled again"])?;
+        node.start_and_wait()?;
+        for leaver in &leavers {
+            ensure!(node.api().get(&format!("/api/v1/users/{}", leaver.name))?["enabled"] == false);
+        }
+        Ok(())
     });
 }
 
