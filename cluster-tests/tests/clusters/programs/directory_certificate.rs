@@ -1,10 +1,10 @@
-//! A directory whose server demands a client certificate.
+//! The certificates of a directory: the one that its server demands, and the one that it presents.
 
 use std::fs;
 
 use anyhow::{Result, ensure};
 use cluster_tests::{Expect, Node, cluster::audit_of, with_cluster_on};
-use quorate_directories::{PASSWORD, Slapd};
+use quorate_directories::{Authority, PASSWORD, Slapd};
 use serde_json::{Value, json};
 
 use crate::programs::alerts::Receiver;
@@ -69,6 +69,29 @@ fn a_client_certificate_is_presented_and_its_key_is_never_shown() {
         node.quorate(&["directory", "set", "office", "--client-certificate", ""])?;
         receiver.until(RULE, "over", |alert| alert["subject"] == "directory office")?;
         node.exits_with(1, &["directory", "test", "office"], "none is configured")
+    });
+}
+
+#[test]
+fn the_expiring_certificate_of_a_controller_is_reported() {
+    let receiver = Receiver::started().expect("a receiver");
+    let rules = format!("[[alert]]\nrule = '{RULE}'\ninterval_s = 1");
+    with_cluster_on(receiver.ground(&rules, "quorate"), 1, |cluster| {
+        let (authority, node) = (Authority::new("Example CA")?, &cluster.nodes[0]);
+        let slapd = Slapd::start(&authority.certify_expiring(&["127.0.0.1"])?)?;
+        slapd.add_people("p", 1)?;
+        crate::programs::directory::create(&node.api(), "office", "example.org", &authority, &[&slapd])?;
+        node.radclient("p1@example.org", PASSWORD, None)?;
+
+        let controller = format!("ldaps://{}", slapd.tls_address());
+        let (subject, label) = (
+            format!("directory server {controller}"),
+            format!("directory_server:{controller}"),
+        );
+        receiver.until(RULE, "begun", |alert| alert["subject"] == subject.as_str())?;
+        shell(node, &node.home, "quorate doctor --json || true")?.must_have([&*format!("{label}: expires on")])?;
+        let series = format!("quorate_certificate_expiry_timestamp_seconds{{certificate=\"{label}\"}}");
+        node.metrics()?.must_have([&*series])
     });
 }
 
