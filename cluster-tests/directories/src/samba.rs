@@ -158,6 +158,12 @@ impl Samba {
         Ok(self.running()?.forwarders[1].address())
     }
 
+    /// The address of Netlogon, after [`Samba::restart_with_netlogon`].
+    pub fn netlogon_address(&self) -> Result<SocketAddr> {
+        let forwarder = self.running()?.forwarders.get(3);
+        Ok(forwarder.context("it does not serve Netlogon")?.address())
+    }
+
     /// Adds the entries of this LDIF.
     pub fn add(&self, ldif: &str) -> Result<()> {
         self.client("ldapadd", ldif)

@@ -51,6 +51,6 @@ mod texts;
 mod tls_profiles;
 mod two_step;
 mod typed;
-mod upstreams;
+pub mod upstreams;
 mod visibility;
 pub mod windows_logon;

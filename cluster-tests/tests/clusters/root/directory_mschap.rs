@@ -15,8 +15,8 @@ use serde_json::json;
 
 use crate::programs::eap::certificates::DeviceCa;
 
-const COMPUTER_PASSWORD: &str = "computer Passw0rd";
-const NTLM_AUTH: &str = "mschapv2-and-ntlmv2-only";
+pub const COMPUTER_PASSWORD: &str = "computer Passw0rd";
+pub const NTLM_AUTH: &str = "mschapv2-and-ntlmv2-only";
 const SEED: [u8; 20] = [9; 20];
 
 #[test]
@@ -235,7 +235,7 @@ pub fn rejected(cluster: &Cluster, node: usize, typed: &str, password: &str) -> 
 }
 
 /// Each response has its own challenge, as with a real device.
-fn response(typed: &str, password: &str) -> MsChapV2 {
+pub fn response(typed: &str, password: &str) -> MsChapV2 {
     let now = std::time::UNIX_EPOCH.elapsed().unwrap_or_default();
     let mut response = MsChapV2 {
         authenticator_challenge: now.as_nanos().to_le_bytes(),
@@ -247,18 +247,22 @@ fn response(typed: &str, password: &str) -> MsChapV2 {
     response
 }
 
-fn send(cluster: &Cluster, node: usize, response: &MsChapV2, timeout_s: u32) -> Result<Option<Reply>> {
-    let attributes = format!(
+/// The request, as radclient reads it.
+pub fn attributes(response: &MsChapV2) -> String {
+    format!(
         "User-Name = \"{}\"\nMS-CHAP-Challenge = {}\nMS-CHAP2-Response = {}\nMessage-Authenticator = 0x00\n",
         response.user_name.escape_ascii(),
         hex(&[&response.authenticator_challenge]),
         hex(&[&[1, 0], &response.peer_challenge, &[0; 8], &response.nt_response]),
-    );
+    )
+}
+
+fn send(cluster: &Cluster, node: usize, response: &MsChapV2, timeout_s: u32) -> Result<Option<Reply>> {
     let habits = Habits {
         timeout_s,
         ..Habits::default()
     };
-    radclient::send(cluster.nodes[node].radius, habits, &attributes)
+    radclient::send(cluster.nodes[node].radius, habits, &attributes(response))
 }
 
 fn hex(parts: &[&[u8]]) -> String {

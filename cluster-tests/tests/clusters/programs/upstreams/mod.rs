@@ -2,7 +2,7 @@
 
 mod listener;
 mod passwords;
-mod radsec;
+pub mod radsec;
 mod realms;
 mod safeguards;
 

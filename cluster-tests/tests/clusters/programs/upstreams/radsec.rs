@@ -142,6 +142,13 @@ fn visitors_are_proxied_over_radsec(cluster: &Cluster, branch: SocketAddr) -> Re
     is_dropped(cluster, branch, visitor, "upstream_unavailable")
 }
 
+/// A RadSec server named `home.example` in front of FreeRADIUS, and the TLS profile `out` to connect to it.
+pub fn in_front_of(cluster: &Cluster, home: &FreeRadius) -> Result<RadSecProxy> {
+    let (home_ca, certificate) = home_certificate(cluster)?;
+    let ca = create_profile(cluster, "out", &home_ca)?;
+    RadSecProxy::to_udp(home.address, freeradius::SECRET, tls_side(&certificate, &ca))
+}
+
 /// Returns the file of the profile's own CA.
 fn create_profile(cluster: &Cluster, name: &str, peer_ca: &Path) -> Result<PathBuf> {
     let options = format!(

@@ -12,7 +12,7 @@ use socket2::SockRef;
 
 use super::Fault;
 
-/// Every relay has an address of its own.
+/// Every cell has an address of its own. Only this port is also relayed for UDP.
 pub const PORT: u16 = 4_000;
 
 /// Just above what a node regards as slow.
@@ -20,6 +20,7 @@ pub const DELAY: Duration = Duration::from_millis(1_100);
 
 pub struct Front {
     pub first_ip: Ipv4Addr,
+    port: u16,
     shared: Shared,
 }
 
@@ -34,17 +35,17 @@ struct State {
     fault: Option<Fault>,
     has_moved: bool,
     was_used: bool,
-    sockets: Option<(TcpListener, UdpSocket)>,
+    sockets: Option<(TcpListener, Option<UdpSocket>)>,
     connections: Vec<TcpStream>,
 }
 
 impl Front {
-    pub fn start(first_ip: Ipv4Addr, server: SocketAddr) -> Result<Self> {
+    pub fn start(first_ip: Ipv4Addr, port: u16, server: SocketAddr) -> Result<Self> {
         let shared = Shared {
             server,
             state: Arc::default(),
         };
-        let front = Self { first_ip, shared };
+        let front = Self { first_ip, port, shared };
         front.set(None)?;
         Ok(front)
     }
@@ -60,11 +61,12 @@ impl Front {
         if matches!(fault, Some(Fault::Refusing | Fault::Moving)) {
             state.close();
         } else if state.sockets.is_none() {
-            let (tcp, udp) = (TcpListener::bind((ip, PORT))?, UdpSocket::bind((ip, PORT))?);
-            state.sockets = Some((tcp.try_clone()?, udp.try_clone()?));
+            let tcp = TcpListener::bind((ip, self.port))?;
+            let udp = (self.port == PORT).then(|| UdpSocket::bind((ip, PORT))).transpose()?;
+            state.sockets = Some((tcp.try_clone()?, udp.as_ref().map(UdpSocket::try_clone).transpose()?));
             let (streams, datagrams) = (self.shared.clone(), self.shared.clone());
             thread::spawn(move || streams.accept(&tcp));
-            thread::spawn(move || datagrams.relay(&udp));
+            thread::spawn(move || udp.map(|udp| datagrams.relay(&udp)));
         }
         Ok(())
     }
@@ -88,7 +90,7 @@ impl State {
     fn close(&mut self) {
         if let Some((tcp, udp)) = self.sockets.take() {
             // That wakes their threads.
-            for socket in [SockRef::from(&tcp), SockRef::from(&udp)] {
+            for socket in udp.iter().map(SockRef::from).chain([SockRef::from(&tcp)]) {
                 let _ = socket.shutdown(Shutdown::Both);
             }
         }

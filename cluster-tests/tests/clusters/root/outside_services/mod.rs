@@ -4,10 +4,12 @@
 //! network namespace, with its own name server.
 
 mod dns;
+mod domain;
 mod front;
 mod rows;
 mod servers;
 
+use std::net::Ipv4Addr;
 use std::sync::Mutex;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -40,6 +42,33 @@ enum Fault {
     Moving,
 }
 
+/// The protocols that have a row in addition to that of their kind.
+#[derive(Clone, Copy, PartialEq, strum::EnumIter, strum::Display)]
+#[strum(serialize_all = "kebab-case")]
+enum Transport {
+    Smtp,
+    Smpp,
+    Netlogon,
+    Radsec,
+    UdpSyslog,
+}
+
+impl Transport {
+    fn kind(self) -> ServiceKind {
+        match self {
+            Self::Smtp | Self::Smpp => ServiceKind::Gateway,
+            Self::Netlogon => ServiceKind::Directory,
+            Self::Radsec => ServiceKind::Upstream,
+            Self::UdpSyslog => ServiceKind::SyslogServer,
+        }
+    }
+
+    /// Over UDP, a syslog server that hangs or is slow looks exactly like a healthy one, so these two cells are empty.
+    fn can_show(self, fault: Fault) -> bool {
+        self != Self::UdpSyslog || matches!(fault, Fault::Refusing | Fault::Moving)
+    }
+}
+
 struct Table<'a> {
     cluster: &'a Cluster,
     node: &'a Node,
@@ -52,11 +81,14 @@ struct Table<'a> {
 struct Cell<'a> {
     table: &'a Table<'a>,
     kind: ServiceKind,
+    transport: Option<Transport>,
     fault: Fault,
     /// Of everything that it creates, such as `directory-slow`.
     name: String,
     host: String,
     front: Front,
+    /// For the other ports of its host. They move with it, but have no other fault.
+    other_fronts: Vec<Front>,
 }
 
 #[test]
@@ -69,9 +101,10 @@ fn a_failing_service_spares_other_logins_is_named_and_is_used_again() -> Result<
 }
 
 fn run_all(cluster: &mut Cluster) -> Result<()> {
-    let (dns, servers) = (Dns::start(cluster.folder())?, Servers::start(cluster)?);
+    let dns = Dns::start(cluster.folder())?;
     cluster.ground.program = Some(dns.program()?);
     cluster.grow_to(1)?;
+    let servers = Servers::start(cluster)?;
     let findings = Mutex::new((Instant::now(), Vec::new()));
     let table = &Table {
         cluster,
@@ -83,16 +116,20 @@ fn run_all(cluster: &mut Cluster) -> Result<()> {
     rows::prepare(table)?;
     let failures = thread::scope(|scope| {
         let mut threads = Vec::new();
-        for kind in ServiceKind::iter() {
+        let transports = Transport::iter().map(|it| (it.kind(), Some(it)));
+        for (kind, transport) in ServiceKind::iter().map(|kind| (kind, None)).chain(transports) {
+            let faults = Fault::iter().filter(move |fault| transport.is_none_or(|it: Transport| it.can_show(*fault)));
             let run = move |fault| {
-                let result = Cell::new(table, kind, fault).and_then(|cell| cell.run());
-                result.err().map(|error| format!("{}: {error:#}", name(kind, fault)))
+                let result = Cell::new(table, kind, transport, fault).and_then(|cell| cell.run());
+                result
+                    .err()
+                    .map(|error| format!("{}: {error:#}", name(kind, transport, fault)))
             };
             // A cluster has only one of each of these.
             if matches!(kind, ServiceKind::BackupStorage | ServiceKind::Acme) {
-                threads.push(scope.spawn(move || Vec::from_iter(Fault::iter().filter_map(run))));
+                threads.push(scope.spawn(move || Vec::from_iter(faults.filter_map(run))));
             } else {
-                threads.extend(Fault::iter().map(|fault| scope.spawn(move || Vec::from_iter(run(fault)))));
+                threads.extend(faults.map(|fault| scope.spawn(move || Vec::from_iter(run(fault)))));
             }
         }
         Vec::from_iter(
@@ -105,26 +142,41 @@ fn run_all(cluster: &mut Cluster) -> Result<()> {
     cluster.wait_for_log(r#"rule="service_down" phase="over" subject="upstream:upstream-hanging""#)
 }
 
-fn name(kind: ServiceKind, fault: Fault) -> String {
-    format!("{}-{fault}", kind.into_str().replace('_', "-"))
+fn name(kind: ServiceKind, transport: Option<Transport>, fault: Fault) -> String {
+    match transport {
+        Some(transport) => format!("{transport}-{fault}"),
+        None => format!("{}-{fault}", kind.into_str().replace('_', "-")),
+    }
 }
 
-fn host(kind: ServiceKind, fault: Fault) -> String {
-    format!("{}.outside.test", name(kind, fault))
+fn host(kind: ServiceKind, transport: Option<Transport>, fault: Fault) -> String {
+    format!("{}.outside.test", name(kind, transport, fault))
 }
 
 impl<'a> Cell<'a> {
-    fn new(table: &'a Table<'a>, kind: ServiceKind, fault: Fault) -> Result<Self> {
-        let front = Front::start([127, 100 + kind as u8, fault as u8, 1].into(), table.servers.of(kind))?;
-        let (name, host) = (name(kind, fault), host(kind, fault));
+    fn new(table: &'a Table<'a>, kind: ServiceKind, transport: Option<Transport>, fault: Fault) -> Result<Self> {
+        let row = transport.map_or(100 + kind as u8, |it| 200 + it as u8);
+        let (ip, server) = (
+            Ipv4Addr::new(127, row, fault as u8, 1),
+            table.servers.of(kind, transport)?,
+        );
+        let (port, other_fronts) = match transport {
+            // The endpoint mapper announces that port.
+            Some(Transport::Netlogon) => (server.port(), table.servers.domain.other_fronts(ip)?),
+            _ => (PORT, Vec::new()),
+        };
+        let front = Front::start(ip, port, server)?;
+        let (name, host) = (name(kind, transport, fault), host(kind, transport, fault));
         table.dns.publish(&host, front.ip(), None);
         Ok(Self {
             table,
             kind,
+            transport,
             fault,
             name,
             host,
             front,
+            other_fronts,
         })
     }
 
@@ -159,11 +211,21 @@ impl<'a> Cell<'a> {
         }
         self.until("its recovery", traffic, || {
             self.finding()?.map_or(Ok(()), |finding| Err(anyhow!("{finding}")))?;
+            if self.kind == ServiceKind::BackupStorage {
+                // That is about the current storage only, and counts a backup once it has been read back.
+                let status = self.table.node.status()?;
+                ensure!(status["backups"]["last_ms"].is_u64(), "{}", status["backups"]);
+            }
             self.front.was_used()
         })
     }
 
     fn fail(&self) -> Result<()> {
+        if self.fault == Fault::Moving {
+            self.other_fronts
+                .iter()
+                .try_for_each(|it| it.set(Some(Fault::Moving)))?;
+        }
         if self.kind != ServiceKind::NameServer {
             return self.front.set(Some(self.fault));
         }
@@ -172,6 +234,7 @@ impl<'a> Cell<'a> {
     }
 
     fn repair(&self) -> Result<()> {
+        self.other_fronts.iter().try_for_each(|it| it.set(None))?;
         self.front.set(None)?;
         match (self.kind, self.fault) {
             (ServiceKind::NameServer, Fault::Moving) => self.table.dns.use_new_address()?,
@@ -188,9 +251,14 @@ impl<'a> Cell<'a> {
             // The connection that the test has cut does not count.
             finding.to_string().must_have(["timed out"])?;
         }
-        // The directory that hangs remembers passwords.
+        let is_netlogon = self.transport == Some(Transport::Netlogon);
+        // At a controller that has moved, LDAP fails first.
+        if is_netlogon && self.fault != Fault::Moving {
+            finding.to_string().must_have(["(Netlogon)"])?;
+        }
+        // The LDAP directory that hangs remembers passwords.
         let stops_logins = match self.kind {
-            ServiceKind::Directory => !is_slow && self.fault != Fault::Hanging,
+            ServiceKind::Directory => !is_slow && (is_netlogon || self.fault != Fault::Hanging),
             kind => !is_slow && kind == ServiceKind::Upstream,
         };
         ensure!(finding["ok"] == !stops_logins, "{finding}");

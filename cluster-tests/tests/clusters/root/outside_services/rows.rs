@@ -14,10 +14,11 @@ use quorate_signing::KeyType;
 use serde_json::{Value, json};
 use strum::IntoEnumIterator;
 
-use super::{Cell, Fault, PORT, Table, host};
+use super::{Cell, Fault, PORT, Table, Transport, host};
 use crate::programs::federation::site::{PASSWORD_ONLY, Site};
 use crate::programs::federation::{peer::Key, relying_party::RelyingParty, text};
 use crate::programs::phones::Phone;
+use crate::root::directory_mschap;
 
 type Action<'a> = Box<dyn Fn() -> Result<()> + 'a>;
 
@@ -51,7 +52,8 @@ fn unique() -> u32 {
 /// Creates what several cells share.
 pub fn prepare(table: &Table<'_>) -> Result<()> {
     Site::create(table.node)?;
-    let services = Vec::from_iter(Fault::iter().map(|it| format!("{}:{PORT}", host(ServiceKind::PushService, it))));
+    let services =
+        Vec::from_iter(Fault::iter().map(|it| format!("{}:{PORT}", host(ServiceKind::PushService, None, it))));
     let push = json!({"services": services, "ca_pem": table.servers.certificates.ca_pem});
     table.node.api().patch("/api/v1/web-push", &push)?;
     for rule in [
@@ -68,10 +70,16 @@ impl Cell<'_> {
     pub fn configure(&self) -> Result<Traffic<'_>> {
         let (name, url, api) = (&self.name, self.url(), self.table.node.api());
         let (address, ca) = (format!("{}:{PORT}", self.host), &self.table.servers.certificates.ca_pem);
+        if let Some(transport) = self.transport {
+            return self.configure_transport(transport, &address);
+        }
         Ok(match self.kind {
             ServiceKind::Directory => self.directory(&address)?,
-            ServiceKind::Upstream => self.upstream(&address)?,
-            ServiceKind::Gateway | ServiceKind::NameServer => self.sms_gateway()?,
+            ServiceKind::Upstream => self.upstream(json!({"servers": [address], "secret": freeradius::SECRET}))?,
+            ServiceKind::Gateway | ServiceKind::NameServer => {
+                let http = json!({"http": {"url": url, "trust": {"ca_pem": ca}}});
+                self.sms_gateway(&format!("49{}", self.kind as u8), &http)?
+            }
             ServiceKind::SyslogServer => {
                 self.create(
                     "syslog-servers",
@@ -135,6 +143,28 @@ impl Cell<'_> {
         })
     }
 
+    fn configure_transport(&self, transport: Transport, address: &str) -> Result<Traffic<'_>> {
+        match transport {
+            Transport::Smtp => self.mail_gateway(),
+            Transport::Smpp => {
+                let smpp = json!({
+                    "servers": [{"host": self.host, "port": PORT, "tls": false}],
+                    "system_id": "quorate", "password": "s3cretpw", "allow_clear_authentication": true,
+                });
+                self.sms_gateway("447", &json!({"smpp": smpp}))
+            }
+            Transport::Netlogon => self.netlogon(address),
+            // The timeout leaves room for a slow handshake.
+            Transport::Radsec => self.upstream(json!({
+                "servers": [address], "radsec_profile": "out", "radsec_name": "home.example", "timeout_ms": 6_000,
+            })),
+            Transport::UdpSyslog => {
+                self.create("syslog-servers", json!({"address": address, "transport": "udp"}))?;
+                Ok(everyday(|| self.new_user()))
+            }
+        }
+    }
+
     fn directory(&self, address: &str) -> Result<Traffic<'_>> {
         let settings = json!({
             "kind": "ldap", "controllers": [format!("plain://{address}")], "base": SUFFIX,
@@ -150,13 +180,24 @@ impl Cell<'_> {
         }))
     }
 
-    fn upstream(&self, address: &str) -> Result<Traffic<'_>> {
+    fn netlogon(&self, address: &str) -> Result<Traffic<'_>> {
+        let settings = self.table.servers.domain.settings(address, self.fault);
+        self.create("directories", json!({"domain": self.host, "settings": settings}))?;
+        self.create("applications", json!({"factors": [["password"]]}))?;
+        self.radius_client(&self.name, json!({"methods": ["mschapv2"]}))?;
+        let (user, source) = (format!("{}@{}", self.fault, self.host), self.front.first_ip);
+        Ok(everyday(move || {
+            let login = directory_mschap::attributes(&directory_mschap::response(&user, quorate_directories::PASSWORD));
+            let login = format!("{login}Packet-Src-IP-Address = {source}\n");
+            radclient::send(self.table.node.radius, Habits::default(), &login)
+        }))
+    }
+
+    fn upstream(&self, mut upstream: Value) -> Result<Traffic<'_>> {
         let (name, source) = (&self.name, self.front.first_ip);
-        self.create(
-            "upstreams",
-            json!({"servers": [address], "secret": freeradius::SECRET, "realms": [self.host]}),
-        )?;
-        self.radius_client(json!({"proxy_to": [name]}))?;
+        upstream["realms"] = json!([self.host]);
+        self.create("upstreams", upstream)?;
+        self.radius_client(APPLICATION, json!({"proxy_to": [name]}))?;
         let login = format!(
             "User-Name = \"a@{}\", User-Password = secret, Message-Authenticator = 0x00, Packet-Src-IP-Address = {source}",
             self.host
@@ -166,13 +207,25 @@ impl Cell<'_> {
         }))
     }
 
-    fn sms_gateway(&self) -> Result<Traffic<'_>> {
-        let (api, prefix) = (
-            self.table.node.api(),
-            format!("49{}{}", self.kind as u8, self.fault as u8),
-        );
-        let http = json!({"url": self.url(), "trust": {"ca_pem": self.table.servers.certificates.ca_pem}});
-        api.add_sms_gateway(&self.name, &json!({"country_codes": [prefix], "kind": {"http": http}}))?;
+    fn mail_gateway(&self) -> Result<Traffic<'_>> {
+        let server = json!({"host": self.host, "port": PORT, "tls": "none"});
+        let kind = json!({"smtp": {"servers": [server], "from": "quorate@example.org"}});
+        self.create(
+            "gateways",
+            json!({"settings": {"mail_domains": [self.host], "kind": kind}}),
+        )?;
+        Ok(everyday(|| {
+            let user = self.new_user()?;
+            let token = json!({"kind": "email", "address": format!("{user}@{}", self.host), "verified": true});
+            self.table.node.api().add_token(&user, &token)?;
+            self.log_in(&user, PASSWORD)
+        }))
+    }
+
+    /// Only this row has numbers that start with `digits`.
+    fn sms_gateway(&self, digits: &str, kind: &Value) -> Result<Traffic<'_>> {
+        let (api, prefix) = (self.table.node.api(), format!("{digits}{}", self.fault as u8));
+        api.add_sms_gateway(&self.name, &json!({"country_codes": [prefix], "kind": kind}))?;
         Ok(everyday(move || {
             let (user, number) = (self.new_user()?, format!("+{prefix}1{:07}", unique()));
             api.add_token(&user, &json!({"kind": "sms", "address": number, "verified": true}))?;
@@ -246,7 +299,7 @@ impl Cell<'_> {
     }
 
     fn radius_device(&self) -> Result<Traffic<'_>> {
-        self.radius_client(json!({"disconnect_port": PORT}))?;
+        self.radius_client(APPLICATION, json!({"disconnect_port": PORT}))?;
         Ok(everyday(|| {
             // A device has no name. Its reports come from the address that its name would have.
             let (user, source) = (self.new_user()?, self.table.dns.address_of(&self.host));
@@ -264,7 +317,7 @@ impl Cell<'_> {
     }
 
     /// A client for the relay's first and second address.
-    fn radius_client(&self, radius: Value) -> Result<()> {
+    fn radius_client(&self, application: &str, radius: Value) -> Result<()> {
         let networks = [format!(
             "127.{}.{}.0/30",
             self.front.first_ip.octets()[1],
@@ -272,7 +325,7 @@ impl Cell<'_> {
         )];
         self.create(
             "clients",
-            json!({"application": APPLICATION, "networks": networks, "secret": SECRET, "radius": radius}),
+            json!({"application": application, "networks": networks, "secret": SECRET, "radius": radius}),
         )
     }
 
