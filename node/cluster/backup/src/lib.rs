@@ -26,7 +26,7 @@ use std::sync::Arc;
 use parking_lot::Mutex;
 use quorate_alerts::Fact;
 use quorate_api::{BackupStatus, CodedMessage};
-use quorate_app::nodes::Backups;
+use quorate_app::nodes::{Backups, ServiceKind};
 use quorate_app::{Administrator, Clock as _, Replica, jobs};
 use quorate_member::{SystemClock, random};
 use quorate_message::{Message, msg};
@@ -166,6 +166,10 @@ impl Schedule {
             }
             if let Some(why) = &self.standing.lock().failed {
                 jobs::fail(why.clone());
+                if let BackupPlace::Bucket(bucket) = &settings.place {
+                    let at = look_again.unwrap_or(not_before).min(not_before);
+                    jobs::plan(ServiceKind::BackupStorage, &bucket.endpoint.authority(), at);
+                }
             }
             jobs::pause(CHECK).await;
         }
