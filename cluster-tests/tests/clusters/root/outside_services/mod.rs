@@ -76,6 +76,8 @@ struct Table<'a> {
     dns: &'a Dns,
     /// When `doctor` last ran, and its findings.
     findings: Mutex<(Instant, Vec<Value>)>,
+    /// The cells of a kind are configured in turn: there are more cells than the admin socket takes connections.
+    turns: Vec<Mutex<()>>,
 }
 
 struct Cell<'a> {
@@ -112,6 +114,7 @@ fn run_all(cluster: &mut Cluster) -> Result<()> {
         servers: &servers,
         dns: &dns,
         findings,
+        turns: ServiceKind::iter().map(|_| Mutex::default()).collect(),
     };
     rows::prepare(table)?;
     let failures = thread::scope(|scope| {
@@ -189,7 +192,9 @@ impl<'a> Cell<'a> {
         if starts_broken {
             self.fail()?;
         }
+        let turn = self.table.turns[self.kind as usize].lock();
         let traffic = &self.configure().context("cannot configure it")?;
+        drop(turn);
         let is_resolved = || Ok(self.kind == ServiceKind::RadiusDevice || self.table.dns.was_asked(&self.host));
         wait::until_true("its name to be resolved ahead", PATIENCE, is_resolved)?;
         if !starts_broken {
