@@ -55,7 +55,7 @@ fn nodes_follow_the_cluster_unless_their_files_differ() {
         until_stored(first, 3)?;
         ensure!(!doctor(first)?.contains("differs"));
         first.cli("settings backup --disable")?;
-        ensure!(first.status()?["backup"].is_null());
+        ensure!(first.status()?["backups"].is_null());
 
         wait::until_true("the preferred site to lead", VOTER, || Ok(cluster.leader()? == 2))?;
         cluster.nodes[1..].iter_mut().try_for_each(Node::kill)?;
