@@ -37,79 +37,62 @@
 
 #![forbid(unsafe_code)]
 
-pub mod accounting;
-mod approvers;
-pub mod audit;
-pub mod change;
-pub mod cluster_settings;
-mod codec;
-pub mod command;
-pub mod configuration;
-mod configured;
-mod decide;
-mod digest;
-mod event;
-pub mod federation;
-pub mod gate;
-mod ids;
-pub mod isolation;
-mod level;
-pub mod limits;
+mod commands;
 mod lockout;
 pub mod login;
-pub mod machine;
-mod mapped_roles;
-pub mod method;
-pub mod names;
-pub mod otp;
-mod outcome;
-mod pending;
-mod permissions;
-pub mod phone;
-pub mod plan;
 pub mod readiness;
-mod records;
-pub mod reply;
-pub mod restore;
-pub mod risk;
-mod state;
-pub mod tightening;
-mod violation;
+mod rules;
+mod stored;
+mod values;
 pub mod weakest;
 
+// Other crates do not name the layers.
 pub use self::{
-    change::Change,
-    codec::Undecodable,
-    command::{Actor, CodeProof, CodeRequester, Command, Evaluation, Failure, LoginFacts, Method, ScopeLimit},
-    configured::*,
-    decide::{Decided, advance, apply, apply_decoded, decide},
-    event::{
-        AdminEvent, ClusterEvent, Event, FederationEvent, LoginEvent, MachineEvent, MessageEvent, SessionEvent,
-        UserEvent, evolve,
+    commands::{change, command, configuration, isolation, restore},
+    rules::{gate, method, otp, phone, plan, reply, tightening},
+    stored::{accounting, audit, cluster_settings, federation, machine, risk},
+    values::{limits, names},
+};
+
+pub use self::{
+    commands::{
+        change::Change,
+        command::{Actor, CodeProof, CodeRequester, Command, Evaluation, Failure, LoginFacts, Method, ScopeLimit},
+        decide::{Decided, advance, apply, apply_decoded, decide},
     },
-    ids::{
-        ApiTokenId, CodeId, ConversationId, DeviceId, Fingerprint, JoinTokenId, LoginDigest, MalformedId, NodeId,
-        PendingId, ProofDigest, ResetId, Revision, Sealed, SessionId, Stamp, TokenId, UserId,
-    },
-    level::{Level, NewerLevel, Release},
     lockout::{Evidence, Lockouts, lockouts, lockouts_between, state_after, stranded, stranded_in_isolation},
-    outcome::{Field, Outcome, Reason, Refusal, Verdict},
-    permissions::Permission,
-    records::{Aaguid, AttestedModel, MalformedAaguid, PasskeyFacts, PasskeyPolicy},
-    records::{
-        ApiToken, Appearance, Approval, ApprovalStage, Approver, Attribute, AttributeKind, Authorities, AuthorityStage,
-        Awaited, Browser, Channel, Cidr, ClientKind, Cluster, CodeKind, CodeKinds, CodeMethod, ConsoleSettings,
-        DefaultLanguage, Device, DeviceClaim, DeviceDigest, Dispatch, Domain, Endorsement, Entrance, FactorKind,
-        GivenApproval, Group, GroupKeys, Guesses, Invitation, JoinToken, KeyAct, KeysInUse, Local, LocalDomains,
-        MacAddress, MacBypass, MachineGuesses, MalformedCidr, MalformedMac, MappedRole, MessageText, Mfa, NameOwner,
-        NetworkLogin, NetworkSession, NextAuthority, Node, OtpAlgorithm, OuterName, Outline, PasswordRules, Pending,
-        PhoneAnswer, PhoneQuestion, PhoneVerdict, Pin, Pins, Policy, Position, PreviousAuthority, PreviousObject,
-        Proof, ProvenCode, RadiusMethod, Rare, RareTokenFields, RareUserFields, Reminders, Replacement, Report, Reset,
-        ResetAddress, ResetClaim, ResetStage, Retention, Role, RoleRule, SavedView, SealedTlsSession, SentCode,
-        SessionOffer, SessionRecord, SharedProof, SpentForm, SsoClaim, SsoSession, SsoUse, Standing, StartedLogin,
-        Station, TextPurpose, Token, TokenKind, Trust, Trusted, Used, UsedAhead, User, UserName, Voucher, WaitingLogin,
-        is_multi_factor, site_of,
+    stored::{
+        configured::*,
+        event::{
+            AdminEvent, ClusterEvent, Event, FederationEvent, LoginEvent, MachineEvent, MessageEvent, SessionEvent,
+            UserEvent, evolve,
+        },
+        permissions::Permission,
+        records::{
+            Aaguid, ApiToken, Appearance, Approval, ApprovalStage, Approver, AttestedModel, Attribute, AttributeKind,
+            Authorities, AuthorityStage, Awaited, Browser, Channel, Cidr, ClientKind, Cluster, CodeKind, CodeKinds,
+            CodeMethod, ConsoleSettings, DefaultLanguage, Device, DeviceClaim, DeviceDigest, Dispatch, Domain,
+            Endorsement, Entrance, FactorKind, GivenApproval, Group, GroupKeys, Guesses, Invitation, JoinToken, KeyAct,
+            KeysInUse, Local, LocalDomains, MacAddress, MacBypass, MachineGuesses, MalformedAaguid, MalformedCidr,
+            MalformedMac, MappedRole, MessageText, Mfa, NameOwner, NetworkLogin, NetworkSession, NextAuthority, Node,
+            OtpAlgorithm, OuterName, Outline, PasskeyFacts, PasskeyPolicy, PasswordRules, Pending, PhoneAnswer,
+            PhoneQuestion, PhoneVerdict, Pin, Pins, Policy, Position, PreviousAuthority, PreviousObject, Proof,
+            ProvenCode, RadiusMethod, Rare, RareTokenFields, RareUserFields, Reminders, Replacement, Report, Reset,
+            ResetAddress, ResetClaim, ResetStage, Retention, Role, RoleRule, SavedView, SealedTlsSession, SentCode,
+            SessionOffer, SessionRecord, SharedProof, SpentForm, SsoClaim, SsoSession, SsoUse, Standing, StartedLogin,
+            Station, TextPurpose, Token, TokenKind, Trust, Trusted, Used, UsedAhead, User, UserName, Voucher,
+            WaitingLogin, is_multi_factor, site_of,
+        },
+        state::{DamagedImage, DecodedRow, Identifier, ScopeFilter, SealedPlace, State, StateBuilder, TimeJump},
+        violation::Violations,
     },
-    state::{DamagedImage, DecodedRow, Identifier, ScopeFilter, SealedPlace, State, StateBuilder, TimeJump},
-    violation::Violations,
+    values::{
+        codec::Undecodable,
+        ids::{
+            ApiTokenId, CodeId, ConversationId, DeviceId, Fingerprint, JoinTokenId, LoginDigest, MalformedId, NodeId,
+            PendingId, ProofDigest, ResetId, Revision, Sealed, SessionId, Stamp, TokenId, UserId,
+        },
+        level::{Level, NewerLevel, Release},
+        outcome::{Field, Outcome, Reason, Refusal, Verdict},
+    },
 };

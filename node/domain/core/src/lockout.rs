@@ -12,21 +12,25 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{
-    approvers::Approvers,
     change::Change,
     command::{Administer, Command},
-    configured::{ApplicationId, Client, ClientId},
-    decide::decide,
-    event::evolve,
-    ids::UserId,
+    commands::decide::decide,
     isolation::IsolationOptions,
     method,
-    outcome::{Outcome, Refusal},
     plan::{LoginContext, plan},
     readiness::{ClientProfile, Credentials, Readiness, check, has_password},
-    records::{Role, Token, User},
     risk::Rating,
-    state::{ScopeFilter, State},
+    rules::approvers::Approvers,
+    stored::{
+        configured::{ApplicationId, Client, ClientId},
+        event::evolve,
+        records::{Role, Token, User},
+        state::{ScopeFilter, State},
+    },
+    values::{
+        ids::UserId,
+        outcome::{Outcome, Refusal},
+    },
 };
 
 /// The users whom changes would lock out.

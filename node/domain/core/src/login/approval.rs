@@ -5,10 +5,12 @@
 
 use crate::{
     command::{Command, ConcludeApproval, Evaluation},
-    ids::{ConversationId, ProofDigest, UserId},
     login::{ApprovalAsked, ChallengeKind, Conversation, Step, attempt::Attempt, step::Prompt},
-    records::{ApprovalStage, WaitingLogin},
-    state::State,
+    stored::{
+        records::{ApprovalStage, WaitingLogin},
+        state::State,
+    },
+    values::ids::{ConversationId, ProofDigest, UserId},
 };
 
 /// Takes over a packet whose login waits already.

@@ -6,9 +6,6 @@ use crate::{
     command::{
         AcceptSingleFactor, CodeProof, Command, ConsumeCode, Evaluation, Failure, LoginFacts, Method, RecordFailure,
     },
-    configured::{Client, Directory, Factor, RememberedPassword},
-    ids::{ConversationId, LoginDigest, ProofDigest, TokenId, UserId},
-    level::Level,
     limits,
     login::{
         Conversation, Credential, Decision, Proven, Request, Scan, Step,
@@ -19,10 +16,17 @@ use crate::{
     },
     method::{self, ClockOff, Moment},
     plan::{LoginContext, Plan, Refused, plan},
-    records::{Browser, DeviceClaim, Pin, Policy, SentCode, StartedLogin, Token, TokenKind, User},
     reply::{ReplyKind, text_for_strangers},
     risk::RiskAction,
-    state::State,
+    stored::{
+        configured::{Client, Directory, Factor, RememberedPassword},
+        records::{Browser, DeviceClaim, Pin, Policy, SentCode, StartedLogin, Token, TokenKind, User},
+        state::State,
+    },
+    values::{
+        ids::{ConversationId, LoginDigest, ProofDigest, TokenId, UserId},
+        level::Level,
+    },
 };
 
 pub(super) struct Attempt {

@@ -5,9 +5,9 @@ use minicbor::{Decode, Encode};
 use quorate_message::Message;
 
 use crate::{
-    ids::{CodeId, UserId},
     login::Qr,
-    records::Channel,
+    stored::records::Channel,
+    values::ids::{CodeId, UserId},
 };
 
 /// What a challenge asks for.
@@ -89,16 +89,16 @@ pub struct CodeAsked {
     #[n(21)]
     pub mails_links: bool,
     /// Whether a registration code can answer.
-    #[cbor(n(22), skip_if = "crate::codec::is_false")]
+    #[cbor(n(22), skip_if = "crate::values::codec::is_false")]
     pub takes_invitation: bool,
     /// Whether the code for `sent_to` was sent in advance, after the previous login.
-    #[cbor(n(23), skip_if = "crate::codec::is_false")]
+    #[cbor(n(23), skip_if = "crate::values::codec::is_false")]
     pub is_advance: bool,
     /// Whether only digits can be right, except for recovery codes.
-    #[cbor(n(24), skip_if = "crate::codec::is_false")]
+    #[cbor(n(24), skip_if = "crate::values::codec::is_false")]
     pub is_numeric: bool,
     /// Whether one of the user's recovery codes can answer.
-    #[cbor(n(25), skip_if = "crate::codec::is_false")]
+    #[cbor(n(25), skip_if = "crate::values::codec::is_false")]
     pub takes_recovery_code: bool,
 }
 

@@ -12,12 +12,11 @@ use std::{iter, sync::Arc};
 use zeroize::Zeroizing;
 
 use crate::{
-    ids::TokenId,
-    level::Level,
     limits,
     login::{MatchCode, Opening, attempt::Attempt, factor, machine::Machine},
     method::{self, ClockOff, Code, Use},
-    records::{CodeKind, Role, Token},
+    stored::records::{CodeKind, Role, Token},
+    values::{ids::TokenId, level::Level},
 };
 
 impl Attempt {

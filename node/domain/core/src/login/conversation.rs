@@ -2,15 +2,19 @@ use minicbor::{Decode, Encode};
 use zeroize::{Zeroize, ZeroizeOnDrop, Zeroizing};
 
 use crate::{
-    codec::{self, Undecodable},
     command::{CodeProof, Evaluation},
-    configured::{ApplicationId, ClientId},
-    digest::digest_16,
-    ids::{ConversationId, Fingerprint, Revision, UserId},
     limits,
     login::{Proven, enrolling::Enrolling, renewal::Renewal},
-    records::Report,
-    state::State,
+    stored::{
+        configured::{ApplicationId, ClientId},
+        records::Report,
+        state::State,
+    },
+    values::{
+        codec::{self, Undecodable},
+        digest::digest_16,
+        ids::{ConversationId, Fingerprint, Revision, UserId},
+    },
 };
 
 /// Input that is kept, sealed, until a later packet. Wiped when dropped.
@@ -79,16 +83,16 @@ pub struct Conversation {
     #[n(13)]
     pub(super) kept: Box<[TypedInput]>,
     /// Whether it belongs to a login that waits for approval. The log then knows what was proven, and until when.
-    #[cbor(n(14), skip_if = "crate::codec::is_false")]
+    #[cbor(n(14), skip_if = "crate::values::codec::is_false")]
     pub(super) awaits_approval: bool,
     /// Whether its rating has added factors. The next packet must not be rated Safe, or its answer would fit no factor.
-    #[cbor(n(15), skip_if = "crate::codec::is_false")]
+    #[cbor(n(15), skip_if = "crate::values::codec::is_false")]
     pub is_step_up: bool,
     /// The State of the upstream whose challenge was passed on.
     #[n(16)]
     pub(super) upstream_state: Option<TypedInput>,
     /// Whether it asks for a passkey as its first factor, because the earlier ones were proven elsewhere.
-    #[cbor(n(17), skip_if = "crate::codec::is_false")]
+    #[cbor(n(17), skip_if = "crate::values::codec::is_false")]
     pub(super) asks_passkey: bool,
 }
 

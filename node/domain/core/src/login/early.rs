@@ -7,7 +7,6 @@
 use zeroize::Zeroizing;
 
 use crate::{
-    configured::{Factor, PasscodeSplit},
     limits,
     login::{
         ChallengeKind, Credential, SealState, Step,
@@ -18,9 +17,12 @@ use crate::{
     },
     method::{self, Code},
     plan::{LoginContext, Plan, plan},
-    records::{CodeKind, Pins},
     risk::{Rating, RiskLevel},
-    state::State,
+    stored::{
+        configured::{Factor, PasscodeSplit},
+        records::{CodeKind, Pins},
+        state::State,
+    },
 };
 
 const NEXT: &str = "Enter your next code";

@@ -9,13 +9,15 @@ use zeroize::{Zeroize, ZeroizeOnDrop};
 
 use crate::{
     command::{Command, ConsumeCode, EnrolToken as EnrolTokenCommand, Failure},
-    ids::{Sealed, TokenId},
-    level::Level,
     limits,
     login::{ChallengeKind, Conversation, Proven, Step, attempt::Attempt, step::Prompt},
     method::{self, ClockOff, Code, Moment, Use},
     otp,
-    records::{CodeKind, Token},
+    stored::records::{CodeKind, Token},
+    values::{
+        ids::{Sealed, TokenId},
+        level::Level,
+    },
 };
 
 const AGAIN: &str = "That was not its code. Enter the code that it shows now.";

@@ -10,12 +10,14 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     command::{CodeProof, Failure},
-    configured::Factor,
     limits,
     login::{CheckPassword, MatchCode, Step, attempt::Account, machine::Machine, qr, sending},
     method::{self, Code, Method, typed},
     otp,
-    records::{CodeKinds, Token, TokenKind},
+    stored::{
+        configured::Factor,
+        records::{CodeKinds, Token, TokenKind},
+    },
 };
 
 /// A factor that was proven. A challenge carries it to the next packet.

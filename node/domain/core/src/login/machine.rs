@@ -8,9 +8,6 @@ use std::{
 
 use crate::{
     command::{Failure, Method},
-    configured::Factor,
-    ids::CodeId,
-    level::Level,
     login::{
         AwaitPhone, MissingToken, SendCode, Step,
         attempt::Attempt,
@@ -23,7 +20,11 @@ use crate::{
         untyped, welcome,
     },
     plan::Refused,
-    records::{Token, TokenKind},
+    stored::{
+        configured::Factor,
+        records::{Token, TokenKind},
+    },
+    values::{ids::CodeId, level::Level},
 };
 
 /// An attempt, together with the readings of its field that are left to try.

@@ -85,8 +85,7 @@ use self::{attempt::Attempt, machine::Machine, qr::Scan};
 use crate::{
     command::Failure,
     plan::{LoginContext, Plan, plan},
-    records::User,
-    state::State,
+    stored::{records::User, state::State},
 };
 
 /// Begins to evaluate a request. `opened` is its State attribute, if the request answers a challenge.

@@ -4,9 +4,6 @@ use zeroize::Zeroizing;
 
 use crate::{
     command::Failure,
-    configured::{Factor, UpstreamId},
-    ids::{ConversationId, LoginDigest, TokenId},
-    level::Level,
     limits,
     login::{
         ChallengeKind, CheckPassword, Conversation, Credential, MatchCode, Proven, Step, attempt::Attempt,
@@ -14,7 +11,14 @@ use crate::{
     },
     method::{self, Code, Use},
     plan::{Refused, Waiver},
-    records::{NetworkLogin, RadiusMethod, Token},
+    stored::{
+        configured::{Factor, UpstreamId},
+        records::{NetworkLogin, RadiusMethod, Token},
+    },
+    values::{
+        ids::{ConversationId, LoginDigest, TokenId},
+        level::Level,
+    },
 };
 
 /// The failure of a login whose method the client does not allow, or cannot use safely.
@@ -136,7 +140,7 @@ impl MatchCode {
         let user = attempt
             .user()
             .filter(|_| may_be_saved && attempt.level >= Level::FOURTH)?;
-        let whose = crate::codec::to_bytes(&(user.id, user.revision, attempt.plan.application.id));
+        let whose = crate::values::codec::to_bytes(&(user.id, user.revision, attempt.plan.application.id));
         let (field, password) = (attempt.typed(), self.machine.proven_password().unwrap_or(0..0));
         Some(Zeroizing::new(
             [&whose[..], &field[..password.start], &field[password.end..]].concat(),

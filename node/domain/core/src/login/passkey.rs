@@ -6,13 +6,17 @@
 
 use crate::{
     command::{CodeProof, Command, ConsumeCode, Evaluation, Failure, Method, RecordFailure},
-    configured::{Client, ClientId, Factor},
-    ids::{ConversationId, ProofDigest, TokenId},
-    level::Level,
     login::{OpenedState, Proven, Step, attempt::Attempt},
     method::Use,
-    records::{CodeKind, Token, TokenKind},
-    state::State,
+    stored::{
+        configured::{Client, ClientId, Factor},
+        records::{CodeKind, Token, TokenKind},
+        state::State,
+    },
+    values::{
+        ids::{ConversationId, ProofDigest, TokenId},
+        level::Level,
+    },
 };
 
 /// What the shell has found in the answer of a passkey.

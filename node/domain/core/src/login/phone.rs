@@ -7,14 +7,16 @@
 
 use crate::{
     command::{CodeProof, Failure},
-    ids::{CodeId, ConversationId, TokenId},
     login::{
         SendCode, Step,
         sending::{self, Sent},
     },
     method::Use,
-    records::{PhoneVerdict, Token},
-    state::State,
+    stored::{
+        records::{PhoneVerdict, Token},
+        state::State,
+    },
+    values::ids::{CodeId, ConversationId, TokenId},
 };
 
 /// Unseal the number of a question; it is shown to the user.

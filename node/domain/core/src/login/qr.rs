@@ -19,9 +19,6 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     command::{Failure, Method},
-    configured::{ApplicationId, ClientId, Factor},
-    digest::digest_16,
-    ids::{CodeId, ConversationId, Fingerprint, TokenId, UserId},
     login::{
         AwaitPhone, ChallengeKind, CodeAsked, Conversation, Decision, Proven, SealState, SendCode, Step,
         attempt::Attempt,
@@ -29,9 +26,16 @@ use crate::{
         sending::{self, Sent},
         step::Prompt,
     },
-    outcome::Reason,
-    records::{CodeKind, PhoneQuestion, PhoneVerdict, Token, User},
-    state::State,
+    stored::{
+        configured::{ApplicationId, ClientId, Factor},
+        records::{CodeKind, PhoneQuestion, PhoneVerdict, Token, User},
+        state::State,
+    },
+    values::{
+        digest::digest_16,
+        ids::{CodeId, ConversationId, Fingerprint, TokenId, UserId},
+        outcome::Reason,
+    },
 };
 
 /// What is entered to begin with a QR code, or to continue with one.

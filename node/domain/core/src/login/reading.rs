@@ -3,10 +3,10 @@
 use std::ops::Range;
 
 use crate::{
-    configured::{Factor, Modes, PasscodeSplit},
     login::{attempt::Attempt, factor},
     method::typed,
     plan::Waiver,
+    stored::configured::{Factor, Modes, PasscodeSplit},
 };
 
 /// A part of the field, and the factor that it is read as.

@@ -17,9 +17,6 @@ use quorate_message::{Message, msg};
 use crate::{
     change::AskStage,
     command::{Command, Failure, RenewPassword, Renewed},
-    configured::{Directory, Factor},
-    digest::digest_16,
-    ids::{ConversationId, Fingerprint, ProofDigest, Sealed},
     limits,
     login::{
         ChallengeKind, Conversation, Decision, Proven, Request, Step,
@@ -28,9 +25,16 @@ use crate::{
         factor, machine,
         step::{self, Prompt},
     },
-    outcome::Outcome,
-    records::{PasswordRules, User},
-    state::State,
+    stored::{
+        configured::{Directory, Factor},
+        records::{PasswordRules, User},
+        state::State,
+    },
+    values::{
+        digest::digest_16,
+        ids::{ConversationId, Fingerprint, ProofDigest, Sealed},
+        outcome::Outcome,
+    },
 };
 
 const ENTER_NEW: &str = "Enter a new password.";

@@ -5,11 +5,13 @@ use zeroize::Zeroizing;
 
 use crate::{
     command::Failure,
-    configured::ClientId,
-    ids::{ConversationId, Fingerprint, LoginDigest, NodeId, ProofDigest},
     login::PasskeyAnswer,
-    records::{Attribute, Browser, NetworkLogin, UserName},
     risk::{Location, Rating},
+    stored::{
+        configured::ClientId,
+        records::{Attribute, Browser, NetworkLogin, UserName},
+    },
+    values::ids::{ConversationId, Fingerprint, LoginDigest, NodeId, ProofDigest},
 };
 
 /// What a request presents to prove who the user is. It contains secrets, so it has no `Debug`.

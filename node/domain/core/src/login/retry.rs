@@ -13,15 +13,19 @@ use std::iter::successors;
 
 use crate::{
     command::CodeProof,
-    digest::digest_16,
-    ids::ConversationId,
-    level::Level,
     limits,
     login::Conversation,
     method::Use,
-    outcome::{Reason, Verdict},
-    records::{PhoneVerdict, TokenKind},
-    state::State,
+    stored::{
+        records::{PhoneVerdict, TokenKind},
+        state::State,
+    },
+    values::{
+        digest::digest_16,
+        ids::ConversationId,
+        level::Level,
+        outcome::{Reason, Verdict},
+    },
 };
 
 impl Conversation {

@@ -8,8 +8,6 @@
 use std::{fmt::Write, sync::Arc};
 
 use crate::{
-    configured::Factor,
-    ids::CodeId,
     limits,
     login::{
         ChallengeKind, CodeAsked, Proven,
@@ -20,7 +18,11 @@ use crate::{
         step::Prompt,
     },
     method::Code,
-    records::{Channel, CodeKind, CodeKinds, SentCode, Token, TokenKind},
+    stored::{
+        configured::Factor,
+        records::{Channel, CodeKind, CodeKinds, SentCode, Token, TokenKind},
+    },
+    values::ids::CodeId,
 };
 
 /// The kind of code that this keyword requests, if the factor accepts that kind.

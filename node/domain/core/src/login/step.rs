@@ -6,9 +6,7 @@ use zeroize::Zeroizing;
 
 use crate::{
     command::{CodeProof, CodeRequester, Command, Failure, QueueCode},
-    configured::{Directory, Factor, Portal, RememberedPassword},
     gate::Admission,
-    ids::{CodeId, Sealed, TokenId, UserId},
     login::{
         AwaitApprovers, AwaitPhone, ChallengeKind, CheckNewPassword, Conversation, EnrolToken, MakeKey, Proven,
         SetNewPassword, ShowNumber,
@@ -20,9 +18,15 @@ use crate::{
         sending::{self, Sent},
     },
     method::{self, Code, Use, verifier},
-    outcome::{Outcome, Reason, Refusal},
-    records::{CodeKind, CodeKinds, Pin, SentCode, Token, TokenKind},
-    state::State,
+    stored::{
+        configured::{Directory, Factor, Portal, RememberedPassword},
+        records::{CodeKind, CodeKinds, Pin, SentCode, Token, TokenKind},
+        state::State,
+    },
+    values::{
+        ids::{CodeId, Sealed, TokenId, UserId},
+        outcome::{Outcome, Reason, Refusal},
+    },
 };
 
 /// What the shell has to do next.

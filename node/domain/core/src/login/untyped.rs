@@ -10,9 +10,8 @@ use std::{ops::ControlFlow, sync::Arc};
 
 use crate::{
     command::Failure,
-    configured::Factor,
     login::{Credential, SendCode, Step, attempt::Attempt, factor, machine, sending},
-    records::Token,
+    stored::{configured::Factor, records::Token},
 };
 
 /// Begins such a login, or says why it cannot. Continues as usual with anyone who could have typed a code and left the

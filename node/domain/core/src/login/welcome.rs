@@ -8,7 +8,6 @@
 use std::sync::Arc;
 
 use crate::{
-    configured::{Client, Factor, Portal},
     limits,
     login::{
         ChallengeKind, Proven, Step,
@@ -16,8 +15,11 @@ use crate::{
         step::Prompt,
     },
     plan::{self, Plan},
-    records::{ClientKind, CodeKind, TokenKind, User},
-    state::State,
+    stored::{
+        configured::{Client, Factor, Portal},
+        records::{ClientKind, CodeKind, TokenKind, User},
+        state::State,
+    },
 };
 
 impl State {

@@ -4,12 +4,14 @@ use std::sync::Arc;
 
 use super::{Exclusion, Holdings, Obstacle, Readiness};
 use crate::{
-    approvers::Approvers,
-    configured::{Client, Factor},
     method,
     plan::{Plan, Refused, Waiver, has_never_enrolled, has_one_for_each},
-    records::{CodeKind, CodeKinds, Token, TokenKind, User},
-    state::State,
+    rules::approvers::Approvers,
+    stored::{
+        configured::{Client, Factor},
+        records::{CodeKind, CodeKinds, Token, TokenKind, User},
+        state::State,
+    },
 };
 
 /// Codes that bridge the time until a user has a token.

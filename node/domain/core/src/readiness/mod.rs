@@ -30,12 +30,14 @@ pub use self::{
     report::{Cause, ClientReadiness, ConfigurationVersion, Reports},
 };
 use crate::{
-    approvers::Approvers,
-    configured::{Client, ClientId, Rule, RuleAction},
     plan::{LoginContext, Plan, plan, plan_by},
-    records::{ClientKind, CodeKinds, User},
     risk::Rating,
-    state::State,
+    rules::approvers::Approvers,
+    stored::{
+        configured::{Client, ClientId, Rule, RuleAction},
+        records::{ClientKind, CodeKinds, User},
+        state::State,
+    },
 };
 
 /// Whether one user can log in at one client. Better answers come first.

@@ -1,6 +1,6 @@
 //! Why a user cannot log in. Each obstacle names the object in which it is fixed.
 
-use crate::{
+use crate::stored::{
     configured::{ApplicationId, DirectoryId, PortalId, RuleId, TlsProfileId, UpstreamId},
     records::{Channel, CodeKinds},
 };

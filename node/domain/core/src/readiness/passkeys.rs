@@ -2,10 +2,12 @@
 
 use super::anywhere;
 use crate::{
-    configured::{Client, ClientId, RuleAction},
     plan::{LoginContext, Refused, plan, plan_by},
-    records::{PasskeyPolicy, User},
-    state::State,
+    stored::{
+        configured::{Client, ClientId, RuleAction},
+        records::{PasskeyPolicy, User},
+        state::State,
+    },
 };
 
 /// The policies that apply to this user's passkeys for a host name, each with its client.

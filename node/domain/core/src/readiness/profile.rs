@@ -1,6 +1,6 @@
 //! The properties of a client that decide who can log in through it. Clients that share them are checked only once.
 
-use crate::{
+use crate::stored::{
     configured::{ApplicationId, Client, ClientId, PortalId, TlsProfileId, UpstreamId},
     records::{ClientKind, Domain, Group, PlannedOptions},
     state::State,

@@ -4,11 +4,13 @@ use std::{cmp::Reverse, collections::BTreeMap, sync::Arc};
 
 use super::{Assessor, ClientProfile, Obstacle, Readiness, transport};
 use crate::{
-    configured::{Client, ClientId, ConfiguredRecord},
-    ids::{Revision, UserId},
     limits,
-    records::{Role, User},
-    state::State,
+    stored::{
+        configured::{Client, ClientId, ConfiguredRecord},
+        records::{Role, User},
+        state::State,
+    },
+    values::ids::{Revision, UserId},
 };
 
 /// The report of each client.

@@ -2,10 +2,12 @@
 
 use super::Obstacle;
 use crate::{
-    configured::{Client, TlsProfileId},
     plan::Plan,
-    records::{NetworkLogin, RadiusMethod, User},
-    state::State,
+    stored::{
+        configured::{Client, TlsProfileId},
+        records::{NetworkLogin, RadiusMethod, User},
+        state::State,
+    },
 };
 
 /// One login for each allowed method. `None` stands for PAP, and for clients that do not use RADIUS.

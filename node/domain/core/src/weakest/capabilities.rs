@@ -2,7 +2,7 @@
 
 use strum::IntoEnumIterator;
 
-use crate::records::{Channel, Token, TokenKind};
+use crate::stored::records::{Channel, Token, TokenKind};
 
 /// One thing that an intruder may have taken from a user, or have access to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, strum::IntoStaticStr, strum::EnumIter)]

@@ -7,11 +7,13 @@ use std::{
 };
 
 use crate::{
-    configured::{Area, AttributeTest, Client, ClientId, Place, Portal, PortalId, Rule},
     plan::LoginContext,
-    records::{Attribute, AttributeKind, Cidr, ClientKind, CodeKind, User},
     risk::{Location, PlaceTest},
-    state::State,
+    stored::{
+        configured::{Area, AttributeTest, Client, ClientId, Place, Portal, PortalId, Rule},
+        records::{Attribute, AttributeKind, Cidr, ClientKind, CodeKind, User},
+        state::State,
+    },
 };
 
 /// Addresses that stand for the internet, unless a setting names a network that contains them.

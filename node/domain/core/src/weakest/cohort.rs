@@ -7,11 +7,13 @@ use std::{
 };
 
 use crate::{
-    configured::{DirectoryId, RoleMappingId},
-    ids::{Revision, Sealed, TokenId, UserId},
     method, plan,
-    records::{Channel, CodeKind, Group, PasskeyPolicy, Role, Token, User, UserName},
-    state::State,
+    stored::{
+        configured::{DirectoryId, RoleMappingId},
+        records::{Channel, CodeKind, Group, PasskeyPolicy, Role, Token, User, UserName},
+        state::State,
+    },
+    values::ids::{Revision, Sealed, TokenId, UserId},
     weakest::{Capability, staff::Holders},
 };
 

@@ -6,11 +6,13 @@ use std::collections::BTreeSet;
 use strum::IntoEnumIterator;
 
 use crate::{
-    configured::{Client, RoleMappingId},
     gate::RememberedKind,
-    ids::UserId,
-    records::{Role, User},
-    state::State,
+    stored::{
+        configured::{Client, RoleMappingId},
+        records::{Role, User},
+        state::State,
+    },
+    values::ids::UserId,
     weakest::{Action, Capabilities, Capability, Fix, Step, Way, staff::Holders},
 };
 

@@ -6,16 +6,18 @@ use std::{collections::BTreeMap, net::Ipv4Addr, sync::Arc};
 use crate::{
     change::{Change, CreateToken, LoseToken, ReplaceToken},
     command::{Actor, is_enough_to_enrol},
-    configured::{PortalId, ResetProfile},
-    event::evolve,
-    ids::{ApiTokenId, DeviceId, Fingerprint, ResetId, Revision, Sealed, TokenId, UserId},
     limits, method,
     plan::{LoginContext, Plan, needs_first_token, plan},
-    records::{
-        ApiToken, Channel, ClientKind, CodeKind, Device, DeviceDigest, NetworkSession, Pins, Proof, ProvenCode,
-        RadiusMethod, Reset, ResetAddress, ResetClaim, ResetStage, Role, Standing, Token, TokenKind, Used, User,
+    stored::{
+        configured::{PortalId, ResetProfile},
+        event::evolve,
+        records::{
+            ApiToken, Channel, ClientKind, CodeKind, Device, DeviceDigest, NetworkSession, Pins, Proof, ProvenCode,
+            RadiusMethod, Reset, ResetAddress, ResetClaim, ResetStage, Role, Standing, Token, TokenKind, Used, User,
+        },
+        state::State,
     },
-    state::State,
+    values::ids::{ApiTokenId, DeviceId, Fingerprint, ResetId, Revision, Sealed, TokenId, UserId},
     weakest::{
         Action, Capabilities, Capability, Fix, Step, Way,
         client_class::{Approach, ClientClass},

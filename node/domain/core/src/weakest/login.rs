@@ -3,13 +3,15 @@
 use std::sync::Arc;
 
 use crate::{
-    ids::TokenId,
     isolation::IsolationOptions,
     method,
     plan::{LoginContext, Plan, Waiver},
     readiness::has_password,
-    records::{ClientKind, CodeKind, Proof, ProvenCode, Token, TokenKind, User},
-    state::State,
+    stored::{
+        records::{ClientKind, CodeKind, Proof, ProvenCode, Token, TokenKind, User},
+        state::State,
+    },
+    values::ids::TokenId,
     weakest::{Capabilities, Capability, Fix},
 };
 

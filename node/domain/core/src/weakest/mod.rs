@@ -33,15 +33,16 @@ pub use self::capabilities::{Capabilities, Capability};
 use self::{client_class::ClientClass, cohort::Cohort};
 use crate::{
     command::{Administer, Command},
-    configured::{ApplicationId, ClientId, ResetProfileId, RoleMappingId, RuleId},
-    decide::apply_decoded,
-    ids::UserId,
+    commands::decide::apply_decoded,
     limits,
     lockout::{affected_users, state_after},
-    outcome::Refusal,
-    records::{Cidr, Role},
     risk::PlaceTest,
-    state::State,
+    stored::{
+        configured::{ApplicationId, ClientId, ResetProfileId, RoleMappingId, RuleId},
+        records::{Cidr, Role},
+        state::State,
+    },
+    values::{ids::UserId, outcome::Refusal},
 };
 
 /// The result of a search.

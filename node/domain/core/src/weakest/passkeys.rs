@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::{
+use crate::stored::{
     records::{AttestedModel, PasskeyFacts},
     state::State,
 };

@@ -2,9 +2,11 @@
 //! Quorate cannot know whether another server asks for more than a password.
 
 use crate::{
-    configured::Client,
-    records::{Role, User},
-    state::State,
+    stored::{
+        configured::Client,
+        records::{Role, User},
+        state::State,
+    },
     weakest::{Action, Capability, Fix, Step, Way},
 };
 

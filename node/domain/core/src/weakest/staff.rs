@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::{
+use crate::stored::{
     configured::{RoleMapping, RoleMappingId, ScopeId},
     records::{Role, User},
     state::State,

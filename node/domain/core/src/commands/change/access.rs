@@ -1,0 +1,119 @@
+//! Changes to what users may do, and to what the policy requires of them for it.
+
+use minicbor::{Decode, Encode};
+
+use crate::{
+    audit::{ChangeKind, Object},
+    change::{
+        Decide, Effect, Terms, expect, require,
+        user::{revised_user, saved},
+    },
+    limits,
+    stored::{
+        configured::ScopeId,
+        event::AdminEvent,
+        permissions::Permission,
+        records::{Mfa, Role, RoleRule, Trust},
+        state::State,
+    },
+    values::{
+        ids::{Revision, UserId},
+        level::Level,
+        outcome::{Field, Refusal},
+    },
+};
+
+/// Changes a user's role or the user's exceptions from the policy. What is `None` stays as it is.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct SetUserAccess {
+    #[n(0)]
+    pub user: UserId,
+    /// The expected revision; none accepts any.
+    #[n(1)]
+    pub expected: Option<Revision>,
+    /// The new role.
+    #[n(2)]
+    pub role: Option<Role>,
+    /// Whether the user needs more than one factor. If this is `None` and the user's role rises, the user gets
+    /// [`crate::Policy::default_mfa`], but keeps [`Mfa::Required`].
+    #[n(3)]
+    pub mfa: Option<Mfa>,
+    /// Whether the user may trust devices.
+    #[n(4)]
+    pub trust: Option<Trust>,
+    /// Whom the role is for. A user who becomes a super admin loses all limits.
+    #[n(5)]
+    pub scopes: Option<AssignedScopes>,
+}
+
+/// The new value of [`crate::RareUserFields::scopes`].
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct AssignedScopes(#[n(0)] pub Option<Box<[ScopeId]>>);
+
+/// Changes the policy's rule for a role; see [`RoleRule`].
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct SetRoleRule {
+    /// The expected revision of the policy; none accepts any.
+    #[n(0)]
+    pub expected: Option<Revision>,
+    #[n(1)]
+    pub role: Role,
+    /// The new rule.
+    #[n(2)]
+    pub rule: RoleRule,
+}
+
+impl Decide for SetUserAccess {
+    fn terms(&self, _: &State) -> Terms {
+        Terms::new(ChangeKind::SetUserAccess, Permission::AssignRoles)
+            .of(self.user)
+            .with_role(self.role)
+    }
+
+    fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
+        let mut user = revised_user(state, self.user, self.expected, revision)?;
+        let role = self.role.unwrap_or(user.role);
+        if user.mapped_role.is_some() && role == Role::SuperAdmin {
+            user.mapped_role = None;
+        }
+        let is_same = role == user.role && self.scopes.as_ref().is_none_or(|new| new.0 == user.scopes);
+        Refusal::RoleIsMapped.unless(is_same || user.mapped_role.is_none())?;
+        user.set_role(role, state.policy());
+        user.mfa = self.mfa.unwrap_or(user.mfa);
+        if let Some(mapped) = user.mapped_role.as_deref_mut() {
+            mapped.own_mfa = self.mfa.unwrap_or(mapped.own_mfa);
+        }
+        user.trust = self.trust.unwrap_or(user.trust);
+        if let Some(AssignedScopes(scopes)) = &self.scopes {
+            state.check_scopes(scopes.as_deref(), role).refuse()?;
+            user.scopes = scopes.clone();
+        } else if role == Role::SuperAdmin {
+            user.scopes = None;
+        }
+        Ok(saved(user))
+    }
+
+    fn required_level(&self) -> Level {
+        self.scopes.as_ref().map_or(Level::FIRST, |_| Level::FOURTH)
+    }
+}
+
+impl Decide for SetRoleRule {
+    fn terms(&self, _: &State) -> Terms {
+        Terms::new(ChangeKind::SetRoleRule, Permission::ManagePolicy)
+    }
+
+    fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
+        expect(state.policy().revision, self.expected)?;
+        require(limits::TRUST_MS.contains(&self.rule.trust_ms), Field::Trust)?;
+        let mut policy = state.policy().clone();
+        policy.revision = revision;
+        policy.roles[self.role as usize] = self.rule;
+        let event = AdminEvent::PolicySet(policy);
+        Ok(Effect::admin(Object::Policy, self.role.into_str(), event))
+    }
+
+    fn required_level(&self) -> Level {
+        self.rule.mfa_by_default.map_or(Level::FIRST, |_| Level::FOURTH)
+    }
+}

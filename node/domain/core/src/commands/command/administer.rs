@@ -1,0 +1,221 @@
+//! Administrative changes, all or none. Issued on behalf of an actor, whose authority is checked only here.
+
+use std::net::IpAddr;
+
+use minicbor::{Decode, Encode};
+
+use crate::{
+    audit::{ChangeEntry, evolve_and_compare},
+    change::{Change, Effect, Terms},
+    command::{authority::removes_last_super_admin, scoped::ScopeGuard},
+    commands::{decide::Decided, pending::check_pending_changes},
+    limits,
+    stored::{
+        configured::{DirectoryId, OauthClientId},
+        event::Event,
+        state::State,
+    },
+    values::{
+        ids::{ApiTokenId, Fingerprint, NodeId, Revision, SessionId, UserId},
+        outcome::{Outcome, Refusal},
+    },
+};
+
+/// Several changes as one: later ones see the effect of earlier ones, and the first refusal undoes all of them.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct Administer {
+    /// Random: a repeated proposal gets the same answer and changes nothing twice.
+    #[n(0)]
+    pub request: Fingerprint,
+    /// On whose behalf.
+    #[n(1)]
+    pub actor: Actor,
+    /// The node that received the request.
+    #[n(2)]
+    pub node: NodeId,
+    /// The changes, in order.
+    #[n(3)]
+    pub changes: Vec<Change>,
+}
+
+/// On whose behalf an administrative command is issued.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub enum Actor {
+    /// Someone on the machine itself, through the root-only socket. Can never be locked out.
+    #[n(0)]
+    Root {
+        /// The process's user ID (SO_PEERCRED).
+        #[n(0)]
+        uid: u32,
+    },
+    /// The bearer of an API token.
+    #[n(1)]
+    ApiToken {
+        /// The token.
+        #[n(0)]
+        id: ApiTokenId,
+        /// The revision of the token when it was checked.
+        #[n(1)]
+        revision: Revision,
+        /// The address that the request came from.
+        #[n(2)]
+        source: IpAddr,
+    },
+    /// The bearer of an access token that an OAuth client has got for itself.
+    #[n(27)]
+    Agent {
+        #[n(0)]
+        id: OauthClientId,
+        /// The revision of the OAuth client when the token was checked.
+        #[n(1)]
+        revision: Revision,
+        /// The address that the request came from.
+        #[n(2)]
+        source: IpAddr,
+    },
+    /// A directory; it can change only its own users.
+    #[n(2)]
+    Directory {
+        /// The directory.
+        #[n(0)]
+        id: DirectoryId,
+    },
+    /// Someone at a portal who is not signed in. Never the actor of an administrative command.
+    #[n(26)]
+    Visitor {
+        /// The address that the request came from.
+        #[n(0)]
+        source: IpAddr,
+    },
+    /// A RADIUS device that was asked to end a session. Never the actor of an administrative command.
+    #[n(31)]
+    Nas {
+        #[n(0)]
+        client: crate::ClientId,
+        #[n(1)]
+        source: IpAddr,
+    },
+    /// A user who has proven their own password, about that password. Never the actor of an administrative command.
+    #[n(3)]
+    Owner {
+        #[n(0)]
+        user: UserId,
+    },
+    /// A user who has signed in. Only a session of the console has the user's role.
+    #[n(4)]
+    Session {
+        #[n(0)]
+        user: UserId,
+        #[n(1)]
+        session: SessionId,
+        /// The address that the request came from.
+        #[n(2)]
+        source: IpAddr,
+    },
+}
+
+impl Actor {
+    /// The name of the user, API token or directory; none for root, and for what no longer exists.
+    pub fn name(&self, state: &State) -> Option<String> {
+        match *self {
+            Actor::Root { .. } | Actor::Visitor { .. } => None,
+            Actor::Nas { client, .. } => state.client(client).map(|client| client.name.to_string()),
+            Actor::Directory { id } => state.directory(id).map(|directory| directory.name.to_string()),
+            Actor::Owner { user } | Actor::Session { user, .. } => state.user(user).map(|user| user.name.to_string()),
+            Actor::Agent { id, .. } => state.oauth_client(id).map(|agent| agent.name.to_string()),
+            Actor::ApiToken { id, .. } => state.api_token(id).map(|token| token.name.to_string()),
+        }
+    }
+}
+
+impl Administer {
+    pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
+        if let Some(decided) = Decided::repeated(state, self.request) {
+            return Ok(decided);
+        }
+        let revision = accept_request(state, &self.actor)?;
+        Refusal::LimitReached.unless(self.changes.len() <= limits::CHANGES_PER_COMMAND)?;
+        match self.make(&mut state.clone(), revision) {
+            Ok(mut events) => {
+                events.push(Event::answered(self.request, revision));
+                Ok(Decided::done(revision, events))
+            }
+            Err((index, refusal)) => Ok(refused_change(index, refusal)),
+        }
+    }
+
+    /// Makes the changes in a draft of the state. Returns their events, or the position of the one that is refused.
+    pub(crate) fn make(&self, draft: &mut State, revision: Revision) -> Result<Vec<Event>, (usize, Refusal)> {
+        let mut events = Vec::with_capacity(self.changes.len() * 2 + 1);
+        let mut guard = ScopeGuard::of(draft, self.actor);
+        for (index, change) in self.changes.iter().enumerate() {
+            let decide = || self.effect(draft, change, revision);
+            let effect = match &mut guard {
+                Some(guard) => guard.check(draft, index, &change.terms(draft), decide),
+                None => decide(),
+            };
+            let effect = effect.map_err(|refusal| (index, refusal))?;
+            let mut entry = self.entry(draft, &change.terms(draft), &effect);
+            entry.differences = evolve_and_compare(draft, effect.object, &effect.events);
+            events.extend(effect.events);
+            events.push(Event::recorded(entry));
+        }
+        guard.map_or(Ok(()), |guard| guard.finish(draft))?;
+        Ok(events)
+    }
+
+    /// What one change does, if the actor may make it. Changes from a directory apply even to the last super admin.
+    fn effect(&self, draft: &State, change: &Change, revision: Revision) -> Result<Effect, Refusal> {
+        self.actor.may(draft, change)?;
+        let effect = change.decide(draft, revision)?;
+        for event in &effect.events {
+            self.actor.may_affect_staff(draft, event)?;
+        }
+        check_pending_changes(draft, &effect.events)?;
+        let by_directory = matches!(self.actor, Actor::Directory { .. });
+        Refusal::LastSuperAdmin.unless(by_directory || !removes_last_super_admin(draft, &effect.events))?;
+        Ok(effect)
+    }
+
+    fn entry(&self, draft: &State, terms: &Terms, effect: &Effect) -> ChangeEntry {
+        let entry = ChangeEntry::new(self.actor, self.node, terms.kind, effect.object, &*effect.name);
+        // An assignment touches two users, the new owner last.
+        match terms.users.iter().rev().find_map(|user| draft.user(*user)) {
+            Some(owner) => entry.with_owner(draft, owner),
+            None => entry,
+        }
+    }
+}
+
+fn refused_change(index: usize, refusal: Refusal) -> Decided {
+    let index = u32::try_from(index).unwrap_or(u32::MAX);
+    Decided::new(Outcome::ChangeRefused { index, refusal }, Vec::new())
+}
+
+/// Decides an administrative request and remembers its answer, so that proposing it again changes nothing. `decide`
+/// receives the revision for everything that it changes.
+pub(super) fn answer_once(
+    state: &State,
+    request: Fingerprint,
+    actor: &Actor,
+    decide: impl FnOnce(Revision) -> Result<Vec<Event>, Refusal>,
+) -> Result<Decided, Refusal> {
+    if let Some(decided) = Decided::repeated(state, request) {
+        return Ok(decided);
+    }
+    let revision = accept_request(state, actor)?;
+    let mut events = decide(revision)?;
+    events.push(Event::answered(request, revision));
+    Ok(Decided::done(revision, events))
+}
+
+/// Checks the actor's authority, and assigns the revision of a new request.
+fn accept_request(state: &State, actor: &Actor) -> Result<Revision, Refusal> {
+    actor.authorize(state)?;
+    // Users must not be able to block the work of administrators.
+    let is_user = matches!(actor, Actor::Session { .. }) && actor.role(state).is_none();
+    if state.memory().answers.len() >= limits::ANSWERS / if is_user { 2 } else { 1 } {
+        return Err(Refusal::LimitReached);
+    }
+    Ok(state.next_revision())
+}

@@ -1,0 +1,634 @@
+//! Rejects a login, and counts wrong codes and passwords. Issued by the node that judged the login.
+
+use std::sync::Arc;
+
+use minicbor::{Decode, Encode};
+
+use crate::{
+    change::require,
+    command::{
+        Evaluation,
+        verdict::{Subject, decide_verdict, reject},
+    },
+    commands::decide::Decided,
+    limits,
+    machine::MachineId,
+    method::ClockOff,
+    stored::{
+        configured::DirectoryId,
+        event::{Event, LoginEvent, SessionEvent, UserEvent},
+        records::{ClientKind, Guesses, Policy, Token, TokenKind, User},
+        state::{Delay, SourceDigest, State},
+    },
+    values::{
+        ids::LoginDigest,
+        level::Level,
+        outcome::{Field, Outcome, Reason, Refusal, Verdict},
+    },
+};
+
+/// A login failed.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct RecordFailure {
+    /// What it was judged by.
+    #[n(0)]
+    pub judged: Evaluation,
+    /// How it failed.
+    #[n(1)]
+    pub failure: Failure,
+    /// The phone whose clock explains a wrong code, if one does.
+    #[n(2)]
+    pub clock: Option<ClockOff>,
+    /// The directory that refused the password, if no user has the name. The name may belong to someone who has never
+    /// logged in, so the wrong password counts for the name.
+    #[n(3)]
+    pub refused_by: Option<DirectoryId>,
+    /// A keyed digest of a wrong code that a device may have saved. The same code is counted only once.
+    #[n(4)]
+    pub wrong_code: Option<LoginDigest>,
+}
+
+/// How a login failed, as the judging node sees it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+#[cbor(index_only)]
+pub enum Failure {
+    /// No user has the name.
+    #[n(0)]
+    UnknownUser,
+    /// Wrong password: lengthens the delay for this user and source.
+    #[n(1)]
+    WrongPassword,
+    /// Wrong code after the right password: counts towards the lock.
+    #[n(2)]
+    WrongCode,
+    /// No code where one was expected; does not count towards the lock.
+    #[n(3)]
+    MalformedCode,
+    /// The user has no enabled token.
+    #[n(4)]
+    NoToken,
+    /// The user is disabled.
+    #[n(5)]
+    UserDisabled,
+    /// The client is disabled.
+    #[n(6)]
+    ClientDisabled,
+    /// The application is disabled.
+    #[n(7)]
+    ApplicationDisabled,
+    /// The second factor is locked.
+    #[n(8)]
+    Locked,
+    /// The password was right, but the delay after wrong ones has not ended.
+    #[n(9)]
+    PasswordDelayed,
+    /// The password has changed since the challenge.
+    #[n(10)]
+    PasswordChanged,
+    /// The State attribute cannot be unsealed.
+    #[n(11)]
+    UnreadableState,
+    /// The State attribute belongs to another client or user.
+    #[n(12)]
+    ConversationMismatch,
+    /// The challenge is too old.
+    #[n(13)]
+    ConversationExpired,
+    /// The user, client or token was disabled or locked after the challenge.
+    #[n(14)]
+    Voided,
+    /// The application asks for no factor that users of this client could prove.
+    #[n(15)]
+    NothingToProve,
+    /// The directory has disabled the account, or no longer lists it.
+    #[n(16)]
+    DisabledInDirectory,
+    /// The directory has locked the account.
+    #[n(17)]
+    LockedInDirectory,
+    /// The account has expired in the directory.
+    #[n(18)]
+    ExpiredInDirectory,
+    /// The password is right but has expired, or must be changed first.
+    #[n(19)]
+    PasswordExpired,
+    /// The directory permits no login at this time or from here.
+    #[n(20)]
+    NotPermittedNow,
+    /// The daily limit of messages is reached.
+    #[n(23)]
+    SendLimit,
+    /// A code was sent, and the client cannot ask for it.
+    #[n(24)]
+    CodeSent,
+    /// The user needs more than one factor, and the application asks for only one.
+    #[n(29)]
+    MfaRequired,
+    /// The client blocks the user's network.
+    #[n(25)]
+    NetworkBlocked,
+    /// A rule rejects the login.
+    #[n(26)]
+    RefusedByRule,
+    /// The user is in none of the groups that the client requires.
+    #[n(27)]
+    NotInGroups,
+    /// What the login has to prove has changed since the challenge.
+    #[n(28)]
+    PlanChanged,
+    /// The key of a first token was shown, and then too many wrong codes were entered.
+    #[n(21)]
+    NotEnrolled,
+    /// Codes require a PIN in front of them, and the user has none.
+    #[n(22)]
+    NoPin,
+    /// The user has no role that may use the console.
+    #[n(114)]
+    NoConsoleRole,
+    /// Denied on the user's phone. The denial was counted when the phone sent it.
+    #[n(40)]
+    PhoneDenied,
+    /// The phone did not answer in time, or was asked about another login.
+    #[n(41)]
+    PhoneSilent,
+    /// The user's phones are not asked for a while, after denials or many questions.
+    #[n(154)]
+    PhoneQuiet,
+    /// The passkey is unknown, or its answer is not valid.
+    #[n(120)]
+    PasskeyInvalid,
+    /// The application does not accept passkeys.
+    #[n(122)]
+    PasskeyNotAccepted,
+    /// Denied on the page of the email link, or a wrong number was entered there.
+    #[n(162)]
+    LinkDenied,
+    /// The email link was not opened in time, or a newer one was sent.
+    #[n(163)]
+    LinkUnopened,
+    /// The device sent the password by CHAP.
+    #[n(110)]
+    ChapUsed,
+    /// The device sent the password by MS-CHAP.
+    #[n(111)]
+    MsChapUsed,
+    /// The device began an EAP conversation.
+    #[n(112)]
+    EapUsed,
+    /// The device sent a name alone, and the login begins with something that is typed.
+    #[n(113)]
+    NoPassword,
+    /// The name belongs to another entry of the directory than the user's own.
+    #[n(170)]
+    ReplacedInDirectory,
+    /// A rule names groups, and the user's groups could not all be read.
+    #[n(171)]
+    TooManyGroups,
+    /// The login's risk is rated High.
+    #[n(172)]
+    HighRisk,
+    /// The login's risk requires a factor that the user has no token for.
+    #[n(173)]
+    NoStepUpToken,
+    /// The login's risk requires a factor that the client cannot ask for.
+    #[n(174)]
+    NoStepUpPrompt,
+    /// The challenge of a step-up has expired without an answer.
+    #[n(480)]
+    StepUpUnanswered,
+    /// The device or supplicant uses no method that the client allows.
+    #[n(180)]
+    MethodNotAllowed,
+    /// EAP fragments arrived out of order, or did not add up to their stated length.
+    #[n(181)]
+    EapFragment,
+    /// An EAP message was too large, or needed too many rounds.
+    #[n(182)]
+    EapTooLarge,
+    /// The supplicant sent an invalid EAP message.
+    #[n(183)]
+    EapInvalid,
+    /// The supplicant supports only TLS 1.0 or 1.1.
+    #[n(184)]
+    TlsTooOld,
+    /// The supplicant offers no cipher suite that Quorate supports.
+    #[n(185)]
+    TlsNoCommonCipher,
+    /// The TLS handshake with the supplicant failed.
+    #[n(186)]
+    TlsFailed,
+    /// The supplicant rejected Quorate's certificate.
+    #[n(187)]
+    ServerCertificateRejected,
+    /// The supplicant stopped responding after it received Quorate's certificate.
+    #[n(188)]
+    EapAbandoned,
+    /// The supplicant sent no certificate from a trusted CA.
+    #[n(189)]
+    CertificateUntrusted,
+    /// The supplicant's certificate has expired or is not valid yet.
+    #[n(190)]
+    CertificateExpired,
+    /// The supplicant's certificate has been revoked.
+    #[n(191)]
+    CertificateRevoked,
+    /// The supplicant's certificate does not name exactly one user.
+    #[n(192)]
+    CertificateUnnamed,
+    /// There is no current revocation list for the supplicant's certificate.
+    #[n(193)]
+    RevocationUnknown,
+    /// PEAP cryptobinding was missing or wrong.
+    #[n(194)]
+    CryptobindingFailed,
+    /// The client's TLS profile is disabled or cannot be loaded.
+    #[n(195)]
+    TlsProfileUnusable,
+    /// The EAP conversation has expired, or the node that held it has stopped.
+    #[n(199)]
+    EapLost,
+    /// The upstream is disabled, or sent a reply that this login cannot use.
+    #[n(196)]
+    UpstreamUnusable,
+    /// The outer name of an EAP login is not a name of its user.
+    #[n(420)]
+    OuterNameMismatch,
+    /// The user's only codes go to the mailbox or the phone that alone has reset the password.
+    #[n(390)]
+    SameChannel,
+    /// The client is passcode-only, and the method hides the password from its device.
+    #[n(422)]
+    PasswordUnchecked,
+    /// A certificate has to be followed by a push request, and the user has no phone that can be asked.
+    #[n(424)]
+    NoPushToken,
+    /// The user's password store cannot check CHAP or MS-CHAPv2.
+    #[n(197)]
+    NoNtHash,
+    /// A local user and a user of the default directory both have the name.
+    #[n(198)]
+    AmbiguousName,
+    /// The user is a super admin, and the upstream is not allowed to check super admins.
+    #[n(440)]
+    UpstreamUntrusted,
+    /// The certificate's SID is not the user's, or a required SID is missing.
+    #[n(441)]
+    SidMismatch,
+    /// The supplicant's certificate or its CA uses an algorithm or an extension that is not supported.
+    #[n(520)]
+    CertificateUnsupported,
+    /// The client does not allow the user's directory.
+    #[n(490)]
+    DomainNotAllowed,
+    /// The node is isolated, and does not serve the user.
+    #[n(530)]
+    NotInIsolation,
+    /// The node is isolated, and the login needs an approval or a first token.
+    #[n(531)]
+    FactorNotInIsolation,
+}
+
+impl Failure {
+    /// The corresponding reason, unless the state knows a more exact one.
+    pub fn reason(self) -> Reason {
+        match self {
+            Failure::UnknownUser => Reason::UnknownUser,
+            Failure::WrongPassword => Reason::WrongPassword,
+            Failure::WrongCode => Reason::WrongCode,
+            Failure::MalformedCode => Reason::MalformedCode,
+            Failure::NoToken => Reason::NoToken,
+            Failure::UserDisabled => Reason::UserDisabled,
+            Failure::ClientDisabled => Reason::ClientDisabled,
+            Failure::ApplicationDisabled => Reason::ApplicationDisabled,
+            Failure::Locked => Reason::Locked,
+            Failure::PasswordDelayed => Reason::PasswordDelayed,
+            Failure::PasswordChanged => Reason::PasswordChanged,
+            Failure::UnreadableState => Reason::UnreadableState,
+            Failure::ConversationMismatch => Reason::ConversationMismatch,
+            Failure::ConversationExpired => Reason::ConversationExpired,
+            Failure::Voided => Reason::Voided,
+            Failure::NothingToProve => Reason::NothingToProve,
+            Failure::DisabledInDirectory => Reason::DisabledInDirectory,
+            Failure::LockedInDirectory => Reason::LockedInDirectory,
+            Failure::ExpiredInDirectory => Reason::ExpiredInDirectory,
+            Failure::PasswordExpired => Reason::PasswordExpired,
+            Failure::NotPermittedNow => Reason::NotPermittedNow,
+            Failure::SendLimit => Reason::SendLimit,
+            Failure::CodeSent => Reason::CodeSent,
+            Failure::MfaRequired => Reason::MfaRequired,
+            Failure::NetworkBlocked => Reason::NetworkBlocked,
+            Failure::RefusedByRule => Reason::RefusedByRule,
+            Failure::NotInGroups => Reason::NotInGroups,
+            Failure::PlanChanged => Reason::PlanChanged,
+            Failure::NotEnrolled => Reason::NotEnrolled,
+            Failure::NoPin => Reason::NoPin,
+            Failure::NoConsoleRole => Reason::NoConsoleRole,
+            Failure::PhoneDenied => Reason::PhoneDenied,
+            Failure::PhoneSilent => Reason::PhoneSilent,
+            Failure::PhoneQuiet => Reason::PhoneQuiet,
+            Failure::PasskeyInvalid => Reason::PasskeyInvalid,
+            Failure::PasskeyNotAccepted => Reason::PasskeyNotAccepted,
+            Failure::LinkDenied => Reason::LinkDenied,
+            Failure::LinkUnopened => Reason::LinkUnopened,
+            Failure::ChapUsed => Reason::ChapUsed,
+            Failure::MsChapUsed => Reason::MsChapUsed,
+            Failure::EapUsed => Reason::EapUsed,
+            Failure::NoPassword => Reason::NoPassword,
+            Failure::ReplacedInDirectory => Reason::ReplacedInDirectory,
+            Failure::TooManyGroups => Reason::TooManyGroups,
+            Failure::HighRisk => Reason::HighRisk,
+            Failure::NoStepUpToken => Reason::NoStepUpToken,
+            Failure::NoStepUpPrompt => Reason::NoStepUpPrompt,
+            Failure::StepUpUnanswered => Reason::StepUpUnanswered,
+            Failure::MethodNotAllowed => Reason::MethodNotAllowed,
+            Failure::EapFragment => Reason::EapFragment,
+            Failure::EapTooLarge => Reason::EapTooLarge,
+            Failure::EapInvalid => Reason::EapInvalid,
+            Failure::TlsTooOld => Reason::TlsTooOld,
+            Failure::TlsNoCommonCipher => Reason::TlsNoCommonCipher,
+            Failure::TlsFailed => Reason::TlsFailed,
+            Failure::ServerCertificateRejected => Reason::ServerCertificateRejected,
+            Failure::EapAbandoned => Reason::EapAbandoned,
+            Failure::CertificateUntrusted => Reason::CertificateUntrusted,
+            Failure::CertificateUnsupported => Reason::CertificateUnsupported,
+            Failure::CertificateExpired => Reason::CertificateExpired,
+            Failure::CertificateRevoked => Reason::CertificateRevoked,
+            Failure::CertificateUnnamed => Reason::CertificateUnnamed,
+            Failure::RevocationUnknown => Reason::RevocationUnknown,
+            Failure::CryptobindingFailed => Reason::CryptobindingFailed,
+            Failure::EapLost => Reason::EapLost,
+            Failure::TlsProfileUnusable => Reason::TlsProfileUnusable,
+            Failure::UpstreamUnusable => Reason::UpstreamUnusable,
+            Failure::OuterNameMismatch => Reason::OuterNameMismatch,
+            Failure::SameChannel => Reason::SameChannel,
+            Failure::PasswordUnchecked => Reason::PasswordUnchecked,
+            Failure::NoPushToken => Reason::NoPushToken,
+            Failure::NoNtHash => Reason::NoNtHash,
+            Failure::AmbiguousName => Reason::AmbiguousName,
+            Failure::UpstreamUntrusted => Reason::UpstreamUntrusted,
+            Failure::SidMismatch => Reason::SidMismatch,
+            Failure::DomainNotAllowed => Reason::DomainNotAllowed,
+            Failure::NotInIsolation => Reason::NotInIsolation,
+            Failure::FactorNotInIsolation => Reason::FactorNotInIsolation,
+        }
+    }
+
+    /// Whether the device is at fault, whoever the user is.
+    pub(crate) fn is_of_device(self) -> bool {
+        self.reason().advice().is_some()
+    }
+
+    /// See [`crate::Command::required_level`].
+    pub(crate) fn required_level(self) -> Level {
+        match self {
+            Failure::StepUpUnanswered => Level::FOURTH,
+            Failure::CertificateUnsupported => Level::FOURTH,
+            Failure::ReplacedInDirectory | Failure::TooManyGroups => Level::THIRD,
+            Failure::HighRisk | Failure::NoStepUpToken | Failure::NoStepUpPrompt => Level::THIRD,
+            Failure::LinkDenied | Failure::LinkUnopened | Failure::NoConsoleRole | Failure::PhoneQuiet => Level::SECOND,
+            Failure::SameChannel => Level::FOURTH,
+            Failure::NotInIsolation | Failure::FactorNotInIsolation => Level::FOURTH,
+            Failure::PasskeyInvalid | Failure::PasskeyNotAccepted => Level::SECOND,
+            Failure::ChapUsed | Failure::MsChapUsed | Failure::EapUsed | Failure::NoPassword => Level::SECOND,
+            Failure::OuterNameMismatch | Failure::PasswordUnchecked | Failure::NoPushToken => Level::FOURTH,
+            Failure::UpstreamUntrusted | Failure::SidMismatch | Failure::DomainNotAllowed => Level::FOURTH,
+            Failure::NoNtHash | Failure::AmbiguousName => Level::THIRD,
+            _ if self.is_of_device() => Level::THIRD,
+            _ => Level::FIRST,
+        }
+    }
+}
+
+impl Failure {
+    /// The directory knows better: the password that it once accepted is no longer valid.
+    pub(crate) fn voids_remembered_password(self) -> bool {
+        matches!(
+            self,
+            Self::DisabledInDirectory
+                | Self::ReplacedInDirectory
+                | Self::LockedInDirectory
+                | Self::ExpiredInDirectory
+                | Self::PasswordExpired
+        )
+    }
+}
+
+impl RecordFailure {
+    /// See [`crate::Command::required_level`].
+    pub(crate) fn required_level(&self) -> Level {
+        let levels = [self.judged.required_level(), self.failure.required_level()];
+        let clock = self.clock.map_or(Level::FIRST, |_| Level::SECOND);
+        let refused_by = self.refused_by.map_or(Level::FIRST, |_| Level::THIRD);
+        let wrong_code = self.wrong_code.map_or(Level::FIRST, |_| Level::FOURTH);
+        levels
+            .into_iter()
+            .fold(clock.max(refused_by).max(wrong_code), Level::max)
+    }
+
+    pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
+        let decided = decide_verdict(state, &self.judged, now_ms, |subject| self.judge(subject))?;
+        let is_spent = decided.outcome
+            == Outcome::Verdict {
+                verdict: Verdict::Reject(Reason::ConversationSpent),
+                replayed: false,
+            };
+        match is_spent {
+            true => Ok(self.count_late(state, now_ms, decided)),
+            false => Ok(self.with_clock(state, decided)),
+        }
+    }
+
+    /// Whether a lock keeps this wrong code from being counted.
+    pub fn meets_lock(&self, state: &State, user: &User, now_ms: u64) -> bool {
+        let is_locked = |kind| user.guess_lock_at(kind, now_ms).is_some();
+        let machine = state.machine_of_login(&self.judged);
+        let is_locked_here = machine.is_some_and(|it| user.lock_at_machine(it, now_ms).is_some());
+        is_locked_here || user.locked_at(now_ms) || self.open_kind(state).is_some_and(is_locked)
+    }
+
+    /// Whether this wrong code was counted before.
+    pub fn repeats_code(&self, state: &State) -> bool {
+        self.wrong_code.is_some_and(|code| state.knows_wrong_code(code))
+    }
+
+    /// Whether the source has to wait for longer than a verdict can take. The right password would then be rejected too,
+    /// so this wrong one need not be counted.
+    pub fn meets_delay(&self, state: &State, user: &User, now_ms: u64) -> bool {
+        state.password_delayed(user.id, &self.judged, now_ms.saturating_add(limits::JUDGEMENT_MS))
+    }
+
+    /// The kind of client, if [`crate::plan::Plan::is_open_to_guesses`]. For use where the plan is not at hand.
+    fn open_kind(&self, state: &State) -> Option<ClientKind> {
+        let kind = state.client_kind(self.judged.client)?;
+        let is_open = kind.is_open_to_strangers(state.level()) && self.judged.password_revision.is_none();
+        (is_open && state.level() >= Level::THIRD).then_some(kind)
+    }
+
+    /// Adds to the audit how far the phone's clock is off, if that is why the login failed.
+    fn with_clock(&self, state: &State, mut decided: Decided) -> Decided {
+        let Some(ClockOff { token, steps }) = self.clock else {
+            return decided;
+        };
+        let kind = state.token(token).map_or(TokenKind::DEFAULT, |token| token.kind);
+        if let Some(grounds) = decided.grounds_of_reject(&[Reason::ClockOff, Reason::NotEnrolled]) {
+            grounds.clock_s = kind.seconds(steps);
+        }
+        decided
+    }
+
+    /// Only the first of several answers to a challenge is judged. The others were guesses all the same, so they count
+    /// too.
+    fn count_late(&self, state: &State, now_ms: u64, mut decided: Decided) -> Decided {
+        let user = self.judged.user.and_then(|(id, _)| state.user(id));
+        let policy = |user: &User| state.policy_in(self.judged.client, self.judged.application, user);
+        let event = match self.failure {
+            Failure::WrongCode => user
+                .filter(|user| user.enabled && !self.meets_lock(state, user, now_ms))
+                .map(|user| match self.open_kind(state) {
+                    Some(kind) => guessed(user, kind, state.machine_of_login(&self.judged), &policy(user), now_ms),
+                    None => counted(user, &policy(user), now_ms),
+                }),
+            Failure::WrongPassword => user.map(|user| wrong_password(state, user, &self.judged, now_ms)),
+            Failure::UnknownUser => self.count_for_name(state, now_ms),
+            _ => None,
+        };
+        decided.events.splice(..0, event);
+        decided
+    }
+
+    fn judge(&self, subject: &Subject<'_>) -> Result<Decided, Refusal> {
+        match (self.failure, subject.user) {
+            (Failure::WrongCode, Some(user)) => self.count_code(subject, user),
+            (Failure::WrongPassword, Some(user)) => Ok(self.count_password(subject, user)),
+            (Failure::WrongCode | Failure::WrongPassword, None) => Err(Refusal::Invalid(Field::Judgement)),
+            (Failure::UnknownUser, None) => {
+                let counted = self.count_for_name(subject.state, subject.now_ms);
+                Ok(reject(&self.judged, Reason::UnknownUser, Vec::from_iter(counted)))
+            }
+            // This reject can tell that the code was right, so the limit on guesses applies to it.
+            (Failure::PasswordExpired, Some(user))
+                if subject.state.level() >= Level::FOURTH && subject.plan.is_locked(user, subject.now_ms) =>
+            {
+                Ok(reject(&self.judged, Reason::Locked, Vec::new()))
+            }
+            (failure, Some(user)) if failure.voids_remembered_password() && user.remembered.is_some() => {
+                let forgotten = Event::User(UserEvent::PasswordForgotten { user: user.id });
+                Ok(reject(&self.judged, failure.reason(), vec![forgotten]))
+            }
+            // The device would otherwise keep resuming the session that rests on the previous password.
+            (Failure::PasswordChanged, _) => {
+                let tls = self.judged.facts.network.as_ref().and_then(|it| it.session);
+                let resumed = tls.and_then(|tls| subject.state.network_session_by_tls(tls));
+                let ended = resumed.map(|(key, _)| Event::Session(SessionEvent::NetworkSessionEnded(key)));
+                Ok(reject(&self.judged, Reason::PasswordChanged, Vec::from_iter(ended)))
+            }
+            (Failure::NoToken | Failure::NoPushToken, Some(user)) if has_unreachable_phone(subject, user) => {
+                Ok(reject(&self.judged, Reason::FactorNotInIsolation, Vec::new()))
+            }
+            (Failure::NoToken, Some(user)) if has_future_token(subject, user) => {
+                Ok(reject(&self.judged, Reason::NotValidYet, Vec::new()))
+            }
+            (failure, _) => Ok(reject(&self.judged, failure.reason(), Vec::new())),
+        }
+    }
+
+    /// While the second factor is locked or the user is barred, guesses are not judged, so they do not count either.
+    fn count_code(&self, subject: &Subject<'_>, user: &User) -> Result<Decided, Refusal> {
+        require(subject.asks_for_code() && subject.password_settled(), Field::Judgement)?;
+        if let Some(reason) = subject.barred(user) {
+            // A refusal for risk tells the helpdesk that someone has proven a factor.
+            let is_stranger = !subject.plan.follows_password() && subject.plan.risk.is_some_and(|it| it.is_refusal());
+            let reason = if is_stranger { Reason::WrongCode } else { reason };
+            return Ok(reject(&self.judged, reason, Vec::new()));
+        }
+        let mut events = Vec::from_iter(self.wrong_code.map(LoginEvent::WrongCodeRemembered).map(Event::Login));
+        if self.repeats_code(subject.state) {
+            return Ok(reject(&self.judged, Reason::CodeRepeated, events));
+        }
+        events.push(match subject.plan.is_open_to_guesses {
+            true => guessed(
+                user,
+                subject.plan.kind,
+                subject.plan.machine,
+                &subject.policy,
+                subject.now_ms,
+            ),
+            false => counted(user, &subject.policy, subject.now_ms),
+        });
+        let Some(ClockOff { token, steps }) = self.clock else {
+            return Ok(reject(&self.judged, Reason::WrongCode, events));
+        };
+        let is_theirs = |token: &Arc<Token>| token.user == user.id && matches!(token.kind, TokenKind::Totp { .. });
+        let is_in_reach = steps.unsigned_abs() <= limits::CLOCK_OFF_MAX.unsigned_abs();
+        let is_own_clock = subject.state.token(token).is_some_and(is_theirs);
+        require(is_in_reach && is_own_clock, Field::Judgement)?;
+        events.push(Event::Login(LoginEvent::ClockNoticed { token, steps }));
+        Ok(reject(&self.judged, Reason::ClockOff, events))
+    }
+
+    /// Wrong passwords delay their own source only, and never count towards the lock of the second factor.
+    fn count_password(&self, subject: &Subject<'_>, user: &User) -> Decided {
+        let counted = wrong_password(subject.state, user, &self.judged, subject.now_ms);
+        reject(&self.judged, Reason::WrongPassword, vec![counted])
+    }
+
+    /// Counts a password that a directory refused for a name that no user has. It makes no difference whether the name
+    /// exists in the directory, so the delay does not reveal that.
+    fn count_for_name(&self, state: &State, now_ms: u64) -> Option<Event> {
+        let name = self.refused_by.and(self.judged.absent.as_ref())?;
+        let source = SourceDigest::of(&self.judged, state.level()).with_name(name);
+        let previous = state.memory().name_delays.find_at(&source, state.expiry_time_ms());
+        let delay = Delay::after(previous, now_ms);
+        Some(Event::Login(LoginEvent::WrongPasswordCountedForName { source, delay }))
+    }
+}
+
+/// Whether the user has a phone that is not asked, because the node is isolated.
+fn has_unreachable_phone(subject: &Subject<'_>, user: &User) -> bool {
+    let mut tokens = subject.state.tokens_of(user.id);
+    subject.state.isolation().is_some() && tokens.any(|it| it.kind == TokenKind::Push && it.active_at(subject.now_ms))
+}
+
+/// Whether the user has a suitable token that is not valid yet.
+fn has_future_token(subject: &Subject<'_>, user: &User) -> bool {
+    let mut tokens = subject.state.tokens_of(user.id);
+    tokens.any(|token| token.waits_at(subject.now_ms) && subject.plan.takes(token.kind.code_kind()))
+}
+
+/// Counts another wrong password from its source.
+fn wrong_password(state: &State, user: &User, judged: &Evaluation, now_ms: u64) -> Event {
+    let (user, source) = (user.id, state.password_source(user.id, judged));
+    let previous = state.memory().delays.find_at(&(user, source), state.expiry_time_ms());
+    let delay = Delay::after(previous, now_ms);
+    Event::Login(LoginEvent::WrongPasswordCounted { user, source, delay })
+}
+
+/// Counts a wrong code that anyone could have entered. It locks only logins without a password, and voids nothing.
+pub(super) fn guessed(
+    user: &User,
+    kind: ClientKind,
+    machine: Option<MachineId>,
+    policy: &Policy,
+    now_ms: u64,
+) -> Event {
+    if let Some(counts) = machine.and_then(|it| user.after_guess_at(it, policy, now_ms)) {
+        return Event::Login(LoginEvent::MachineGuessesCounted(user.id, counts));
+    }
+    let failures = user.guesses_at(kind).map_or(0, |it| it.failures).saturating_add(1);
+    let is_locked = failures >= policy.max_code_failures;
+    let guesses = Guesses {
+        failures: if is_locked { 0 } else { failures },
+        locked_until_ms: is_locked.then(|| now_ms.saturating_add(policy.lock_ms)),
+    };
+    Event::Login(LoginEvent::GuessesCounted(user.id, kind, Some(guesses)))
+}
+
+/// Counts another wrong code, or locks the user if it was one too many.
+pub(crate) fn counted(user: &User, policy: &Policy, now_ms: u64) -> Event {
+    let (user, failures) = (user.id, user.code_failures.saturating_add(1));
+    let until_ms = now_ms.saturating_add(policy.lock_ms);
+    match failures >= policy.max_code_failures {
+        true => Event::Login(LoginEvent::UserLocked { user, until_ms }),
+        false => Event::Login(LoginEvent::WrongCodeCounted { user, failures }),
+    }
+}

@@ -1,0 +1,106 @@
+//! Changes a password that is due, during the login that has proven it. Issued by the node that judged the login.
+//!
+//! A password that is kept here is judged by its revision: of several answers, on whichever nodes, the first one
+//! changes it, and the same answer again gets the same outcome.
+//!
+//! A password that a directory keeps is changed there. Only the node whose order is the first for an answer asks the
+//! directory, and then records the result. An order without a result means that its node died before recording one:
+//! only the directory knows whether the password was changed.
+
+use minicbor::{Decode, Encode};
+
+use crate::{
+    audit::ChangeKind,
+    change::{AskStage, is_sealed},
+    command::{
+        Evaluation,
+        change_own_password::{concluded_there, record_only, set_own},
+        verdict::{Subject, decide_verdict, reject},
+    },
+    commands::decide::Decided,
+    stored::{
+        event::{AdminEvent, Event},
+        state::State,
+    },
+    values::{
+        ids::{Fingerprint, Sealed},
+        outcome::{Field, Refusal},
+    },
+};
+
+/// The user has proven the previous password and entered a new one twice.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct RenewPassword {
+    /// What asks for the change: derived from the conversation and the input.
+    #[n(0)]
+    pub request: Fingerprint,
+    /// What it was judged by; `user` and `password_revision` are set.
+    #[n(1)]
+    pub judged: Evaluation,
+    /// The stage of the change.
+    #[n(2)]
+    pub what: Renewed,
+}
+
+/// The stage of changing a password that is due.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub enum Renewed {
+    /// The password is kept here: the sealed verifier of the new one.
+    #[n(0)]
+    Here(#[n(0)] Sealed),
+    /// The user's directory is about to be asked, unless this answer was ordered before. `request` is random.
+    #[n(1)]
+    Ordered(#[n(0)] Fingerprint),
+    /// The directory's answer.
+    #[n(2)]
+    Concluded(#[n(0)] AskStage),
+}
+
+impl RenewPassword {
+    pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
+        if let Some(decided) = Decided::repeated(state, self.request) {
+            return Ok(decided);
+        }
+        match &self.what {
+            Renewed::Here(password) if !is_sealed(password) => Err(Refusal::Invalid(Field::Password)),
+            Renewed::Ordered(order) if state.memory().answers.find(order).is_some() => Err(Refusal::Stale),
+            Renewed::Here(_) | Renewed::Ordered(_) => {
+                decide_verdict(state, &self.judged, now_ms, |subject| self.judge(subject))
+            }
+            Renewed::Concluded(stage) => self.conclude(state, *stage),
+        }
+    }
+
+    fn judge(&self, subject: &Subject<'_>) -> Result<Decided, Refusal> {
+        let user = subject.user.ok_or(Refusal::Invalid(Field::Judgement))?;
+        let is_theirs = match (&self.what, &user.origin) {
+            (Renewed::Here(_), None) => user.password.is_some(),
+            (Renewed::Ordered(_), Some(_)) => subject.state.enabled_directory_of(user).is_some(),
+            (Renewed::Here(_) | Renewed::Ordered(_) | Renewed::Concluded(_), _) => false,
+        };
+        if !is_theirs || !subject.asks_for_password() || !subject.password_settled() {
+            return Err(Refusal::Invalid(Field::Judgement));
+        }
+        if let Some(reason) = subject.barred(user) {
+            return Ok(reject(&self.judged, reason, Vec::new()));
+        }
+        let by = (self.request, self.judged.facts.node);
+        match &self.what {
+            Renewed::Here(password) => set_own(subject.state, user, by, password.clone(), subject.now_ms),
+            Renewed::Ordered(order) => {
+                let also = Event::Admin(AdminEvent::AnswerKept {
+                    request: *order,
+                    revision: subject.state.revision(),
+                });
+                record_only(subject.state, user, by, ChangeKind::OrderDirectoryPassword, Some(also))
+            }
+            Renewed::Concluded(_) => Err(Refusal::Invalid(Field::Judgement)),
+        }
+    }
+
+    fn conclude(&self, state: &State, stage: AskStage) -> Result<Decided, Refusal> {
+        let (id, _) = self.judged.user.ok_or(Refusal::Invalid(Field::Judgement))?;
+        let user = state.user(id).ok_or(Refusal::NotFound)?;
+        concluded_there(state, user, (self.request, self.judged.facts.node), stage)
+    }
+}

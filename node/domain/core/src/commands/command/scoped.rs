@@ -1,0 +1,241 @@
+//! What staff with scopes may change (ADR 74).
+//!
+//! A user outside the scopes is *not found*, exactly like one who does not exist. Inside them, a change must not reach
+//! further than the scopes do: to staff with wider scopes, to another user's name, or to what a group or an attribute
+//! grants elsewhere.
+
+use std::collections::BTreeSet;
+
+use minicbor::{Decode, Encode};
+use quorate_message::{Message, msg};
+
+use crate::{
+    audit::Object,
+    change::{Effect, Terms},
+    command::Actor,
+    stored::{
+        configured::ScopeId,
+        event::{Event, UserEvent},
+        permissions::Permission,
+        records::{Group, Local, Role, User, UserName},
+        state::{ScopeFilter, State},
+    },
+    values::{ids::UserId, outcome::Refusal},
+};
+
+/// Why a change inside a scope is refused.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+#[cbor(index_only)]
+pub enum ScopeLimit {
+    /// The user has a role, and scopes that the actor does not have.
+    #[n(0)]
+    WiderStaff,
+    /// Logins that are meant for a directory's user could reach a local user with this name.
+    #[n(1)]
+    Name,
+    /// A local group that the scopes do not list would be added or removed.
+    #[n(2)]
+    Group,
+    /// Clients trust attributes, for example to tell who a user is.
+    #[n(3)]
+    Attributes,
+    /// The user would be in none of the scopes.
+    #[n(4)]
+    LeavesScope,
+    /// A token in stock may later go to anyone, so the actor must not know or choose its secret.
+    #[n(5)]
+    Stock,
+}
+
+impl ScopeLimit {
+    pub fn message(self) -> Message {
+        match self {
+            ScopeLimit::WiderStaff => msg::scope_excludes_staff(),
+            ScopeLimit::Name => msg::scope_excludes_name(),
+            ScopeLimit::Group => msg::scope_excludes_group(),
+            ScopeLimit::Attributes => msg::scope_excludes_attributes(),
+            ScopeLimit::LeavesScope => msg::user_must_stay_in_scope(),
+            ScopeLimit::Stock => msg::scope_excludes_stock(),
+        }
+    }
+
+    fn unless(self, holds: bool) -> Result<(), Refusal> {
+        Refusal::BeyondScope(self).unless(holds)
+    }
+}
+
+impl State {
+    /// Whether staff with this role and these scopes reach a user.
+    pub fn may_manage(&self, role: Role, scopes: Option<&[ScopeId]>, target: &User) -> bool {
+        target.role <= role && scopes.is_none_or(|scopes| self.covers(scopes, target) && is_within(target, scopes))
+    }
+}
+
+/// Whether taking over this user would give nothing beyond these scopes.
+fn is_within(target: &User, scopes: &[ScopeId]) -> bool {
+    target.role == Role::User || is_subset(target.scopes.as_deref(), scopes)
+}
+
+fn is_subset(held: Option<&[ScopeId]>, scopes: &[ScopeId]) -> bool {
+    held.is_some_and(|held| held.iter().all(|id| scopes.contains(id)))
+}
+
+impl Actor {
+    /// Checks that the actor also reaches the role that the user's groups will give once nothing is in its way: a role
+    /// that was set by hand, which ends with the user's deletion, or an account that is disabled in the directory.
+    pub(super) fn reach_dormant_role(&self, state: &State, user: UserId) -> Result<(), Refusal> {
+        let Some((role, held)) = state.user(user).and_then(|user| state.dormant_role(user)) else {
+            return Ok(());
+        };
+        self.may_give(state, role)?;
+        ScopeLimit::WiderStaff.unless(self.scopes(state).is_none_or(|own| is_subset(held.as_deref(), own)))
+    }
+
+    /// Checks that a user is in the actor's scopes.
+    pub(super) fn see(&self, state: &State, user: UserId) -> Result<(), Refusal> {
+        let Some(scopes) = self.scopes(state) else {
+            return Ok(());
+        };
+        let is_own = matches!(self, Actor::Session { user: own, .. } if *own == user);
+        Refusal::NotFound.unless(is_own || state.user(user).is_some_and(|user| state.covers(scopes, user)))
+    }
+
+    /// Checks that the actor's scopes reach this user. ID 0 stands for the stock.
+    pub(super) fn check_scope(&self, state: &State, user: UserId) -> Result<(), Refusal> {
+        let Some(scopes) = self.scopes(state) else {
+            return Ok(());
+        };
+        if user == UserId(0) {
+            return Refusal::NotFound.unless(ScopeFilter::new(state, *self, scopes).shows_stock());
+        }
+        self.see(state, user)?;
+        ScopeLimit::WiderStaff.unless(state.user(user).is_some_and(|user| is_within(user, scopes)))
+    }
+}
+
+impl ScopeFilter {
+    /// Checks that the actor may create a local user with this name and these groups.
+    ///
+    /// # Errors
+    /// The limit that is in the way.
+    pub fn check_new_user(&self, state: &State, name: &UserName, groups: &[Group]) -> Result<(), ScopeLimit> {
+        let limits = [
+            (self.may_name(state, name), ScopeLimit::Name),
+            (groups.iter().all(|group| self.lists(group)), ScopeLimit::Group),
+            (!groups.is_empty(), ScopeLimit::LeavesScope),
+        ];
+        limits.iter().find(|(holds, _)| !holds).map_or(Ok(()), |it| Err(it.1))
+    }
+
+    /// Whether the name cannot mean anyone else. The answer does not depend on which users a directory has.
+    fn may_name(&self, state: &State, name: &UserName) -> bool {
+        match name.domain.is_empty() {
+            true => {
+                !state.directories().any(|directory| directory.is_default())
+                    && state.clients().all(|client| client.entrance.default_domain.is_none())
+            }
+            false => self.lists_domain(&name.domain) && state.directory_of_domain(&name.domain).is_none(),
+        }
+    }
+}
+
+/// Checks the changes of one command by an actor with scopes.
+pub(super) struct ScopeGuard {
+    actor: Actor,
+    filter: ScopeFilter,
+    /// They join a scope only in a later change of the command.
+    created: BTreeSet<UserId>,
+    /// The position of each change to a user.
+    changed: Vec<(usize, UserId)>,
+}
+
+impl ScopeGuard {
+    /// None if the actor has no scopes.
+    pub fn of(state: &State, actor: Actor) -> Option<Self> {
+        Some(Self {
+            actor,
+            filter: ScopeFilter::of(state, actor)?,
+            created: BTreeSet::new(),
+            changed: Vec::new(),
+        })
+    }
+
+    /// Decides the change at this position. Its users are checked first, so that no other refusal describes a user
+    /// outside the scopes.
+    pub fn check(
+        &mut self,
+        draft: &State,
+        index: usize,
+        terms: &Terms,
+        decide: impl FnOnce() -> Result<Effect, Refusal>,
+    ) -> Result<Effect, Refusal> {
+        self.check_terms(draft, terms)?;
+        let effect = decide()?;
+        self.check_effect(draft, index, &effect)?;
+        Ok(effect)
+    }
+
+    fn check_terms(&self, draft: &State, terms: &Terms) -> Result<(), Refusal> {
+        self.actor.permit(draft, terms.permission)?;
+        for user in terms.users.iter().filter(|user| !self.created.contains(user)) {
+            match *user {
+                UserId(0) if terms.permission != Permission::ManageTokens => Err(Refusal::NotFound),
+                user => self.actor.check_scope(draft, user),
+            }?;
+        }
+        Ok(())
+    }
+
+    fn check_effect(&mut self, draft: &State, index: usize, effect: &Effect) -> Result<(), Refusal> {
+        for event in &effect.events {
+            match event {
+                Event::User(UserEvent::UserSaved(user)) => {
+                    self.check_user(draft, user)?;
+                    self.changed.push((index, user.id));
+                }
+                Event::User(UserEvent::TokenSaved(token)) => ScopeLimit::Stock.unless(token.user != UserId(0))?,
+                Event::User(UserEvent::TokenDeleted(id)) => {
+                    ScopeLimit::Stock.unless(draft.token(*id).is_none_or(|token| token.user != UserId(0)))?;
+                }
+                _ => {}
+            }
+        }
+        // An export names its user only here.
+        match effect.object {
+            Object::User(user) if !self.created.contains(&user) => self.actor.see(draft, user),
+            _ => Ok(()),
+        }
+    }
+
+    /// After the last change. Returns the position of the change that leaves a user outside the scopes.
+    pub fn finish(&self, draft: &State) -> Result<(), (usize, Refusal)> {
+        let is_outside = |id| draft.user(id).is_some_and(|user| !self.filter.shows(user));
+        let outside = self.changed.iter().rev().find(|(_, id)| is_outside(*id));
+        outside.map_or(Ok(()), |(index, _)| {
+            Err((*index, Refusal::BeyondScope(ScopeLimit::LeavesScope)))
+        })
+    }
+
+    fn check_user(&mut self, draft: &State, user: &User) -> Result<(), Refusal> {
+        let previous = draft.user(user.id);
+        if previous.is_none() {
+            self.created.insert(user.id);
+        }
+        if previous.is_none_or(|previous| previous.name != user.name) {
+            ScopeLimit::Name.unless(self.filter.may_name(draft, &user.name))?;
+            Refusal::NameTaken.unless(draft.users_also_named(&user.name).next().is_none())?;
+        }
+        let none = Local::default();
+        let before = previous.and_then(|it| it.local.as_deref()).unwrap_or(&none);
+        let after = user.local.as_deref().unwrap_or(&none);
+        let groups = [before, after].map(|local| BTreeSet::from_iter(&local.groups));
+        ScopeLimit::Group.unless(
+            groups[0]
+                .symmetric_difference(&groups[1])
+                .all(|it| self.filter.lists(it)),
+        )?;
+        ScopeLimit::Attributes.unless(before.attributes == after.attributes)?;
+        let manager = after.manager.filter(|_| after.manager != before.manager);
+        manager.map_or(Ok(()), |manager| self.actor.see(draft, manager))
+    }
+}

@@ -1,0 +1,57 @@
+//! The gate's second look at access that an isolated node has granted, once that node has returned.
+
+use super::{check_account, require};
+use crate::{
+    audit::LoginEntry,
+    command::Method,
+    plan::{LoginContext, plan},
+    stored::{
+        configured::ClientId,
+        records::{Standing, User},
+        state::State,
+    },
+    values::{
+        ids::{Revision, UserId},
+        outcome::Reason,
+    },
+};
+
+/// Access from an isolated node's journal.
+#[derive(Clone, Copy)]
+pub struct IsolatedAccess<'a> {
+    pub user: UserId,
+    pub client: ClientId,
+    /// The login, unless the access rests on an earlier one or on a directory.
+    pub login: Option<&'a LoginEntry>,
+    /// The last change that the node had heard of.
+    pub heard: Revision,
+}
+
+impl IsolatedAccess<'_> {
+    pub(super) fn check(&self, state: &State, now_ms: u64) -> Result<(), Reason> {
+        let client = state.client(self.client).filter(|it| it.enabled);
+        let client = client.ok_or(Reason::ClientDisabled)?;
+        let user = state.user(self.user).ok_or(Reason::UnknownUser)?;
+        check_account(user)?;
+        let Some(login) = self.login else { return Ok(()) };
+        let is_in_use = |id| (state.token(id)).is_some_and(|it| it.user == user.id && it.standing == Standing::Enabled);
+        require(login.tokens.iter().copied().all(is_in_use), Reason::Voided)?;
+        require(login.device.is_none_or(|id| state.has_device(id)), Reason::Voided)?;
+        require(!self.has_new_password(user, login), Reason::PasswordChanged)?;
+        let context = LoginContext {
+            rating: None,
+            ..LoginContext::of_facts(client, Some(user), Some(&user.name), &login.facts, now_ms)
+        };
+        let plan = plan(state, &context).ok_or(Reason::ApplicationDisabled)?;
+        let mut tokens = login.tokens.iter().filter_map(|id| state.token(*id));
+        plan.check_without_factors(tokens.try_for_each(|token| plan.check_passkey(state, token)))
+    }
+
+    fn has_new_password(&self, user: &User, login: &LoginEntry) -> bool {
+        let rests_on_password = match login.facts.method {
+            Method::OneStep | Method::TwoStep | Method::PasswordOnly | Method::SingleSignOn | Method::Resumed => true,
+            Method::PasscodeOnly | Method::Passkey | Method::QrCode | Method::Certificate => false,
+        };
+        rests_on_password && user.password_revision > self.heard
+    }
+}

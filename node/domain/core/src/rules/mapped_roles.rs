@@ -1,0 +1,267 @@
+//! Roles that come from directory groups (ADR 75).
+//!
+//! [`User::role`] and the user's scopes are always the values in force, so nothing else has to know about mappings.
+//! After every command, [`review`] adds the events that keep them so, to the same log entry.
+//!
+//! A role that was set by hand wins: mappings apply only to users who would otherwise have none. Among the mappings of
+//! a user, the highest role wins, with the scopes of only the mappings of that role.
+//!
+//! Caveats
+//! - The groups are the stored ones. A group that could not be read or stored is missing there, and gives no role.
+//! - The later changes of a command still see the roles from before it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::{
+    audit::{ChangeEntry, ChangeKind, Object, evolve_and_compare},
+    command::Actor,
+    stored::{
+        configured::{ConfiguredRecord, Directory, DirectoryId, Origin, RoleMapping, ScopeId},
+        event::{AdminEvent, Event, UserEvent, evolve},
+        records::{MappedRole, Mfa, Role, Token, TokenKind, User},
+        state::State,
+    },
+    values::{
+        ids::{Fingerprint, NodeId, Revision, UserId},
+        level::Level,
+    },
+};
+
+/// The events that bring roles up to date after these events, which have not been applied to the state yet.
+pub(crate) fn review(state: &State, events: &[Event], revision: Revision) -> Vec<Event> {
+    let Some(cause) = events
+        .iter()
+        .find_map(record)
+        .filter(|_| state.level() >= Level::FOURTH)
+    else {
+        return Vec::new();
+    };
+    let directories = BTreeSet::from_iter(events.iter().flat_map(|event| directories_concerned(state, event)));
+    let mut users = Vec::from_iter(events.iter().filter_map(|event| user_concerned(state, event)));
+    // Most entries of a synchronisation change no role, and need no draft.
+    if directories.is_empty() && !users.is_empty() {
+        let mappings = Mappings::of(state);
+        users.retain(|user| mappings.changed(state, user).is_some());
+    }
+    if directories.is_empty() && users.is_empty() {
+        return Vec::new();
+    }
+    let mut after = state.clone();
+    events.iter().for_each(|event| evolve(&mut after, event));
+    let members = directories.iter().flat_map(|id| after.people_of(*id));
+    let users = members.map(|user| user.id).chain(users.iter().map(|user| user.id));
+    updates(&after, users.collect(), revision, cause.node, |_| cause.actor)
+}
+
+/// The same for all users, after a restore has changed the state without a command.
+pub(crate) fn review_all(state: &State, revision: Revision, node: NodeId) -> Vec<Event> {
+    let users = state.users_by_id().map(|user| user.id).collect();
+    updates(state, users, revision, node, |id| Actor::Directory { id })
+}
+
+/// Roles with their scopes, by user. None is no limit.
+pub(crate) type Grants = BTreeMap<UserId, (Role, Option<Box<[ScopeId]>>)>;
+
+/// What the staff from directories have after the next review, or once their accounts are active there again.
+pub(crate) fn grants(state: &State) -> Grants {
+    let mappings = Mappings::of(state);
+    let granted = state.users_by_id().filter_map(|user| {
+        let origin = user.origin.as_deref()?;
+        if user.role != Role::User && user.mapped_role.is_none() {
+            return Some((user.id, (user.role, user.scopes.clone())));
+        }
+        let winning = mappings.of_groups(origin);
+        Some((user.id, (winning.first()?.role, joined_scopes(&winning))))
+    });
+    granted.collect()
+}
+
+impl State {
+    /// The role that a user has once this one is set by hand.
+    pub(crate) fn role_in_force(&self, user: &User, by_hand: Role) -> Role {
+        match by_hand {
+            Role::User => Mappings::of(self).winning(user).first().map_or(by_hand, |it| it.role),
+            _ => by_hand,
+        }
+    }
+
+    /// The role and scopes of a user's groups, if they are not in force.
+    pub(crate) fn dormant_role(&self, user: &User) -> Option<(Role, Option<Box<[ScopeId]>>)> {
+        let origin = user.origin.as_ref().filter(|_| user.mapped_role.is_none())?;
+        let winning = Mappings::of(self).of_groups(origin);
+        Some((winning.first()?.role, joined_scopes(&winning)))
+    }
+
+    /// The names of the mappings that give a user's role, sorted; empty if it was set by hand.
+    pub fn role_sources(&self, user: &User) -> Vec<String> {
+        let ids = user.mapped_role.iter().flat_map(|mapped| mapped.mappings.iter());
+        let mut names = Vec::from_iter(ids.filter_map(|id| Some(self.role_mapping(*id)?.name.to_string())));
+        names.sort();
+        names
+    }
+
+    /// The mappings that can give a role now.
+    pub(crate) fn role_mappings_in_force(&self) -> impl Iterator<Item = &RoleMapping> {
+        let enabled = self.role_mappings().map(|mapping| &**mapping).filter(|it| it.enabled);
+        enabled.filter(move |it| self.directory(it.directory).is_some_and(|it| gives_roles(it)))
+    }
+}
+
+/// Otherwise no one would learn that a user has left a group.
+fn gives_roles(directory: &Directory) -> bool {
+    directory.enabled && !directory.group_changes.is_some_and(|changes| changes.are_off)
+}
+
+fn record(event: &Event) -> Option<&ChangeEntry> {
+    match event {
+        Event::Admin(AdminEvent::ChangeRecorded(entry)) => Some(entry),
+        _ => None,
+    }
+}
+
+/// The directories in which any user's role may change by this event.
+fn directories_concerned(state: &State, event: &Event) -> Vec<DirectoryId> {
+    let previous = |id| state.role_mapping(id).map(|mapping| mapping.directory);
+    match event {
+        Event::Saved(ConfiguredRecord::RoleMapping(mapping)) => {
+            Vec::from_iter(previous(mapping.id).into_iter().chain([mapping.directory]))
+        }
+        Event::Deleted(Object::RoleMapping(id)) => Vec::from_iter(previous(*id)),
+        Event::Saved(ConfiguredRecord::Directory(directory)) => {
+            let stored = state.directory(directory.id);
+            let is_switched = stored.is_some_and(|stored| gives_roles(stored) != gives_roles(directory));
+            Vec::from_iter(is_switched.then_some(directory.id))
+        }
+        _ => Vec::new(),
+    }
+}
+
+/// The saved user, if the event changes something that the role depends on.
+fn user_concerned<'a>(state: &State, event: &'a Event) -> Option<&'a User> {
+    let Event::User(UserEvent::UserSaved(user)) = event else {
+        return None;
+    };
+    let is_same = |stored: &User| stored.role == user.role && stored.origin == user.origin;
+    (user.origin.is_some() && !state.user(user.id).is_some_and(|stored| is_same(stored))).then_some(&**user)
+}
+
+/// Saves those of the users whose roles are out of date, each with an audit record.
+fn updates(
+    state: &State,
+    users: BTreeSet<UserId>,
+    revision: Revision,
+    node: NodeId,
+    actor: impl Fn(DirectoryId) -> Actor,
+) -> Vec<Event> {
+    let (mappings, mut draft, mut events) = (Mappings::of(state), state.clone(), Vec::new());
+    for stored in users.into_iter().filter_map(|id| state.user(id)) {
+        let (Some(user), Some(origin)) = (mappings.changed(state, stored), &stored.origin) else {
+            continue;
+        };
+        let mut entry = ChangeEntry::of_user(actor(origin.directory), node, ChangeKind::MapRole, &user);
+        let gains_role = user.role != stored.role && user.role != Role::User;
+        let mut own = vec![Event::user_saved(User { revision, ..user })];
+        if gains_role {
+            own.extend(state.tokens_of(stored.id).filter_map(|it| expired(state, it, revision)));
+        }
+        entry.differences = evolve_and_compare(&mut draft, entry.object, &own);
+        events.extend(own);
+        events.push(Event::recorded(entry));
+    }
+    events
+}
+
+/// Ends a code that staff of a lesser role may have seen. No one reviews the account before a group promotes it.
+fn expired(state: &State, token: &Token, revision: Revision) -> Option<Event> {
+    #[cfg(feature = "mutants")]
+    if quorate_mutants::is_planted(quorate_mutants::Mutant::TemporaryCodeSurvivesPromotion) {
+        return None;
+    }
+    let is_given_out = matches!(token.kind, TokenKind::Temporary { .. } | TokenKind::Registration);
+    (is_given_out && !state.has_ended_permanently(token)).then(|| {
+        let mut token = token.clone();
+        token.expire();
+        token.revision = revision;
+        Event::token_saved(token)
+    })
+}
+
+/// The mappings in force, by their directory and the entry of their group.
+struct Mappings<'a>(BTreeMap<(DirectoryId, Fingerprint), Vec<&'a RoleMapping>>);
+
+impl<'a> Mappings<'a> {
+    fn of(state: &'a State) -> Self {
+        let mut by_group = BTreeMap::<_, Vec<_>>::new();
+        for mapping in state.role_mappings_in_force() {
+            if let Some(entry) = mapping.group.entry_in(mapping.directory) {
+                by_group.entry((mapping.directory, entry)).or_default().push(mapping);
+            }
+        }
+        Mappings(by_group)
+    }
+
+    /// Those of the user's mappings that have the highest role, by ID.
+    fn winning(&self, user: &User) -> Vec<&'a RoleMapping> {
+        let origin = user.origin.as_ref().filter(|origin| origin.active);
+        origin.map_or_else(Vec::new, |origin| self.of_groups(origin))
+    }
+
+    fn of_groups(&self, origin: &Origin) -> Vec<&'a RoleMapping> {
+        let entries = origin.groups.iter().filter_map(|it| it.entry_in(origin.directory));
+        let found = entries.filter_map(|entry| self.0.get(&(origin.directory, entry)));
+        let mut found = Vec::from_iter(found.flatten().copied());
+        let highest = found.iter().map(|mapping| mapping.role).max();
+        found.sort_by_key(|mapping| (Some(mapping.role) != highest, mapping.id));
+        found.dedup_by_key(|mapping| mapping.id);
+        #[cfg(feature = "mutants")]
+        if quorate_mutants::is_planted(quorate_mutants::Mutant::LowerRoleAddsItsScopes) {
+            return found;
+        }
+        found.retain(|mapping| Some(mapping.role) == highest);
+        found
+    }
+
+    /// The user with the role that the groups give now; none if the user has that already.
+    fn changed(&self, state: &State, user: &User) -> Option<User> {
+        let is_mapped = user.mapped_role.is_some();
+        let winning = self.winning(user);
+        if !is_mapped && (user.role != Role::User || winning.is_empty()) {
+            return None;
+        }
+        #[cfg(feature = "mutants")]
+        if winning.is_empty() && quorate_mutants::is_planted(quorate_mutants::Mutant::RoleOutlivesGroup) {
+            return None;
+        }
+        let own_scopes = user.own_scopes().map(Box::from);
+        let mut changed = user.clone();
+        changed.set_role(winning.first().map_or(Role::User, |it| it.role), state.policy());
+        let own_mfa = match user.mapped_role.as_ref().map_or(user.mfa, |mapped| mapped.own_mfa) {
+            // A promotion ends an exemption permanently, as one by hand does. No one could see that it would return.
+            Mfa::Exempt if changed.mfa != Mfa::Exempt => Mfa::ByRole,
+            own => own,
+        };
+        if winning.is_empty() {
+            changed.scopes = own_scopes;
+            changed.mfa = own_mfa;
+            changed.mapped_role = None;
+        } else {
+            let mappings = winning.iter().map(|mapping| mapping.id).collect();
+            changed.scopes = joined_scopes(&winning);
+            changed.mapped_role = Some(Box::new(MappedRole {
+                mappings,
+                own_scopes,
+                own_mfa,
+            }));
+        }
+        (changed != *user).then_some(changed)
+    }
+}
+
+/// None if any of the mappings has no limit.
+fn joined_scopes(mappings: &[&RoleMapping]) -> Option<Box<[ScopeId]>> {
+    let mut joined = BTreeSet::new();
+    for mapping in mappings {
+        joined.extend(mapping.scopes.as_deref()?.iter().copied());
+    }
+    Some(joined.into_iter().collect())
+}

@@ -1,0 +1,14 @@
+//! Layer 3, rules: what a login must prove, which codes are valid, and who gets access.
+//!
+//! Code belongs here if it answers a question about a state, for commands and the login conversation alike. This layer
+//! uses `values` and `stored`.
+
+pub(crate) mod approvers;
+pub mod gate;
+pub(crate) mod mapped_roles;
+pub mod method;
+pub mod otp;
+pub mod phone;
+pub mod plan;
+pub mod reply;
+pub mod tightening;

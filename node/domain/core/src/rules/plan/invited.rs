@@ -1,0 +1,97 @@
+//! Invitations of users who are not newcomers: they have lost a token, or were given a temporary code.
+//!
+//! A password alone never enrols such a user. A portal accepts their registration code after the password, next to the
+//! codes that it would accept anyway.
+
+use std::sync::Arc;
+
+use crate::{
+    plan::{Plan, has_passkey, is_newcomer},
+    stored::{
+        configured::{ApplicationSettings, Enrolment},
+        records::{CodeKinds, Invitation, Role, Standing, Token, TokenKind, User},
+        state::State,
+    },
+    values::level::Level,
+};
+
+/// Like [`super::has_never_enrolled`], except that temporary codes do not count as tokens.
+pub fn needs_first_token(state: &State, user: &User) -> bool {
+    !user.had_factor
+        && state.tokens_of(user.id).all(|token| match token.kind {
+            TokenKind::Registration | TokenKind::Passkey => true,
+            TokenKind::Temporary { .. } if state.level() >= Level::THIRD => true,
+            _ => token.standing == Standing::Unverified,
+        })
+}
+
+/// Whether a user who is not a newcomer has a registration code that leads to a token. The code may have expired.
+pub fn is_invited_again(state: &State, user: &User) -> bool {
+    state
+        .tokens_of(user.id)
+        .any(|token| token.kind == TokenKind::Registration)
+        && (has_only_temporary_codes(state, user) || awaits_replacement(state, user))
+}
+
+fn has_only_temporary_codes(state: &State, user: &User) -> bool {
+    needs_first_token(state, user) && !has_passkey(state, user) && !is_newcomer(state, user)
+}
+
+/// This ends when the lost token is found, or the user gets a newer one in another way. Any other registration code
+/// ends it too, because creating one takes a lesser permission.
+fn awaits_replacement(state: &State, user: &User) -> bool {
+    let ends_it = |token: &Arc<Token>| match token.kind {
+        TokenKind::Registration => token.invitation != Some(Invitation::Replacement),
+        _ => token.is_personal() && token.standing != Standing::Unverified,
+    };
+    let mut since = state
+        .tokens_of(user.id)
+        .skip_while(|token| token.kind != TokenKind::Registration);
+    !since.any(ends_it) && state.tokens_of(user.id).any(|token| token.standing == Standing::Lost)
+}
+
+impl State {
+    /// Whether a password alone may lead to a first token, where an application allows that. During a migration it may
+    /// not: any user without a token here may have one at the upstream, and only the upstream knows.
+    pub fn lets_password_enrol(&self) -> bool {
+        let is_migrating = self.level() >= Level::FOURTH && self.has_migration_upstream();
+        #[cfg(feature = "mutants")]
+        let is_migrating = is_migrating && !quorate_mutants::is_planted(quorate_mutants::Mutant::UnmigratedIsNewcomer);
+        self.policy().password_enrolment != Some(false) && !is_migrating
+    }
+
+    pub(crate) fn has_migration_upstream(&self) -> bool {
+        self.clients()
+            .any(|client| client.radius().migration_upstream.is_some())
+    }
+}
+
+impl ApplicationSettings {
+    /// Whether a portal with this application lets an invited user enrol a first token.
+    pub fn admits_newcomer(&self, user: &User) -> bool {
+        user.role != Role::User || self.enrolment != Enrolment::Off || !self.asks_for_code()
+    }
+}
+
+impl Plan {
+    /// The codes that a portal asks for, with the invitation of such a user.
+    pub(super) fn or_invitation(
+        &self,
+        state: &State,
+        user: &User,
+        codes: Vec<CodeKinds>,
+        now_ms: u64,
+    ) -> Vec<CodeKinds> {
+        let is_open = |token: &Arc<Token>| token.kind == TokenKind::Registration && token.active_at(now_ms);
+        if !state.tokens_of(user.id).any(is_open) || !is_invited_again(state, user) {
+            return codes;
+        }
+        let is_first = has_only_temporary_codes(state, user);
+        match codes[..] {
+            _ if is_first && !self.application.admits_newcomer(user) => codes,
+            [only] => vec![only.with(CodeKinds::REGISTRATION)],
+            _ if is_first => vec![CodeKinds::REGISTRATION],
+            _ => codes,
+        }
+    }
+}

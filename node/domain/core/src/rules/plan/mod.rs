@@ -1,0 +1,539 @@
+//! Which application a login gets, and which of its factors must be proven: a pure function of the state and the login.
+//!
+//! The same function is used by the judging node, by `decide` on every node (which does not trust what a verdict
+//! claims), by *explain*, and by *what-if* with draft rules. A login that no rule matches gets its client's
+//! application.
+//!
+//! Every plan takes the same six steps:
+//!
+//! 1. The rules choose an application (`choice`).
+//! 2. The kind of client waives factors, or asks for others (`waivers`, `account`).
+//! 3. The guards run (`guards`).
+//! 4. Single sign-on covers the factors that the browser has proven already (`sso`).
+//! 5. The rating of the login adds factors, or refuses it (`risk`, `step_up`).
+//! 6. A device that re-authenticates over RADIUS relies on its earlier login (`network`).
+//!
+//! Caveats
+//! - Values of attributes are compared without regard to ASCII case. Beyond ASCII, case matters, because `decide` has
+//!   no Unicode tables. Groups bring their own keys for that ([`Group`]).
+//! - A login that is refused here is refused only *after* everything was proven, so that no one learns of it who could
+//!   not log in anyway. A blocked network reveals nothing about the user and is refused at once.
+
+mod account;
+mod choice;
+mod context;
+mod glob;
+mod guards;
+mod invited;
+mod link;
+mod matching;
+mod network;
+mod proof;
+mod risk;
+mod sso;
+mod step_up;
+mod waivers;
+
+use std::sync::Arc;
+
+use minicbor::{Decode, Encode};
+
+pub(crate) use self::glob::is_like;
+pub(crate) use self::guards::has_fitting_sid;
+pub(crate) use self::matching::is_named_like;
+pub(crate) use self::proof::has_one_for_each;
+pub use self::{
+    context::LoginContext,
+    invited::{is_invited_again, needs_first_token},
+    matching::Mismatch,
+    sso::Inherited,
+};
+use crate::{
+    command::Failure,
+    limits,
+    risk::RiskAction,
+    stored::{
+        configured::{
+            Application, Client, DirectoryId, Factor, OwnRules, RiskPolicySettings, Rule, RuleAction, RuleId,
+            UpstreamId,
+        },
+        records::{ClientKind, CodeKind, CodeKinds, Group, PasskeyPolicy, Policy, SsoUse, Standing, TokenKind, User},
+        state::State,
+    },
+    values::{
+        ids::{DeviceId, UserId},
+        level::Level,
+        outcome::Reason,
+    },
+};
+
+/// What a login has to prove, and why.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Plan {
+    /// The kind of the client.
+    pub kind: ClientKind,
+    /// The rule that matched; none if the client's own application applies.
+    pub rule: Option<Arc<Rule>>,
+    /// The rules that were checked before it and do not apply, in order.
+    pub passed: Vec<(RuleId, Mismatch)>,
+    pub application: Arc<Application>,
+    /// The application that a rule without a client has tightened, if one has.
+    pub(crate) base: Option<Arc<Application>>,
+    /// The application's values that replace the policy's in this login.
+    pub own: OwnRules,
+    /// The factors that must be proven here, in the order in which they are judged: the password first, whenever it is
+    /// entered.
+    pub factors: Vec<Factor>,
+    /// How many codes are entered before the password, to be judged after it. This is the same for every user who logs
+    /// in from there, because it is visible.
+    pub typed_before: usize,
+    /// The application's factors that are waived, and why.
+    pub waived: Vec<(Factor, Waiver)>,
+    /// Whether the user enrols a first token in this login. Its code then takes the place of the one that the
+    /// application asks for.
+    pub enrols: bool,
+    /// Whether a passkey alone is a way in.
+    pub takes_passkey: bool,
+    /// Which passkeys count; none if all do. Nothing else in a plan depends on it, so a user whose passkey is not
+    /// accepted is never treated like a user without one.
+    pub passkeys: Option<PasskeyPolicy>,
+    /// Whether email addresses are sent links, in place of codes.
+    pub mails_links: bool,
+    /// Whether a trusted browser can replace the codes, and whether the browser can be trusted after this login.
+    pub accepts_trust: bool,
+    /// Whether anyone can enter codes here without the password. Wrong ones are then counted separately.
+    pub is_open_to_guesses: bool,
+    /// Whether every factor can be waived, because the password that a machine has checked is then enough.
+    pub(crate) may_ask_nothing: bool,
+    /// The machine that the login comes from, if it has limits of its own.
+    pub machine: Option<crate::machine::MachineId>,
+    /// The trusted device that replaces the codes.
+    pub device: Option<DeviceId>,
+    /// The single sign-on session that covers some or all of the factors.
+    pub sso: Option<Inherited>,
+    /// Whether the user can be asked for more input during the login.
+    pub has_prompts: bool,
+    /// The upstream that checks the password.
+    pub upstream: Option<UpstreamId>,
+    /// Whether a certificate is the first factor.
+    pub has_certificate: bool,
+    /// Whether a resumed TLS session covers all factors.
+    pub is_resumed: bool,
+    /// What the risk policy has done; none if the login was not rated.
+    pub risk: Option<RiskAction>,
+    pub(crate) step_up: Option<step_up::StepUp>,
+    /// Why this login is refused, whatever is proven.
+    pub refused: Option<Refused>,
+}
+
+/// Why a factor of the application need not be proven.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode, strum::IntoStaticStr)]
+#[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum Waiver {
+    /// The client has checked the password.
+    #[n(0)]
+    CheckedByClient,
+    /// The user's address is in a network that the client trusts.
+    #[n(1)]
+    TrustedNetwork,
+    /// The user has no token yet, and the application lets such users through for a while.
+    #[n(2)]
+    Migration,
+    /// A trusted device replaces the codes: one was proven on it before.
+    #[n(3)]
+    Device,
+    /// A passkey replaces the password: it has verified its user itself.
+    #[n(10)]
+    Passkey,
+    /// The factor was proven earlier in the same single sign-on session.
+    #[n(11)]
+    SingleSignOn,
+    /// The user's certificate replaces the factor.
+    #[n(12)]
+    Certificate,
+    /// The user has no token here yet, and an upstream checks the code.
+    #[n(13)]
+    Upstream,
+    /// The factor was proven in the TLS session that this login resumes.
+    #[n(14)]
+    Resumed,
+    /// The code was proven earlier, with the same Calling-Station-Id at the same client.
+    #[n(15)]
+    Station,
+}
+
+/// Why a login is refused by what is known before anything is proven.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Refused {
+    /// The client blocks the user's network.
+    NetworkBlocked,
+    /// A rule refuses the login.
+    ByRule,
+    /// The user is in none of the groups that the client requires.
+    NotInGroups,
+    /// A rule may apply to the user, whose groups are not all known.
+    TooManyGroups,
+    /// The user needs more than one factor, and the plan has only one.
+    MfaRequired,
+    /// A code is required, and the user has no PIN to put in front of it.
+    NoPin,
+    /// No password reset waits for this factor.
+    NoReset,
+    /// The user has no role that may use the console.
+    NoConsoleRole,
+    /// The outer name of an EAP login is not allowed for its user.
+    OuterName,
+    /// The client says that it checks passwords, and cannot with this method.
+    PasswordUnchecked,
+    /// The user's only codes go to the mailbox or the phone that alone has reset the password.
+    SameChannel,
+    /// The login is rated High.
+    HighRisk,
+    /// The user has no token for the step-up.
+    NoStepUpToken,
+    /// The client cannot ask for the step-up.
+    NoStepUpPrompt,
+    /// The user is a super admin, and the upstream is not allowed to check super admins.
+    UpstreamUntrusted,
+    /// The certificate's SID is not the user's, or a required SID is missing.
+    SidMismatch,
+    /// The client does not allow the user's directory.
+    DomainNotAllowed,
+}
+
+impl Refused {
+    /// The reason for the audit.
+    pub fn reason(self) -> Reason {
+        self.failure().reason()
+    }
+
+    /// Whether no proof could lift it.
+    pub(crate) fn is_final(self) -> bool {
+        matches!(
+            self,
+            Self::NetworkBlocked | Self::ByRule | Self::NotInGroups | Self::TooManyGroups | Self::DomainNotAllowed
+        )
+    }
+
+    fn is_lifted_by_passkey(self) -> bool {
+        matches!(
+            self,
+            Self::MfaRequired | Self::NoPin | Self::NoStepUpToken | Self::NoStepUpPrompt | Self::SameChannel
+        )
+    }
+
+    pub(crate) fn failure(self) -> Failure {
+        match self {
+            Refused::NetworkBlocked => Failure::NetworkBlocked,
+            Refused::ByRule => Failure::RefusedByRule,
+            Refused::NotInGroups => Failure::NotInGroups,
+            Refused::TooManyGroups => Failure::TooManyGroups,
+            Refused::MfaRequired => Failure::MfaRequired,
+            Refused::NoPin => Failure::NoPin,
+            Refused::NoReset => Failure::Voided,
+            Refused::NoConsoleRole => Failure::NoConsoleRole,
+            Refused::OuterName => Failure::OuterNameMismatch,
+            Refused::PasswordUnchecked => Failure::PasswordUnchecked,
+            Refused::SameChannel => Failure::SameChannel,
+            Refused::HighRisk => Failure::HighRisk,
+            Refused::NoStepUpToken => Failure::NoStepUpToken,
+            Refused::NoStepUpPrompt => Failure::NoStepUpPrompt,
+            Refused::UpstreamUntrusted => Failure::UpstreamUntrusted,
+            Refused::SidMismatch => Failure::SidMismatch,
+            Refused::DomainNotAllowed => Failure::DomainNotAllowed,
+        }
+    }
+}
+
+/// What the audit records about a plan, and about codes that do not fit it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct PlanSummary {
+    /// The rule that matched.
+    pub rule: Option<RuleId>,
+    /// Why fewer factors were required than the application asks for.
+    pub waiver: Option<Waiver>,
+    /// The device that replaced the codes.
+    pub device: Option<DeviceId>,
+    /// How the login relies on single sign-on.
+    pub sso: Option<SsoUse>,
+    /// How many seconds the phone's clock is ahead, if a code was refused for that.
+    pub clock_s: Option<i32>,
+    /// Whether the code is not valid yet after a restore, and only counts as used.
+    pub after_restore: bool,
+    /// What the risk policy has done.
+    pub risk: Option<RiskAction>,
+    /// Whether a rated login had to prove the password, which depends on its rating.
+    pub asked_password: Option<bool>,
+    /// Who has approved the login.
+    pub approvers: [Option<UserId>; limits::APPROVALS_NEEDED],
+}
+
+impl Plan {
+    /// Checks what applies even where no factor is proven: the application is enabled, and no refusal is final.
+    /// `further` is the caller's own check, whose reason takes precedence over that of a refusal.
+    pub(crate) fn check_without_factors(&self, further: Result<(), Reason>) -> Result<(), Reason> {
+        if !self.application.enabled {
+            return Err(Reason::ApplicationDisabled);
+        }
+        further?;
+        let barring = self.refused.filter(|why| why.is_final());
+        barring.map_or(Ok(()), |why| Err(why.reason()))
+    }
+
+    /// Whether the login must prove a password.
+    pub fn asks_for_password(&self) -> bool {
+        self.factors.contains(&Factor::Password)
+    }
+
+    /// Whether a password comes before any code: in this login, or earlier in its single sign-on session.
+    pub(crate) fn follows_password(&self) -> bool {
+        self.asks_for_password() || self.inherits_password()
+    }
+
+    /// Whether the password that a machine has checked is all that the login needs.
+    pub fn is_proven_by_machine(&self) -> bool {
+        self.may_ask_nothing && self.factors.is_empty()
+    }
+
+    /// Whether the login must prove a code.
+    pub fn asks_for_code(&self) -> bool {
+        self.code_count() > 0
+    }
+
+    /// Whether a code of this kind proves one of the factors.
+    pub(crate) fn takes(&self, kind: CodeKind) -> bool {
+        self.factors.iter().any(|factor| factor.takes(kind))
+    }
+
+    /// Whether a phone may be asked about a login. That is allowed only after a password, checked here or by the
+    /// client, and not where codes require a PIN, because there is no place to enter one.
+    /// In a password reset, the PIN that was sent stands for the password, and with EAP-TLS the certificate does.
+    pub fn may_ask_phone(&self, client: &Client, user: &User, policy: &Policy) -> bool {
+        (self.follows_password()
+            || self.has_certificate
+            || client.modes.passcode_only
+            || self.kind.follows_first_factor())
+            && user.pin_by(policy).is_none()
+    }
+
+    /// Whether a passkey may answer the challenge for the code. It need not verify its user then, so this is allowed
+    /// only after a password, another code, or the PIN of a reset.
+    pub fn may_ask_passkey(&self) -> bool {
+        let is_step = self.takes(CodeKind::Passkey);
+        let inherits_code = || {
+            self.waived
+                .iter()
+                .any(|it| matches!(it, (Factor::Code(_), Waiver::SingleSignOn)))
+        };
+        let follows_code =
+            is_step && (self.code_count() > 1 || self.application.has_several_codes() || inherits_code());
+        let is_taken = self.takes_passkey || follows_code || (is_step && self.step_up.is_some());
+        let is_later = self.follows_password() || self.kind.follows_first_factor() || follows_code;
+        is_taken && is_later && self.kind.has_browser()
+    }
+
+    /// Whether wrong codes have locked this login.
+    pub fn is_locked(&self, user: &User, now_ms: u64) -> bool {
+        let is_locked_here = self
+            .machine
+            .is_some_and(|it| user.lock_at_machine(it, now_ms).is_some());
+        is_locked_here
+            || user.locked_at(now_ms)
+            || (self.is_open_to_guesses && user.guess_lock_at(self.kind, now_ms).is_some())
+    }
+
+    /// How many codes the login must prove.
+    pub(crate) fn code_count(&self) -> usize {
+        let is_code = |factor: &&Factor| factor.code_kinds().is_some();
+        self.factors.iter().filter(is_code).count()
+    }
+
+    /// For the audit. A password that the client checks is left out: that is how the client always works. So is
+    /// one that single sign-on covers, because the method of the login says that.
+    pub(crate) fn grounds(&self) -> PlanSummary {
+        let is_implied = |it: &_| matches!(it, (Factor::Password, Waiver::CheckedByClient | Waiver::SingleSignOn));
+        PlanSummary {
+            rule: self.rule.as_ref().map(|rule| rule.id),
+            waiver: self
+                .waived
+                .iter()
+                .copied()
+                .find(|it| !is_implied(it))
+                .map(|(_, waiver)| waiver),
+            device: self.device,
+            risk: self.risk,
+            asked_password: self.risk.map(|_| self.asks_for_password()),
+            sso: self.sso.as_ref().map(|sso| SsoUse {
+                session: sso.session,
+                asked_password: self.asks_for_password(),
+            }),
+            ..PlanSummary::default()
+        }
+    }
+
+    /// The plan for the same login by a passkey, which is two factors in one and has a PIN of its own. Unchanged if the
+    /// application does not accept passkeys.
+    pub fn by_passkey(self) -> Plan {
+        if !self.takes_passkey {
+            return self;
+        }
+        let has_password = self.application.asks_for_password();
+        Plan {
+            factors: vec![Factor::Code(CodeKinds::PASSKEY)],
+            is_open_to_guesses: false,
+            typed_before: 0,
+            waived: Vec::from_iter(has_password.then_some((Factor::Password, Waiver::Passkey))),
+            enrols: false,
+            device: None,
+            sso: None,
+            step_up: None,
+            // A passkey proves every switched factor of an application that accepts it.
+            risk: self.risk.map(|action| match action {
+                RiskAction::Observed | RiskAction::Refused => action,
+                _ => RiskAction::Unchanged,
+            }),
+            refused: self.refused.filter(|why| !why.is_lifted_by_passkey()),
+            ..self
+        }
+    }
+}
+
+/// The plan for a login. None if the client's application does not exist, which `decide` never allows.
+pub fn plan(state: &State, context: &LoginContext<'_>) -> Option<Plan> {
+    plan_by(state, state.rules(), context)
+}
+
+/// The plan for a login if these were the rules, in this order.
+pub fn plan_by<'a>(
+    state: &State,
+    rules: impl IntoIterator<Item = &'a Arc<Rule>>,
+    context: &LoginContext<'_>,
+) -> Option<Plan> {
+    let plan = guarded_plan(state, rules, context)?;
+    let policy = state.risk_policy_of(&plan.application).map(|it| &it.settings);
+    let rated = plan.with_rating(state, context, policy);
+    let plan = rated.with_reauthentication(state, context, policy);
+    Some(plan.with_separate_channels(state, context))
+}
+
+/// What would be done with a rated login if the risk policy of its application had these settings.
+pub fn risk_action(state: &State, context: &LoginContext<'_>, policy: &RiskPolicySettings) -> Option<RiskAction> {
+    let plan = guarded_plan(state, state.rules(), context)?;
+    plan.with_rating(state, context, Some(policy)).risk
+}
+
+/// The policy by which a login has to be rated before it is planned.
+pub fn risk_policy<'a>(state: &'a State, context: &LoginContext<'_>) -> Option<&'a crate::RiskPolicy> {
+    let choice = choice::choose(state, state.rules(), state.kind_of(context.client), context)?;
+    state.risk_policy_of(&choice.application)
+}
+
+/// The first three steps.
+fn guarded_plan<'a>(
+    state: &State,
+    rules: impl IntoIterator<Item = &'a Arc<Rule>>,
+    context: &LoginContext<'_>,
+) -> Option<Plan> {
+    let kind = state.kind_of(context.client);
+    let choice = choice::choose(state, rules, kind, context)?;
+    let (rule, passed, application) = (choice.rule, choice.passed, choice.application);
+    let may_trust = context.user.is_some_and(|user| user.may_trust(state.policy()));
+    let mut plan = Plan {
+        kind,
+        refused: refused(rule.as_ref(), context, state.level()).or_else(|| undecided(state, &passed, context)),
+        rule,
+        passed,
+        factors: Factor::in_order_of_judging(&application.factors),
+        own: application.own,
+        takes_passkey: application.takes_passkey(),
+        passkeys: application.passkeys.clone(),
+        accepts_trust: may_trust && !application.refuses_trust && (kind.admits_trust() || state.level() < Level::THIRD),
+        application,
+        typed_before: 0,
+        waived: Vec::new(),
+        mails_links: false,
+        enrols: false,
+        is_open_to_guesses: false,
+        may_ask_nothing: context.client.allows_logon_without_code(),
+        machine: state.machine_of(context.client.id, context.nas_identifier),
+        device: None,
+        sso: None,
+        risk: None,
+        step_up: None,
+        has_prompts: context.client.has_prompts(context.network),
+        upstream: None,
+        has_certificate: false,
+        is_resumed: false,
+        base: choice.base,
+    };
+    let is_multi_factor = plan.apply_kind(state, context);
+    plan.guard(state, context, is_multi_factor);
+    Some(plan)
+}
+
+fn refused(rule: Option<&Arc<Rule>>, context: &LoginContext<'_>, level: Level) -> Option<Refused> {
+    let entrance = &context.client.entrance;
+    let is_blocked = |address| entrance.blocked.iter().any(|network| network.contains(address));
+    let required = &entrance.required_groups;
+    if context.address(level).is_some_and(is_blocked) {
+        Some(Refused::NetworkBlocked)
+    } else if rule.is_some_and(|rule| rule.then == RuleAction::Refuse) {
+        Some(Refused::ByRule)
+    } else if context.user.is_some_and(|user| !entrance.allows_domain_of(user)) {
+        Some(Refused::DomainNotAllowed)
+    } else if !required.is_empty() && context.user.is_some_and(|user| !is_in_any(user, required)) {
+        Some(Refused::NotInGroups)
+    } else {
+        None
+    }
+}
+
+/// A rule that was passed over for its groups might have refused the login or asked for more, if the user is in a group
+/// that is missing here.
+fn undecided(state: &State, passed: &[(RuleId, Mismatch)], context: &LoginContext<'_>) -> Option<Refused> {
+    let known_until = context.user?.origin.as_ref()?.groups_known_until?;
+    let by_group = passed.iter().filter(|(_, why)| *why == Mismatch::Group);
+    let mut rules = by_group.filter_map(|(id, _)| state.rule(*id));
+    rules
+        .any(|rule| rule.revision > known_until)
+        .then_some(Refused::TooManyGroups)
+}
+
+/// Whether a user has no token with codes: only unverified ones, registration codes and passkeys. A token that is lost,
+/// or that a directory has removed, still counts, or losing it would be a way around it. A deleted one does not.
+pub fn has_never_enrolled(state: &State, user: &User) -> bool {
+    !user.had_factor
+        && state.tokens_of(user.id).all(|token| {
+            token.standing == Standing::Unverified || matches!(token.kind, TokenKind::Registration | TokenKind::Passkey)
+        })
+}
+
+/// Whether a user has never had anything in use besides a password: no token, no address for codes, no passkey.
+pub fn is_newcomer(state: &State, user: &User) -> bool {
+    has_never_enrolled(state, user) && !has_passkey(state, user)
+}
+
+fn has_passkey(state: &State, user: &User) -> bool {
+    state.tokens_of(user.id).any(|token| token.kind == TokenKind::Passkey)
+}
+
+/// The groups of a user: those from the directory, each with its ID, and the local ones.
+pub fn memberships(user: &User) -> impl Iterator<Item = (&Group, Option<DirectoryId>)> {
+    let origin = user.origin.iter();
+    let directory = origin.flat_map(|origin| origin.groups.iter().map(|group| (group, Some(origin.directory))));
+    let local = user.local.iter().flat_map(|local| local.groups.iter());
+    directory.chain(local.map(|group| (group, None)))
+}
+
+/// The names of a user's groups. Groups of the directory that have the same name are listed once.
+pub fn groups_of(user: &User) -> impl Iterator<Item = &str> {
+    let mut previous = None;
+    let names = memberships(user).map(|(group, _)| &**group);
+    names.filter(move |name| previous.replace(*name) != Some(*name))
+}
+
+/// Whether a user is in any of these groups.
+pub fn is_in_any(user: &User, groups: &[Group]) -> bool {
+    memberships(user).any(|(group, directory)| groups.iter().any(|wanted| wanted.means(group, directory)))
+}

@@ -1,0 +1,220 @@
+//! Where the next level makes an existing configuration behave differently, so that operators can prepare for it.
+//!
+//! Each variant finds the clients and users that it affects. `upgrade status` and an alert name them until the level
+//! has risen.
+
+use quorate_message::{Message, msg};
+use strum::IntoEnumIterator;
+
+use crate::{
+    gate::Remembered,
+    plan::{has_never_enrolled, is_newcomer},
+    stored::{
+        configured::{Application, Client, ClientId, Enrolment, RuleAction},
+        records::{CodeKinds, Invitation, RadiusMethod, Role, Token, User, UserName},
+        state::State,
+    },
+    values::level::Level,
+};
+
+/// A rule of [`Level::FOURTH`] that rejects logins, or asks for more, where earlier levels did not.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr, strum::EnumIter)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum Tightening {
+    /// A migration upstream stands for one TOTP or HOTP code only.
+    UpstreamCode,
+    /// A password alone enrols no token while a client has a migration upstream.
+    MigrationEnrolment,
+    /// A RADIUS method without prompts does not avoid a step-up.
+    StepUpByClient,
+    /// An approval allows one answer to a client, and earlier approvals do not say who gave them.
+    SingleApproval,
+    /// The outer name of an EAP login must not be another user's.
+    OuterName,
+    /// A passcode-only client cannot use PEAP or EAP-TTLS.
+    PasscodeInTunnel,
+    /// Exempt binds need a quorum and an enabled account, and wrong passwords delay them.
+    ExemptBinds,
+    /// Places, risk policies and geographic profiles apply to the device in the device flow.
+    DeviceAddress,
+    /// Rules and applications withdraw offline credentials.
+    OfflineRules,
+    /// An email address or a NameID that several users have is asserted only for its owner.
+    SharedIdentity,
+    /// An upstream is asked about a super admin only if a super admin has allowed that.
+    SuperAdminUpstream,
+    /// A super admin in a directory needs a factor that is not sent to an address.
+    SuperAdminFactor,
+    /// Logins without a password check, and token refreshes, follow the account in the directory.
+    DirectoryAccount,
+    /// The earlier codes of an invitation are not renewed by its reminders.
+    EarlierInvitations,
+}
+
+/// Whom a [`Tightening`] affects.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Affected {
+    /// The names of clients.
+    pub clients: Vec<Box<str>>,
+    /// Empty if it affects all users of the clients, or if that depends on the login.
+    pub users: Vec<UserName>,
+}
+
+/// What changes when the level rises. This reads all users. The caller finds the shared identities, because that takes
+/// the application key.
+pub fn pending(state: &State, shared_identities: &dyn Fn() -> Affected) -> Vec<(Tightening, Affected)> {
+    let all = Tightening::iter().filter(|_| state.level() < Level::FOURTH);
+    all.map(|it| (it, it.affected(state, shared_identities)))
+        .filter(|(_, affected)| *affected != Affected::default())
+        .collect()
+}
+
+impl Tightening {
+    /// What changes, and what to do about it, in complete sentences.
+    pub fn message(self) -> Message {
+        match self {
+            Self::UpstreamCode => msg::tightening_upstream_code(),
+            Self::MigrationEnrolment => msg::tightening_migration_enrolment(),
+            Self::StepUpByClient => msg::tightening_step_up_by_client(),
+            Self::SingleApproval => msg::tightening_single_approval(),
+            Self::OuterName => msg::tightening_outer_name(),
+            Self::PasscodeInTunnel => msg::tightening_passcode_in_tunnel(),
+            Self::ExemptBinds => msg::tightening_exempt_binds(),
+            Self::DeviceAddress => msg::tightening_device_address(),
+            Self::OfflineRules => msg::tightening_offline_rules(),
+            Self::SharedIdentity => msg::tightening_shared_identity(),
+            Self::SuperAdminUpstream => msg::tightening_super_admin_upstream(),
+            Self::SuperAdminFactor => msg::tightening_super_admin_factor(),
+            Self::DirectoryAccount => msg::tightening_directory_account(),
+            Self::EarlierInvitations => msg::tightening_earlier_invitations(),
+        }
+    }
+
+    fn affected(self, state: &State, shared_identities: &dyn Fn() -> Affected) -> Affected {
+        match self {
+            Self::SharedIdentity => shared_identities(),
+            Self::UpstreamCode => {
+                let is_too_strict = |it: &Application| it.asks_for_code() && !it.takes_upstream_code();
+                let has_upstream = |client: &Client| client.radius().migration_upstream.is_some();
+                Affected::clients(state, |it| {
+                    has_upstream(it) && applications(state, it).any(is_too_strict)
+                })
+                .with_users(state, |user| has_never_enrolled(state, user))
+            }
+            Self::SuperAdminUpstream => {
+                let asks_all = state.clients().any(|it| it.radius().password_upstream.is_some());
+                Affected::clients(state, |it| {
+                    it.radius()
+                        .password_upstream
+                        .or(it.radius().migration_upstream)
+                        .is_some()
+                })
+                .only_users(state, |user| {
+                    user.role == Role::SuperAdmin && (asks_all || has_never_enrolled(state, user))
+                })
+            }
+            Self::SuperAdminFactor => {
+                let is_held = |token: &Token| CodeKinds::HELD.contains(token.kind.code_kind());
+                Affected::clients(state, |client| client.id == ClientId::CONSOLE).only_users(state, |user| {
+                    user.role == Role::SuperAdmin
+                        && user.origin.is_some()
+                        && !state.tokens_of(user.id).any(|token| is_held(token))
+                })
+            }
+            Self::DirectoryAccount => Affected::clients(state, |_| state.directories().any(|it| it.enabled)),
+            Self::EarlierInvitations => {
+                let is_reminded = |token: &Token| {
+                    matches!(token.invitation, Some(Invitation::Mailed { reminders: 1.. }))
+                        && Remembered::RegistrationCode(token).is_valid(state, state.stamp().ms)
+                };
+                Affected::clients(state, |client| state.portal_of(client.id).is_some())
+                    .only_users(state, |user| state.tokens_of(user.id).any(|token| is_reminded(token)))
+            }
+            Self::MigrationEnrolment => {
+                let is_changed = state.lets_password_enrol() && state.has_migration_upstream();
+                let enrols = |client: &Client, it: &Application| match state.portal_of(client.id) {
+                    Some(_) => it.enrols_by_password(),
+                    None => it.enrolment == Enrolment::ByPassword,
+                };
+                Affected::clients(state, |client| {
+                    is_changed && applications(state, client).any(|it| enrols(client, it))
+                })
+                .with_users(state, |user| is_newcomer(state, user))
+            }
+            Self::StepUpByClient => Affected::clients(state, |client| {
+                let is_enforced = |it: &Application| state.risk_policy_of(it).is_some_and(|it| it.enforces);
+                let mut methods = client.radius().methods.iter();
+                client.can_prompt()
+                    && methods.any(|it| !it.has_prompts() && *it != RadiusMethod::EapTls)
+                    && applications(state, client).any(is_enforced)
+            }),
+            Self::SingleApproval => Affected::clients(state, |client| {
+                client.federation.is_some() && applications(state, client).any(|it| it.approval.is_some())
+            }),
+            Self::OuterName => Affected::clients(state, |client| client.radius().methods.iter().any(|it| it.is_eap())),
+            Self::PasscodeInTunnel => Affected::clients(state, |client| {
+                client.modes.passcode_only && client.radius().methods.iter().any(|it| it.is_tunnelled())
+            }),
+            Self::ExemptBinds => Affected::clients(state, |client| {
+                client.ldap.as_ref().is_some_and(|it| !it.exempt_dns.is_empty())
+            }),
+            Self::DeviceAddress => Affected::clients(state, |client| {
+                let portal = client.portal.and_then(|id| state.portal(id));
+                client.oidc().is_some_and(|oidc| oidc.device_flow)
+                    && (state.has_place_rules()
+                        || portal.is_some_and(|it| it.geo_profile.is_some())
+                        || applications(state, client).any(|it| it.risk.is_some()))
+            }),
+            Self::OfflineRules => Affected::clients(state, |client| {
+                let mut rules = state.rules().filter(|rule| rule.enabled);
+                client.machines.is_some_and(|it| it.allows_offline())
+                    && rules.any(|rule| rule.when.client.is_none_or(|id| id == client.id))
+            }),
+        }
+    }
+}
+
+impl Affected {
+    /// The enabled clients for which this is true.
+    fn clients(state: &State, is_affected: impl Fn(&Client) -> bool) -> Self {
+        let clients = state.clients().filter(|client| client.enabled && is_affected(client));
+        Affected {
+            clients: clients.map(|client| client.name.clone()).collect(),
+            users: Vec::new(),
+        }
+    }
+
+    /// Adds the users for whom this is true, if any client is affected.
+    fn with_users(mut self, state: &State, is_affected: impl Fn(&User) -> bool) -> Self {
+        if !self.clients.is_empty() {
+            let users = state.users_by_id().filter(|user| user.enabled && is_affected(user));
+            self.users = users.map(|user| user.name.clone()).collect();
+            self.users.sort();
+        }
+        self
+    }
+
+    /// The same, for a change that affects no client unless there are such users.
+    fn only_users(self, state: &State, is_affected: impl Fn(&User) -> bool) -> Self {
+        let affected = self.with_users(state, is_affected);
+        if affected.users.is_empty() {
+            Affected::default()
+        } else {
+            affected
+        }
+    }
+}
+
+/// The applications that a login at this client can get.
+fn applications<'a>(state: &'a State, client: &'a Client) -> impl Iterator<Item = &'a Application> {
+    let rules = state
+        .rules()
+        .filter(|rule| rule.enabled && rule.when.client.is_none_or(|id| id == client.id));
+    let chosen = rules.filter_map(|rule| match rule.then {
+        RuleAction::Application(id) => Some(id),
+        RuleAction::Refuse => None,
+    });
+    chosen
+        .chain([client.application])
+        .filter_map(|id| Some(&**state.application(id)?))
+}

@@ -1,0 +1,214 @@
+//! Groups: those that users are in, and those that rules and clients name.
+//!
+//! `decide` has no Unicode tables and reads no distinguished names. So the node that receives a group's name works out
+//! how it is compared, and stores that with the name as its [`GroupKeys`].
+
+use std::{collections::BTreeMap, fmt, ops::Deref};
+
+use minicbor::{Decode, Decoder, Encode, Encoder, data::Type, decode, encode};
+
+use crate::{
+    stored::configured::DirectoryId,
+    values::{digest::digest_16, ids::Fingerprint, level::Level},
+};
+
+/// A group's name as it was written, and how it is compared. Without keys, it is stored as a plain text.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Group {
+    name: Box<str>,
+    keys: Option<Box<GroupKeys>>,
+}
+
+/// How a group is compared, if ignoring the case of ASCII letters is not enough.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Encode, Decode)]
+pub struct GroupKeys {
+    /// The digest of the group's distinguished name; see [`GroupKeys::digest`].
+    #[n(0)]
+    pub entry: Option<Fingerprint>,
+    /// The name, folded as user names are.
+    #[n(1)]
+    pub folded: Option<Box<str>>,
+    /// The directory that the name starts with, as in `CORP\admins`.
+    #[n(2)]
+    pub directory: Option<DirectoryId>,
+}
+
+impl GroupKeys {
+    /// The digest of a distinguished name in its canonical spelling.
+    pub fn digest(canonical: &str) -> Fingerprint {
+        Fingerprint(digest_16(b"group", &[canonical.as_bytes()]))
+    }
+}
+
+impl Group {
+    /// A group with these keys.
+    pub fn new(name: impl Into<Box<str>>, keys: GroupKeys) -> Self {
+        Group {
+            name: name.into(),
+            keys: (keys != GroupKeys::default()).then(|| Box::new(keys)),
+        }
+    }
+
+    /// Whether it is compared by more than its name.
+    pub fn has_keys(&self) -> bool {
+        self.keys.is_some()
+    }
+
+    /// Whether this group, as a rule or a client names it, is the one that a user is in. `directory` is where the
+    /// user's group comes from; none for a local group.
+    pub fn means(&self, member: &Group, directory: Option<DirectoryId>) -> bool {
+        let (entry, scope) = (self.entry(), self.keys.as_ref().and_then(|keys| keys.directory));
+        // Anyone who may create groups in a directory can choose their names, so there a qualified name is never
+        // compared as a whole.
+        if directory.is_none() || (entry.is_none() && scope.is_none()) {
+            return self.name.eq_ignore_ascii_case(member) || self.folded().eq_ignore_ascii_case(member.folded());
+        }
+        let is_named = || {
+            let qualified = self.folded().split_once('\\');
+            qualified.is_some_and(|(_, name)| name.eq_ignore_ascii_case(member.folded()))
+        };
+        (scope.is_none() || scope == directory) && entry.map_or_else(is_named, |_| entry == member.entry())
+    }
+
+    /// The digest of its distinguished name; none if it has only a plain name, or names another directory.
+    pub fn entry_in(&self, directory: DirectoryId) -> Option<Fingerprint> {
+        let keys = self.keys.as_ref()?;
+        keys.entry.filter(|_| keys.directory.is_none_or(|id| id == directory))
+    }
+
+    /// Approximate size in a command, in bytes.
+    pub fn size(&self) -> usize {
+        let keys = self
+            .keys
+            .as_ref()
+            .map(|keys| 32 + keys.folded.as_deref().map_or(0, str::len));
+        2 + self.name.len() + keys.unwrap_or(0)
+    }
+
+    /// The level that can store these groups.
+    pub(crate) fn required_level<'a>(groups: impl IntoIterator<Item = &'a Group>) -> Level {
+        match groups.into_iter().any(Group::has_keys) {
+            true => Level::THIRD,
+            false => Level::FIRST,
+        }
+    }
+
+    fn folded(&self) -> &str {
+        let folded = self.keys.as_ref().and_then(|keys| keys.folded.as_deref());
+        folded.unwrap_or(&self.name)
+    }
+
+    fn entry(&self) -> Option<Fingerprint> {
+        self.keys.as_ref()?.entry
+    }
+}
+
+/// Many named groups, indexed so that testing a membership does not take longer with each of them.
+#[derive(Debug, Default)]
+pub(crate) struct GroupSet(BTreeMap<u64, Vec<Group>>);
+
+impl GroupSet {
+    pub fn new<'a>(groups: impl IntoIterator<Item = &'a Group>) -> Self {
+        let mut set = Self::default();
+        for group in groups {
+            let unqualified = group.folded().split_once('\\').map(|(_, name)| hash(name.as_bytes()));
+            for key in Self::keys(group).chain(unqualified) {
+                set.0.entry(key).or_default().push(group.clone());
+            }
+        }
+        set
+    }
+
+    /// Whether [`Group::means`] holds for one of them.
+    pub fn has(&self, member: &Group, directory: Option<DirectoryId>) -> bool {
+        let mut candidates = Self::keys(member).filter_map(|key| self.0.get(&key)).flatten();
+        candidates.any(|group| group.means(member, directory))
+    }
+
+    /// A hash of everything that groups are compared by.
+    fn keys(group: &Group) -> impl Iterator<Item = u64> {
+        let folded = group.keys.as_ref().and_then(|keys| keys.folded.as_deref());
+        let names = [Some(&*group.name), folded].into_iter().flatten();
+        let entry = group.entry().map(|entry| hash(&entry.0));
+        names.map(|name| hash(name.as_bytes())).chain(entry)
+    }
+}
+
+/// Ignores the case of ASCII letters. A collision costs only a comparison.
+fn hash(bytes: &[u8]) -> u64 {
+    let step = |hash: u64, byte: &u8| hash.wrapping_mul(31).wrapping_add(byte.to_ascii_lowercase().into());
+    bytes.iter().fold(0, step)
+}
+
+impl<T: Into<Box<str>>> From<T> for Group {
+    fn from(name: T) -> Self {
+        Group::new(name, GroupKeys::default())
+    }
+}
+
+impl Deref for Group {
+    type Target = str;
+
+    fn deref(&self) -> &str {
+        &self.name
+    }
+}
+
+impl fmt::Display for Group {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.name)
+    }
+}
+
+impl<Ctx> Encode<Ctx> for Group {
+    fn encode<W: encode::Write>(&self, encoder: &mut Encoder<W>, ctx: &mut Ctx) -> Result<(), encode::Error<W::Error>> {
+        match &self.keys {
+            None => self.name.encode(encoder, ctx),
+            Some(keys) => (&self.name, keys).encode(encoder, ctx),
+        }
+    }
+}
+
+impl<'b, Ctx> Decode<'b, Ctx> for Group {
+    fn decode(decoder: &mut Decoder<'b>, ctx: &mut Ctx) -> Result<Self, decode::Error> {
+        match decoder.datatype()? {
+            Type::String => Ok(decoder.str()?.into()),
+            _ => <(Box<str>, GroupKeys)>::decode(decoder, ctx).map(|(name, keys)| Group::new(name, keys)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_set_finds_exactly_what_its_groups_mean() {
+        let (corp, lab) = (Some(DirectoryId(1)), Some(DirectoryId(2)));
+        let group = |name: &str, folded: Option<&str>, dn: Option<&str>, directory| {
+            let keys = GroupKeys {
+                entry: dn.map(GroupKeys::digest),
+                folded: folded.map(Into::into),
+                directory,
+            };
+            Group::new(name, keys)
+        };
+        let groups = [
+            Group::from("Staff"),
+            Group::from("staff"),
+            group("Ärzte", Some("ärzte"), None, None),
+            group("ärzte", None, Some("cn=ärzte"), None),
+            group("CORP\\Staff", None, None, corp),
+            group("CN=Ärzte", None, Some("cn=ärzte"), None),
+        ];
+        for (wanted, member) in groups
+            .iter()
+            .flat_map(|one| groups.iter().map(move |other| (one, other)))
+        {
+            for directory in [None, corp, lab] {
+                let found = GroupSet::new([wanted]).has(member, directory);
+                assert_eq!(found, wanted.means(member, directory), "{wanted} and {member}");
+            }
+        }
+    }
+}

@@ -1,0 +1,91 @@
+//! What the cluster stores: one struct per kind of object, as it is in memory and in the image. Configured objects are
+//! in `configured`.
+//!
+//! A million users must fit, so texts are `Box<str>` (no spare capacity) and each secret is one sealed box.
+
+mod access;
+mod appearance;
+mod approval;
+mod attribute;
+mod authority;
+mod client_kind;
+mod cluster;
+mod code_kind;
+mod console;
+mod device;
+mod entrance;
+mod equipment;
+mod group;
+mod invitation;
+mod keys;
+mod local;
+mod local_domains;
+mod machine_guesses;
+mod network;
+mod network_login;
+mod outline;
+mod passkey;
+mod password_rules;
+mod pending;
+mod policy;
+mod proof;
+mod question;
+mod radius_method;
+mod rare;
+mod reset;
+mod retention;
+mod return_url;
+mod role;
+mod sent;
+mod session;
+mod sso;
+mod station;
+mod text;
+mod token;
+mod user;
+
+pub(crate) use self::approval::Proven;
+pub(crate) use self::console::host_of;
+pub(crate) use self::group::GroupSet;
+pub(crate) use self::network_login::PlannedOptions;
+pub use self::{
+    access::{ApiToken, JoinToken},
+    appearance::Appearance,
+    approval::{Approval, ApprovalStage, Approver, Position, WaitingLogin},
+    attribute::{Attribute, AttributeKind},
+    authority::{Authorities, AuthorityStage, Endorsement, NextAuthority, PreviousAuthority},
+    client_kind::ClientKind,
+    cluster::{Cluster, Node, Replacement},
+    code_kind::{CodeKind, CodeKinds},
+    console::ConsoleSettings,
+    device::{Browser, Device, DeviceClaim, DeviceDigest},
+    entrance::{Domain, Entrance, FactorKind, Trusted},
+    equipment::{MacAddress, MacBypass, MalformedMac},
+    group::{Group, GroupKeys},
+    invitation::{Invitation, Reminders},
+    keys::{KeyAct, KeysInUse},
+    local::Local,
+    local_domains::LocalDomains,
+    machine_guesses::MachineGuesses,
+    network::{Cidr, MalformedCidr, site_of},
+    network_login::{NameOwner, NetworkLogin, NetworkSession, OuterName, SealedTlsSession},
+    outline::Outline,
+    passkey::{Aaguid, AttestedModel, MalformedAaguid, PasskeyFacts, PasskeyPolicy},
+    password_rules::PasswordRules,
+    pending::{Pending, PreviousObject},
+    policy::{Pins, Policy},
+    proof::{CodeMethod, GivenApproval, Proof, ProvenCode, Voucher},
+    question::{PhoneAnswer, PhoneQuestion, PhoneVerdict},
+    radius_method::RadiusMethod,
+    rare::Rare,
+    reset::{Reset, ResetAddress, ResetClaim, ResetStage},
+    retention::Retention,
+    role::{MappedRole, Mfa, Role, RoleRule, Trust, is_multi_factor},
+    sent::{Channel, Dispatch, Report, SentCode, StartedLogin},
+    session::{SessionOffer, SessionRecord, SpentForm},
+    sso::{SharedProof, SsoClaim, SsoSession, SsoUse},
+    station::Station,
+    text::{DefaultLanguage, MessageText, TextPurpose},
+    token::{Awaited, OtpAlgorithm, RareTokenFields, Standing, Token, TokenKind, Used, UsedAhead},
+    user::{Guesses, Pin, RareUserFields, SavedView, User, UserName},
+};

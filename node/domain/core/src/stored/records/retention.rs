@@ -1,0 +1,18 @@
+use minicbor::{Decode, Encode};
+
+use crate::values::ids::Revision;
+
+/// How much of the audit is kept; by default, everything. Whole segments are dropped, the oldest first, and never the
+/// open one.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Encode, Decode)]
+pub struct Retention {
+    /// Segments whose newest record is older than this are dropped, in ms.
+    #[n(0)]
+    pub max_age_ms: Option<u64>,
+    /// The oldest segment is dropped while the records of closed segments take more bytes than this.
+    #[n(1)]
+    pub max_bytes: Option<u64>,
+    /// Set by every change.
+    #[n(2)]
+    pub revision: Revision,
+}
