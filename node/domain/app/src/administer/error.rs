@@ -5,8 +5,8 @@ use quorate_core::{Field, Lockouts, Outcome, PendingId, Permission, Refusal};
 use quorate_message::{FieldError, Message, counted, msg};
 
 use super::{Referrers, UpgradeBlockers};
-use crate::hash_queue::HashRefused;
 use crate::ports::ProposeError;
+use crate::users::hash_queue::HashRefused;
 
 /// Why an administrative request failed.
 #[derive(Debug, thiserror::Error)]

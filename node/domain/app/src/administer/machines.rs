@@ -11,10 +11,10 @@ use sha2::{Digest, Sha256};
 use zeroize::Zeroizing;
 
 use super::{AdminError, Submitter, certificate_fingerprint};
-use crate::agents::TOKEN_PREFIX;
-use crate::fields::FieldErrors;
+use crate::administer::fields::FieldErrors;
+use crate::clients::agents::TOKEN_PREFIX;
+use crate::clients::secret_text::{self, SECRET_BYTES};
 use crate::limits;
-use crate::secret_text::{self, SECRET_BYTES};
 
 /// Machines and machine tokens.
 #[derive(Clone)]

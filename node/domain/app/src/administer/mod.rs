@@ -23,11 +23,13 @@ mod cluster;
 mod configured;
 mod directories;
 mod error;
+pub(crate) mod fields;
 #[cfg(test)]
 mod fixtures;
 mod helpdesk;
 mod imports;
 mod listings;
+pub mod lists;
 mod machines;
 mod own_account;
 mod pending;

@@ -9,7 +9,7 @@ use quorate_credentials::fold_name;
 
 use super::RiskClass;
 use super::keys::Key;
-use crate::names::fold_received_name;
+use crate::users::names::fold_received_name;
 
 /// As a filter's kind: every change to something that decides about the logins of many users.
 pub const CONFIGURATION: &str = "configuration";

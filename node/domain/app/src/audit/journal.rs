@@ -8,7 +8,7 @@ use quorate_core::audit::AuditRecord;
 use tokio::time::Instant;
 
 use super::{AuditError, AuditQuery, AuditReader, scoped};
-use crate::isolation::JournalRecords;
+use crate::cluster::isolation::JournalRecords;
 use crate::ports::Order;
 use crate::run_blocking;
 

@@ -8,7 +8,7 @@ use quorate_core::{Command, NodeId};
 use quorate_message::Message;
 use tokio::time::Instant;
 
-use crate::jobs;
+use crate::cluster::jobs;
 use crate::limits;
 use crate::ports::{Clock, HeadSigner, Replica};
 

@@ -1,5 +1,5 @@
 //! Reading the audit (list, follow, verify, export), and maintaining it: heads are signed, and old records are pruned
-//! by the retention rule.
+//! by the retention rule. What summarises or describes its records, such as login statistics, belongs here too.
 //!
 //! The newest records are part of the replicated state. Older ones are in closed segments behind the [`AuditArchive`]
 //! port, which also finds them by user, client, result and time. This module presents them as one sequence of numbered
@@ -16,6 +16,8 @@ mod keys;
 mod risk_class;
 mod scoped;
 mod search;
+pub(crate) mod signals;
+pub(crate) mod statistics;
 #[cfg(test)]
 mod tests;
 #[cfg(test)]

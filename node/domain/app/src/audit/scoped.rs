@@ -9,7 +9,7 @@ use quorate_core::audit::{ApprovalAct, AuditRecord, ChangeEntry, Entry, Value};
 use quorate_core::{Actor, SessionId, State, UserId};
 
 use super::filter::subjects_of;
-use crate::names::user_by_own_name;
+use crate::users::names::user_by_own_name;
 
 /// Stands for the name of a user outside the scopes.
 const HIDDEN: &str = "…";

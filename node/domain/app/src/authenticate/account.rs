@@ -17,9 +17,9 @@ use tokio::time::Instant;
 
 use super::evaluate::silence_of;
 use super::{Authenticator, Silence};
-use crate::directory_user::{directory_command, directory_of, is_other_entry, sync_person};
 use crate::limits;
 use crate::ports::{DirectoryRefused, Person, Proposed};
+use crate::users::directory_user::{directory_command, directory_of, is_other_entry, sync_person};
 
 /// What this node has last read of each user.
 #[derive(Default)]

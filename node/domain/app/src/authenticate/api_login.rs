@@ -22,10 +22,10 @@ use zeroize::Zeroizing;
 use super::devices::{self, TrustRequest, TrustedDevice};
 use super::evaluate::silence_of;
 use super::{AccessRequest, Answer, Authenticator, Decision, PasskeyProof, PresentedBrowser};
-use crate::fields::FieldErrors;
+use crate::administer::fields::FieldErrors;
 use crate::limits;
 use crate::ports::ProposeError;
-use crate::webauthn::{Ceremony, PasskeyChallenge};
+use crate::users::webauthn::{Ceremony, PasskeyChallenge};
 
 /// A login as an application submits it.
 pub struct ApiLogin {

@@ -1,8 +1,8 @@
 //! Trusted devices: what a browser stores, how it is parsed, and how a device becomes trusted.
 //!
-//! A browser stores `qbd1-<id>-<secret>` (see [`crate::secret_text`]). The state has the SHA-256 of the secret: 256
-//! random bits need no slow hash, and every node has to compare it, so it is not sealed. The plan decides whether a
-//! device counts ([`quorate_core::plan`]), not this module.
+//! A browser stores `qbd1-<id>-<secret>` (see [`crate::clients::secret_text`]). The state has the SHA-256 of the
+//! secret: 256 random bits need no slow hash, and every node has to compare it, so it is not sealed. The plan decides
+//! whether a device counts ([`quorate_core::plan`]), not this module.
 
 use std::sync::Arc;
 
@@ -16,10 +16,10 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::{Authenticator, PresentedBrowser};
-use crate::fields::FieldErrors;
+use crate::administer::fields::FieldErrors;
+use crate::clients::secret_text::{self, SECRET_BYTES};
 use crate::limits;
 use crate::ports::{ProposeError, Proposed};
-use crate::secret_text::{self, SECRET_BYTES};
 
 const PREFIX: &str = "qbd1";
 

@@ -15,10 +15,10 @@ use zeroize::Zeroizing;
 
 use super::evaluate::{Interrupted, Performed};
 use super::{Authenticator, Login, Silence};
-use crate::directory_user::{is_same_name, sync_person};
 use crate::limits;
-use crate::names::fold_received_name;
 use crate::ports::DirectoryRefused;
+use crate::users::directory_user::{is_same_name, sync_person};
+use crate::users::names::fold_received_name;
 
 /// A password that the directory accepted a moment ago, in this login.
 pub(super) struct AcceptedPassword {

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use quorate_core::{Client, Command, Directory, DirectorySettings, Factor, Failure, NodeId, Reason, User, UserName};
 
 use super::{AccessRequest, Authenticator, Decision, Silence};
+use crate::administer::fields::Draft;
 use crate::administer::{AdminError, SyncOrder, SyncReport};
-use crate::fields::Draft;
 use crate::limits;
-use crate::outages::{Notice, WatchedDirectories};
 use crate::testing::{CONNECTION, PASSWORD, ROOT, TWO_STEP, World, directory, new_user, secret, user_with_password};
+use crate::users::outages::{Notice, WatchedDirectories};
 
 pub(super) const ALICE: &str = "alice@example.org";
 const UNKNOWN_USER: Decision = Decision::Reject(Reason::UnknownUser);

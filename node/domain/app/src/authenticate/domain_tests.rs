@@ -7,7 +7,7 @@ use quorate_core::{Client, Domain, Factor, Reason};
 use super::Decision;
 use super::directory_tests::{ALICE, Office};
 use super::super_admin_tests::promote;
-use crate::fields::Draft;
+use crate::administer::fields::Draft;
 use crate::testing::{CONNECTION, ROOT, TWO_STEP, World, client, directory};
 
 /// The office's directory is the cluster's default. The returned client is for students only.

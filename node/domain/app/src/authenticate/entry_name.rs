@@ -2,7 +2,7 @@
 
 use quorate_core::{Directory, State, UserName};
 
-use crate::directory_user::user_name;
+use crate::users::directory_user::user_name;
 
 /// The user name under which the entry with this login name logs in. `None` if that name would lead to a local user, or
 /// to a user of another directory.

@@ -20,8 +20,8 @@ use tokio::time::sleep;
 use zeroize::Zeroizing;
 
 use super::{Answer, Authenticator, Login, Silence};
-use crate::hash_queue::HashRefused;
-use crate::names::fold_received_name;
+use crate::users::hash_queue::HashRefused;
+use crate::users::names::fold_received_name;
 
 /// The password checks of one login.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]

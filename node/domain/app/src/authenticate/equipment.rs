@@ -14,12 +14,12 @@ use quorate_credentials::fold_text;
 use super::evaluate::silence_of;
 use super::reply::Asked;
 use super::{AccessRequest, Answer, Authenticator, Decision, Silence};
-use crate::directory_user::sync_person;
-use crate::isolation::barrier_for;
+use crate::clients::received::received_text;
+use crate::cluster::isolation::barrier_for;
 use crate::limits;
-use crate::names::user_named_at;
 use crate::ports::DirectoryRefused;
-use crate::received::received_text;
+use crate::users::directory_user::sync_person;
+use crate::users::names::user_named_at;
 
 type Outcome = Result<(Admission, Reply), Reason>;
 

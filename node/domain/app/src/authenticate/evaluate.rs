@@ -15,12 +15,12 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::{Answer, Authenticator, Decision, Login, Silence, machine_of};
-use crate::hash_queue::HashRefused;
+use crate::clients::received::as_received;
 use crate::limits;
-use crate::phones::qr_link;
 use crate::ports::{DeadlineExceeded, ProposeError, Proposed, aad};
-use crate::received::as_received;
 use crate::sessions::WelcomeLink;
+use crate::users::hash_queue::HashRefused;
+use crate::users::phones::qr_link;
 
 /// For a user whose password and code were right. Anyone else learns only that the login has failed.
 const CODE_REFUSED_IN_ISOLATION: &str =

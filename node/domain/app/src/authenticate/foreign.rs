@@ -15,7 +15,7 @@ use zeroize::Zeroizing;
 
 use super::{Authenticator, Decision, Login};
 use crate::limits;
-use crate::passwords::verifier_aad;
+use crate::users::passwords::verifier_aad;
 
 /// A right password whose verifier wraps another product's hash.
 pub(super) struct ForeignPassword {

@@ -9,7 +9,7 @@ use super::average::Average;
 use super::budget::{BudgetKey, Budgets, Uncommitted};
 use super::evaluate::{Interrupted, refused};
 use super::{Answer, Authenticator, Decision, Login};
-use crate::jobs;
+use crate::cluster::jobs;
 use crate::limits;
 
 /// The budgets, and how long a commit currently takes.

@@ -21,11 +21,11 @@ use tokio::time::Instant;
 
 use super::account::Reading;
 use super::{Authenticator, Login, Silence};
-use crate::directory_user::{Identified, directory_of, identify, is_same_name, sync_person};
+use crate::clients::received::received_text;
 use crate::limits;
-use crate::names::is_address;
 use crate::ports::DirectoryRefused;
-use crate::received::received_text;
+use crate::users::directory_user::{Identified, directory_of, identify, is_same_name, sync_person};
+use crate::users::names::is_address;
 
 /// A login's plan that is made once, when it is first read. Most logins need none before their conversation starts.
 trait LazyPlan: Deref<Target = Option<Plan>> {}

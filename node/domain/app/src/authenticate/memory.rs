@@ -20,9 +20,9 @@ use zeroize::Zeroizing;
 
 use super::evaluate::Performed;
 use super::{Authenticator, Login, Silence};
-use crate::hash_queue::HashLane;
 use crate::limits;
 use crate::ports::aad;
+use crate::users::hash_queue::HashLane;
 
 /// Passwords that this process knows to be remembered: for each user, a digest of the password and its time.
 #[derive(Default)]

@@ -128,12 +128,12 @@ pub use self::request::{AccessRequest, PresentedBrowser, fingerprint};
 use self::stand_in::StandIn;
 use self::unfinished::UnfinishedLogins;
 pub use self::unfinished::{Awaits, Observations, UnfinishedLogin};
-use crate::courier::Courier;
-use crate::hash_queue::{HashLane, HashSource};
+use crate::clients::received::Typed;
 use crate::limits;
-use crate::names::fold_received_name;
 use crate::ports::{Deps, Upstreams};
-use crate::received::Typed;
+use crate::users::courier::Courier;
+use crate::users::hash_queue::{HashLane, HashSource};
+use crate::users::names::fold_received_name;
 
 /// Evaluates logins. One per node, for any number of concurrent logins.
 pub struct Authenticator {
@@ -240,7 +240,7 @@ impl Authenticator {
     /// Why it does: it has no key at all, or has missed a rotation.
     #[must_use]
     pub fn why_sealed(&self) -> quorate_message::Message {
-        crate::keys::why_sealed(&self.deps)
+        crate::cluster::keys::why_sealed(&self.deps)
     }
 
     /// Sets `evaluated_as` to the name that the login is evaluated under.
@@ -335,8 +335,8 @@ impl Authenticator {
         let user = fold_received_name(&user_name).ok();
         let needs_domain = user
             .as_ref()
-            .is_some_and(|it| crate::names::needs_domain_at(&state, &access.client, it));
-        let user = user.map(|name| crate::names::name_at(&state, &access.client, name));
+            .is_some_and(|it| crate::users::names::needs_domain_at(&state, &access.client, it));
+        let user = user.map(|name| crate::users::names::name_at(&state, &access.client, name));
         let (credential, is_converted) = match access.credential {
             _ if needs_domain => (Credential::Refused(Failure::AmbiguousName), false),
             Credential::Typed(received) => {

@@ -13,8 +13,8 @@ use tokio::time::Instant;
 
 use super::{Authenticator, Login, Silence, name_of_entry};
 use crate::limits;
-use crate::names::{is_address, name_at, user_named_at};
 use crate::ports::{Claim, DirectoryRefused};
+use crate::users::names::{is_address, name_at, user_named_at};
 
 /// The name that hides a user's identity (RFC 7542 §2.4).
 const ANONYMOUS: &str = "anonymous";

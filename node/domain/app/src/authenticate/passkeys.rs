@@ -5,7 +5,7 @@ use quorate_core::{ClientId, ConversationId, Failure, State, Token, TokenId, Use
 use quorate_seal::StateBinding;
 
 use super::{AccessRequest, Authenticator, state_text};
-use crate::webauthn::{Assertion, Ceremony, Credential, Purpose, token_id, user_handle};
+use crate::users::webauthn::{Assertion, Ceremony, Credential, Purpose, token_id, user_handle};
 
 /// The end of a ceremony, as it comes back from a browser.
 pub struct PasskeyProof {

@@ -10,10 +10,10 @@ use zeroize::Zeroizing;
 
 use super::evaluate::{Performed, refused, silence_of, undecryptable_verifier};
 use super::{Authenticator, Login, Silence};
-use crate::directory_passwords::DirectoryPasswords;
 use crate::limits;
-use crate::passwords::{History, sentences, verifier_aad};
 use crate::ports::{ChosenBy, Deps, NotChanged, Proposed};
+use crate::users::directory_passwords::DirectoryPasswords;
+use crate::users::passwords::{History, sentences, verifier_aad};
 
 impl Authenticator {
     /// Checks a new password against the rules and, if it follows them, against earlier passwords.

@@ -15,7 +15,7 @@ use quorate_core::{Attribute, Client, State, User, UserName};
 use tokio::time::Instant;
 
 use super::{AccessRequest, Answer, Authenticator, Decision};
-use crate::keys::secret_aad;
+use crate::cluster::keys::secret_aad;
 use crate::ports::DeadlineExceeded;
 
 /// What rules look at, kept while the login is evaluated.

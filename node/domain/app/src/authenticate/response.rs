@@ -7,7 +7,7 @@ use quorate_seal::PasswordVerifier;
 
 use super::evaluate::Performed;
 use super::{Answer, Authenticator, Login, Silence, split_name_code};
-use crate::names::fold_received_name;
+use crate::users::names::fold_received_name;
 
 impl Authenticator {
     /// Whether any password store that this name could belong to can check MS-CHAPv2.

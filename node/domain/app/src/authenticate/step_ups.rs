@@ -13,7 +13,7 @@ use quorate_core::{ConversationId, Failure, Level, Outcome, Refusal, State, User
 use tokio::time::{Instant, interval};
 
 use super::{Authenticator, Login};
-use crate::jobs;
+use crate::cluster::jobs;
 use crate::limits;
 
 /// The step-ups that this node has asked for, by user.

@@ -14,8 +14,8 @@ use super::evaluate::{Interrupted, Performed};
 use super::patience::patience;
 use super::{Authenticator, Login, Silence};
 use crate::limits;
-use crate::names::fold_received_name;
 use crate::ports::{UpstreamPassword, UpstreamReply, UpstreamRequest, Upstreams};
+use crate::users::names::fold_received_name;
 
 /// A reply that an upstream sent earlier in this login. It would not accept the same code a second time.
 pub(super) struct EarlierReply {

@@ -180,7 +180,7 @@ fn user_of(state: &State, claims: &Value) -> Result<UserId, Rejection> {
     let user =
         user_named(state, name).filter(
             |user| match (&user.attribute(OBJECT_ID)[..], &user.attribute("upn")[..]) {
-                ([], []) => crate::names::user_by_own_name(state, name).is_some(),
+                ([], []) => crate::users::names::user_by_own_name(state, name).is_some(),
                 // One person's account name can look like another's principal name.
                 ([], principal_names) => has(principal_names, name),
                 (pinned, _) => has(pinned, object_id),

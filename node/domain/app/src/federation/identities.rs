@@ -20,8 +20,8 @@ use quorate_credentials::fold_text;
 
 use super::attributes::immutable_id;
 use super::{entra::OBJECT_ID, limits};
-use crate::names::user_by_own_name;
 use crate::ports::Deps;
+use crate::users::names::user_by_own_name;
 
 /// The local attribute that lists the values which an administrator has given to a user.
 const OWNS: &str = "owns";

@@ -23,7 +23,7 @@ struct NoPeers;
 impl PeerHttp for NoPeers {
     async fn send(
         &self,
-        _: crate::nodes::ServiceKind,
+        _: crate::cluster::nodes::ServiceKind,
         _: &Federation,
         url: &str,
         _: Option<String>,

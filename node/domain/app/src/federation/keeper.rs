@@ -15,8 +15,8 @@ use tokio::time::Instant;
 use super::metadata::Failures;
 use super::{IdentityProvider, Rejection, detail, form, limits};
 use crate::CommitBlocker;
-use crate::jobs::{self, Job};
-use crate::nodes::ServiceKind;
+use crate::cluster::jobs::{self, Job};
+use crate::cluster::nodes::ServiceKind;
 
 impl IdentityProvider {
     /// Never returns.

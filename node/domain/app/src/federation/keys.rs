@@ -15,7 +15,8 @@ use serde_json::{Value, json};
 use tokio::sync::Semaphore;
 
 use super::{IdentityProvider, Rejection, limits};
-use crate::{Edit, keys::secret_aad};
+use crate::Edit;
+use crate::cluster::keys::secret_aad;
 
 pub(super) struct OwnKeys {
     /// Reading an RSA key takes about as long as signing with it.

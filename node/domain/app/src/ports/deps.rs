@@ -13,11 +13,11 @@ use zeroize::Zeroizing;
 use super::{
     Clock, DeadlineExceeded, Directories, Entropy, Notifier, ProposeError, Proposed, Replica, random, random_id,
 };
-use crate::geography::Geography;
-use crate::hash_queue::{HashLane, HashQueue, HashRefused};
+use crate::clients::geography::Geography;
 use crate::limits;
-use crate::passwords::nt_hash_to_keep;
-use crate::propose::propose_until_known;
+use crate::ports::propose::propose_until_known;
+use crate::users::hash_queue::{HashLane, HashQueue, HashRefused};
+use crate::users::passwords::nt_hash_to_keep;
 
 /// The dependencies of a node's use cases, for [`crate::Administrator`] and [`crate::Authenticator`].
 #[derive(Clone)]

@@ -1,14 +1,18 @@
 //! The ports of the use cases, as traits: replicated state, time, randomness, closed audit segments and their
-//! signatures, directories and gateways.
+//! signatures, directories and gateways. The shared ways to call them belong here too: proposing until the outcome is
+//! known, sharing a confirmation by the quorum, and running a call that blocks.
 //!
 //! `boot` binds them in production. Tests use a replica that is one `State` in memory.
 
 mod audit;
+pub(crate) mod barrier;
 mod blocked;
+pub(crate) mod blocking;
 mod deps;
 mod directory;
 mod links;
 mod notifier;
+pub(crate) mod propose;
 mod statistics;
 mod status;
 mod upstream;

@@ -13,7 +13,7 @@ use quorate_seal::constant_time_eq;
 use zeroize::Zeroizing;
 
 use super::{Challenge, SessionRefused, Sessions};
-use crate::courier::links::{LINK, Link};
+use crate::users::courier::links::{LINK, Link};
 
 /// A user's own link, while its login waits.
 pub struct OwnLink {

@@ -56,9 +56,10 @@ pub use self::sso::{SingleSignOn, SsoCoverage};
 pub(crate) use self::welcome::WelcomeLink;
 pub use self::welcome::{Welcome, WelcomeRefused};
 use crate::authenticate::AccountStatus;
-use crate::barrier::SharedBarrier;
+use crate::clients::secret_text;
+use crate::ports::barrier::SharedBarrier;
 use crate::ports::{Deps, aad};
-use crate::{Authenticator, limits, secret_text};
+use crate::{Authenticator, limits};
 
 pub(crate) const LINK_PREFIX: &str = "qsl1";
 

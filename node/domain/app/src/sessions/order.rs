@@ -7,7 +7,7 @@ use quorate_core::plan::{LoginContext, plan};
 use quorate_credentials::fold_name;
 
 use super::{Sessions, SignIn};
-use crate::names::user_named_at;
+use crate::users::names::user_named_at;
 
 impl Sessions {
     /// How many codes this sign-in takes before the password. `None` if it asks for no password.

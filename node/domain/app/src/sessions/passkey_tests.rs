@@ -4,7 +4,7 @@ use quorate_core::{Aaguid, ApplicationId, ConsoleSettings, NodeId, PasskeyPolicy
 
 use super::*;
 use crate::testing::{ROOT, World, new_user};
-use crate::webauthn::testing::{Device, ORIGIN};
+use crate::users::webauthn::testing::{Device, ORIGIN};
 use crate::{AccessChange, AdminError, Edit, PasskeyProof, user_handle};
 
 const SOURCE: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));

@@ -5,7 +5,7 @@ use quorate_core::ClientId;
 
 use super::{Challenge, Session, SessionRefused, Sessions};
 use crate::PasskeyProof;
-use crate::webauthn::{Ceremony, PasskeyChallenge, Purpose};
+use crate::users::webauthn::{Ceremony, PasskeyChallenge, Purpose};
 
 impl Sessions {
     /// Begins to add a passkey.

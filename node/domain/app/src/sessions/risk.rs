@@ -8,7 +8,7 @@ use quorate_core::{Configured, RiskPolicyId};
 use zeroize::Zeroizing;
 
 use super::{Sessions, SignIn};
-use crate::secret_text::SECRET_BYTES;
+use crate::clients::secret_text::SECRET_BYTES;
 
 impl Sessions {
     /// The device cookie that a browser signs in with, and stores afterwards: the one that it has, or a new one. None

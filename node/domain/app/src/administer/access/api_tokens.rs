@@ -1,4 +1,4 @@
-//! Bearer tokens of the HTTP API: issue, authenticate, delete. Their text format is in [`crate::secret_text`].
+//! Bearer tokens of the HTTP API: issue, authenticate, delete. Their text format is in [`crate::clients::secret_text`].
 //!
 //! The state stores the sealed SHA-256 of the random half. A slow hash would add nothing: 256 random bits cannot be
 //! guessed.
@@ -15,8 +15,8 @@ use zeroize::Zeroizing;
 
 use super::Access;
 use crate::administer::AdminError;
-use crate::fields::FieldErrors;
-use crate::secret_text::{self, SECRET_BYTES};
+use crate::administer::fields::FieldErrors;
+use crate::clients::secret_text::{self, SECRET_BYTES};
 
 const PREFIX: &str = "qat1";
 

@@ -9,8 +9,8 @@ use zeroize::Zeroizing;
 
 use super::Access;
 use crate::administer::AdminError;
-use crate::fields::FieldErrors;
-use crate::secret_text;
+use crate::administer::fields::FieldErrors;
+use crate::clients::secret_text;
 use crate::sessions::{LINK_PREFIX, link_digest};
 
 /// A link that signs a user in, once. It is shown only this once.

@@ -10,7 +10,7 @@ use quorate_message::msg;
 
 use super::Access;
 use crate::administer::AdminError;
-use crate::fields::FieldErrors;
+use crate::administer::fields::FieldErrors;
 
 /// Changes to a user's access; `None` leaves a setting unchanged.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

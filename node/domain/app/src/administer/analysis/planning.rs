@@ -22,11 +22,11 @@ use super::Analysis;
 use super::available_factors::{AvailableFactors, factors, refusals};
 use crate::administer::AdminError;
 use crate::administer::configured::find;
+use crate::administer::fields::{Draft, FieldErrors};
 use crate::audit::{AuditError, AuditFilter, AuditQuery, AuditReader};
-use crate::fields::{Draft, FieldErrors};
 use crate::limits;
-use crate::names::fold_received_name;
 use crate::ports::Order;
+use crate::users::names::fold_received_name;
 
 /// A login to explain, as typed.
 #[derive(Debug, Clone, Default)]

@@ -17,8 +17,8 @@ use tokio::time::Instant;
 
 use super::{Analysis, WhatIfError};
 use crate::administer::AdminError;
+use crate::administer::fields::Draft;
 use crate::audit::{AuditError, AuditFilter, AuditQuery, AuditReader, LoginResult};
-use crate::fields::Draft;
 use crate::limits;
 use crate::ports::Order;
 

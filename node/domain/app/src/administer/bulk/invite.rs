@@ -12,7 +12,7 @@ use zeroize::Zeroizing;
 use super::registration::{self, Registration};
 use super::route::Route;
 use super::{BulkAction, BulkActions, BulkJob, BulkRow, RowOutcome, UserAction};
-use crate::lists::{FactorState, UserState, open_invitation};
+use crate::administer::lists::{FactorState, UserState, open_invitation};
 use crate::{AdminError, Message};
 
 /// Whether the only thing that keeps the user from enrolling a first token is a factor that a directory has removed.

@@ -9,7 +9,8 @@ use zeroize::Zeroizing;
 use super::route::{Mailbox, Route};
 use crate::administer::Submitter;
 use crate::administer::tokens::spec::REGISTRATION_MS;
-use crate::{AdminError, Message, SendReason, WelcomeLink, address};
+use crate::users::address;
+use crate::{AdminError, Message, SendReason, WelcomeLink};
 
 pub(super) struct Registration<'a> {
     submitter: &'a Submitter,

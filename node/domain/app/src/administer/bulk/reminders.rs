@@ -18,8 +18,9 @@ use super::registration::Registration;
 use super::route::Route;
 use super::schedule::THIS_NODE;
 use super::{BulkActions, RowOutcome, invite};
+use crate::administer::lists;
 use crate::administer::tokens::spec::REGISTRATION_MS;
-use crate::{AdminError, limits, lists};
+use crate::{AdminError, limits};
 
 const DAY_MS: u64 = 86_400_000;
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use quorate_core::{Actor, State, UserId};
 
 use super::{BulkAction, BulkActions, BulkJob, UserAction};
-use crate::lists::{FactorState, UserFilter};
+use crate::administer::lists::{FactorState, UserFilter};
 use crate::{AdminError, limits};
 
 /// Who is invited or reminded, among those who have no factor or only passkeys.

@@ -6,7 +6,8 @@ use quorate_core::plan::{self, LoginContext, Mismatch, Plan, Refused};
 use quorate_core::{Application, Channel, CodeKind, Enrolment, Portal, State, Token, User};
 
 use super::RowOutcome;
-use crate::{lists, mailbox};
+use crate::administer::lists;
+use crate::users::mailbox;
 
 /// The way of one user's invitation.
 pub(super) struct Route<'a> {

@@ -6,7 +6,8 @@ use quorate_core::{Actor, Change, Report, Revision, TokenId, UserId};
 use tokio::time::Instant;
 
 use super::BulkActions;
-use crate::{AdminError, Message, jobs, limits};
+use crate::cluster::jobs;
+use crate::{AdminError, Message, limits};
 
 pub(super) const THIS_NODE: Actor = Actor::Root { uid: 0 };
 

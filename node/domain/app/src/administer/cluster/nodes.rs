@@ -15,9 +15,9 @@ use zeroize::Zeroizing;
 use super::ClusterOperations;
 use crate::administer::AdminError;
 use crate::administer::error::unexpected;
-use crate::fields::FieldErrors;
+use crate::administer::fields::FieldErrors;
+use crate::cluster::nodes::{NodeAction, Resilience, Shortfall};
 use crate::limits;
-use crate::nodes::{NodeAction, Resilience, Shortfall};
 use crate::ports::{Entropy, random};
 
 /// Permission for one machine to join. The secret is shown only this once.
@@ -203,9 +203,9 @@ impl ClusterOperations {
         self.submit_for_node(&command).await.map(drop)
     }
 
-    /// Removes a node permanently, unless that would stop logins; see [`crate::nodes::Nodes::confirmed_resilience`].
-    /// Returns when a membership without the node is committed. The removal is recorded first, so that the leader
-    /// completes it if this call is interrupted.
+    /// Removes a node permanently, unless that would stop logins; see
+    /// [`crate::cluster::nodes::Nodes::confirmed_resilience`]. Returns when a membership without the node is committed.
+    /// The removal is recorded first, so that the leader completes it if this call is interrupted.
     ///
     /// # Errors
     /// [`AdminError`]. The call can be repeated.

@@ -14,7 +14,7 @@ use tokio::time::Instant;
 
 use super::ClusterOperations;
 use crate::administer::AdminError;
-use crate::jobs;
+use crate::cluster::jobs;
 use crate::limits;
 use crate::ports::{ClusterStatus, MemberKind, Proposed, Replica};
 

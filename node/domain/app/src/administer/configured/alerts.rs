@@ -9,7 +9,7 @@ use url::Url;
 use zeroize::Zeroizing;
 
 use super::{ConfiguredObjects, Edit};
-use crate::mailbox;
+use crate::users::mailbox;
 
 /// Whether the cluster emails important alerts to its administrators.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -9,8 +9,8 @@ use quorate_core::{
 use quorate_message::{Message, msg};
 
 use super::ConfiguredObjects;
+use crate::clients::realms::has_conflicting_uses;
 use crate::limits;
-use crate::realms::has_conflicting_uses;
 
 impl ConfiguredObjects {
     /// The warnings about a client's RADIUS options, the most serious first.

@@ -8,7 +8,7 @@ use zeroize::Zeroizing;
 
 use super::{ConfiguredObjects, Edit};
 use crate::administer::AdminError;
-use crate::fields::{Draft, FieldErrors};
+use crate::administer::fields::{Draft, FieldErrors};
 use crate::limits;
 
 /// How a new client authenticates its requests.

@@ -12,7 +12,7 @@ use zeroize::Zeroizing;
 
 use super::{ConfiguredObjects, Edit};
 use crate::administer::AdminError;
-use crate::fields::FieldErrors;
+use crate::administer::fields::FieldErrors;
 
 impl ConfiguredObjects {
     /// Has the adapter check the connection settings of a directory, and seals them.

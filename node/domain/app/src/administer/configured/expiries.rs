@@ -10,7 +10,7 @@ use serde::Deserialize;
 
 use super::ConfiguredObjects;
 use crate::TlsStatus;
-use crate::expiry::{Expiry, ExpiryKind};
+use crate::cluster::expiry::{Expiry, ExpiryKind};
 
 /// Revocation lists take long to verify, so a profile is read again only when it has changed.
 pub(super) type ReadProfiles = Arc<Mutex<BTreeMap<TlsProfileId, (Arc<TlsProfile>, TlsStatus)>>>;

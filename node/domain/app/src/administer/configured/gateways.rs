@@ -11,9 +11,10 @@ use zeroize::Zeroizing;
 
 use super::{ConfiguredObjects, Edit};
 use crate::administer::AdminError;
-use crate::fields::Draft;
+use crate::administer::fields::Draft;
+use crate::limits;
 use crate::ports::{ExaminedStep, GatewayRequest, GatewayStanding, ReadGateway, ShownGateway};
-use crate::{address, limits};
+use crate::users::address;
 
 impl ConfiguredObjects {
     /// Has the adapter read its settings, and seals them. `None` keeps the stored settings. A gateway without channels

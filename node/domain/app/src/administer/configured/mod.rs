@@ -44,8 +44,8 @@ pub use self::tls_profiles::TlsFiles;
 pub use self::upstreams::upstream_secret;
 use super::submitter::can_weaken;
 use super::{AdminError, ChangeOptions, LockoutPolicy, Submitter};
-use crate::fields::Draft;
-use crate::keys::secret_aad;
+use crate::administer::fields::Draft;
+use crate::cluster::keys::secret_aad;
 use crate::ports::{Deps, Directories, Notifier};
 
 /// Applications, clients, rules, directories, message gateways, portals and their profiles.

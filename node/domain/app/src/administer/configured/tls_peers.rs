@@ -9,8 +9,8 @@ use tokio::time::Instant;
 
 use super::tls_profiles::invalid;
 use super::{ConfiguredObjects, Edit, TlsFiles};
+use crate::clients::tls_profiles::{block_commands, download_lists};
 use crate::limits;
-use crate::tls_profiles::{block_commands, download_lists};
 
 /// Is shown instead of lists that are too large to be stored as PEM. A request that sends it back keeps them.
 pub const LARGE_LISTS: &str = "(too large to show; leave this line to keep the stored lists)";

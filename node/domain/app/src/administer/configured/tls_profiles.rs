@@ -8,7 +8,7 @@ use quorate_tls_profile::{Authority, Certificate, Chain, KeyType, Unusable, read
 
 use super::{ConfiguredObjects, Edit};
 use crate::administer::AdminError;
-use crate::tls_profiles::{ListDownloads, current_chain, open_authority, open_key};
+use crate::clients::tls_profiles::{ListDownloads, current_chain, open_authority, open_key};
 
 /// The parts of a request that have to be checked or generated. None keeps what is stored.
 #[derive(Clone, Copy, Default)]

@@ -6,7 +6,8 @@ use quorate_seal::{KeyRing, SealError};
 use zeroize::Zeroizing;
 
 use super::{ConfiguredObjects, Destination, Edit, RedirectedSecret};
-use crate::{keys::secret_aad, limits};
+use crate::cluster::keys::secret_aad;
+use crate::limits;
 
 impl ConfiguredObjects {
     /// Seals the shared secret of an upstream. An empty one keeps the stored secret, unless a server was added: one

@@ -8,10 +8,10 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::UserDirectories;
-use crate::directory_user::{Identified, identify, is_same_name};
 use crate::limits;
-use crate::names::is_address;
 use crate::ports::ExaminedStep;
+use crate::users::directory_user::{Identified, identify, is_same_name};
+use crate::users::names::is_address;
 
 /// A step's outcome and its sentence.
 type Finding = (&'static str, Message);

@@ -10,9 +10,9 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout_at};
 
 use super::UserDirectories;
-use crate::groups::{listed_group, read_group};
 use crate::limits;
 use crate::ports::{FoundGroups, GroupQuery};
+use crate::users::groups::{listed_group, read_group};
 
 /// The groups whose name contains a text.
 #[derive(Debug, Default)]

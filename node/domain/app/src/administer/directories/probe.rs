@@ -7,8 +7,8 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout};
 
 use super::UserDirectories;
+use crate::cluster::nodes::Health;
 use crate::limits;
-use crate::nodes::Health;
 use crate::ports::{Directories, DirectoryRefused};
 
 /// It does not matter whether a user has this name.

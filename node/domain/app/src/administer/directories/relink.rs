@@ -19,9 +19,9 @@ use sha2::{Digest, Sha256};
 use super::UserDirectories;
 use super::batches::{batches, next_page};
 use crate::administer::{AdminError, Submitter};
-use crate::directory_user::user_name;
 use crate::limits;
 use crate::ports::Person;
+use crate::users::directory_user::user_name;
 
 /// Which users to consider.
 #[derive(Debug, Clone, Default)]

@@ -21,8 +21,8 @@ use quorate_message::Message;
 use super::UserDirectories;
 use super::batches::{batches, page_of};
 use crate::administer::{AdminError, Submitter};
-use crate::groups::unfolded_groups;
 use crate::limits;
+use crate::users::groups::unfolded_groups;
 
 use crate::ports::{People, Person};
 

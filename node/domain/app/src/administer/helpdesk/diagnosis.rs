@@ -9,7 +9,7 @@ use quorate_core::{Client, ClientId, CodeKind, GatewayId, Reason, Report, State,
 
 use super::LoginStory;
 use crate::administer::analysis::{AvailableFactors, refusals};
-use crate::nodes::Health;
+use crate::cluster::nodes::Health;
 use crate::{Awaits, UnfinishedLogin, limits};
 
 /// The main fact about a user's logins.

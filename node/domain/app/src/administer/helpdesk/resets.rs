@@ -9,10 +9,10 @@ use quorate_core::{Actor, ResetProfileId, State, User};
 use quorate_credentials::fold_name;
 
 use super::{StoryError, newest, of_user};
-use crate::address::SoughtEmail;
 use crate::audit::{AuditFilter, AuditReader};
 use crate::limits;
-use crate::names::user_named;
+use crate::users::address::SoughtEmail;
+use crate::users::names::user_named;
 
 /// Why a reset has not given the user a new password.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

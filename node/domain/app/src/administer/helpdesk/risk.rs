@@ -9,7 +9,7 @@ use strum::IntoEnumIterator;
 
 use super::Helpdesk;
 use crate::administer::AdminError;
-use crate::fields::FieldErrors;
+use crate::administer::fields::FieldErrors;
 
 /// The part of a user's history that still counts.
 #[derive(Debug, Clone)]

@@ -18,10 +18,10 @@ use unicode_normalization::char::is_combining_mark;
 
 use super::Helpdesk;
 use super::story::{StoryError, newest};
-use crate::address::{self, SoughtEmail, SoughtNumber};
 use crate::administer::AdminError;
 use crate::audit::{AuditFilter, AuditReader};
 use crate::limits;
+use crate::users::address::{self, SoughtEmail, SoughtNumber};
 
 /// What a search has found: at most [`limits::FINDINGS`] of each kind, the best first.
 #[derive(Debug, Default)]

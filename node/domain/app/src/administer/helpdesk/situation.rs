@@ -10,7 +10,7 @@ use super::diagnosis::{Diagnosis, Evidence};
 use super::resets::RecentResets;
 use super::{Helpdesk, LoginStory, ResetProblem, StoryError};
 use crate::administer::directories::probe::probe;
-use crate::nodes::{Health, Nodes};
+use crate::cluster::nodes::{Health, Nodes};
 use crate::{AdminError, UnfinishedLogin};
 
 /// Why a user can or cannot log in now.

@@ -171,7 +171,10 @@ async fn a_filtered_helpdesk_reads_only_the_filtered_audit() {
     let office = desk.client("office", "192.0.2.0/24").await;
     desk.log_in(&office, "alice", &codes[0]).await;
 
-    let (whole, nodes) = (&desk.world.admin, crate::nodes::tests::nodes(&desk.world, None));
+    let (whole, nodes) = (
+        &desk.world.admin,
+        crate::cluster::nodes::tests::nodes(&desk.world, None),
+    );
     let state = whole.state();
     let users: [&quorate_core::User; 1] = [state.user(alice).unwrap()];
     // Root may read all logins, so only the filter can hide this one.

@@ -13,12 +13,12 @@ use quorate_seal::Field;
 use tokio::time::Instant;
 
 use super::{ImportRow, ImportedPassword, ImportedToken, ImportedUser, Imports, Planned, PlannedObject, RowVerdict};
-use crate::address;
+use crate::administer::fields::FieldErrors;
 use crate::administer::users::local_attributes::{check_own_groups, check_own_language, check_scope};
 use crate::administer::{AdminError, Material, TokenSpec};
-use crate::fields::FieldErrors;
-use crate::hash_queue::HashLane;
-use crate::passwords::nt_hash_to_keep;
+use crate::users::address;
+use crate::users::hash_queue::HashLane;
+use crate::users::passwords::nt_hash_to_keep;
 
 /// What the rows so far will create.
 #[derive(Default)]

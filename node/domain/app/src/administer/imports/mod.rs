@@ -30,9 +30,9 @@ use zeroize::Zeroizing;
 
 use self::judge::CheckedRows;
 use super::{AdminError, Submitter, TokenSpec, Tokens, Users};
-use crate::hash_queue::HashQueue;
 use crate::limits;
 use crate::ports::Deps;
+use crate::users::hash_queue::HashQueue;
 
 /// One row of an import.
 pub enum ImportRow {

@@ -1,4 +1,4 @@
-//! Reading [lists](crate::lists), and the views of them that administrators save.
+//! Reading [lists](crate::administer::lists), and the views of them that administrators save.
 
 mod export;
 
@@ -9,8 +9,8 @@ use quorate_core::{Actor, Change, Permission, State, Token, TokenId, User};
 
 pub use self::export::{TokenExportPage, TokenExportRow, UserExportRow};
 use super::{AdminError, Submitter};
-use crate::fields::FieldErrors;
-use crate::lists::{
+use crate::administer::fields::FieldErrors;
+use crate::administer::lists::{
     GroupFilter, Listed, ListedGroup, ListedToken, ListedUser, TokenFilter, TokenOrder, UserFilter, UserOrder, Window,
     has_short_key,
 };

@@ -10,11 +10,11 @@ use zeroize::Zeroizing;
 
 use super::OwnAccount;
 use crate::Session;
-use crate::address::is_plain_email;
+use crate::administer::fields::FieldErrors;
 use crate::administer::tokens::lifecycle::off_by_s;
 use crate::administer::tokens::spec::phone_uri;
 use crate::administer::{AdminError, Enrolment, Material, TokenSpec};
-use crate::fields::FieldErrors;
+use crate::users::address::is_plain_email;
 
 /// What became of the first code of a factor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -14,7 +14,7 @@ use super::OwnAccount;
 use super::factors::{checked, require_fresh};
 use crate::Session;
 use crate::administer::{AdminError, LockoutPolicy};
-use crate::webauthn::{Attestation, Ceremony, Purpose, token_id, wants_attestation};
+use crate::users::webauthn::{Attestation, Ceremony, Purpose, token_id, wants_attestation};
 
 impl OwnAccount {
     /// Ends the ceremony of [`crate::Sessions::begin_passkey`], and stores the passkey.

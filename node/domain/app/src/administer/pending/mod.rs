@@ -11,7 +11,7 @@ use quorate_message::Message;
 use tokio::time::Instant;
 
 use super::{AdminError, Submitter};
-use crate::jobs;
+use crate::cluster::jobs;
 use crate::limits;
 use crate::ports::{Clock, Proposed, Replica};
 

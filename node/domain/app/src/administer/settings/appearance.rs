@@ -6,7 +6,7 @@ use quorate_message::msg;
 
 use super::GlobalSettings;
 use crate::administer::AdminError;
-use crate::fields::FieldErrors;
+use crate::administer::fields::FieldErrors;
 use crate::limits;
 
 impl GlobalSettings {

@@ -5,7 +5,7 @@ use quorate_core::{Actor, Change, Policy, Revision};
 
 use super::GlobalSettings;
 use crate::administer::AdminError;
-use crate::fields::Draft;
+use crate::administer::fields::Draft;
 
 impl GlobalSettings {
     /// Replaces the whole policy, except the rules for roles.

@@ -6,7 +6,7 @@ use quorate_message::msg;
 
 use super::GlobalSettings;
 use crate::administer::AdminError;
-use crate::fields::FieldErrors;
+use crate::administer::fields::FieldErrors;
 
 impl GlobalSettings {
     /// Replaces the retention rule. `None` means no limit.

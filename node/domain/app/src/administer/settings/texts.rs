@@ -12,7 +12,7 @@ use quorate_message::{FieldError, Message, msg};
 
 use super::GlobalSettings;
 use crate::administer::AdminError;
-use crate::fields::FieldErrors;
+use crate::administer::fields::FieldErrors;
 use crate::ports::{CustomTemplates, Preview, WrittenText};
 
 /// A text that is in use.

@@ -11,7 +11,7 @@ use quorate_core::{Actor, Change, Command, Fingerprint, Lockouts, PendingId, Sta
 
 use self::replica::{Staged, StagingReplica};
 use super::{AdminError, Administrator, Submitter};
-use crate::keys::aad_of;
+use crate::cluster::keys::aad_of;
 use crate::limits;
 use crate::ports::{Deps, Replica};
 

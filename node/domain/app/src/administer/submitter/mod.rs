@@ -20,9 +20,9 @@ pub use self::referrers::Referrers;
 pub(super) use self::weakening::{Searches, can_weaken};
 pub use self::weakening::{is_weakening_watched, watch_weakening};
 use super::AdminError;
-use crate::courier::Courier;
-use crate::directory_user::sync_person;
 use crate::ports::{Clock, Deps, Entropy, Person, Replica, random, random_id};
+use crate::users::courier::Courier;
+use crate::users::directory_user::sync_person;
 
 /// How changes are made. By default they are permanent at once, even if they lock out users.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

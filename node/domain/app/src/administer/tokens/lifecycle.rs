@@ -16,8 +16,8 @@ use quorate_seal::Field;
 use zeroize::Zeroizing;
 
 use super::Tokens;
+use crate::administer::fields::FieldErrors;
 use crate::administer::{AdminError, Enrolment, TokenSpec};
-use crate::fields::FieldErrors;
 use crate::limits;
 
 impl Tokens {

@@ -11,9 +11,9 @@ use quorate_seal::Field;
 use zeroize::Zeroizing;
 
 use super::Tokens;
-use crate::address;
-use crate::fields::FieldErrors;
+use crate::administer::fields::FieldErrors;
 use crate::limits;
+use crate::users::address;
 
 /// The settings of a new token.
 pub struct TokenSpec {

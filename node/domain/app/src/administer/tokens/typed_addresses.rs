@@ -4,9 +4,9 @@ use quorate_core::{Channel, User};
 use zeroize::Zeroizing;
 
 use super::Tokens;
-use crate::address;
 use crate::administer::{Material, TokenSpec};
 use crate::ports::Contact;
+use crate::users::address;
 
 impl Tokens {
     /// The country code for a number that is entered for this user: that of the user's directory, or else the policy's.

@@ -15,13 +15,13 @@ use zeroize::Zeroizing;
 
 use super::Users;
 use super::local_attributes::{LocalAttributes, check_own_groups, check_scope};
+use crate::administer::fields::FieldErrors;
 use crate::administer::{AccessChange, AdminError, Enrolment, TokenSpec};
-use crate::fields::FieldErrors;
-use crate::hash_queue::HashLane;
 use crate::limits;
-use crate::names::{user_by_own_name, user_named};
-use crate::passwords::{History, add_broken, nt_hash_to_keep};
 use crate::ports::Contact;
+use crate::users::hash_queue::HashLane;
+use crate::users::names::{user_by_own_name, user_named};
+use crate::users::passwords::{History, add_broken, nt_hash_to_keep};
 
 /// A new user, optionally with a first token, created as one atomic change.
 #[derive(Default)]

@@ -18,10 +18,10 @@ use zeroize::Zeroizing;
 
 use super::Users;
 use super::own_password::OwnPasswordChange;
+use crate::administer::fields::FieldErrors;
 use crate::administer::{AdminError, LockoutPolicy};
-use crate::fields::FieldErrors;
 use crate::limits;
-use crate::passwords::add_broken;
+use crate::users::passwords::add_broken;
 
 use crate::ports::{Allowed, ChosenBy, Contact, DirectoryRefused, NotChanged, Person};
 

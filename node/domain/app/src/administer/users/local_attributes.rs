@@ -6,8 +6,8 @@ use quorate_core::federation::UserAttributes;
 use quorate_core::{Group, Local, ScopeLimit, State, User, UserId, UserName, limits as core_limits};
 use quorate_message::msg;
 
-use crate::fields::FieldErrors;
-use crate::groups::read_group;
+use crate::administer::fields::FieldErrors;
+use crate::users::groups::read_group;
 
 /// The attributes that a change sets; `None` leaves one as it is.
 #[derive(PartialEq, Default)]

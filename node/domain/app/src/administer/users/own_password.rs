@@ -12,8 +12,8 @@ use zeroize::Zeroizing;
 
 use super::Users;
 use crate::administer::AdminError;
-use crate::hash_queue::{HashLane, HashSource};
 use crate::limits;
+use crate::users::hash_queue::{HashLane, HashSource};
 
 /// A user's request for a new password.
 pub struct OwnPasswordChange {

@@ -9,7 +9,7 @@ use quorate_message::{FieldError, msg};
 
 use super::Users;
 use crate::administer::AdminError;
-use crate::received::received_text;
+use crate::clients::received::received_text;
 
 /// Which sessions to list.
 #[derive(Debug)]

@@ -14,11 +14,11 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::{Progress, SessionRefused, Sessions, Ticket};
-use crate::directory_passwords::DirectoryPasswords;
-use crate::hash_queue::{HashLane, HashRefused};
 use crate::limits;
-use crate::passwords::{History, sentences, verifier_aad};
 use crate::ports::{ChosenBy, DirectoryRefused, NotChanged};
+use crate::users::directory_passwords::DirectoryPasswords;
+use crate::users::hash_queue::{HashLane, HashRefused};
+use crate::users::passwords::{History, sentences, verifier_aad};
 
 /// Why a password was not taken. Unless the reset has ended, the user can try again.
 #[derive(Debug, thiserror::Error)]

@@ -12,10 +12,11 @@ use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
 
 use super::{SessionRefused, Sessions, Ticket};
-use crate::directory_user::{directory_command, is_other_entry, sync_person, user_name};
-use crate::names::user_named;
+use crate::limits;
 use crate::ports::{DirectoryRefused, Message, SendReason};
-use crate::{address, limits};
+use crate::users::address;
+use crate::users::directory_user::{directory_command, is_other_entry, sync_person, user_name};
+use crate::users::names::user_named;
 
 /// Strangers can have all users read, so that gets one thread, and none of those that answer logins.
 static SEARCH: Semaphore = Semaphore::const_new(1);
@@ -89,7 +90,7 @@ impl Sessions {
     async fn find_for_reset(self: &Arc<Self>, profile: &ResetProfile, typed: &str) -> Result<Arc<User>, ResetUnsent> {
         let state = self.deps.state();
         let name = fold_name(typed).map_err(|_| ResetUnsent::UnknownName)?;
-        let name = state.in_own_domain(&crate::names::with_known_apostrophes(&state, name));
+        let name = state.in_own_domain(&crate::users::names::with_known_apostrophes(&state, name));
         let with_mail = self.users_with_mail(typed).await.ok_or(ResetUnsent::NoDirectory)?;
         if profile.local_users {
             let named = state.user_by_name(&name).filter(|user| user.origin.is_none());

@@ -13,7 +13,7 @@ use quorate_tls_profile::{Chain, Unusable, read_key};
 
 use super::{GlobalSettings, key_id};
 use crate::administer::AdminError;
-use crate::fields::FieldErrors;
+use crate::administer::fields::FieldErrors;
 
 impl GlobalSettings {
     /// Replaces the HTTPS settings. `secret` is the private key in PEM, or the key of the external account for ACME.

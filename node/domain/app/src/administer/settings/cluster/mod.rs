@@ -14,7 +14,7 @@ use quorate_tls_profile::read_authorities;
 
 use super::GlobalSettings;
 use crate::administer::AdminError;
-use crate::fields::FieldErrors;
+use crate::administer::fields::FieldErrors;
 use crate::limits;
 
 impl GlobalSettings {

@@ -1,0 +1,18 @@
+//! The systems that send requests to a node: gateways, machines and programs.
+//!
+//! What identifies a sender belongs here (secrets, certificates, networks and their geography), and so do its
+//! connections, the text that it sends, and its requests besides logins, such as accounting. Logins are decided in
+//! `authenticate`, and clients are configured in `administer`.
+
+pub(crate) mod accounting;
+pub mod agents;
+pub(crate) mod client_secrets;
+pub(crate) mod geography;
+pub(crate) mod networks;
+pub(crate) mod outer_identity;
+pub mod places;
+pub mod proxy_header;
+pub(crate) mod realms;
+pub(crate) mod received;
+pub(crate) mod secret_text;
+pub(crate) mod tls_profiles;

@@ -1,0 +1,14 @@
+//! A node as a member of its cluster.
+//!
+//! What keeps the service running belongs here, whichever users and clients it has: reports and orders between nodes,
+//! the application key, the log's time, spares, draining, isolation, background jobs and expiry dates.
+
+pub(crate) mod commit_blocker;
+pub(crate) mod drain;
+pub mod expiry;
+pub mod isolation;
+pub mod jobs;
+pub mod keys;
+pub(crate) mod log_time;
+pub mod nodes;
+pub mod spares;

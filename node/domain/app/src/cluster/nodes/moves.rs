@@ -1,0 +1,41 @@
+//! Writes an audit record when a node has moved to another address.
+
+use std::sync::Arc;
+
+use quorate_core::command::NoteAddress;
+use quorate_core::{Command, Level};
+use tokio::time::Instant;
+
+use crate::cluster::jobs;
+use crate::{Member, Replica, Role, limits};
+
+/// While this node leads, copies each member's address from the membership into the state. Never returns.
+pub async fn audit_moves(replica: Arc<dyn Replica>) {
+    loop {
+        jobs::pause(limits::ADDRESS_CHECK).await;
+        let (status, state) = (replica.status(), replica.state());
+        if status.role != Role::Leader || state.level() < Level::FOURTH {
+            continue;
+        }
+        let is_new = |member: &&Member| {
+            let node = state.node(member.id);
+            node.is_some_and(|node| node.address.as_deref() != Some(&member.cluster))
+        };
+        for member in status.members.iter().filter(is_new) {
+            let command = Command::NoteAddress(NoteAddress {
+                node: member.id,
+                address: member.cluster.as_str().into(),
+                by: status.node,
+            });
+            // After a failure, the next check finds the same difference.
+            let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
+            if replica.propose(&command, deadline).await.is_ok() {
+                tracing::info!(
+                    name = member.name,
+                    address = member.cluster,
+                    "recorded a node's address"
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,29 @@
+//! What a node does with a new local password, beyond [checking its rules](quorate_credentials::broken_rules).
+
+mod history;
+
+use quorate_credentials::BrokenRule;
+use quorate_message::Message;
+use zeroize::Zeroizing;
+
+pub(crate) use self::history::{History, verifier_aad};
+use crate::administer::fields::FieldErrors;
+
+/// Adds all broken rules to the errors of a request.
+pub(crate) fn add_broken(errors: &mut FieldErrors, field: &str, broken: &[BrokenRule]) {
+    for rule in broken {
+        errors.add(field, rule.problem(), rule.hint());
+    }
+}
+
+/// One sentence for each broken rule, for the user.
+pub(crate) fn sentences(broken: &[BrokenRule]) -> Vec<Message> {
+    broken.iter().map(|rule| rule.sentence()).collect()
+}
+
+/// The NT hash of a new local password, if the policy keeps such hashes.
+pub(crate) fn nt_hash_to_keep(state: &quorate_core::State, password: &[u8]) -> Option<Zeroizing<[u8; 16]>> {
+    let is_kept = state.policy().keeps_nt_hashes && !password.is_empty();
+    let text = str::from_utf8(password).ok().filter(|_| is_kept)?;
+    Some(Zeroizing::new(quorate_chap::NtHash::of(text).0))
+}
