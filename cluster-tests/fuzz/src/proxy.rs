@@ -5,8 +5,8 @@
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use futures_util::FutureExt;
-use quorate_app::limits::PROXY_HEADER_BYTES;
-use quorate_app::proxy_header::{self, LINE_BYTES, SIGNATURE};
+use quorate_proxy_header::limits::PROXY_HEADER_BYTES;
+use quorate_proxy_header::{self as proxy_header, LINE_BYTES, SIGNATURE};
 
 const PROXY: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::new(192, 0, 2, 200)), 9);
 

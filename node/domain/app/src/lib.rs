@@ -54,7 +54,7 @@ pub use clients::outer_identity::readable_identity;
 pub use clients::realms::ProxyRoute;
 pub use clients::received::received_text;
 pub use clients::tls_profiles::{ListDownloads, TlsProfiles, TlsStatus, refresh_revocation_lists, user_field};
-pub use clients::{agents, places, proxy_header};
+pub use clients::{agents, places};
 pub use cluster::commit_blocker::CommitBlocker;
 pub use cluster::drain::{Drain, DrainStage, LoginInProgress};
 pub use cluster::log_time::{TimeAhead, TimeKeeper, TimeRemedy};

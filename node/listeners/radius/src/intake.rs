@@ -8,8 +8,9 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use quorate_app::{Drain, WaitingNas, fingerprint, proxy_header};
+use quorate_app::{Drain, WaitingNas, fingerprint};
 use quorate_core::{Attribute, AttributeKind, Cidr, Fingerprint};
+use quorate_proxy_header as proxy_header;
 use quorate_radius::limits::{DUPLICATE_LIFETIME, DUPLICATES_MAX};
 use quorate_radius::{
     AccessRequest, Admission, AttributeType, Code, DuplicateCache, Packet, Protocol, Reply, ReplyCode, ReplyTo,

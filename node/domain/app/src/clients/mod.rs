@@ -11,7 +11,6 @@ pub(crate) mod geography;
 pub(crate) mod networks;
 pub(crate) mod outer_identity;
 pub mod places;
-pub mod proxy_header;
 pub(crate) mod realms;
 pub(crate) mod received;
 pub(crate) mod secret_text;

@@ -4,9 +4,6 @@ use std::time::Duration;
 
 use quorate_pacing::Rate;
 
-/// Size of a binary header of the PROXY protocol. The addresses take 36 bytes; balancers add some hundred of their own.
-pub const PROXY_HEADER_BYTES: usize = 4_096;
-
 /// Sites whose refusal at a portal a node audits within [`REFUSALS_MS`]: under 40,000 records a day in a flood.
 pub const REFUSALS: usize = 256;
 

@@ -5,7 +5,7 @@ use std::pin::pin;
 use std::sync::Arc;
 
 use quorate_app::places::{Place, Places};
-use quorate_app::proxy_header;
+use quorate_proxy_header as proxy_header;
 use quorate_radius::Packet;
 use quorate_upstream::stream::{read_packet, write_packets};
 use socket2::{SockRef, TcpKeepalive};

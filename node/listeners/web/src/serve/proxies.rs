@@ -7,8 +7,8 @@ use std::io;
 use std::net::SocketAddr;
 
 use axum::http::HeaderMap;
-use quorate_app::proxy_header::{self, UNKNOWN};
 use quorate_core::Cidr;
+use quorate_proxy_header::{self as proxy_header, UNKNOWN};
 use tokio::io::AsyncRead;
 
 /// The proxies in front of a listener.

@@ -3,12 +3,14 @@
 //!
 //! Caveat: anyone can write one. Read it only from a balancer that the operator has declared.
 
+#![forbid(unsafe_code)]
+
+pub mod limits;
+
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use tokio::io::{AsyncRead, AsyncReadExt};
-
-use crate::limits;
 
 /// How a binary header begins (section 2.2). Command, family and the length of the rest follow.
 pub const SIGNATURE: [u8; 12] = *b"\r\n\r\n\0\r\nQUIT\n";
