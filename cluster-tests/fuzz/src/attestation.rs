@@ -6,8 +6,9 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use data_encoding::{BASE64, BASE64URL_NOPAD};
-use quorate_app::webauthn::{Attestation, ClientData, read_cas, read_metadata, reduced_metadata};
+use quorate_app::webauthn::{attested_model, read_cas, read_metadata, reduced_metadata};
 use quorate_core::{Aaguid, ModelCatalogue};
+use quorate_webauthn::{Attestation, ClientData};
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair, PKCS_ED25519, SigningKey};
 use serde_json::json;
 use sha2::{Digest, Sha256};
@@ -93,9 +94,9 @@ fn proves(statement: &[u8]) -> bool {
         ]
         .concat(),
     };
-    assert!(!matches!(answer.attested_model(&[], NOW_MS), Ok(Some(_))));
+    assert!(!matches!(attested_model(&answer, &[], NOW_MS), Ok(Some(_))));
     let root = &VENDOR.trusted.anchors[0];
-    let Ok(Some(attested)) = answer.attested_model(&[root], NOW_MS) else {
+    let Ok(Some(attested)) = attested_model(&answer, &[root], NOW_MS) else {
         return false;
     };
     assert_eq!((attested.aaguid, &*attested.anchors), (MODEL, &[root.digest][..]));

@@ -6,9 +6,8 @@
 use std::sync::LazyLock;
 
 use data_encoding::BASE64URL_NOPAD;
-use quorate_app::limits::CREDENTIAL_ID_BYTES;
-use quorate_app::webauthn::{Assertion, Attestation, Ceremony, Credential, FailedCheck, Purpose, json};
-use quorate_core::UserId;
+use quorate_webauthn::limits::CREDENTIAL_ID_BYTES;
+use quorate_webauthn::{Assertion, Attestation, Credential, Expected, FailedCheck, json};
 use ring::signature::{Ed25519KeyPair, KeyPair};
 use serde_json::json;
 use sha2::{Digest, Sha256};
@@ -24,6 +23,14 @@ const RELYING_PARTY: &str = "mfa.example.org";
 const CHALLENGE: [u8; 16] = [1; 16];
 const CREDENTIAL_ID: [u8; 20] = [2; 20];
 const USER_HANDLE: &[u8] = b"alice";
+
+const EXPECTED: Expected<'static> = Expected {
+    challenge: &CHALLENGE,
+    origin: ORIGIN,
+    relying_party: RELYING_PARTY,
+    verifies_user: true,
+    knows_user: false,
+};
 
 /// Flags of authenticator data: the user is present and verified; a credential follows; extensions follow.
 const VERIFIED: u8 = 0x05;
@@ -41,7 +48,7 @@ static VALID: LazyLock<(Attestation, Assertion)> = LazyLock::new(|| {
 });
 
 static REGISTERED: LazyLock<Credential> = LazyLock::new(|| {
-    let registered = VALID.0.verify(&ceremony(Purpose::Register(UserId(1))));
+    let registered = VALID.0.verify(&EXPECTED);
     registered.expect("a valid registration").0
 });
 
@@ -71,8 +78,11 @@ fn check_answer(answer: &str) -> bool {
 }
 
 fn check_registration(attestation: &Attestation) -> bool {
-    let strict = attestation.verify(&ceremony(Purpose::Register(UserId(1))));
-    let lenient = attestation.verify(&ceremony(Purpose::RegisterAny(UserId(1))));
+    let strict = attestation.verify(&EXPECTED);
+    let lenient = attestation.verify(&Expected {
+        verifies_user: false,
+        ..EXPECTED
+    });
     assert!(strict == lenient || strict == Err(FailedCheck::NotVerified));
     let Ok((credential, _)) = lenient else {
         return false;
@@ -87,13 +97,13 @@ fn check_registration(attestation: &Attestation) -> bool {
         credential_id: credential.id.clone(),
         ..VALID.1.clone()
     };
-    let _ = assertion.verify(&ceremony(Purpose::LogIn(None)), &credential, USER_HANDLE);
+    let _ = assertion.verify(&EXPECTED, &credential, USER_HANDLE);
     true
 }
 
 /// A login must fail until it is signed. If only the signature was missing, it must then succeed.
 fn check_login(mut assertion: Assertion) -> bool {
-    let verify = |assertion: &Assertion| assertion.verify(&ceremony(Purpose::LogIn(None)), &REGISTERED, USER_HANDLE);
+    let verify = |assertion: &Assertion| assertion.verify(&EXPECTED, &REGISTERED, USER_HANDLE);
     if verify(&assertion).expect_err("a login without a valid signature") != FailedCheck::Signature {
         return false;
     }
@@ -108,17 +118,6 @@ fn check_login(mut assertion: Assertion) -> bool {
     assert_eq!(data[33..37], counter.to_be_bytes());
     assert_eq!(data.len() > 37, data[32] & EXTENSIONS != 0);
     true
-}
-
-fn ceremony(purpose: Purpose) -> Ceremony {
-    Ceremony {
-        challenge: CHALLENGE,
-        origin: ORIGIN.to_owned(),
-        relying_party: RELYING_PARTY.to_owned(),
-        purpose,
-        expires_ms: 0,
-        cluster: [0; 16],
-    }
 }
 
 /// An answer with the members of both a registration and a login. The client data decides which one it is.

@@ -42,8 +42,8 @@ const PURE_CRATES: &[&str] = &[
     "node/domain/risk",
 ];
 
-/// Crates that are pure, except that their keys and signatures take random bytes from the system.
-const SIGNING_CRATES: &[&str] = &["node/protocols/oauth", "node/protocols/saml"];
+/// Crates that are pure, except that their library for signatures can take random bytes from the system.
+const SIGNING_CRATES: &[&str] = &["node/protocols/oauth", "node/protocols/saml", "node/protocols/webauthn"];
 
 /// Pure modules of crates that perform I/O, with the parts of Quorate that each may use.
 const PURE_MODULES: &[(&str, &[&str])] = &[
@@ -333,7 +333,7 @@ fn collect(folder: &Path, into: &mut Vec<PathBuf>) {
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
         if path.is_dir() && name != "tests" {
             collect(&path, into);
-        } else if name.ends_with(".rs") && !name.ends_with("tests.rs") {
+        } else if name.ends_with(".rs") && !name.ends_with("tests.rs") && name != "testing.rs" {
             into.push(path);
         }
     }

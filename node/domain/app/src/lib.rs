@@ -71,6 +71,4 @@ pub use users::names::{user_named, user_named_at, with_default_domain};
 pub use users::outages::{Notice, WatchedDirectories};
 pub use users::phones::{PhoneRefused, PhoneToEnrol, Phones, SignedAnswer};
 pub use users::webauthn;
-pub use users::webauthn::{
-    Assertion, Attestation, ClientData, PasskeyChallenge, json as passkey_json, relying_party_of, user_handle,
-};
+pub use users::webauthn::{PasskeyChallenge, relying_party_of, user_handle};

@@ -3,9 +3,10 @@
 use quorate_core::login::{self, Conversation, PasskeyAnswer};
 use quorate_core::{ClientId, ConversationId, Failure, State, Token, TokenId, UserId};
 use quorate_seal::StateBinding;
+use quorate_webauthn::Assertion;
 
 use super::{AccessRequest, Authenticator, state_text};
-use crate::users::webauthn::{Assertion, Ceremony, Credential, Purpose, token_id, user_handle};
+use crate::users::webauthn::{Ceremony, Purpose, credential_of, token_id, user_handle};
 
 /// The end of a ceremony, as it comes back from a browser.
 pub struct PasskeyProof {
@@ -110,9 +111,9 @@ impl Authenticator {
         token: &Token,
     ) -> Result<(TokenId, u32, bool), Failure> {
         let is_expected = ceremony.purpose.user().is_none_or(|user| user == token.user);
-        let credential = Credential::of(&self.deps.keys, token).filter(|_| is_expected);
+        let credential = credential_of(&self.deps.keys, token).filter(|_| is_expected);
         let credential = credential.ok_or(Failure::PasskeyInvalid)?;
-        let verified = assertion.verify(ceremony, &credential, &user_handle(token.user));
+        let verified = assertion.verify(&ceremony.expected(), &credential, &user_handle(token.user));
         let is_synced = credential.may_back_up || assertion.may_back_up();
         verified.map(|counter| (token.id, counter, is_synced)).map_err(|flaw| {
             tracing::debug!(?flaw, token = %token.id, "the answer of a passkey was refused");

@@ -45,15 +45,6 @@ pub const PHONE_SECRET_BYTES: usize = 32;
 /// How long a passkey ceremony may take: time enough to fetch a phone or a key.
 pub const CEREMONY_MS: u64 = 300_000;
 
-/// The length of a passkey's credential ID (WebAuthn, section 7.1).
-pub const CREDENTIAL_ID_BYTES: std::ops::RangeInclusive<usize> = 1..=1_023;
-
-/// RSA keys of passkeys have 2,048 to 8,192 bits: shorter ones are weak, longer ones slow.
-pub const RSA_MODULUS_BYTES: std::ops::RangeInclusive<usize> = 256..=1_024;
-
-/// The largest map in a passkey's answer, its key, has five members. Each is compared with all before it.
-pub const PASSKEY_MAP_MEMBERS: u64 = 16;
-
 /// Length of a token's seed in bytes. RFC 4226 section 4 requires 16 and recommends 20; SHA-512 uses 64.
 pub const SEED_BYTES: std::ops::RangeInclusive<usize> = 16..=64;
 

@@ -1,10 +1,10 @@
 use std::net::Ipv4Addr;
 
 use quorate_core::{Aaguid, ApplicationId, ConsoleSettings, NodeId, PasskeyPolicy, Role, TokenId};
+use quorate_webauthn::testing::{Device, ORIGIN};
 
 use super::*;
 use crate::testing::{ROOT, World, new_user};
-use crate::users::webauthn::testing::{Device, ORIGIN};
 use crate::{AccessChange, AdminError, Edit, PasskeyProof, user_handle};
 
 const SOURCE: IpAddr = IpAddr::V4(Ipv4Addr::new(192, 0, 2, 1));

@@ -4,7 +4,8 @@ use data_encoding::BASE64URL_NOPAD;
 use quorate_api::{
     AskForPasskey, JudgeLogin, JudgedLogin, LoginPasskey, LoginVerdict, PasskeyOptions, ProblemKind, RememberedBrowser,
 };
-use quorate_app::{ApiBrowser, ApiLogin, ApiLoginError, Decision, PasskeyProof, TrustedDevice, passkey_json};
+use quorate_app::webauthn::request_options;
+use quorate_app::{ApiBrowser, ApiLogin, ApiLoginError, Decision, PasskeyProof, TrustedDevice};
 use quorate_core::login::{ChallengeKind, CodeAsked, Qr};
 use quorate_message::msg;
 
@@ -55,7 +56,7 @@ pub(crate) async fn ask_for_passkey(call: Call<AskForPasskey>) -> Answer<Passkey
     let begun = authenticator.ask_for_passkey(call.actor, &call.body.origin, state.as_deref())?;
     Ok(Reply::plain(PasskeyOptions {
         ceremony: BASE64URL_NOPAD.encode(&begun.sealed),
-        options: passkey_json::request_options(&begun),
+        options: request_options(&begun),
     }))
 }
 
@@ -70,7 +71,8 @@ fn proof(passkey: &LoginPasskey) -> Result<PasskeyProof, Failure> {
         sealed: BASE64URL_NOPAD
             .decode(passkey.ceremony.as_bytes())
             .map_err(|_| invalid("passkey.ceremony"))?,
-        assertion: passkey_json::assertion(&passkey.credential).ok_or_else(|| invalid("passkey.credential"))?,
+        assertion: quorate_webauthn::json::assertion(&passkey.credential)
+            .ok_or_else(|| invalid("passkey.credential"))?,
     })
 }
 

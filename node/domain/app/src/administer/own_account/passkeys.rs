@@ -5,16 +5,17 @@ use std::sync::Arc;
 use quorate_core::change::DeleteToken;
 use quorate_core::command::{NewPasskey, OwnAction};
 use quorate_core::{
-    Actor, Change, Client, Fingerprint, Level, PasskeyFacts, Reason, Refusal, State, TokenId, readiness,
+    Aaguid, Actor, Change, Client, Fingerprint, Level, PasskeyFacts, Reason, Refusal, State, TokenId, readiness,
 };
 use quorate_message::msg;
 use quorate_seal::Field;
+use quorate_webauthn::Attestation;
 
 use super::OwnAccount;
 use super::factors::{checked, require_fresh};
 use crate::Session;
 use crate::administer::{AdminError, LockoutPolicy};
-use crate::users::webauthn::{Attestation, Ceremony, Purpose, token_id, wants_attestation};
+use crate::users::webauthn::{Ceremony, Purpose, attested_model, token_id, wants_attestation};
 
 impl OwnAccount {
     /// Ends the ceremony of [`crate::Sessions::begin_passkey`], and stores the passkey.
@@ -34,7 +35,7 @@ impl OwnAccount {
         let (state, purpose) = (self.submitter.state(), Purpose::adding(session));
         let ceremony = Ceremony::open(&state, &self.submitter.keys, session.client, sealed, purpose);
         let ceremony = ceremony.ok_or_else(too_late)?;
-        let (credential, counter) = answer.verify(&ceremony).map_err(|flaw| {
+        let (credential, counter) = answer.verify(&ceremony.expected()).map_err(|flaw| {
             tracing::info!(?flaw, user = %session.user.name, "a new passkey was refused");
             AdminError::field("passkey", msg::is_invalid(), msg::use_verifying_device())
         })?;
@@ -45,8 +46,8 @@ impl OwnAccount {
         };
         let is_attested = wants_attestation(&state, session.user.id, &ceremony.relying_party, now_ms);
         if is_attested {
-            let anchors = state.attestation_anchors(answer.only_claimed_model());
-            facts.attested = answer.attested_model(&anchors, now_ms).map_err(|flaw| {
+            let anchors = state.attestation_anchors(answer.only_claimed_model().map(Aaguid));
+            facts.attested = attested_model(answer, &anchors, now_ms).map_err(|flaw| {
                 tracing::info!(?flaw, user = %session.user.name, "the attestation of a new passkey was refused");
                 AdminError::field("passkey", msg::has_invalid_attestation(), msg::use_another_key())
             })?;

@@ -3,12 +3,13 @@ use std::collections::BTreeMap;
 use data_encoding::{BASE64, BASE64URL_NOPAD};
 use quorate_core::{Aaguid, ModelCatalogue};
 use quorate_message::msg;
+use quorate_webauthn::testing::Device;
+use quorate_webauthn::{Attestation, FailedCheck};
 use rcgen::{
     BasicConstraints, CertificateParams, CustomExtension, DnType, IsCa, Issuer, KeyPair, KeyUsagePurpose, SigningKey,
 };
 use serde_json::json;
 
-use super::testing::Device;
 use super::*;
 
 const MODEL: Aaguid = Aaguid([7; 16]);
@@ -61,9 +62,7 @@ fn model_extension(aaguid: Aaguid) -> CustomExtension {
 fn attested(signer: &Holder, chain: &[&Holder]) -> Attestation {
     let mut device = Device::p256();
     device.aaguid = MODEL.0;
-    let unsigned = device.create();
-    let signed = unsigned.client.signed(authenticator_data(&unsigned.object).unwrap());
-    let signature = signer.issuer.key().sign(&signed).unwrap();
+    let signature = signer.issuer.key().sign(&device.attested_bytes()).unwrap();
     let mut statement = minicbor::Encoder::new(Vec::new());
     let mut write = || {
         statement.map(3)?.str("alg")?.i32(-7)?.str("sig")?.bytes(&signature)?;
@@ -82,7 +81,7 @@ fn trusting(cas: &[&Holder]) -> ModelCatalogue {
 
 /// How many of these CAs the answer leads to.
 fn anchors_of(answer: &Attestation, cas: &[&Holder]) -> Result<usize, FailedCheck> {
-    let attested = answer.attested_model(&Vec::from_iter(&trusting(cas).anchors), NOW_MS)?;
+    let attested = attested_model(answer, &Vec::from_iter(&trusting(cas).anchors), NOW_MS)?;
     assert!(attested.iter().all(|it| it.aaguid == MODEL));
     Ok(attested.map_or(0, |it| it.anchors.len()))
 }

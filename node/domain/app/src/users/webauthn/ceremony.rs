@@ -4,6 +4,7 @@ use minicbor::{Decode, Encode};
 use quorate_address::url::UrlParts;
 use quorate_core::{ClientId, ClientKind, ConversationId, State, Token, UserId, limits as core_limits, readiness};
 use quorate_seal::{Aad, Field, KeyRing};
+use quorate_webauthn::Expected;
 
 use crate::ports::{Deps, aad};
 use crate::{Session, limits};
@@ -113,7 +114,7 @@ impl Ceremony {
             wants_attestation,
             relying_party: ceremony.relying_party,
             credential_ids: tokens
-                .filter_map(|token| Some(super::Credential::of(&deps.keys, token)?.id))
+                .filter_map(|token| Some(super::credential_of(&deps.keys, token)?.id))
                 .collect(),
         })
     }
@@ -130,6 +131,17 @@ impl Ceremony {
         let ceremony: Self = minicbor::decode(&keys.open(AAD, sealed).ok()?).ok()?;
         let is_here = relying_party_of(state, client, &ceremony.origin) == Some(&*ceremony.relying_party);
         (is_here && ceremony.purpose == purpose && ceremony.cluster == state.challenge_scope()?).then_some(ceremony)
+    }
+
+    /// What the browser's answer has to match.
+    pub(crate) fn expected(&self) -> Expected<'_> {
+        Expected {
+            challenge: &self.challenge,
+            origin: &self.origin,
+            relying_party: &self.relying_party,
+            verifies_user: self.purpose.verifies_user(),
+            knows_user: self.purpose.user().is_some(),
+        }
     }
 
     /// One that a clock far ahead began would outlive the log's memory of its end.

@@ -15,7 +15,7 @@ pub const ATTESTATION_SOURCE_BYTES: usize = 176 * 1024;
 /// Models in an application or beside uploaded CAs: every variant of a large vendor. The audit log lists them all.
 pub const LISTED_PASSKEY_MODELS: usize = 100;
 
-/// Certificates in an attestation, and anchors that it can lead to. The longest known chains have four certificates.
+/// Anchors that an attestation can lead to. The longest known chains have four certificates.
 pub const ATTESTATION_CHAIN: usize = 8;
 
 /// How long a user has to finish registering a factor, in ms: enough to install an app first.

@@ -7,7 +7,9 @@ use std::sync::Arc;
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use data_encoding::BASE64URL_NOPAD;
-use quorate_app::{Challenge, PasskeyChallenge, PasskeyProof, passkey_json as json, relying_party_of};
+use quorate_app::webauthn::{creation_options, request_options};
+use quorate_app::{Challenge, PasskeyChallenge, PasskeyProof, relying_party_of};
+use quorate_webauthn::json;
 use serde_json::Value;
 
 use crate::pages::sign_in::SignInContext;
@@ -112,7 +114,7 @@ async fn begin_adding(services: Arc<Services>, browser: Browser) -> Response {
     };
     let begun = services.sessions.begin_passkey(&session, &origin(&browser));
     challenge(&browser, ADDING, begun, |begun| {
-        json::creation_options(begun, browser.brand(), &session.user)
+        creation_options(begun, browser.brand(), &session.user)
     })
 }
 
@@ -167,7 +169,7 @@ pub(crate) fn begin_signing_in(
     let begun = services
         .sessions
         .ask_for_passkey(door.client, asked, door.current.as_ref(), &origin(browser));
-    challenge(browser, USING, begun, json::request_options)
+    challenge(browser, USING, begun, request_options)
 }
 
 /// The passkey's answer in a form of a sign-in.

@@ -6,14 +6,14 @@ use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_ASN1_SIGNING, EcdsaKeyPair, Ed25519KeyPair, KeyPair};
 use sha2::{Digest, Sha256};
 
-use super::{Assertion, Attestation, ClientData, flag};
+use super::{Assertion, Attestation, ClientData, authenticator_data, flag};
 
-pub(crate) const ORIGIN: &str = "https://mfa.example.org";
-pub(crate) const PARTY: &str = "mfa.example.org";
+pub const ORIGIN: &str = "https://mfa.example.org";
+pub const PARTY: &str = "mfa.example.org";
 
 type Sign = Box<dyn Fn(&[u8]) -> Vec<u8>>;
 
-pub(crate) struct Device {
+pub struct Device {
     pub id: Vec<u8>,
     pub handle: Vec<u8>,
     pub cose: Vec<u8>,
@@ -85,6 +85,12 @@ impl Device {
             client,
             object: object.into_writer(),
         }
+    }
+
+    /// What an attestation key signs for [`Self::create`].
+    pub fn attested_bytes(&self) -> Vec<u8> {
+        let made = self.create();
+        made.client.signed(authenticator_data(&made.object).unwrap())
     }
 
     pub fn get(&self) -> Assertion {

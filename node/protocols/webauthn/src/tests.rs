@@ -1,6 +1,5 @@
 use data_encoding::BASE64;
 
-use super::ceremony::relying_party;
 use super::testing::{Device, ORIGIN, PARTY};
 use super::*;
 
@@ -21,16 +20,13 @@ const PACKED: &[u8] = b"\xa3\x63alg\x26\x63sig\x41s\x63x5c\x81\x41c";
 
 type Case = (fn(&mut Device), Option<FailedCheck>);
 
-fn ceremony() -> Ceremony {
-    Ceremony {
-        challenge: [1; 16],
-        origin: ORIGIN.into(),
-        relying_party: PARTY.into(),
-        purpose: Purpose::LogIn(None),
-        expires_ms: 0,
-        cluster: [0; 16],
-    }
-}
+const EXPECTED: Expected<'static> = Expected {
+    challenge: &[1; 16],
+    origin: ORIGIN,
+    relying_party: PARTY,
+    verifies_user: true,
+    knows_user: false,
+};
 
 fn check(cases: &[Case], verify: fn(&Device, &Credential) -> Option<FailedCheck>) {
     let of_both: &[Case] = &[
@@ -56,7 +52,7 @@ fn check(cases: &[Case], verify: fn(&Device, &Credential) -> Option<FailedCheck>
     ];
     for (place, (change, flaw)) in cases.iter().chain(of_both).enumerate() {
         for mut device in [Device::ed25519(1), Device::p256()] {
-            let (credential, _) = device.create().verify(&ceremony()).unwrap();
+            let (credential, _) = device.create().verify(&EXPECTED).unwrap();
             change(&mut device);
             assert_eq!(verify(&device, &credential), *flaw, "case {place}");
         }
@@ -78,7 +74,7 @@ fn every_check_of_a_registration() {
         (|it| (it.format, it.statement) = ("packed", PACKED), None),
         (|it| it.format = "tpm", None),
     ];
-    check(cases, |device, _| device.create().verify(&ceremony()).err());
+    check(cases, |device, _| device.create().verify(&EXPECTED).err());
 }
 
 #[test]
@@ -92,7 +88,7 @@ fn every_check_of_an_assertion() {
         (|it| it.sign = Device::ed25519(2).sign, Some(FailedCheck::Signature)),
     ];
     check(cases, |device, known| {
-        device.get().verify(&ceremony(), known, b"alice").err()
+        device.get().verify(&EXPECTED, known, b"alice").err()
     });
 }
 
@@ -101,8 +97,8 @@ fn a_passkey_may_start_and_stop_being_backed_up() {
     let (local, mut synchronised) = (Device::ed25519(1), Device::ed25519(1));
     synchronised.flags |= flag::MAY_BACK_UP | flag::BACKED_UP;
     for (before, after) in [(&local, &synchronised), (&synchronised, &local)] {
-        let (credential, _) = before.create().verify(&ceremony()).unwrap();
-        assert_eq!(after.get().verify(&ceremony(), &credential, b"alice"), Ok(0));
+        let (credential, _) = before.create().verify(&EXPECTED).unwrap();
+        assert_eq!(after.get().verify(&EXPECTED, &credential, b"alice"), Ok(0));
     }
 }
 
@@ -110,9 +106,9 @@ fn a_passkey_may_start_and_stop_being_backed_up() {
 fn nothing_can_be_cut_off_or_changed() {
     let device = Device::ed25519(1);
     let mut made = device.create();
-    let (known, _) = made.verify(&ceremony()).unwrap();
+    let (known, _) = made.verify(&EXPECTED).unwrap();
     while made.object.pop().is_some() {
-        assert_eq!(made.verify(&ceremony()), Err(FailedCheck::Malformed));
+        assert_eq!(made.verify(&EXPECTED), Err(FailedCheck::Malformed));
     }
     for place in 0..37 {
         let mut answers = [device.get(), device.get(), device.get()];
@@ -120,7 +116,7 @@ fn nothing_can_be_cut_off_or_changed() {
         answers[1].authenticator_data.truncate(place);
         answers[2].client.json[place] ^= 2;
         for answer in answers {
-            assert!(answer.verify(&ceremony(), &known, b"alice").is_err());
+            assert!(answer.verify(&EXPECTED, &known, b"alice").is_err());
         }
     }
 }
@@ -137,46 +133,4 @@ fn rsa_keys_are_verified_and_short_ones_refused() {
     assert!(read(256).unwrap().has_signed(b"message", &signature));
     assert!(!read(256).unwrap().has_signed(b"massage", &signature));
     assert_eq!(read(128), None);
-}
-
-#[test]
-fn the_relying_party_is_the_widest_name_of_the_console() {
-    let urls = [
-        "https://a.mfa.example.org:8443",
-        ORIGIN,
-        "https://xmfa.example.org",
-        "https://192.0.2.1",
-        "https://[::1]",
-    ];
-    let found = urls.map(|origin| relying_party(&urls, origin));
-    assert_eq!(found, [Some(PARTY), Some(PARTY), Some("xmfa.example.org"), None, None]);
-    assert_eq!(relying_party(&urls, "https://b.mfa.example.org"), None);
-    for (origin, host) in [
-        ("https://localhost:443", Some("localhost")),
-        (
-            "https://my_host.xn--bcher-kva.example",
-            Some("my_host.xn--bcher-kva.example"),
-        ),
-        ("https://mfa.example.org/", None),
-        ("http://mfa.example.org", None),
-    ] {
-        assert_eq!(relying_party(&[origin], origin), host, "{origin}");
-    }
-}
-
-#[test]
-fn a_key_that_was_made_without_a_pin_never_logs_in_alone() {
-    let with = |purpose| Ceremony { purpose, ..ceremony() };
-    let mut key = Device {
-        flags: flag::PRESENT,
-        ..Device::p256()
-    };
-    let (credential, _) = key.create().verify(&with(Purpose::RegisterAny(UserId(1)))).unwrap();
-    let after_password = with(Purpose::Answer(UserId(1), quorate_core::ConversationId([2; 16])));
-    assert_eq!(key.get().verify(&after_password, &credential, b"alice"), Ok(0));
-    key.flags |= flag::VERIFIED;
-    assert_eq!(
-        key.get().verify(&ceremony(), &credential, b"alice"),
-        Err(FailedCheck::NotVerified)
-    );
 }

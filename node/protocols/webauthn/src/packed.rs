@@ -6,12 +6,12 @@
 //! Caveat: revocation lists are not read. The FIDO metadata says which models are compromised.
 
 use minicbor::Decoder;
-use quorate_core::{Aaguid, Anchor, AttestedModel, Fingerprint, limits};
 use ring::signature::{self, UnparsedPublicKey, VerificationAlgorithm};
 use x509_parser::prelude::{ASN1Time, FromDer, ParsedExtension, SubjectPublicKeyInfo, X509Certificate, X509Version};
 
 use super::key::{EDDSA, ES256, RS256};
 use super::{Attestation, FailedCheck, Members, authenticator_data, require};
+use crate::limits;
 
 const ES384: i32 = -35;
 
@@ -24,18 +24,18 @@ const AAGUID_OFFSET: usize = 37;
 impl Attestation {
     /// The model that the authenticator claims, unless its certificate names one.
     #[must_use]
-    pub fn only_claimed_model(&self) -> Option<Aaguid> {
+    pub fn only_claimed_model(&self) -> Option<[u8; 16]> {
         let statement = Statement::read(&self.object).unwrap_or_default();
         let mut extensions = statement.chain.iter().take(1).flat_map(|leaf| leaf.extensions());
         let is_named = extensions.any(|it| it.oid.as_bytes() == AAGUID_EXTENSION);
         claimed_model(authenticator_data(&self.object)?).filter(|_| !is_named)
     }
 
-    /// The model that the statement proves with these anchors, if any. Call [`Attestation::verify`] first.
+    /// The model that an attestation key has signed, if any. Call [`Attestation::verify`] first.
     ///
     /// # Errors
     /// The statement is malformed, or contradicts the rest of the answer.
-    pub fn attested_model(&self, anchors: &[&Anchor], now_ms: u64) -> Result<Option<AttestedModel>, FailedCheck> {
+    pub fn model_claim(&self, now_ms: u64) -> Result<Option<ModelClaim<'_>>, FailedCheck> {
         let data = authenticator_data(&self.object).ok_or(FailedCheck::Malformed)?;
         let aaguid = claimed_model(data).ok_or(FailedCheck::Malformed)?;
         let statement = Statement::read(&self.object).ok_or(FailedCheck::Malformed)?;
@@ -49,13 +49,42 @@ impl Attestation {
         let now = i64::try_from(now_ms / 1_000).ok();
         let now = now.and_then(|now_s| ASN1Time::from_timestamp(now_s).ok());
         let now = now.filter(|_| is_attestation_certificate(leaf));
-        let anchors = now.map_or_else(Box::default, |now| reached(&statement.chain, anchors, now));
-        Ok((!anchors.is_empty()).then_some(AttestedModel { aaguid, anchors }))
+        let chain = now.map(|now| valid_part(statement.chain, now));
+        Ok(chain.map(|chain| ModelClaim { aaguid, chain }))
     }
 }
 
-fn claimed_model(authenticator_data: &[u8]) -> Option<Aaguid> {
-    Some(Aaguid(*authenticator_data.get(AAGUID_OFFSET..)?.first_chunk()?))
+/// A model that an attestation key has signed. It is proven only if the caller trusts a certificate of the chain, or
+/// the issuer of one.
+pub struct ModelClaim<'a> {
+    pub aaguid: [u8; 16],
+    /// The attestation certificate and its CAs, as far up as the chain is valid. It can be empty.
+    pub chain: Vec<Certificate<'a>>,
+}
+
+/// A certificate of an attestation. Names and keys (SubjectPublicKeyInfo) are in DER.
+pub struct Certificate<'a>(X509Certificate<'a>);
+
+impl Certificate<'_> {
+    pub fn subject(&self) -> &[u8] {
+        self.0.subject().as_raw()
+    }
+
+    pub fn issuer(&self) -> &[u8] {
+        self.0.issuer().as_raw()
+    }
+
+    pub fn key(&self) -> &[u8] {
+        self.0.public_key().raw
+    }
+
+    pub fn is_signed_by(&self, key: &[u8]) -> bool {
+        SubjectPublicKeyInfo::from_der(key).is_ok_and(|(_, key)| self.0.verify_signature(Some(&key)).is_ok())
+    }
+}
+
+fn claimed_model(authenticator_data: &[u8]) -> Option<[u8; 16]> {
+    authenticator_data.get(AAGUID_OFFSET..)?.first_chunk().copied()
 }
 
 /// An attestation statement. Its chain is empty for self attestation and for other formats.
@@ -94,15 +123,15 @@ fn algorithm(cose: i32) -> Option<&'static dyn VerificationAlgorithm> {
 
 fn read_chain(mut array: Decoder<'_>) -> Option<Vec<X509Certificate<'_>>> {
     let count = usize::try_from(array.array().ok()??).ok();
-    let count = count.filter(|count| (1..=limits::ATTESTATION_CHAIN).contains(count))?;
+    let count = count.filter(|count| (1..=limits::CHAIN_CERTIFICATES).contains(count))?;
     let mut next = || Some(X509Certificate::from_der(array.bytes().ok()?).ok()?.1);
     (0..count).map(|_| next()).collect()
 }
 
-fn names_no_other_model(leaf: &X509Certificate<'_>, aaguid: Aaguid) -> bool {
+fn names_no_other_model(leaf: &X509Certificate<'_>, aaguid: [u8; 16]) -> bool {
     let mut extensions = leaf.extensions().iter();
     // The value is an OCTET STRING of 16 bytes.
-    extensions.all(|it| it.oid.as_bytes() != AAGUID_EXTENSION || it.value == [&[0x04, 16][..], &aaguid.0].concat())
+    extensions.all(|it| it.oid.as_bytes() != AAGUID_EXTENSION || it.value == [&[0x04, 16][..], &aaguid].concat())
 }
 
 /// Section 8.2.1. A vendor's CA may also sign certificates for other purposes.
@@ -112,31 +141,14 @@ fn is_attestation_certificate(leaf: &X509Certificate<'_>) -> bool {
     leaf.version() == X509Version::V3 && has_unit && !leaf.is_ca()
 }
 
-/// The anchors that have issued a certificate of the chain, as far up as the chain is valid. An anchor can be a root,
-/// an intermediate CA, or the attestation certificate itself.
-fn reached(chain: &[X509Certificate<'_>], anchors: &[&Anchor], now: ASN1Time) -> Box<[Fingerprint]> {
-    let mut found = Vec::new();
-    for (place, certificate) in chain.iter().enumerate() {
-        let is_linked = place == 0 || has_issued(certificate, &chain[place - 1], place - 1);
-        if !is_linked || !certificate.validity().is_valid_at(now) {
-            break;
-        }
-        let own = Anchor::digest_of(certificate.subject().as_raw(), certificate.public_key().raw);
-        let vouching = anchors
-            .iter()
-            .filter(|it| it.digest == own || is_issuer(it, certificate));
-        found.extend(vouching.map(|anchor| anchor.digest));
-    }
-    found.sort_unstable();
-    found.dedup();
-    found.truncate(limits::ATTESTATION_CHAIN);
-    found.into()
-}
-
-fn is_issuer(anchor: &Anchor, certificate: &X509Certificate<'_>) -> bool {
-    let key = || SubjectPublicKeyInfo::from_der(&anchor.key).ok();
-    anchor.digest == Anchor::digest_of(certificate.issuer().as_raw(), &anchor.key)
-        && key().is_some_and(|(_, key)| certificate.verify_signature(Some(&key)).is_ok())
+/// The certificates of a chain, as far up as it is valid.
+fn valid_part(chain: Vec<X509Certificate<'_>>, now: ASN1Time) -> Vec<Certificate<'_>> {
+    let is_valid = |place: usize| {
+        let is_linked = place == 0 || has_issued(&chain[place], &chain[place - 1], place - 1);
+        is_linked && chain[place].validity().is_valid_at(now)
+    };
+    let count = (0..chain.len()).take_while(|place| is_valid(*place)).count();
+    chain.into_iter().take(count).map(Certificate).collect()
 }
 
 /// Whether an intermediate CA has signed a certificate, and may do so with this many CAs below it (RFC 5280, section
