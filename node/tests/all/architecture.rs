@@ -215,6 +215,17 @@ fn replicated_state_has_no_hash_order() {
 }
 
 #[test]
+fn the_use_cases_have_at_most_ten_subjects_and_no_loose_files() {
+    let entries = fs::read_dir(repository("node/domain/app/src")).expect("a folder of sources");
+    let paths = entries.map(|entry| entry.expect("an entry").path());
+    let subjects = Vec::from_iter(paths.filter(|path| !path.ends_with("lib.rs") && !path.ends_with("testing")));
+    for path in &subjects {
+        assert!(path.join("mod.rs").is_file(), "move {} into a subject", path.display());
+    }
+    assert!(subjects.len() <= 10, "more than ten subjects: {subjects:?}");
+}
+
+#[test]
 fn every_crate_inherits_the_workspace_lints() {
     for Member { name, folder, .. } in members() {
         let text = fs::read_to_string(repository(&folder).join("Cargo.toml")).expect("a manifest");
