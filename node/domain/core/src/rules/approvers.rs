@@ -6,12 +6,11 @@ use std::{
 };
 
 use crate::{
-    command::can_be_asked,
-    limits,
+    limits, method,
     plan::is_in_any,
     stored::{
         configured::DirectoryId,
-        records::{Approval, Group, User},
+        records::{Approval, CodeKind, Group, User},
         state::State,
     },
     values::ids::{Fingerprint, UserId},
@@ -104,4 +103,11 @@ fn positions(state: &State) -> BTreeMap<(DirectoryId, Fingerprint), &User> {
         Some(((origin.directory, origin.position?.own), &**user))
     });
     placed.collect()
+}
+
+pub(crate) fn can_be_asked(state: &State, approver: &User, now_ms: u64) -> bool {
+    let usable = method::usable(state.tokens_of(approver.id), now_ms);
+    let has = |kind| usable.iter().any(|token| token.kind.code_kind() == kind);
+    let has_mail = has(CodeKind::Email) || approver.listed_mail(state).is_some();
+    has(CodeKind::Push) || (has_mail && state.first_portal().is_some())
 }

@@ -14,11 +14,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{
     audit::{ChangeEntry, ChangeKind, Object, evolve_and_compare},
-    command::Actor,
     stored::{
         configured::{ConfiguredRecord, Directory, DirectoryId, Origin, RoleMapping, ScopeId},
         event::{AdminEvent, Event, UserEvent, evolve},
-        records::{MappedRole, Mfa, Role, Token, TokenKind, User},
+        records::{Actor, MappedRole, Mfa, Role, Token, TokenKind, User},
         state::State,
     },
     values::{

@@ -4,8 +4,10 @@
 
 pub(crate) mod codec;
 pub(crate) mod digest;
+pub(crate) mod glob;
 pub(crate) mod ids;
 pub(crate) mod level;
 pub mod limits;
 pub mod names;
 pub(crate) mod outcome;
+pub(crate) mod require;

@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     audit::{ChangeKind, Object},
     change::{
-        Decide, Effect, Terms, expect, require,
+        Decide, Effect, Terms, expect,
         user::{revised_user, saved},
     },
     limits,
@@ -20,6 +20,7 @@ use crate::{
         ids::{Revision, UserId},
         level::Level,
         outcome::{Field, Refusal},
+        require::require,
     },
 };
 

@@ -4,7 +4,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{ChangeKind, Object},
-    change::{Decide, Effect, Terms, expect, is_sealed, require, require_free},
+    change::{Decide, Effect, Terms, expect},
     limits, names,
     stored::{
         configured::{ClientId, ScopeId},
@@ -18,6 +18,7 @@ use crate::{
         ids::{ApiTokenId, Revision, Sealed},
         level::Level,
         outcome::{Field, Refusal},
+        require::{is_sealed, require, require_free},
     },
 };
 

@@ -3,13 +3,13 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    change::{Decide, Effect, Referrers, Terms, expect, require_free},
+    change::{Decide, Effect, Referrers, Terms, expect},
     stored::{
         configured::{Behavior, ConfiguredAction, Record, RecordOf, Settings},
         event::Event,
         state::State,
     },
-    values::{ids::Revision, level::Level, outcome::Refusal},
+    values::{ids::Revision, level::Level, outcome::Refusal, require::require_free},
 };
 
 /// Creates an object, enabled.

@@ -7,7 +7,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::ChangeKind,
-    change::{CreateToken, Decide, Effect, Terms, require},
+    change::{CreateToken, Decide, Effect, Terms},
     command::{CodeProof, counted},
     gate::Trigger,
     method::{self, Moment},
@@ -21,6 +21,7 @@ use crate::{
         ids::{Revision, TokenId, UserId},
         level::Level,
         outcome::{Field, Refusal},
+        require::require,
     },
 };
 

@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     audit::ChangeKind,
     change::{
-        Decide, Effect, Terms, require,
+        Decide, Effect, Terms,
         user::{revised_user, saved},
     },
     limits, names,
@@ -18,6 +18,7 @@ use crate::{
         ids::{Revision, UserId},
         level::Level,
         outcome::{Field, Refusal},
+        require::require,
     },
 };
 

@@ -4,7 +4,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{ChangeKind, Object},
-    change::{Decide, Effect, Terms, require},
+    change::{Decide, Effect, Terms},
     limits,
     machine::{Machine, MachineId, MachineToken, MachineTokenId},
     stored::{
@@ -16,6 +16,7 @@ use crate::{
         ids::Revision,
         level::Level,
         outcome::{Field, Refusal},
+        require::require,
     },
 };
 

@@ -69,9 +69,9 @@ pub use self::{
     },
     view::SetView,
 };
+pub use crate::stored::configured::Referrers;
 use crate::{
     audit::{ChangeKind, Object},
-    limits,
     stored::{
         configured::with_changes,
         event::{AdminEvent, Event},
@@ -80,9 +80,9 @@ use crate::{
         state::State,
     },
     values::{
-        ids::{Revision, Sealed, UserId},
+        ids::{Revision, UserId},
         level::Level,
-        outcome::{Field, Refusal},
+        outcome::Refusal,
     },
 };
 
@@ -277,9 +277,6 @@ with_changes!(with_dispatch, {
     }
 });
 
-/// The objects that keep a change from being made.
-pub type Referrers<'a> = Box<dyn Iterator<Item = Object> + 'a>;
-
 /// What a change does, and to which object.
 pub(crate) struct Effect {
     pub events: Vec<Event>,
@@ -398,18 +395,4 @@ impl Change {
 /// Refuses the change if the object has changed since its editor last saw it.
 fn expect(found: Revision, expected: Option<Revision>) -> Result<(), Refusal> {
     Refusal::Conflict.unless(expected.is_none_or(|expected| expected == found))
-}
-
-/// Refuses a value that is out of range.
-pub(crate) fn require(holds: bool, field: Field) -> Result<(), Refusal> {
-    Refusal::Invalid(field).unless(holds)
-}
-
-/// Refuses a name or ID that belongs to another object.
-pub(crate) fn require_free<Id: PartialEq>(holder: Option<Id>, own: Id) -> Result<(), Refusal> {
-    Refusal::NameTaken.unless(holder.is_none_or(|holder| holder == own))
-}
-
-pub(crate) fn is_sealed(sealed: &Sealed) -> bool {
-    (1..=limits::SEALED_BYTES).contains(&sealed.0.len())
 }

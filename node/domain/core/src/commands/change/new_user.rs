@@ -4,7 +4,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::ChangeKind,
-    change::{CreateToken, Decide, Effect, Terms, require},
+    change::{CreateToken, Decide, Effect, Terms},
     plan::is_in_any,
     stored::{
         configured::DirectoryId,
@@ -16,6 +16,7 @@ use crate::{
         ids::Revision,
         level::Level,
         outcome::{Field, Refusal},
+        require::require,
     },
 };
 

@@ -9,7 +9,7 @@ use strum::IntoEnumIterator;
 use crate::{
     audit::ChangeKind,
     change::{
-        Decide, Effect, Terms, is_sealed, require, require_free,
+        Decide, Effect, Terms,
         user::{revised_user, saved},
     },
     limits, names,
@@ -25,6 +25,7 @@ use crate::{
         ids::{Revision, Sealed, TokenId, UserId},
         level::Level,
         outcome::{Field, Refusal},
+        require::{is_sealed, require, require_free},
     },
 };
 

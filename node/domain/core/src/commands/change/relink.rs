@@ -10,7 +10,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     audit::ChangeKind,
     change::{
-        Decide, Effect, Terms, require, require_free,
+        Decide, Effect, Terms,
         user::{expected_user, saved},
     },
     names,
@@ -19,6 +19,7 @@ use crate::{
         ids::{Revision, UserId},
         level::Level,
         outcome::{Field, Refusal},
+        require::{require, require_free},
     },
 };
 

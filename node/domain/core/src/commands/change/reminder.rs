@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     audit::ChangeKind,
     change::{
-        Decide, Effect, Terms, is_sealed, require,
+        Decide, Effect, Terms,
         token::{owner, revised_token, saved},
     },
     limits,
@@ -18,6 +18,7 @@ use crate::{
         ids::{Revision, Sealed, TokenId},
         level::Level,
         outcome::{Field, Refusal},
+        require::{is_sealed, require},
     },
 };
 

@@ -4,12 +4,13 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{ChangeKind, Object},
-    change::{Decide, Effect, Terms, expect, require},
+    change::{Decide, Effect, Terms, expect},
     limits,
     stored::{event::AdminEvent, permissions::Permission, records::Retention, state::State},
     values::{
         ids::Revision,
         outcome::{Field, Refusal},
+        require::require,
     },
 };
 

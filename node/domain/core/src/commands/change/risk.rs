@@ -4,7 +4,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::ChangeKind,
-    change::{Decide, Effect, Terms, require},
+    change::{Decide, Effect, Terms},
     limits,
     risk::Trip,
     stored::{
@@ -16,6 +16,7 @@ use crate::{
         ids::{Revision, UserId},
         level::Level,
         outcome::{Field, Refusal},
+        require::require,
     },
 };
 

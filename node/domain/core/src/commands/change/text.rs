@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{ChangeKind, Object},
-    change::{Decide, Effect, Terms, expect, require},
+    change::{Decide, Effect, Terms, expect},
     limits, names,
     stored::{
         event::AdminEvent,
@@ -17,6 +17,7 @@ use crate::{
         ids::Revision,
         level::Level,
         outcome::{Field, Refusal},
+        require::require,
     },
 };
 

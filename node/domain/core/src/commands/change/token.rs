@@ -4,7 +4,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::ChangeKind,
-    change::{Decide, Effect, Terms, expect, is_sealed, require},
+    change::{Decide, Effect, Terms, expect},
     limits,
     method::{self, Moment, Use},
     names,
@@ -18,6 +18,7 @@ use crate::{
         ids::{Revision, Sealed, TokenId, UserId},
         level::Level,
         outcome::{Field, Refusal},
+        require::{is_sealed, require},
     },
 };
 

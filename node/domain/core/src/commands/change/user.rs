@@ -4,7 +4,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::ChangeKind,
-    change::{Decide, Effect, Terms, expect, is_sealed, require, require_free},
+    change::{Decide, Effect, Terms, expect},
     limits, names,
     stored::{
         event::{Event, UserEvent},
@@ -16,6 +16,7 @@ use crate::{
         ids::{Revision, Sealed, UserId},
         level::Level,
         outcome::{Field, Refusal},
+        require::{is_sealed, require, require_free},
     },
 };
 

@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 use crate::{
     audit::ChangeKind,
     change::{
-        Decide, Effect, Terms, require,
+        Decide, Effect, Terms,
         user::{expected_user, saved},
     },
     limits, names,
@@ -14,6 +14,7 @@ use crate::{
         ids::{Revision, UserId},
         level::Level,
         outcome::{Field, Refusal},
+        require::require,
     },
 };
 

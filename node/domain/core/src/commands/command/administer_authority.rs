@@ -7,20 +7,20 @@ use minicbor::{Decode, Encode};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    change::{is_sealed, require},
     command::{Actor, answer_once},
     commands::decide::Decided,
     limits,
     stored::{
         event::{ClusterEvent, Event},
         permissions::Permission,
-        records::{Cluster, Endorsement, NextAuthority, PreviousAuthority},
+        records::{AuthorityAct, Cluster, Endorsement, NextAuthority, PreviousAuthority},
         state::State,
     },
     values::{
         ids::{Fingerprint, NodeId, Sealed},
         level::Level,
         outcome::{Field, Refusal},
+        require::{is_sealed, require},
     },
 };
 
@@ -62,23 +62,6 @@ pub enum AuthorityStep {
     /// Records that this member is given a certificate.
     #[n(3)]
     Certify(#[n(0)] NodeId),
-}
-
-/// An [`AuthorityStep`] in the audit. An authority is named by the SHA-256 of its certificate.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-pub enum AuthorityAct {
-    /// This one is trusted from now on.
-    #[n(0)]
-    Prepared(#[cbor(n(0), with = "minicbor::bytes")] [u8; 32]),
-    /// This one signs from now on.
-    #[n(1)]
-    Switched(#[cbor(n(0), with = "minicbor::bytes")] [u8; 32]),
-    /// This one is no longer trusted.
-    #[n(2)]
-    Retired(#[cbor(n(0), with = "minicbor::bytes")] [u8; 32]),
-    /// This member was given a certificate.
-    #[n(3)]
-    Certified(#[n(0)] NodeId),
 }
 
 impl AdministerAuthority {

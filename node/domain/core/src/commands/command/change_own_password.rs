@@ -10,7 +10,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{ChangeEntry, ChangeKind},
-    change::{AskStage, is_sealed},
+    change::AskStage,
     command::Actor,
     commands::decide::Decided,
     limits,
@@ -22,6 +22,7 @@ use crate::{
     values::{
         ids::{Fingerprint, NodeId, Revision, Sealed, UserId},
         outcome::{Field, Refusal},
+        require::is_sealed,
     },
 };
 

@@ -6,7 +6,6 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    change::require,
     commands::decide::Decided,
     gate::Remembered,
     limits,
@@ -18,6 +17,7 @@ use crate::{
     values::{
         ids::Fingerprint,
         outcome::{Field, Refusal, Verdict},
+        require::require,
     },
 };
 

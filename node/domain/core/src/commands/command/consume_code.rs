@@ -6,7 +6,6 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{ChangeEntry, ChangeKind, Object},
-    change::require,
     command::{
         Actor, Evaluation, LoginFacts, Method,
         verdict::{Subject, conclude, decide_verdict},
@@ -26,6 +25,7 @@ use crate::{
         ids::{Revision, TokenId},
         level::Level,
         outcome::{Field, Reason, Refusal},
+        require::require,
     },
 };
 

@@ -5,7 +5,6 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{ChangeEntry, ChangeKind, Object},
-    change::{is_sealed, require},
     command::{Actor, Owner},
     commands::decide::Decided,
     limits,
@@ -17,6 +16,7 @@ use crate::{
     values::{
         ids::{Fingerprint, NodeId, Revision, Sealed, TokenId},
         outcome::{Field, Refusal},
+        require::{is_sealed, require},
     },
 };
 

@@ -8,7 +8,6 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{ChangeEntry, ChangeKind, Object},
-    change::{is_sealed, require},
     command::{
         Actor, ConsumeCode,
         consume_code::moment_of_use,
@@ -25,6 +24,7 @@ use crate::{
     values::{
         ids::{Revision, Sealed, TokenId},
         outcome::{Field, Refusal},
+        require::{is_sealed, require},
     },
 };
 

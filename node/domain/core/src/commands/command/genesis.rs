@@ -3,7 +3,6 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    change::{is_sealed, require},
     commands::decide::Decided,
     limits, names,
     stored::{
@@ -14,6 +13,7 @@ use crate::{
     values::{
         ids::{NodeId, Sealed},
         outcome::{Field, Refusal},
+        require::{is_sealed, require},
     },
 };
 

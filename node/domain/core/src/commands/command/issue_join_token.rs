@@ -5,7 +5,6 @@ use std::sync::Arc;
 use minicbor::{Decode, Encode};
 
 use crate::{
-    change::{is_sealed, require},
     command::{Actor, answer_once},
     commands::decide::Decided,
     limits,
@@ -18,6 +17,7 @@ use crate::{
     values::{
         ids::{Fingerprint, JoinTokenId, NodeId, Sealed},
         outcome::{Field, Refusal},
+        require::{is_sealed, require},
     },
 };
 

@@ -11,13 +11,9 @@ use crate::{
         event::{ClusterEvent, Event, SessionEvent},
         permissions::Permission,
         records::{KeyAct, KeysInUse},
-        state::{SealedPlace, State},
+        state::{Resealed, State},
     },
-    values::{
-        ids::{NodeId, Sealed},
-        level::Level,
-        outcome::Refusal,
-    },
+    values::{ids::NodeId, level::Level, outcome::Refusal},
 };
 
 /// One step that concerns an application key.
@@ -64,20 +60,6 @@ pub enum KeyStep {
     /// Records that a node was given its passphrase.
     #[n(4)]
     Unsealed(#[n(0)] Actor, #[n(1)] NodeId),
-}
-
-/// The same content under the current key.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
-pub struct Resealed {
-    /// Where it belongs.
-    #[n(0)]
-    pub place: SealedPlace,
-    /// [`Sealed::digest`] of what it replaces. If that has been changed meanwhile, the change wins.
-    #[cbor(n(1), with = "minicbor::bytes")]
-    pub former: [u8; 16],
-    /// The new value.
-    #[n(2)]
-    pub sealed: Sealed,
 }
 
 impl KeepKey {

@@ -8,7 +8,6 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{MachineAct, MachineEntry, ReportedLogon},
-    change::require,
     commands::decide::Decided,
     limits,
     machine::{Machine, MachineId, MachineToken, MachineTokenId},
@@ -20,6 +19,7 @@ use crate::{
     values::{
         ids::NodeId,
         outcome::{Field, Refusal},
+        require::require,
     },
 };
 

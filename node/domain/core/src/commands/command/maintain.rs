@@ -11,7 +11,7 @@ use crate::{
     stored::{
         event::{ClusterEvent, Event},
         permissions::Permission,
-        records::Node,
+        records::{Node, RestartTurn},
         state::State,
     },
     values::{ids::NodeId, level::Level, outcome::Refusal},
@@ -67,17 +67,6 @@ pub enum NodeOrder {
     EndDrain,
     #[n(3)]
     HandOver,
-}
-
-/// The latest turn to restart.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Encode, Decode)]
-pub struct RestartTurn {
-    /// How many there have been.
-    #[n(0)]
-    pub number: u64,
-    /// None once it has ended.
-    #[n(1)]
-    pub holder: Option<NodeId>,
 }
 
 impl Maintain {

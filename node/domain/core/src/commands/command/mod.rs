@@ -81,12 +81,10 @@ mod verdict;
 use minicbor::{Decode, Encode};
 
 use self::administer::answer_once;
-pub(crate) use self::approval::can_be_asked;
-pub use self::scoped::ScopeLimit;
 pub use self::{
     accept_single_factor::AcceptSingleFactor,
-    administer::{Actor, Administer},
-    administer_authority::{AdministerAuthority, AuthorityAct, AuthorityStep},
+    administer::Administer,
+    administer_authority::{AdministerAuthority, AuthorityStep},
     admit_successor::AdmitSuccessor,
     advance_code::NextCode,
     answer_question::AnswerQuestion,
@@ -101,27 +99,26 @@ pub use self::{
     delete_join_token::DeleteJoinToken,
     enrol_phone::EnrolPhone,
     enrol_token::EnrolToken,
-    evaluation::{Evaluation, LoginFacts, Method},
     federate::{Federate, FederationStep},
     fold_groups::FoldGroups,
     genesis::Genesis,
     grant::{GrantAccess, GrantStep},
     hold_turn::HoldTurn,
     issue_join_token::IssueJoinToken,
-    keep_key::{KeepKey, KeyStep, Resealed},
+    keep_key::{KeepKey, KeyStep},
     machine::{CheckInMachine, EnrolMachine, MachineContact},
-    maintain::{Maintain, Maintenance, NodeOrder, RestartTurn},
+    maintain::{Maintain, Maintenance, NodeOrder},
     note_address::NoteAddress,
-    note_password_change::{NotePasswordChange, RecentPassword},
+    note_password_change::NotePasswordChange,
     note_running_time::NoteRunningTime,
     note_sync::NoteSync,
-    notices::{Notice, SettleNotice, WithNotices},
+    notices::{SettleNotice, WithNotices},
     own::{ChangeOwn, NewFactor, NewPasskey, OwnAction, Owner},
     prune_audit::PruneAudit,
     queue_code::{CodeRequester, QueueCode},
     raise_level::RaiseLevel,
-    record_accounting::{AccountingReport, AccountingStatus, RecordAccounting},
-    record_failure::{Failure, RecordFailure},
+    record_accounting::RecordAccounting,
+    record_failure::RecordFailure,
     record_relayed_login::RecordRelayedLogin,
     rehash_password::RehashPassword,
     remember_password::RememberPassword,
@@ -140,9 +137,17 @@ pub use self::{
     take_back::{TakeBack, TakeBackOverdue},
     trust_device::TrustDevice,
     try_change::TryChange,
-    turn_back_time::{ClockJump, TurnBackTime},
+    turn_back_time::TurnBackTime,
 };
 pub(crate) use self::{open_console::open_console, own::is_enough_to_enrol, record_failure::counted};
+pub use crate::{
+    accounting::{AccountingReport, AccountingStatus},
+    stored::{
+        records::{Actor, AuthorityAct, Evaluation, LoginFacts, Method, RestartTurn},
+        state::{ClockJump, Notice, RecentPassword, Resealed},
+    },
+    values::outcome::{Failure, ScopeLimit},
+};
 use crate::{
     change::Change,
     isolation::{RecordIsolation, RenewIsolation},

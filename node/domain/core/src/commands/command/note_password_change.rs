@@ -8,19 +8,19 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    change::{is_sealed, require},
     commands::decide::Decided,
     limits,
     stored::{
         configured::PasswordStamp,
         event::{AdminEvent, Event, UserEvent},
         records::User,
-        state::State,
+        state::{RecentPassword, State},
     },
     values::{
-        ids::{Sealed, UserId},
+        ids::UserId,
         level::Level,
         outcome::{Field, Refusal},
+        require::{is_sealed, require},
     },
 };
 
@@ -40,18 +40,6 @@ pub struct NotePasswordChange {
     /// change, and keeps the sessions that were started with the new password.
     #[n(3)]
     pub set_ms: Option<u64>,
-}
-
-/// A password that Quorate has recently set in a directory.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
-pub struct RecentPassword {
-    /// The sealed verifier.
-    #[n(0)]
-    pub verifier: Sealed,
-    /// When it was set, in ms since 1970 by the directory's clock. If the directory reports a later time, the password
-    /// has been changed again there, and this verifier no longer applies.
-    #[n(1)]
-    pub set_ms: u64,
 }
 
 impl NotePasswordChange {

@@ -4,16 +4,16 @@
 use minicbor::{Decode, Decoder, Encode, decode};
 
 use crate::{
-    change::{is_sealed, require},
     command::Command,
     commands::decide::{Decided, decide},
     stored::{
         event::{Event, MessageEvent},
-        state::State,
+        state::{Notice, State},
     },
     values::{
-        ids::{CodeId, Sealed, Stamp},
+        ids::{CodeId, Stamp},
         outcome::{Field, Outcome, Refusal, Verdict},
+        require::{is_sealed, require},
     },
 };
 
@@ -27,17 +27,6 @@ pub struct WithNotices {
     pub command: Box<Command>,
     #[n(1)]
     pub notices: Vec<Notice>,
-}
-
-/// One message.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
-pub struct Notice {
-    /// Random.
-    #[n(0)]
-    pub id: CodeId,
-    /// Its address and what it says. Only the nodes that send messages read it.
-    #[n(1)]
-    pub content: Sealed,
 }
 
 /// Takes a notice out of the queue. Issued by the node that has sent it. Proposing it again changes nothing.

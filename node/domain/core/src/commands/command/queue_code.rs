@@ -10,7 +10,6 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::SendEntry,
-    change::{is_sealed, require},
     command::{
         Actor, Evaluation, Owner,
         verdict::{Subject, decide_verdict, reject},
@@ -30,6 +29,7 @@ use crate::{
         ids::{CodeId, ConversationId, Fingerprint, NodeId, Revision, Sealed, TokenId, UserId},
         level::Level,
         outcome::{Field, Outcome, Reason, Refusal},
+        require::{is_sealed, require},
     },
 };
 

@@ -10,7 +10,6 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{RelayedEntry, RelayedKind},
-    change::require,
     commands::decide::Decided,
     limits,
     stored::{
@@ -21,6 +20,7 @@ use crate::{
     values::{
         ids::Fingerprint,
         outcome::{Field, Reason, Refusal, Verdict},
+        require::require,
     },
 };
 

@@ -6,7 +6,6 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    change::{is_sealed, require},
     commands::decide::Decided,
     stored::{
         event::{Event, UserEvent},
@@ -15,6 +14,7 @@ use crate::{
     values::{
         ids::{Revision, Sealed, UserId},
         outcome::{Field, Refusal},
+        require::{is_sealed, require},
     },
 };
 

@@ -11,7 +11,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::ChangeKind,
-    change::{AskStage, is_sealed},
+    change::AskStage,
     command::{
         Evaluation,
         change_own_password::{concluded_there, record_only, set_own},
@@ -25,6 +25,7 @@ use crate::{
     values::{
         ids::{Fingerprint, Sealed},
         outcome::{Field, Refusal},
+        require::is_sealed,
     },
 };
 

@@ -15,7 +15,7 @@ use subtle::ConstantTimeEq;
 
 use crate::{
     audit::{ChangeEntry, ChangeKind, Object, evolve_and_compare},
-    change::{AskStage, is_sealed, require},
+    change::AskStage,
     command::Actor,
     commands::decide::Decided,
     limits, names,
@@ -29,6 +29,7 @@ use crate::{
         ids::{NodeId, ProofDigest, ResetId, Sealed, UserId},
         level::Level,
         outcome::{Field, Refusal},
+        require::{is_sealed, require},
     },
 };
 

@@ -6,9 +6,6 @@
 
 use std::collections::BTreeSet;
 
-use minicbor::{Decode, Encode};
-use quorate_message::{Message, msg};
-
 use crate::{
     audit::Object,
     change::{Effect, Terms},
@@ -20,49 +17,11 @@ use crate::{
         records::{Group, Local, Role, User, UserName},
         state::{ScopeFilter, State},
     },
-    values::{ids::UserId, outcome::Refusal},
+    values::{
+        ids::UserId,
+        outcome::{Refusal, ScopeLimit},
+    },
 };
-
-/// Why a change inside a scope is refused.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-#[cbor(index_only)]
-pub enum ScopeLimit {
-    /// The user has a role, and scopes that the actor does not have.
-    #[n(0)]
-    WiderStaff,
-    /// Logins that are meant for a directory's user could reach a local user with this name.
-    #[n(1)]
-    Name,
-    /// A local group that the scopes do not list would be added or removed.
-    #[n(2)]
-    Group,
-    /// Clients trust attributes, for example to tell who a user is.
-    #[n(3)]
-    Attributes,
-    /// The user would be in none of the scopes.
-    #[n(4)]
-    LeavesScope,
-    /// A token in stock may later go to anyone, so the actor must not know or choose its secret.
-    #[n(5)]
-    Stock,
-}
-
-impl ScopeLimit {
-    pub fn message(self) -> Message {
-        match self {
-            ScopeLimit::WiderStaff => msg::scope_excludes_staff(),
-            ScopeLimit::Name => msg::scope_excludes_name(),
-            ScopeLimit::Group => msg::scope_excludes_group(),
-            ScopeLimit::Attributes => msg::scope_excludes_attributes(),
-            ScopeLimit::LeavesScope => msg::user_must_stay_in_scope(),
-            ScopeLimit::Stock => msg::scope_excludes_stock(),
-        }
-    }
-
-    fn unless(self, holds: bool) -> Result<(), Refusal> {
-        Refusal::BeyondScope(self).unless(holds)
-    }
-}
 
 impl State {
     /// Whether staff with this role and these scopes reach a user.

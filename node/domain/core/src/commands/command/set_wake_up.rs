@@ -7,7 +7,6 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    change::{is_sealed, require},
     commands::decide::Decided,
     stored::{
         event::{Event, UserEvent},
@@ -17,6 +16,7 @@ use crate::{
     values::{
         ids::{Sealed, TokenId},
         outcome::{Field, Refusal},
+        require::{is_sealed, require},
     },
 };
 

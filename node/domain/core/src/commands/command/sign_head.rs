@@ -8,7 +8,6 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{Head, HeadSignature},
-    change::require,
     commands::decide::Decided,
     limits,
     stored::{
@@ -18,6 +17,7 @@ use crate::{
     values::{
         ids::NodeId,
         outcome::{Field, Refusal},
+        require::require,
     },
 };
 

@@ -4,7 +4,6 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    change::require,
     commands::decide::Decided,
     limits, names,
     stored::{
@@ -15,6 +14,7 @@ use crate::{
     values::{
         ids::{JoinTokenId, NodeId},
         outcome::{Field, Outcome, Refusal},
+        require::require,
     },
 };
 

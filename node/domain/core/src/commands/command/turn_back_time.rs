@@ -10,7 +10,7 @@ use crate::{
     commands::decide::Decided,
     stored::{
         event::{ClusterEvent, Event},
-        state::State,
+        state::{ClockJump, State},
     },
     values::ids::{NodeId, Stamp},
 };
@@ -27,17 +27,6 @@ pub struct TurnBackTime {
     /// Where the audit shows how the time jumped ahead, if it still does.
     #[n(2)]
     pub leap: Option<ClockJump>,
-}
-
-/// A span of time in which nothing was decided, because the clocks jumped over it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-pub struct ClockJump {
-    /// The time of the last audit record before it, in ms since 1970; 0 if there is none.
-    #[n(0)]
-    pub before_ms: u64,
-    /// The time of the first audit record after it, in ms since 1970.
-    #[n(1)]
-    pub after_ms: u64,
 }
 
 impl TurnBackTime {

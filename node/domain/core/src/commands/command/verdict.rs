@@ -14,7 +14,6 @@
 use std::sync::Arc;
 
 use crate::{
-    change::require,
     command::{CodeProof, Evaluation, Method, approval},
     commands::decide::Decided,
     gate::{self, Admission, Basis, Remembered, Requester, admit},
@@ -27,7 +26,10 @@ use crate::{
         records::{ClientKind, Policy, Proof, ProvenCode, Token, TokenKind, User},
         state::{RememberedVerdict, State},
     },
-    values::outcome::{Field, Reason, Refusal, Verdict},
+    values::{
+        outcome::{Field, Reason, Refusal, Verdict},
+        require::require,
+    },
 };
 
 /// Everything that a verdict depends on, as it is now.

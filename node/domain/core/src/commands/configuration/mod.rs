@@ -4,10 +4,9 @@
 //! revision of the command is not known yet, so whatever they change gets the revision [`STAGED`].
 //! [`ApplyConfiguration`](crate::command::ApplyConfiguration) repeats this, and then assigns the real revision.
 
-mod item;
 pub(crate) mod undo;
 
-pub use self::item::Item;
+pub use crate::stored::records::Item;
 use crate::{
     change::Change,
     command::Administer,

@@ -6,47 +6,19 @@ use minicbor::{Decode, Encode};
 
 use super::{IsolationLevel, fork::take_back_pending};
 use crate::{
-    change::require,
     commands::decide::Decided,
     limits,
     stored::{
         event::{ClusterEvent, Event},
+        records::{Allowance, Terms},
         state::State,
     },
     values::{
         ids::{NodeId, Revision},
         outcome::{Field, Refusal},
+        require::require,
     },
 };
-
-/// What the clients that name a node allow, as of one revision.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Encode, Decode)]
-pub struct Terms {
-    /// The node has stored every change up to this one.
-    #[n(0)]
-    pub heard: Revision,
-    /// The longest time that a client allows, in ms; 0 if no client names the node.
-    #[n(1)]
-    pub lasts_ms: u64,
-    /// Whether a client allows level 2.
-    #[n(2)]
-    pub accepts_totp: bool,
-}
-
-/// A node's latest renewal.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
-pub struct Allowance {
-    #[n(0)]
-    pub node: NodeId,
-    /// The node's name. A node that was removed while it was cut off may still serve.
-    #[n(1)]
-    pub name: Box<str>,
-    /// In ms since 1970.
-    #[n(2)]
-    pub renewed_ms: u64,
-    #[n(3)]
-    pub terms: Terms,
-}
 
 /// Starts a node's allowance again, or ends it. Issued by that node, and only while its journal is empty.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
@@ -55,13 +27,6 @@ pub struct RenewIsolation {
     pub node: NodeId,
     #[n(1)]
     pub terms: Terms,
-}
-
-impl Allowance {
-    /// The node serves no client from this time on, in ms since 1970.
-    pub fn until_ms(&self) -> u64 {
-        self.renewed_ms.saturating_add(self.terms.lasts_ms)
-    }
 }
 
 impl RenewIsolation {

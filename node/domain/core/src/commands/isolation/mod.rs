@@ -5,7 +5,7 @@
 //!           decides logins           one for each result                after the return
 //! ```
 //!
-//! - `options.rs`: what a super admin allows for a client.
+//! - [`IsolationOptions`]: what a super admin allows for a client.
 //! - `allowance.rs`: until when a node may serve, and what it has heard of. Only the log renews that.
 //! - `fork.rs`: the node's private copy of the state, and the commands that it accepts.
 //! - `journal.rs`: what a result in the fork means for the cluster.
@@ -21,22 +21,21 @@
 mod allowance;
 mod fork;
 mod journal;
-mod options;
 mod premise;
 mod record;
 mod tally;
 mod unlock;
 
-use imbl::OrdSet;
-
 pub use self::{
-    allowance::{Allowance, RenewIsolation, Terms},
+    allowance::RenewIsolation,
     fork::{Fork, Prepared, Start},
     journal::{Effect, GuessedAt, JournalEntry},
-    options::{IsolationLevel, IsolationOptions},
     premise::Premise,
-    record::{IsolationReport, RecordIsolation},
+    record::RecordIsolation,
     tally::Tally,
+};
+pub use crate::stored::records::{
+    Allowance, Isolation, IsolationId, IsolationLevel, IsolationOptions, IsolationReport, Terms,
 };
 use crate::{
     command::Failure,
@@ -47,33 +46,8 @@ use crate::{
         records::{CodeKind, Token, TokenKind, User},
         state::State,
     },
-    values::{
-        ids::{NodeId, UserId, identifier},
-        outcome::Reason,
-    },
+    values::{ids::UserId, outcome::Reason},
 };
-
-identifier!(
-    /// One period in which a node has served without a quorum.
-    IsolationId, "i-"
-);
-
-/// What makes a state a fork. It is never part of the replicated state.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Isolation {
-    pub id: IsolationId,
-    pub node: NodeId,
-    /// In ms since 1970.
-    pub began_ms: u64,
-    /// Random, and new whenever rebuilding the fork from the journal may have forgotten what was spent.
-    pub binding: u64,
-    /// The node's allowance when it was cut off.
-    pub allowance: Allowance,
-    /// The users whom root has barred at this node.
-    pub barred: OrdSet<UserId>,
-    /// Whether root has ended it.
-    pub is_ended: bool,
-}
 
 impl State {
     /// Until when this fork serves a client, in ms since 1970. None if it does not, or if this is not a fork.

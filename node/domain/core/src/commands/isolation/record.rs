@@ -16,7 +16,7 @@ use crate::{
     stored::{
         configured::ClientId,
         event::{ClusterEvent, Event, SessionEvent, evolve},
-        records::{Guesses, MachineGuesses, Used},
+        records::{Guesses, IsolationReport, MachineGuesses, Used},
         state::State,
     },
     values::{
@@ -37,47 +37,6 @@ pub struct RecordIsolation {
     /// Whether the journal has no further entries. It can get more if the node does not learn that this was committed.
     #[n(3)]
     pub is_complete: bool,
-}
-
-/// What happened in one isolation. Times are in ms since 1970.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
-pub struct IsolationReport {
-    #[n(0)]
-    pub node: NodeId,
-    #[n(1)]
-    pub isolation: IsolationId,
-    #[n(2)]
-    pub began_ms: u64,
-    /// The time of its last entry.
-    #[n(3)]
-    pub last_ms: u64,
-    /// None while the journal is being recorded.
-    #[n(4)]
-    pub returned_ms: Option<u64>,
-    /// The last change that the node had heard of.
-    #[n(5)]
-    pub heard: Revision,
-    /// The number of the next journal entry.
-    #[n(6)]
-    pub next_entry: u64,
-    /// The entries that are missing, because the journal was damaged.
-    #[n(7)]
-    pub lost_entries: u64,
-    /// The numbers of its first and last audit records. Other records can lie between them.
-    #[n(8)]
-    pub first_seq: u64,
-    #[n(9)]
-    pub last_seq: u64,
-    #[n(10)]
-    pub accepted: u64,
-    #[n(11)]
-    pub rejected: u64,
-    /// The TOTP codes that were also used elsewhere.
-    #[n(12)]
-    pub reused_codes: u64,
-    /// The users whose access was withdrawn on return, counted once for each client.
-    #[n(13)]
-    pub withdrawn: u64,
 }
 
 impl RecordIsolation {

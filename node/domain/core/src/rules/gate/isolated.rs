@@ -3,11 +3,10 @@
 use super::{check_account, require};
 use crate::{
     audit::LoginEntry,
-    command::Method,
     plan::{LoginContext, plan},
     stored::{
         configured::ClientId,
-        records::{Standing, User},
+        records::{Method, Standing, User},
         state::State,
     },
     values::{

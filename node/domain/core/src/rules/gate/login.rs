@@ -2,11 +2,10 @@
 
 use super::{check_account, require};
 use crate::{
-    command::{Evaluation, Method},
     plan::Plan,
     stored::{
         configured::Client,
-        records::{ApprovalStage, Policy, Proof, Standing, User, WaitingLogin},
+        records::{ApprovalStage, Evaluation, Method, Policy, Proof, Standing, User, WaitingLogin},
         state::State,
     },
     values::outcome::Reason,

@@ -34,7 +34,6 @@ pub use self::{
     revocation::{Effect, Trigger},
 };
 use crate::{
-    command::LoginFacts,
     federation::Grant,
     limits,
     machine::Machine,
@@ -42,7 +41,7 @@ use crate::{
     risk::{Location, Rating, RiskLevel},
     stored::{
         configured::{Client, ClientId, Configured},
-        records::{Attribute, AttributeKind, ClientKind, Proof, SessionRecord, User, WaitingLogin},
+        records::{Attribute, AttributeKind, ClientKind, LoginFacts, Proof, SessionRecord, User, WaitingLogin},
         state::State,
     },
     values::{

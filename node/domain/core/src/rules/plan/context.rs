@@ -3,12 +3,14 @@
 use std::net::{IpAddr, Ipv4Addr};
 
 use crate::{
-    command::{Evaluation, LoginFacts},
     login::Request,
     risk::{Location, Rating},
     stored::{
         configured::Client,
-        records::{Attribute, AttributeKind, DeviceClaim, NetworkLogin, SsoClaim, Station, Trusted, User, UserName},
+        records::{
+            Attribute, AttributeKind, DeviceClaim, Evaluation, LoginFacts, NetworkLogin, SsoClaim, Station, Trusted,
+            User, UserName,
+        },
     },
     values::level::Level,
 };

@@ -1,12 +1,12 @@
 //! Whether a rule's conditions hold, and which is the first that does not.
 
 use crate::{
-    plan::{LoginContext, glob, is_in_any},
+    plan::{LoginContext, is_in_any},
     stored::{
         configured::{AttributeTest, Rule, When},
         records::{AttributeKind, UserName},
     },
-    values::level::Level,
+    values::{glob, level::Level},
 };
 
 /// Why a rule does not apply to a login.

@@ -15,14 +15,13 @@
 //!
 //! Caveats
 //! - Values of attributes are compared without regard to ASCII case. Beyond ASCII, case matters, because `decide` has
-//!   no Unicode tables. Groups bring their own keys for that ([`Group`]).
+//!   no Unicode tables. Groups bring their own keys for that ([`crate::Group`]).
 //! - A login that is refused here is refused only *after* everything was proven, so that no one learns of it who could
 //!   not log in anyway. A blocked network reveals nothing about the user and is refused at once.
 
 mod account;
 mod choice;
 mod context;
-mod glob;
 mod guards;
 mod invited;
 mod link;
@@ -36,9 +35,6 @@ mod waivers;
 
 use std::sync::Arc;
 
-use minicbor::{Decode, Encode};
-
-pub(crate) use self::glob::is_like;
 pub(crate) use self::guards::has_fitting_sid;
 pub(crate) use self::matching::is_named_like;
 pub(crate) use self::proof::has_one_for_each;
@@ -48,22 +44,18 @@ pub use self::{
     matching::Mismatch,
     sso::Inherited,
 };
+pub use crate::stored::records::{PlanSummary, Waiver, groups_of, is_in_any, memberships};
 use crate::{
-    command::Failure,
-    limits,
     risk::RiskAction,
     stored::{
-        configured::{
-            Application, Client, DirectoryId, Factor, OwnRules, RiskPolicySettings, Rule, RuleAction, RuleId,
-            UpstreamId,
-        },
-        records::{ClientKind, CodeKind, CodeKinds, Group, PasskeyPolicy, Policy, SsoUse, Standing, TokenKind, User},
+        configured::{Application, Client, Factor, OwnRules, RiskPolicySettings, Rule, RuleAction, RuleId, UpstreamId},
+        records::{ClientKind, CodeKind, CodeKinds, PasskeyPolicy, Policy, SsoUse, Standing, TokenKind, User},
         state::State,
     },
     values::{
-        ids::{DeviceId, UserId},
+        ids::DeviceId,
         level::Level,
-        outcome::Reason,
+        outcome::{Failure, Reason},
     },
 };
 
@@ -124,43 +116,6 @@ pub struct Plan {
     pub(crate) step_up: Option<step_up::StepUp>,
     /// Why this login is refused, whatever is proven.
     pub refused: Option<Refused>,
-}
-
-/// Why a factor of the application need not be proven.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode, strum::IntoStaticStr)]
-#[cbor(index_only)]
-#[strum(serialize_all = "snake_case", const_into_str)]
-pub enum Waiver {
-    /// The client has checked the password.
-    #[n(0)]
-    CheckedByClient,
-    /// The user's address is in a network that the client trusts.
-    #[n(1)]
-    TrustedNetwork,
-    /// The user has no token yet, and the application lets such users through for a while.
-    #[n(2)]
-    Migration,
-    /// A trusted device replaces the codes: one was proven on it before.
-    #[n(3)]
-    Device,
-    /// A passkey replaces the password: it has verified its user itself.
-    #[n(10)]
-    Passkey,
-    /// The factor was proven earlier in the same single sign-on session.
-    #[n(11)]
-    SingleSignOn,
-    /// The user's certificate replaces the factor.
-    #[n(12)]
-    Certificate,
-    /// The user has no token here yet, and an upstream checks the code.
-    #[n(13)]
-    Upstream,
-    /// The factor was proven in the TLS session that this login resumes.
-    #[n(14)]
-    Resumed,
-    /// The code was proven earlier, with the same Calling-Station-Id at the same client.
-    #[n(15)]
-    Station,
 }
 
 /// Why a login is refused by what is known before anything is proven.
@@ -244,29 +199,6 @@ impl Refused {
             Refused::DomainNotAllowed => Failure::DomainNotAllowed,
         }
     }
-}
-
-/// What the audit records about a plan, and about codes that do not fit it.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct PlanSummary {
-    /// The rule that matched.
-    pub rule: Option<RuleId>,
-    /// Why fewer factors were required than the application asks for.
-    pub waiver: Option<Waiver>,
-    /// The device that replaced the codes.
-    pub device: Option<DeviceId>,
-    /// How the login relies on single sign-on.
-    pub sso: Option<SsoUse>,
-    /// How many seconds the phone's clock is ahead, if a code was refused for that.
-    pub clock_s: Option<i32>,
-    /// Whether the code is not valid yet after a restore, and only counts as used.
-    pub after_restore: bool,
-    /// What the risk policy has done.
-    pub risk: Option<RiskAction>,
-    /// Whether a rated login had to prove the password, which depends on its rating.
-    pub asked_password: Option<bool>,
-    /// Who has approved the login.
-    pub approvers: [Option<UserId>; limits::APPROVALS_NEEDED],
 }
 
 impl Plan {
@@ -516,24 +448,4 @@ pub fn is_newcomer(state: &State, user: &User) -> bool {
 
 fn has_passkey(state: &State, user: &User) -> bool {
     state.tokens_of(user.id).any(|token| token.kind == TokenKind::Passkey)
-}
-
-/// The groups of a user: those from the directory, each with its ID, and the local ones.
-pub fn memberships(user: &User) -> impl Iterator<Item = (&Group, Option<DirectoryId>)> {
-    let origin = user.origin.iter();
-    let directory = origin.flat_map(|origin| origin.groups.iter().map(|group| (group, Some(origin.directory))));
-    let local = user.local.iter().flat_map(|local| local.groups.iter());
-    directory.chain(local.map(|group| (group, None)))
-}
-
-/// The names of a user's groups. Groups of the directory that have the same name are listed once.
-pub fn groups_of(user: &User) -> impl Iterator<Item = &str> {
-    let mut previous = None;
-    let names = memberships(user).map(|(group, _)| &**group);
-    names.filter(move |name| previous.replace(*name) != Some(*name))
-}
-
-/// Whether a user is in any of these groups.
-pub fn is_in_any(user: &User, groups: &[Group]) -> bool {
-    memberships(user).any(|(group, directory)| groups.iter().any(|wanted| wanted.means(group, directory)))
 }

@@ -21,6 +21,7 @@ pub(crate) use self::check::{check_attribute, check_messages, check_size};
 use self::dictionary::Definition;
 pub use self::secret::MASK;
 use self::secret::MaskedValue;
+pub use crate::stored::configured::ReplyKind;
 use crate::{
     limits,
     plan::{is_in_any, memberships},
@@ -30,17 +31,6 @@ use crate::{
         state::State,
     },
 };
-
-/// The three replies to a login.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ReplyKind {
-    /// The user is accepted.
-    Accept,
-    /// The user is not accepted.
-    Reject,
-    /// A code is asked for.
-    Challenge,
-}
 
 /// A login, as far as reply rules look at it.
 #[derive(Debug, Clone, Copy)]

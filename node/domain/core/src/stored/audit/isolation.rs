@@ -3,8 +3,10 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    isolation::{IsolationId, IsolationReport},
-    stored::configured::ClientId,
+    stored::{
+        configured::ClientId,
+        records::{IsolationId, IsolationReport},
+    },
     values::{
         ids::{NodeId, Revision, TokenId, UserId},
         outcome::Reason,

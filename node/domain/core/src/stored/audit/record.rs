@@ -7,12 +7,11 @@ use crate::{
         ApprovalEntry, ChangeKind, Difference, FederationEntry, Head, Isolated, IsolationEntry, MachineEntry, Object,
         RelayedEntry,
     },
-    command::{Actor, AuthorityAct, LoginFacts, Maintain},
-    plan::Waiver,
+    command::Maintain,
     risk::RiskAction,
     stored::{
         configured::{ApplicationId, ClientId, RuleId},
-        records::{Channel, KeyAct, PhoneAnswer, Report, User},
+        records::{Actor, AuthorityAct, Channel, KeyAct, LoginFacts, PhoneAnswer, Report, User, Waiver},
         state::State,
     },
     values::{

@@ -6,9 +6,10 @@ use quorate_message::msg;
 use crate::{
     audit::values::{Held, Values, duration, flag, labels, list, number, text, time},
     limits,
-    reply::ReplyKind,
     stored::{
-        configured::{ApplicationRisk, Behavior, ClientId, ConfiguredKind, Places, Record, Reference, Settings},
+        configured::{
+            ApplicationRisk, Behavior, ClientId, ConfiguredKind, Places, Record, Reference, ReplyKind, Settings,
+        },
         permissions::Permission,
         records::{Approval, CodeKind, CodeKinds, Group, PasskeyPolicy, Policy},
         state::State,

@@ -13,7 +13,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{ChangeKind, Object, values::Values},
-    change::{Change, Referrers},
+    change::Change,
     stored::{
         configured::{ConfiguredAction, ConfiguredKind, Rank, Record, Settings, Store},
         event::Event,
@@ -141,3 +141,6 @@ pub(crate) struct Secrets<Id: Configured> {
     pub read: fn(&Id::Settings) -> Vec<&Sealed>,
     pub write: fn(&mut Id::Settings) -> Vec<&mut Sealed>,
 }
+
+/// The objects that keep a change from being made.
+pub type Referrers<'a> = Box<dyn Iterator<Item = Object> + 'a>;

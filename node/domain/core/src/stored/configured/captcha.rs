@@ -8,10 +8,9 @@ use crate::{
         Object,
         values::{Values, flag, list, number, secret, text},
     },
-    change::Referrers,
     limits,
     stored::{
-        configured::{Behavior, Record, Secrets, Settings},
+        configured::{Behavior, Record, Referrers, Secrets, Settings},
         permissions::Permission,
         records::host_of,
         state::State,

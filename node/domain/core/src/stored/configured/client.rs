@@ -10,18 +10,16 @@ use crate::{
         Object,
         values::{Values, duration, flag, list, name_or_id, number, secret, text},
     },
-    change::{Referrers, is_sealed, require},
     federation::{Federation, Protocol},
-    isolation::IsolationOptions,
     limits,
     machine::MachineOptions,
     stored::{
         configured::{
             Application, ApplicationId, Behavior, ConfiguredKind, DirectoryId, Factor, LdapOptions, Places, PortalId,
-            RadiusOptions, Record, Reference, Secrets, Settings, TlsProfileId,
+            RadiusOptions, Record, Reference, Referrers, Secrets, Settings, TlsProfileId,
         },
         permissions::Permission,
-        records::{Cidr, ClientKind, Domain, Entrance, FactorKind, Group},
+        records::{Cidr, ClientKind, Domain, Entrance, FactorKind, Group, IsolationOptions},
         state::State,
         violation::Violations,
     },
@@ -29,6 +27,7 @@ use crate::{
         ids::{Sealed, identifier},
         level::Level,
         outcome::{Field, Refusal},
+        require::{is_sealed, require},
     },
 };
 

@@ -8,10 +8,9 @@ use crate::{
         Object,
         values::{Values, flag, list, number, text},
     },
-    change::{Referrers, require_free},
     limits, names,
     stored::{
-        configured::{Behavior, Places, Rank, Record, Secrets, Settings},
+        configured::{Behavior, Places, Rank, Record, Referrers, Secrets, Settings},
         permissions::Permission,
         records::{Channel, Group, Outline, Position, User, UserName},
         state::State,
@@ -21,6 +20,7 @@ use crate::{
         ids::{Revision, Sealed, identifier},
         level::Level,
         outcome::{Field, Refusal},
+        require::require_free,
     },
 };
 

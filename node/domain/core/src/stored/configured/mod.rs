@@ -47,7 +47,7 @@ pub use self::{
     alert_rule::*,
     application::*,
     attestation_source::*,
-    behavior::{Configured, WithSecrets},
+    behavior::{Configured, Referrers, WithSecrets},
     captcha::*,
     client::*,
     directory::*,
@@ -79,7 +79,7 @@ pub(crate) use self::{
 };
 use crate::{
     audit::{ChangeKind, Object},
-    change::{Change, Configure, Create, Delete, Disable, Enable, Referrers},
+    change::{Change, Configure, Create, Delete, Disable, Enable},
     stored::{
         event::Event,
         permissions::Permission,

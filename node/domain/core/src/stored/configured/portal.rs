@@ -7,7 +7,6 @@ use quorate_message::msg;
 
 use crate::{
     audit::values::{Values, duration, flag, labels, name_or_id, text},
-    change::require,
     limits,
     stored::{
         configured::{
@@ -23,6 +22,7 @@ use crate::{
         ids::identifier,
         level::Level,
         outcome::{Field, Refusal},
+        require::require,
     },
 };
 

@@ -303,3 +303,14 @@ impl State {
         ReplyRuleId::store(self).group(user.0)
     }
 }
+
+/// The three replies to a login.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ReplyKind {
+    /// The user is accepted.
+    Accept,
+    /// The user is not accepted.
+    Reject,
+    /// A code is asked for.
+    Challenge,
+}

@@ -11,13 +11,13 @@ use crate::{
         Object,
         values::{Values, flag, labels, list, name_or_id, text},
     },
-    change::Referrers,
     limits,
-    plan::is_in_any,
     stored::{
-        configured::{Behavior, ConfiguredKind, DirectoryId, Record, Reference, Settings, reset_profile::check_list},
+        configured::{
+            Behavior, ConfiguredKind, DirectoryId, Record, Reference, Referrers, Settings, reset_profile::check_list,
+        },
         permissions::Permission,
-        records::{Group, Role, User},
+        records::{Group, Role, User, is_in_any},
         state::State,
         violation::Violations,
     },

@@ -9,7 +9,6 @@ use sha2::{Digest, Sha256};
 
 use crate::{
     audit::values::{Values, flag, labels, text, time},
-    change::{is_sealed, require},
     limits,
     stored::{
         configured::{Behavior, Record, Secrets, Settings},
@@ -21,6 +20,7 @@ use crate::{
         ids::{Sealed, identifier},
         level::Level,
         outcome::{Field, Refusal},
+        require::{is_sealed, require},
     },
 };
 

@@ -7,7 +7,6 @@ use quorate_message::msg;
 
 use crate::{
     audit::values::{Values, flag, hidden, list, number, secret, text},
-    change::is_sealed,
     limits,
     stored::{
         configured::{Behavior, CrlHeader, CrlUrl, Record, Secrets, Settings},
@@ -20,6 +19,7 @@ use crate::{
         ids::{Sealed, identifier},
         level::Level,
         outcome::Field,
+        require::is_sealed,
     },
 };
 

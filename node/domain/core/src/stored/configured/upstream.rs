@@ -7,7 +7,6 @@ use quorate_message::msg;
 
 use crate::{
     audit::values::{Values, duration, flag, list, name_or_id, secret, text},
-    change::is_sealed,
     limits,
     reply::dictionary,
     stored::{
@@ -23,6 +22,7 @@ use crate::{
         ids::{Sealed, identifier},
         level::Level,
         outcome::Field,
+        require::is_sealed,
     },
 };
 

@@ -4,12 +4,12 @@ use std::{collections::BTreeSet, sync::Arc};
 
 use crate::{
     audit::{Checkpoint, Entry, HeadSignature},
-    command::{Actor, AuthorityAct, ClockJump, Maintain, Resealed},
-    isolation::{Allowance, RecordIsolation},
+    command::Maintain,
+    isolation::RecordIsolation,
     stored::{
         configured::{SerialBlock, SerialBlockId},
-        records::{Cluster, JoinToken, KeyAct, KeysInUse, Node},
-        state::State,
+        records::{Actor, Allowance, AuthorityAct, Cluster, JoinToken, KeyAct, KeysInUse, Node},
+        state::{ClockJump, Resealed, State},
     },
     values::{
         ids::{JoinTokenId, NodeId},

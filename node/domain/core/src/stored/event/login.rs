@@ -2,11 +2,10 @@
 
 use crate::{
     audit::{ApprovalEntry, Entry, LoginEntry, RejectsEntry, RelayedEntry},
-    command::{Evaluation, SpendTicket},
-    plan::{PlanSummary, Waiver},
+    command::SpendTicket,
     stored::{
         configured::ClientId,
-        records::{ClientKind, Guesses, MachineGuesses, Used, WaitingLogin},
+        records::{ClientKind, Evaluation, Guesses, MachineGuesses, PlanSummary, Used, WaitingLogin, Waiver},
         state::{Delay, SourceDigest, State},
     },
     values::{

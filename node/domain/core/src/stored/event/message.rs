@@ -2,12 +2,11 @@
 
 use crate::{
     audit::{Entry, PhoneEntry, ReportEntry, SendEntry},
-    command::Notice,
     risk::Incident,
     stored::{
         configured::GatewayId,
         records::{Dispatch, PhoneAnswer, SentCode},
-        state::{SendCount, State},
+        state::{Notice, SendCount, State},
     },
     values::ids::{CodeId, Fingerprint, NodeId, TokenId},
 };

@@ -3,8 +3,7 @@
 use std::sync::Arc;
 
 use crate::{
-    accounting::RadiusSessionId,
-    command::AccountingReport,
+    accounting::{AccountingReport, RadiusSessionId},
     gate::{RememberedKind, Trigger},
     stored::{
         configured::ClientId,

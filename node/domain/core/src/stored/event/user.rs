@@ -3,13 +3,12 @@
 use std::sync::Arc;
 
 use crate::{
-    command::RecentPassword,
     gate::Trigger,
     risk::Trip,
     stored::{
         configured::RememberedPassword,
         records::{Reset, Standing, Token, User},
-        state::{SendCount, State},
+        state::{RecentPassword, SendCount, State},
     },
     values::ids::{ResetId, Sealed, TokenId, UserId},
 };

@@ -8,11 +8,11 @@ use quorate_message::msg;
 use super::at;
 use crate::{
     limits, names,
-    plan::{groups_of, is_in_any, is_like},
     stored::{
-        records::{Group, User},
+        records::{Group, User, groups_of, is_in_any},
         violation::{Place, Violations},
     },
+    values::glob::is_like,
 };
 
 /// Claims whose meaning the protocol defines, and which a rule therefore cannot set.

@@ -4,12 +4,10 @@ use minicbor::{Decode, Encode};
 use quorate_message::msg;
 
 use crate::{
-    command::Method,
     limits, names,
-    plan::{self, Waiver},
     risk::{Rating, RiskAction},
     stored::{
-        records::{CodeMethod, Group, PhoneQuestion, SsoUse, User},
+        records::{CodeMethod, Group, Method, PhoneQuestion, SsoUse, User, Waiver, is_in_any},
         state::State,
         violation::Violations,
     },
@@ -67,8 +65,7 @@ impl Approval {
 
     /// Whether this user may approve that user's logins now.
     pub(crate) fn admits(&self, state: &State, approver: &User, user: &User, now_ms: u64) -> bool {
-        let is_named =
-            (self.manager && approver.manages(state, user)) || plan::is_in_any(approver, self.group.as_slice());
+        let is_named = (self.manager && approver.manages(state, user)) || is_in_any(approver, self.group.as_slice());
         is_named && approver.id != user.id && approver.enabled && approver.is_active() && !approver.locked_at(now_ms)
     }
 }

@@ -3,6 +3,7 @@
 use minicbor::{Decode, Encode};
 
 use super::Cluster;
+use crate::values::ids::NodeId;
 
 /// What rotations of the authority have added to a cluster.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
@@ -112,4 +113,21 @@ impl Cluster {
             .filter(move |(_, stage)| !matches!(stage, AuthorityStage::Retired(at) if *at < records))
             .map(|(certificate, _)| certificate)
     }
+}
+
+/// An `AuthorityStep` in the audit. An authority is named by the SHA-256 of its certificate.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub enum AuthorityAct {
+    /// This one is trusted from now on.
+    #[n(0)]
+    Prepared(#[cbor(n(0), with = "minicbor::bytes")] [u8; 32]),
+    /// This one signs from now on.
+    #[n(1)]
+    Switched(#[cbor(n(0), with = "minicbor::bytes")] [u8; 32]),
+    /// This one is no longer trusted.
+    #[n(2)]
+    Retired(#[cbor(n(0), with = "minicbor::bytes")] [u8; 32]),
+    /// This member was given a certificate.
+    #[n(3)]
+    Certified(#[n(0)] NodeId),
 }

@@ -96,3 +96,14 @@ pub struct Node {
     #[cbor(n(15), skip_if = "crate::values::codec::is_false")]
     pub replica: bool,
 }
+
+/// The latest turn to restart.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Encode, Decode)]
+pub struct RestartTurn {
+    /// How many there have been.
+    #[n(0)]
+    pub number: u64,
+    /// None once it has ended.
+    #[n(1)]
+    pub holder: Option<NodeId>,
+}

@@ -8,7 +8,7 @@ use std::{collections::BTreeMap, fmt, ops::Deref};
 use minicbor::{Decode, Decoder, Encode, Encoder, data::Type, decode, encode};
 
 use crate::{
-    stored::configured::DirectoryId,
+    stored::{configured::DirectoryId, records::User},
     values::{digest::digest_16, ids::Fingerprint, level::Level},
 };
 
@@ -176,6 +176,26 @@ impl<'b, Ctx> Decode<'b, Ctx> for Group {
             _ => <(Box<str>, GroupKeys)>::decode(decoder, ctx).map(|(name, keys)| Group::new(name, keys)),
         }
     }
+}
+
+/// The groups of a user: those from the directory, each with its ID, and the local ones.
+pub fn memberships(user: &User) -> impl Iterator<Item = (&Group, Option<DirectoryId>)> {
+    let origin = user.origin.iter();
+    let directory = origin.flat_map(|origin| origin.groups.iter().map(|group| (group, Some(origin.directory))));
+    let local = user.local.iter().flat_map(|local| local.groups.iter());
+    directory.chain(local.map(|group| (group, None)))
+}
+
+/// The names of a user's groups. Groups of the directory that have the same name are listed once.
+pub fn groups_of(user: &User) -> impl Iterator<Item = &str> {
+    let mut previous = None;
+    let names = memberships(user).map(|(group, _)| &**group);
+    names.filter(move |name| previous.replace(*name) != Some(*name))
+}
+
+/// Whether a user is in any of these groups.
+pub fn is_in_any(user: &User, groups: &[Group]) -> bool {
+    memberships(user).any(|(group, directory)| groups.iter().any(|wanted| wanted.means(group, directory)))
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@
 //! A million users must fit, so texts are `Box<str>` (no spare capacity) and each secret is one sealed box.
 
 mod access;
+mod actor;
 mod appearance;
 mod approval;
 mod attribute;
@@ -11,12 +12,16 @@ mod authority;
 mod client_kind;
 mod cluster;
 mod code_kind;
+mod configuration_item;
 mod console;
 mod device;
 mod entrance;
 mod equipment;
+mod evaluation;
 mod group;
 mod invitation;
+mod isolation;
+mod isolation_options;
 mod keys;
 mod local;
 mod local_domains;
@@ -27,6 +32,7 @@ mod outline;
 mod passkey;
 mod password_rules;
 mod pending;
+mod plan_summary;
 mod policy;
 mod proof;
 mod question;
@@ -50,19 +56,24 @@ pub(crate) use self::group::GroupSet;
 pub(crate) use self::network_login::PlannedOptions;
 pub use self::{
     access::{ApiToken, JoinToken},
+    actor::Actor,
     appearance::Appearance,
     approval::{Approval, ApprovalStage, Approver, Position, WaitingLogin},
     attribute::{Attribute, AttributeKind},
-    authority::{Authorities, AuthorityStage, Endorsement, NextAuthority, PreviousAuthority},
+    authority::{Authorities, AuthorityAct, AuthorityStage, Endorsement, NextAuthority, PreviousAuthority},
     client_kind::ClientKind,
-    cluster::{Cluster, Node, Replacement},
+    cluster::{Cluster, Node, Replacement, RestartTurn},
     code_kind::{CodeKind, CodeKinds},
+    configuration_item::Item,
     console::ConsoleSettings,
     device::{Browser, Device, DeviceClaim, DeviceDigest},
     entrance::{Domain, Entrance, FactorKind, Trusted},
     equipment::{MacAddress, MacBypass, MalformedMac},
-    group::{Group, GroupKeys},
+    evaluation::{Evaluation, LoginFacts, Method},
+    group::{Group, GroupKeys, groups_of, is_in_any, memberships},
     invitation::{Invitation, Reminders},
+    isolation::{Allowance, Isolation, IsolationId, IsolationReport, Terms},
+    isolation_options::{IsolationLevel, IsolationOptions},
     keys::{KeyAct, KeysInUse},
     local::Local,
     local_domains::LocalDomains,
@@ -73,6 +84,7 @@ pub use self::{
     passkey::{Aaguid, AttestedModel, MalformedAaguid, PasskeyFacts, PasskeyPolicy},
     password_rules::PasswordRules,
     pending::{Pending, PreviousObject},
+    plan_summary::{PlanSummary, Waiver},
     policy::{Pins, Policy},
     proof::{CodeMethod, GivenApproval, Proof, ProvenCode, Voucher},
     question::{PhoneAnswer, PhoneQuestion, PhoneVerdict},

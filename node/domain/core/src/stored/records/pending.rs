@@ -2,14 +2,12 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::{ChangeKind, Object},
-    command::Actor,
-    configuration::Item,
     stored::{
         configured::{
             AnyRecord, Application, AttestationSource, Client, Directory, RiskPolicy, RoleMapping, RoleMappingId, Rule,
             RuleId,
         },
-        records::Policy,
+        records::{Actor, Item, Policy},
     },
     values::ids::{NodeId, PendingId, Revision},
 };

@@ -1,13 +1,12 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    command::Evaluation,
     gate::Remembered,
     limits,
     login::QrOffer,
     stored::{
         configured::{ApplicationId, ClientId},
-        records::{Station, User},
+        records::{Evaluation, Station, User},
         state::State,
     },
     values::{ids::UserId, level::Level},

@@ -3,12 +3,16 @@
 use std::{net::SocketAddr, ops::Bound, sync::Arc};
 
 use crate::{
-    Actor,
-    accounting::{Disconnect, DisconnectResult, Nas, RadiusSession, RadiusSessionId, SessionEnd, SessionFacts},
+    accounting::{
+        AccountingReport, AccountingStatus, Disconnect, DisconnectResult, Nas, RadiusSession, RadiusSessionId,
+        SessionEnd, SessionFacts,
+    },
     audit::{ChangeEntry, ChangeKind, Entry, Object},
-    command::{AccountingReport, AccountingStatus},
     limits,
-    stored::state::{State, radius_sessions::RadiusSessions},
+    stored::{
+        records::Actor,
+        state::{State, radius_sessions::RadiusSessions},
+    },
     values::ids::{NodeId, UserId},
 };
 

@@ -1,12 +1,11 @@
 //! Logins that wait for approval, by their users and by their approvers.
 
 use crate::{
-    command::Evaluation,
     limits,
     method::has_suspension,
     stored::{
         configured::ClientId,
-        records::WaitingLogin,
+        records::{Evaluation, WaitingLogin},
         state::{Memory, RememberedVerdict, SendCount, State, memory::Spent},
     },
     values::{

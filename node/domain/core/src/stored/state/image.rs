@@ -12,12 +12,12 @@ use strum::IntoEnumIterator;
 use crate::{
     accounting::RadiusSessionId,
     audit::{Checkpoint, Head},
-    command::RestartTurn,
     machine::{MachineId, MachineTokenId},
     stored::{
         configured::{ClientId, ConfiguredKind, GatewayId},
         records::{
-            Channel, Cluster, ConsoleSettings, DefaultLanguage, Policy, Retention, SentCode, Token, User, WaitingLogin,
+            Channel, Cluster, ConsoleSettings, DefaultLanguage, Policy, RestartTurn, Retention, SentCode, Token, User,
+            WaitingLogin,
         },
         state::{
             Memory, SendCount, SourceDigest, State,

@@ -7,10 +7,10 @@ use imbl::OrdMap;
 use crate::{
     accounting::{RadiusSession, RadiusSessionId},
     audit::{Entry, Isolated},
-    isolation::{Allowance, Isolation, IsolationId, IsolationReport},
     limits,
     stored::{
         configured::ClientId,
+        records::{Allowance, Isolation, IsolationId, IsolationReport},
         state::{Expiring, State},
     },
     values::ids::{NodeId, TokenId, UserId},

@@ -5,11 +5,13 @@ use std::sync::Arc;
 use imbl::OrdMap;
 
 use crate::{
-    command::Evaluation,
     gate::{Admission, Basis, Remembered, Requester, admit},
     machine::{Machine, MachineId, MachineToken, MachineTokenId, OfflineGrant},
-    plan::is_in_any,
-    stored::{configured::ClientId, state::State},
+    stored::{
+        configured::ClientId,
+        records::{Evaluation, is_in_any},
+        state::State,
+    },
     values::{
         ids::{Fingerprint, TokenId},
         level::Level,

@@ -7,15 +7,14 @@ use sha2::{Digest, Sha256};
 
 use super::time_jumps::PruneTimes;
 use crate::{
-    command::Evaluation,
     federation::{DeviceRequest, Grant, Logout},
     limits,
     machine::MachineId,
     stored::{
         configured::{ClientId, GatewayId},
         records::{
-            Dispatch, PhoneAnswer, RadiusMethod, SentCode, SessionOffer, SessionRecord, SsoSession, Station, UserName,
-            WaitingLogin, site_of,
+            Dispatch, Evaluation, PhoneAnswer, RadiusMethod, SentCode, SessionOffer, SessionRecord, SsoSession,
+            Station, UserName, WaitingLogin, site_of,
         },
         state::{expiring::Expiring, radius_sessions::RadiusSessions},
     },

@@ -54,22 +54,25 @@ pub use self::image::{DamagedImage, DecodedRow, StateBuilder};
 pub(crate) use self::memory::{
     Delay, Memory, RememberedVerdict, SendCount, SourceDigest, TrustOffer, next_midnight_ms,
 };
+pub use self::notices::Notice;
+pub use self::recent_passwords::RecentPassword;
 pub use self::scope_filter::ScopeFilter;
-pub use self::sealed::SealedPlace;
+pub use self::sealed::{Resealed, SealedPlace};
 pub use self::time_jumps::TimeJump;
+pub use self::turn_back::ClockJump;
 use self::{devices::Devices, machines::Fleet, name_order::NameOrder, networks::Networks};
 pub(crate) use self::{expiring::Expiring, table::Table};
 use crate::{
     audit::Chain,
     cluster_settings::ClusterSettings,
-    command::{Evaluation, RestartTurn},
     stored::{
         configured::{
             ApplicationId, Client, ClientId, Configured, Directory, DirectoryId, Gateway, ReplyTexts, Stores,
         },
         records::{
-            ApiToken, Appearance, Channel, Cluster, ConsoleSettings, DefaultLanguage, Dispatch, JoinToken, MessageText,
-            Node, Pending, PhoneAnswer, PhoneVerdict, Policy, Retention, SentCode, TextPurpose, Token, User, UserName,
+            ApiToken, Appearance, Channel, Cluster, ConsoleSettings, DefaultLanguage, Dispatch, Evaluation, JoinToken,
+            MessageText, Node, Pending, PhoneAnswer, PhoneVerdict, Policy, RestartTurn, Retention, SentCode,
+            TextPurpose, Token, User, UserName,
         },
     },
     values::{

@@ -1,11 +1,23 @@
 //! The notices that wait to be sent.
 
+use minicbor::{Decode, Encode};
+
 use crate::{
-    command::Notice,
     limits,
     stored::state::State,
     values::ids::{CodeId, Sealed},
 };
+
+/// One message.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct Notice {
+    /// Random.
+    #[n(0)]
+    pub id: CodeId,
+    /// Its address and what it says. Only the nodes that send messages read it.
+    #[n(1)]
+    pub content: Sealed,
+}
 
 impl State {
     /// The notices that wait, the oldest first.

@@ -3,13 +3,12 @@
 use std::{net::IpAddr, sync::Arc};
 
 use crate::{
-    command::Evaluation,
     limits, method,
     stored::{
         configured::{Application, ClientId, PortalId, ResetProfile},
         records::{
-            Channel, CodeKind, CodeKinds, Reset, ResetAddress, ResetClaim, ResetStage, Role, Standing, TokenKind, User,
-            site_of,
+            Channel, CodeKind, CodeKinds, Evaluation, Reset, ResetAddress, ResetClaim, ResetStage, Role, Standing,
+            TokenKind, User, site_of,
         },
         state::{SendCount, State},
     },

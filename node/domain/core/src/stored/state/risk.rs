@@ -2,12 +2,11 @@
 
 use crate::{
     audit::{ChangeEntry, ChangeKind, Object},
-    command::Evaluation,
     plan::LoginContext,
     risk::{Incident, RiskAction, RiskModel, Site},
     stored::{
         configured::{ApplicationSettings, Configured, RiskPolicy, RiskPolicyId},
-        records::{CodeKinds, Standing, Token},
+        records::{CodeKinds, Evaluation, Standing, Token},
         state::State,
     },
     values::{

@@ -13,11 +13,9 @@ use std::{
 };
 
 use crate::{
-    command::Actor,
-    plan::memberships,
     stored::{
         configured::{DirectoryId, ScopeId},
-        records::{Group, GroupSet, Token, User},
+        records::{Actor, Group, GroupSet, Token, User, memberships},
         state::State,
     },
     values::ids::{Revision, UserId},

@@ -9,7 +9,6 @@ use minicbor::{Decode, Encode};
 use strum::IntoEnumIterator;
 
 use crate::{
-    command::Resealed,
     stored::{
         configured::{ConfiguredKind, configured_place, with_sealed_places},
         event::{AdminEvent, ClusterEvent, Event, MessageEvent, UserEvent},
@@ -216,4 +215,18 @@ fn edit<T: Clone>(record: Option<&mut Arc<T>>, change: impl FnOnce(&mut T)) {
     if let Some(record) = record {
         change(Arc::make_mut(record));
     }
+}
+
+/// The same content under the current key.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct Resealed {
+    /// Where it belongs.
+    #[n(0)]
+    pub place: SealedPlace,
+    /// [`Sealed::digest`] of what it replaces. If that has been changed meanwhile, the change wins.
+    #[cbor(n(1), with = "minicbor::bytes")]
+    pub former: [u8; 16],
+    /// The new value.
+    #[n(2)]
+    pub sealed: Sealed,
 }

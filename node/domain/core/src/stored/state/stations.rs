@@ -5,11 +5,10 @@
 
 use crate::{
     accounting::{RadiusSession, SessionFacts},
-    command::Evaluation,
     limits,
     stored::{
         configured::ClientId,
-        records::{OuterName, RadiusMethod, Station},
+        records::{Evaluation, OuterName, RadiusMethod, Station},
         state::{SourceDigest, State},
     },
     values::{

@@ -14,17 +14,16 @@
 
 use std::sync::Arc;
 
+use minicbor::{Decode, Encode};
+
 use crate::{
-    ConfiguredRecord,
-    command::ClockJump,
-    configuration::Item,
-    limits,
+    ConfiguredRecord, limits,
     machine::MachineToken,
     otp,
     stored::{
         configured::{Directory, DirectorySettings},
         records::{
-            Device, JoinToken, Node, Pending, PreviousObject, SentCode, Token, TokenKind, Used, UsedAhead, User,
+            Device, Item, JoinToken, Node, Pending, PreviousObject, SentCode, Token, TokenKind, Used, UsedAhead, User,
         },
         state::{Delay, Memory, State, expiring::Expiring},
     },
@@ -33,6 +32,17 @@ use crate::{
         level::Level,
     },
 };
+
+/// A span of time in which nothing was decided, because the clocks jumped over it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub struct ClockJump {
+    /// The time of the last audit record before it, in ms since 1970; 0 if there is none.
+    #[n(0)]
+    pub before_ms: u64,
+    /// The time of the first audit record after it, in ms since 1970.
+    #[n(1)]
+    pub after_ms: u64,
+}
 
 /// From when to when, in ms since 1970.
 #[derive(Clone, Copy)]

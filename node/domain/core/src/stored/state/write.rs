@@ -8,13 +8,12 @@ use imbl::OrdMap;
 use crate::{
     audit::{Chain, Entry, Segment},
     cluster_settings::ClusterSettings,
-    command::{Evaluation, RestartTurn},
     limits,
     stored::{
         configured::{ClientId, DirectoryId, Origin, Stores},
         records::{
-            ApiToken, Appearance, Cluster, DefaultLanguage, JoinToken, MessageText, Node, Pending, Policy, Proof,
-            Retention, Token, User, UserName,
+            ApiToken, Appearance, Cluster, DefaultLanguage, Evaluation, JoinToken, MessageText, Node, Pending, Policy,
+            Proof, RestartTurn, Retention, Token, User, UserName,
         },
         state::{
             Memory, RememberedVerdict, State, Table, TrustOffer, devices::Devices, expiring::Expiring,

@@ -3,13 +3,15 @@
 //! A [`Refusal`] says that a command changed nothing; it is deterministic and contains no text. A [`Reason`] says why a
 //! login was rejected: exact in the audit, one vague sentence on the wire.
 
+mod failure;
 mod field;
 mod reason;
 mod refusal;
+mod scope_limit;
 
 use minicbor::{Decode, Encode};
 
-pub use self::{field::Field, reason::Reason, refusal::Refusal};
+pub use self::{failure::Failure, field::Field, reason::Reason, refusal::Refusal, scope_limit::ScopeLimit};
 use crate::values::ids::{CodeId, NodeId, Revision};
 
 /// The answer to one command, the same on every node.

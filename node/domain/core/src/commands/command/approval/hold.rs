@@ -4,7 +4,8 @@ use crate::{
     audit::{ApprovalAct, ApprovalEntry},
     command::verdict::Subject,
     commands::decide::Decided,
-    limits, method,
+    limits,
+    rules::approvers::can_be_asked,
     stored::{
         event::{Event, LoginEvent, SessionEvent},
         records::{Approval, Approver, Channel, CodeKind, PhoneQuestion, Proven, User, WaitingLogin},
@@ -134,13 +135,6 @@ impl Approval {
             .collect();
         (approvers.len() >= usize::from(self.needed)).then_some(approvers)
     }
-}
-
-pub(crate) fn can_be_asked(state: &State, approver: &User, now_ms: u64) -> bool {
-    let usable = method::usable(state.tokens_of(approver.id), now_ms);
-    let has = |kind| usable.iter().any(|token| token.kind.code_kind() == kind);
-    let has_mail = has(CodeKind::Email) || approver.listed_mail(state).is_some();
-    has(CodeKind::Push) || (has_mail && state.first_portal().is_some())
 }
 
 impl User {

@@ -6,7 +6,6 @@ use std::net::IpAddr;
 
 use minicbor::{Decode, Encode};
 
-pub(crate) use self::hold::can_be_asked;
 pub(super) use self::hold::hold;
 use crate::{
     audit::{ApprovalAct, ApprovalEntry},

@@ -10,7 +10,7 @@ use minicbor::{Decode, Encode};
 use super::owner::Owner;
 use crate::{
     audit::{ChangeKind, Object},
-    change::{ChangeToken, DeleteToken, ResyncToken, check_kind, check_resync, is_sealed, require},
+    change::{ChangeToken, DeleteToken, ResyncToken, check_kind, check_resync},
     gate::Trigger,
     limits,
     method::{self, Moment, Use},
@@ -24,6 +24,7 @@ use crate::{
     values::{
         ids::{Fingerprint, Sealed, TokenId},
         outcome::{Field, Refusal},
+        require::{is_sealed, require},
     },
 };
 

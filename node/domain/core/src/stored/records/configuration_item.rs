@@ -43,7 +43,7 @@ pub enum Item {
 }
 
 impl Item {
-    pub(super) fn all(state: &State) -> impl Iterator<Item = Self> {
+    pub(crate) fn all(state: &State) -> impl Iterator<Item = Self> {
         let single = [
             Self::Policy(state.policy().clone().into()),
             Self::Console(state.console().clone()),
@@ -120,7 +120,7 @@ impl Item {
         })
     }
 
-    pub(super) fn revision(&self) -> Option<Revision> {
+    pub(crate) fn revision(&self) -> Option<Revision> {
         Some(match self {
             Self::Record(record) => record.revision(),
             Self::NoRecord(_) | Self::NoText(..) => return None,
@@ -135,7 +135,7 @@ impl Item {
     }
 
     /// What the audit files its changes under.
-    pub(super) fn object(&self) -> Object {
+    pub(crate) fn object(&self) -> Object {
         match self {
             Self::Record(record) => record.as_any().object(),
             Self::NoRecord(object) => *object,
