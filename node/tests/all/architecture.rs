@@ -225,6 +225,24 @@ fn the_use_cases_have_at_most_ten_subjects_and_no_loose_files() {
     assert!(subjects.len() <= 10, "more than ten subjects: {subjects:?}");
 }
 
+/// From level 5, only the table in `level.rs` says which level a rule belongs to.
+#[test]
+fn new_levels_are_used_only_through_named_rules() {
+    let table = repository("node/domain/core/src/values/level.rs");
+    let (own, others): (Vec<_>, Vec<_>) = product_lines("node").into_iter().partition(|(file, _)| *file == table);
+    let spellings = |line: &str| {
+        let (name, rest) = line.strip_prefix("pub const ")?.split_once(": Level = Level(")?;
+        let number: u16 = rest.strip_suffix(");")?.parse().ok()?;
+        (number >= 5).then(|| [format!("Level::{name}"), format!("Level({number})")])
+    };
+    let forbidden = Vec::from_iter(own.iter().filter_map(|(_, line)| spellings(line)).flatten());
+    assert!(!forbidden.is_empty(), "{} declares no level from 5", table.display());
+    for (file, line) in others {
+        let is_direct = forbidden.iter().any(|level| line.contains(level.as_str()));
+        assert!(!is_direct, "{} needs a `LevelRule`: {line}", file.display());
+    }
+}
+
 #[test]
 fn every_crate_inherits_the_workspace_lints() {
     for Member { name, folder, .. } in members() {

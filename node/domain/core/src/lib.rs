@@ -93,7 +93,7 @@ pub use self::{
             ApiTokenId, CodeId, ConversationId, DeviceId, Fingerprint, JoinTokenId, LoginDigest, MalformedId, NodeId,
             PendingId, ProofDigest, ResetId, Revision, Sealed, SessionId, Stamp, TokenId, UserId,
         },
-        level::{Level, NewerLevel, Release},
+        level::{Level, LevelRule, NewerLevel, Release},
         outcome::{Failure, Field, Outcome, Reason, Refusal, ScopeLimit, Verdict},
     },
 };

@@ -15,7 +15,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use quorate_core::command::{NoteRunningTime, TurnBackTime};
-use quorate_core::{Command, Level, NodeId, Outcome, State, limits as core_limits};
+use quorate_core::{Command, Level, LevelRule, NodeId, Outcome, State, limits as core_limits};
 use quorate_message::{Message, utc};
 use tokio::time::Instant;
 
@@ -165,7 +165,7 @@ impl TimeKeeper {
     /// Counts one round, and proposes a note if one is due.
     async fn note_running_time(&self) {
         let (state, status) = (self.replica.state(), self.replica.status());
-        if state.level() < Level::FIFTH || status.leader != Some(self.node) {
+        if !state.level().has(LevelRule::DeletionPause) || status.leader != Some(self.node) {
             return self.unnoted_ms.store(0, Ordering::Relaxed);
         }
         let (round_ms, step_ms) = (

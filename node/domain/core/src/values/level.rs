@@ -4,9 +4,10 @@
 //! replayed years later. So whatever gives an old input a different result, and whatever a previous release would not
 //! understand, belongs to a new level:
 //!
-//! 1. A constant here says what the level brings, and [`Level::CURRENT`] becomes that constant.
-//! 2. A changed rule asks `state.level()`; the previous rule stays beside it for entries of previous levels.
-//! 3. A new command or field says so in `required_level`; below that level it is refused.
+//! 1. The first such change after a release adds a constant to [`Level`], and [`Level::CURRENT`] becomes that constant.
+//! 2. Each change gets a name in [`LevelRule`], the table of what each level changed.
+//! 3. A changed rule asks [`Level::has`]; the previous rule stays beside it for entries of previous levels.
+//! 4. A new command or field returns [`LevelRule::level`] from `required_level`; below that level it is refused.
 //!
 //! The level in force is part of the state. [`crate::command::RaiseLevel`] raises it once every member knows the next
 //! one. It never falls. Golden scripts run at every level.
@@ -23,18 +24,22 @@ pub struct Level(#[n(0)] pub u16);
 impl Level {
     /// Release 0.1, which does not tell other nodes its level.
     pub const FIRST: Level = Level(1);
-    /// Release 0.2. What needs it names it: `required_level` of a command, and rules that ask for the level.
+    /// Release 0.2.
     pub const SECOND: Level = Level(2);
-    /// Release 0.3: logins leave a proof, and a weak way in opens no strong one.
+    /// Release 0.3.
     pub const THIRD: Level = Level(3);
-    /// Release 0.4: every access passes one gate, and a change of a node's address is audited. [`crate::tightening`]
-    /// lists what is stricter.
+    /// Release 0.4.
     pub const FOURTH: Level = Level(4);
-    /// Release 0.5: root can unlock a user at an isolated node, and a jump of the clocks pauses deletion by age.
+    /// Release 0.5.
     pub const FIFTH: Level = Level(5);
 
     /// The highest level that this build knows.
     pub const CURRENT: Level = Level::FIFTH;
+
+    /// Whether a rule applies at this level.
+    pub fn has(self, rule: LevelRule) -> bool {
+        self >= rule.level()
+    }
 
     /// Checks that a program that knows the levels up to `known` can continue at this one.
     ///
@@ -57,6 +62,52 @@ impl Default for Level {
 impl fmt::Display for Level {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.0)
+    }
+}
+
+/// The rules that depend on the level. [`LevelRule::level`] says which level introduced each.
+///
+/// Code for levels 2 to 4 still compares levels directly. Give such a rule a name here when you change its code.
+///
+/// - Level 2 added sessions, the console, portals, password resets, passkeys, approvals, reply rules, witnesses, key
+///   rotation, and turning the time back.
+/// - Level 3 added the identity provider, single sign-on, EAP, upstreams, accounting, machines, risk ratings, alerts
+///   and configuration files. Logins leave a proof, and a weak login does not give access where a strong one is needed.
+/// - Level 4 added scopes, role mappings, replicas, isolation, local reads and passkey policies. Every access passes
+///   one gate. [`crate::tightening`] lists what became stricter.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum LevelRule {
+    /// The leader notes the running time, and a jump of the clocks pauses deletion by age.
+    DeletionPause,
+    /// Expired rows stay for a while, in case the time is turned back. Readers therefore check their expiry.
+    ExpiredRowsStay,
+    /// Turning the time back keeps the sessions and grants that are valid at the corrected time. It used to end all.
+    LoginsSurviveTurnBack,
+    /// Turning the time back also shortens the time for which phones stay quiet after push fatigue.
+    TurnBackShortensQuietPhones,
+    /// A revoked token or link does not become valid again when the time is turned back.
+    PermanentRevocation,
+    /// Join tokens and machine tokens record when they were issued.
+    TokenIssueTime,
+    /// Root can unlock a user at an isolated node.
+    UnlockInIsolation,
+    /// Replicas get fewer heartbeats and probes.
+    PacedReplicas,
+}
+
+impl LevelRule {
+    /// The level that introduced the rule. It never changes once that level is released.
+    pub const fn level(self) -> Level {
+        match self {
+            Self::DeletionPause => Level::FIFTH,
+            Self::ExpiredRowsStay => Level::FIFTH,
+            Self::LoginsSurviveTurnBack => Level::FIFTH,
+            Self::TurnBackShortensQuietPhones => Level::FIFTH,
+            Self::PermanentRevocation => Level::FIFTH,
+            Self::TokenIssueTime => Level::FIFTH,
+            Self::UnlockInIsolation => Level::FIFTH,
+            Self::PacedReplicas => Level::FIFTH,
+        }
     }
 }
 

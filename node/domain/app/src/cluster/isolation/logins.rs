@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use quorate_core::audit::{AuditRecord, IsolationAct};
-use quorate_core::{Level, NodeId, State, User, UserId};
+use quorate_core::{LevelRule, NodeId, State, User, UserId};
 
 use super::journal::{OpenJournal, entry_of};
 use super::{IsolationError, Isolator, Journal};
@@ -66,7 +66,7 @@ impl Isolator {
     /// # Errors
     /// [`IsolationError`].
     pub async fn unlock(&self, user: UserId, uid: u32) -> Result<(), IsolationError> {
-        if self.deps.cluster.state().level() < Level::FIFTH {
+        if !self.deps.cluster.state().level().has(LevelRule::UnlockInIsolation) {
             return Err(IsolationError::LevelTooLow);
         }
         self.act(IsolationAct::Unlocked { user, uid }).await

@@ -153,7 +153,7 @@ use crate::{
     isolation::{RecordIsolation, RenewIsolation},
     values::{
         codec::{self, Undecodable},
-        level::Level,
+        level::{Level, LevelRule},
     },
 };
 
@@ -383,7 +383,7 @@ impl Command {
             Command::AcceptSingleFactor(accept) => accept.judged.required_level(),
             Command::RecordFailure(record) => record.required_level(),
             Command::KeepKey(_) => Level::SECOND,
-            Command::NoteRunningTime(_) => Level::FIFTH,
+            Command::NoteRunningTime(_) => LevelRule::DeletionPause.level(),
             Command::NoteAddress(_) => Level::FOURTH,
             Command::RenewIsolation(_) => Level::FOURTH,
             Command::RecordIsolation(record) => record.required_level(),

@@ -12,7 +12,10 @@ use crate::{
         records::{Guesses, User},
         state::State,
     },
-    values::{ids::UserId, level::Level},
+    values::{
+        ids::UserId,
+        level::{Level, LevelRule},
+    },
 };
 
 pub(super) fn apply(state: &mut State, user: UserId) {
@@ -35,7 +38,7 @@ impl RecordIsolation {
     pub(crate) fn required_level(&self) -> Level {
         let mut effects = self.entries.iter().flat_map(|entry| &entry.effects);
         match effects.any(|effect| matches!(effect, Effect::Act(IsolationAct::Unlocked { .. }))) {
-            true => Level::FIFTH,
+            true => LevelRule::UnlockInIsolation.level(),
             false => Level::FOURTH,
         }
     }

@@ -12,7 +12,10 @@ use crate::{
         records::{Standing, Token, TokenKind, User},
         state::State,
     },
-    values::{ids::UserId, level::Level},
+    values::{
+        ids::UserId,
+        level::{Level, LevelRule},
+    },
 };
 
 /// An event that should end or narrow access.
@@ -162,7 +165,7 @@ impl State {
 
     /// Whether a revocation can skip a token. One that has only expired is valid again if the time is turned back.
     pub(crate) fn has_ended_permanently(&self, token: &Token) -> bool {
-        token.expired_at(if self.level() >= Level::FIFTH {
+        token.expired_at(if self.level().has(LevelRule::PermanentRevocation) {
             0
         } else {
             self.stamp().ms

@@ -9,7 +9,10 @@ use crate::{
         records::{Channel, Invitation, SessionRecord, Standing, Token, TokenKind, Used, User},
         state::State,
     },
-    values::{ids::UserId, level::Level},
+    values::{
+        ids::UserId,
+        level::{Level, LevelRule},
+    },
 };
 
 impl State {
@@ -82,7 +85,7 @@ impl State {
         if links.is_empty() || self.can_use_invitation(user) {
             return;
         }
-        let (now_ms, is_permanent) = (self.stamp.ms, self.level() >= Level::FIFTH);
+        let (now_ms, is_permanent) = (self.stamp.ms, self.level().has(LevelRule::PermanentRevocation));
         for id in links {
             self.with_token(id, |link| {
                 link.invitation = None;

@@ -80,7 +80,7 @@ use crate::{
             ApiTokenId, CodeId, ConversationId, Fingerprint, JoinTokenId, LoginDigest, NameDigest, NodeId, PendingId,
             Revision, Stamp, TokenId, UserId,
         },
-        level::Level,
+        level::{Level, LevelRule},
     },
 };
 
@@ -465,7 +465,7 @@ impl State {
 
     /// Whether this node is a replica that gets few heartbeats and probes. Before level 5, it may expect more.
     pub fn is_paced(&self, id: NodeId) -> bool {
-        self.is_replica(id) && self.level >= Level::FIFTH
+        self.is_replica(id) && self.level.has(LevelRule::PacedReplicas)
     }
 
     /// Admitted nodes in the order of their numbers; removed ones are not among them.

@@ -12,7 +12,7 @@ use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
 
-use crate::{DeviceId, UserId, limits, stored::state::State, values::level::Level};
+use crate::{DeviceId, UserId, limits, stored::state::State, values::level::LevelRule};
 
 /// A large change of the log's time between two entries.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -60,17 +60,21 @@ impl State {
     /// Whether a browser is still trusted. From level 5, its row can outlast its expiry by a pause.
     pub(crate) fn has_device(&self, id: DeviceId) -> bool {
         self.device(id)
-            .is_some_and(|it| self.level < Level::FIFTH || self.stamp.ms < it.expires_ms)
+            .is_some_and(|it| !self.level.has(LevelRule::ExpiredRowsStay) || self.stamp.ms < it.expires_ms)
     }
 
     /// The time at which to read a table that keeps expired rows. Below level 5, a row counts until it is removed.
     pub(crate) fn expiry_time_ms(&self) -> u64 {
-        if self.level >= Level::FIFTH { self.stamp.ms } else { 0 }
+        if self.level.has(LevelRule::ExpiredRowsStay) {
+            self.stamp.ms
+        } else {
+            0
+        }
     }
 
     /// What a join token or machine token records as the time of its issue.
     pub(crate) fn issue_time_ms(&self) -> Option<u64> {
-        (self.level >= Level::FIFTH).then_some(self.stamp.ms)
+        self.level.has(LevelRule::TokenIssueTime).then_some(self.stamp.ms)
     }
 
     /// When those of a user's logins started that a correction can bring back after they have expired.
@@ -81,7 +85,7 @@ impl State {
         grants
             .chain(devices)
             .chain(stations)
-            .filter(|_| self.level >= Level::FIFTH)
+            .filter(|_| self.level.has(LevelRule::LoginsSurviveTurnBack))
     }
 
     /// How often the time was turned back at level 5 or later.
@@ -119,7 +123,7 @@ impl State {
     /// A fork has no leader that writes entries, and what it deletes stays in the cluster.
     fn is_jump(&self, to_ms: u64) -> bool {
         self.stamp.ms.abs_diff(to_ms) > limits::TIME_JUMP_MS
-            && self.level >= Level::FIFTH
+            && self.level.has(LevelRule::DeletionPause)
             && self.cluster.is_some()
             && self.forked.is_none()
     }
@@ -129,11 +133,11 @@ impl State {
         PruneTimes {
             now_ms: self.stamp.ms,
             deletion_ms,
-            spent_ms: match self.level >= Level::FIFTH {
+            spent_ms: match self.level.has(LevelRule::ExpiredRowsStay) {
                 true => deletion_ms.saturating_sub(limits::TIME_JUMP_MS),
                 false => deletion_ms,
             },
-            tickets_kept: if self.level >= Level::FIFTH {
+            tickets_kept: if self.level.has(LevelRule::ExpiredRowsStay) {
                 limits::TICKETS_KEPT
             } else {
                 0

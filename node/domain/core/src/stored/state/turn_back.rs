@@ -29,7 +29,7 @@ use crate::{
     },
     values::{
         ids::{Stamp, TokenId, UserId},
-        level::Level,
+        level::LevelRule,
     },
 };
 
@@ -106,7 +106,7 @@ impl State {
 
     /// Keeps phones from staying quiet for too long. Strains are the only send counts that do not end at midnight.
     fn turn_strains(&mut self, turn: Turn) {
-        if self.level < Level::FIFTH {
+        if !self.level.has(LevelRule::TurnBackShortensQuietPhones) {
             return;
         }
         let counts = self.memory.send_counts.clone();

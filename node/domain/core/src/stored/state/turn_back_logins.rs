@@ -13,13 +13,13 @@ use crate::{
         records::{SessionRecord, SsoSession},
         state::{Memory, State},
     },
-    values::level::Level,
+    values::level::LevelRule,
 };
 
 impl State {
     /// Runs while the state still has the wrong time.
     pub(super) fn turn_back_logins(&mut self, to_ms: u64) {
-        if self.level < Level::FIFTH {
+        if !self.level.has(LevelRule::LoginsSurviveTurnBack) {
             return self.memory.forget_logins();
         }
         self.count_time_correction();
