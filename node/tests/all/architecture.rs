@@ -342,7 +342,7 @@ fn assert_never_named(folder: &str, forbidden: &[&str]) {
 }
 
 /// The lines of code in a folder, without comments and unit tests.
-fn product_lines(folder: &str) -> Vec<(PathBuf, String)> {
+pub fn product_lines(folder: &str) -> Vec<(PathBuf, String)> {
     let mut sources = Vec::new();
     collect(&repository(folder), &mut sources);
     assert!(!sources.is_empty(), "{folder} has no sources");

@@ -2,5 +2,6 @@
 
 mod architecture;
 mod cargo;
+mod core_layers;
 mod dependencies;
 mod three_nodes;

@@ -6,27 +6,37 @@
 //! point, no hash-map order, no Unicode tables, and no input that makes it panic. Time arrives as a [`Stamp`] with each
 //! command; random values are part of commands; a [`Level`] says which rules apply at a log index.
 //!
-//! Where to look
-//! - [`command`]: everything that can be written to the log, and how to add to it; [`change`]: what administrators can
-//!   do. `command/verdict.rs` is the centre of it all: the order in which a login is judged.
-//! - `configured/`: clients, rules and the other objects that have settings, one file each ([`Configured`]).
+//! The folders are five layers. Each uses only those before it; `node/tests/upward_dependencies.txt` lists the
+//! exceptions, and a test forbids new ones.
+//!
+//! `values/`: identifiers, results and their encoding
+//! - [`limits`]: every bound, with its reason. [`LevelRule`]: what each level changed.
+//!
+//! `stored/`: records, the state and its events
 //! - [`State`]: persistent maps, so that a clone is an immutable snapshot that costs almost nothing; its image as rows.
-//! - [`login`]: the conversation with one client, as a state machine that asks a shell for what it cannot do itself.
-//! - [`Permission`]: what each role may do, one row each; `command/authority.rs` checks every change against it.
-//! - [`plan`]: which application a login gets and which of its factors must be proven, by rules, groups and networks.
-//! - [`readiness`]: who can log in at each client, who cannot, and why.
-//! - [`gate`]: the one function that grants access, and the lifecycle of everything that stands in for a login.
+//! - `configured/`: clients, rules and the other objects that have settings, one file each ([`Configured`]).
+//! - [`Permission`]: what each role may do, one row each.
+//! - [`audit`]: the hash chain that records every verdict and change, in the same log entry as its decision.
 //! - [`risk`]: the history of each user's logins, and the rating that a verdict carries.
-//! - [`reply`]: what the reply to a login carries besides its verdict: attributes by reply rules, and texts.
 //! - [`accounting`]: the sessions that RADIUS devices report, and requests to disconnect them.
 //! - [`machine`]: the machines whose agents ask for a second factor, and the tokens that enrol them.
-//! - [`isolation`]: how a node serves chosen clients without a quorum, and how the cluster records that.
-//! - [`weakest`]: the smallest sets of things that let an intruder into each client, found with the same planner.
-//! - [`restore`]: what happens to a state from a backup when a new cluster is founded on it.
+//! - [`federation`]: the settings of OpenID Connect and SAML clients, and what was granted to them.
+//!
+//! `rules/`: questions about a state
+//! - [`plan`]: which application a login gets and which of its factors must be proven, by rules, groups and networks.
+//! - [`gate`]: the one function that grants access, and the lifecycle of everything that stands in for a login.
+//! - [`method`]: the kinds of codes, one file each. [`otp`]: RFC 4226 and RFC 6238.
+//! - [`reply`]: what the reply to a login carries besides its verdict: attributes by reply rules, and texts.
+//!
+//! `commands/`: what changes a state
+//! - [`command`]: everything that can be written to the log, and how to add to it. `command/verdict.rs` is the centre
+//!   of it all: the order in which a login is checked.
+//! - [`change`]: what administrators can do. `command/authority.rs` checks their permissions.
 //! - `pending.rs`: changes that are taken back unless they are confirmed.
-//! - [`audit`]: the hash chain that records every verdict and change, in the same log entry as its decision.
-//! - [`method`]: the kinds of codes, one file each. [`otp`]: RFC 4226 and RFC 6238. [`limits`]: every bound, with its
-//!   reason.
+//! - [`isolation`]: how a node serves chosen clients without a quorum, and how the cluster records that.
+//! - [`restore`]: what happens to a state from a backup when a new cluster is founded on it.
+//!
+//! [`login`]: the conversation with one client, as a state machine that asks a shell for what it cannot do itself.
 //!
 //! Caveats
 //! - The results of old inputs are fixed by the golden scripts and frozen bytes under `tests/`. A different result

@@ -1,5 +1,7 @@
 //! The login conversation, for all factors and policies, as a pure state machine.
 //!
+//! This is layer 5, which uses all others. Code belongs here if it runs only on the node that receives a login.
+//!
 //! [`begin`] takes a request with its [`Credential`], and the State attribute if it returns one. The result is a
 //! [`Step`]: something that only the shell can do. Answering a step consumes it and returns the next, until
 //! [`Step::Finish`]:

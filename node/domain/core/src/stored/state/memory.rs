@@ -16,7 +16,7 @@ use crate::{
             Dispatch, Evaluation, PhoneAnswer, RadiusMethod, SentCode, SessionOffer, SessionRecord, SsoSession,
             Station, UserName, WaitingLogin, site_of,
         },
-        state::{expiring::Expiring, radius_sessions::RadiusSessions},
+        state::{RecentPassword, expiring::Expiring, radius_sessions::RadiusSessions},
     },
     values::{
         digest::digest_16,
@@ -286,7 +286,7 @@ pub(crate) struct Memory {
     /// The content of each notice that waits to be sent, by its ID.
     pub notices: Expiring<u64, crate::Sealed>,
     pub resets: Expiring<crate::ResetId, crate::Reset>,
-    pub recent_passwords: Expiring<UserId, crate::command::RecentPassword>,
+    pub recent_passwords: Expiring<UserId, RecentPassword>,
     pub tickets: super::tickets::Tickets,
     /// Keyed by the login after which a device may be trusted.
     pub offers: Expiring<Fingerprint, TrustOffer>,
