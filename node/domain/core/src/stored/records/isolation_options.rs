@@ -6,9 +6,8 @@ use quorate_message::msg;
 use crate::{
     audit::values::{Values, duration, list, number},
     limits,
-    plan::is_in_any,
     stored::{
-        records::{Group, User},
+        records::{Group, User, is_in_any},
         violation::Violations,
     },
     values::outcome::Field,
