@@ -21,13 +21,35 @@ use crate::{
         state::State,
     },
     values::{
-        ids::{Fingerprint, NodeId, Revision, UserId},
+        ids::{NodeId, Revision, UserId},
         level::Level,
     },
 };
 
 /// The events that bring roles up to date after these events, which have not been applied to the state yet.
 pub(crate) fn review(state: &State, events: &[Event], revision: Revision) -> Vec<Event> {
+    review_among(state, events, revision, possible_staff)
+}
+
+/// The same for staged changes. A file stages thousands of mappings one by one, so this reads only their own groups.
+/// Unlike the log's review, it relies on all other roles being up to date.
+pub(crate) fn review_staged(state: &State, events: &[Event], revision: Revision) -> Vec<Event> {
+    review_among(state, events, revision, |after| {
+        let is_directory = |event: &Event| matches!(event, Event::Saved(ConfiguredRecord::Directory(_)));
+        match events.iter().any(is_directory) {
+            true => possible_staff(after),
+            false => candidates(after, events.iter().flat_map(|event| mappings_concerned(state, event))),
+        }
+    })
+}
+
+/// `affected` returns the users to review if mappings change, from the state after the events.
+fn review_among(
+    state: &State,
+    events: &[Event],
+    revision: Revision,
+    affected: impl FnOnce(&State) -> Vec<UserId>,
+) -> Vec<Event> {
     let Some(cause) = events
         .iter()
         .find_map(record)
@@ -39,20 +61,48 @@ pub(crate) fn review(state: &State, events: &[Event], revision: Revision) -> Vec
     let mut users = Vec::from_iter(events.iter().filter_map(|event| user_concerned(state, event)));
     // Most entries of a synchronisation change no role, and need no draft.
     if directories.is_empty() && !users.is_empty() {
-        let mappings = Mappings::of(state);
-        users.retain(|user| mappings.changed(state, user).is_some());
+        let mappings = Mappings(state);
+        users.retain(|user| mappings.changed(user).is_some());
     }
     if directories.is_empty() && users.is_empty() {
         return Vec::new();
     }
     let mut after = state.clone();
     events.iter().for_each(|event| evolve(&mut after, event));
-    let members = directories.iter().flat_map(|id| after.people_of(*id));
+    let ids = if directories.is_empty() {
+        Vec::new()
+    } else {
+        affected(&after)
+    };
+    let members = ids.into_iter().filter_map(|id| after.user(id));
+    let members = members.filter(|user| {
+        user.origin
+            .as_ref()
+            .is_some_and(|it| directories.contains(&it.directory))
+    });
     let users = members.map(|user| user.id).chain(users.iter().map(|user| user.id));
     updates(&after, users.collect(), revision, cause.node, |_| cause.actor)
 }
 
-/// The same for all users, after a restore has changed the state without a command.
+/// Everyone who has a role or is in a mapped group. A review changes no one else.
+fn possible_staff(state: &State) -> Vec<UserId> {
+    let mut ids = candidates(state, state.role_mappings_in_force());
+    ids.extend(state.users_with_role().map(|user| user.id));
+    ids.sort_unstable();
+    ids.dedup();
+    ids
+}
+
+/// Everyone who may be in the group of one of these mappings.
+fn candidates<'a>(state: &State, mappings: impl Iterator<Item = &'a RoleMapping>) -> Vec<UserId> {
+    let entries = BTreeSet::from_iter(mappings.filter_map(|it| it.group.entry_in(it.directory)));
+    entries
+        .into_iter()
+        .flat_map(|entry| state.candidates_in_entry(entry))
+        .collect()
+}
+
+/// Reviews all users, after a restore has changed the state without a command.
 pub(crate) fn review_all(state: &State, revision: Revision, node: NodeId) -> Vec<Event> {
     let users = state.users_by_id().map(|user| user.id).collect();
     updates(state, users, revision, node, |id| Actor::Directory { id })
@@ -63,7 +113,7 @@ pub(crate) type Grants = BTreeMap<UserId, (Role, Option<Box<[ScopeId]>>)>;
 
 /// What the staff from directories have after the next review, or once their accounts are active there again.
 pub(crate) fn grants(state: &State) -> Grants {
-    let mappings = Mappings::of(state);
+    let mappings = Mappings(state);
     let granted = state.users_by_id().filter_map(|user| {
         let origin = user.origin.as_deref()?;
         if user.role != Role::User && user.mapped_role.is_none() {
@@ -79,7 +129,7 @@ impl State {
     /// The role that a user has once this one is set by hand.
     pub(crate) fn role_in_force(&self, user: &User, by_hand: Role) -> Role {
         match by_hand {
-            Role::User => Mappings::of(self).winning(user).first().map_or(by_hand, |it| it.role),
+            Role::User => Mappings(self).winning(user).first().map_or(by_hand, |it| it.role),
             _ => by_hand,
         }
     }
@@ -87,7 +137,7 @@ impl State {
     /// The role and scopes of a user's groups, if they are not in force.
     pub(crate) fn dormant_role(&self, user: &User) -> Option<(Role, Option<Box<[ScopeId]>>)> {
         let origin = user.origin.as_ref().filter(|_| user.mapped_role.is_none())?;
-        let winning = Mappings::of(self).of_groups(origin);
+        let winning = Mappings(self).of_groups(origin);
         Some((winning.first()?.role, joined_scopes(&winning)))
     }
 
@@ -101,9 +151,13 @@ impl State {
 
     /// The mappings that can give a role now.
     pub(crate) fn role_mappings_in_force(&self) -> impl Iterator<Item = &RoleMapping> {
-        let enabled = self.role_mappings().map(|mapping| &**mapping).filter(|it| it.enabled);
-        enabled.filter(move |it| self.directory(it.directory).is_some_and(|it| gives_roles(it)))
+        let all = self.role_mappings().map(|mapping| &**mapping);
+        all.filter(move |mapping| is_in_force(self, mapping))
     }
+}
+
+fn is_in_force(state: &State, mapping: &RoleMapping) -> bool {
+    mapping.enabled && state.directory(mapping.directory).is_some_and(|it| gives_roles(it))
 }
 
 /// Otherwise no one would learn that a user has left a group.
@@ -120,17 +174,24 @@ fn record(event: &Event) -> Option<&ChangeEntry> {
 
 /// The directories in which any user's role may change by this event.
 fn directories_concerned(state: &State, event: &Event) -> Vec<DirectoryId> {
-    let previous = |id| state.role_mapping(id).map(|mapping| mapping.directory);
     match event {
-        Event::Saved(ConfiguredRecord::RoleMapping(mapping)) => {
-            Vec::from_iter(previous(mapping.id).into_iter().chain([mapping.directory]))
-        }
-        Event::Deleted(Object::RoleMapping(id)) => Vec::from_iter(previous(*id)),
         Event::Saved(ConfiguredRecord::Directory(directory)) => {
             let stored = state.directory(directory.id);
             let is_switched = stored.is_some_and(|stored| gives_roles(stored) != gives_roles(directory));
             Vec::from_iter(is_switched.then_some(directory.id))
         }
+        _ => mappings_concerned(state, event).iter().map(|it| it.directory).collect(),
+    }
+}
+
+/// The mapping that this event changes, as it was and as it will be.
+fn mappings_concerned<'a>(state: &'a State, event: &'a Event) -> Vec<&'a RoleMapping> {
+    let previous = |id| state.role_mapping(id).map(|mapping| &**mapping);
+    match event {
+        Event::Saved(ConfiguredRecord::RoleMapping(mapping)) => {
+            Vec::from_iter(previous(mapping.id).into_iter().chain([&**mapping]))
+        }
+        Event::Deleted(Object::RoleMapping(id)) => Vec::from_iter(previous(*id)),
         _ => Vec::new(),
     }
 }
@@ -152,9 +213,9 @@ fn updates(
     node: NodeId,
     actor: impl Fn(DirectoryId) -> Actor,
 ) -> Vec<Event> {
-    let (mappings, mut draft, mut events) = (Mappings::of(state), state.clone(), Vec::new());
+    let (mappings, mut draft, mut events) = (Mappings(state), state.clone(), Vec::new());
     for stored in users.into_iter().filter_map(|id| state.user(id)) {
-        let (Some(user), Some(origin)) = (mappings.changed(state, stored), &stored.origin) else {
+        let (Some(user), Some(origin)) = (mappings.changed(stored), &stored.origin) else {
             continue;
         };
         let mut entry = ChangeEntry::of_user(actor(origin.directory), node, ChangeKind::MapRole, &user);
@@ -185,20 +246,10 @@ fn expired(state: &State, token: &Token, revision: Revision) -> Option<Event> {
     })
 }
 
-/// The mappings in force, by their directory and the entry of their group.
-struct Mappings<'a>(BTreeMap<(DirectoryId, Fingerprint), Vec<&'a RoleMapping>>);
+/// The mappings that are in force in a state.
+struct Mappings<'a>(&'a State);
 
 impl<'a> Mappings<'a> {
-    fn of(state: &'a State) -> Self {
-        let mut by_group = BTreeMap::<_, Vec<_>>::new();
-        for mapping in state.role_mappings_in_force() {
-            if let Some(entry) = mapping.group.entry_in(mapping.directory) {
-                by_group.entry((mapping.directory, entry)).or_default().push(mapping);
-            }
-        }
-        Mappings(by_group)
-    }
-
     /// Those of the user's mappings that have the highest role, by ID.
     fn winning(&self, user: &User) -> Vec<&'a RoleMapping> {
         let origin = user.origin.as_ref().filter(|origin| origin.active);
@@ -206,9 +257,10 @@ impl<'a> Mappings<'a> {
     }
 
     fn of_groups(&self, origin: &Origin) -> Vec<&'a RoleMapping> {
+        let state = self.0;
         let entries = origin.groups.iter().filter_map(|it| it.entry_in(origin.directory));
-        let found = entries.filter_map(|entry| self.0.get(&(origin.directory, entry)));
-        let mut found = Vec::from_iter(found.flatten().copied());
+        let found = entries.flat_map(|entry| state.mappings_of_group((origin.directory, entry)));
+        let mut found = Vec::from_iter(found.filter(|mapping| is_in_force(state, mapping)));
         let highest = found.iter().map(|mapping| mapping.role).max();
         found.sort_by_key(|mapping| (Some(mapping.role) != highest, mapping.id));
         found.dedup_by_key(|mapping| mapping.id);
@@ -221,7 +273,8 @@ impl<'a> Mappings<'a> {
     }
 
     /// The user with the role that the groups give now; none if the user has that already.
-    fn changed(&self, state: &State, user: &User) -> Option<User> {
+    fn changed(&self, user: &User) -> Option<User> {
+        let state = self.0;
         let is_mapped = user.mapped_role.is_some();
         let winning = self.winning(user);
         if !is_mapped && (user.role != Role::User || winning.is_empty()) {
@@ -263,4 +316,102 @@ fn joined_scopes(mappings: &[&RoleMapping]) -> Option<Box<[ScopeId]>> {
         joined.extend(mapping.scopes.as_deref()?.iter().copied());
     }
     Some(joined.into_iter().collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::{DirectorySettings, Group, GroupKeys, RoleMappingId, RoleMappingSettings, UserName};
+
+    const ROOT: Actor = Actor::Root { uid: 0 };
+
+    fn group(number: u64) -> Group {
+        let keys = GroupKeys {
+            entry: Some(GroupKeys::digest(&(number % 5).to_string())),
+            ..GroupKeys::default()
+        };
+        Group::new("group", keys)
+    }
+
+    /// Saves a directory, a mapping or a user, or deletes a mapping.
+    fn event(state: &State, kind: u8, [id, a, b, c]: [u64; 4]) -> Event {
+        let (directory, mapping) = (DirectoryId(1 + a % 2), RoleMappingId(id % 6));
+        match kind {
+            0 => {
+                let settings = DirectorySettings {
+                    name: directory.to_string().into(),
+                    ..DirectorySettings::default()
+                };
+                let mut record = Directory::new(directory, settings, Revision(1));
+                record.enabled = b > 5;
+                Event::Saved(ConfiguredRecord::Directory(Arc::new(record)))
+            }
+            1 => Event::Deleted(Object::RoleMapping(mapping)),
+            2 | 3 => {
+                let settings = RoleMappingSettings {
+                    name: mapping.to_string().into(),
+                    directory,
+                    group: group(b),
+                    role: RoleMappingSettings::ROLES[c as usize % 3],
+                    scopes: None,
+                };
+                let mut record = RoleMapping::new(mapping, settings, Revision(1));
+                record.enabled = c > 3;
+                Event::Saved(ConfiguredRecord::RoleMapping(Arc::new(record)))
+            }
+            _ => {
+                let new = User::new(
+                    UserId(id),
+                    UserName::new("", &id.to_string()),
+                    "".into(),
+                    Revision(1),
+                    0,
+                );
+                let mut user = state.user(new.id).map_or(new, |stored| User::clone(stored));
+                user.origin = Some(Box::new(Origin {
+                    directory,
+                    groups: [group(b), group(c)].into(),
+                    active: a > 3,
+                    ..Origin::default()
+                }));
+                Event::user_saved(user)
+            }
+        }
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig::with_cases(8))]
+
+        #[test]
+        fn a_review_finds_what_reading_all_users_and_mappings_finds(
+            steps in prop::collection::vec((0..7_u8, prop::array::uniform4(1..20_u64)), 150),
+        ) {
+            let (mut state, revision, node) = (State::new(), Revision(1), NodeId(1));
+            state.set_level(Level::CURRENT);
+            for directory in 0..2 {
+                let saved = event(&state, 0, [0, directory, 9, 0]);
+                evolve(&mut state, &saved);
+            }
+            for (kind, numbers) in steps {
+                let cause = ChangeEntry::new(ROOT, node, ChangeKind::ApplyConfiguration, Object::Configuration, "");
+                let events = [event(&state, kind, numbers), Event::recorded(cause)];
+                let found = review(&state, &events, revision);
+                prop_assert_eq!(&review_staged(&state, &events, revision), &found);
+                evolve(&mut state, &events[0]);
+                let all = state.users_by_id().map(|user| user.id).collect();
+                prop_assert_eq!(&updates(&state, all, revision, node, |_| ROOT), &found);
+                found.iter().for_each(|event| evolve(&mut state, event));
+                for user in state.users_by_id() {
+                    let origin = user.origin.as_ref().unwrap();
+                    let mappings = state.role_mappings_in_force().filter(|it| it.directory == origin.directory);
+                    let own = mappings.filter(|it| origin.active && origin.groups.contains(&it.group));
+                    prop_assert_eq!(user.role, own.map(|it| it.role).max().unwrap_or(Role::User));
+                }
+            }
+        }
+    }
 }

@@ -1,6 +1,8 @@
 //! Applies the staged changes of a configuration file, all or none. Issued for an actor, who needs the permission for
 //! each change.
 
+use std::collections::BTreeSet;
+
 use minicbor::{Decode, Encode};
 
 use crate::{
@@ -76,14 +78,15 @@ impl ApplyConfiguration {
 
 /// Replaces [`STAGED`] in the events, and returns the items that they change, as they were before.
 fn assign_revision(events: &mut [Event], state: &State, revision: Revision) -> Result<Vec<Item>, Refusal> {
-    let mut previous = Vec::new();
+    let (mut previous, mut seen) = (Vec::new(), BTreeSet::new());
     for event in events {
         if matches!(event, Event::Admin(AdminEvent::ChangeRecorded(_))) {
             continue;
         }
         let item = Item::set_by(event).ok_or(Refusal::Invalid(Field::Settings))?;
         let before = item.in_state(state);
-        if !previous.contains(&before) {
+        // Only the few items that share an object need a search.
+        if seen.insert(before.object()) || !previous.contains(&before) {
             previous.push(before);
         }
         *event = item.event(revision);

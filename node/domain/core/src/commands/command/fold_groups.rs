@@ -42,7 +42,8 @@ impl FoldGroups {
         });
         let scopes = state.scopes().filter_map(|it| keys.applied(it, |it| &mut it.groups));
         let users = state.users_by_id().filter_map(|user| {
-            let mut local = user.local.clone()?;
+            let is_named = |group: &Group| keys.0.contains_key(&**group);
+            let mut local = user.local.as_ref().filter(|it| it.groups.iter().any(is_named))?.clone();
             keys.apply(&mut local.groups).then(|| {
                 let mut user = user.clone();
                 Arc::make_mut(&mut user).local = Some(local);

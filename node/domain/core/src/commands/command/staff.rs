@@ -217,7 +217,11 @@ fn redirects_directory(state: &State, directory: &Directory) -> bool {
         || previous.naming.aliases.iter().any(|alias| !directory.is_called(alias));
     let is_changed = previous.adapter != directory.adapter || (loses_name && state.level() >= Level::FOURTH);
     let is_guarded = |role| role == Role::SuperAdmin || state.policy().protects(role);
-    is_changed && state.people_of(directory.id).any(|user| is_guarded(user.role))
+    let is_its_user = |user: &User| user.origin.as_ref().is_some_and(|it| it.directory == directory.id);
+    is_changed
+        && state
+            .users_with_role()
+            .any(|user| is_guarded(user.role) && is_its_user(user))
 }
 
 /// The connection decides who is in a mapped group. While the directory is disabled, its staff are plain users, whom

@@ -32,7 +32,7 @@ pub fn stage(state: &State, command: &Administer) -> Result<(State, Vec<Item>), 
     Refusal::LevelTooLow.unless(command.changes.iter().all(is_known))?;
     let mut draft = state.clone();
     let events = command.make(&mut draft, STAGED).map_err(|(_, refusal)| refusal)?;
-    for event in mapped_roles::review(state, &events, STAGED) {
+    for event in mapped_roles::review_staged(state, &events, STAGED) {
         evolve(&mut draft, &event);
     }
     Ok((draft, events.iter().filter_map(Item::set_by).collect()))

@@ -432,9 +432,8 @@ impl Behavior for ClientId {
 
     fn other_referrers(self, state: &State) -> Referrers<'_> {
         let tokens = state.api_tokens().filter(move |token| token.client == Some(self));
-        let machines = state.machines().filter(move |machine| machine.client == self);
         let tokens = tokens.map(|token| Object::ApiToken(token.id));
-        Box::new(tokens.chain(machines.map(|machine| Object::Machine(machine.id))))
+        Box::new(tokens.chain(state.machines_at(self).map(Object::Machine)))
     }
 
     fn reindex(self, old: Option<&ClientSettings>, new: Option<&ClientSettings>, state: &mut State) {

@@ -13,7 +13,11 @@ use crate::{
         state::State,
         violation::Violations,
     },
-    values::{ids::identifier, level::Level, outcome::Field},
+    values::{
+        ids::{Fingerprint, UserId, identifier},
+        level::Level,
+        outcome::Field,
+    },
 };
 
 identifier!(
@@ -60,21 +64,39 @@ impl RoleMappingSettings {
     /// The roles that a group can give. Super admins would otherwise be chosen by whoever runs the directory.
     pub const ROLES: [Role; 3] = [Role::Helpdesk, Role::Auditor, Role::Admin];
 
-    /// The active users of its directory who are known to be in its group. This reads all users of the directory.
+    /// The active users of its directory who are known to be in its group, in the order of their IDs.
     pub fn members<'a>(&'a self, state: &'a State) -> impl Iterator<Item = &'a User> {
         let entry = self.group.entry_in(self.directory);
         let is_member = move |user: &&User| {
-            let mut groups = user.origin.iter().flat_map(|origin| origin.groups.iter());
-            user.is_active() && entry.is_some() && groups.any(|group| group.entry_in(self.directory) == entry)
+            let origin = user.origin.iter().filter(|origin| origin.directory == self.directory);
+            let mut groups = origin.flat_map(|origin| origin.groups.iter());
+            user.is_active() && groups.any(|group| group.entry_in(self.directory) == entry)
         };
-        state.people_of(self.directory).map(|user| &**user).filter(is_member)
+        let candidates = self.candidates(state).into_iter().filter_map(move |id| state.user(id));
+        candidates.map(|user| &**user).filter(is_member)
+    }
+
+    /// Its directory, and the digest of its group's distinguished name.
+    pub(crate) fn group_key(&self) -> Option<(DirectoryId, Fingerprint)> {
+        Some((self.directory, self.group.entry_in(self.directory)?))
+    }
+
+    fn candidates(&self, state: &State) -> Vec<UserId> {
+        let entry = self.group.entry_in(self.directory);
+        entry.map_or_else(Vec::new, |entry| state.candidates_in_entry(entry))
+    }
+
+    /// Reads no user unless the group may be too large.
+    fn has_too_many_members(&self, state: &State) -> bool {
+        let limit = limits::MAPPED_GROUP_MEMBERS;
+        self.candidates(state).len() > limit && self.members(state).nth(limit).is_some()
     }
 
     fn check_group(&self, state: &State, found: &mut Violations) {
         let field = Field::Groups.named("group");
         if self.group.entry_in(self.directory).is_none() {
             found.add(field, msg::is_not_one_group(), msg::use_dn_of_group());
-        } else if self.members(state).nth(limits::MAPPED_GROUP_MEMBERS).is_some() {
+        } else if self.has_too_many_members(state) {
             let hint = msg::use_smaller_group(limits::MAPPED_GROUP_MEMBERS);
             found.add(field, msg::has_too_many_members(), hint);
         } else {
@@ -123,6 +145,10 @@ impl Behavior for RoleMappingId {
             mapping.scopes.as_ref().is_some_and(|it| it.contains(&ScopeId(id)))
         }),
     ];
+
+    fn reindex(self, old: Option<&RoleMappingSettings>, new: Option<&RoleMappingSettings>, state: &mut State) {
+        state.index_mapping(self, old, new);
+    }
 
     fn audit_values(mapping: &RoleMapping, state: &State, values: &mut Values) {
         let RoleMappingSettings {

@@ -108,8 +108,7 @@ impl Behavior for ScopeId {
     fn other_referrers(self, state: &State) -> Referrers<'_> {
         let holds = move |scopes: &Option<Box<[ScopeId]>>| scopes.as_ref().is_some_and(|it| it.contains(&self));
         // Scopes that come from a mapping end with it, even if one command deletes both.
-        let has_own = move |user: &User| user.own_scopes().is_some_and(|it| it.contains(&self));
-        let users = state.users_by_id().filter(move |user| has_own(user));
+        let users = state.users_with_own_scope(self);
         let tokens = state.api_tokens().filter(move |token| holds(&token.scopes));
         let users = users.map(|user| Object::User(user.id));
         Box::new(users.chain(tokens.map(|token| Object::ApiToken(token.id))))
@@ -117,7 +116,7 @@ impl Behavior for ScopeId {
 }
 
 impl State {
-    /// Everything that has this scope: OAuth clients, role mappings, users and API tokens. This reads all users.
+    /// Everything that has this scope: OAuth clients, role mappings, users and API tokens.
     pub fn holders_of(&self, scope: ScopeId) -> impl Iterator<Item = Object> + '_ {
         self.referring_to(Object::Scope(scope))
             .chain(scope.other_referrers(self))

@@ -22,7 +22,7 @@ impl MachineEvent {
     pub(super) fn apply(&self, state: &mut State) {
         match self {
             Self::Saved(machine) => state.put_machine(machine.clone()),
-            Self::Deleted(id) => drop(state.fleet_mut().machines.remove(id)),
+            Self::Deleted(id) => state.drop_machine(*id),
             Self::TokenSaved(token) => state.put_machine_token(token.clone()),
             Self::TokenDeleted(id) => drop(state.fleet_mut().tokens.remove(id)),
             Self::Recorded(entry) => state.append_audit(Entry::Machine(entry.clone())),

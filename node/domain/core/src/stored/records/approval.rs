@@ -102,13 +102,15 @@ impl User {
         state.user(self.local.as_ref()?.manager?).map(|user| &**user)
     }
 
-    /// The manager. For one from a directory, this reads all of its users.
+    /// The manager who was set here, or else the directory's.
     pub fn manager<'a>(&self, state: &'a State) -> Option<&'a User> {
         self.local_manager(state).or_else(|| {
-            let origin = self.origin.as_ref()?;
-            origin.position?.manager?;
-            let mut people = state.people_of(origin.directory).map(|user| &**user);
-            people.find(|other| other.is_active() && other.manages(state, self))
+            let candidates = state
+                .candidate_managers(self)
+                .into_iter()
+                .filter_map(|id| state.user(id));
+            let managers = candidates.filter(|other| other.is_active() && other.manages(state, self));
+            managers.min_by_key(|user| user.person_key()).map(|user| &**user)
         })
     }
 

@@ -93,12 +93,27 @@ impl Group {
         }
     }
 
+    /// Hashes of the name as it was written, and as it is folded.
+    pub(crate) fn name_hashes(&self) -> [u64; 2] {
+        [&*self.name, self.folded()].map(|name| hash(name.as_bytes()))
+    }
+
+    /// Any group that this one [means](Group::means) has one of these among its name hashes, or the same entry.
+    pub(crate) fn meant_hashes(&self) -> [u64; 3] {
+        let [name, folded] = self.name_hashes();
+        [name, folded, self.unqualified_hash().unwrap_or(folded)]
+    }
+
+    fn unqualified_hash(&self) -> Option<u64> {
+        self.folded().split_once('\\').map(|(_, name)| hash(name.as_bytes()))
+    }
+
     fn folded(&self) -> &str {
         let folded = self.keys.as_ref().and_then(|keys| keys.folded.as_deref());
         folded.unwrap_or(&self.name)
     }
 
-    fn entry(&self) -> Option<Fingerprint> {
+    pub(crate) fn entry(&self) -> Option<Fingerprint> {
         self.keys.as_ref()?.entry
     }
 }
@@ -111,8 +126,7 @@ impl GroupSet {
     pub fn new<'a>(groups: impl IntoIterator<Item = &'a Group>) -> Self {
         let mut set = Self::default();
         for group in groups {
-            let unqualified = group.folded().split_once('\\').map(|(_, name)| hash(name.as_bytes()));
-            for key in Self::keys(group).chain(unqualified) {
+            for key in Self::keys(group).chain(group.unqualified_hash()) {
                 set.0.entry(key).or_default().push(group.clone());
             }
         }

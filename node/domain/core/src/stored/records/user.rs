@@ -4,7 +4,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     stored::{
-        configured::{Origin, RememberedPassword, ScopeId},
+        configured::{DirectoryId, Origin, RememberedPassword, ScopeId},
         records::{
             Channel, ClientKind, CodeKind, CodeKinds, Local, Mfa, PasswordRules, Pins, Policy, Rare, Role, Trust,
             rare::with_rare_fields,
@@ -267,6 +267,16 @@ impl User {
     /// Whether the user's directory, if there is one, allows the user to log in.
     pub fn is_active(&self) -> bool {
         self.origin.as_ref().is_none_or(|origin| origin.active)
+    }
+
+    /// The directory and the user's ID there. A user who has no ID in the directory is keyed by the ID here.
+    pub(crate) fn person_key(&self) -> Option<(DirectoryId, Box<str>)> {
+        let origin = self.origin.as_ref()?;
+        let key = match origin.unique_id.is_empty() {
+            true => self.id.to_string().into(),
+            false => origin.unique_id.clone(),
+        };
+        Some((origin.directory, key))
     }
 
     /// Whether the local password must be changed before the user can log in.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use imbl::OrdMap;
+use imbl::{OrdMap, OrdSet};
 
 use crate::{
     gate::{Admission, Basis, Remembered, Requester, admit},
@@ -21,6 +21,7 @@ use crate::{
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Fleet {
     pub machines: OrdMap<MachineId, Arc<Machine>>,
+    by_client: OrdSet<(ClientId, MachineId)>,
     pub tokens: OrdMap<MachineTokenId, Arc<MachineToken>>,
 }
 
@@ -33,6 +34,12 @@ impl State {
     /// All machines, in the order of their IDs.
     pub fn machines(&self) -> impl Iterator<Item = &Arc<Machine>> {
         self.fleet.machines.values()
+    }
+
+    /// The machines of a client, in the order of their IDs.
+    pub(crate) fn machines_at(&self, client: ClientId) -> impl Iterator<Item = MachineId> {
+        let all = (client, MachineId(0))..=(client, MachineId(u64::MAX));
+        self.fleet.by_client.range(all).map(|(_, id)| *id)
     }
 
     pub(crate) fn machine_count(&self) -> usize {
@@ -103,7 +110,18 @@ impl State {
     }
 
     pub(crate) fn put_machine(&mut self, machine: Machine) {
+        if self.machine(machine.id).is_none_or(|it| it.client != machine.client) {
+            self.drop_machine(machine.id);
+            self.fleet_mut().by_client.insert((machine.client, machine.id));
+        }
         self.fleet_mut().machines.insert(machine.id, Arc::new(machine));
+    }
+
+    pub(crate) fn drop_machine(&mut self, id: MachineId) {
+        let fleet = self.fleet_mut();
+        if let Some(machine) = fleet.machines.remove(&id) {
+            fleet.by_client.remove(&(machine.client, id));
+        }
     }
 
     pub(crate) fn put_machine_token(&mut self, token: MachineToken) {

@@ -19,6 +19,7 @@ mod image;
 mod invitations;
 mod isolations;
 mod machines;
+mod mapped_groups;
 mod memory;
 mod name_order;
 mod network_sessions;
@@ -43,6 +44,7 @@ mod tickets;
 mod time_jumps;
 mod turn_back;
 mod turn_back_logins;
+mod user_index;
 mod write;
 
 use std::{net::IpAddr, ops::Bound, sync::Arc};
@@ -120,6 +122,8 @@ pub struct State {
     super_admins: OrdSet<UserId>,
     /// The users who may use the console.
     administrators: OrdSet<UserId>,
+    user_index: Arc<user_index::UserIndex>,
+    mapped_groups: mapped_groups::MappedGroups,
     pending: OrdMap<PendingId, Arc<Pending>>,
     texts: OrdMap<(Channel, Box<str>), Arc<MessageText>>,
     default_language: DefaultLanguage,

@@ -10,14 +10,14 @@ use crate::{
     cluster_settings::ClusterSettings,
     limits,
     stored::{
-        configured::{ClientId, DirectoryId, Origin, Stores},
+        configured::{ClientId, Stores},
         records::{
             ApiToken, Appearance, Cluster, DefaultLanguage, Evaluation, JoinToken, MessageText, Node, Pending, Policy,
             Proof, RestartTurn, Retention, Token, User, UserName,
         },
         state::{
             Memory, RememberedVerdict, State, Table, TrustOffer, devices::Devices, expiring::Expiring,
-            name_order::NameOrder, networks::Networks,
+            name_order::NameOrder, networks::Networks, user_index::UserIndex,
         },
     },
     values::{
@@ -129,6 +129,7 @@ impl State {
         }
         let former = self.users.get(&user.id).cloned();
         self.index_user(former.as_deref(), &user);
+        self.update_user_index(user.id, former.as_deref(), Some(&user));
         self.note_identifiers(former.as_deref(), &user);
         let renamed = former.as_ref().is_none_or(|former| former.name != user.name);
         if let Some(former) = former.filter(|_| renamed) {
@@ -151,16 +152,17 @@ impl State {
         self.users = Table::from(users);
         self.name_digests = Table::from(digests);
         self.name_order = NameOrder::of(&self.users);
+        self.user_index = Arc::new(UserIndex::of(&self.users));
     }
 
-    /// Updates every index except those of the user's own name.
+    /// Updates the indexes that `load_users` does not build at once.
     fn index_user(&mut self, former: Option<&User>, user: &User) {
         self.index_other_names(former, Some(user));
-        if let Some(key) = former.and_then(|it| Some(person_key(it, it.origin.as_ref()?))) {
+        if let Some(key) = former.and_then(User::person_key) {
             self.people.remove(&key);
         }
-        if let Some(origin) = &user.origin {
-            self.people.insert(person_key(user, origin), user.id);
+        if let Some(key) = user.person_key() {
+            self.people.insert(key, user.id);
         }
         match user.is_active_super_admin() {
             true => self.super_admins.insert(user.id),
@@ -177,6 +179,7 @@ impl State {
             self.drop_name(&user.name);
             self.users.remove(&id);
             self.index_other_names(Some(&user), None);
+            self.update_user_index(id, Some(&user), None);
             self.acquisitions.remove(id);
             self.super_admins.remove(&id);
             self.administrators.remove(&id);
@@ -188,8 +191,8 @@ impl State {
             }
             self.memory.recent_passwords.remove(&id);
             self.memory.risk.forget(id);
-            if let Some(origin) = &user.origin {
-                self.people.remove(&person_key(&user, origin));
+            if let Some(key) = user.person_key() {
+                self.people.remove(&key);
             }
             for token in &user.tokens {
                 self.tokens.remove(token);
@@ -204,7 +207,7 @@ impl State {
         self.name_digests.remove(&NameDigest(name.digest()));
     }
 
-    /// Changes counters of a user in place. The change must not touch name or tokens.
+    /// Changes counters of a user in place. The change must not touch the tokens, or anything that is indexed.
     pub(crate) fn with_user(&mut self, id: UserId, change: impl FnOnce(&mut User)) {
         if let Some(user) = self.users.get_mut(&id).map(Arc::make_mut) {
             change(user);
@@ -399,13 +402,4 @@ impl State {
         let expires_ms = self.stamp.ms.saturating_add(lasts_ms);
         self.memory.answers.insert(request, revision, expires_ms);
     }
-}
-
-/// A user who has no ID in the directory is keyed by the ID here.
-fn person_key(user: &User, origin: &Origin) -> (DirectoryId, Box<str>) {
-    let key = match origin.unique_id.is_empty() {
-        true => user.id.to_string().into(),
-        false => origin.unique_id.clone(),
-    };
-    (origin.directory, key)
 }

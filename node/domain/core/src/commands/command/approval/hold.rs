@@ -118,12 +118,17 @@ fn approvers(subject: &Subject<'_>, approval: &Approval, user: &User) -> Result<
 }
 
 impl Approval {
-    /// Who is asked about a login of this user, the manager first; none if they are too few. Finding a group's members
-    /// reads all users, which the daily limit of messages keeps rare.
+    /// Who is asked about a login of this user, the manager first; none if they are too few.
     pub fn approvers(&self, state: &State, user: &User, now_ms: u64) -> Option<Box<[Approver]>> {
         let manager = self.manager.then(|| user.manager(state)).flatten();
-        let everybody = self.group.iter().flat_map(|_| state.users_by_id()).map(|one| &**one);
-        let others = everybody.filter(|one| manager.is_none_or(|manager| manager.id != one.id));
+        let mut ids = self.group.as_ref().map_or_else(Vec::new, |group| {
+            // Until the directory is read again, several users can have the manager's entry.
+            [state.candidates_in_group(group), state.candidate_managers(user)].concat()
+        });
+        ids.sort();
+        ids.dedup();
+        let candidates = ids.into_iter().filter_map(|id| state.user(id)).map(|one| &**one);
+        let others = candidates.filter(|one| manager.is_none_or(|manager| manager.id != one.id));
         let approvers: Box<[Approver]> = (manager.into_iter().chain(others))
             .filter(|one| self.admits(state, one, user, now_ms) && can_be_asked(state, one, now_ms))
             .take(limits::APPROVERS)
