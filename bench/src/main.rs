@@ -8,6 +8,7 @@
 //! machine alone; `federation` requests tokens beside oidc-provider; `risk` evaluates the risk model; `radius` runs
 //! PEAP beside FreeRADIUS; `forward-auth` checks web passes; `endurance` looks for leaks under mixed load. `login`,
 //! `gap` and `compare` print the ceilings of the same run beside their figures, which vary from machine to machine.
+//! `commands` applies large commands to a state in memory.
 //!
 //! The clusters are the ones of `cluster-tests`: real processes with real fsync, made with the real commands. Caveat:
 //! nodes, load generator and kernel share this machine's processors; the processor time of each is printed.
@@ -16,6 +17,7 @@
 mod armed;
 mod audit;
 mod ceilings;
+mod commands;
 mod compare;
 mod connection;
 mod directory;
@@ -80,7 +82,9 @@ enum Work {
     Sync(directory::sync::Options),
     /// Ten million audit records: memory, index and questions
     Audit(audit::Options),
-    /// The console's pages with 50,000 users and 150,000 tokens, also while a directory is down
+    /// How long the largest commands make logins wait, with 50,000 users
+    Commands(commands::Options),
+    /// The console's pages, saves, and logins beside them, with 5,000 and 50,000 users
     Pages(pages::Options),
     /// Whole enrolments a minute, through a portal's pages
     Enrolments(enrolments::Options),
@@ -112,7 +116,7 @@ impl Work {
             Work::ForwardAuth(_) | Work::Endurance(_) | Work::Sites(_) | Work::Train => true,
             Work::Compare(options) => options.needs_quorate(),
             Work::Risk(options) => options.rate,
-            Work::Audit(_) | Work::Ceilings => false,
+            Work::Audit(_) | Work::Commands(_) | Work::Ceilings => false,
         }
     }
 }
@@ -134,6 +138,7 @@ fn main() -> Result<()> {
         Work::Ldap(options) => directory::ldap::run(&options),
         Work::Sync(options) => directory::sync::run(&options),
         Work::Audit(options) => audit::run(&options),
+        Work::Commands(options) => commands::run(&options),
         Work::Pages(options) => pages::run(&options),
         Work::Enrolments(options) => enrolments::run(&options),
         Work::Federation(options) => federation::run(&options),

@@ -66,6 +66,11 @@ pub fn milliseconds(time: std::time::Duration) -> String {
     format!("{:.2}", time.as_secs_f64() * 1e3)
 }
 
+/// The word for a target.
+pub fn verdict(is_met: bool) -> &'static str {
+    if is_met { "met" } else { "missed" }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

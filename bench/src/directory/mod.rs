@@ -37,13 +37,22 @@ impl Office {
 
     /// Makes the directory known to a cluster. Groups are not asked for: they are a search more, of whatever depth.
     pub fn make_known(&self, api: &Api) -> Result<()> {
-        let settings = json!({
+        api.add_directory(NAME, DOMAIN, &self.settings()).map(drop)
+    }
+
+    /// The same, with the groups that list a user directly.
+    pub fn make_known_with_groups(&self, api: &Api) -> Result<()> {
+        let mut settings = self.settings();
+        settings["groups"] = json!({"nested": false});
+        api.add_directory(NAME, DOMAIN, &settings).map(drop)
+    }
+
+    fn settings(&self) -> Value {
+        json!({
             "kind": "ldap", "controllers": [format!("ldaps://{}", self.slapd.tls_address())], "base": SUFFIX,
             "account": SERVICE, "account_password": SERVICE_PASSWORD, "ca_pem": self.authority.pem,
             "user_filter": PERSON, "attributes": {"display_name": "displayName"},
-        });
-        let body = json!({"name": NAME, "domain": DOMAIN, "settings": settings});
-        api.post("/api/v1/directories", &body).map(drop)
+        })
     }
 }
 

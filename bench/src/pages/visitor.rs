@@ -1,7 +1,5 @@
 //! An administrator who is signed in at the console.
 
-use std::time::{Duration, Instant};
-
 use anyhow::{Context, Result, ensure};
 use cluster_tests::{Cluster, http::Browser};
 
@@ -20,12 +18,18 @@ impl Visitor {
         Ok(Self(browser))
     }
 
-    /// A page, and how long it took.
-    pub fn fetch(&mut self, path: &str) -> Result<(String, Duration)> {
-        let started = Instant::now();
+    /// Requests a page, or a part of one.
+    pub fn open(&mut self, path: &str) -> Result<()> {
+        let status = self.0.get(path)?.status;
+        ensure!((200..300).contains(&status), "status {status}");
+        ensure!(!self.0.address.starts_with("/sign-in"), "signed out");
+        Ok(())
+    }
+
+    /// A page of a session.
+    pub fn fetch(&mut self, path: &str) -> Result<String> {
         let page = self.0.get(path)?.text()?;
-        let elapsed = started.elapsed();
         ensure!(page.contains("/sign-out"), "{path} is not a page of a session");
-        Ok((page, elapsed))
+        Ok(page)
     }
 }
