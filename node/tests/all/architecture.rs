@@ -37,6 +37,7 @@ const PURE_CRATES: &[&str] = &[
     "node/base/seal",
     "node/protocols/chap",
     "node/protocols/radius",
+    "node/domain/analysis",
     "node/domain/core",
     "node/domain/credentials",
     "node/domain/risk",

@@ -48,13 +48,10 @@
 #![forbid(unsafe_code)]
 
 mod commands;
-mod lockout;
 pub mod login;
-pub mod readiness;
 mod rules;
 mod stored;
 mod values;
-pub mod weakest;
 
 // Other crates do not name the layers.
 pub use self::{
@@ -69,8 +66,8 @@ pub use self::{
         change::Change,
         command::{CodeProof, CodeRequester, Command},
         decide::{Decided, advance, apply, apply_decoded, decide},
+        draft::DraftState,
     },
-    lockout::{Evidence, Lockouts, lockouts, lockouts_between, state_after, stranded, stranded_in_isolation},
     stored::{
         configured::*,
         event::{
@@ -87,7 +84,7 @@ pub use self::{
             MachineGuesses, MalformedAaguid, MalformedCidr, MalformedMac, MappedRole, MessageText, Method, Mfa,
             NameOwner, NetworkLogin, NetworkSession, NextAuthority, Node, OtpAlgorithm, OuterName, Outline,
             PasskeyFacts, PasskeyPolicy, PasswordRules, Pending, PhoneAnswer, PhoneQuestion, PhoneVerdict, Pin, Pins,
-            Policy, Position, PreviousAuthority, PreviousObject, Proof, ProvenCode, RadiusMethod, Rare,
+            PlannedOptions, Policy, Position, PreviousAuthority, PreviousObject, Proof, ProvenCode, RadiusMethod, Rare,
             RareTokenFields, RareUserFields, Reminders, Replacement, Report, Reset, ResetAddress, ResetClaim,
             ResetStage, Retention, Role, RoleRule, SavedView, SealedTlsSession, SentCode, SessionOffer, SessionRecord,
             SharedProof, SpentForm, SsoClaim, SsoSession, SsoUse, Standing, StartedLogin, Station, TextPurpose, Token,

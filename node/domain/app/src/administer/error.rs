@@ -1,7 +1,8 @@
 //! The errors of administrative requests.
 
-use quorate_core::weakest::Ways;
-use quorate_core::{Field, Lockouts, Outcome, PendingId, Permission, Refusal};
+use quorate_analysis::lockout::Lockouts;
+use quorate_analysis::weakest::Ways;
+use quorate_core::{Field, Outcome, PendingId, Permission, Refusal};
 use quorate_message::{FieldError, Message, counted, msg};
 
 use super::{Referrers, UpgradeBlockers};

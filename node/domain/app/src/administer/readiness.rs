@@ -1,4 +1,4 @@
-//! Reports on who can log in at each client ([`quorate_core::readiness`]).
+//! Reports on who can log in at each client ([`quorate_analysis::readiness`]).
 //!
 //! A report reads every user. In a large cluster, the previous one is therefore shown while the next is computed,
 //! unless the configuration has changed.
@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use quorate_core::readiness::{self, Assessor, ConfigurationVersion, Obstacle, Readiness, Reports};
+use quorate_analysis::readiness::{self, Assessor, ConfigurationVersion, Obstacle, Readiness, Reports};
 use quorate_core::{Actor, Client, ClientId, Permission, State, User, UserId};
 use tokio::time::Instant;
 

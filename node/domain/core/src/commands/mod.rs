@@ -7,6 +7,7 @@ pub mod change;
 pub mod command;
 pub mod configuration;
 pub(crate) mod decide;
+pub(crate) mod draft;
 pub mod isolation;
 pub(crate) mod pending;
 pub mod restore;

@@ -150,7 +150,7 @@ impl State {
     }
 
     /// The mappings that can give a role now.
-    pub(crate) fn role_mappings_in_force(&self) -> impl Iterator<Item = &RoleMapping> {
+    pub fn role_mappings_in_force(&self) -> impl Iterator<Item = &RoleMapping> {
         let all = self.role_mappings().map(|mapping| &**mapping);
         all.filter(move |mapping| is_in_force(self, mapping))
     }

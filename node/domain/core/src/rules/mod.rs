@@ -3,7 +3,6 @@
 //! Code belongs here if it answers a question about a state, for commands and the login conversation alike. This layer
 //! uses `values` and `stored`.
 
-pub(crate) mod approvers;
 pub mod gate;
 pub(crate) mod mapped_roles;
 pub mod method;

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use quorate_analysis::lockout::{Lockouts, lockouts};
 use quorate_core::{
-    Actor, ApplicationId, Change, Command, Configured, Fingerprint, Level, Lockouts, NodeId, Policy, Refusal, Role,
-    RoleRule, UserName, Verdict,
+    Actor, ApplicationId, Change, Command, Configured, Fingerprint, Level, NodeId, Policy, Refusal, Role, RoleRule,
+    UserName, Verdict,
     audit::{AuditRecord, Entry},
     change::{DisableToken, SetPolicy, SetRoleRule},
     command::Administer,
-    lockouts,
 };
 
 use crate::script::{World, words::id};
@@ -227,7 +227,7 @@ fn users_who_would_lack_approvers_are_locked_out() {
     ]);
     let before = world.state.clone();
     world.run_line("admin change-application app factors=password approvers=manager");
-    let found = quorate_core::lockouts_between(&before, &world.state, &[mfa_for_users()], 100);
+    let found = quorate_analysis::lockout::lockouts_between(&before, &world.state, &[mfa_for_users()], 100);
     assert_eq!(names(&world, &found), BTreeSet::from(["ben"]), "Ben has no manager");
     assert!(!found.needs_confirmation);
 
@@ -247,7 +247,7 @@ fn an_isolated_node_strands_those_whose_factors_or_groups_it_does_not_accept() {
     ]);
     let mut stranded = |options: &str| {
         world.run_line(&format!("isolation allow vpn {options}"));
-        let found = quorate_core::stranded_in_isolation(&world.state, &["here"], &|_| true).first;
+        let found = quorate_analysis::lockout::stranded_in_isolation(&world.state, &["here"], &|_| true).first;
         Vec::from_iter(
             found
                 .iter()

@@ -1,8 +1,8 @@
 //! Who can log in where, and why not. The module `lockout` compares the underlying checks with real logins.
 
+use quorate_analysis::readiness::{self, Assessor, Exclusion, Holdings, Obstacle, Readiness};
 use quorate_core::{
     ApplicationId, Channel, ClientId, CodeKind, CodeKinds, DirectoryId, Level, RuleId, TlsProfileId, UserId,
-    readiness::{self, Assessor, Exclusion, Holdings, Obstacle, Readiness},
 };
 
 use crate::script::{World, words::id};
@@ -184,7 +184,7 @@ fn a_passkey_policy_is_named_as_the_cause_and_announced_where_it_can_apply() {
     world.run_line("passkey add laptop by=ann synced=yes");
     let announced = |world: &World| {
         let ann = world.state.user(UserId(id("ann"))).unwrap();
-        readiness::passkey_requirements(&world.state, ann, "home.example.org", world.now_ms).len()
+        quorate_core::plan::passkey_requirements(&world.state, ann, "home.example.org", world.now_ms).len()
     };
     change(
         &mut world,

@@ -1,9 +1,9 @@
 //! What the search for the weakest ways reports. The module `intruder` checks that its sets are right.
 
+use quorate_analysis::weakest::{Action, Fix, Way, Ways, weakened, weakest, weakest_extended};
 use quorate_core::{
     ApplicationId, ClientId, Command, Level, ResetProfileId, UserId, UserName,
     tightening::{self, Tightening},
-    weakest::{Action, Fix, Way, Ways, weakened, weakest, weakest_extended},
 };
 
 use crate::script::{World, words::id};

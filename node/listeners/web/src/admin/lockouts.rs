@@ -84,7 +84,7 @@ fn preview(site: &Site, actor: Actor, error: AdminError) -> Answer<Lockouts> {
 }
 
 /// Refuses a change because it would lock out these users.
-pub(super) fn refusal(site: &Site, found: quorate_core::Lockouts) -> Failure {
+pub(super) fn refusal(site: &Site, found: quorate_analysis::lockout::Lockouts) -> Failure {
     let lockouts = shape(&site.replica.state(), &found);
     let mut failure = Failure::from(AdminError::WouldLockOut(found));
     failure.problem.lockouts = Some(lockouts);
@@ -92,7 +92,7 @@ pub(super) fn refusal(site: &Site, found: quorate_core::Lockouts) -> Failure {
 }
 
 /// The users whom a change would lock out, by name.
-pub(super) fn shape(state: &State, found: &quorate_core::Lockouts) -> Lockouts {
+pub(super) fn shape(state: &State, found: &quorate_analysis::lockout::Lockouts) -> Lockouts {
     let first = found.first.iter().map(|(user, application)| Lockout {
         user: user_name(state, *user),
         application: name_of(state, *application),

@@ -1,8 +1,8 @@
 //! The weakest ways in, with names and in words.
 
 use axum::http::HeaderValue;
+use quorate_analysis::weakest::{Action, Capability, Fix, Step, Way, Ways};
 use quorate_api::{Nothing, Role, WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing, WaysIn, WaysInQuery};
-use quorate_core::weakest::{Action, Capability, Fix, Step, Way, Ways};
 use quorate_core::{Actor, ApplicationId, ClientId, Permission, ResetProfileId, RoleMappingId, State};
 
 use super::mirror::Mirror;

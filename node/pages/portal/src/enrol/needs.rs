@@ -2,8 +2,9 @@
 
 use std::cmp::Reverse;
 
+use quorate_analysis::readiness;
 use quorate_core::command::Owner;
-use quorate_core::{ClientId, CodeKind, readiness};
+use quorate_core::{ClientId, CodeKind};
 use quorate_ui::prelude::*;
 use quorate_ui::{limits, words};
 

@@ -4,10 +4,8 @@
 
 use std::sync::Arc;
 
-use quorate_core::{
-    Actor, DirectoryId, Domain, Evidence, GatewayId, Lockouts, Permission, State, Token, stranded,
-    stranded_in_isolation,
-};
+use quorate_analysis::lockout::{Evidence, Lockouts, stranded, stranded_in_isolation};
+use quorate_core::{Actor, DirectoryId, Domain, GatewayId, Permission, State, Token};
 use quorate_seal::Field;
 
 use super::Analysis;

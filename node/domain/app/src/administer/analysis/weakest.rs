@@ -1,9 +1,9 @@
-//! Reports on the weakest ways in ([`quorate_core::weakest`]).
+//! Reports on the weakest ways in ([`quorate_analysis::weakest`]).
 
 use std::{sync::Arc, time::Duration};
 
 use parking_lot::Mutex;
-use quorate_core::weakest::{Ways, weakest, weakest_extended};
+use quorate_analysis::weakest::{Ways, weakest, weakest_extended};
 use quorate_core::{Actor, Permission, Revision, State, UserId};
 use tokio::time::Instant;
 

@@ -3,8 +3,8 @@
 use std::convert::identity;
 use std::sync::Arc;
 
+use quorate_analysis::readiness::{Assessor, Holdings, Obstacle};
 use quorate_core::plan::{self, LoginContext};
-use quorate_core::readiness::{Assessor, Holdings, Obstacle};
 use quorate_core::{Client, ClientId, CodeKind, GatewayId, Reason, Report, State, Token, User, Verdict, method};
 
 use super::LoginStory;

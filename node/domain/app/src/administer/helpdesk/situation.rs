@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate_core::readiness::Assessor;
+use quorate_analysis::readiness::Assessor;
 use quorate_core::{Actor, Channel, DirectoryId, Permission, Standing, State, User};
 use tokio::task::JoinSet;
 

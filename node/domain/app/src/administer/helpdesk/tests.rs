@@ -268,7 +268,10 @@ async fn a_login_is_the_answer_only_while_it_is_recent_and_still_applies() {
             directory: None,
             gateways: &[],
         };
-        evidence.diagnosis(&quorate_core::readiness::Assessor::new(evidence.state, evidence.now_ms))
+        evidence.diagnosis(&quorate_analysis::readiness::Assessor::new(
+            evidence.state,
+            evidence.now_ms,
+        ))
     };
     desk.log_in(&vpn, "zoe", "123456").await;
     assert_eq!(after(0).await, Diagnosis::NoFactor);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use quorate_core::change::DeleteToken;
 use quorate_core::command::{NewPasskey, OwnAction};
 use quorate_core::{
-    Aaguid, Actor, Change, Client, Fingerprint, Level, PasskeyFacts, Reason, Refusal, State, TokenId, readiness,
+    Aaguid, Actor, Change, Client, Fingerprint, Level, PasskeyFacts, Reason, Refusal, State, TokenId, plan,
 };
 use quorate_message::msg;
 use quorate_seal::Field;
@@ -98,7 +98,7 @@ impl OwnAccount {
 
 /// Refuses a passkey that could not sign in where it is added. As a first factor, it would lock its user out.
 fn check_usable_here(state: &State, session: &Session, facts: &PasskeyFacts, now_ms: u64) -> Result<(), AdminError> {
-    let at = |client: &Arc<Client>| readiness::passkey_policies(state, client, &session.user, now_ms);
+    let at = |client: &Arc<Client>| plan::passkey_policies(state, client, &session.user, now_ms);
     let policies = state.client(session.client).map(at).unwrap_or_default();
     let checked = Vec::from_iter(policies.iter().map(|policy| policy.check_facts(state, Some(facts))));
     let problem = match checked.first() {

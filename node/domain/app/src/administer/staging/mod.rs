@@ -4,10 +4,11 @@ mod replica;
 
 use std::sync::Arc;
 
+use quorate_analysis::lockout::{Lockouts, lockouts_between};
+use quorate_analysis::weakest::{Ways, weakened_between};
 use quorate_core::command::ApplyConfiguration;
 use quorate_core::configuration::{self, Item};
-use quorate_core::weakest::{Ways, weakened_between};
-use quorate_core::{Actor, Change, Command, Fingerprint, Lockouts, PendingId, State, lockouts_between};
+use quorate_core::{Actor, Change, Command, Fingerprint, PendingId, State};
 
 use self::replica::{Staged, StagingReplica};
 use super::{AdminError, Administrator, Submitter};

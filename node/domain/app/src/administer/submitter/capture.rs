@@ -2,7 +2,8 @@
 
 use std::sync::{Arc, OnceLock};
 
-use quorate_core::{Actor, Change, Lockouts, State, state_after};
+use quorate_analysis::lockout::{Lockouts, state_after};
+use quorate_core::{Actor, Change, State};
 
 use super::Submitter;
 use crate::administer::AdminError;

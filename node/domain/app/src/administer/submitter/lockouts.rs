@@ -1,6 +1,7 @@
 //! Guard for changes that could lock out users by surprise: allow, refuse or preview them.
 
-use quorate_core::{Actor, Change, Lockouts, lockouts};
+use quorate_analysis::lockout::{Lockouts, lockouts};
+use quorate_core::{Actor, Change};
 
 use super::Submitter;
 use crate::administer::AdminError;

@@ -1,8 +1,8 @@
-//! Finds the ways in that a change weakens ([`quorate_core::weakest`]), for previews and warnings.
+//! Finds the ways in that a change weakens ([`quorate_analysis::weakest`]), for previews and warnings.
 
 use std::{cell::Cell, sync::Arc, time::Duration};
 
-use quorate_core::weakest::{Ways, weakened};
+use quorate_analysis::weakest::{Ways, weakened};
 use quorate_core::{Actor, Change, ConfiguredAction, ConfiguredKind, Permission, State};
 use tokio::time::timeout;
 

@@ -2,7 +2,7 @@
 
 use minicbor::{Decode, Encode};
 use quorate_address::url::UrlParts;
-use quorate_core::{ClientId, ClientKind, ConversationId, State, Token, UserId, limits as core_limits, readiness};
+use quorate_core::{ClientId, ClientKind, ConversationId, State, Token, UserId, limits as core_limits, plan};
 use quorate_seal::{Aad, Field, KeyRing};
 use quorate_webauthn::Expected;
 
@@ -153,7 +153,7 @@ impl Ceremony {
 /// Whether a policy lists models for this user's passkeys at this host name. Browsers ask users before they reveal a
 /// model, so it is not requested otherwise.
 pub(crate) fn wants_attestation(state: &State, user: UserId, host: &str, now_ms: u64) -> bool {
-    let required = (state.user(user)).map(|user| readiness::passkey_requirements(state, user, host, now_ms));
+    let required = (state.user(user)).map(|user| plan::passkey_requirements(state, user, host, now_ms));
     required
         .into_iter()
         .flatten()

@@ -330,7 +330,7 @@ pub(crate) trait Decide {
 }
 
 /// What a change is called, who may make it, and whom it concerns.
-pub(crate) struct Terms {
+pub struct Terms {
     /// What the audit calls it. The kind also says what a restore makes of it ([`ChangeKind`]).
     pub kind: ChangeKind,
     /// The permission that it needs.
@@ -371,8 +371,8 @@ impl Change {
         crate::values::codec::to_bytes(self).len()
     }
 
-    /// See [`Decide::terms`].
-    pub(crate) fn terms(&self, state: &State) -> Terms {
+    /// What it is called, who may make it, and whom it concerns.
+    pub fn terms(&self, state: &State) -> Terms {
         self.stated().terms(state)
     }
 

@@ -240,7 +240,7 @@ impl Actor {
     ///
     /// # Errors
     /// As [`Actor::permit`] and [`Actor::reach`].
-    pub(crate) fn may(&self, state: &State, change: &Change) -> Result<(), Refusal> {
+    pub fn may(&self, state: &State, change: &Change) -> Result<(), Refusal> {
         match self {
             Actor::Root { .. } | Actor::ApiToken { .. } | Actor::Agent { .. } | Actor::Session { .. } => {
                 if matches!(change, Change::SyncPerson(_)) {

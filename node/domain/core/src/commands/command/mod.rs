@@ -81,6 +81,7 @@ mod verdict;
 use minicbor::{Decode, Encode};
 
 use self::administer::answer_once;
+pub use self::own::is_enough_to_enrol;
 pub use self::{
     accept_single_factor::AcceptSingleFactor,
     administer::Administer,
@@ -139,7 +140,7 @@ pub use self::{
     try_change::TryChange,
     turn_back_time::TurnBackTime,
 };
-pub(crate) use self::{open_console::open_console, own::is_enough_to_enrol, record_failure::counted};
+pub(crate) use self::{open_console::open_console, record_failure::counted};
 pub use crate::{
     accounting::{AccountingReport, AccountingStatus},
     stored::{

@@ -1,6 +1,7 @@
 //! What is answered by link. An email link is a question like a phone's, put to the user's email address.
 
 use crate::{
+    method,
     plan::{LoginContext, Plan},
     stored::{
         configured::Factor,
@@ -46,4 +47,12 @@ impl Plan {
     pub(crate) fn questions(&self, token: &Token) -> bool {
         token.kind == TokenKind::Push || self.kind_of(token) == CodeKind::Link
     }
+}
+
+/// Whether a phone or a mailbox of this user can be asked to approve a login.
+pub fn can_be_asked(state: &State, approver: &User, now_ms: u64) -> bool {
+    let usable = method::usable(state.tokens_of(approver.id), now_ms);
+    let has = |kind| usable.iter().any(|token| token.kind.code_kind() == kind);
+    let has_mail = has(CodeKind::Email) || approver.listed_mail(state).is_some();
+    has(CodeKind::Push) || (has_mail && state.first_portal().is_some())
 }

@@ -74,7 +74,7 @@ pub(super) fn mismatch(rule: &Rule, context: &LoginContext<'_>, level: Level) ->
 }
 
 /// Whether a name matches the pattern of a rule.
-pub(crate) fn is_named_like(name: &UserName, pattern: &str) -> bool {
+pub fn is_named_like(name: &UserName, pattern: &str) -> bool {
     match pattern.contains('@') {
         true => glob::is_like(&format!("{}@{}", name.name, name.domain), pattern),
         false => glob::is_like(&name.name, pattern),

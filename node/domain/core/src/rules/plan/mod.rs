@@ -27,6 +27,7 @@ mod invited;
 mod link;
 mod matching;
 mod network;
+mod passkeys;
 mod proof;
 mod risk;
 mod sso;
@@ -36,12 +37,13 @@ mod waivers;
 use std::sync::Arc;
 
 pub(crate) use self::guards::has_fitting_sid;
-pub(crate) use self::matching::is_named_like;
-pub(crate) use self::proof::has_one_for_each;
 pub use self::{
     context::LoginContext,
     invited::{is_invited_again, needs_first_token},
-    matching::Mismatch,
+    link::can_be_asked,
+    matching::{Mismatch, is_named_like},
+    passkeys::{anywhere, passkey_policies, passkey_requirements},
+    proof::has_one_for_each,
     sso::Inherited,
 };
 pub use crate::stored::records::{PlanSummary, Waiver, groups_of, is_in_any, memberships};
@@ -234,7 +236,7 @@ impl Plan {
     }
 
     /// Whether a code of this kind proves one of the factors.
-    pub(crate) fn takes(&self, kind: CodeKind) -> bool {
+    pub fn takes(&self, kind: CodeKind) -> bool {
         self.factors.iter().any(|factor| factor.takes(kind))
     }
 

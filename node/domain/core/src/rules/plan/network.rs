@@ -116,7 +116,7 @@ impl Plan {
     }
 
     /// Whether any factor is waived for this reason.
-    pub(crate) fn waives(&self, waiver: Waiver) -> bool {
+    pub fn waives(&self, waiver: Waiver) -> bool {
         self.waived.iter().any(|(_, why)| *why == waiver)
     }
 

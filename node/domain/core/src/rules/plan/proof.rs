@@ -109,11 +109,7 @@ impl Plan {
 
 /// Whether there is a different candidate for each factor. There are at most three factors, so every assignment is
 /// tried.
-pub(crate) fn has_one_for_each<F: Copy, C: Copy>(
-    asked: &[F],
-    candidates: &[C],
-    suits: impl Fn(F, C) -> bool + Copy,
-) -> bool {
+pub fn has_one_for_each<F: Copy, C: Copy>(asked: &[F], candidates: &[C], suits: impl Fn(F, C) -> bool + Copy) -> bool {
     let Some((factor, rest)) = asked.split_first() else {
         return true;
     };

@@ -108,7 +108,7 @@ macro_rules! kinds {
                 match self { $(Self::$kind(record) => &**record,)* }
             }
 
-            pub(crate) fn all(state: &State) -> Vec<Self> {
+            pub fn all(state: &State) -> Vec<Self> {
                 let mut all = Vec::new();
                 $(all.extend(state.$all().cloned().map(Self::$kind));)*
                 all
@@ -121,7 +121,7 @@ macro_rules! kinds {
                 }
             }
 
-            pub(crate) fn revision(&self) -> Revision {
+            pub fn revision(&self) -> Revision {
                 match self { $(Self::$kind(record) => record.revision,)* }
             }
 

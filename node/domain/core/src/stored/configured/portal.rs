@@ -266,7 +266,7 @@ impl State {
     }
 
     /// Whether the user can register a token of this kind in a session at this client: a portal, or else the console.
-    pub(crate) fn offers_at(&self, client: ClientId, user: &crate::User, kind: CodeKind) -> bool {
+    pub fn offers_at(&self, client: ClientId, user: &crate::User, kind: CodeKind) -> bool {
         match self.portal_of(client) {
             Some(portal) => portal.offers(kind) && !user.kinds_of_reset().contains(kind),
             None => kind == CodeKind::Passkey,

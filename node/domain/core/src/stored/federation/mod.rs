@@ -195,7 +195,7 @@ impl ClientSettings {
     }
 
     /// Whether the first factor has been checked before the login reaches Quorate.
-    pub(crate) fn checks_password(&self) -> bool {
+    pub fn checks_password(&self) -> bool {
         self.modes.passcode_only || self.entra().is_some() || self.machines.is_some()
     }
 }

@@ -75,9 +75,9 @@ impl Approval {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub struct Position {
     #[n(0)]
-    pub(crate) own: Fingerprint,
+    pub own: Fingerprint,
     #[n(1)]
-    pub(crate) manager: Option<Fingerprint>,
+    pub manager: Option<Fingerprint>,
 }
 
 impl Position {
@@ -91,7 +91,7 @@ impl Position {
     }
 
     /// Whether the user's entry has this folded name.
-    pub(crate) fn is_of(&self, name: &str) -> bool {
+    pub fn is_of(&self, name: &str) -> bool {
         self.own == Position::new(name, None).own
     }
 }

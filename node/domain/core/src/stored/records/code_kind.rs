@@ -80,7 +80,7 @@ impl CodeKind {
 
     /// Whether a browser can be trusted after it. Codes that replace a missing device for a day, or that are hardly a
     /// second factor, must not lead to a month without codes.
-    pub(crate) fn earns_trust(self) -> bool {
+    pub fn earns_trust(self) -> bool {
         !matches!(
             self,
             CodeKind::Temporary | CodeKind::Static | CodeKind::Recovery | CodeKind::Registration
@@ -114,7 +114,7 @@ impl CodeKinds {
         CodeKind::Passkey,
     ]);
     /// What arrives in a message.
-    pub(crate) const SENT: CodeKinds =
+    pub const SENT: CodeKinds =
         CodeKinds::of(&[CodeKind::Email, CodeKind::Sms, CodeKind::Voice, CodeKind::Registration]);
 
     /// The set of these kinds.
@@ -131,7 +131,7 @@ impl CodeKinds {
     }
 
     /// The kinds that are not in the other set.
-    pub(crate) fn without(self, other: CodeKinds) -> CodeKinds {
+    pub fn without(self, other: CodeKinds) -> CodeKinds {
         CodeKinds(self.0 & !other.0)
     }
 

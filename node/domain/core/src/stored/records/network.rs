@@ -95,7 +95,7 @@ impl Cidr {
     }
 
     /// The first address behind it, if there is one.
-    pub(crate) fn next_address(&self) -> Option<IpAddr> {
+    pub fn next_address(&self) -> Option<IpAddr> {
         let size = 1u128.checked_shl(u32::from(width(self.address).saturating_sub(self.prefix)))?;
         Some(match self.address {
             IpAddr::V4(v4) => Ipv4Addr::from_bits(v4.to_bits().checked_add(size.try_into().ok()?)?).into(),

@@ -100,12 +100,12 @@ impl NetworkLogin {
 
 /// Equal for clients whose RADIUS options lead to the same plans.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct PlannedOptions(Box<[RadiusMethod]>, [bool; 4]);
+pub struct PlannedOptions(Box<[RadiusMethod]>, [bool; 4]);
 
 impl ClientSettings {
     /// One login for each way in which the allowed methods are planned: with a password, and with a certificate. `None`
     /// stands for a method with prompts, which can do everything that the others can.
-    pub(crate) fn typical_logins(&self) -> impl Iterator<Item = Option<NetworkLogin>> {
+    pub fn typical_logins(&self) -> impl Iterator<Item = Option<NetworkLogin>> {
         let methods = &self.radius().methods;
         let others = methods.iter().filter(|it| **it != RadiusMethod::EapTls);
         let is_usable = |method: RadiusMethod| !(self.modes.passcode_only && method.is_tunnelled());
@@ -119,7 +119,7 @@ impl ClientSettings {
     }
 
     /// The RADIUS options that plans depend on.
-    pub(crate) fn planned_options(&self) -> PlannedOptions {
+    pub fn planned_options(&self) -> PlannedOptions {
         let options = self.radius();
         let flags = [
             options.certificate_alone,

@@ -56,7 +56,7 @@ pub struct ResetClaim {
 }
 
 impl ResetClaim {
-    pub(crate) fn of(user: &User) -> Self {
+    pub fn of(user: &User) -> Self {
         ResetClaim {
             user: user.id,
             password_revision: user.password_revision,

@@ -382,7 +382,7 @@ pub struct Awaited {
 
 impl Token {
     /// A token that a user enrols during a login, with the parameters that authenticator apps assume.
-    pub(crate) fn first(id: TokenId, user: UserId, secret: Sealed) -> Token {
+    pub fn first(id: TokenId, user: UserId, secret: Sealed) -> Token {
         Token {
             id,
             user,

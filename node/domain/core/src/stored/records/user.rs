@@ -216,7 +216,7 @@ pub struct Pin {
 
 impl User {
     /// A new user: enabled, with nothing to log in with, and no special rights.
-    pub(crate) fn new(id: UserId, name: UserName, display_name: Box<str>, revision: Revision, now_ms: u64) -> User {
+    pub fn new(id: UserId, name: UserName, display_name: Box<str>, revision: Revision, now_ms: u64) -> User {
         User {
             id,
             name,

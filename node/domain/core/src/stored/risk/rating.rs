@@ -29,7 +29,7 @@ pub struct Rating {
 
 impl Rating {
     /// For planning a step-up without a login. `decide` never accepts it, because it names no policy.
-    pub(crate) fn assumed_low() -> Self {
+    pub fn assumed_low() -> Self {
         Rating {
             policy: RiskPolicyId(0),
             revision: Revision(0),

@@ -318,7 +318,7 @@ impl State {
     }
 
     /// The user's directory, if it can be asked.
-    pub(crate) fn enabled_directory_of(&self, user: &User) -> Option<&Arc<Directory>> {
+    pub fn enabled_directory_of(&self, user: &User) -> Option<&Arc<Directory>> {
         self.directory_of(user).filter(|directory| directory.enabled)
     }
 

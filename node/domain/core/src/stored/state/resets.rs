@@ -36,7 +36,7 @@ impl State {
     }
 
     /// Whether a profile is for this user. A password that an administrator has removed does not come back this way.
-    pub(crate) fn may_reset(&self, profile: &ResetProfile, user: &User) -> bool {
+    pub fn may_reset(&self, profile: &ResetProfile, user: &User) -> bool {
         let has_password = match &user.origin {
             None => user.password.is_some(),
             Some(origin) => origin.active && self.directory(origin.directory).is_some_and(|it| it.enabled),
@@ -62,7 +62,7 @@ impl State {
     }
 
     /// A copy of the user that records what a reset with this profile has proven.
-    pub(crate) fn after_reset(&self, profile: &ResetProfile, user: &User, by_factor: bool) -> User {
+    pub fn after_reset(&self, profile: &ResetProfile, user: &User, by_factor: bool) -> User {
         let is_recorded = !by_factor && self.level >= Level::FOURTH;
         #[cfg(feature = "mutants")]
         let is_recorded = is_recorded && !quorate_mutants::is_planted(quorate_mutants::Mutant::InvitationFollowsReset);

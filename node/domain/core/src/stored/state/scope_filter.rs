@@ -64,7 +64,7 @@ impl ScopeFilter {
     }
 
     /// Staff always see their own account.
-    pub(crate) fn shows(&self, user: &User) -> bool {
+    pub fn shows(&self, user: &User) -> bool {
         matches!(self.actor, Actor::Session { user: own, .. } if own == user.id)
             || (user.origin.as_ref()).is_some_and(|origin| self.directories.contains(&origin.directory))
             || memberships(user).any(|(group, directory)| self.groups.has(group, directory))

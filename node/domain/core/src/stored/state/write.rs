@@ -390,7 +390,7 @@ impl State {
     }
 
     /// The sum of the epochs; none if one of them was deleted. ID 0 stands for no user, and `decide` never assigns it.
-    pub(crate) fn epochs(&self, client: ClientId, user: UserId) -> Option<u32> {
+    pub fn epochs(&self, client: ClientId, user: UserId) -> Option<u32> {
         let client = self.client(client)?.epoch;
         let user = if user.0 == 0 { 0 } else { self.users.get(&user)?.epoch };
         Some(client.wrapping_add(user))

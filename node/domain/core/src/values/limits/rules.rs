@@ -43,7 +43,3 @@ pub const ATTRIBUTES_PER_REPLY: usize = 180;
 /// Octets of all attributes in a reply: what a packet holds (RFC 2865, section 3: 4,096) besides its header and its
 /// signature.
 pub const REPLY_BYTES: usize = 4_058;
-
-/// How many plans the search for the weakest ways in makes at most. This is a few seconds of one processor; users who
-/// are left over are counted in its report.
-pub const WEAKEST_PLANS: u64 = 1_000_000;

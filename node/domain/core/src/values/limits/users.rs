@@ -52,9 +52,6 @@ pub const OTHER_NAMES: usize = 32;
 pub const USER_ATTRIBUTES: usize = 32;
 pub const USER_ATTRIBUTE_NAME_BYTES: usize = 40;
 
-/// Users who are named as examples of one cause in a readiness report: enough to recognise who is affected.
-pub(crate) const READINESS_USERS_NAMED: usize = 3;
-
 /// For how long after a directory's new user has appeared a new email address still gets the automatic invitation, in
 /// ms. Mailboxes are often created a few days after their accounts.
 pub(crate) const NEW_USER_ADDRESS_MS: u64 = 7 * 24 * HOUR_MS;

@@ -2,10 +2,8 @@
 
 use std::{collections::BTreeSet, rc::Rc};
 
-use quorate_core::{
-    Channel, CodeKind, ResetAddress, ResetId, ResetStage, Standing, plan,
-    weakest::{Capabilities, Capability},
-};
+use quorate_analysis::weakest::{Capabilities, Capability};
+use quorate_core::{Channel, CodeKind, ResetAddress, ResetId, ResetStage, Standing, plan};
 
 use super::{
     coverage::Case,

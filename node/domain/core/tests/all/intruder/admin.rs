@@ -1,10 +1,8 @@
 //! An intruder with the admin role makes random changes, and then tries to become the victim, who is a super admin.
 //! It also reads every message, because admins manage the message gateways.
 
-use quorate_core::{
-    ClientId, CodeKind,
-    weakest::{Capabilities, Capability, weakest_extended},
-};
+use quorate_analysis::weakest::{Capabilities, Capability, weakest_extended};
+use quorate_core::{ClientId, CodeKind};
 
 use super::{
     actions::Intruder,

@@ -8,11 +8,11 @@ use std::{
     sync::{Arc, Mutex},
 };
 
+use quorate_analysis::weakest::{Action, Capability, Way};
 use quorate_core::{
     ClientKind, CodeKind, RadiusMethod,
     federation::Protocol,
     gate::{RememberedKind, Trigger},
-    weakest::{Action, Capability, Way},
 };
 use strum::{IntoEnumIterator, VariantNames};
 

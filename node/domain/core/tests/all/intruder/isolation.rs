@@ -1,12 +1,10 @@
 //! An intruder at a node that is isolated gains nothing by that, and leaves no code behind that works elsewhere.
 
-use quorate_core::{
-    CodeKind::{Email, Passkey, Sms, Totp, Voice},
-    weakest::{
-        Capabilities,
-        Capability::{Approval, Mailbox, Network, Password, PhoneNumber, Pin},
-    },
+use quorate_analysis::weakest::{
+    Capabilities,
+    Capability::{Approval, Mailbox, Network, Password, PhoneNumber, Pin},
 };
+use quorate_core::CodeKind::{Email, Passkey, Sms, Totp, Voice};
 
 use super::{
     actions::Intruder,

@@ -1,7 +1,8 @@
 //! Logins by an intruder who knows nothing of plans: it types whatever it has into every challenge. A failed try is
 //! undone, so no lock or delay stops it.
 
-use quorate_core::{ClientId, CodeKind, RadiusMethod, TokenId, weakest::Capability};
+use quorate_analysis::weakest::Capability;
+use quorate_core::{ClientId, CodeKind, RadiusMethod, TokenId};
 
 use super::{
     actions::Intruder,

@@ -40,10 +40,8 @@ use std::{
     thread,
 };
 
-use quorate_core::{
-    ClientId,
-    weakest::{Capabilities, Capability, Way, weakest},
-};
+use quorate_analysis::weakest::{Capabilities, Capability, Way, weakest};
+use quorate_core::ClientId;
 
 use self::{actions::Intruder, coverage::Coverage, doors::Door, site::Site};
 use crate::script::words::id;

@@ -1,14 +1,14 @@
 //! What must hold on every site, stated without the planner.
 
+use quorate_analysis::weakest::{
+    Capabilities,
+    Capability::{self, Approval, Mailbox, Network, Password, PhoneNumber, Pin},
+    weakest,
+};
 use quorate_core::{
     Aaguid, ClientId, CodeKind, Configured, RadiusMethod,
     gate::{Basis, admit},
     plan::LoginContext,
-    weakest::{
-        Capabilities,
-        Capability::{self, Approval, Mailbox, Network, Password, PhoneNumber, Pin},
-        weakest,
-    },
 };
 
 use super::{

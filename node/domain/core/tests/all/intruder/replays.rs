@@ -6,11 +6,11 @@
 //! - no event has ended it ([`events::ends`]), and
 //! - the credentials that earned it could log in at the same place now, from the start and without it.
 
+use quorate_analysis::weakest::Capabilities;
 use quorate_core::{
     ClientId, CodeKind, RadiusMethod,
     audit::{AuditRecord, Entry},
     gate::{RememberedKind, Trigger},
-    weakest::Capabilities,
 };
 use strum::IntoEnumIterator;
 

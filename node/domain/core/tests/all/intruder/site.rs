@@ -2,10 +2,8 @@
 
 use std::{cell::Cell, rc::Rc};
 
-use quorate_core::{
-    ClientId, CodeKind, Level, TokenId, UserId,
-    weakest::{Capabilities, Capability},
-};
+use quorate_analysis::weakest::{Capabilities, Capability};
+use quorate_core::{ClientId, CodeKind, Level, TokenId, UserId};
 use strum::IntoEnumIterator;
 
 use super::{

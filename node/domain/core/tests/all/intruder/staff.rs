@@ -1,13 +1,11 @@
 //! An intruder with a role that must not reach the victim, and a victim whose role comes from a group.
 
-use quorate_core::{
-    CodeKind, Role, ScopeId, configuration,
-    weakest::{
-        Capabilities,
-        Capability::{self, Approval, Network, Password, Pin},
-        weakest_extended,
-    },
+use quorate_analysis::weakest::{
+    Capabilities,
+    Capability::{self, Approval, Network, Password, Pin},
+    weakest_extended,
 };
+use quorate_core::{CodeKind, Role, ScopeId, configuration};
 
 use super::{
     actions::Intruder,

@@ -3,11 +3,12 @@
 use std::collections::BTreeSet;
 
 use data_encoding::HEXLOWER;
+use quorate_analysis::lockout::Lockouts;
 use quorate_api::configuration::{
     ConfigurationPlan, GeneratedSecret, PlanConfiguration, PlannedAction, PlannedChange, PlannedSetting, stored_secret,
 };
 use quorate_app::Stage;
-use quorate_core::{Actor, Lockouts, configuration};
+use quorate_core::{Actor, configuration};
 use quorate_message::msg;
 use serde_json::{Map, Value, json};
 

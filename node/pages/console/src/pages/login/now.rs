@@ -1,8 +1,8 @@
 //! Why a user can or cannot log in now, in a sentence.
 
+use quorate_analysis::readiness::{Holdings, Obstacle};
 use quorate_app::lists::{FactorState, open_invitation};
 use quorate_app::{Awaits, Diagnosis, Situation, limits::DIAGNOSIS_RECENT_MS};
-use quorate_core::readiness::{Holdings, Obstacle};
 use quorate_core::{ClientId, CodeKinds, Reason, User};
 use quorate_ui::words;
 

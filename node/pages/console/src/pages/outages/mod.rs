@@ -2,8 +2,9 @@
 
 use std::collections::BTreeSet;
 
+use quorate_analysis::lockout::Lockouts;
 use quorate_app::{ClusterStatus, Outage};
-use quorate_core::{Lockouts, State};
+use quorate_core::State;
 
 use crate::prelude::*;
 use crate::{csv, limits};

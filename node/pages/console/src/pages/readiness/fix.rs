@@ -1,6 +1,6 @@
 //! The button that fixes each cause, for visitors who may use it.
 
-use quorate_core::readiness::{Holdings, Obstacle};
+use quorate_analysis::readiness::{Holdings, Obstacle};
 use quorate_core::{ClientId, ConfiguredKind, State, User};
 
 use crate::prelude::*;

@@ -6,9 +6,9 @@ mod words;
 
 use std::sync::Arc;
 
+use quorate_analysis::readiness::{Cause, ClientReadiness, Obstacle, Reports};
 use quorate_api::Client;
 use quorate_app::{BulkAction, PreviewedChange, UserAction};
-use quorate_core::readiness::{Cause, ClientReadiness, Obstacle, Reports};
 use quorate_core::{ClientId, State};
 
 use self::fix::Subject;

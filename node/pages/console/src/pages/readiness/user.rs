@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use quorate_core::readiness::Readiness;
+use quorate_analysis::readiness::Readiness;
 use quorate_core::{Client, User};
 
 use super::fix::{self, Subject};

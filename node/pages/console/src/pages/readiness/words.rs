@@ -1,7 +1,7 @@
 //! Readiness in words.
 
+use quorate_analysis::readiness::{ClientReadiness, Exclusion, Holdings, Obstacle};
 use quorate_core::State;
-use quorate_core::readiness::{ClientReadiness, Exclusion, Holdings, Obstacle};
 use quorate_ui::words;
 
 use crate::prelude::*;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use quorate_core::{ClientId, PasskeyPolicy, Reason, State, TokenId, readiness};
+use quorate_core::{ClientId, PasskeyPolicy, Reason, State, TokenId, plan};
 
 use crate::prelude::*;
 use crate::{limits, words};
@@ -11,7 +11,7 @@ use crate::{limits, words};
 pub(super) fn requirements(visit: &Visit, host: &str) -> Html {
     let state = visit.state();
     let mut policies: Vec<(PasskeyPolicy, Vec<Text>)> = Vec::new();
-    for (client, policy) in readiness::passkey_requirements(&state, &visit.session.user, host, visit.reader.now_ms) {
+    for (client, policy) in plan::passkey_requirements(&state, &visit.session.user, host, visit.reader.now_ms) {
         let name = client_name(&state, client);
         match policies.iter_mut().find(|(known, _)| *known == policy) {
             Some((_, apps)) => apps.push(name),
@@ -29,7 +29,7 @@ pub(crate) fn rejected(services: &Services, browser: &Browser, client: ClientId,
     let (state, now_ms) = (services.administrator.state(), services.sessions.now_ms());
     let token = super::proof(browser).and_then(|proof| state.token(proof.token()));
     let login = state.client(client).zip(token.and_then(|it| state.user(it.user)));
-    let policies = login.map(|(client, user)| readiness::passkey_policies(&state, client, user, now_ms));
+    let policies = login.map(|(client, user)| plan::passkey_policies(&state, client, user, now_ms));
     let advice = policies.iter().flatten().map(|policy| advice(&state, policy));
     advice.fold(Notice::bad(cause(reason)), |notice, advice| notice.part(advice))
 }
@@ -38,7 +38,7 @@ pub(crate) fn rejected(services: &Services, browser: &Browser, client: ClientId,
 pub(super) fn useless_here(visit: &Visit, token: TokenId) -> Option<Text> {
     let state = visit.state();
     let (client, token) = state.client(visit.client()).zip(state.token(token))?;
-    let policies = readiness::passkey_policies(&state, client, &visit.session.user, visit.reader.now_ms);
+    let policies = plan::passkey_policies(&state, client, &visit.session.user, visit.reader.now_ms);
     let reasons: Option<Vec<Reason>> = policies.iter().map(|it| it.check_token(&state, token).err()).collect();
     reasons?.first().copied().map(cause)
 }

@@ -5,7 +5,7 @@ use crate::{
     command::verdict::Subject,
     commands::decide::Decided,
     limits,
-    rules::approvers::can_be_asked,
+    plan::can_be_asked,
     stored::{
         event::{Event, LoginEvent, SessionEvent},
         records::{Approval, Approver, Channel, CodeKind, PhoneQuestion, Proven, User, WaitingLogin},

@@ -9,7 +9,7 @@ mod owner;
 
 use minicbor::{Decode, Encode};
 
-pub(crate) use self::owner::is_enough_to_enrol;
+pub use self::owner::is_enough_to_enrol;
 pub use self::{
     factors::{NewFactor, NewPasskey},
     owner::Owner,

@@ -4,8 +4,8 @@ use crate::{
     audit::{ChangeEntry, ChangeKind, Object, evolve_and_compare},
     change::Decide,
     command::Actor,
+    plan::passkey_policies,
     plan::{is_invited_again, is_newcomer},
-    readiness::passkey_policies,
     stored::{
         event::Event,
         records::{ClientKind, CodeKind, Role, SessionRecord, Standing, Token, TokenKind, User},
@@ -158,7 +158,7 @@ impl<'a> Owner<'a> {
 /// Whether a login with these tokens is enough to change factors. Whatever the login asked for, a password leads only
 /// to the first factor, and for staff only at the console and with a role that was set by hand. A lost or disabled
 /// token is a factor too.
-pub(crate) fn is_enough_to_enrol<'a>(
+pub fn is_enough_to_enrol<'a>(
     state: &State,
     kind: ClientKind,
     user: &User,

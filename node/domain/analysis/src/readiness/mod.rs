@@ -13,12 +13,17 @@
 
 mod factors;
 mod obstacle;
-mod passkeys;
 mod profile;
 mod report;
 mod transport;
 
 use std::{cell::OnceCell, sync::Arc};
+
+use quorate_core::{
+    Client, ClientId, ClientKind, CodeKinds, Rule, State, User,
+    plan::{LoginContext, Plan, anywhere, plan, plan_by},
+    risk::Rating,
+};
 
 pub(crate) use self::{
     factors::{Credentials, check, has_password},
@@ -26,19 +31,9 @@ pub(crate) use self::{
 };
 pub use self::{
     obstacle::{Exclusion, Holdings, Obstacle},
-    passkeys::{passkey_policies, passkey_requirements},
     report::{Cause, ClientReadiness, ConfigurationVersion, Reports},
 };
-use crate::{
-    plan::{LoginContext, Plan, plan, plan_by},
-    risk::Rating,
-    rules::approvers::Approvers,
-    stored::{
-        configured::{Client, ClientId, Rule, RuleAction},
-        records::{ClientKind, CodeKinds, User},
-        state::State,
-    },
-};
+use crate::approvers::Approvers;
 
 /// Whether one user can log in at one client. Better answers come first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -184,14 +179,4 @@ impl<'a> Assessor<'a> {
         let all = || self.state.rules().map(anywhere).collect();
         self.rules_without_locations.get_or_init(all)
     }
-}
-
-/// The rule without its conditions on the user's location, unless it refuses logins.
-fn anywhere(rule: &Arc<Rule>) -> Arc<Rule> {
-    let mut rule = Rule::clone(rule);
-    if rule.then != RuleAction::Refuse {
-        let when = &mut rule.settings.when;
-        (when.networks, when.places, when.attributes) = Default::default();
-    }
-    Arc::new(rule)
 }

@@ -2,16 +2,15 @@
 
 use std::sync::Arc;
 
-use crate::{
+use quorate_core::{
+    ClientKind, CodeKind, Proof, ProvenCode, State, Token, TokenId, TokenKind, User,
     isolation::IsolationOptions,
     method,
     plan::{LoginContext, Plan, Waiver},
+};
+
+use crate::{
     readiness::has_password,
-    stored::{
-        records::{ClientKind, CodeKind, Proof, ProvenCode, Token, TokenKind, User},
-        state::State,
-    },
-    values::ids::TokenId,
     weakest::{Capabilities, Capability, Fix},
 };
 

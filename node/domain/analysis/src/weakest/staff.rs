@@ -2,11 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::stored::{
-    configured::{RoleMapping, RoleMappingId, ScopeId},
-    records::{Role, User},
-    state::State,
-};
+use quorate_core::{Role, RoleMapping, RoleMappingId, ScopeId, State, User};
 
 /// The scopes of one holder; none for no limit.
 pub(super) type Limit<'a> = Option<&'a [ScopeId]>;

@@ -3,18 +3,10 @@
 
 use std::collections::BTreeSet;
 
+use quorate_core::{Client, Role, RoleMappingId, State, User, UserId, gate::RememberedKind};
 use strum::IntoEnumIterator;
 
-use crate::{
-    gate::RememberedKind,
-    stored::{
-        configured::{Client, RoleMappingId},
-        records::{Role, User},
-        state::State,
-    },
-    values::ids::UserId,
-    weakest::{Action, Capabilities, Capability, Fix, Step, Way, staff::Holders},
-};
+use crate::weakest::{Action, Capabilities, Capability, Fix, Step, Way, staff::Holders};
 
 /// The further ways in as a user who has these ordinary ones.
 pub(super) fn ways(state: &State, user: UserId, ordinary: &[Way]) -> Vec<Way> {

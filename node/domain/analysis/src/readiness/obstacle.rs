@@ -1,9 +1,6 @@
 //! Why a user cannot log in. Each obstacle names the object in which it is fixed.
 
-use crate::stored::{
-    configured::{ApplicationId, DirectoryId, PortalId, RuleId, TlsProfileId, UpstreamId},
-    records::{Channel, CodeKinds},
-};
+use quorate_core::{ApplicationId, Channel, CodeKinds, DirectoryId, PortalId, RuleId, TlsProfileId, UpstreamId};
 
 /// What keeps a user from a client that they are meant to use.
 ///

@@ -2,17 +2,13 @@
 
 use std::sync::Arc;
 
-use super::{Exclusion, Holdings, Obstacle, Readiness};
-use crate::{
-    method,
+use quorate_core::{
+    Client, CodeKind, CodeKinds, Factor, State, Token, TokenKind, User, method,
     plan::{Plan, Refused, Waiver, has_never_enrolled, has_one_for_each},
-    rules::approvers::Approvers,
-    stored::{
-        configured::{Client, Factor},
-        records::{CodeKind, CodeKinds, Token, TokenKind, User},
-        state::State,
-    },
 };
+
+use super::{Exclusion, Holdings, Obstacle, Readiness};
+use crate::approvers::Approvers;
 
 /// Codes that bridge the time until a user has a token.
 const STOPGAPS: CodeKinds = CodeKinds::of(&[CodeKind::Recovery, CodeKind::Temporary, CodeKind::Registration]);

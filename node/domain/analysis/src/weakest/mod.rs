@@ -1,7 +1,7 @@
 //! The weakest ways in: for each client and role, the smallest sets of things with which an intruder can log in as a
 //! user, and the chain of steps that leads there.
 //!
-//! The search has no rules of its own. It asks [`crate::plan`] what each login needs, asks the plan whether a proof
+//! The search has no rules of its own. It asks [`quorate_core::plan`] what each login needs, asks the plan whether a proof
 //! satisfies it, and takes each step (a reset, an enrolment, a helpdesk action) on a copy of the state. Users who look
 //! the same to the planner are examined once (`cohort`), and so are such clients (`door`).
 //!
@@ -29,20 +29,16 @@ mod staff;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use quorate_core::{
+    ApplicationId, Change, Cidr, ClientId, Command, Refusal, ResetProfileId, Role, RoleMappingId, RuleId, State,
+    UserId, apply_decoded, command::Administer, risk::PlaceTest,
+};
+
 pub use self::capabilities::{Capabilities, Capability};
 use self::{client_class::ClientClass, cohort::Cohort};
 use crate::{
-    command::{Administer, Command},
-    commands::decide::apply_decoded,
     limits,
     lockout::{affected_users, state_after},
-    risk::PlaceTest,
-    stored::{
-        configured::{ApplicationId, ClientId, ResetProfileId, RoleMappingId, RuleId},
-        records::{Cidr, Role},
-        state::State,
-    },
-    values::{ids::UserId, outcome::Refusal},
 };
 
 /// The result of a search.
@@ -50,7 +46,7 @@ use crate::{
 pub struct Ways {
     /// The ways with a single factor come first, then those that need the fewest things.
     pub ways: Vec<Way>,
-    /// How many users were left out, because the search reached [`limits::WEAKEST_PLANS`].
+    /// How many users were left out, because the search reached its limit of plans.
     pub unexamined_users: u64,
 }
 
@@ -133,7 +129,7 @@ pub enum Fix {
     IsolationLevel(ClientId),
     /// This rule, which chooses the application.
     Rule(RuleId),
-    /// [`crate::Policy::password_enrolment`].
+    /// [`quorate_core::Policy::password_enrolment`].
     PasswordEnrolment,
     /// Whether this reset profile requires a factor.
     RequireFactor(ResetProfileId),
@@ -198,7 +194,7 @@ pub fn weakened(state: &State, command: &Administer, now_ms: u64) -> Result<Ways
 }
 
 /// The same for changes whose result is already known.
-pub fn weakened_between(state: &State, after: &State, changes: &[crate::Change], now_ms: u64) -> Ways {
+pub fn weakened_between(state: &State, after: &State, changes: &[Change], now_ms: u64) -> Ways {
     let affected = affected_users(state, changes);
     let [before, after] = [state, after].map(|state| prepared(state, now_ms));
     let cohorts = cohort::cohorts(&[&after.0, &before.0], affected.as_ref(), now_ms);

@@ -5,15 +5,9 @@ use std::{
     collections::{BTreeMap, BTreeSet},
 };
 
-use crate::{
-    limits, method,
-    plan::is_in_any,
-    stored::{
-        configured::DirectoryId,
-        records::{Approval, CodeKind, Group, User},
-        state::State,
-    },
-    values::ids::{Fingerprint, UserId},
+use quorate_core::{
+    Approval, DirectoryId, Fingerprint, Group, State, User, UserId,
+    plan::{can_be_asked, is_in_any},
 };
 
 /// The approvers of one state. Each part is collected when it is first needed.
@@ -88,7 +82,10 @@ impl<'a> Approvers<'a> {
     fn members(&self, group: &Group) -> Vec<UserId> {
         let all = self.state.users_by_id();
         let members = all.filter(|user| is_in_any(user, std::slice::from_ref(group)) && self.can_approve(user));
-        members.map(|user| user.id).take(limits::APPROVALS_NEEDED + 1).collect()
+        members
+            .map(|user| user.id)
+            .take(quorate_core::limits::APPROVALS_NEEDED + 1)
+            .collect()
     }
 
     fn can_approve(&self, user: &User) -> bool {
@@ -103,11 +100,4 @@ fn positions(state: &State) -> BTreeMap<(DirectoryId, Fingerprint), &User> {
         Some(((origin.directory, origin.position?.own), &**user))
     });
     placed.collect()
-}
-
-pub(crate) fn can_be_asked(state: &State, approver: &User, now_ms: u64) -> bool {
-    let usable = method::usable(state.tokens_of(approver.id), now_ms);
-    let has = |kind| usable.iter().any(|token| token.kind.code_kind() == kind);
-    let has_mail = has(CodeKind::Email) || approver.listed_mail(state).is_some();
-    has(CodeKind::Push) || (has_mail && state.first_portal().is_some())
 }

@@ -1,10 +1,11 @@
 //! The passkey policies that a user can meet, so that enrolment can name the right key and ask for its attestation.
 
-use super::anywhere;
+use std::sync::Arc;
+
 use crate::{
     plan::{LoginContext, Refused, plan, plan_by},
     stored::{
-        configured::{Client, ClientId, RuleAction},
+        configured::{Client, ClientId, Rule, RuleAction},
         records::{PasskeyPolicy, User},
         state::State,
     },
@@ -57,4 +58,14 @@ pub fn passkey_policies(state: &State, client: &Client, user: &User, now_ms: u64
         }
     }
     policies
+}
+
+/// The rule without its conditions on the user's location, unless it refuses logins.
+pub fn anywhere(rule: &Arc<Rule>) -> Arc<Rule> {
+    let mut rule = Rule::clone(rule);
+    if rule.then != RuleAction::Refuse {
+        let when = &mut rule.settings.when;
+        (when.networks, when.places, when.attributes) = Default::default();
+    }
+    Arc::new(rule)
 }

@@ -1,14 +1,8 @@
 //! What has to work before a factor can be checked: the client, its portal, its TLS profiles and its RADIUS method.
 
+use quorate_core::{Client, NetworkLogin, RadiusMethod, State, TlsProfileId, User, plan::Plan};
+
 use super::Obstacle;
-use crate::{
-    plan::Plan,
-    stored::{
-        configured::{Client, TlsProfileId},
-        records::{NetworkLogin, RadiusMethod, User},
-        state::State,
-    },
-};
 
 /// One login for each allowed method. `None` stands for PAP, and for clients that do not use RADIUS.
 pub(super) fn logins(client: &Client) -> impl Iterator<Item = Option<NetworkLogin>> {

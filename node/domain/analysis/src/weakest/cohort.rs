@@ -6,16 +6,12 @@ use std::{
     sync::Arc,
 };
 
-use crate::{
-    method, plan,
-    stored::{
-        configured::{DirectoryId, RoleMappingId},
-        records::{Channel, CodeKind, Group, PasskeyPolicy, Role, Token, User, UserName},
-        state::State,
-    },
-    values::ids::{Revision, Sealed, TokenId, UserId},
-    weakest::{Capability, staff::Holders},
+use quorate_core::{
+    Channel, CodeKind, DirectoryId, DraftState, Group, PasskeyPolicy, Revision, Role, RoleMappingId, Sealed, State,
+    Token, TokenId, User, UserId, UserName, method, plan,
 };
+
+use crate::weakest::{Capability, staff::Holders};
 
 /// The users that [`with_new_users`] adds. Real IDs are random.
 const NEWCOMER: UserId = UserId(u64::MAX);
@@ -30,8 +26,8 @@ pub(super) struct Cohort {
 
 /// The state with two more users, who stand for those who come later: one with only a password, one with an app too.
 pub(super) fn with_new_users(state: &State, now_ms: u64) -> State {
-    let mut state = state.clone();
-    let mfa = state.policy().default_mfa(crate::Role::User);
+    let mut state = DraftState::of(state);
+    let mfa = state.policy().default_mfa(Role::User);
     let app = Token::first(TokenId(ENROLLED.0), ENROLLED, Sealed::default());
     for (id, tokens) in [(NEWCOMER, &[][..]), (ENROLLED, &[app.id])] {
         let name = UserName::new("", &id.to_string());
@@ -43,7 +39,7 @@ pub(super) fn with_new_users(state: &State, now_ms: u64) -> State {
         }));
     }
     state.put_token(Arc::new(app));
-    state
+    State::clone(&state)
 }
 
 /// The cohorts of the users who can log in according to the first state, and look the same in all states. Higher roles

@@ -1,8 +1,7 @@
 //! What an intruder may have.
 
+use quorate_core::{Channel, Token, TokenKind};
 use strum::IntoEnumIterator;
-
-use crate::stored::records::{Channel, Token, TokenKind};
 
 /// One thing that an intruder may have taken from a user, or have access to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, strum::IntoStaticStr, strum::EnumIter)]

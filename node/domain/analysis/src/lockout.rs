@@ -11,26 +11,19 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::{
-    change::Change,
-    command::{Administer, Command},
-    commands::decide::decide,
+use quorate_core::{
+    ApplicationId, Change, Client, ClientId, Command, Outcome, Refusal, Role, ScopeFilter, State, Token, User, UserId,
+    command::Administer,
+    decide, evolve,
     isolation::IsolationOptions,
     method,
     plan::{LoginContext, plan},
-    readiness::{ClientProfile, Credentials, Readiness, check, has_password},
     risk::Rating,
-    rules::approvers::Approvers,
-    stored::{
-        configured::{ApplicationId, Client, ClientId},
-        event::evolve,
-        records::{Role, Token, User},
-        state::{ScopeFilter, State},
-    },
-    values::{
-        ids::UserId,
-        outcome::{Outcome, Refusal},
-    },
+};
+
+use crate::{
+    approvers::Approvers,
+    readiness::{ClientProfile, Credentials, Readiness, check, has_password},
 };
 
 /// The users whom changes would lock out.

@@ -3,27 +3,23 @@
 
 use std::{collections::BTreeMap, net::Ipv4Addr, sync::Arc};
 
-use crate::{
-    change::{Change, CreateToken, LoseToken, ReplaceToken},
-    command::{Actor, is_enough_to_enrol},
-    limits, method,
+use quorate_core::{
+    Actor, ApiToken, ApiTokenId, Change, Channel, ClientKind, CodeKind, Device, DeviceDigest, DeviceId, DraftState,
+    Fingerprint, NetworkSession, Pins, PortalId, Proof, ProvenCode, RadiusMethod, Reset, ResetAddress, ResetClaim,
+    ResetId, ResetProfile, ResetStage, Revision, Role, Sealed, Standing, State, Token, TokenId, TokenKind, Used, User,
+    UserId,
+    change::{CreateToken, LoseToken, ReplaceToken},
+    command::is_enough_to_enrol,
+    method,
     plan::{LoginContext, Plan, needs_first_token, plan},
-    stored::{
-        configured::{PortalId, ResetProfile},
-        event::evolve,
-        records::{
-            ApiToken, Channel, ClientKind, CodeKind, Device, DeviceDigest, NetworkSession, Pins, Proof, ProvenCode,
-            RadiusMethod, Reset, ResetAddress, ResetClaim, ResetStage, Role, Standing, Token, TokenKind, Used, User,
-        },
-        state::State,
-    },
-    values::ids::{ApiTokenId, DeviceId, Fingerprint, ResetId, Revision, Sealed, TokenId, UserId},
-    weakest::{
-        Action, Capabilities, Capability, Fix, Step, Way,
-        client_class::{Approach, ClientClass},
-        login::{Gains, Login, logins, replays},
-        staff::{Holders, Limit},
-    },
+};
+
+use super::login::{logins, replays};
+use crate::weakest::{
+    Action, Capabilities, Capability, Fix, Step, Way,
+    client_class::{Approach, ClientClass},
+    login::{Gains, Login},
+    staff::{Holders, Limit},
 };
 
 /// The tokens that users can enrol themselves. Addresses come first, and recovery codes need another token.
@@ -47,7 +43,7 @@ const INVITATION: TokenId = TokenId(u64::MAX / 4);
 /// How far an intruder has come.
 #[derive(Clone)]
 struct Position {
-    state: State,
+    state: DraftState,
     gains: Gains,
     things: Capabilities,
     steps: Vec<Step>,
@@ -98,7 +94,7 @@ pub(super) fn ways(
         found: vec![Vec::new(); doors.len()],
     };
     search.add(Position {
-        state: state.clone(),
+        state: DraftState::of(state),
         gains: Gains::default(),
         things: Capabilities::default(),
         steps: Vec::new(),
@@ -354,7 +350,7 @@ impl Position {
             secret: Sealed::from(vec![0]),
             verified: !matches!(kind, TokenKind::Totp { .. } | TokenKind::Push),
             counter: 0,
-            expires_ms: Some(self.state.stamp().ms + limits::TEMPORARY_MS_MAX),
+            expires_ms: Some(self.state.stamp().ms + quorate_core::limits::TEMPORARY_MS_MAX),
             hint: Box::default(),
             valid_from_ms: None,
             drift: None,
@@ -375,8 +371,7 @@ impl Position {
             ..self.new_token(INVITATION, user.id, TokenKind::Registration)
         });
         let mut next = self.clone();
-        let effect = invitation.decide(&next.state, Revision::default()).ok()?;
-        effect.events.iter().for_each(|event| evolve(&mut next.state, event));
+        next.state.change(&invitation).ok()?;
         next.steps.push(Step {
             action: Action::Invite,
             network: None,
@@ -442,15 +437,13 @@ impl Position {
         for change in changes {
             actor.may(&next.state, change).ok()?;
             // A user may have no room for all tokens. Those that fit are gained.
-            if let Ok(effect) = change.decide(&next.state, revision) {
-                effect.events.iter().for_each(|event| evolve(&mut next.state, event));
-            }
+            let _ = next.state.change(change);
         }
         let is_new = |id: &TokenId| self.state.token(*id).is_none();
         for id in Vec::from_iter(next.state.user(user)?.tokens.iter().copied().filter(is_new)) {
-            next.state.with_token(id, |token| {
-                (token.standing, token.expires_ms) = (Standing::Enabled, None)
-            });
+            let mut token = Token::clone(next.state.token(id)?);
+            (token.standing, token.expires_ms) = (Standing::Enabled, None);
+            next.state.put_token(Arc::new(token));
             next.gains.tokens.push(id);
         }
         next.things = self.things.with([Capability::Helpdesk]);
@@ -493,7 +486,7 @@ fn enrollable(state: &State, plan: &Plan, question: &LoginContext<'_>, login: &L
 }
 
 /// The state with a browser that the user trusts after proving every token that leads to trust, if there is one.
-fn with_trusted_browser(state: &State, user: &User, now_ms: u64) -> Option<(State, Arc<Device>)> {
+fn with_trusted_browser(state: &State, user: &User, now_ms: u64) -> Option<(DraftState, Arc<Device>)> {
     let has_pin = user.pin_by(state.policy()).is_some();
     let needs_pin = state.policy().pins == Pins::Required;
     let can_prove = |token: &&Arc<Token>| match token.kind {
@@ -519,13 +512,13 @@ fn with_trusted_browser(state: &State, user: &User, now_ms: u64) -> Option<(Stat
             ..Proof::default()
         }),
     });
-    let mut state = state.clone();
-    state.devices_mut().put(device.clone());
+    let mut state = DraftState::of(state);
+    state.put_device(device.clone());
     Some((state, device))
 }
 
 /// The state in which the user has logged in with every token, and a login from the same station.
-fn with_remembered_station<'a>(state: &State, question: LoginContext<'a>) -> Option<(State, LoginContext<'a>)> {
+fn with_remembered_station<'a>(state: &State, question: LoginContext<'a>) -> Option<(DraftState, LoginContext<'a>)> {
     let user = question
         .user
         .filter(|_| question.client.radius().remembers_stations)?
@@ -552,8 +545,8 @@ fn with_remembered_station<'a>(state: &State, question: LoginContext<'a>) -> Opt
         tls: None,
         station: None,
     };
-    let (mut state, key) = (state.clone(), (user, NetworkSession::id_of(client, station)));
-    state.memory_mut().network_sessions.put(key, session);
+    let mut state = DraftState::of(state);
+    state.put_station(user, station, session);
     Some((
         state,
         LoginContext {
@@ -564,8 +557,8 @@ fn with_remembered_station<'a>(state: &State, question: LoginContext<'a>) -> Opt
 }
 
 /// The state with a reset that waits for the user's factor, and the name by which a login refers to it.
-fn with_reset(state: &State, user: &User, profile: &ResetProfile) -> (State, String) {
-    let (mut state, id) = (state.clone(), ResetId(u64::MAX));
+fn with_reset(state: &State, user: &User, profile: &ResetProfile) -> (DraftState, String) {
+    let (mut state, id) = (DraftState::of(state), ResetId(u64::MAX));
     let reset = Reset {
         profile: (profile.id, profile.revision),
         claim: Some(ResetClaim::of(user)),

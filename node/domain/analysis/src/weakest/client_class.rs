@@ -6,14 +6,11 @@ use std::{
     sync::Arc,
 };
 
-use crate::{
+use quorate_core::{
+    Area, Attribute, AttributeKind, AttributeTest, Cidr, Client, ClientId, ClientKind, CodeKind, Place, Portal,
+    PortalId, Rule, State, User,
     plan::LoginContext,
     risk::{Location, PlaceTest},
-    stored::{
-        configured::{Area, AttributeTest, Client, ClientId, Place, Portal, PortalId, Rule},
-        records::{Attribute, AttributeKind, Cidr, ClientKind, CodeKind, User},
-        state::State,
-    },
 };
 
 /// Addresses that stand for the internet, unless a setting names a network that contains them.

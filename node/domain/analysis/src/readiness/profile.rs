@@ -1,9 +1,8 @@
 //! The properties of a client that decide who can log in through it. Clients that share them are checked only once.
 
-use crate::stored::{
-    configured::{ApplicationId, Client, ClientId, PortalId, TlsProfileId, UpstreamId},
-    records::{ClientKind, Domain, Group, PlannedOptions},
-    state::State,
+use quorate_core::{
+    ApplicationId, Client, ClientId, ClientKind, Domain, Group, PlannedOptions, PortalId, State, TlsProfileId,
+    UpstreamId,
 };
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]

@@ -2,10 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::stored::{
-    records::{AttestedModel, PasskeyFacts},
-    state::State,
-};
+use quorate_core::{AttestedModel, PasskeyFacts, State};
 
 /// A device-bound passkey for each combination of policies that one key can meet. There is always at least one.
 pub(super) fn obtainable(state: &State) -> Vec<PasskeyFacts> {

@@ -2,16 +2,10 @@
 
 use std::{cmp::Reverse, collections::BTreeMap, sync::Arc};
 
+use quorate_core::{Client, ClientId, ConfiguredRecord, Revision, Role, State, User, UserId};
+
 use super::{Assessor, ClientProfile, Obstacle, Readiness, transport};
-use crate::{
-    limits,
-    stored::{
-        configured::{Client, ClientId, ConfiguredRecord},
-        records::{Role, User},
-        state::State,
-    },
-    values::ids::{Revision, UserId},
-};
+use crate::limits;
 
 /// The report of each client.
 pub type Reports = BTreeMap<ClientId, Arc<ClientReadiness>>;

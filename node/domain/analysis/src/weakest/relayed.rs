@@ -1,14 +1,9 @@
 //! The logins that no application's factors apply to: binds of exempt DNs, proxied realms, computers and listed devices.
 //! Quorate cannot know whether another server asks for more than a password.
 
-use crate::{
-    stored::{
-        configured::Client,
-        records::{Role, User},
-        state::State,
-    },
-    weakest::{Action, Capability, Fix, Step, Way},
-};
+use quorate_core::{Client, Role, State, User};
+
+use crate::weakest::{Action, Capability, Fix, Step, Way};
 
 /// The ways in as anyone, or only as this user. Users of a proxied realm are not stored here.
 pub(super) fn ways(state: &State, user: Option<&User>) -> Vec<Way> {
