@@ -56,7 +56,13 @@ fn causes(stage: &mut Stage) -> Result<()> {
     stage.inspect("readiness-draft")?;
     ensure!(api.get("/api/v1/clients/lab-vpn")?["application"] == api.get("/api/v1/applications/lab-apps")?["id"]);
 
-    api.ask("POST", "/api/v1/applications/lab-apps/disable?allow_lockout=true", None)?;
+    // A script would only be warned.
+    stage.open("/applications/lab-apps")?;
+    stage.click_and_confirm("Disable")?;
+    stage.see("This would lock out 1 user.")?;
+    stage.see("lab.enrolled")?;
+    stage.click("Lock out these users")?;
+    stage.see("lab-apps was disabled.")?;
     stage.cluster.converged()?;
     stage.open("/people/lab.enrolled")?;
     stage.see("The application lab-apps is disabled.")?;

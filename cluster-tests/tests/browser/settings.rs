@@ -314,6 +314,14 @@ fn groups_follow_their_settings(stage: &Stage, slapd: &Slapd) -> Result<()> {
 /// The server behind the object ends with its scenario.
 fn disable(stage: &Stage) -> Result<()> {
     stage.click_and_confirm("Disable")?;
+    // Whether anyone depends on the object varies with the other scenarios on this cluster.
+    if stage
+        .texts("button")?
+        .iter()
+        .any(|label| label == "Lock out these users")
+    {
+        stage.click("Lock out these users")?;
+    }
     stage.see("was disabled.")
 }
 

@@ -149,6 +149,22 @@ fn the_command_line_does_not_depend_on_the_use_cases() {
     assert_apart("quorate-cli", &["quorate-app"]);
 }
 
+/// A mistake in a report must not change a login. Without re-exports, every use of the crate has to name it.
+#[test]
+fn logins_do_not_use_the_analysis() {
+    assert_apart("quorate-core", &["quorate-analysis"]);
+    let administer = repository("node/domain/app/src/administer");
+    for (file, line) in product_lines("node/domain/app/src") {
+        let is_export = line.starts_with("pub") && (line.contains(" use ") || line.contains(" type "));
+        let is_allowed = file.starts_with(&administer) && !is_export;
+        assert!(
+            is_allowed || !line.contains("quorate_analysis"),
+            "{}: {line}",
+            file.display()
+        );
+    }
+}
+
 /// Its tables change between versions, and the results of `decide` must not.
 #[test]
 fn the_core_does_not_parse_addresses() {

@@ -37,6 +37,9 @@ pub const WATCH_PAUSE: Duration = Duration::from_secs(1);
 /// How long the live view and `doctor` wait for one answer. Even a node without a quorum needs less than half of it.
 pub const LOOK_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// How long `policy weakest` waits: longer than the 70 seconds that a node waits for its search.
+pub const WEAKEST_TIMEOUT: Duration = Duration::from_secs(80);
+
 pub const DAY_MS: u64 = 86_400_000;
 
 /// When to warn about a certificate if its node does not say. Every automatic renewal is overdue by then.

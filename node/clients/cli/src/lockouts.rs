@@ -1,4 +1,4 @@
-//! The options `--preview` and `--allow-lockout`, and the text of a preview.
+//! The options `--preview` and `--allow-lockout`, and the texts of previews and warnings.
 
 use clap::Args;
 use quorate_api::{LockoutQuery, Lockouts};
@@ -40,6 +40,16 @@ pub fn text(found: &Lockouts) -> String {
         Some(weakened) => format!("{}\n\n{}", locked_out(found), weakest::preview(weakened)),
         None => locked_out(found),
     }
+}
+
+/// The warning after a change that has locked out these users.
+pub fn warning(found: &Lockouts) -> String {
+    let mut names = Vec::from_iter(found.first.iter().map(|lockout| lockout.user.as_str()));
+    if found.would_lock_out > names.len() as u64 {
+        names.push("…");
+    }
+    let users = counted(found.would_lock_out, "user");
+    format!("warning: this change locked out {users}: {}", names.join(", "))
 }
 
 fn locked_out(found: &Lockouts) -> String {

@@ -84,7 +84,7 @@ pub use self::{
             MachineGuesses, MalformedAaguid, MalformedCidr, MalformedMac, MappedRole, MessageText, Method, Mfa,
             NameOwner, NetworkLogin, NetworkSession, NextAuthority, Node, OtpAlgorithm, OuterName, Outline,
             PasskeyFacts, PasskeyPolicy, PasswordRules, Pending, PhoneAnswer, PhoneQuestion, PhoneVerdict, Pin, Pins,
-            PlannedOptions, Policy, Position, PreviousAuthority, PreviousObject, Proof, ProvenCode, RadiusMethod, Rare,
+            Policy, Position, PreviousAuthority, PreviousObject, Proof, ProvenCode, RadiusMethod, Rare,
             RareTokenFields, RareUserFields, Reminders, Replacement, Report, Reset, ResetAddress, ResetClaim,
             ResetStage, Retention, Role, RoleRule, SavedView, SealedTlsSession, SentCode, SessionOffer, SessionRecord,
             SharedProof, SpentForm, SsoClaim, SsoSession, SsoUse, Standing, StartedLogin, Station, TextPurpose, Token,

@@ -19,24 +19,28 @@ use axum::response::{IntoResponse, Response};
 use quorate_api::endpoints::{APPLY_CONFIGURATION, PLAN_CONFIGURATION};
 use quorate_api::lockouts::PreviewQuery;
 use quorate_api::{
-    AttestationSource, Binary, ConfiguredObject, Endpoint, ProblemKind, TlsProfile, UNCONFIRMED_HEADER, UNHEARD_HEADER,
-    WEAKENED_HEADER, limits as contract,
+    AttestationSource, Binary, ConfiguredObject, Endpoint, LOCKED_OUT_HEADER, ProblemKind, TlsProfile,
+    UNCONFIRMED_HEADER, UNHEARD_HEADER, WEAKENED_HEADER, limits as contract,
 };
 use quorate_app::federation::ApiAccess;
-use quorate_app::{AdminError, Stored, inherit_capture, watch_weakening};
+use quorate_app::{AdminError, Stored, inherit_capture, watch_lockouts, watch_weakening};
 use quorate_core::{Actor, Configured, Revision, Token, User};
 use quorate_message::{Message, msg};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
-use crate::admin::{isolation, weakest};
+use crate::admin::{isolation, lockouts, weakest};
 use crate::failure::Failure;
 use crate::guard;
 use crate::limits;
 use crate::peer::Peer;
 use crate::serve::Caller;
 use crate::site::Site;
+
+/// Marks a request of the console's pages.
+#[derive(Clone, Copy)]
+pub(crate) struct FromConsole;
 
 /// An authorised and valid request.
 pub(crate) struct Call<Req> {
@@ -45,6 +49,8 @@ pub(crate) struct Call<Req> {
     pub(crate) actor: Actor,
     /// The session behind a user's access token.
     pub(crate) session: Option<quorate_app::Session>,
+    /// Whether an administrator can be asked for confirmation.
+    pub(crate) is_from_console: bool,
     pub(crate) body: Req,
     /// The revision in `If-Match`.
     pub(crate) expected: Option<Revision>,
@@ -61,6 +67,7 @@ impl<Req> Call<Req> {
             site: site.clone(),
             actor,
             session: None,
+            is_from_console: false,
             body,
             expected: None,
             deadline: Instant::now() + limits::REQUEST,
@@ -139,6 +146,8 @@ pub(crate) struct Reply<Res> {
     status: Option<StatusCode>,
     /// The value of [`WEAKENED_HEADER`].
     weakened: Option<HeaderValue>,
+    /// The value of [`LOCKED_OUT_HEADER`].
+    locked_out: Option<HeaderValue>,
     /// Whether to send [`UNCONFIRMED_HEADER`].
     is_unconfirmed: bool,
 }
@@ -152,6 +161,7 @@ impl<Res> Reply<Res> {
             revision: None,
             status: None,
             weakened: None,
+            locked_out: None,
             is_unconfirmed: false,
         }
     }
@@ -178,6 +188,12 @@ impl<Res> Reply<Res> {
         Self { is_unconfirmed, ..self }
     }
 
+    /// Adds the warning, if any, that the change has locked out users.
+    pub(crate) fn locked_out(mut self, header: Option<HeaderValue>) -> Self {
+        self.locked_out = header.or(self.locked_out);
+        self
+    }
+
     pub(crate) fn into_body(self) -> Res {
         self.body
     }
@@ -190,6 +206,7 @@ impl<Res> Reply<Res> {
             revision: self.revision,
             status: self.status,
             weakened: self.weakened,
+            locked_out: self.locked_out,
             is_unconfirmed: self.is_unconfirmed,
         }
     }
@@ -229,6 +246,7 @@ impl Unparsed for Call<Bytes> {
             site: self.site,
             actor: self.actor,
             session: self.session,
+            is_from_console: self.is_from_console,
             expected: self.expected,
             deadline: self.deadline,
             segments: self.segments,
@@ -281,18 +299,33 @@ impl<C: Unparsed> Handler<C> {
         }
     }
 
-    /// Runs the handler to its end, even if the client disconnects, so that no work is left half done. With a
-    /// `watcher`, the response reports to that actor which ways in the handler has weakened.
-    async fn run(&self, call: C, watcher: Option<(Site, Actor)>) -> Result<Response, Failure> {
+    /// Runs the handler to its end, even if the client disconnects, so that no work is left half done. For
+    /// `warnings`, see [`with_warnings`].
+    async fn run(&self, call: C, warnings: Option<(Site, Option<Actor>)>) -> Result<Response, Failure> {
         let mut running = (self.start)(call)?;
-        if let Some((site, actor)) = watcher {
-            running = Box::pin(report_weakening(running, site, actor));
+        if let Some((site, watcher)) = warnings {
+            running = with_warnings(running, site, watcher);
         }
         match tokio::spawn(inherit_capture(running)).await {
             Ok(answer) => Ok(write(self.success, answer?)),
             Err(error) => Err(Failure::internal(error)),
         }
     }
+}
+
+/// Makes a handler's reply warn of lockouts, and tell a `watcher` which ways in are weaker.
+fn with_warnings(running: Running, site: Site, watcher: Option<Actor>) -> Running {
+    let running: Running = match watcher {
+        Some(actor) => Box::pin(report_weakening(running, site.clone(), actor)),
+        None => running,
+    };
+    Box::pin(report_lockouts(running, site))
+}
+
+/// Adds the users whom a handler has locked out to its reply.
+async fn report_lockouts(running: Running, site: Site) -> Answer<Response> {
+    let (answer, found) = watch_lockouts(running).await;
+    Ok(answer?.locked_out(found.and_then(|found| lockouts::header(&site.replica.state(), &found))))
 }
 
 /// Adds the ways in that a handler has weakened to its reply.
@@ -313,12 +346,12 @@ pub(crate) async fn run(
 ) -> Response {
     let actor = request.extensions().get::<Actor>().copied();
     let is_watched = request.headers().contains_key(WEAKENED_HEADER);
-    let watcher = actor.filter(|_| is_watched).map(|actor| (site.clone(), actor));
+    let watcher = actor.filter(|_| is_watched);
     let is_change = !is_preview(&request);
     let answer = async {
         let call = read_call(request, site.clone(), actor, needs).await?;
         let withdraws = is_change && isolation::may_withdraw_access(needs.operation_id, &call.body);
-        let mut response = handler.run(call, watcher).await?;
+        let mut response = handler.run(call, Some((site.clone(), watcher))).await?;
         if withdraws && let Some(unheard) = isolation::unheard_header(&site).await {
             response.headers_mut().insert(UNHEARD_HEADER, unheard);
         }
@@ -376,6 +409,7 @@ async fn read_call(
     let site = guard::permit(&site, actor, access.as_ref(), needs)?;
     Ok(Call {
         session: access.and_then(|access| access.session),
+        is_from_console: parts.extensions.get::<FromConsole>().is_some(),
         segments: segments(&mut parts).await?,
         expected: expected_revision(&parts.headers)?,
         body: read(&parts.headers, body, body_max_bytes(needs.operation_id)).await?,
@@ -539,6 +573,9 @@ fn write(status: u16, reply: Reply<Response>) -> Response {
         response
             .headers_mut()
             .insert(UNCONFIRMED_HEADER, HeaderValue::from_static("1"));
+    }
+    if let Some(locked_out) = reply.locked_out {
+        response.headers_mut().insert(LOCKED_OUT_HEADER, locked_out);
     }
     if let Some(weakened) = reply.weakened {
         response.headers_mut().insert(WEAKENED_HEADER, weakened);

@@ -7,7 +7,7 @@ use quorate_api::{AuditQuery, Problem};
 use quorate_app::{AdminError, AuditFilter};
 use quorate_core::{Actor, State};
 
-use crate::{Web, admin::audit, failure::Failure, routes};
+use crate::{Web, admin::audit, call::FromConsole, failure::Failure, routes};
 
 /// The API without a listener. Every endpoint checks its permission as usual.
 pub struct InProcessApi(TowerToHyperService<Router>);
@@ -26,6 +26,7 @@ impl InProcessApi {
     /// What a client of the API would be told.
     pub async fn call(&self, actor: Actor, mut request: Request) -> Result<Response, Box<Problem>> {
         request.extensions_mut().insert(actor);
+        request.extensions_mut().insert(FromConsole);
         let Ok(mut response) = self.0.call(request).await;
         match response.extensions_mut().remove() {
             Some(failure) => Err(told(failure)),

@@ -125,6 +125,9 @@ pub const AGENT_BODY_BYTES: usize = 128 * 1024;
 /// How long the entries of a configuration may take to stage. Some generate RSA keys or fetch metadata.
 pub const PLANNING: Duration = Duration::from_secs(60);
 
+/// Users that a warning of lockouts names. Proxies often allow only 4 KiB for all headers of a response.
+pub const LOCKOUTS_IN_HEADER: usize = 3;
+
 /// Mistakes that are reported for one configuration. Finding each unknown key takes another pass over its entry, and a
 /// file with more mistakes is probably the wrong file.
 pub const MISTAKES: usize = 100;

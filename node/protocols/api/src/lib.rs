@@ -150,7 +150,7 @@ pub use isolation::{
 pub use join_tokens::{CreateJoinToken, CreatedJoinToken, JoinToken};
 pub use journal::{IsolatedLocks, IsolatedLogins, JournalPage};
 pub use keys::{KeyPhase, KeyStatus, NodeKey, NodeKeyState, RotateKey, Unseal};
-pub use lockouts::{Lockout, LockoutQuery, Lockouts, PreviewQuery, Previewed};
+pub use lockouts::{LOCKED_OUT_HEADER, Lockout, LockoutQuery, Lockouts, PreviewQuery, Previewed};
 pub use logins::{
     AskForPasskey, JudgeLogin, JudgedLogin, LoginBrowser, LoginPasskey, LoginVerdict, PasskeyOptions, RememberedBrowser,
 };

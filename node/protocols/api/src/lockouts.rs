@@ -6,6 +6,10 @@ use serde::{Deserialize, Deserializer, Serialize};
 
 use crate::WaysIn;
 
+/// The response header that warns of a change that was made without `allow_lockout`, and has locked out users:
+/// [`Lockouts`] as JSON, with the first few names.
+pub const LOCKED_OUT_HEADER: &str = "quorate-locked-out";
+
 /// How to handle a change that could lock out users. By default it is refused if it would.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::IntoParams))]

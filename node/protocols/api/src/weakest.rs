@@ -67,7 +67,7 @@ pub struct WayIn {
     pub chain: String,
     /// What the intruder does, in order.
     pub steps: Vec<WayStep>,
-    /// The first setting that breaks the chain. Absent for an ordinary login with two factors.
+    /// The first setting that breaks the chain. Absent for an ordinary login with two factors, or if none was found.
     pub fix: Option<WayFix>,
 }
 

@@ -7,7 +7,7 @@ use quorate_message::counted;
 use super::checks;
 use super::finding::{Finding, good, warning};
 
-const ADVICE: &str = "to list them with their fixes: quorate policy weakest";
+const ADVICE: &str = "for details and possible fixes: quorate policy weakest";
 
 pub async fn check(api: &Api) -> Finding {
     let query = WaysInQuery {
@@ -22,10 +22,11 @@ pub async fn check(api: &Api) -> Finding {
 
 fn finding(found: &WaysIn) -> Finding {
     match (found.ways.iter().find(|way| way.single_factor), found.unexamined_users) {
-        (Some(way), _) => {
+        (Some(way), users) => {
             let count = counted(found.single_factor, "way");
             let text = format!("a single factor is enough for {count} to log in, such as {}", way.chain);
-            warning(checks::WAYS_IN, text, ADVICE)
+            let rest = (users > 0).then(|| format!("; the search skipped {}", counted(users, "user")));
+            warning(checks::WAYS_IN, format!("{text}{}", rest.unwrap_or_default()), ADVICE)
         }
         (None, 0) => good(checks::WAYS_IN, "no single factor is enough to log in"),
         (None, users) => warning(

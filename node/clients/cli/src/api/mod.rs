@@ -11,8 +11,8 @@ use std::{io::Write, path::PathBuf, sync::Once, time::Duration};
 use hyper::{Request, body::Bytes, header};
 use quorate_address::url::percent_encode;
 use quorate_api::{
-    Binary, Endpoint, Method, Nothing, Page, PageQuery, PendingChange, Previewed, Safeguard, UNCONFIRMED_HEADER,
-    UNHEARD_HEADER, WEAKENED_HEADER, endpoint::ROOT, endpoints, limits::PAGE_MAX,
+    Binary, Endpoint, LOCKED_OUT_HEADER, Method, Nothing, Page, PageQuery, PendingChange, Previewed, Safeguard,
+    UNCONFIRMED_HEADER, UNHEARD_HEADER, WEAKENED_HEADER, endpoint::ROOT, endpoints, limits::PAGE_MAX,
 };
 use quorate_outbound::http::{self, Response};
 use serde::{Serialize, de::DeserializeOwned};
@@ -370,6 +370,10 @@ impl Api {
 async fn read_answer(response: Response) -> Done<(u16, Bytes)> {
     let status = response.status().as_u16();
     warn_if_unconfirmed(&response);
+    let locked_out = response.head().headers.get(LOCKED_OUT_HEADER);
+    if let Some(found) = locked_out.and_then(|json| serde_json::from_slice(json.as_bytes()).ok()) {
+        remark(lockouts::warning(&found));
+    }
     let weakened = response.head().headers.get(WEAKENED_HEADER);
     if let Some(weakened) = weakened.and_then(|json| serde_json::from_slice(json.as_bytes()).ok()) {
         remark(weakest::warning(&weakened));

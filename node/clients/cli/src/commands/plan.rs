@@ -261,6 +261,7 @@ fn factor_text(factor: &PlannedFactor) -> String {
         (Some("trusted_network"), _) => format!("{name}: not required, the network is trusted"),
         (Some("migration"), _) => format!("{name}: not required, the user has no token yet"),
         (Some("device"), _) => format!("{name}: not required, the browser is trusted"),
+        (Some("certificate"), _) => format!("{name}: not required with a certificate (EAP-TLS)"),
         (Some(other), _) => format!("{name}: not required, {other}"),
         (None, true) => format!("{name}: required"),
         (None, false) => format!("{name}: required, but the user has none"),

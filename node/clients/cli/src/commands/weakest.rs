@@ -9,6 +9,7 @@ use crate::{
     api::Api,
     commands::role::RoleArg,
     exit::Done,
+    limits,
     output::{Table, shown_or},
 };
 
@@ -50,6 +51,7 @@ impl WeakestArgs {
             limit: self.limit,
             offset: self.offset,
         };
+        let api = api.clone().with_timeout(limits::WEAKEST_TIMEOUT);
         let found = api.ask_with(endpoints::LIST_WEAKEST_WAYS, &[], &query).await?;
         let offset = query.offset.unwrap_or(0).into();
         context.format.show(&found, |found| report(found, offset));
@@ -72,7 +74,10 @@ fn report(found: &WaysIn, offset: u64) -> String {
         .column("USERS", users)
         .column("FIX", |way| shown_or(number(way).map(|place| place + 1), "-"))
         .column("WAY IN", |way| &way.chain);
-    let mut parts = vec![table.render("No ways to log in were found.")];
+    let mut parts = vec![table.render(match found.unexamined_users {
+        0 => "No ways to log in were found.",
+        _ => "The search is incomplete.",
+    })];
     let listed = offset + found.ways.len() as u64;
     if let rest @ 1.. = found.total.saturating_sub(listed) {
         parts.push(format!("… and {rest} more; to list them, add --offset {listed}"));
@@ -83,6 +88,9 @@ fn report(found: &WaysIn, offset: u64) -> String {
     }
     let advice = fixes.iter().zip(1..);
     parts.extend(advice.map(|(fix, number)| format!("Fix {number}: {}\n  {}", fix.advice, fix.command)));
+    if found.ways.iter().any(|way| way.single_factor && way.fix.is_none()) {
+        parts.push("No fix was found for some ways with a single factor. Review the settings of each step.".to_owned());
+    }
     parts.extend(unexamined(found));
     parts.join("\n\n")
 }
@@ -111,7 +119,11 @@ pub fn warning(found: &WaysIn) -> String {
     let what = match found.ways.first() {
         Some(way) => {
             let count = counted(found.total, "weaker way");
-            format!("this change opened {count} to log in. The weakest is: {}", way.chain)
+            let rest = unexamined(found).map(|rest| format!("\n  {rest}")).unwrap_or_default();
+            format!(
+                "this change opened {count} to log in. The weakest is: {}{rest}",
+                way.chain
+            )
         }
         None => format!(
             "{} could not be checked for weaker ways to log in after this change",
@@ -141,6 +153,17 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+
+    #[test]
+    fn an_incomplete_report_does_not_read_as_all_clear() {
+        let found = WaysIn {
+            unexamined_users: 4,
+            ..WaysIn::default()
+        };
+        for text in [report(&found, 0), preview(&found), warning(&found)] {
+            assert!(text.contains("4 users") && !text.contains("No ways"), "{text}");
+        }
+    }
 
     #[test]
     fn the_report_names_each_fix_once_and_says_what_is_left_out() {

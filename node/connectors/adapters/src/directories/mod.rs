@@ -34,7 +34,7 @@ use zeroize::Zeroizing;
 
 use self::mschap::MsChapSupport;
 pub use self::settings::defaults;
-use self::settings::{Addresses, NO_DOMAIN, listed, read};
+use self::settings::{Addresses, NO_DOMAIN, ReadSettings, listed, read};
 use crate::accounts::Accounts;
 
 /// Time limit for a diagnostic run, and for one page of a directory's users.
@@ -119,14 +119,7 @@ impl LdapDirectories {
             }
             return Ok(adapter.clone());
         }
-        let aad = secret_aad(directory.id);
-        let opened = self.keys.open(aad, directory.adapter.as_bytes());
-        let opened = opened.map_err(|error| format!("its settings cannot be decrypted: {error}"))?;
-        let domain = match directory.domain.is_empty() {
-            true => NO_DOMAIN,
-            false => &directory.domain,
-        };
-        let read = read(&opened, &directory.name, domain, &self.node).map_err(|problems| listed(&problems))?;
+        let read = self.read_settings(directory)?;
         // Testing a draft must not affect the account or the connections that logins use.
         let is_draft = directory.revision == quorate_app::ConfiguredObjects::UNSAVED;
         let account = match is_draft {
@@ -154,6 +147,17 @@ impl LdapDirectories {
         adapters.retain(|id, (revision, _)| *id != directory.id || *revision == directory.revision);
         let (_, adapter) = adapters.entry(directory.id).or_insert((directory.revision, made));
         Ok(adapter.clone())
+    }
+
+    fn read_settings(&self, directory: &Directory) -> Result<ReadSettings, String> {
+        let aad = secret_aad(directory.id);
+        let opened = self.keys.open(aad, directory.adapter.as_bytes());
+        let opened = opened.map_err(|error| format!("its settings cannot be decrypted: {error}"))?;
+        let domain = match directory.domain.is_empty() {
+            true => NO_DOMAIN,
+            false => &directory.domain,
+        };
+        read(&opened, &directory.name, domain, &self.node).map_err(|problems| listed(&problems))
     }
 
     /// The problem, if the directory uses Netlogon and this node has no computer account.
@@ -211,9 +215,21 @@ impl Directories for LdapDirectories {
 
     /// A node that cannot read the settings says yes, so that it stays silent instead of rejecting logins.
     fn can_check_mschap(&self, directory: &Directory) -> bool {
-        !self
-            .adapter(directory)
-            .is_ok_and(|adapter| adapter.mschap_support == MsChapSupport::Off)
+        // A previewed directory can have the revision of a real one, so it must neither read nor fill the cache.
+        let is_current = self
+            .replica
+            .state()
+            .directory(directory.id)
+            .is_some_and(|it| **it == *directory);
+        let is_off = match is_current {
+            true => self
+                .adapter(directory)
+                .map(|it| it.mschap_support == MsChapSupport::Off),
+            false => self
+                .read_settings(directory)
+                .map(|it| it.mschap_support == MsChapSupport::Off),
+        };
+        !is_off.unwrap_or(false)
     }
 
     fn allowed(&self, directory: &Directory) -> Allowed {

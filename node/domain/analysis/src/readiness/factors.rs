@@ -3,18 +3,19 @@
 use std::sync::Arc;
 
 use quorate_core::{
-    Client, CodeKind, CodeKinds, Factor, State, Token, TokenKind, User, method,
+    Client, CodeKind, CodeKinds, Factor, State, Token, TokenKind, User,
     plan::{Plan, Refused, Waiver, has_never_enrolled, has_one_for_each},
 };
 
-use super::{Exclusion, Holdings, Obstacle, Readiness};
-use crate::approvers::Approvers;
+use super::{Exclusion, Holdings, Obstacle};
 
 /// Codes that bridge the time until a user has a token.
 const STOPGAPS: CodeKinds = CodeKinds::of(&[CodeKind::Recovery, CodeKind::Temporary, CodeKind::Registration]);
 
 /// What a user can present in a login.
 pub(crate) struct Credentials<'a> {
+    pub state: &'a State,
+    pub client: &'a Client,
     pub user: &'a User,
     pub has_password: bool,
     pub tokens: Vec<&'a Arc<Token>>,
@@ -22,34 +23,108 @@ pub(crate) struct Credentials<'a> {
     pub unusable: Vec<&'a Arc<Token>>,
 }
 
-impl<'a> Credentials<'a> {
-    /// Everything that works now.
-    pub(super) fn current(state: &'a State, client: &Client, plan: &Plan, user: &'a User, now_ms: u64) -> Self {
-        let tokens = method::ready(state.tokens_of(user.id), now_ms);
-        Self::among(state, client, plan, user, tokens)
+impl Credentials<'_> {
+    /// Whether the user has a different token for each of the codes among these factors.
+    pub fn have_codes(&self, plan: &Plan, factors: &[Factor]) -> bool {
+        has_one_for_each(&codes(factors), &self.tokens, |factor, token| {
+            self.suits(plan, factor, token)
+        })
     }
 
-    /// The tokens for daily use, even while a temporary code suspends them.
-    pub(super) fn lasting(state: &'a State, client: &Client, plan: &Plan, user: &'a User, now_ms: u64) -> Self {
-        let is_lasting = |token: &&Arc<Token>| token.active_at(now_ms) && !STOPGAPS.contains(token.kind.code_kind());
-        let tokens = state.tokens_of(user.id).filter(is_lasting).collect();
-        Self::among(state, client, plan, user, tokens)
+    pub(super) fn missing_password(&self, plan: &Plan) -> Option<Obstacle> {
+        (plan.checks_own_password() && !self.has_password)
+            .then(|| self.failed_directory().unwrap_or(Obstacle::NoPassword))
     }
 
-    fn among(state: &State, client: &Client, plan: &Plan, user: &'a User, tokens: Vec<&'a Arc<Token>>) -> Self {
-        let may_scan = || plan.application.takes_qr() && client.shows_pictures();
-        let (tokens, unusable) = tokens.into_iter().partition(|token| match token.kind {
-            TokenKind::Sent { channel } => state.gateways_for(user, channel).next().is_some(),
-            TokenKind::Push => plan.may_ask_phone(client, user, state.policy()) || may_scan(),
-            TokenKind::Passkey => state.is_passkey_for(token, client),
-            _ => true,
-        });
-        Credentials {
-            user,
-            has_password: has_password(state, user),
-            tokens,
-            unusable,
+    pub(super) fn missing_code(&self, plan: &Plan) -> Option<Obstacle> {
+        let codes = codes(&plan.factors);
+        let missing = (0..codes.len()).find(|last| !self.have_codes(plan, &codes[..=*last]))?;
+        let cause = |token: &&Arc<Token>| match token.kind {
+            TokenKind::Sent { channel } => Some(Obstacle::NoGateway(channel)),
+            TokenKind::Passkey if !has_password(self.state, self.user) => self.failed_directory(),
+            _ => None,
+        };
+        let unusable = self
+            .unusable
+            .iter()
+            .filter(|token| self.suits(plan, codes[missing], token));
+        if let Some(obstacle) = unusable.filter_map(cause).min() {
+            return Some(obstacle);
         }
+        let mut kinds = enrollable(plan, codes[missing].code_kinds()?);
+        // A phone has no place to enter a PIN.
+        if self.user.pin_by(self.state.policy()).is_some() {
+            kinds = kinds.without(CodeKinds::of(&[CodeKind::Push]));
+        }
+        let would_do = has_one_for_each(&codes[..=missing], &self.tokens, |factor, token| {
+            self.fits(plan, factor, token)
+        });
+        Some(Obstacle::Token(
+            if would_do {
+                Holdings::RejectedPasskey
+            } else {
+                self.holdings()
+            },
+            kinds,
+        ))
+    }
+
+    /// A CHAP or MS-CHAPv2 response hides the first factor. A code can then be checked only if the server can compute
+    /// it, which rules out a PIN.
+    pub(super) fn missing_hidden_code(&self, plan: &Plan) -> Option<Obstacle> {
+        let has_pin = self.user.pin_by(self.state.policy()).is_some();
+        let is_computed = |kind: &CodeKind| matches!(kind, CodeKind::Totp | CodeKind::Hotp) && !has_pin;
+        let kinds: CodeKinds = plan.factors.first()?.code_kinds()?.iter().filter(is_computed).collect();
+        (!self.have_codes(plan, &[Factor::Code(kinds)])).then_some(Obstacle::Token(Holdings::OtherTokens, kinds))
+    }
+
+    fn failed_directory(&self) -> Option<Obstacle> {
+        Some(Obstacle::DirectoryDisabled(self.user.origin.as_ref()?.directory))
+    }
+
+    fn suits(&self, plan: &Plan, factor: Factor, token: &Token) -> bool {
+        self.fits(plan, factor, token) && plan.check_passkey(self.state, token).is_ok()
+    }
+
+    /// Whether the token is of the right kind, whatever the passkey policy says.
+    fn fits(&self, plan: &Plan, factor: Factor, token: &Token) -> bool {
+        let kind = token.kind.code_kind();
+        can_carry(plan, kind) && factor.is_met(kind, self.client.shows_pictures())
+    }
+
+    fn holdings(&self) -> Holdings {
+        let all = || self.tokens.iter().chain(&self.unusable);
+        match all().next() {
+            None if has_never_enrolled(self.state, self.user) => Holdings::NeverEnrolled,
+            None => Holdings::Nothing,
+            Some(_) if all().all(|token| token.kind == TokenKind::Passkey) => Holdings::OnlyPasskeys,
+            Some(_) => Holdings::OtherTokens,
+        }
+    }
+}
+
+fn codes(factors: &[Factor]) -> Vec<Factor> {
+    factors.iter().copied().filter(|it| *it != Factor::Password).collect()
+}
+
+/// The tokens for daily use, even while a temporary code suspends them.
+pub(super) fn lasting_tokens<'a>(state: &'a State, user: &User, now_ms: u64) -> Vec<&'a Arc<Token>> {
+    let is_lasting = |token: &&Arc<Token>| token.active_at(now_ms) && !STOPGAPS.contains(token.kind.code_kind());
+    state.tokens_of(user.id).filter(is_lasting).collect()
+}
+
+/// Whether this login has a way to ask for a token.
+pub(crate) fn can_ask(state: &State, client: &Client, plan: &Plan, user: &User, token: &Token) -> bool {
+    let takes = |kind| plan.takes(kind) || plan.waived.iter().any(|(factor, _)| factor.takes(kind));
+    match token.kind {
+        TokenKind::Push => {
+            let may_scan = takes(CodeKind::Qr) && client.shows_pictures() && user.pin_by(state.policy()).is_none();
+            may_scan || (takes(CodeKind::Push) && plan.may_ask_phone(client, user, state.policy()))
+        }
+        TokenKind::Passkey => {
+            plan.kind.has_browser() && (user.origin.is_none() || state.enabled_directory_of(user).is_some())
+        }
+        _ => !plan.has_certificate,
     }
 }
 
@@ -74,27 +149,7 @@ pub(super) fn after_enrolment(mut plan: Plan) -> Plan {
     plan
 }
 
-/// Whether a login with this plan and the right input would be accepted. The answer is never provisional.
-pub(crate) fn check(approvers: &Approvers<'_>, client: &Client, plan: &Plan, has: &Credentials<'_>) -> Readiness {
-    let (state, user, application) = (approvers.state, has.user, &plan.application);
-    if let Some(exclusion) = exclusion(plan, user) {
-        return Readiness::Excluded(exclusion);
-    }
-    let obstacle_in = |plan: &Plan| missing_factor(state, client, plan, has).or_else(|| refusal(plan, user));
-    let passkey_works =
-        || plan.kind.has_sessions() && plan.takes_passkey && obstacle_in(&plan.clone().by_passkey()).is_none();
-    let lacks_approvers = || {
-        let approval = application.approval.as_ref();
-        approval.is_some_and(|approval| !approvers.are_enough(approval, user))
-    };
-    let obstacle = (!application.enabled)
-        .then_some(Obstacle::ApplicationDisabled(application.id))
-        .or_else(|| obstacle_in(plan).filter(|_| !passkey_works()))
-        .or_else(|| lacks_approvers().then_some(Obstacle::NoApprover(application.id)));
-    obstacle.map_or(Readiness::Ready, Readiness::Blocked)
-}
-
-fn exclusion(plan: &Plan, user: &User) -> Option<Exclusion> {
+pub(super) fn exclusion(plan: &Plan, user: &User) -> Option<Exclusion> {
     if !user.enabled || !user.is_active() {
         return Some(Exclusion::Account);
     }
@@ -118,7 +173,7 @@ fn exclusion(plan: &Plan, user: &User) -> Option<Exclusion> {
 }
 
 /// The refusals that are not exclusions.
-fn refusal(plan: &Plan, user: &User) -> Option<Obstacle> {
+pub(super) fn refusal(plan: &Plan, user: &User) -> Option<Obstacle> {
     Some(match plan.refused? {
         Refused::TooManyGroups => Obstacle::TooManyGroups(user.origin.as_ref()?.directory),
         Refused::MfaRequired => Obstacle::MfaRequired(plan.application.id),
@@ -132,36 +187,6 @@ fn refusal(plan: &Plan, user: &User) -> Option<Obstacle> {
             Obstacle::Token(Holdings::OtherTokens, enrollable(plan, last.unwrap_or_default()))
         }
         _ => return None,
-    })
-}
-
-fn missing_factor(state: &State, client: &Client, plan: &Plan, has: &Credentials<'_>) -> Option<Obstacle> {
-    if plan.factors.is_empty() && !plan.has_certificate && !plan.is_proven_by_machine() {
-        return Some(Obstacle::NothingToProve);
-    }
-    if plan.checks_own_password() && !has.has_password {
-        let origin = has.user.origin.as_ref();
-        return Some(origin.map_or(Obstacle::NoPassword, |it| Obstacle::DirectoryDisabled(it.directory)));
-    }
-    let codes = Vec::from_iter(plan.factors.iter().copied().filter(|it| *it != Factor::Password));
-    let fits = |factor: Factor, token: &Arc<Token>| {
-        let kind = token.kind.code_kind();
-        can_carry(plan, kind) && factor.is_met(kind, client.shows_pictures())
-    };
-    let suits = |factor: Factor, token: &Arc<Token>| fits(factor, token) && plan.check_passkey(state, token).is_ok();
-    let missing = (0..codes.len()).find(|last| !has_one_for_each(&codes[..=*last], &has.tokens, suits))?;
-    let mut undelivered = has.unusable.iter().filter(|token| suits(codes[missing], token));
-    let mut kinds = enrollable(plan, codes[missing].code_kinds()?);
-    // A phone has no place to enter a PIN.
-    if has.user.pin_by(state.policy()).is_some() {
-        kinds = kinds.without(CodeKinds::of(&[CodeKind::Push]));
-    }
-    Some(match undelivered.find_map(|token| token.kind.channel()) {
-        Some(channel) => Obstacle::NoGateway(channel),
-        None if has_one_for_each(&codes[..=missing], &has.tokens, fits) => {
-            Obstacle::Token(Holdings::RejectedPasskey, kinds)
-        }
-        None => Obstacle::Token(holdings(state, has), kinds),
     })
 }
 
@@ -179,14 +204,4 @@ fn can_carry(plan: &Plan, kind: CodeKind) -> bool {
 fn enrollable(plan: &Plan, kinds: CodeKinds) -> CodeKinds {
     let tokens = kinds.without(STOPGAPS).iter().map(CodeKind::of_token);
     tokens.filter(|kind| can_carry(plan, *kind)).collect()
-}
-
-fn holdings(state: &State, has: &Credentials<'_>) -> Holdings {
-    let all = || has.tokens.iter().chain(&has.unusable);
-    match all().next() {
-        None if has_never_enrolled(state, has.user) => Holdings::NeverEnrolled,
-        None => Holdings::Nothing,
-        Some(_) if all().all(|token| token.kind == TokenKind::Passkey) => Holdings::OnlyPasskeys,
-        Some(_) => Holdings::OtherTokens,
-    }
 }

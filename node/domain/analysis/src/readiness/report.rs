@@ -1,11 +1,14 @@
 //! The readiness of all users at a client, counted by cause.
 
-use std::{cmp::Reverse, collections::BTreeMap, sync::Arc};
+use std::{cell::OnceCell, cmp::Reverse, collections::BTreeMap, sync::Arc};
 
 use quorate_core::{Client, ClientId, ConfiguredRecord, Revision, Role, State, User, UserId};
 
-use super::{Assessor, ClientProfile, Obstacle, Readiness, transport};
-use crate::limits;
+use super::{Assessor, Obstacle, Readiness, transport};
+use crate::{
+    classes::{Census, Class, Places, alike},
+    limits,
+};
 
 /// The report of each client.
 pub type Reports = BTreeMap<ClientId, Arc<ClientReadiness>>;
@@ -27,6 +30,30 @@ impl ConfigurationVersion {
                 .fold(state.policy().revision, Ord::max),
             objects: all.len(),
         }
+    }
+}
+
+/// Changes when users or their tokens are added, edited or deleted, and when a token starts or stops working. It does
+/// not reflect everything that time and logins change, such as a password that becomes due.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct UsersVersion {
+    newest: Revision,
+    users: usize,
+    active_tokens: usize,
+}
+
+impl UsersVersion {
+    pub fn of(state: &State, now_ms: u64) -> Self {
+        let mut version = Self::default();
+        for user in state.users_by_id() {
+            version.users += 1;
+            version.newest = version.newest.max(user.revision);
+            for token in user.tokens.iter().filter_map(|id| state.token(*id)) {
+                version.active_tokens += usize::from(token.active_at(now_ms));
+                version.newest = version.newest.max(token.revision);
+            }
+        }
+        version
     }
 }
 
@@ -57,39 +84,40 @@ pub struct Cause {
 }
 
 impl Assessor<'_> {
-    /// The reports of these clients. Clients with the same plans share one pass over all users.
+    /// The reports of these clients.
     pub fn reports<'c>(&self, clients: impl IntoIterator<Item = &'c Arc<Client>>) -> Reports {
-        let mut known = BTreeMap::new();
-        let report = |client: &Arc<Client>| {
-            let entry = known.entry(ClientProfile::of(self.state, client));
-            (
-                client.id,
-                entry.or_insert_with(|| Arc::new(self.report(client))).clone(),
-            )
-        };
-        clients.into_iter().map(report).collect()
+        let (everyone, mut reports) = (OnceCell::new(), Reports::new());
+        for clients in alike(&[self.state], clients, |_, _| ()) {
+            let (census, classes) = everyone.get_or_init(|| self.everyone());
+            let mut report = ClientReadiness::of(census, self.answers(census, classes, clients[0]));
+            report.defect = transport::common_defect(self.state, clients[0]);
+            let report = Arc::new(report);
+            reports.extend(clients.iter().map(|client| (client.id, report.clone())));
+        }
+        reports
     }
 
     /// The users whom a report counts under an obstacle that passes this test, by name.
     pub fn users_with(&self, client: &Client, is_wanted: impl Fn(Obstacle) -> bool) -> Vec<UserId> {
-        let is_listed = |user: &&Arc<User>| {
-            let obstacle = self.counted(client, user).and_then(Readiness::obstacle);
-            obstacle.is_some_and(&is_wanted)
-        };
-        let users = self.state.users_after(None);
-        users.filter(is_listed).map(|user| user.id).collect()
+        let (census, classes) = self.everyone();
+        let mut answers = self.answers(&census, &classes, client);
+        answers.retain(|(found, _)| found.and_then(Readiness::obstacle).is_some_and(&is_wanted));
+        by_name(&census, answers.into_iter().flat_map(|(_, class)| class).collect()).collect()
     }
 
-    fn report(&self, client: &Client) -> ClientReadiness {
-        let mut report = ClientReadiness {
-            defect: transport::common_defect(self.state, client),
-            ..ClientReadiness::default()
-        };
-        for user in self.state.users_after(None) {
-            report.add(user.id, self.counted(client, user));
-        }
-        report.causes.sort_by_key(|cause| Reverse(cause.users));
-        report
+    fn everyone(&self) -> (Census<'_>, Vec<Class>) {
+        let census = Census::of(&[self.state], self.state.users_after(None).map(Arc::as_ref));
+        let circumstances = self.circumstances();
+        let classes = census.classes(self.now_ms, |_, user| circumstances(user));
+        (census, classes)
+    }
+
+    fn answers(&self, census: &Census<'_>, classes: &[Class], client: &Client) -> Vec<(Option<Readiness>, Class)> {
+        let splitter = census.splitter([client.id], Places::UnknownOrBest);
+        let classes = classes.iter().flat_map(|class| splitter.split(class));
+        classes
+            .map(|class| (self.counted(client, census.example(&class)), class))
+            .collect()
     }
 
     /// Beside a directory, local accounts with a role exist to administer Quorate. If they cannot use another client,
@@ -107,30 +135,38 @@ impl Assessor<'_> {
 }
 
 impl ClientReadiness {
-    fn add(&mut self, user: UserId, found: Option<Readiness>) {
-        *match found {
-            Some(Readiness::Ready | Readiness::Provisional(_)) => &mut self.can_log_in,
-            Some(Readiness::Blocked(_)) => &mut self.blocked,
-            Some(Readiness::Excluded(_)) | None => &mut self.excluded,
-        } += 1;
-        let Some(obstacle) = found.and_then(Readiness::obstacle) else {
-            return;
-        };
-        let place = self.causes.iter().position(|cause| cause.obstacle == obstacle);
-        let place = place.unwrap_or_else(|| {
-            self.causes.push(Cause {
-                obstacle,
-                users: 0,
-                provisional: 0,
-                first: Vec::new(),
-            });
-            self.causes.len() - 1
-        });
-        let cause = &mut self.causes[place];
-        cause.users += 1;
-        cause.provisional += u64::from(matches!(found, Some(Readiness::Provisional(_))));
-        if cause.first.len() < limits::READINESS_USERS_NAMED {
-            cause.first.push(user);
+    fn of(census: &Census<'_>, answers: Vec<(Option<Readiness>, Class)>) -> Self {
+        let (mut report, mut causes) = (Self::default(), BTreeMap::<_, (u64, u64, Vec<u32>)>::new());
+        for (found, class) in answers {
+            let count = class.len() as u64;
+            *match found {
+                Some(Readiness::Ready | Readiness::Provisional(_)) => &mut report.can_log_in,
+                Some(Readiness::Blocked(_)) => &mut report.blocked,
+                Some(Readiness::Excluded(_)) | None => &mut report.excluded,
+            } += count;
+            if let Some(obstacle) = found.and_then(Readiness::obstacle) {
+                let (users, provisional, first) = causes.entry(obstacle).or_default();
+                *users += count;
+                *provisional += count * u64::from(found.is_some_and(Readiness::can_log_in));
+                first.extend(class.iter().take(limits::READINESS_USERS_NAMED));
+            }
         }
+        report
+            .causes
+            .extend(causes.into_iter().map(|(obstacle, (users, provisional, first))| Cause {
+                obstacle,
+                users,
+                provisional,
+                first: by_name(census, first).take(limits::READINESS_USERS_NAMED).collect(),
+            }));
+        report.causes.sort_by_key(|cause| Reverse(cause.users));
+        report
     }
+}
+
+fn by_name(census: &Census<'_>, mut positions: Vec<u32>) -> impl Iterator<Item = UserId> {
+    positions.sort_unstable();
+    positions
+        .into_iter()
+        .map(|position| census.users()[position as usize].id)
 }

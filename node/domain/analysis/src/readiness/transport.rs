@@ -1,11 +1,15 @@
 //! What has to work before a factor can be checked: the client, its portal, its TLS profiles and its RADIUS method.
 
-use quorate_core::{Client, NetworkLogin, RadiusMethod, State, TlsProfileId, User, plan::Plan};
+use quorate_core::{
+    Client, NetworkLogin, RadiusMethod, State, TlsProfileId, User,
+    plan::{LoginContext, Plan},
+};
 
 use super::Obstacle;
+use crate::readiness::assessor::Checks;
 
 /// One login for each allowed method. `None` stands for PAP, and for clients that do not use RADIUS.
-pub(super) fn logins(client: &Client) -> impl Iterator<Item = Option<NetworkLogin>> {
+pub(crate) fn logins(client: &Client) -> impl Iterator<Item = Option<NetworkLogin>> {
     client.radius().methods.iter().map(|&method| {
         (method != RadiusMethod::Pap).then(|| NetworkLogin {
             certificate: (method == RadiusMethod::EapTls).then(Box::default),
@@ -20,8 +24,25 @@ pub(super) fn common_defect(state: &State, client: &Client) -> Option<Obstacle> 
     methods.map(|method| defect(state, client, Some(*method))).min()?
 }
 
+/// What stops a login with this plan, whatever its user has.
+pub(crate) fn client_obstacles(
+    state: &State,
+    context: &LoginContext<'_>,
+    plan: &Plan,
+    checks: Checks,
+) -> Vec<Obstacle> {
+    let defect = defect(state, context.client, context.network.map(|it| it.method));
+    let has_nothing = plan.factors.is_empty() && !plan.is_proven_by_tls() && !plan.is_proven_by_machine();
+    let all = [
+        defect.filter(|it| checks == Checks::All || *it == Obstacle::ClientDisabled),
+        (!plan.application.enabled).then_some(Obstacle::ApplicationDisabled(plan.application.id)),
+        has_nothing.then_some(Obstacle::NothingToProve),
+    ];
+    all.into_iter().flatten().collect()
+}
+
 /// What stops every login at this client by this method.
-pub(super) fn defect(state: &State, client: &Client, method: Option<RadiusMethod>) -> Option<Obstacle> {
+fn defect(state: &State, client: &Client, method: Option<RadiusMethod>) -> Option<Obstacle> {
     let options = client.radius();
     let portal = || {
         let portal = state.portal_of(client.id).or_else(|| state.login_portal(client))?;
@@ -47,11 +68,10 @@ fn profile_defect(state: &State, id: Option<TlsProfileId>, checks_peers: bool) -
 /// Why this user's password cannot be checked by this method.
 pub(super) fn password_defect(
     state: &State,
+    context: &LoginContext<'_>,
     plan: &Plan,
     user: &User,
-    method: Option<RadiusMethod>,
     can_check_mschap: &dyn Fn(&User) -> bool,
-    now_ms: u64,
 ) -> Option<Obstacle> {
     let needs_directory = plan.asks_for_password() || plan.is_proven_by_tls();
     if let Some(origin) = user.origin.as_ref().filter(|_| needs_directory)
@@ -65,10 +85,10 @@ pub(super) fn password_defect(
     if let Some(upstream) = plan.upstream.and_then(|id| state.upstream(id)) {
         return (!upstream.enabled).then_some(Obstacle::UpstreamDisabled(upstream.id));
     }
-    if !plan.has_prompts && user.is_password_due(&state.policy().passwords, now_ms) {
+    if !plan.has_prompts && user.is_password_due(&state.policy().passwords, context.now_ms) {
         return Some(Obstacle::PasswordDue);
     }
-    match method? {
+    match context.network?.method {
         RadiusMethod::Chap => Some(Obstacle::NoChap),
         method if method.uses_mschapv2() && super::has_password(state, user) && !can_check_mschap(user) => {
             Some(Obstacle::NoMschap(user.origin.as_ref().map(|it| it.directory)))

@@ -114,6 +114,11 @@ impl Capabilities {
         std::iter::successors(Some(0), next).map(Capabilities)
     }
 
+    /// A passkey verifies its user, so it is two things in one.
+    pub(super) fn is_single_factor(self) -> bool {
+        self.len() < 2 && !self.contains(Capability::Passkey)
+    }
+
     pub(super) fn len(self) -> u32 {
         self.0.count_ones()
     }

@@ -7,10 +7,15 @@ use std::{
 };
 
 use quorate_core::{
-    Area, Attribute, AttributeKind, AttributeTest, Cidr, Client, ClientId, ClientKind, CodeKind, Place, Portal,
-    PortalId, Rule, State, User,
+    Area, Attribute, AttributeKind, AttributeTest, Cidr, Client, ClientId, ClientKind, CodeKind, Enrolment, Place,
+    Portal, PortalId, Rule, State, User,
     plan::LoginContext,
     risk::{Location, PlaceTest},
+};
+
+use crate::{
+    classes::{alike, applications_of, rules_of},
+    weakest::{Action, Fix, Step},
 };
 
 /// Addresses that stand for the internet, unless a setting names a network that contains them.
@@ -23,7 +28,6 @@ const ANYWHERE: [IpAddr; 2] = [
 pub(super) struct ClientClass {
     /// The first of them, which stands for all.
     pub client: Arc<Client>,
-    pub clients: Vec<ClientId>,
     pub kind: ClientKind,
     pub approaches: Vec<Approach>,
 }
@@ -41,45 +45,46 @@ pub(super) struct Approach {
     attributes: Vec<Attribute>,
 }
 
-/// A door for all enabled clients.
-pub(super) fn doors(state: &State) -> Vec<ClientClass> {
-    let mut doors = BTreeMap::new();
-    for client in state.clients().filter(|client| client.enabled) {
-        let (kind, entrance, modes) = (state.kind_of(client), &client.entrance, client.modes);
-        let is_named = state.rules().any(|rule| rule.when.client == Some(client.id));
-        let has_own_waiver =
-            !entrance.trusted.is_empty() || client.radius().remembers_stations || client.radius().certificate_alone;
+impl ClientClass {
+    /// None unless the client exists and is enabled.
+    pub fn of(state: &State, id: ClientId) -> Option<Self> {
+        let client = state.client(id).filter(|client| client.enabled)?.clone();
+        let kind = state.kind_of(&client);
+        Some(ClientClass {
+            approaches: approaches(state, &client, kind),
+            client,
+            kind,
+        })
+    }
+}
+
+/// The enabled clients of the first state that pass a test, grouped by whether they treat an intruder alike.
+pub(super) fn groups<'a>(states: &[&'a State], is_wanted: impl Fn(&Client) -> bool) -> Vec<Vec<&'a Arc<Client>>> {
+    let clients = states[0].clients().filter(|client| client.enabled && is_wanted(client));
+    alike(states, clients, |state, client| {
+        let (entrance, radius) = (&client.entrance, client.radius());
         let reuses_codes = client
             .isolation
             .as_ref()
             .is_some_and(|it| it.level.accepts(CodeKind::Totp));
-        let is_unique =
-            kind.has_pages() || is_named || has_own_waiver || reuses_codes || client.allows_logon_without_code();
-        let modes = [modes.one_step, modes.two_step, modes.passcode_only];
-        let entrance = (&entrance.required_groups, &entrance.blocked, &entrance.allowed_domains);
-        let key = (
-            is_unique.then_some(client.id),
-            kind,
-            client.application,
-            modes,
-            client.planned_options(),
-            entrance,
-        );
-        let door = doors.entry(key).or_insert_with(|| ClientClass {
-            client: client.clone(),
-            clients: Vec::new(),
-            kind,
-            approaches: approaches(state, client, kind),
-        });
-        door.clients.push(client.id);
-    }
-    doors.into_values().collect()
+        let has_own_fix =
+            !entrance.trusted.is_empty() || radius.remembers_stations || radius.certificate_alone || reuses_codes;
+        (
+            (has_own_fix || state.kind_of(client).has_pages()).then_some(client.id),
+            entrance.blocked.clone(),
+        )
+    })
+}
+
+/// Whether a login at this client can lead to a new password or token, and so to other clients.
+pub(super) fn gives_credentials(state: &State, client: &Client) -> bool {
+    let enrols = |id| state.application(id).is_some_and(|it| it.enrolment != Enrolment::Off);
+    state.kind_of(client).controls_accounts() || applications_of(state, client).any(enrols)
 }
 
 /// One approach for each combination of networks, places and attributes that the client or a rule tells apart.
 fn approaches(state: &State, client: &Client, kind: ClientKind) -> Vec<Approach> {
-    let applies = |rule: &&Arc<Rule>| rule.enabled && rule.when.client.is_none_or(|id| id == client.id);
-    let rules = Vec::from_iter(state.rules().filter(applies));
+    let rules = Vec::from_iter(rules_of(state, client.id));
     // The portals through which a browser gets there; none if it needs no portal.
     let portals: Option<Vec<&Arc<Portal>>> = match kind {
         ClientKind::Radius | ClientKind::Ldap | ClientKind::Api | ClientKind::Machine | ClientKind::Console => None,
@@ -134,7 +139,7 @@ fn approaches(state: &State, client: &Client, kind: ClientKind) -> Vec<Approach>
 
 /// One named place for each set of rules that it matches. An address can be in a named country and a named autonomous
 /// system at once, but only the first matching rule applies, and one of the two alone leads to the same rule.
-fn places(rules: &[&Arc<Rule>]) -> Vec<PlaceTest> {
+fn places(rules: &[&Rule]) -> Vec<PlaceTest> {
     let mut seen = BTreeSet::new();
     let mut places = Vec::from_iter(rules.iter().flat_map(|rule| rule.when.places.iter().copied()));
     places.retain(|place| {
@@ -219,6 +224,15 @@ impl Approach {
             }
         }
         approach
+    }
+
+    pub fn step(&self, action: Action, fix: Option<Fix>) -> Step {
+        Step {
+            action,
+            network: self.network,
+            place: self.place,
+            fix,
+        }
     }
 
     /// A login of this user by this approach.

@@ -3,13 +3,14 @@
 
 use std::collections::BTreeSet;
 
-use quorate_core::{Client, Role, RoleMappingId, State, User, UserId, gate::RememberedKind};
+use quorate_core::{Client, RoleMappingId, State, User, gate::RememberedKind};
 use strum::IntoEnumIterator;
 
-use crate::weakest::{Action, Capabilities, Capability, Fix, Step, Way, staff::Holders};
+use crate::weakest::{Action, Capabilities, Capability, Fix, Step, Way, intruder::Intruder, staff::Holders};
 
 /// The further ways in as a user who has these ordinary ones.
-pub(super) fn ways(state: &State, user: UserId, ordinary: &[Way]) -> Vec<Way> {
+pub(super) fn ways(intruder: &Intruder<'_>, user: &User, ordinary: &[Way]) -> Vec<Way> {
+    let state = intruder.state;
     let mut clients = BTreeSet::new();
     let mut ways = Vec::new();
     // Only a user who can log in leaves something behind.
@@ -24,23 +25,20 @@ pub(super) fn ways(state: &State, user: UserId, ordinary: &[Way]) -> Vec<Way> {
             steps: vec![step(Action::LogIn(client.id), None)],
             ..way.clone()
         }));
-        let isolation = client.isolation.as_deref().zip(state.user(user));
-        ways.extend(isolation.filter(|(it, user)| it.admits(user)).map(|_| Way {
+        let isolation = client.isolation.as_deref();
+        ways.extend(isolation.filter(|it| it.admits(user)).map(|_| Way {
             things: Capabilities::from_iter([Capability::RevokedCredentials]),
             steps: vec![step(Action::LogIn(client.id), Some(Fix::Isolation(client.id)))],
             ..way.clone()
         }));
     }
-    if let Some(user) = state.user(user) {
-        ways.extend(by_admins(state, user, ordinary));
-        ways.extend(by_helpdesk_groups(state, user, ordinary));
-    }
+    ways.extend(by_admins(state, &intruder.admins, user, ordinary));
+    ways.extend(by_helpdesk_groups(&intruder.helpdesk, user, ordinary));
     ways
 }
 
 /// An admin replaces the credentials of a user within reach. One without scopes can also weaken a client.
-fn by_admins(state: &State, user: &User, ordinary: &[Way]) -> Vec<Way> {
-    let admins = Holders::of(state, Role::Admin);
+fn by_admins(state: &State, admins: &Holders<'_>, user: &User, ordinary: &[Way]) -> Vec<Way> {
     let (is_reached, reaching_mapping) = (admins.reaching(user).is_some(), admins.mapping_reaching(user));
     let (mut clients, mut ways) = (BTreeSet::new(), Vec::new());
     for way in ordinary.iter().filter(|way| clients.insert(way.client)) {
@@ -63,8 +61,8 @@ fn by_admins(state: &State, user: &User, ordinary: &[Way]) -> Vec<Way> {
     ways
 }
 
-fn by_helpdesk_groups(state: &State, user: &User, ordinary: &[Way]) -> Vec<Way> {
-    let Some(mapping) = Holders::of(state, Role::Helpdesk).mapping_reaching(user) else {
+fn by_helpdesk_groups(helpdesk: &Holders<'_>, user: &User, ordinary: &[Way]) -> Vec<Way> {
+    let Some(mapping) = helpdesk.mapping_reaching(user) else {
         return Vec::new();
     };
     let helped = ordinary.iter().filter(|way| way.things.contains(Capability::Helpdesk));

@@ -3,14 +3,14 @@
 use std::sync::Arc;
 
 use quorate_core::{
-    ClientKind, CodeKind, Proof, ProvenCode, State, Token, TokenId, TokenKind, User,
+    ClientKind, CodeKind, Proof, ProvenCode, State, Token, TokenId, TokenKind,
     isolation::IsolationOptions,
     method,
     plan::{LoginContext, Plan, Waiver},
 };
 
 use crate::{
-    readiness::has_password,
+    readiness::{can_ask, has_password},
     weakest::{Capabilities, Capability, Fix},
 };
 
@@ -67,17 +67,19 @@ fn logins_by<'a>(
     let Some(user) = question.user else {
         return Vec::new();
     };
-    let plan = Plan {
-        enrols: false,
-        ..plan.clone()
-    };
+    let mut plan = plan.clone();
+    plan.enrols = false;
     let needs_pin = user.pin_by(state.policy()).is_some();
     let cost = |token: &Token| {
         let thing = Some(gives_code(token)?).filter(|_| !gains.tokens.contains(&token.id));
         let pin = (needs_pin && token.kind != TokenKind::Passkey).then_some(Capability::Pin);
         Some(Capabilities::from_iter(thing).with(pin))
     };
-    let tokens = Vec::from_iter(askable(state, &plan, question, user).filter_map(|token| Some((token, cost(token)?))));
+    let ready = method::ready(state.tokens_of(user.id), question.now_ms)
+        .into_iter()
+        .map(Arc::as_ref);
+    let askable = ready.filter(|token| can_ask(state, question.client, &plan, user, token));
+    let tokens = Vec::from_iter(askable.filter_map(|token| Some((token, cost(token)?))));
     let password = Capabilities::from_iter((!gains.has_password).then_some(Capability::Password));
     let always = Capabilities::default()
         .with(plan.application.approval.as_ref().map(|_| Capability::Approval))
@@ -109,26 +111,6 @@ fn logins_by<'a>(
     found
 }
 
-/// The user's tokens that this login has a way to ask for.
-fn askable<'a>(
-    state: &'a State,
-    plan: &Plan,
-    question: &LoginContext<'_>,
-    user: &User,
-) -> impl Iterator<Item = &'a Token> {
-    let takes = |kind| plan.takes(kind);
-    let may_scan = takes(CodeKind::Qr) && question.client.shows_pictures() && user.pin_by(state.policy()).is_none();
-    let takes_phone = may_scan || (takes(CodeKind::Push) && plan.may_ask_phone(question.client, user, state.policy()));
-    let is_directory_enabled = user.origin.is_none() || state.enabled_directory_of(user).is_some();
-    let takes_passkey = plan.kind.has_browser() && is_directory_enabled;
-    let ready = method::ready(state.tokens_of(user.id), question.now_ms).into_iter();
-    ready.map(Arc::as_ref).filter(move |token| match token.kind {
-        TokenKind::Push => takes_phone,
-        TokenKind::Passkey => takes_passkey,
-        _ => !plan.has_certificate,
-    })
-}
-
 impl Login<'_> {
     /// The setting that makes this login as weak as it is; none if it takes a token and something else.
     pub fn fix(&self, plan: &Plan, question: &LoginContext<'_>) -> Option<Fix> {
@@ -154,7 +136,7 @@ impl Login<'_> {
         let setting = plan
             .rule
             .as_ref()
-            .map_or(Fix::Factors(application), |rule| Fix::Rule(rule.id));
+            .map_or(Fix::of_factors(&plan.application), |rule| Fix::Rule(rule.id));
         by_waiver.or(is_weak.then_some(setting))
     }
 }

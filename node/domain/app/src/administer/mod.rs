@@ -49,10 +49,7 @@ use quorate_core::{Actor, Permission, State};
 
 pub use self::access::{Access, AccessChange, BearerRefused, IssuedApiToken, SignInLink};
 pub use self::admission::{Admission, GeoAdmission};
-pub use self::analysis::{
-    Analysis, ExplainSpec, Explained, Outage, ReplayedLogin, ReplayedUser, Rerouted, RiskOutcomes, RiskReplay,
-    RiskReplaySpec, WhatIf, WhatIfError, WhatIfSpec,
-};
+pub use self::analysis::{Analysis, ExplainSpec, Explained, Outage, RiskReplaySpec, WhatIf, WhatIfError, WhatIfSpec};
 pub use self::bulk::{
     BulkAction, BulkActions, BulkJob, BulkRow, InvitationRound, RowOutcome, SentLink, TokenAction, UserAction,
     needs_enrolment_allowed, takes_registration_codes,
@@ -70,10 +67,9 @@ pub use self::directories::{
     GroupProblem, GroupSearch, Relink, RelinkPlan, RelinkSelection, SyncOrder, SyncReport, UserDirectories,
 };
 pub use self::error::AdminError;
-pub use self::helpdesk::ResetProblem;
 pub use self::helpdesk::{
-    AskedCaller, Contacts, Diagnosis, EarlierUse, FactorOutcome, Findings, FoundBy, Helpdesk, Identification,
-    LoginStory, NewTrip, RecentLogins, RiskProfile, Situation, StoryError, search_key,
+    AskedCaller, Contacts, EarlierUse, FactorOutcome, Findings, FoundBy, Helpdesk, Identification, LoginStory, NewTrip,
+    RecentLogins, RiskProfile, Situation, StoryError, search_key,
 };
 pub use self::imports::{ImportRow, ImportStatus, ImportedPassword, ImportedToken, ImportedUser, Imports, RowVerdict};
 pub use self::listings::{Listings, TokenExportPage, TokenExportRow, UserExportRow};
@@ -86,7 +82,7 @@ pub use self::staging::{Checkpoint, Stage};
 pub(crate) use self::submitter::Submitter;
 pub use self::submitter::{
     ChangeOptions, LockoutPolicy, PreviewedChange, Referrers, capture_preview, inherit_capture, is_weakening_watched,
-    watch_weakening,
+    watch_lockouts, watch_weakening,
 };
 pub use self::tokens::{Enrolment, Material, TokenSpec, Tokens};
 pub use self::users::{NewUser, OwnPasswordChange, RadiusSessionFilter, UserChange, Users};
@@ -128,7 +124,6 @@ impl Administrator {
         let tokens = Tokens::new(&deps, &submitter);
         let users = Users::new(&deps, &submitter, &tokens);
         let listings = Listings::new(&submitter);
-        let readiness = ReadinessQueries::new(&deps, &submitter);
         Self {
             configured: ConfiguredObjects::new(&deps, &submitter),
             access: Access::new(&submitter),
@@ -137,16 +132,16 @@ impl Administrator {
             bulk: BulkActions::new(&submitter, &listings, &tokens),
             cluster: ClusterOperations::new(&submitter),
             directories: UserDirectories::new(&deps, &submitter),
-            helpdesk: Helpdesk::new(&deps, &submitter, &tokens, &users, &readiness),
+            helpdesk: Helpdesk::new(&deps, &submitter, &tokens, &users),
             imports: Imports::new(&deps, &submitter, &tokens, &users),
             machines: Machines::new(&submitter),
             own_account: OwnAccount::new(&submitter, &tokens),
             pending: PendingChanges::new(&submitter),
+            readiness: ReadinessQueries::new(&submitter),
             settings: GlobalSettings::new(&deps, &submitter),
             tokens,
             users,
             listings,
-            readiness,
             submitter,
             deps,
         }

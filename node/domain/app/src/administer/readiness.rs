@@ -1,41 +1,39 @@
 //! Reports on who can log in at each client ([`quorate_analysis::readiness`]).
 //!
-//! A report reads every user. In a large cluster, the previous one is therefore shown while the next is computed,
-//! unless the configuration has changed.
+//! A report reads every user. In a large cluster, it is therefore kept until something changes. If only users have
+//! changed, the previous report is shown while the next is computed.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use quorate_analysis::readiness::{self, Assessor, ConfigurationVersion, Obstacle, Readiness, Reports};
-use quorate_core::{Actor, Client, ClientId, Permission, State, User, UserId};
+use quorate_analysis::readiness::{self, ConfigurationVersion, Obstacle, Readiness, Reports, UsersVersion};
+use quorate_core::{Actor, Client, ClientId, Permission, User, UserId};
 use tokio::time::Instant;
 
 use super::submitter::Searches;
 use super::{AdminError, PreviewedChange, Submitter};
 use crate::limits;
-use crate::ports::{Deps, Directories};
 
 /// Questions about readiness, which change nothing.
 #[derive(Clone)]
 pub struct ReadinessQueries {
     submitter: Arc<Submitter>,
-    directories: Arc<dyn Directories>,
     searches: Searches,
     latest: Arc<Mutex<Option<Latest>>>,
 }
 
 struct Latest {
     version: ConfigurationVersion,
+    users: UsersVersion,
     started: Instant,
     reports: Arc<Reports>,
 }
 
 impl ReadinessQueries {
-    pub(super) fn new(deps: &Deps, submitter: &Arc<Submitter>) -> Self {
+    pub(super) fn new(submitter: &Arc<Submitter>) -> Self {
         Self {
             submitter: Arc::clone(submitter),
-            directories: Arc::clone(&deps.directories),
             searches: Searches::default(),
             latest: Arc::default(),
         }
@@ -59,6 +57,7 @@ impl ReadinessQueries {
         // The search that had the turn before this one may have found the answer.
         let search = move || match this.known() {
             Some((reports, true)) => reports,
+            Some((reports, false)) if this.has_same_users() => reports,
             _ => this.compute(),
         };
         Ok(self.searches.run(patience, search).await.or(known))
@@ -77,7 +76,9 @@ impl ReadinessQueries {
                 // A portal that is added with the client has a client of its own.
                 None => !after.kind_of(client).controls_accounts(),
             };
-            this.with_assessor(&after, |it| it.reports(after.clients().filter(is_touched)))
+            this.submitter
+                .assessor(&after)
+                .reports(after.clients().filter(is_touched))
         };
         let found = self.searches.run(limits::READINESS_WAIT, search).await;
         found.ok_or(AdminError::Overloaded)
@@ -98,7 +99,7 @@ impl ReadinessQueries {
         let (this, state) = (self.clone(), self.submitter.state());
         let client = state.client(client).cloned();
         let client = client.ok_or(AdminError::NotFound { what: "client" })?;
-        let search = move || this.with_assessor(&state, |it| it.users_with(&client, is_wanted));
+        let search = move || this.submitter.assessor(&state).users_with(&client, is_wanted);
         let found = self.searches.run(limits::READINESS_WAIT, search).await;
         found.ok_or(AdminError::Overloaded)
     }
@@ -110,25 +111,13 @@ impl ReadinessQueries {
     pub fn of_user(&self, actor: Actor, user: &User) -> Result<BTreeMap<Readiness, Vec<Arc<Client>>>, AdminError> {
         let state = self.submitter.state();
         actor.may_read_logins(&state, user.id)?;
-        Ok(self.with_assessor(&state, |assessor| {
-            let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
-            for client in readiness::clients(&state) {
-                let group = groups.entry(assessor.of_login(client, user)).or_default();
-                group.push(Arc::clone(client));
-            }
-            groups
-        }))
-    }
-
-    /// Asks an assessor that knows whose passwords can be checked by MS-CHAPv2.
-    pub(super) fn with_assessor<T>(&self, state: &State, ask: impl FnOnce(&Assessor<'_>) -> T) -> T {
-        let able = state.directories().filter(|it| self.directories.can_check_mschap(it));
-        let able = Vec::from_iter(able.map(|directory| directory.id));
-        let can_check_mschap = |user: &User| match &user.origin {
-            Some(origin) => able.contains(&origin.directory),
-            None => state.policy().keeps_nt_hashes && !self.submitter.lacks_nt_hash(user),
-        };
-        ask(&Assessor::new(state, self.submitter.clock.now_ms()).knowing_mschap(&can_check_mschap))
+        let assessor = self.submitter.assessor(&state);
+        let mut groups: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for client in readiness::clients(&state) {
+            let group = groups.entry(assessor.of_login(client, user)).or_default();
+            group.push(Arc::clone(client));
+        }
+        Ok(groups)
     }
 
     /// The latest reports, if they are for the current configuration, and whether they are recent.
@@ -138,11 +127,19 @@ impl ReadinessQueries {
         Some((latest.reports.clone(), latest.started.elapsed() < limits::READINESS_AGE))
     }
 
+    /// Whether the latest reports can be kept, because no change to users or tokens is known.
+    fn has_same_users(&self) -> bool {
+        let users = UsersVersion::of(&self.submitter.state(), self.submitter.clock.now_ms());
+        let is_valid = |it: &Latest| it.users == users && it.started.elapsed() < limits::READINESS_UNCHANGED_AGE;
+        self.latest.lock().as_ref().is_some_and(is_valid)
+    }
+
     fn compute(&self) -> Arc<Reports> {
         let (state, started) = (self.submitter.state(), Instant::now());
-        let reports = Arc::new(self.with_assessor(&state, |it| it.reports(readiness::clients(&state))));
+        let reports = Arc::new(self.submitter.assessor(&state).reports(readiness::clients(&state)));
         *self.latest.lock() = Some(Latest {
             version: ConfigurationVersion::of(&state),
+            users: UsersVersion::of(&state, self.submitter.clock.now_ms()),
             started,
             reports: reports.clone(),
         });

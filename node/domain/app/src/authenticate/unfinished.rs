@@ -6,8 +6,8 @@
 use std::collections::HashMap;
 
 use minicbor::{Decode, Encode};
-use quorate_core::login::ChallengeKind;
-use quorate_core::{ClientId, GatewayId, UserId};
+use quorate_core::login::{Awaits, ChallengeKind, UnfinishedLogin};
+use quorate_core::{GatewayId, UserId};
 
 use super::reply::Asked;
 use super::{Authenticator, Decision, Silence};
@@ -21,46 +21,6 @@ pub struct Observations {
     /// For each gateway that the node has used: how many ms ago, and whether it worked.
     #[n(1)]
     pub gateways: Vec<(GatewayId, u64, bool)>,
-}
-
-/// A login without a verdict.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-pub struct UnfinishedLogin {
-    /// The number of the next audit record when the request arrived. Unlike a time, it compares exactly between nodes.
-    #[n(0)]
-    pub next_seq: u64,
-    #[n(1)]
-    pub at_ms: u64,
-    #[n(2)]
-    pub client: ClientId,
-    #[n(3)]
-    pub awaits: Awaits,
-}
-
-/// What a login has stopped at.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
-#[cbor(index_only)]
-pub enum Awaits {
-    #[n(0)]
-    Password,
-    #[n(1)]
-    Code,
-    #[n(2)]
-    SentCode,
-    #[n(3)]
-    Phone,
-    #[n(4)]
-    Enrolment,
-    #[n(5)]
-    NewPassword,
-    #[n(6)]
-    Approver,
-    #[n(7)]
-    Directory,
-    #[n(8)]
-    Upstream,
-    #[n(9)]
-    Cluster,
 }
 
 /// Two generations, so that making room takes no search.
@@ -105,7 +65,7 @@ impl Authenticator {
     }
 
     pub(super) fn note_unfinished(&self, asked: &Asked, decision: &Decision, next_seq: u64) {
-        let (Some(awaits), Some(name)) = (Awaits::of(decision), &asked.user) else {
+        let (Some(awaits), Some(name)) = (awaited(decision), &asked.user) else {
             return;
         };
         let state = self.deps.state();
@@ -121,25 +81,23 @@ impl Authenticator {
     }
 }
 
-impl Awaits {
-    fn of(decision: &Decision) -> Option<Self> {
-        Some(match decision {
-            Decision::Accept(_) | Decision::Reject(_) => return None,
-            Decision::Silent(Silence::Directory) => Self::Directory,
-            Decision::Silent(Silence::Upstream) => Self::Upstream,
-            Decision::Silent(Silence::Phone) => Self::Phone,
-            Decision::Silent(_) => Self::Cluster,
-            Decision::Challenge { asks, .. } => match asks {
-                ChallengeKind::Password => Self::Password,
-                ChallengeKind::Code(code) if code.sent_to.is_some() => Self::SentCode,
-                ChallengeKind::Code(code) if code.number.is_some() => Self::Phone,
-                ChallengeKind::Code(_) => Self::Code,
-                ChallengeKind::RegistrationCode | ChallengeKind::Portal(_) | ChallengeKind::FirstCode { .. } => {
-                    Self::Enrolment
-                }
-                ChallengeKind::NewPassword(..) | ChallengeKind::NewPasswordAgain => Self::NewPassword,
-                ChallengeKind::Approval(_) => Self::Approver,
-            },
-        })
-    }
+fn awaited(decision: &Decision) -> Option<Awaits> {
+    Some(match decision {
+        Decision::Accept(_) | Decision::Reject(_) => return None,
+        Decision::Silent(Silence::Directory) => Awaits::Directory,
+        Decision::Silent(Silence::Upstream) => Awaits::Upstream,
+        Decision::Silent(Silence::Phone) => Awaits::Phone,
+        Decision::Silent(_) => Awaits::Cluster,
+        Decision::Challenge { asks, .. } => match asks {
+            ChallengeKind::Password => Awaits::Password,
+            ChallengeKind::Code(code) if code.sent_to.is_some() => Awaits::SentCode,
+            ChallengeKind::Code(code) if code.number.is_some() => Awaits::Phone,
+            ChallengeKind::Code(_) => Awaits::Code,
+            ChallengeKind::RegistrationCode | ChallengeKind::Portal(_) | ChallengeKind::FirstCode { .. } => {
+                Awaits::Enrolment
+            }
+            ChallengeKind::NewPassword(..) | ChallengeKind::NewPasswordAgain => Awaits::NewPassword,
+            ChallengeKind::Approval(_) => Awaits::Approver,
+        },
+    })
 }

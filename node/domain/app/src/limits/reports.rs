@@ -27,9 +27,6 @@ pub const DIAGNOSIS_DEADLINE: Duration = Duration::from_millis(200);
 /// Records of each kind that are read to find a caller's failed password reset. Strangers can add to them.
 pub const RESETS_LOOK_BACK: usize = 256;
 
-/// For how long a login or a failed message can be what a caller is calling about, in ms.
-pub const DIAGNOSIS_RECENT_MS: u64 = 30 * 60_000;
-
 /// Most audit records in one page of a listing: a few megabytes.
 pub const AUDIT_PAGE_MAX: usize = 10_000;
 
@@ -42,9 +39,6 @@ pub const RISK_REPLAY_LOGINS: u64 = 100_000;
 
 /// Time for such a replay: less than load balancers and the command line wait for a response.
 pub const RISK_REPLAY: Duration = Duration::from_secs(4);
-
-/// Users that its result names: a response of about one megabyte.
-pub const RISK_REPLAY_USERS: usize = 1_000;
 
 /// How long a listing may search without an index, if its caller does not wait longer: a few dozen segments.
 pub const AUDIT_LOOK: Duration = Duration::from_secs(2);
@@ -96,9 +90,9 @@ pub const RISE_CHANGES: usize = 5;
 /// the passing of time change the answer too, but not the state's revision.
 pub const WEAKEST_REPORT_AGE: Duration = Duration::from_secs(60);
 
-/// How long a request for that report waits: enough for a few searches over a million users, and less than the command
-/// line waits for an answer.
-pub const WEAKEST_REPORT_WAIT: Duration = Duration::from_secs(30);
+/// How long a request for that report waits: enough for a search of 30 seconds that waits for another one, and less
+/// than the command line waits for an answer.
+pub const WEAKEST_REPORT_WAIT: Duration = Duration::from_secs(70);
 
 /// How long the dashboard waits for that report before it shows the previous one: too short to notice.
 pub const WEAKEST_DASHBOARD_WAIT: Duration = Duration::from_millis(200);
@@ -117,6 +111,9 @@ pub const READINESS_FRESH_USERS: usize = 2_000;
 
 /// With more users, a report is reused for this long if the configuration is unchanged.
 pub const READINESS_AGE: Duration = Duration::from_secs(10);
+
+/// How long it is reused if users and tokens are unchanged too. Deadlines that pass in the meantime show this late.
+pub const READINESS_UNCHANGED_AGE: Duration = Duration::from_secs(15 * 60);
 
 /// How long a page waits for a newer report before it shows the previous one: too short to notice.
 pub const READINESS_REFRESH_WAIT: Duration = Duration::from_millis(100);

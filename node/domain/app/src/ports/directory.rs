@@ -42,6 +42,7 @@ pub trait Directories: Send + Sync + 'static {
     ) -> Result<(Person, Success), DirectoryRefused>;
 
     /// Whether the directory is set up to check MS-CHAPv2 responses. The answer is the same on every node.
+    /// The directory may be a draft with any revision, so asking must not affect logins.
     fn can_check_mschap(&self, directory: &Directory) -> bool;
 
     /// What may be changed in the directory from here: nothing unless its settings allow it.

@@ -83,6 +83,7 @@ pub trait Notifier: Send + Sync + 'static {
     }
 
     /// Whom these gateways serve. Unless the adapter has filters, that is everyone in their domains, on their channels.
+    /// The gateways may be drafts with any revision, so asking must not affect messages.
     fn reach(&self, gateways: &[Arc<Gateway>]) -> Reach {
         let gateways = gateways.to_vec();
         Box::new(move |domain, channel, _| gateways.iter().any(|it| it.carries(channel) && it.serves(domain)))

@@ -64,6 +64,7 @@ mod request;
 mod retry;
 mod sending;
 mod step;
+mod unfinished;
 mod untyped;
 mod welcome;
 
@@ -82,6 +83,7 @@ pub use self::{
         CheckPassword, Decision, DirectoryVerdict, MatchCode, MissingToken, NewCode, Opening, Propose, SealState,
         SendCode, Step,
     },
+    unfinished::{Awaits, UnfinishedLogin},
 };
 use self::{attempt::Attempt, machine::Machine, qr::Scan};
 use crate::{

@@ -2,7 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use quorate_analysis::lockout::{Lockouts, lockouts};
+use quorate_analysis::{
+    lockout::{self, Lockouts},
+    readiness::{Assessor, Failed},
+};
 use quorate_core::{
     Actor, ApplicationId, Change, Command, Configured, Fingerprint, Level, NodeId, Policy, Refusal, Role, RoleRule,
     UserName, Verdict,
@@ -77,8 +80,24 @@ fn admitted(world: &mut World) -> BTreeSet<(&'static str, &'static str)> {
     admitted
 }
 
+fn lockouts(world: &World, command: &Administer, bound: usize) -> Result<Lockouts, Refusal> {
+    let after = lockout::state_after(&world.state, command)?;
+    let [now, then] = [&world.state, &after].map(|state| Assessor::new(state, world.now_ms));
+    Ok(lockout::lockouts(&now, &then, &command.changes, None, bound))
+}
+
+/// Makes the changes, and returns what their preview said.
+pub fn preview_and_apply(world: &mut World, changes: &str) -> Lockouts {
+    let Command::Administer(command) = world.changes(changes) else {
+        unreachable!()
+    };
+    let found = lockouts(world, &command, 100).unwrap();
+    world.run_line(&format!("admin {changes}"));
+    found
+}
+
 fn ask(world: &World, change: Change) -> Result<Lockouts, Refusal> {
-    lockouts(&world.state, &by_root(vec![change]), 100)
+    lockouts(world, &by_root(vec![change]), 100)
 }
 
 fn by_root(changes: Vec<Change>) -> Administer {
@@ -99,7 +118,7 @@ fn names(world: &World, found: &Lockouts) -> BTreeSet<&'static str> {
     USERS.into_iter().filter(is).collect()
 }
 
-fn mfa_for_users() -> Change {
+pub fn mfa_for_users() -> Change {
     Change::SetRoleRule(SetRoleRule {
         expected: None,
         role: Role::User,
@@ -167,15 +186,12 @@ fn whatever_the_change_is_about_who_is_named_is_who_is_lost() {
             "admin change-application vpn factors=password,code passthru=100000s",
         ]);
         let before = admitted(&mut world);
-        let Command::Administer(command) = world.changes(change) else {
-            panic!("{change} is no change");
-        };
-        let found = lockouts(&world.state, &command, 100).unwrap();
+        let found = preview_and_apply(&mut world, change);
         let said = names(&world, &found);
-        world.run_line(&format!("admin {change}"));
         let after = admitted(&mut world);
         let lost: BTreeSet<_> = before.difference(&after).map(|(name, _)| *name).collect();
         assert_eq!(said, lost, "{change}");
+        assert_eq!(found.stops_scripts, !lost.is_empty(), "{change}");
     }
 }
 
@@ -192,7 +208,7 @@ fn a_refused_change_is_refused_and_names_are_bounded() {
         expected: None,
     });
     assert_eq!(names(&world, &ask(&world, one).unwrap()), BTreeSet::from(["ben"]));
-    let found = lockouts(&world.state, &by_root(vec![mfa_for_users()]), 2).unwrap();
+    let found = lockouts(&world, &by_root(vec![mfa_for_users()]), 2).unwrap();
     assert!(found.users > 2 && found.first.len() == 2, "{found:?}");
 }
 
@@ -212,7 +228,7 @@ fn enforcing_a_risk_policy_locks_out_those_who_cannot_step_up() {
         node: NodeId(1),
         changes: vec![policy.id.configure(None, settings)],
     };
-    let found = lockouts(&world.state, &command, 10).unwrap();
+    let found = lockouts(&world, &command, 10).unwrap();
     assert_eq!(Vec::from_iter(found.first.iter().map(|(user, _)| user.0)), [id("ben")]);
 }
 
@@ -225,11 +241,9 @@ fn users_who_would_lack_approvers_are_locked_out() {
         "admin create-user ann password=pw ; create-user ben password=pw ; create-token post kind=email user=ben",
         "admin set-local ann manager=ben",
     ]);
-    let before = world.state.clone();
-    world.run_line("admin change-application app factors=password approvers=manager");
-    let found = quorate_analysis::lockout::lockouts_between(&before, &world.state, &[mfa_for_users()], 100);
+    let found = preview_and_apply(&mut world, "change-application app factors=password approvers=manager");
     assert_eq!(names(&world, &found), BTreeSet::from(["ben"]), "Ben has no manager");
-    assert!(!found.needs_confirmation);
+    assert!(!found.needs_confirmation && !found.stops_scripts);
 
     let token = quorate_core::TokenId(id("post"));
     let found = ask(&world, Change::DisableToken(DisableToken { token, expected: None })).unwrap();
@@ -240,14 +254,15 @@ fn users_who_would_lack_approvers_are_locked_out() {
 fn an_isolated_node_strands_those_whose_factors_or_groups_it_does_not_accept() {
     let mut world = World::founded(Level::CURRENT);
     world.run_lines(&[
-        "admin create-application app ; create-client vpn",
+        "admin create-application app ; create-client vpn ; create-gateway post channels=email",
         "admin create-user ann password=pw ; create-token ann.app user=ann",
         "admin create-user ben password=pw ; create-token ben.key user=ben kind=hotp",
         "admin create-user cat password=pw ; create-token cat.mail user=cat kind=email",
     ]);
     let mut stranded = |options: &str| {
         world.run_line(&format!("isolation allow vpn {options}"));
-        let found = quorate_analysis::lockout::stranded_in_isolation(&world.state, &["here"], &|_| true).first;
+        let usual = || Assessor::new(&world.state, world.now_ms);
+        let found = lockout::stranded(&usual(), &usual().without(Failed::Quorum(&["here"])), &|_| true).first;
         Vec::from_iter(
             found
                 .iter()

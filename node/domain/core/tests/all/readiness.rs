@@ -1,11 +1,18 @@
 //! Who can log in where, and why not. The module `lockout` compares the underlying checks with real logins.
 
-use quorate_analysis::readiness::{self, Assessor, Exclusion, Holdings, Obstacle, Readiness};
+use quorate_analysis::{
+    explain::Rejection,
+    readiness::{self, Assessor, Exclusion, Holdings, Obstacle, Readiness},
+};
 use quorate_core::{
-    ApplicationId, Channel, ClientId, CodeKind, CodeKinds, DirectoryId, Level, RuleId, TlsProfileId, UserId,
+    ApplicationId, Channel, ClientId, CodeKind, CodeKinds, DirectoryId, Level, Reason, RuleId, TlsProfileId, UserId,
+    plan::LoginContext,
 };
 
-use crate::script::{World, words::id};
+use crate::{
+    lockout::preview_and_apply,
+    script::{World, words::id},
+};
 
 const APP: CodeKinds = CodeKinds::of(&[CodeKind::Totp]);
 
@@ -28,7 +35,7 @@ fn change(world: &mut World, lines: &[&str]) {
 fn at(world: &World, client: &str) -> Readiness {
     let (client, ann) = (ClientId(id(client)), UserId(id("ann")));
     let (client, ann) = world.state.client(client).zip(world.state.user(ann)).unwrap();
-    readiness::of_login(&world.state, client, ann, world.now_ms)
+    Assessor::new(&world.state, world.now_ms).of_login(client, ann)
 }
 
 fn missing(world: &World) -> Vec<(ClientId, CodeKinds)> {
@@ -91,9 +98,46 @@ fn a_denied_user_needs_no_token_unless_a_rule_allows_the_login_somewhere() {
 }
 
 #[test]
-fn a_sent_code_needs_a_message_gateway() {
-    let world = site(&["admin change-application app factors=password,sms ; create-token cell kind=sms user=ann"]);
-    assert_eq!(at(&world, "vpn"), Readiness::Blocked(Obstacle::NoGateway(Channel::Sms)));
+fn every_report_sees_a_missing_gateway_and_a_method_that_cannot_carry_a_factor() {
+    let rejections = |world: &World| {
+        let client = world.state.client(ClientId(id("vpn"))).unwrap();
+        let login = LoginContext::of_user(client, world.state.user(UserId(id("ann"))).unwrap(), world.now_ms);
+        Assessor::new(&world.state, world.now_ms)
+            .explain(&login)
+            .unwrap()
+            .rejections
+    };
+    for (changes, obstacle, rejection) in [
+        (
+            "disable-gateway texts",
+            Obstacle::NoGateway(Channel::Sms),
+            Rejection::NoGateway,
+        ),
+        (
+            "change-client vpn methods=chap",
+            Obstacle::NoChap,
+            Rejection::For(Reason::NoNtHash),
+        ),
+        (
+            "change-client vpn methods=chap modes=passcode",
+            Obstacle::Token(Holdings::OtherTokens, APP),
+            Rejection::For(Reason::NoToken),
+        ),
+    ] {
+        let mut world = site(&[
+            "admin change-application app factors=password,totp|sms",
+            "admin create-token cell kind=sms user=ann ; create-gateway texts channels=sms",
+        ]);
+        assert_eq!((at(&world, "vpn"), rejections(&world)), (Readiness::Ready, vec![]));
+        let found = preview_and_apply(&mut world, changes);
+        assert_eq!(
+            (found.users, found.needs_confirmation, found.stops_scripts),
+            (1, true, false),
+            "{changes}"
+        );
+        assert_eq!(at(&world, "vpn"), Readiness::Blocked(obstacle));
+        assert_eq!(rejections(&world), [rejection]);
+    }
 }
 
 #[test]
@@ -135,12 +179,7 @@ fn a_certificate_needs_the_directory_of_its_user() {
     ]);
     let of_hal = |world: &World| {
         let client = world.state.client(ClientId(id("wired"))).unwrap();
-        readiness::of_login(
-            &world.state,
-            client,
-            world.state.user(UserId(id("hal"))).unwrap(),
-            world.now_ms,
-        )
+        Assessor::new(&world.state, world.now_ms).of_login(client, world.state.user(UserId(id("hal"))).unwrap())
     };
     assert_eq!(of_hal(&world), Readiness::Ready);
     change(&mut world, &["admin disable-directory hq"]);
@@ -159,7 +198,7 @@ fn a_report_counts_every_user_once_and_lists_each_cause_in_full() {
         change(&mut world, &[&format!("sync hq {name}")]);
     }
     let is_local = |user: &quorate_core::User| user.origin.is_none();
-    let assessor = Assessor::new(&world.state, world.now_ms).knowing_mschap(&is_local);
+    let assessor = Assessor::new(&world.state, world.now_ms).knowing_mschap(is_local);
     let reports = assessor.reports(readiness::clients(&world.state));
     for (client, obstacle) in [
         ("vpn", Obstacle::Token(Holdings::NeverEnrolled, APP)),

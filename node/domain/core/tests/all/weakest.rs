@@ -1,12 +1,20 @@
 //! What the search for the weakest ways reports. The module `intruder` checks that its sets are right.
 
-use quorate_analysis::weakest::{Action, Fix, Way, Ways, weakened, weakest, weakest_extended};
+use std::collections::BTreeSet;
+
+use quorate_analysis::{
+    lockout::state_after,
+    weakest::{Action, Fix, Way, Ways, weakened, weakest, weakest_extended},
+};
 use quorate_core::{
-    ApplicationId, ClientId, Command, Level, ResetProfileId, UserId, UserName,
+    ApplicationId, ClientId, CodeKinds, Command, Level, ResetProfileId, UserId, UserName,
     tightening::{self, Tightening},
 };
 
-use crate::script::{World, words::id};
+use crate::{
+    intruder::dice::Dice,
+    script::{World, words::id},
+};
 
 const PAGES: &str = "secrets=none networks=none modes=two";
 
@@ -37,7 +45,8 @@ fn preview(world: &mut World, changes: &str, client: &str) -> Vec<String> {
     let Command::Administer(command) = world.changes(&changes.replace("PAGES", PAGES)) else {
         unreachable!()
     };
-    listed(&weakened(&world.state, &command, world.now_ms).unwrap(), client)
+    let after = state_after(&world.state, &command).unwrap();
+    listed(&weakened(&world.state, &after, &command.changes, world.now_ms), client)
 }
 
 #[test]
@@ -139,7 +148,70 @@ fn a_preview_lists_only_what_a_change_makes_weaker() {
     world.answer("admin change-client vpn application=open");
     assert!(preview(&mut world, "change-client vpn", "vpn").is_empty());
     let fix = weakest(&world.state, None, world.now_ms).ways[0].fix();
-    assert_eq!(fix, Some(Fix::Factors(ApplicationId(id("open")))));
+    assert_eq!(
+        fix,
+        Some(Fix::Factors(
+            ApplicationId(id("open")),
+            [Some(CodeKinds::CARRIED), None, None]
+        ))
+    );
+}
+
+/// Whether any step advises other factors for this application.
+fn advises_factors(found: &Ways, application: &str) -> bool {
+    let mut steps = found.ways.iter().flat_map(|way| &way.steps);
+    steps.any(|step| matches!(step.fix, Some(Fix::Factors(it, _)) if it.0 == id(application)))
+}
+
+#[test]
+fn no_fix_replaces_a_passkey_requirement() {
+    let world = site(&[
+        "admin create-application open factors=password ; create-client home application=open PAGES",
+        "admin create-portal home methods=passkey ; create-application vault factors=passkey",
+        "admin create-client vault application=vault PAGES portal=home return=https://vault.example.org/",
+        "admin create-user ann password=pw",
+    ]);
+    let found = weakest(&world.state, Some(UserId(id("ann"))), world.now_ms);
+    assert_eq!(listed(&found, "vault"), ["password 1"], "she can enrol a passkey");
+    assert!(!advises_factors(&found, "vault"), "{found:?}");
+}
+
+#[test]
+fn no_fix_closes_a_portal_to_invited_users() {
+    let world = site(&[
+        "admin create-application open factors=password ; create-client home application=open PAGES",
+        "admin create-portal home ; create-user ann password=pw ; set-access ann role=admin",
+        "admin create-token link user=ann kind=registration lasts=3600s hint=a@x",
+    ]);
+    let found = weakest(&world.state, Some(UserId(id("ann"))), world.now_ms);
+    assert_eq!(listed(&found, "home"), ["password+mailbox 1"]);
+    assert!(!advises_factors(&found, "open"), "{found:?}");
+}
+
+#[test]
+fn many_groups_and_rules_leave_no_user_unexamined() {
+    let mut changes = vec!["admin create-application open factors=password".to_owned()];
+    changes.extend((0..20).map(|n| format!("create-client c{n}")));
+    changes.extend((0..100).map(|n| format!("create-rule r{n} position={n} client=c{} groups=g{n} then=open", n / 5)));
+    let (mut dice, mut members) = (Dice(1), 0);
+    for n in 0..300 {
+        let groups = BTreeSet::from_iter((0..5).map(|_| dice.roll(200)));
+        members += u32::from(groups.iter().any(|group| *group < 5));
+        let groups = Vec::from_iter(groups.iter().map(|group| format!("g{group}"))).join(",");
+        changes.push(format!(
+            "create-user u{n} password=pw ; create-token t{n} user=u{n} ; set-local u{n} groups={groups}"
+        ));
+    }
+    let world = site(&[&changes.join(" ; ")]);
+    let found = weakest(&world.state, None, world.now_ms);
+    assert_eq!(found.unexamined_users, 0);
+    assert_eq!(
+        listed(&found, "c0"),
+        [
+            format!("password {members}"),
+            format!("password+token {}", 300 - members)
+        ]
+    );
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Changes that could lock out users: whether to preview, refuse or force them, and the matching response.
 
+use axum::http::HeaderValue;
 use quorate_api::{Lockout, LockoutQuery, Lockouts, PreviewQuery, Previewed, Safeguard, limits::PAGE_DEFAULT};
 use quorate_app::{AdminError, ChangeOptions, LockoutPolicy, is_weakening_watched};
 use quorate_core::{Actor, State};
@@ -8,6 +9,7 @@ use quorate_message::msg;
 use super::{name_of, user_name, weakest};
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
+use crate::limits;
 use crate::site::Site;
 
 /// The options that the query chooses for a change, among those that its safeguard offers.
@@ -19,7 +21,10 @@ pub(super) fn options<Req>(call: &Call<Req>, safeguard: Safeguard) -> Result<Cha
         // These endpoints have always ignored other parameters.
         Safeguard::Preview => LockoutQuery {
             preview: call.query::<PreviewQuery>()?.preview,
-            ..LockoutQuery::default()
+            allow_lockout: call
+                .query::<LockoutQuery>()
+                .is_ok_and(|it| it.allow_lockout && !it.preview),
+            confirm_within_ms: None,
         },
         Safeguard::Confirmation | Safeguard::LockoutCheck => call.query()?,
     };
@@ -29,8 +34,10 @@ pub(super) fn options<Req>(call: &Call<Req>, safeguard: Safeguard) -> Result<Cha
             return Err(Failure::field("preview", problem, msg::set_only_one()));
         }
         (true, false) => LockoutPolicy::Preview,
-        (false, false) if safeguard == Safeguard::LockoutCheck => LockoutPolicy::Refuse,
-        (false, _) => LockoutPolicy::Allow,
+        (false, true) => LockoutPolicy::Allow,
+        (false, false) if call.is_from_console => LockoutPolicy::Refuse,
+        (false, false) if safeguard == Safeguard::LockoutCheck => LockoutPolicy::RefuseOrWarn,
+        (false, false) => LockoutPolicy::Warn,
     };
     Ok(ChangeOptions {
         lockout_policy,
@@ -89,6 +96,13 @@ pub(super) fn refusal(site: &Site, found: quorate_analysis::lockout::Lockouts) -
     let mut failure = Failure::from(AdminError::WouldLockOut(found));
     failure.problem.lockouts = Some(lockouts);
     failure
+}
+
+/// The value of [`quorate_api::LOCKED_OUT_HEADER`], if anyone is locked out.
+pub(crate) fn header(state: &State, found: &quorate_analysis::lockout::Lockouts) -> Option<HeaderValue> {
+    let mut lockouts = (found.users > 0).then(|| shape(state, found))?;
+    lockouts.first.truncate(limits::LOCKOUTS_IN_HEADER);
+    HeaderValue::from_bytes(&serde_json::to_vec(&lockouts).ok()?).ok()
 }
 
 /// The users whom a change would lock out, by name.

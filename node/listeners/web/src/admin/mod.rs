@@ -23,7 +23,7 @@ mod isolated_users;
 pub(crate) mod isolation;
 pub(crate) mod join_tokens;
 pub(crate) mod keys;
-mod lockouts;
+pub(crate) mod lockouts;
 pub(crate) mod logins;
 pub(crate) mod machine_tokens;
 pub(crate) mod machines;

@@ -1,7 +1,8 @@
 //! What a risk policy would have done with past logins. This request changes nothing.
 
+use quorate_analysis::risk_replay::{self, ReplayedLogin, RiskReplay};
 use quorate_api::{RiskAffectedUser, RiskExample, RiskOutcomes, RiskScoreCount, RiskWhatIf, RiskWhatIfAnswer};
-use quorate_app::{Draft, ReplayedLogin, RiskReplay, RiskReplaySpec};
+use quorate_app::{Draft, RiskReplaySpec};
 use quorate_core::{RiskPolicyId, State};
 
 use super::configured::risk_policies;
@@ -50,7 +51,7 @@ fn shape(state: &State, found: &RiskReplay) -> RiskWhatIfAnswer {
     }
 }
 
-fn outcomes(counts: quorate_app::RiskOutcomes) -> RiskOutcomes {
+fn outcomes(counts: risk_replay::RiskOutcomes) -> RiskOutcomes {
     RiskOutcomes {
         unchanged: counts.unchanged,
         stepped_up: counts.stepped_up,

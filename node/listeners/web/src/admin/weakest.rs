@@ -1,9 +1,12 @@
 //! The weakest ways in, with names and in words.
 
 use axum::http::HeaderValue;
+use quorate_analysis::explain::factor_name;
 use quorate_analysis::weakest::{Action, Capability, Fix, Step, Way, Ways};
 use quorate_api::{Nothing, Role, WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing, WaysIn, WaysInQuery};
-use quorate_core::{Actor, ApplicationId, ClientId, Permission, ResetProfileId, RoleMappingId, State};
+use quorate_core::{
+    Actor, ApplicationId, ClientId, CodeKinds, Factor, Permission, ResetProfileId, RoleMappingId, State,
+};
 
 use super::mirror::Mirror;
 use super::paging;
@@ -151,19 +154,12 @@ fn chain(way: &Way, steps: &[WayStep]) -> String {
 fn fix(state: &State, fix: Fix) -> WayFix {
     let application = |id| Some(Named::application(state, id));
     let profile = |id| Some(Named::reset_profile(state, id));
+    let words;
     let (setting, object, advice, command) = match fix {
-        Fix::Factors(id) if state.application(id).is_some_and(|it| it.factors.len() < 2) => (
-            WaySetting::Factors,
-            application(id),
-            "Require two factors in the application {}.",
-            "application set {} --factor password --factor code",
-        ),
-        Fix::Factors(id) => (
-            WaySetting::Factors,
-            application(id),
-            "Require a password and a code that is not sent by email or phone in the application {}.",
-            "application set {} --factor password --factor totp",
-        ),
+        Fix::Factors(id, codes) => {
+            words = factor_words(codes.into_iter().flatten());
+            (WaySetting::Factors, application(id), words.0.as_str(), words.1.as_str())
+        }
         Fix::Migration(id) => (
             WaySetting::Migration,
             application(id),
@@ -282,6 +278,17 @@ fn fix(state: &State, fix: Fix) -> WayFix {
         id: object.as_ref().map(|object| object.id.clone()),
         name: object.map(|object| object.name),
     }
+}
+
+/// The advice and the command for requiring the password and these codes.
+fn factor_words(codes: impl Iterator<Item = CodeKinds>) -> (String, String) {
+    let factors = std::iter::once(Factor::Password).chain(codes.map(Factor::Code));
+    let names = Vec::from_iter(factors.map(factor_name));
+    let in_words = names.join(", then ").replace('+', " or ");
+    (
+        format!("Require these factors in the application {{}}: {in_words}."),
+        format!("application set {{}} --factor {}", names.join(" --factor ")),
+    )
 }
 
 /// An object that a way refers to. One that a preview would create has only an ID.

@@ -15,6 +15,7 @@ mod imports;
 mod invitations;
 mod isolation;
 mod listeners;
+mod lockouts;
 mod logins;
 mod machines;
 mod names;

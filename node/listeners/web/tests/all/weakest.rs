@@ -132,6 +132,20 @@ async fn a_mailbox_opens_the_vpn_through_a_reset_and_an_enrolment_until_the_fix_
 }
 
 #[tokio::test]
+async fn the_fix_for_a_single_factor_keeps_the_kinds_of_code() {
+    let node = node().await;
+    node.patch("applications/vpn", json!({"factors": [["totp", "hotp"]]}))
+        .await;
+    let found = weakest(&node, "client=vpn&role=user").await;
+    let mut ways = found["ways"].as_array().unwrap().iter();
+    let way = ways.find(|way| way["things"] == json!(["token"])).unwrap();
+    assert_eq!(
+        way["fix"]["command"],
+        "quorate application set vpn --factor password --factor totp+hotp"
+    );
+}
+
+#[tokio::test]
 async fn the_list_is_filtered_and_says_how_much_it_leaves_out() {
     let node = node().await;
     open_portal(&node).await;

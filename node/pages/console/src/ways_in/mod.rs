@@ -30,7 +30,7 @@ pub(crate) fn preview(visit: &Visit, found: &WaysIn) -> Html {
 /// What to say after a change that has weakened these ways in.
 pub(crate) fn weakened(found: &WaysIn) -> Text {
     let Some(way) = found.ways.first() else {
-        return left_out(found);
+        return left_out(found.unexamined_users);
     };
     t("This change opened a weaker way into {client}. An attacker needs only: {things}.")
         .with("client", &way.client)
@@ -49,11 +49,12 @@ pub(crate) fn single_factor(count: u64) -> Text {
 }
 
 pub(crate) fn unexamined(found: &WaysIn) -> Html {
-    Html::all((found.unexamined_users > 0).then(|| Notice::warning(left_out(found))))
+    Html::all((found.unexamined_users > 0).then(|| Notice::warning(left_out(found.unexamined_users))))
 }
 
-fn left_out(found: &WaysIn) -> Text {
-    t("Users who could not be checked: {count}.").with("count", found.unexamined_users)
+/// The sentence for this many unexamined users.
+pub(crate) fn left_out(users: u64) -> Text {
+    t("Users who could not be checked for weak ways in: {count}.").with("count", users)
 }
 
 pub(crate) fn chain(way: &WayIn) -> Html {

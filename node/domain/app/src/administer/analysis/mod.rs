@@ -1,6 +1,5 @@
 //! Questions about the configuration: what a login needs, what a draft or an outage would do, and where it is weakest.
 
-mod available_factors;
 mod outage;
 mod planning;
 mod risk_replay;
@@ -8,21 +7,19 @@ mod weakest;
 
 use std::sync::Arc;
 
-pub(super) use self::available_factors::{AvailableFactors, refusals};
 pub use self::outage::Outage;
-pub use self::planning::{ExplainSpec, Explained, Rerouted, WhatIf, WhatIfError, WhatIfSpec};
-pub use self::risk_replay::{ReplayedLogin, ReplayedUser, RiskOutcomes, RiskReplay, RiskReplaySpec};
+pub use self::planning::{ExplainSpec, Explained, WhatIf, WhatIfError, WhatIfSpec};
+pub use self::risk_replay::RiskReplaySpec;
 use self::weakest::LatestReport;
 use super::{Submitter, Users};
 use crate::Geography;
-use crate::ports::{Deps, Notifier};
+use crate::ports::Deps;
 
 /// Explanations and forecasts, which change nothing.
 #[derive(Clone)]
 pub struct Analysis {
     submitter: Arc<Submitter>,
     users: Users,
-    notifier: Arc<dyn Notifier>,
     geography: Arc<Geography>,
     latest_report: Arc<LatestReport>,
 }
@@ -32,7 +29,6 @@ impl Analysis {
         Self {
             submitter: Arc::clone(submitter),
             users: users.clone(),
-            notifier: Arc::clone(&deps.notifier),
             geography: Arc::clone(&deps.geography),
             latest_report: Arc::default(),
         }

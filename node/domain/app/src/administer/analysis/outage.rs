@@ -2,15 +2,13 @@
 //!
 //! Caveat: this assumes that devices know nodes at several sites, and that no directory or gateway fails with a site.
 
-use std::sync::Arc;
-
-use quorate_analysis::lockout::{Evidence, Lockouts, stranded, stranded_in_isolation};
-use quorate_core::{Actor, DirectoryId, Domain, GatewayId, Permission, State, Token};
-use quorate_seal::Field;
+use quorate_analysis::lockout::{Lockouts, stranded};
+use quorate_analysis::readiness::Failed;
+use quorate_core::{Actor, DirectoryId, GatewayId, Permission, State};
 
 use super::Analysis;
 use crate::administer::AdminError;
-use crate::ports::{ClusterStatus, Member, Reach};
+use crate::ports::{ClusterStatus, Member};
 
 /// What fails.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -55,53 +53,23 @@ impl Analysis {
         ] {
             actor.permit(&state, permission)?;
         }
-        let found = crate::run_blocking(move || match outage {
-            Outage::Directory(directory) => this.without_directory(&state, directory),
-            Outage::Gateway(gateway) => this.without_gateway(&state, gateway),
-            Outage::Site(_) | Outage::Link(_) => this.without_quorum(&state, &outage),
-        });
+        let found = crate::run_blocking(move || this.simulate(&state, &outage));
         found.await.map_err(|_| AdminError::Overloaded)
     }
 
-    fn without_quorum(&self, state: &State, outage: &Outage) -> Lockouts {
+    fn simulate(&self, state: &State, outage: &Outage) -> Lockouts {
         let status = self.submitter.replica.status();
-        let Some(nodes) = outage.isolates(&status) else {
-            return Lockouts::default();
+        let isolated = outage.isolates(&status);
+        let usual = || self.submitter.assessor(state);
+        let during = match (outage, &isolated) {
+            (Outage::Directory(id), _) => usual().without(Failed::Directory(*id)),
+            (Outage::Gateway(id), _) => usual().knowing_delivery(self.submitter.delivery_test(state, Some(*id))),
+            (Outage::Site(_) | Outage::Link(_), Some(nodes)) => usual().without(Failed::Quorum(nodes)),
+            (Outage::Site(_) | Outage::Link(_), None) => return Lockouts::default(),
         };
-        stranded_in_isolation(state, &nodes, &|client| {
-            matches!(outage, Outage::Site(_)) || client.isolation.as_ref().is_some_and(|it| it.names_any(&nodes))
-        })
-    }
-
-    fn without_directory(&self, state: &State, id: DirectoryId) -> Lockouts {
-        let (directory, now_ms) = (state.directory(id), self.submitter.clock.now_ms());
-        stranded(state, &|_| true, &|evidence| match evidence {
-            Evidence::Password(user) if user.origin.as_ref().is_some_and(|origin| origin.directory == id) => {
-                directory.is_some_and(|directory| directory.recalled(user, now_ms).is_some())
-            }
-            Evidence::Password(_) | Evidence::Token(_) => true,
-        })
-    }
-
-    fn without_gateway(&self, state: &State, id: GatewayId) -> Lockouts {
-        let mut gateways: Vec<_> = state.gateways().map(Arc::clone).collect();
-        let now = self.notifier.reach(&gateways);
-        gateways.retain(|gateway| gateway.id != id);
-        let then = self.notifier.reach(&gateways);
-        let works = |reach: &Reach, evidence: Evidence<'_>| match evidence {
-            Evidence::Password(_) => true,
-            Evidence::Token(token) => self.gets_codes(state, reach, token),
-        };
-        stranded(state, &|evidence| works(&now, evidence), &|evidence| {
-            works(&then, evidence)
-        })
-    }
-
-    fn gets_codes(&self, state: &State, reach: &Reach, token: &Token) -> bool {
-        token.kind.channel().is_none_or(|channel| {
-            let domain = state.user(token.user).map_or(Domain::Local, |user| Domain::of(user));
-            let address = self.submitter.open(Field::TokenSecret, token.id.0, &token.secret);
-            address.is_ok_and(|address| str::from_utf8(&address).is_ok_and(|address| reach(domain, channel, address)))
+        stranded(&usual(), &during, &|client| match (outage, &isolated) {
+            (Outage::Link(_), Some(nodes)) => client.isolation.as_ref().is_some_and(|it| it.names_any(nodes)),
+            _ => true,
         })
     }
 }

@@ -1,14 +1,15 @@
 //! Explaining what a login would have to prove, and what other rules would have changed for past logins.
 //!
-//! Both call the pure function that real logins use ([`quorate_core::plan`]). No login is performed and no code is used
-//! up.
+//! [`quorate_analysis`] gives the answers. No login is performed and no code is used up.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use quorate_core::audit::{Entry, LoginEntry};
-use quorate_core::plan::{LoginContext, Mismatch, Plan, Waiver, groups_of, plan, plan_by};
+use quorate_analysis::explain::{Explanation, Rejection};
+use quorate_analysis::what_if::{Rerouted, reroute};
+use quorate_core::audit::Entry;
+use quorate_core::plan::{LoginContext, Mismatch, Plan, Waiver, groups_of};
 use quorate_core::reply::{Login, Reply, ReplyKind, reply, text_for_strangers};
 use quorate_core::risk::{Location, PlaceTest};
 use quorate_core::{
@@ -19,7 +20,6 @@ use quorate_message::msg;
 use tokio::time::Instant;
 
 use super::Analysis;
-use super::available_factors::{AvailableFactors, factors, refusals};
 use crate::administer::AdminError;
 use crate::administer::configured::find;
 use crate::administer::fields::{Draft, FieldErrors};
@@ -60,7 +60,7 @@ pub struct Explained {
     /// The application's factors, each with the reason why it is waived, and whether the user is able to prove it.
     pub factors: Vec<(Factor, Option<Waiver>, bool)>,
     /// Reasons why the login would be rejected whatever is proven.
-    pub refusals: Vec<Reason>,
+    pub refusals: Vec<Rejection>,
     /// What the accept would carry; if the login would be rejected, what the reject would say.
     pub reply: Reply,
 }
@@ -110,17 +110,21 @@ impl Analysis {
             network: None,
         };
         question.location = self.locate(&state, &question);
-        let plan = plan(&state, &question).ok_or(AdminError::NotFound { what: "application" })?;
-        let available = AvailableFactors::of(&state, &plan, &question);
+        let explanation = self.submitter.assessor(&state).explain(&question);
+        let Explanation {
+            plan,
+            factors,
+            rejections: mut refusals,
+        } = explanation.ok_or(AdminError::NotFound { what: "application" })?;
         let found = |id| state.rule(id).cloned();
         let passed = plan
             .passed
             .iter()
             .filter_map(|(id, why)| Some((found(*id)?, Some(*why))));
         let groups = user.iter().flat_map(|user| groups_of(user)).map(str::to_owned);
-        let mut refusals = refusals(&state, &plan, &question, &available);
-        if self.is_outside_portal_area(&state, &question) && !refusals.contains(&Reason::NetworkBlocked) {
-            refusals.push(Reason::NetworkBlocked);
+        let blocked = Rejection::For(Reason::NetworkBlocked);
+        if self.is_outside_portal_area(&state, &question) && !refusals.contains(&blocked) {
+            refusals.push(blocked);
         }
         Ok(Explained {
             reply: reply_to(&state, &plan, &question, refusals.is_empty()),
@@ -129,7 +133,7 @@ impl Analysis {
             address: question.address(state.level()),
             places: question.location.map(places_of).unwrap_or_default(),
             station: question.calling_station_id.map(Station::read),
-            factors: factors(&plan, &available),
+            factors,
             refusals,
             client: client.clone(),
             user: user.clone(),
@@ -218,15 +222,6 @@ pub struct WhatIf {
     pub next: Option<u64>,
 }
 
-/// A user and client whose logins would be treated differently, with the plan before and after.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Rerouted {
-    pub user: String,
-    pub client: ClientId,
-    pub from: String,
-    pub to: String,
-}
-
 /// Why a draft cannot be tried.
 #[derive(Debug, thiserror::Error)]
 pub enum WhatIfError {
@@ -267,41 +262,14 @@ impl Analysis {
         for record in &page.records {
             let Entry::Login(login) = &record.entry else { continue };
             answer.logins += 1;
-            match self.reroute(&state, &draft, login, now_ms) {
+            let typed = fold_received_name(&login.facts.user_name).ok();
+            match reroute(&state, &draft, login, typed, now_ms, |it| self.locate(&state, it)) {
                 None => answer.gone += 1,
                 Some(rerouted) if rerouted.from == rerouted.to => {}
                 Some(rerouted) => *answer.changes.entry(rerouted).or_default() += 1,
             }
         }
         Ok(answer)
-    }
-
-    /// `None` if the user or the client of the login no longer exists.
-    fn reroute(&self, state: &State, draft: &[Arc<Rule>], login: &LoginEntry, now_ms: u64) -> Option<Rerouted> {
-        let client = state.client(login.client)?;
-        let user = match login.user {
-            Some(id) => Some(state.user(id)?),
-            None => None,
-        };
-        let typed = fold_received_name(&login.facts.user_name).ok();
-        let typed = typed.map(|name| state.meant_at(client, &name));
-        let name = user.map(|user| &user.name).or(typed.as_ref());
-        // A device that has been revoked since does not count: the plan uses the current state.
-        let device = login.device.and_then(|device| state.device(device));
-        let mut question = LoginContext {
-            device: device.map(|device| device.claim()),
-            // A rating belongs to the policy of one application, and the draft may choose another one.
-            rating: None,
-            ..LoginContext::of_facts(client, user.map(|user| &**user), name, &login.facts, now_ms)
-        };
-        // Logins from before the first rule with places were recorded without a location.
-        question.location = question.location.or_else(|| self.locate(state, &question));
-        Some(Rerouted {
-            user: name.map_or_else(|| "?".to_owned(), ToString::to_string),
-            client: client.id,
-            from: plan_text(&plan(state, &question)?),
-            to: plan_text(&plan_by(state, draft, &question)?),
-        })
     }
 }
 
@@ -325,21 +293,4 @@ fn draft(state: &State, drafts: Vec<Draft<RuleSettings>>) -> Result<Vec<Arc<Rule
     errors.finish()?;
     rules.sort_by_key(|rule| (rule.position, rule.id));
     Ok(rules)
-}
-
-/// A plan as text, for comparing two plans.
-fn plan_text(plan: &Plan) -> String {
-    if let Some(refused) = plan.refused {
-        return refused.reason().into_str().to_owned();
-    }
-    let factor = |factor: &Factor| match factor.code_kinds() {
-        None => "password".to_owned(),
-        Some(_) if *factor == Factor::ANY_CODE => "code".to_owned(),
-        Some(kinds) => kinds.iter().map(|kind| kind.into_str()).collect::<Vec<_>>().join("+"),
-    };
-    let mut factors: Vec<String> = plan.factors.iter().map(factor).collect();
-    if plan.typed_before > 0 {
-        factors.rotate_left(1);
-    }
-    format!("{} ({})", plan.application.name, factors.join(", "))
 }

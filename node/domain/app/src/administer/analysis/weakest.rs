@@ -50,11 +50,11 @@ impl Analysis {
     }
 
     /// The weakest ways in, for a page that must not wait. If a new search is not done at once, this returns the
-    /// previous result. It returns `None` if there is no result yet, or if the actor may not read the configuration.
+    /// previous result. It returns `None` if the actor may not read the configuration.
     pub async fn known_weakest_ways(&self, actor: Actor) -> Option<Arc<Ways>> {
         self.submitter.permit(actor, Permission::ReadConfiguration).ok()?;
         let current = self.report(limits::WEAKEST_DASHBOARD_WAIT).await;
-        current.or_else(|| self.latest_report.0.lock().as_ref().map(|report| report.ways.clone()))
+        Some(current.unwrap_or_else(|| self.latest_report.previous(&self.submitter.state())))
     }
 
     async fn report(&self, patience: Duration) -> Option<Arc<Ways>> {
@@ -86,6 +86,17 @@ impl LatestReport {
         let report = latest.as_ref()?;
         let is_current = report.revision == state.revision() && report.started.elapsed() < limits::WEAKEST_REPORT_AGE;
         is_current.then(|| report.ways.clone())
+    }
+
+    /// The result of the last search, however old. Unless it is of this revision, all users count as unexamined.
+    fn previous(&self, state: &State) -> Arc<Ways> {
+        match self.0.lock().as_ref() {
+            Some(report) if report.revision == state.revision() => report.ways.clone(),
+            outdated => Arc::new(Ways {
+                ways: outdated.map(|report| report.ways.ways.clone()).unwrap_or_default(),
+                unexamined_users: state.user_count() as u64,
+            }),
+        }
     }
 }
 

@@ -3,7 +3,6 @@
 //! None of them depends on a directory or on a particular node, so they work during an outage.
 
 mod callers;
-mod diagnosis;
 mod replace;
 mod resets;
 mod risk;
@@ -16,14 +15,12 @@ mod tests;
 use std::sync::Arc;
 
 pub use self::callers::{AskedCaller, Identification};
-pub use self::diagnosis::Diagnosis;
-pub use self::resets::ResetProblem;
 pub use self::risk::{NewTrip, RiskProfile};
 pub use self::search::{Findings, FoundBy, search_key};
 pub use self::situation::{Contacts, Situation};
 pub use self::story::{EarlierUse, FactorOutcome, LoginStory, RecentLogins, StoryError};
 pub(super) use self::story::{newest, of_user, tell};
-use super::{ReadinessQueries, Submitter, Tokens, Users};
+use super::{Submitter, Tokens, Users};
 use crate::ports::{Deps, Directories};
 
 /// The tasks of the helpdesk.
@@ -32,23 +29,15 @@ pub struct Helpdesk {
     submitter: Arc<Submitter>,
     tokens: Tokens,
     users: Users,
-    readiness: ReadinessQueries,
     directories: Arc<dyn Directories>,
 }
 
 impl Helpdesk {
-    pub(super) fn new(
-        deps: &Deps,
-        submitter: &Arc<Submitter>,
-        tokens: &Tokens,
-        users: &Users,
-        readiness: &ReadinessQueries,
-    ) -> Self {
+    pub(super) fn new(deps: &Deps, submitter: &Arc<Submitter>, tokens: &Tokens, users: &Users) -> Self {
         Self {
             submitter: Arc::clone(submitter),
             tokens: tokens.clone(),
             users: users.clone(),
-            readiness: readiness.clone(),
             directories: Arc::clone(&deps.directories),
         }
     }

@@ -4,8 +4,10 @@
 //! who has that name or directory email address, if it is among the latest [`limits::RESETS_LOOK_BACK`] of its kind.
 //! Staff with scopes do not see such records.
 
+use quorate_analysis::diagnosis::ResetProblem;
+use quorate_analysis::limits::DIAGNOSIS_RECENT_MS;
 use quorate_core::audit::{AuditRecord, ChangeEntry, ChangeKind, Entry, Object};
-use quorate_core::{Actor, ResetProfileId, State, User};
+use quorate_core::{Actor, State, User};
 use quorate_credentials::fold_name;
 
 use super::{StoryError, newest, of_user};
@@ -13,33 +15,6 @@ use crate::audit::{AuditFilter, AuditReader};
 use crate::limits;
 use crate::users::address::SoughtEmail;
 use crate::users::names::user_named;
-
-/// Why a reset has not given the user a new password.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum ResetProblem {
-    /// The profile includes neither the user's directory nor, for a local user, local users.
-    NotServed(ResetProfileId),
-    /// The profile includes the user, but the name or address did not lead there.
-    NotFound,
-    NoDirectory,
-    NoAddress,
-    NoGateway,
-    /// The directory's account was deleted and created again.
-    Replaced,
-    /// The account was locked, disabled or without a password.
-    Barred,
-    Limited,
-    CaptchaFailed,
-    /// With the number of wrong codes in a row.
-    WrongCodes(usize),
-    Expired,
-    NoFactor,
-    UnfitPassword,
-    DirectoryRefused,
-    DirectorySilent,
-    AwaitsPin,
-    Unfinished,
-}
 
 /// The recent resets of all users.
 pub(super) struct RecentResets<'a> {
@@ -56,7 +31,7 @@ impl<'a> RecentResets<'a> {
         let mut resets = Self {
             state,
             audit,
-            since_ms: now_ms.saturating_sub(limits::DIAGNOSIS_RECENT_MS),
+            since_ms: now_ms.saturating_sub(DIAGNOSIS_RECENT_MS),
             unassigned: Vec::new(),
         };
         for kind in [ResetUnknownName, ResetNoDirectory, ResetLimited, ResetCaptchaFailed] {

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use quorate_analysis::readiness::Assessor;
+use quorate_analysis::diagnosis::{Diagnosis, Evidence, ResetProblem};
+use quorate_core::login::UnfinishedLogin;
 use quorate_core::{Actor, Channel, DirectoryId, Permission, Standing, State, User};
 use tokio::task::JoinSet;
 
-use super::diagnosis::{Diagnosis, Evidence};
 use super::resets::RecentResets;
-use super::{Helpdesk, LoginStory, ResetProblem, StoryError};
+use super::{Helpdesk, LoginStory, StoryError};
+use crate::AdminError;
 use crate::administer::directories::probe::probe;
 use crate::cluster::nodes::{Health, Nodes};
-use crate::{AdminError, UnfinishedLogin};
 
 /// Why a user can or cannot log in now.
 #[derive(Debug, Clone)]
@@ -74,30 +74,27 @@ impl Helpdesk {
             let unfinished = unfinished.filter(|_| reset.is_none());
             attempts.push(Some((*user, last, unfinished, reset.map(|(problem, _)| problem))));
         }
-        let situation = |assessor: &Assessor<'_>, (user, last, unfinished, reset): Attempts<'_>| {
+        let assessor = self.submitter.assessor(&state);
+        let situation = |(user, last, unfinished, reset): Attempts<'_>| {
+            let health = user.origin.as_ref().and_then(|it| directories.get(&it.directory));
             let evidence = Evidence {
                 reset,
                 state: &state,
                 user,
                 now_ms: self.submitter.clock.now_ms(),
-                last: last.as_ref(),
+                last: last.as_ref().map(LoginStory::as_past),
                 unfinished,
-                directory: user
-                    .origin
-                    .as_ref()
-                    .and_then(|it| directories.get(&it.directory).copied()),
+                is_directory_up: health.filter(|it| **it != Health::Untried).map(|it| *it == Health::Up),
                 gateways: &gateways,
             };
             Situation {
-                diagnosis: evidence.diagnosis(assessor),
+                diagnosis: evidence.diagnosis(&assessor),
                 last,
                 unfinished,
                 is_complete: answers.iter().all(Option::is_some),
             }
         };
-        Ok(self.readiness.with_assessor(&state, |assessor| {
-            Vec::from_iter(attempts.into_iter().map(|it| Some(situation(assessor, it?))))
-        }))
+        Ok(Vec::from_iter(attempts.into_iter().map(|it| it.map(situation))))
     }
 
     /// The addresses from the user's directory and tokens. Agents call these back, so an address is left out if it may

@@ -5,6 +5,7 @@
 
 use std::ops::Range;
 
+use quorate_analysis::diagnosis::PastLogin;
 use quorate_core::audit::{AuditRecord, ChangeKind, Entry, FederationEntry, Isolated, LoginEntry, Object};
 use quorate_core::plan::Waiver;
 use quorate_core::{Actor, ClientId, Factor, Method, Permission, Reason, Refusal, State, UserId, Verdict};
@@ -164,6 +165,13 @@ impl Helpdesk {
 }
 
 impl LoginStory {
+    pub(super) fn as_past(&self) -> PastLogin<'_> {
+        PastLogin {
+            at_ms: self.at_ms,
+            login: &self.login,
+        }
+    }
+
     /// What became of the password.
     #[must_use]
     pub fn password(&self, state: &State) -> FactorOutcome {

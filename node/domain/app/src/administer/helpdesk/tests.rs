@@ -1,7 +1,10 @@
 use std::sync::Arc;
 
+use quorate_analysis::diagnosis::{Diagnosis, Evidence};
+use quorate_analysis::explain::Rejection;
 use quorate_core::{
-    Actor, Channel, Client, CodeKinds, Factor, NodeId, Permission, Reason, Role, Standing, Token, TokenKind, UserId,
+    Actor, Channel, Client, CodeKind, CodeKinds, Factor, NodeId, Permission, Reason, Role, Standing, Token, TokenKind,
+    UserId,
 };
 
 use super::*;
@@ -258,14 +261,14 @@ async fn a_login_is_the_answer_only_while_it_is_recent_and_still_applies() {
             .recent_logins(desk.agent, &desk.audit, zoe, None, 1)
             .await
             .unwrap();
-        let evidence = diagnosis::Evidence {
+        let evidence = Evidence {
             reset: None,
             state: &state,
             user: state.user(zoe).unwrap(),
             now_ms: logins.stories[0].at_ms + age_ms,
-            last: logins.stories.first(),
+            last: logins.stories.first().map(LoginStory::as_past),
             unfinished: None,
-            directory: None,
+            is_directory_up: None,
             gateways: &[],
         };
         evidence.diagnosis(&quorate_analysis::readiness::Assessor::new(
@@ -279,5 +282,35 @@ async fn a_login_is_the_answer_only_while_it_is_recent_and_still_applies() {
     assert_eq!(after(0).await, Diagnosis::Resolved);
     desk.log_in(&vpn, "zoe", "AAAA-AAAA-AAAA").await;
     assert_eq!(after(0).await, Diagnosis::LastLogin);
-    assert_eq!(after(crate::limits::DIAGNOSIS_RECENT_MS).await, Diagnosis::Quiet);
+    assert_eq!(
+        after(quorate_analysis::limits::DIAGNOSIS_RECENT_MS).await,
+        Diagnosis::Quiet
+    );
+}
+
+#[tokio::test]
+async fn an_explanation_names_a_missing_message_gateway() {
+    let desk = Desk::open().await;
+    let (admin, zoe) = (&desk.world.admin, desk.person("zoe", "", Role::User).await);
+    let kinds = CodeKinds::of(&[CodeKind::Sms, CodeKind::Totp]);
+    let application = desk
+        .world
+        .application("vpn", &[Factor::Password, Factor::Code(kinds)])
+        .await;
+    let settings = client("vpn", "10.0.0.0/8", application);
+    admin
+        .configured
+        .create_client(ROOT, settings, Credentials::default())
+        .await
+        .unwrap();
+    let spec = crate::ExplainSpec {
+        client: "vpn".to_owned(),
+        user: "zoe".to_owned(),
+        ..Default::default()
+    };
+    let refusals = || admin.analysis.explain(&spec).unwrap().refusals;
+    desk.token(zoe, sent_to(Channel::Sms, "+491712345667")).await;
+    assert!(refusals().contains(&Rejection::NoGateway));
+    desk.token(zoe, TokenSpec::default()).await;
+    assert!(!refusals().contains(&Rejection::NoGateway));
 }

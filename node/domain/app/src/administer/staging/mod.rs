@@ -4,8 +4,8 @@ mod replica;
 
 use std::sync::Arc;
 
-use quorate_analysis::lockout::{Lockouts, lockouts_between};
-use quorate_analysis::weakest::{Ways, weakened_between};
+use quorate_analysis::lockout::Lockouts;
+use quorate_analysis::weakest::Ways;
 use quorate_core::command::ApplyConfiguration;
 use quorate_core::configuration::{self, Item};
 use quorate_core::{Actor, Change, Command, Fingerprint, PendingId, State};
@@ -122,24 +122,18 @@ impl Stage {
             && self.command(actor, None).to_bytes().len() <= limits::STAGED_BYTES
     }
 
-    /// The users whom the changes lock out. This checks every user, so call it on a blocking thread.
+    /// The users whom the changes lock out. This may check every user, so call it on a blocking thread.
     #[must_use]
-    pub fn lockouts(&self) -> Lockouts {
-        lockouts_between(
-            &self.base,
-            &self.replica.state(),
-            &self.changes(),
-            limits::LOCKOUTS_NAMED,
-        )
+    pub fn lockouts(&self, actor: Actor) -> Lockouts {
+        self.submitter
+            .lockouts_between(actor, &self.base, &self.replica.state(), &self.changes())
     }
 
     /// The ways in that the changes weaken, if any.
     pub async fn weakened(&self) -> Option<Ways> {
         let (before, after, changes) = (self.base.clone(), self.replica.state(), self.changes());
-        let now_ms = self.submitter.clock.now_ms();
-        let search = move || Some(weakened_between(&before, &after, &changes, now_ms));
         self.submitter
-            .search_weakened(limits::WEAKEST_PREVIEW_WAIT, search)
+            .weakened_between(before, after, changes, limits::WEAKEST_PREVIEW_WAIT)
             .await
     }
 

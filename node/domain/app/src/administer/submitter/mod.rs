@@ -1,5 +1,6 @@
 //! What the use cases of all subjects share: it checks, seals and submits their changes.
 
+mod assessor;
 mod capture;
 mod lockouts;
 mod lookup;
@@ -15,12 +16,12 @@ use quorate_seal::{Aad, Field, KeyRing, NONCE_LEN, PasswordVerifier, constant_ti
 use zeroize::Zeroizing;
 
 pub use self::capture::{PreviewedChange, capture_preview, inherit_capture};
-pub use self::lockouts::LockoutPolicy;
+pub use self::lockouts::{LockoutPolicy, watch_lockouts};
 pub use self::referrers::Referrers;
 pub(super) use self::weakening::{Searches, can_weaken};
 pub use self::weakening::{is_weakening_watched, watch_weakening};
 use super::AdminError;
-use crate::ports::{Clock, Deps, Entropy, Person, Replica, random, random_id};
+use crate::ports::{Clock, Deps, Directories, Entropy, Notifier, Person, Replica, random, random_id};
 use crate::users::courier::Courier;
 use crate::users::directory_user::sync_person;
 
@@ -43,6 +44,8 @@ pub(crate) struct Submitter {
     pub(super) courier: Courier,
     pub(super) searches: Searches,
     pub(super) options: ChangeOptions,
+    directories: Arc<dyn Directories>,
+    notifier: Arc<dyn Notifier>,
 }
 
 impl Submitter {
@@ -56,6 +59,8 @@ impl Submitter {
             courier: Courier::new(deps),
             searches: Searches::default(),
             options: ChangeOptions::default(),
+            directories: Arc::clone(&deps.directories),
+            notifier: Arc::clone(&deps.notifier),
         }
     }
 

@@ -2,7 +2,8 @@
 
 use std::{cell::Cell, sync::Arc, time::Duration};
 
-use quorate_analysis::weakest::{Ways, weakened};
+use quorate_analysis::lockout::state_after;
+use quorate_analysis::weakest::{Ways, may_weaken, weakened};
 use quorate_core::{Actor, Change, ConfiguredAction, ConfiguredKind, Permission, State};
 use tokio::time::timeout;
 
@@ -39,23 +40,30 @@ impl Submitter {
         patience: Duration,
     ) -> Option<Ways> {
         actor.permit(&state, Permission::ReadConfiguration).ok()?;
-        let (command, now_ms) = (self.atomic_command(actor, changes), self.clock.now_ms());
-        let search = move || weakened(&state, &command, now_ms).ok();
-        self.search_weakened(patience, search).await
+        let (before, command) = (state.clone(), self.atomic_command(actor, changes.clone()));
+        match crate::run_blocking(move || state_after(&before, &command).map(Arc::new)).await {
+            Ok(Ok(after)) => self.weakened_between(state, after, changes, patience).await,
+            _ => unexamined(&state),
+        }
     }
 
-    /// Runs such a search in its turn.
-    pub(crate) async fn search_weakened(
+    /// The same for changes whose result is known. Waits for the search's turn only if they can affect a login.
+    pub(crate) async fn weakened_between(
         &self,
+        before: Arc<State>,
+        after: Arc<State>,
+        changes: Vec<Change>,
         patience: Duration,
-        search: impl FnOnce() -> Option<Ways> + Send + 'static,
     ) -> Option<Ways> {
-        let unexamined = Ways {
-            ways: Vec::new(),
-            unexamined_users: self.state().user_count() as u64,
-        };
-        let found = self.searches.run(patience, search).await.flatten();
-        Some(found.unwrap_or(unexamined)).filter(|found| *found != Ways::default())
+        if !may_weaken(&before, &after, &changes) {
+            return None;
+        }
+        let now_ms = self.clock.now_ms();
+        let search = move || weakened(&before, &after, &changes, now_ms);
+        match self.searches.run(patience, search).await {
+            Some(found) => (found != Ways::default()).then_some(found),
+            None => unexamined(&self.state()),
+        }
     }
 
     /// Tells [`watch_weakening`] what these changes, which were made to this state, have weakened.
@@ -65,6 +73,14 @@ impl Submitter {
             WEAKENED.with(|weakened| weakened.set(Some(ways)));
         }
     }
+}
+
+/// The result of a search that has not finished.
+fn unexamined(state: &State) -> Option<Ways> {
+    (state.user_count() > 0).then(|| Ways {
+        ways: Vec::new(),
+        unexamined_users: state.user_count() as u64,
+    })
 }
 
 /// Runs searches for weak ways in. A search reads every user and can take seconds, so searches run on a blocking
@@ -103,24 +119,15 @@ pub(super) fn is_policy_change(change: &Change) -> bool {
 }
 
 /// Whether a change to a configured object is checked without a preview. A search can take seconds, so the kinds that
-/// are named here skip some changes. All other kinds, including new ones, are always checked.
+/// are named here skip some changes. All other kinds, including new ones, are left to [`may_weaken`].
 pub(crate) fn can_weaken(kind: ConfiguredKind, action: ConfiguredAction) -> bool {
     use ConfiguredAction::{Configure, Create, Enable};
     use ConfiguredKind as Kind;
     match kind {
         Kind::Client | Kind::Portal | Kind::ResetProfile => matches!(action, Create | Configure | Enable),
         Kind::Application | Kind::Directory | Kind::GeoProfile => matches!(action, Configure | Enable),
-        Kind::AddressSource
-        | Kind::Captcha
-        | Kind::Gateway
-        | Kind::ReplyRule
-        | Kind::SyslogProfile
-        | Kind::AlertRule
-        | Kind::AlertReceiver
-        | Kind::SyslogServer
-        | Kind::SigningKey => false,
-        // The search assumes that an intruder is rated Safe.
-        Kind::RiskPolicy => false,
+        // The search assumes that messages are delivered, and that an intruder is rated Safe.
+        Kind::Gateway | Kind::RiskPolicy => false,
         _ => true,
     }
 }

@@ -93,5 +93,6 @@ async fn explaining_a_login_does_not_perform_one() {
     assert!(explained.refusals.is_empty());
     gateway.disable_alice();
     let explained = gateway.world.admin.analysis.explain(&spec).unwrap();
-    assert_eq!(explained.refusals, [Reason::UserDisabled]);
+    let refusals = Vec::from_iter(explained.refusals.iter().map(|it| it.into_str()));
+    assert_eq!(refusals, ["user_disabled"]);
 }

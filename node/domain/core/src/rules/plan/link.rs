@@ -11,12 +11,6 @@ use crate::{
 };
 
 impl Plan {
-    /// Whether this user's login needs approval, and too few users can be asked.
-    pub fn lacks_approvers(&self, state: &State, user: &User, now_ms: u64) -> bool {
-        let approval = self.application.approval.as_ref();
-        approval.is_some_and(|approval| approval.approvers(state, user, now_ms).is_none())
-    }
-
     /// Runs last. A link needs what a phone needs, a challenge that ties it to its login, and a portal to lead to.
     /// Where it can be used, email addresses prove the factors that take it, and are sent no codes.
     pub(super) fn offer_links(&mut self, state: &State, context: &LoginContext<'_>) {

@@ -53,7 +53,6 @@ mod user;
 pub(crate) use self::approval::Proven;
 pub(crate) use self::console::host_of;
 pub(crate) use self::group::GroupSet;
-pub use self::network_login::PlannedOptions;
 pub use self::{
     access::{ApiToken, JoinToken},
     actor::Actor,

@@ -98,10 +98,6 @@ impl NetworkLogin {
     }
 }
 
-/// Equal for clients whose RADIUS options lead to the same plans.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-pub struct PlannedOptions(Box<[RadiusMethod]>, [bool; 4]);
-
 impl ClientSettings {
     /// One login for each way in which the allowed methods are planned: with a password, and with a certificate. `None`
     /// stands for a method with prompts, which can do everything that the others can.
@@ -116,18 +112,6 @@ impl ClientSettings {
             ..NetworkLogin::new(RadiusMethod::EapTls)
         });
         by_password.into_iter().chain(by_certificate.map(Some))
-    }
-
-    /// The RADIUS options that plans depend on.
-    pub fn planned_options(&self) -> PlannedOptions {
-        let options = self.radius();
-        let flags = [
-            options.certificate_alone,
-            options.remembers_stations && options.reauthentication_ms > 0,
-            options.password_upstream.is_some(),
-            options.migration_upstream.is_some(),
-        ];
-        PlannedOptions(options.methods.clone(), flags)
     }
 
     /// Whether users can be asked for more input with any of the allowed methods.

@@ -19,7 +19,7 @@
 mod actions;
 mod admin;
 mod coverage;
-mod dice;
+pub mod dice;
 mod doors;
 mod equipment;
 mod events;

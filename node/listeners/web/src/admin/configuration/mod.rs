@@ -68,15 +68,17 @@ pub(crate) async fn apply(call: Call<ApplyConfiguration>) -> Answer<AppliedConfi
     if plan.shown.changes.is_empty() {
         return Ok(Reply::plain(AppliedConfiguration::default()));
     }
-    if plan.lockouts.needs_confirmation && !allow_lockout {
+    if plan.lockouts.stops_scripts && !allow_lockout {
         return Err(lockouts::refusal(&call.site, plan.lockouts));
     }
+    let warning = lockouts::header(&call.site.replica.state(), &plan.lockouts).filter(|_| !allow_lockout);
     let id = plan.stage.commit(call.actor, confirm_within_ms).await?;
     let state = call.site.replica.state();
     Ok(Reply::plain(AppliedConfiguration {
         secrets: plan.generated,
         pending: id.and_then(|id| state.pending_change(id)).map(|it| pending::shape(it)),
-    }))
+    })
+    .locked_out(warning))
 }
 
 async fn make_plan(site: &Site, actor: Actor, asked: PlanConfiguration) -> Result<Plan, Failure> {

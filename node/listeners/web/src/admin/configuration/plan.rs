@@ -49,7 +49,7 @@ impl Plan {
                 .map(|(section, name)| label(*section, name))
                 .collect();
             if !shown.changes.is_empty() {
-                lockouts = planner.stage.lockouts();
+                lockouts = planner.stage.lockouts(actor);
                 shown.effect = Some(lockouts::shape(&state, &lockouts));
             }
             shown.id = id(&planner.stage, shown.changes.clone(), &lockouts);

@@ -39,8 +39,8 @@ mod tls_profiles;
 mod upstreams;
 
 use quorate_api::{Confidential, ConfiguredObject, Nothing, Previewed, Safeguard};
-use quorate_app::{AdminError, ConfiguredObjects, Edit, Stored};
-use quorate_core::{Actor, Configured, Record, State};
+use quorate_app::{AdminError, ConfiguredObjects, Edit, LockoutPolicy, Stored};
+use quorate_core::{Actor, Configured, ConfiguredKind, Record, State};
 
 pub(crate) use self::list::{Order, list};
 pub(super) use self::read::{set, set_or_remove, set_reference};
@@ -143,7 +143,7 @@ pub(crate) async fn show<K: Served>(call: Call<Nothing>) -> Answer<K> {
 }
 
 pub(crate) async fn create<K: Served>(mut call: Call<K::Settings>) -> Answer<Previewed<K::Created>> {
-    let objects = objects(&call, K::CREATE.safeguard)?;
+    let objects = objects(&call, K::CREATE.safeguard, false)?;
     let initial = K::initial(&call.site.replica.state(), &call.body);
     let mut edit = objects.begin::<K::Id>(call.actor, initial);
     K::prepare(&call.site, &mut call.body, &mut edit).await?;
@@ -156,7 +156,7 @@ pub(crate) async fn create<K: Served>(mut call: Call<K::Settings>) -> Answer<Pre
 }
 
 pub(crate) async fn change<K: Served>(mut call: Call<K::Settings>) -> Answer<Previewed<K>> {
-    let objects = objects(&call, K::CHANGE.safeguard)?;
+    let objects = objects(&call, K::CHANGE.safeguard, true)?;
     let mut edit = Edit::of(call.actor, call.object::<K::Id>()?, call.expected);
     edit.is_preview = objects.is_preview();
     K::prepare(&call.site, &mut call.body, &mut edit).await?;
@@ -173,7 +173,7 @@ pub(crate) async fn disable<K: Served>(call: Call<Nothing>) -> Answer<Previewed<
 }
 
 pub(crate) async fn delete<K: Served>(call: Call<Nothing>) -> Answer<Previewed<Nothing>> {
-    let objects = objects(&call, K::DELETE.safeguard)?;
+    let objects = objects(&call, K::DELETE.safeguard, !is_client::<K>())?;
     let id = call.object::<K::Id>()?.id;
     let deleted = objects.delete(call.actor, id, call.expected).await;
     lockouts::reply(&call.site, call.actor, deleted, |()| Reply::plain(Nothing))
@@ -184,15 +184,29 @@ async fn set_enabled<K: Served>(
     safeguard: Option<Safeguard>,
     enabled: bool,
 ) -> Answer<Previewed<K>> {
-    let objects = objects(&call, safeguard)?;
+    let objects = objects(&call, safeguard, !is_client::<K>())?;
     let id = call.object::<K::Id>()?.id;
     let made = objects.set_enabled(call.actor, id, call.expected, enabled).await;
     changed::<K>(&call.site, call.actor, made)
 }
 
-/// The use cases, with the options that the request's query chooses.
-fn objects<Req>(call: &Call<Req>, safeguard: Option<Safeguard>) -> Result<ConfiguredObjects, Failure> {
-    let options = lockouts::options(call, safeguard.unwrap_or(Safeguard::Preview))?;
+/// Anyone who disables or deletes a client means to end its logins.
+fn is_client<K: Served>() -> bool {
+    <K::Id as Configured>::KIND == ConfiguredKind::Client
+}
+
+/// The use cases, with the options that the request's query chooses. Lockouts are checked if the safeguard requires
+/// that, or if the change `can_surprise`.
+fn objects<Req>(
+    call: &Call<Req>,
+    safeguard: Option<Safeguard>,
+    can_surprise: bool,
+) -> Result<ConfiguredObjects, Failure> {
+    let safeguard = safeguard.unwrap_or(Safeguard::Preview);
+    let mut options = lockouts::options(call, safeguard)?;
+    if !can_surprise && safeguard != Safeguard::LockoutCheck && options.lockout_policy != LockoutPolicy::Preview {
+        options.lockout_policy = LockoutPolicy::Allow;
+    }
     Ok(call.site.administrator.configured.with_options(options))
 }
 

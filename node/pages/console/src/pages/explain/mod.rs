@@ -59,10 +59,7 @@ fn form(visit: &Visit, user: &User, recent: &RecentLogins) -> Form {
 }
 
 fn answer(explanation: &Explanation) -> Html {
-    let reasons = explanation.refusals.iter().filter_map(|label| words::reason_of(label));
-    let reasons = reasons.map(words::reason);
-    let rejections = reasons
-        .map(|why| Notice::bad(t("This login would be rejected: {reason}").with("reason", why.name)).part(why.remedy));
+    let rejections = explanation.refusals.iter().filter_map(|label| rejection(label));
     let verdict = match explanation.refusals.is_empty() {
         true if explanation.approval.is_some() => {
             Notice::good(t("This login would need approval after its factors are verified.")).html()
@@ -85,6 +82,23 @@ fn answer(explanation: &Explanation) -> Html {
     verdict
         .and(Html::all([rules, factors]).within("columns"))
         .and(reply.only_if(!attributes.is_empty()))
+}
+
+fn rejection(label: &str) -> Option<Notice> {
+    let (reason, remedy) = match label {
+        "no_gateway" => (
+            t("No message gateway for the user’s codes"),
+            t("Add or enable a message gateway that accepts the user’s address."),
+        ),
+        "directory_disabled" => (
+            t("The user’s directory is disabled"),
+            t("Enable the directory to let its users log in."),
+        ),
+        _ => words::reason_of(label)
+            .map(words::reason)
+            .map(|why| (why.name, why.remedy))?,
+    };
+    Some(Notice::bad(t("This login would be rejected: {reason}").with("reason", reason)).part(remedy))
 }
 
 fn rule(rule: &AskedRule) -> [Html; 2] {
@@ -110,6 +124,7 @@ fn factor(planned: &PlannedFactor) -> [Html; 2] {
         Waiver::Migration,
         Waiver::Upstream,
         Waiver::Station,
+        Waiver::Certificate,
     ]
     .into_iter();
     let state = match waivers.find(|waiver| planned.waiver.as_deref() == Some(waiver.into_str())) {

@@ -94,11 +94,18 @@ pub(super) fn of(visit: &Visit, survey: &Survey, failure_spike: Option<Finding>)
     (first, found)
 }
 
-/// A warning if one thing alone is enough to log in somewhere.
+/// A warning if one thing alone is enough to log in somewhere, or a note if that is not known.
 pub(super) async fn of_ways_in(visit: &Visit) -> Option<Finding> {
     let analysis = &visit.services.administrator.analysis;
     let found = analysis.known_weakest_ways(visit.actor()).await?;
     let count = found.ways.iter().filter(|way| way.is_single_factor()).count();
+    if count == 0 && found.unexamined_users > 0 {
+        let (what, remedy) = (
+            ways_in::left_out(found.unexamined_users),
+            t("Open the report for the current result."),
+        );
+        return Some(Finding::new(Tone::Neutral, what, remedy, ways_in::PATH));
+    }
     let (what, remedy) = (ways_in::single_factor(count as u64), t("See which settings fix this."));
     (count > 0).then(|| Finding::new(Tone::Warning, what, remedy, ways_in::PATH))
 }

@@ -1,8 +1,11 @@
 //! Why a user can or cannot log in now, in a sentence.
 
+use quorate_analysis::diagnosis::Diagnosis;
+use quorate_analysis::limits::DIAGNOSIS_RECENT_MS;
 use quorate_analysis::readiness::{Holdings, Obstacle};
+use quorate_app::Situation;
 use quorate_app::lists::{FactorState, open_invitation};
-use quorate_app::{Awaits, Diagnosis, Situation, limits::DIAGNOSIS_RECENT_MS};
+use quorate_core::login::Awaits;
 use quorate_core::{ClientId, CodeKinds, Reason, User};
 use quorate_ui::words;
 

@@ -1,6 +1,6 @@
 //! A failed password reset in a sentence.
 
-use quorate_app::ResetProblem;
+use quorate_analysis::diagnosis::ResetProblem;
 
 use crate::prelude::*;
 

@@ -69,6 +69,11 @@ impl objects::Reports for ClientReports {
     }
 
     fn card(&self, visit: &Visit, id: &str) -> Html {
+        if self.0.is_none() {
+            return Card::new(t("Who can log in"))
+                .part(t("Still counting users").within("muted"))
+                .html();
+        }
         Html::all(self.find(id).map(|(id, report)| {
             Card::new(t("Who can log in")).part(details(visit, &visit.state(), Subject::Client(id), report))
         }))

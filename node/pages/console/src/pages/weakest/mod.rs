@@ -47,6 +47,7 @@ async fn show(visit: Visit) -> Outcome {
 
 fn summary(found: &WaysIn) -> Html {
     match (found.total, found.single_factor) {
+        (_, 0) if found.unexamined_users > 0 => Html::default(),
         (0, _) => t("No way in was found.").within("empty"),
         (_, 0) => Notice::good(t("Every way in that was found requires two credentials or a passkey.")).html(),
         (_, count) => Notice::warning(single_factor(count)).html(),
@@ -72,6 +73,7 @@ fn fixes(way: &WayIn) -> Html {
     let mut fixes = Vec::from_iter(way.steps.iter().filter_map(|step| step.fix.as_ref()));
     fixes.dedup();
     match fixes.is_empty() {
+        true if way.single_factor => t("No fix was found. Review the settings of each step.").within("muted"),
         true => None::<Text>.html(),
         false => Html::all(fixes.into_iter().map(words::fix)).within("weakest-fixes"),
     }

@@ -1,16 +1,20 @@
 //! Chooses the one thing to tell the helpdesk. What blocks a login now comes before what happened earlier.
 
-use std::convert::identity;
-use std::sync::Arc;
+use std::{convert::identity, sync::Arc};
 
-use quorate_analysis::readiness::{Assessor, Holdings, Obstacle};
-use quorate_core::plan::{self, LoginContext};
-use quorate_core::{Client, ClientId, CodeKind, GatewayId, Reason, Report, State, Token, User, Verdict, method};
+use quorate_core::{
+    Client, ClientId, CodeKind, GatewayId, Reason, Report, ResetProfileId, State, Token, User, Verdict,
+    audit::LoginEntry,
+    login::{Awaits, UnfinishedLogin},
+    method,
+    plan::{self, LoginContext},
+};
 
-use super::LoginStory;
-use crate::administer::analysis::{AvailableFactors, refusals};
-use crate::cluster::nodes::Health;
-use crate::{Awaits, UnfinishedLogin, limits};
+use crate::{
+    explain::Rejection,
+    limits,
+    readiness::{Assessor, Holdings, Obstacle},
+};
 
 /// The main fact about a user's logins.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -35,34 +39,70 @@ pub enum Diagnosis {
     /// The last login is recent, and nothing has changed its meaning.
     LastLogin,
     /// The user's last attempt was a password reset, and it has not succeeded.
-    Reset(super::ResetProblem),
+    Reset(ResetProblem),
     /// No login has arrived recently.
     Quiet,
 }
 
-pub(super) struct Evidence<'a> {
-    pub(super) state: &'a State,
-    pub(super) user: &'a User,
-    pub(super) now_ms: u64,
-    pub(super) last: Option<&'a LoginStory>,
+/// Why a reset has not given the user a new password.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ResetProblem {
+    /// The profile includes neither the user's directory nor, for a local user, local users.
+    NotServed(ResetProfileId),
+    /// The profile includes the user, but the name or address did not lead there.
+    NotFound,
+    NoDirectory,
+    NoAddress,
+    NoGateway,
+    /// The directory's account was deleted and created again.
+    Replaced,
+    /// The account was locked, disabled or without a password.
+    Barred,
+    Limited,
+    CaptchaFailed,
+    /// With the number of wrong codes in a row.
+    WrongCodes(usize),
+    Expired,
+    NoFactor,
+    UnfitPassword,
+    DirectoryRefused,
+    DirectorySilent,
+    AwaitsPin,
+    Unfinished,
+}
+
+/// A login with a verdict.
+#[derive(Clone, Copy)]
+pub struct PastLogin<'a> {
+    pub at_ms: u64,
+    pub login: &'a LoginEntry,
+}
+
+/// What is known about one user's attempts.
+pub struct Evidence<'a> {
+    pub state: &'a State,
+    pub user: &'a User,
+    pub now_ms: u64,
+    pub last: Option<PastLogin<'a>>,
     /// Only if it is later than `last`.
-    pub(super) unfinished: Option<UnfinishedLogin>,
+    pub unfinished: Option<UnfinishedLogin>,
     /// Only if it is later than both.
-    pub(super) reset: Option<super::ResetProblem>,
-    pub(super) directory: Option<Health>,
-    /// Those of [`crate::Observations`], from all nodes.
-    pub(super) gateways: &'a [(GatewayId, u64, bool)],
+    pub reset: Option<ResetProblem>,
+    /// None if the user has no directory, or it was not asked.
+    pub is_directory_up: Option<bool>,
+    /// For each node and each gateway that it has used: how many ms ago, and whether it worked.
+    pub gateways: &'a [(GatewayId, u64, bool)],
 }
 
 impl Evidence<'_> {
-    pub(super) fn diagnosis(&self, assessor: &Assessor<'_>) -> Diagnosis {
+    pub fn diagnosis(&self, assessor: &Assessor<'_>) -> Diagnosis {
         let last = self.last.filter(|last| self.is_recent(last.at_ms));
         let awaits = self
             .unfinished
             .filter(|login| self.is_recent(login.at_ms))
             .map(|login| login.awaits);
         let is_remembered = self.is_password_remembered() && awaits != Some(Awaits::Directory);
-        let is_down = self.directory == Some(Health::Down);
+        let is_down = self.is_directory_up == Some(false);
         if let Some(problem) = self.reset.filter(|_| self.account_block().is_none() && !is_down) {
             return Diagnosis::Reset(problem);
         }
@@ -73,18 +113,18 @@ impl Evidence<'_> {
             }
             _ if self.is_undeliverable(awaits) => Diagnosis::Undeliverable,
             (None, Some((client, obstacle))) => Diagnosis::NotReady(client, obstacle),
-            (None, None) => self.progress(awaits, last),
+            (None, None) => self.progress(assessor, awaits, last),
         }
     }
 
     /// How far the user's recent logins have come.
-    fn progress(&self, awaits: Option<Awaits>, last: Option<&LoginStory>) -> Diagnosis {
+    fn progress(&self, assessor: &Assessor<'_>, awaits: Option<Awaits>, last: Option<PastLogin<'_>>) -> Diagnosis {
         match (awaits, last) {
-            (Some(Awaits::Directory), _) if self.directory == Some(Health::Up) => Diagnosis::DirectoryBack,
+            (Some(Awaits::Directory), _) if self.is_directory_up == Some(true) => Diagnosis::DirectoryBack,
             (Some(Awaits::Enrolment | Awaits::Code), _) if self.factors().is_empty() => Diagnosis::NoFactor,
             (Some(Awaits::Enrolment), _) if !plan::has_never_enrolled(self.state, self.user) => Diagnosis::Resolved,
             (Some(awaits), _) => Diagnosis::Unfinished(awaits),
-            (None, Some(last)) => self.after(last),
+            (None, Some(last)) => self.after(assessor, last),
             (None, None) if self.factors().is_empty() => Diagnosis::NoFactor,
             (None, None) => Diagnosis::Quiet,
         }
@@ -100,7 +140,7 @@ impl Evidence<'_> {
     }
 
     /// The obstacle at the client of a recent login that did not succeed, if the login's own story would not name it.
-    fn misfit(&self, assessor: &Assessor<'_>, last: Option<&LoginStory>) -> Option<(ClientId, Obstacle)> {
+    fn misfit(&self, assessor: &Assessor<'_>, last: Option<PastLogin<'_>>) -> Option<(ClientId, Obstacle)> {
         let client = |id| self.state.client(id).filter(|client| client.id != ClientId::RESET);
         let (client, readiness) = match self.unfinished.filter(|login| self.is_recent(login.at_ms)) {
             Some(login) => client(login.client).map(|it| (it, assessor.of_login(it, self.user)))?,
@@ -121,7 +161,7 @@ impl Evidence<'_> {
     }
 
     /// The same request as in this login, without its rating.
-    fn repeating<'b>(&'b self, client: &'b Client, last: &'b LoginStory) -> LoginContext<'b> {
+    fn repeating<'b>(&'b self, client: &'b Client, last: PastLogin<'b>) -> LoginContext<'b> {
         let (user, facts) = (self.user, &last.login.facts);
         LoginContext {
             rating: None,
@@ -130,19 +170,24 @@ impl Evidence<'_> {
     }
 
     /// Compares a recent login with what the same request would meet now.
-    fn after(&self, last: &LoginStory) -> Diagnosis {
+    fn after(&self, assessor: &Assessor<'_>, last: PastLogin<'_>) -> Diagnosis {
         use Reason::*;
-        let Some(refusals) = self.refusals(last) else {
+        use Rejection::For;
+        let Some(rejections) = self.rejections(assessor, last) else {
             return Diagnosis::LastLogin;
         };
         let is_at_portal = self.state.portal_of(last.login.client).is_some();
-        match (last.login.verdict, refusals.first()) {
-            (_, Some(NoToken | CodeUsed)) if self.factors().is_empty() => Diagnosis::NoFactor,
+        match (last.login.verdict, rejections.first()) {
+            (_, Some(For(NoToken | CodeUsed))) if self.factors().is_empty() => Diagnosis::NoFactor,
             (Verdict::Accept, None) if is_at_portal && self.factors().is_empty() => Diagnosis::NoFactor,
-            (Verdict::Reject(reason), _) if refusals.contains(&reason) => Diagnosis::LastLogin,
+            (Verdict::Reject(reason), _) if rejections.contains(&For(reason)) => Diagnosis::LastLogin,
             // Only passwordless logins are locked, which the story of the last one explains.
-            (Verdict::Reject(_), Some(Locked)) => Diagnosis::LastLogin,
-            (_, Some(reason)) => Diagnosis::Blocked(*reason),
+            (Verdict::Reject(_), Some(For(Locked))) => Diagnosis::LastLogin,
+            (_, Some(For(reason))) => Diagnosis::Blocked(*reason),
+            (_, Some(Rejection::NoGateway)) => Diagnosis::Undeliverable,
+            (_, Some(Rejection::DirectoryDisabled)) => self.user.origin.as_ref().map_or(Diagnosis::LastLogin, |it| {
+                Diagnosis::NotReady(last.login.client, Obstacle::DirectoryDisabled(it.directory))
+            }),
             (Verdict::Reject(NoToken | NotValidYet), None) if self.factors().is_empty() => Diagnosis::NoFactor,
             (
                 Verdict::Reject(
@@ -159,7 +204,7 @@ impl Evidence<'_> {
     }
 
     /// None if the request cannot be repeated: its client is gone, or it was part of a password reset.
-    fn refusals(&self, last: &LoginStory) -> Option<Vec<Reason>> {
+    fn rejections(&self, assessor: &Assessor<'_>, last: PastLogin<'_>) -> Option<Vec<Rejection>> {
         let client = self
             .state
             .client(last.login.client)
@@ -169,11 +214,10 @@ impl Evidence<'_> {
         if last.login.facts.method == quorate_core::Method::Passkey {
             plan = plan.by_passkey();
         }
-        let available = AvailableFactors::of(self.state, &plan, &context);
-        let mut refusals = refusals(self.state, &plan, &context, &available);
+        let mut found = assessor.rejections(&context, &plan);
         // A certificate, an upstream or single sign-on can stand in for a password, so only a real login shows these.
-        refusals.retain(|reason| !matches!(reason, Reason::WrongPassword | Reason::NothingToProve));
-        Some(refusals)
+        found.retain(|it| !matches!(it, Rejection::For(Reason::WrongPassword | Reason::NothingToProve)));
+        Some(found)
     }
 
     fn is_undeliverable(&self, awaits: Option<Awaits>) -> bool {
@@ -218,7 +262,7 @@ impl Evidence<'_> {
         directory.is_some_and(|directory| directory.recalled(self.user, self.now_ms).is_some())
     }
 
-    fn has_password_since(&self, last: &LoginStory) -> bool {
+    fn has_password_since(&self, last: PastLogin<'_>) -> bool {
         self.user.password.is_some() && !self.user.must_change_password && self.user.password_changed_ms > last.at_ms
     }
 

@@ -12,8 +12,7 @@ use quorate_core::{
 
 /// The approvers of one state. Each part is collected when it is first needed.
 pub(crate) struct Approvers<'a> {
-    pub state: &'a State,
-    is_assumed: bool,
+    state: &'a State,
     by_position: OnceCell<BTreeMap<(DirectoryId, Fingerprint), &'a User>>,
     /// Enough members of each group to approve a login of one of them.
     by_group: RefCell<BTreeMap<Group, Vec<UserId>>>,
@@ -23,25 +22,13 @@ impl<'a> Approvers<'a> {
     pub fn of(state: &'a State) -> Self {
         Approvers {
             state,
-            is_assumed: false,
             by_position: OnceCell::new(),
             by_group: RefCell::default(),
         }
     }
 
-    /// As if every user had enough.
-    pub fn assumed(state: &'a State) -> Self {
-        Approvers {
-            is_assumed: true,
-            ..Approvers::of(state)
-        }
-    }
-
     /// Whether enough other users can approve this user's logins. Locks end by themselves and do not count.
     pub fn are_enough(&self, approval: &Approval, user: &User) -> bool {
-        if self.is_assumed {
-            return true;
-        }
         let manager = approval.manager.then(|| self.manager(user)).flatten();
         let mut found = BTreeSet::from_iter(manager.filter(|it| self.can_approve(it)).map(|it| it.id));
         if let Some(group) = &approval.group {

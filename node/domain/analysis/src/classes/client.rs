@@ -1,0 +1,97 @@
+//! The properties of a client that decide who can log in through it. Clients that share them are checked only once.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use quorate_core::{
+    ApplicationId, Client, ClientId, ClientKind, Domain, Group, PortalId, RadiusMethod, Rule, RuleAction, State,
+    TlsProfileId, UpstreamId, isolation::IsolationLevel,
+};
+
+/// Groups these clients by whether they treat logins alike in every state. `more` is whatever else a report depends on.
+pub(crate) fn alike<'c, K: Ord>(
+    states: &[&State],
+    clients: impl IntoIterator<Item = &'c Arc<Client>>,
+    more: impl Fn(&State, &Client) -> K,
+) -> Vec<Vec<&'c Arc<Client>>> {
+    let named = BTreeSet::from_iter(
+        states
+            .iter()
+            .flat_map(|state| state.rules())
+            .filter_map(|rule| rule.when.client),
+    );
+    let mut groups = BTreeMap::<_, Vec<_>>::new();
+    for client in clients {
+        let key = |state: &&State| {
+            let client = state.client(client.id)?;
+            Some((
+                ClientProfile::of(state, client, named.contains(&client.id)),
+                more(state, client),
+            ))
+        };
+        groups
+            .entry(Vec::from_iter(states.iter().map(key)))
+            .or_default()
+            .push(client);
+    }
+    groups.into_values().collect()
+}
+
+/// The rules that can match a login at this client, in their order.
+pub(crate) fn rules_of(state: &State, client: ClientId) -> impl Iterator<Item = &Rule> {
+    let rules = state.rules().map(Arc::as_ref);
+    rules.filter(move |rule| rule.enabled && rule.when.client.is_none_or(|id| id == client))
+}
+
+/// The applications that a login at this client can get.
+pub(crate) fn applications_of(state: &State, client: &Client) -> impl Iterator<Item = ApplicationId> {
+    let of_rules = rules_of(state, client.id).filter_map(|rule| match rule.then {
+        RuleAction::Application(id) => Some(id),
+        RuleAction::Refuse => None,
+    });
+    [client.application].into_iter().chain(of_rules)
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct ClientProfile {
+    application: ApplicationId,
+    kind: ClientKind,
+    modes: [bool; 3],
+    checks_password: bool,
+    methods: Box<[RadiusMethod]>,
+    certificate_alone: bool,
+    isolation: Option<(IsolationLevel, Box<[Group]>)>,
+    enabled: bool,
+    required_groups: Box<[Group]>,
+    allowed_domains: Option<Box<[Domain]>>,
+    portal: Option<PortalId>,
+    tls_profiles: [Option<TlsProfileId>; 2],
+    upstreams: [Option<UpstreamId>; 2],
+    /// The client itself, if a rule refers to it, it can waive every factor, or it is one of Quorate's own.
+    named: Option<ClientId>,
+}
+
+impl ClientProfile {
+    fn of(state: &State, client: &Client, has_rules: bool) -> Self {
+        let (kind, modes, options) = (state.kind_of(client), client.modes, client.radius());
+        let is_named = kind.controls_accounts() || client.allows_logon_without_code() || has_rules;
+        ClientProfile {
+            application: client.application,
+            kind,
+            modes: [modes.one_step, modes.two_step, modes.passcode_only],
+            checks_password: client.checks_password(),
+            methods: options.methods.clone(),
+            certificate_alone: options.certificate_alone,
+            isolation: client.isolation.as_ref().map(|it| (it.level, it.groups.clone())),
+            enabled: client.enabled,
+            required_groups: client.entrance.required_groups.clone(),
+            allowed_domains: client.entrance.allowed_domains.clone(),
+            portal: client.portal,
+            tls_profiles: [options.eap_profile, options.radsec.as_ref().map(|peer| peer.profile)],
+            upstreams: [options.password_upstream, options.migration_upstream],
+            named: is_named.then_some(client.id),
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! Everything about a user that a plan, a reset or an enrolment depends on, except the name and the groups.
+
+use std::sync::Arc;
+
+use quorate_core::{
+    Channel, CodeKind, DirectoryId, Role, State, Token, TokenKind, User, UserId, method, plan::is_invited_again,
+};
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct UserProfile<'a> {
+    role: Role,
+    directory: Option<DirectoryId>,
+    flags: [bool; 15],
+    tokens: Vec<TokenProfile<'a>>,
+    /// Set if some of the user's groups are unknown. Then it also matters why each rule does not match.
+    alone: Option<UserId>,
+}
+
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct TokenProfile<'a> {
+    kind: CodeKind,
+    standing: u8,
+    flags: [bool; 5],
+    invitation_channel: Option<Channel>,
+    host: Option<&'a str>,
+    /// For a passkey, whether each passkey policy accepts it.
+    accepted: Vec<bool>,
+}
+
+impl<'a> UserProfile<'a> {
+    pub fn of(state: &'a State, user: &User, now_ms: u64) -> Self {
+        let (origin, policy) = (user.origin.as_ref(), state.policy());
+        let tokens = tokens(state, user, now_ms);
+        let is_invited = tokens.iter().any(|token| token.kind == CodeKind::Registration);
+        let enrol_by_ms = user.local.as_ref().and_then(|local| local.enrol_by_ms);
+        UserProfile {
+            role: user.role,
+            directory: origin.map(|origin| origin.directory),
+            flags: [
+                user.enabled,
+                user.is_active(),
+                user.needs_mfa(policy),
+                user.may_trust(policy),
+                user.password.is_some(),
+                user.is_password_due(&policy.passwords, now_ms),
+                user.pin.is_some(),
+                user.had_factor,
+                user.may_know_password(Channel::Email),
+                user.may_know_password(Channel::Sms),
+                is_invited && is_invited_again(state, user),
+                user.listed_address(Channel::Email, now_ms).is_some(),
+                user.listed_address(Channel::Sms, now_ms).is_some(),
+                enrol_by_ms.is_some_and(|by_ms| by_ms <= now_ms),
+                user.mapped_role.is_some(),
+            ],
+            tokens,
+            alone: origin.and_then(|origin| origin.groups_known_until).map(|_| user.id),
+        }
+    }
+}
+
+fn tokens<'a>(state: &'a State, user: &User, now_ms: u64) -> Vec<TokenProfile<'a>> {
+    let all = Vec::from_iter(user.tokens.iter().filter_map(|id| state.token(*id)));
+    let (usable, ready) = (
+        method::usable(all.iter().copied(), now_ms),
+        method::ready(all.iter().copied(), now_ms),
+    );
+    let policies = || state.applications().filter_map(|it| it.passkeys.as_ref());
+    let profile = |token: &'a Arc<Token>| TokenProfile {
+        kind: token.kind.code_kind(),
+        standing: token.standing as u8,
+        flags: [
+            usable.iter().any(|it| it.id == token.id),
+            ready.iter().any(|it| it.id == token.id),
+            token.active_at(now_ms),
+            token.expired_at(now_ms),
+            token.of_directory,
+        ],
+        invitation_channel: token.invitation_channel(),
+        host: token.relying_party.as_deref(),
+        accepted: match token.kind {
+            TokenKind::Passkey => policies().map(|it| it.check_token(state, token).is_ok()).collect(),
+            _ => Vec::new(),
+        },
+    };
+    let mut tokens = Vec::from_iter(all.into_iter().map(profile));
+    tokens.sort();
+    tokens
+}
