@@ -62,6 +62,8 @@ mod patience;
 mod phone;
 mod previous_password;
 mod rating;
+#[cfg(test)]
+mod readiness_tests;
 mod reauthentication;
 mod reject_time;
 mod relayed;

@@ -52,7 +52,7 @@ impl Clock for TestClock {
 }
 
 /// SplitMix64: the same numbers in every run.
-pub(crate) struct TestEntropy(pub(super) AtomicU64);
+pub(crate) struct TestEntropy(pub(crate) AtomicU64);
 
 impl Entropy for TestEntropy {
     fn fill(&self, bytes: &mut [u8]) {
