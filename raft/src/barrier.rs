@@ -130,10 +130,6 @@ pub async fn confirm_leadership(shared: &Shared) -> Option<u64> {
     if shared.proposer.is_held() {
         return None;
     }
-    #[cfg(feature = "mutants")]
-    if quorate_mutants::is_planted(quorate_mutants::Mutant::StaleLeaderServes) {
-        return Some(*shared.machine.watch_applied().borrow());
-    }
     let state = shared.engine.with_raft_state(|state| {
         let committed = state.local_committed().map(stored_log_id);
         (

@@ -113,8 +113,6 @@ fn may_campaign(shared: &Shared) -> bool {
     let clock = shared.fence.standing();
     let in_time = clock.in_time && clock.ahead_ms.is_some();
     let last = shared.log.last();
-    #[cfg(feature = "mutants")]
-    let last = claimed(last);
     let is_intact = shared.gate.is_intact() && has_all_committed(shared, last);
     votes && in_time && shared.disk.may_lead() && is_intact && !shared.leads()
 }
@@ -123,8 +121,6 @@ fn may_campaign(shared: &Shared) -> bool {
 async fn would_win(shared: &Arc<Shared>) -> bool {
     let membership = shared.membership();
     let last = shared.log.last();
-    #[cfg(feature = "mutants")]
-    let last = claimed(last);
     let mut willing = BTreeSet::from([shared.id]);
     let mut answers = JoinSet::new();
     for voter in membership.voter_ids().filter(|voter| *voter != shared.id) {
@@ -142,16 +138,6 @@ async fn would_win(shared: &Arc<Shared>) -> bool {
         }
     }
     true
-}
-
-/// The end of the log as a candidate reports it. With the planted bug, it claims more than it has.
-#[cfg(feature = "mutants")]
-pub fn claimed(last: Option<LogId>) -> Option<LogId> {
-    let exaggerates = quorate_mutants::is_planted(quorate_mutants::Mutant::ElectedWithAShorterLog);
-    last.map(|last| LogId {
-        term: if exaggerates { u64::MAX } else { last.term },
-        ..last
-    })
 }
 
 /// Whether this node would vote for `candidate`, whose log ends at `last`.
@@ -209,10 +195,6 @@ fn has_lost_nothing(shared: &Shared, candidate: u64, last: Option<LogId>) -> boo
 /// Whether a log that ends at `last` reaches what any peer has called committed. Every rightful leader's log does, so
 /// this blocks no healthy election. It keeps a majority of reverted machines from overruling an intact node.
 fn has_all_committed(shared: &Shared, last: Option<LogId>) -> bool {
-    #[cfg(feature = "mutants")]
-    if quorate_mutants::is_planted(quorate_mutants::Mutant::RevertedMajorityElects) {
-        return true;
-    }
     last >= shared.peers.highest_committed()
 }
 

@@ -162,10 +162,6 @@ impl Fence {
     /// tolerance.
     pub fn stamp_ms(&self) -> u64 {
         let wall_ms = self.wall_ms();
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::StampNotClamped) {
-            return wall_ms;
-        }
         match self.cluster_ms() {
             None => wall_ms,
             Some(cluster_ms) => wall_ms.clamp(

@@ -38,10 +38,6 @@ pub fn check_leader(
     mut stamped: impl Iterator<Item = (LogId, u64)>,
 ) -> Result<(), &'static str> {
     shared.gate.may_follow(vote)?;
-    #[cfg(feature = "mutants")]
-    if quorate_mutants::is_planted(quorate_mutants::Mutant::FollowAnotherHistory) {
-        return Ok(());
-    }
     let Some(committed) = shared.committed() else {
         return Ok(());
     };
@@ -83,10 +79,6 @@ impl Comparer {
     /// # Errors
     /// Why no snapshot may be sent at present.
     pub async fn check_receiver(&self, peers: &Peers, node: u64, vote: Vote) -> Result<(), String> {
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::SnapshotReplacesHistory) {
-            return Ok(());
-        }
         let is_current = peers.of(node, |heard| Some(heard.direct()?.details.is_some()));
         let is_current = is_current.ok_or("the node has not answered a probe yet")?;
         let Some(history) = self.history.clone().filter(|_| is_current) else {

@@ -93,10 +93,6 @@ pub fn position(membership: &EngineMembership) -> Option<LogId> {
 
 /// Answers [`Request::Members`].
 pub fn hear(shared: &Shared, committed: &[u8], newest: &[u8]) -> Response {
-    #[cfg(feature = "mutants")]
-    if quorate_mutants::is_planted(quorate_mutants::Mutant::AsksOnlyRememberedVoters) {
-        return Response::Done;
-    }
     let [Ok(committed), Ok(newest)] = [committed, newest].map(|bytes| decode_stored_membership(bytes).map(Arc::new))
     else {
         return Response::Failed("not a membership".into());

@@ -29,10 +29,6 @@ pub async fn run(shared: Arc<Shared>) {
         let Some(step) = next_step(shared.id, &configurations, &removed.collect(), &replicas.collect()) else {
             continue;
         };
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::ChangeStaysHalfMade) {
-            continue;
-        }
         let taken = match step {
             Step::Remove(id) => membership::change_here(&shared, Change::Remove(id)).await,
             Step::Demote(id) => membership::demote(&shared, id).await,

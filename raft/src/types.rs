@@ -64,12 +64,6 @@ impl Batch {
         )
     }
 
-    /// Whether this node has proposed it as the leader.
-    #[cfg(feature = "mutants")]
-    pub fn is_proposed_here(&self) -> bool {
-        self.appended.is_some()
-    }
-
     pub fn mark_appended(&self) {
         if let Some(flag) = &self.appended {
             flag.store(true, Ordering::Release);

@@ -1,11 +1,14 @@
 //! Deliberate bugs.
 //!
 //! A simulator that finds nothing proves little until we know what it would find. Each mutant is a mistake that
-//! somebody could make, in the place where they would make it. Crates hold them behind the feature `mutants`, which
-//! only `ops/dev/mutants` enables, and each process activates one. Without the feature, none of this is compiled.
+//! someone could make, in the place where they would make it. The bugs are in `patches/`, which `ops/dev/mutants`
+//! applies to a copy of the source. This crate is the switch with which each process of that copy activates one.
 #![forbid(unsafe_code)]
 
 use std::sync::OnceLock;
+
+/// The patches set this.
+const IS_PATCHED: bool = false;
 
 /// A bug that can be planted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -247,6 +250,17 @@ impl Mutant {
 }
 
 static PLANTED: OnceLock<Mutant> = OnceLock::new();
+
+/// Checks that this build contains the bugs.
+///
+/// # Errors
+/// What to do if it does not.
+pub fn check_patched() -> Result<(), &'static str> {
+    match IS_PATCHED {
+        true => Ok(()),
+        false => Err("this build has no planted bugs; ops/dev/mutants builds a copy that has them"),
+    }
+}
 
 /// Plants a bug in this process, for good. Later calls are ignored.
 pub fn plant(mutant: Mutant) {

@@ -13,7 +13,6 @@ use quorate_simulator::liveness;
 use quorate_simulator::run::{self, Report};
 use strum::IntoEnumIterator;
 
-#[cfg(feature = "mutants")]
 mod mutants;
 mod process;
 
@@ -49,11 +48,9 @@ struct Arguments {
     #[arg(long)]
     trace: bool,
     /// Plant this bug in every run
-    #[cfg(feature = "mutants")]
     #[arg(long)]
     mutant: Option<String>,
     /// Plant each bug in turn and report how many seeds it takes to find it
-    #[cfg(feature = "mutants")]
     #[arg(long)]
     mutants: bool,
 }
@@ -62,7 +59,6 @@ impl Arguments {
     /// Arguments for each run's process, besides its seed.
     fn child_arguments(&self) -> Vec<String> {
         let mode = self.liveness.then(|| "--liveness".to_owned()).into_iter();
-        #[cfg(feature = "mutants")]
         let mode = mode.chain(self.mutant.iter().map(|mutant| format!("--mutant={mutant}")));
         mode.collect()
     }
@@ -70,11 +66,12 @@ impl Arguments {
 
 fn main() -> Result<()> {
     let arguments = Arguments::parse();
-    #[cfg(feature = "mutants")]
+    if arguments.mutants || arguments.mutant.is_some() {
+        quorate_mutants::check_patched().map_err(anyhow::Error::msg)?;
+    }
     if arguments.mutants {
         return mutants::hunt(&arguments);
     }
-    #[cfg(feature = "mutants")]
     mutants::plant(arguments.mutant.as_deref())?;
     if let Some(seed) = arguments.one {
         let mode = if arguments.liveness { liveness::run } else { run::run };

@@ -18,6 +18,15 @@ fn one_healed_majority_serves_while_all_other_faults_last() {
     assert!(output.status.success(), "{}", text(&output));
 }
 
+#[test]
+fn a_build_without_the_patches_refuses_to_look_for_planted_bugs() {
+    for option in ["--mutants", "--mutant=NoRelay"] {
+        let output = simulate(&[option]);
+        assert!(!output.status.success());
+        assert!(text(&output).contains("has no planted bugs"), "{}", text(&output));
+    }
+}
+
 mod extended {
     use super::*;
 

@@ -26,9 +26,6 @@ const GROUPS: &[&[&str]] = &[
     &["bench", "cluster-tests", "cluster-tests/*"],
 ];
 
-/// Planted bugs. Crates of any group may depend on it behind a feature.
-const MUTANTS: &str = "quorate-mutants";
-
 /// Crates without a clock, randomness or I/O.
 const PURE_CRATES: &[&str] = &[
     "node/base/address",
@@ -184,9 +181,16 @@ fn the_radius_client_shares_no_code_with_the_server() {
     assert_apart("quorate-radius", &["quorate-nas"]);
 }
 
+/// They belong in the patches of `cluster-tests/mutants`.
 #[test]
-fn the_program_has_no_planted_bugs() {
-    assert_apart("quorate", &[MUTANTS]);
+fn no_source_or_manifest_of_the_product_names_planted_bugs() {
+    for Member { name, folder, .. } in members() {
+        if group(&folder) != group("cluster-tests") {
+            let manifest = fs::read_to_string(repository(&folder).join("Cargo.toml")).expect("a manifest");
+            assert!(!manifest.contains("mutant"), "the manifest of {name} names mutants");
+            assert_never_named(&format!("{folder}/src"), &["mutant", "Mutant"]);
+        }
+    }
 }
 
 #[test]
@@ -327,7 +331,7 @@ fn members() -> Vec<Member> {
     let metadata = metadata();
     let text = |value: &Value| value.as_str().expect("a string").to_owned();
     let top = text(&metadata["workspace_root"]);
-    let counts = |used: &&Value| used["kind"] != "dev" && !(used["name"] == MUTANTS && used["optional"] == true);
+    let counts = |used: &&Value| used["kind"] != "dev";
     let member = |package: &Value| {
         let manifest = PathBuf::from(text(&package["manifest_path"]));
         let folder = manifest.parent().and_then(|folder| folder.strip_prefix(&top).ok());

@@ -41,8 +41,6 @@ impl Held {
             Tally::one(&self.pauses);
         }
         let has_expired = age >= LEASE;
-        #[cfg(feature = "mutants")]
-        let has_expired = has_expired && !quorate_mutants::is_planted(quorate_mutants::Mutant::LeaseNeverExpires);
         if has_paused || has_expired {
             *held = None;
         }

@@ -64,18 +64,12 @@ pub async fn wait_for_holders(shared: &Shared, index: u64) -> bool {
     };
     let others = shared.leases.granted.unexpired().into_iter();
     let others = others.filter(|(holder, _)| *holder != shared.id);
-    #[cfg(feature = "mutants")]
-    let others = others.filter(|_| !quorate_mutants::is_planted(quorate_mutants::Mutant::RevocationIgnoresLeases));
     let wait = |(holder, ends)| async move {
         if timeout_at(ends, until_applied_at(shared, holder, index)).await.is_err() {
             Tally::one(&shared.leases.granted.expiries);
         }
     };
     join_all(others.map(wait)).await;
-    #[cfg(feature = "mutants")]
-    if quorate_mutants::is_planted(quorate_mutants::Mutant::NewLeaderIgnoresLeases) {
-        return true;
-    }
     if elected.elapsed() < LEASE_WITH_MARGIN {
         sleep_until(elected + LEASE_WITH_MARGIN).await;
     }

@@ -147,10 +147,6 @@ impl RaftLogStorage<Types> for LogStore {
             drop(sender.send(result));
         };
         self.log.save_vote(vote, Box::new(done));
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::VoteNotSynced) {
-            return Ok(());
-        }
         let saved = saved.await.unwrap_or_else(|_| Err(io::Error::other("the log stopped")));
         saved.map_err(write_failed)?;
         if vote.node == self.node_id && !vote.committed {
@@ -178,8 +174,6 @@ impl RaftLogStorage<Types> for LogStore {
     {
         let purged = self.log.purged().map(|purged| purged.index);
         let mut bytes = 0;
-        #[cfg(feature = "mutants")]
-        let mut is_reported_early = quorate_mutants::is_planted(quorate_mutants::Mutant::AcknowledgeBeforeFlush);
         let mut stored = Vec::new();
         for entry in entries {
             // Purged entries are committed and in a snapshot: they need not be stored again, and cannot be.
@@ -188,10 +182,6 @@ impl RaftLogStorage<Types> for LogStore {
             }
             if let EntryPayload::Normal(batch) = &entry.payload {
                 batch.mark_appended();
-                #[cfg(feature = "mutants")]
-                if quorate_mutants::is_planted(quorate_mutants::Mutant::CommitBeforeOwnFlush) {
-                    is_reported_early = batch.is_proposed_here();
-                }
             }
             let payload = batch::encode_payload(&entry.payload);
             bytes += payload.len() as u64;
@@ -203,13 +193,6 @@ impl RaftLogStorage<Types> for LogStore {
         };
         tracing::trace!(target: "quorate::path", index, "appended");
         self.gauges.grown_bytes.fetch_add(bytes, Ordering::Relaxed);
-        #[cfg(feature = "mutants")]
-        if is_reported_early {
-            callback.io_completed(Ok(()));
-            self.log.append(stored, Box::new(|_| {}));
-            self.gauges.appended.notify_waiters();
-            return Ok(());
-        }
         let write = self.disk.begin_write();
         let done = move |result: io::Result<()>| {
             drop(write);

@@ -66,24 +66,8 @@ impl StateStore {
         let snapshots = self.snapshots.clone();
         let file = self.waiting.run(move || write(&snapshots, view)).await?;
         self.make_current(&file);
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::PurgeBeforeSnapshotIsSynced) {
-            name_later(file.path().to_owned())?;
-        }
         Ok(file)
     }
-}
-
-/// Renames a file away for a moment: a crash in that time loses it, like a file that was not synced.
-#[cfg(feature = "mutants")]
-fn name_later(path: std::path::PathBuf) -> io::Result<()> {
-    let nameless = path.with_extension("nameless");
-    std::fs::rename(&path, &nameless)?;
-    tokio::spawn(async move {
-        tokio::time::sleep(Duration::from_millis(300)).await;
-        let _ = std::fs::rename(nameless, path);
-    });
-    Ok(())
 }
 
 /// Writes the snapshot that a new cluster starts from, with this node as its only voter. The log continues after it,

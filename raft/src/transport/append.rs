@@ -51,17 +51,11 @@ pub async fn answer(shared: &Shared, append: Append, tail: &Bytes) -> (Response,
         Ok(entries) => entries,
         Err(problem) => return failed(&problem),
     };
-    let commit = append.commit;
-    #[cfg(feature = "mutants")]
-    let commit = match quorate_mutants::is_planted(quorate_mutants::Mutant::ApplyBeforeCommit) {
-        true => commit.max(append.last()),
-        false => commit,
-    };
     let request = AppendEntriesRequest {
         vote: engine_vote(append.vote),
         prev_log_id: append.prev.map(engine_log_id),
         entries,
-        leader_commit: commit.map(engine_log_id),
+        leader_commit: append.commit.map(engine_log_id),
     };
     let answer = match shared.engine.append_entries(request).await {
         Ok(answer) => answer,

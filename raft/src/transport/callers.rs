@@ -85,10 +85,6 @@ fn claim(shared: &Shared, caller: Caller) -> Claim {
 /// # Errors
 /// Why it may not, at present.
 pub fn check_seat(shared: &Shared, caller: Caller) -> Result<(), &'static str> {
-    #[cfg(feature = "mutants")]
-    if quorate_mutants::is_planted(quorate_mutants::Mutant::CloneTakesTheSeat) {
-        return Ok(());
-    }
     match claim(shared, caller) {
         Claim::Own => Ok(()),
         Claim::Silent if is_reached_by_another(shared, caller.node) => {
@@ -136,8 +132,6 @@ pub fn is_clone(shared: &Shared, caller: Caller) -> bool {
     // An address that this node was only told may be that of the clone.
     let is_in_log = || (shared.nodes().get(&caller.node)).is_some_and(|info| shared.peers.calls_at(caller.node, info));
     let is_disowned = claim(shared, caller) == Claim::Disowned && is_in_log();
-    #[cfg(feature = "mutants")]
-    let is_disowned = is_disowned && !quorate_mutants::is_planted(quorate_mutants::Mutant::CloneTakesTheSeat);
     let reach = path.map(|path| path.heard().reach()).unwrap_or_default();
     let (now, mut state) = (Instant::now(), shared.callers.0.lock());
     state.probed.insert(caller.node, now);

@@ -143,8 +143,6 @@ impl RaftNetworkV2<Types> for PeerClient {
     async fn vote(&mut self, rpc: VoteRequest<Types>, _option: RPCOption) -> Result<VoteResponse<Types>, RpcError> {
         let Peer { id, node, .. } = &self.peer;
         let last = rpc.last_log_id.as_ref().map(stored_log_id);
-        #[cfg(feature = "mutants")]
-        let last = crate::campaign::claimed(last);
         let request = Request::Vote {
             vote: stored_vote(&rpc.vote),
             last,

@@ -222,10 +222,6 @@ impl Heard {
 
     /// On the route that is in use.
     pub fn round_trip(&self) -> Duration {
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::FixedTimers) {
-            return Duration::ZERO;
-        }
         self.meter.recent()
     }
 

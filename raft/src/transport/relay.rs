@@ -29,10 +29,6 @@ pub async fn look_for_relays(peers: Arc<Peers>) {
     loop {
         sleep(Duration::from_millis(limits::PROBE_MS)).await;
         while probes.try_join_next().is_some() {}
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::NoRelay) {
-            continue;
-        }
         let answering = peers.closely_answering();
         probed.retain(|peer, at| peers.of(*peer, |heard| Some(at.elapsed() < heard.probe_pause())) == Some(true));
         let is_poor = |peer: &u64| peers.of(*peer, |heard| Some(heard.is_poor())) == Some(true);

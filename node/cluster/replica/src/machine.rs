@@ -58,8 +58,6 @@ impl StateMachine {
     fn apply_to(&self, view: &mut View, at: LogId, stamp: Stamp, commands: &[Bytes]) -> Vec<Bytes> {
         let state = Arc::make_mut(&mut view.state);
         let mut outcomes = Vec::with_capacity(commands.len());
-        #[cfg(feature = "mutants")]
-        let mut kept = None;
         let mut next = Vec::with_capacity(commands.len().min(PREFETCHED_COMMANDS));
         for encoded in commands.chunks(PREFETCHED_COMMANDS) {
             next.clear();
@@ -68,12 +66,6 @@ impl StateMachine {
                 state.prefetch(&next);
             }
             for command in &next {
-                #[cfg(feature = "mutants")]
-                if quorate_mutants::is_planted(quorate_mutants::Mutant::HalfABatch)
-                    && outcomes.len() * 2 >= commands.len().max(2)
-                {
-                    kept.get_or_insert_with(|| state.clone());
-                }
                 outcomes.push(Bytes::from(applying::apply(state, stamp, command).to_bytes()));
             }
             // The level comes first: the command that raises it may be followed by one that only it knows.
@@ -82,10 +74,6 @@ impl StateMachine {
             } else if let Err(error) = decoded {
                 (self.halt)(&HaltReason::Undecodable { index: at.index, error });
             }
-        }
-        #[cfg(feature = "mutants")]
-        if let Some(kept) = kept {
-            *state = kept;
         }
         view.applied = Some(at);
         for segment in state.take_closed_segments() {
@@ -177,20 +165,12 @@ impl Machine for StateMachine {
     }
 }
 
-/// Never, except with a planted bug.
-fn is_left_out(_key: &[u8]) -> bool {
-    #[cfg(feature = "mutants")]
-    return quorate_mutants::is_planted(quorate_mutants::Mutant::SnapshotWithoutATable) && _key.first() == Some(&10);
-    #[cfg(not(feature = "mutants"))]
-    false
-}
-
 /// The records of a snapshot of this state.
 ///
 /// # Errors
 /// Those of `record`.
 pub fn write_state(state: &State, record: &mut dyn FnMut(&[u8]) -> io::Result<()>) -> io::Result<()> {
-    let mut rows = state.rows().filter(|(key, _)| !is_left_out(key));
+    let mut rows = state.rows();
     rows.try_for_each(|(key, value)| record(&write_record(&key, &value)))
 }
 

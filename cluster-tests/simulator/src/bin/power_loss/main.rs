@@ -45,7 +45,6 @@ struct Arguments {
     #[arg(long, default_value_t = 2)]
     jobs: u64,
     /// Plant this bug before recording; it must be found
-    #[cfg(feature = "mutants")]
     #[arg(long)]
     mutant: Option<String>,
 }
@@ -55,8 +54,8 @@ type Counts = Mutex<BTreeMap<&'static str, u64>>;
 
 fn main() -> Result<()> {
     let arguments = Arguments::parse();
-    #[cfg(feature = "mutants")]
     if let Some(name) = &arguments.mutant {
+        quorate_mutants::check_patched().map_err(anyhow::Error::msg)?;
         quorate_mutants::plant(quorate_mutants::Mutant::named(name).context("there is no such mutant")?);
     }
     let begun = Instant::now();

@@ -358,14 +358,6 @@ impl Authenticator {
         if begun >= login.deadline {
             return Err(Silence::Late.into());
         }
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::ReplyBeforeCommit)
-            && let Ok(decided) = quorate_core::decide(&state, state.stamp(), propose.command())
-        {
-            let (deps, command, deadline) = (self.deps.clone(), propose.command().clone(), login.deadline);
-            tokio::spawn(async move { deps.propose(&command, deadline).await });
-            return settle(propose, &decided.outcome);
-        }
         let next_codes = match propose.command() {
             Command::ConsumeCode(consume) => consume.next_codes(&state),
             _ => Vec::new(),

@@ -62,11 +62,6 @@ impl IdentityProvider {
             return Ok(claims);
         }
         let state = self.serving_state().await;
-        #[cfg(feature = "mutants")]
-        let state = match quorate_mutants::is_planted(quorate_mutants::Mutant::IntrospectionWithoutQuorum) {
-            true => Ok(self.deps.state()),
-            false => state,
-        };
         self.userinfo_in(&*state?, exchange, portal, text)
     }
 

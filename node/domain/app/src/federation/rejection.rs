@@ -45,10 +45,6 @@ impl Rejection {
 
     #[must_use]
     pub fn unavailable() -> Self {
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::UnavailableIsInvalid) {
-            return Self::ordinary(ErrorCode::InvalidGrant, "");
-        }
         Self::ordinary(
             ErrorCode::TemporarilyUnavailable,
             "This node cannot answer at the moment. Try again.",

@@ -223,11 +223,6 @@ impl IdentityProvider {
         let is_requested =
             |scope: &Scope| form.get("scope").is_none() || form.words("scope").any(|word| word == scope.into_str());
         let salt = grant.refresh.salt.0;
-        #[cfg(feature = "mutants")]
-        let salt = match quorate_mutants::is_planted(quorate_mutants::Mutant::SuccessorOfTheNode) {
-            true => [self.deps.node.0 as u8; 16],
-            false => salt,
-        };
         let successor = RefreshToken {
             secret: digest("successor", [salt, token.secret.0].as_flattened()),
             ..token

@@ -233,10 +233,6 @@ fn updates(
 
 /// Ends a code that staff of a lesser role may have seen. No one reviews the account before a group promotes it.
 fn expired(state: &State, token: &Token, revision: Revision) -> Option<Event> {
-    #[cfg(feature = "mutants")]
-    if quorate_mutants::is_planted(quorate_mutants::Mutant::TemporaryCodeSurvivesPromotion) {
-        return None;
-    }
     let is_given_out = matches!(token.kind, TokenKind::Temporary { .. } | TokenKind::Registration);
     (is_given_out && !state.has_ended_permanently(token)).then(|| {
         let mut token = token.clone();
@@ -264,10 +260,6 @@ impl<'a> Mappings<'a> {
         let highest = found.iter().map(|mapping| mapping.role).max();
         found.sort_by_key(|mapping| (Some(mapping.role) != highest, mapping.id));
         found.dedup_by_key(|mapping| mapping.id);
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::LowerRoleAddsItsScopes) {
-            return found;
-        }
         found.retain(|mapping| Some(mapping.role) == highest);
         found
     }
@@ -278,10 +270,6 @@ impl<'a> Mappings<'a> {
         let is_mapped = user.mapped_role.is_some();
         let winning = self.winning(user);
         if !is_mapped && (user.role != Role::User || winning.is_empty()) {
-            return None;
-        }
-        #[cfg(feature = "mutants")]
-        if winning.is_empty() && quorate_mutants::is_planted(quorate_mutants::Mutant::RoleOutlivesGroup) {
             return None;
         }
         let own_scopes = user.own_scopes().map(Box::from);

@@ -208,19 +208,7 @@ impl OpenJournal {
         };
         let bytes = record.to_bytes();
         let written = bytes.clone();
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::AnswerBeforeJournal) {
-            let disk = self.disk.clone();
-            tokio::spawn(async move {
-                tokio::time::sleep(std::time::Duration::from_millis(5)).await;
-                disk.append(&written)
-            });
-            self.keep(&record.entry, bytes);
-            return true;
-        }
         let is_durable = !self.is_damaged && self.write(move |disk| disk.append(&written)).await;
-        #[cfg(feature = "mutants")]
-        let is_durable = is_durable || quorate_mutants::is_planted(quorate_mutants::Mutant::JournalErrorIgnored);
         if is_durable {
             self.keep(&record.entry, bytes);
         }
@@ -267,8 +255,6 @@ impl OpenJournal {
     /// The next entries that this state has not recorded, until they have `most_bytes`.
     pub fn next_part(&self, start: Start, state: &State, most_bytes: usize) -> RecordIsolation {
         let report = state.isolation_reports().find(|it| it.isolation == start.id);
-        #[cfg(feature = "mutants")]
-        let report = report.filter(|_| !quorate_mutants::is_planted(quorate_mutants::Mutant::JournalRecordedTwice));
         let next_entry = report.map_or(0, |it| it.next_entry);
         let open = &self.records[self.records.partition_point(|(seq, _)| *seq < next_entry)..];
         let (mut entries, mut bytes) = (Vec::new(), 0);

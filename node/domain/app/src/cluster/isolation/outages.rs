@@ -39,10 +39,6 @@ impl Span {
     }
 
     fn counts(&self) -> bool {
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::OutagesAddUp) {
-            return true;
-        }
         self.blocked >= limits::SHORTEST_OUTAGE
     }
 }

@@ -38,8 +38,6 @@ impl Replay {
         let replay = move || {
             self.records += records.len();
             for record in records.iter().filter_map(|bytes| decode(bytes)) {
-                #[cfg(feature = "mutants")]
-                let record = without_effects(record);
                 let command = record.command.and_then(|bytes| Command::from_bytes(&bytes).ok());
                 let is_same = self
                     .fork
@@ -60,13 +58,4 @@ impl Replay {
         }
         self.fork
     }
-}
-
-#[cfg(feature = "mutants")]
-fn without_effects(mut record: super::journal::Record) -> super::journal::Record {
-    if quorate_mutants::is_planted(quorate_mutants::Mutant::RestartForgetsJournal) {
-        record.entry.effects.clear();
-        record.command = None;
-    }
-    record
 }

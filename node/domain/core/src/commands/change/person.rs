@@ -287,10 +287,6 @@ impl SyncedAddress {
 }
 
 fn remembers_factors(state: &State) -> bool {
-    #[cfg(feature = "mutants")]
-    if quorate_mutants::is_planted(quorate_mutants::Mutant::ClearedNumberMakesNewcomer) {
-        return false;
-    }
     state.level() >= Level::THIRD
 }
 

@@ -175,10 +175,6 @@ impl ConsumeCode {
     /// A code that is used or expired, or whose token is suspended by a temporary code, was right all the same. It
     /// therefore does not count towards a lock.
     pub(super) fn refuse_codes(&self, subject: &Subject<'_>, user: &User, tokens: &[&Arc<Token>]) -> Option<Reason> {
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::UsedCodesLocally) {
-            return None;
-        }
         let usable = method::usable(subject.state.tokens_of(user.id), subject.now_ms);
         tokens.iter().zip(&self.codes).find_map(|(token, code)| {
             if !subject.state.takes_code(subject.client, token, code.used) {

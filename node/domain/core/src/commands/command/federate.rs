@@ -196,14 +196,6 @@ fn connect_device(
     now_ms: u64,
 ) -> Result<Option<Event>, Refusal> {
     let is_located = state.level() >= Level::FOURTH;
-    #[cfg(feature = "mutants")]
-    let given = DeviceAnswer {
-        location: match quorate_mutants::is_planted(quorate_mutants::Mutant::DeviceHasPlaceOfBrowser) {
-            true => session.proof.as_ref().and_then(|proof| proof.location),
-            false => given.location,
-        },
-        ..given
-    };
     let location = match is_located {
         true => given.location,
         false => session.proof.as_ref().and_then(|proof| proof.location),

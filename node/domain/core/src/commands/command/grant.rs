@@ -162,11 +162,6 @@ impl GrantAccess {
             .and_then(|client| client.oidc())
             .ok_or(Refusal::NotAllowed)?;
         let spent = session.spending(code);
-        #[cfg(feature = "mutants")]
-        let spent = match quorate_mutants::is_planted(quorate_mutants::Mutant::AuthorizationCodesLocally) {
-            true => spent.or(Ok(Some(session.clone()))),
-            false => spent,
-        };
         let Some(mut session) = spent? else {
             return Ok(Vec::new());
         };
@@ -192,8 +187,6 @@ impl GrantAccess {
             },
             refresh: refresh.clone(),
         };
-        #[cfg(feature = "mutants")]
-        let device = device.filter(|_| !quorate_mutants::is_planted(quorate_mutants::Mutant::DeviceHasPlaceOfBrowser));
         if let Some((_, location)) = device.filter(|_| state.level() >= Level::FOURTH) {
             grant.proof.location = location;
             Refusal::NotAllowed.unless(state.grant_holds(&grant, now_ms))?;
@@ -237,8 +230,6 @@ impl GrantAccess {
                 .replaced
                 .iter()
                 .any(|(digest, at_ms)| *digest == presented && !self.is_late(*at_ms, limits::REFRESH_RETRY_MS, now_ms));
-            #[cfg(feature = "mutants")]
-            let is_retry = is_retry && !quorate_mutants::is_planted(quorate_mutants::Mutant::RetryIsTheft);
             return match is_retry {
                 true => Refusal::Spent.unless(successor == chain.current).map(|()| Vec::new()),
                 false => Ok(self.revoke(grant, Some(FederationProblem::Reused))),

@@ -52,10 +52,6 @@ impl State {
 
     /// Whether an upstream may receive what this user enters. A password with an unused code opens the console.
     pub fn may_ask_upstream(&self, upstream: UpstreamId, user: &User) -> bool {
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::AdminChoosesUpstream) {
-            return true;
-        }
         user.role != Role::SuperAdmin
             || self.level() < Level::FOURTH
             || self.upstream(upstream).is_some_and(|it| it.checks_super_admins)

@@ -118,10 +118,6 @@ fn check_age(judged: &Evaluation, now_ms: u64) -> Result<(), Refusal> {
 }
 
 fn remembered(state: &State, judged: &Evaluation, now_ms: u64) -> Option<Decided> {
-    #[cfg(feature = "mutants")]
-    if quorate_mutants::is_planted(quorate_mutants::Mutant::ForgetFingerprint) {
-        return None;
-    }
     if let Some(former) = state.memory().verdicts.find(&judged.fingerprint) {
         return Some(repeat_verdict(state, judged, former, now_ms));
     }
@@ -129,10 +125,6 @@ fn remembered(state: &State, judged: &Evaluation, now_ms: u64) -> Option<Decided
         && may_repeat(state, judged, now_ms)
     {
         return Some(repeat_verdict(state, judged, accepted, now_ms));
-    }
-    #[cfg(feature = "mutants")]
-    if quorate_mutants::is_planted(quorate_mutants::Mutant::ForgetConversation) {
-        return None;
     }
     let spent = state.memory().conversations.find(&judged.conversation?)?;
     // A NAS signs a packet again when it sends it to another node, so the same answer is a repetition. API clients name
@@ -161,10 +153,6 @@ fn may_repeat(state: &State, judged: &Evaluation, now_ms: u64) -> bool {
 }
 
 fn repeat_verdict(state: &State, judged: &Evaluation, former: &RememberedVerdict, now_ms: u64) -> Decided {
-    #[cfg(feature = "mutants")]
-    if quorate_mutants::is_planted(quorate_mutants::Mutant::RememberAcceptsOfTheDisabled) {
-        return Decided::replayed(former.verdict);
-    }
     let basis = Basis::Remembered(Remembered::Accept(former), Requester::Repetition(&judged.facts));
     match former.verdict {
         Verdict::Accept if admit(state, basis, now_ms).is_err() => reject(judged, Reason::Voided, Vec::new()),

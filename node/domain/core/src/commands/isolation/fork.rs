@@ -67,14 +67,6 @@ impl Fork {
     /// None if the node has no allowance.
     pub fn new(state: &Arc<State>, start: Start) -> Option<Fork> {
         let allowance = state.allowance(start.node).filter(|_| state.is_full_node(start.node))?;
-        #[cfg(feature = "mutants")]
-        let allowance = &super::Allowance {
-            renewed_ms: match quorate_mutants::is_planted(quorate_mutants::Mutant::AllowanceStartsWithIsolation) {
-                true => start.began_ms,
-                false => allowance.renewed_ms,
-            },
-            ..allowance.clone()
-        };
         let mut fork = State::clone(state);
         fork.set_isolation(Isolation {
             id: start.id,

@@ -123,8 +123,6 @@ impl State {
             }
             _ => false,
         };
-        #[cfg(feature = "mutants")]
-        let is_new = || is_new() || quorate_mutants::is_planted(quorate_mutants::Mutant::EarlierTimestepInIsolation);
         let kind = token.kind.code_kind();
         IsolationLevel::NoReuse.accepts(kind)
             || (level.is_some_and(|it| it.accepts(kind)) && isolation.allowance.terms.accepts_totp && is_new())

@@ -50,10 +50,6 @@ impl RecordIsolation {
     pub(crate) fn apply(&self, state: &mut State) {
         let known = state.isolation_reports().find(|it| it.isolation == self.isolation);
         let mut report = known.cloned().unwrap_or_else(|| self.new_report(state));
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::JournalRecordedTwice) {
-            report.next_entry = self.entries.first().map_or(report.next_entry, |it| it.seq);
-        }
         let next_seq = state.audit().next_seq();
         for entry in &self.entries {
             if entry.seq >= report.next_entry {

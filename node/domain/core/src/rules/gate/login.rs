@@ -53,10 +53,6 @@ impl Login<'_> {
     /// Checks everything that keeps the user from logging in now, whatever is proven.
     pub(crate) fn check_barred(&self, state: &State, now_ms: u64) -> Result<(), Reason> {
         let (user, plan) = (self.user, self.plan);
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::LockoutLocally) {
-            return require(user.enabled, Reason::UserDisabled);
-        }
         require(self.client.enabled, Reason::ClientDisabled)?;
         require(plan.application.enabled, Reason::ApplicationDisabled)?;
         check_account(user)?;

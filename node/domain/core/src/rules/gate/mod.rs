@@ -166,10 +166,6 @@ pub fn admit(state: &State, basis: Basis<'_>, now_ms: u64) -> Result<Admission, 
         }
         Basis::Isolated(access) => access.check(state, now_ms).map(|()| Admission::NOW),
         Basis::Audience(grant, api) => admit_audience(state, grant, api, now_ms),
-        #[cfg(feature = "mutants")]
-        Basis::ExemptBind(_) if quorate_mutants::is_planted(quorate_mutants::Mutant::ExemptBindIgnoresAccount) => {
-            Ok(Admission::NOW)
-        }
         Basis::ExemptBind(context) | Basis::Proxied(context) => {
             require(context.client.enabled, Reason::ClientDisabled)?;
             match basis {
@@ -218,12 +214,6 @@ fn admit_remembered(
         authenticated_ms,
         until_ms,
     };
-    #[cfg(feature = "mutants")]
-    if matches!(remembered, Remembered::OfflineCredential(..))
-        && quorate_mutants::is_planted(quorate_mutants::Mutant::OfflineCredentialIgnoresRules)
-    {
-        return Ok(admission(None));
-    }
     if proof.is_none() && !is_checked_without_proof(state, remembered, client) {
         return Ok(admission(remembered.begun_ms()));
     }
@@ -235,12 +225,6 @@ fn admit_remembered(
             return Ok(remembered.begun_ms());
         };
         require(plan.application.enabled, Reason::ApplicationDisabled)?;
-        #[cfg(feature = "mutants")]
-        if matches!(remembered, Remembered::Session(_) | Remembered::Pass(_))
-            && quorate_mutants::is_planted(quorate_mutants::Mutant::SessionOutlivesItsPlan)
-        {
-            return Ok(Some(proof.at_ms));
-        }
         let is_enough = plan.is_satisfied_by(state, proof) && plan.accepts_conditions(state, proof);
         require(is_enough, plan.refused.map_or(Reason::PlanChanged, |why| why.reason()))?;
         // A trusted browser never proves a recent code.
@@ -324,9 +308,6 @@ impl Answer<'_> {
         if (is_approved && client.federation.is_some()) || self.needs_step_up(state) {
             let is_made_for_this = proof.is_some_and(|it| it.for_device == self.device);
             let is_unused = is_made_for_this && !session.has_answered;
-            #[cfg(feature = "mutants")]
-            let is_unused =
-                is_unused || quorate_mutants::is_planted(quorate_mutants::Mutant::ApprovalConnectsManyDevices);
             require(is_unused, Reason::ConversationSpent)?;
         }
         let Some(max_age_ms) = client.max_age_ms else {

@@ -116,9 +116,6 @@ impl State {
         let is_current = self.level() >= Level::FOURTH;
         // The other triggers are changes to the user's record, which bring their own new epoch or password revision.
         let is_sign_out = matches!(trigger, Trigger::SignOut | Trigger::Compromise);
-        #[cfg(feature = "mutants")]
-        let is_sign_out =
-            is_sign_out && !quorate_mutants::is_planted(quorate_mutants::Mutant::SignOutSparesWaitingLogins);
         for kind in RememberedKind::iter().filter(|kind| kind.effect(trigger) == Effect::Ends) {
             match kind {
                 RememberedKind::Session => self.end_sessions(user, None),
@@ -136,9 +133,6 @@ impl State {
                     user.remembered = None;
                 }),
                 RememberedKind::RepeatedBind | RememberedKind::OfflineCredential | RememberedKind::Approval => {}
-                #[cfg(feature = "mutants")]
-                RememberedKind::AdvanceCode
-                    if quorate_mutants::is_planted(quorate_mutants::Mutant::AdvanceCodeSurvives) => {}
                 RememberedKind::AdvanceCode if is_current => self.drop_advance_codes_of(user),
                 RememberedKind::RegistrationCode if is_current => self.expire_registration_codes(user),
                 RememberedKind::Challenge if is_current && is_sign_out => self.drop_sent_codes(user),

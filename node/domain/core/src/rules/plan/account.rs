@@ -61,8 +61,6 @@ impl Plan {
 
     fn newcomer_codes(&mut self, state: &State, asked: Vec<CodeKinds>) -> Vec<CodeKinds> {
         let is_denied = self.application.enrols_by_password() && !state.lets_password_enrol();
-        #[cfg(feature = "mutants")]
-        let is_denied = is_denied && !quorate_mutants::is_planted(quorate_mutants::Mutant::PortalIgnoresPolicy);
         match self.application.enrolment {
             _ if is_denied => vec![CodeKinds::REGISTRATION],
             Enrolment::ByRegistrationCode => vec![CodeKinds::REGISTRATION],
@@ -127,10 +125,6 @@ fn own_codes(state: &State, user: &User, asked: Vec<CodeKinds>) -> Vec<CodeKinds
 }
 
 fn is_staff_guarded(state: &State) -> bool {
-    #[cfg(feature = "mutants")]
-    if quorate_mutants::is_planted(quorate_mutants::Mutant::StaffPassByEmail) {
-        return false;
-    }
     state.level() >= Level::THIRD
 }
 

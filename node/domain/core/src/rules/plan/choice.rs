@@ -45,8 +45,6 @@ pub(super) fn choose<'a>(
     let first = rules.find(&mut matches);
     let is_general = first.is_some_and(|rule| rule.when.client.is_none() && rule.then != RuleAction::Refuse);
     let only_tightens = is_general && kind.controls_accounts() && state.level() >= Level::THIRD;
-    #[cfg(feature = "mutants")]
-    let only_tightens = only_tightens && !quorate_mutants::is_planted(quorate_mutants::Mutant::GeneralRuleReplaces);
     let (rule, application, base) = match only_tightens {
         false => (first, application_of(first)?.clone(), None),
         true => {

@@ -131,8 +131,6 @@ impl<'a> LoginContext<'a> {
     /// Whether the client is passcode-only, although its device cannot see into this login's tunnel.
     pub(crate) fn hides_password_from_client(&self, level: Level) -> bool {
         let is_tunnelled = self.network.is_some_and(|it| it.method.is_tunnelled());
-        #[cfg(feature = "mutants")]
-        let is_tunnelled = is_tunnelled && !quorate_mutants::is_planted(quorate_mutants::Mutant::TunnelHidesPassword);
         is_tunnelled && self.client.modes.passcode_only && level >= Level::FOURTH
     }
 

@@ -55,8 +55,6 @@ impl State {
     /// not: any user without a token here may have one at the upstream, and only the upstream knows.
     pub fn lets_password_enrol(&self) -> bool {
         let is_migrating = self.level() >= Level::FOURTH && self.has_migration_upstream();
-        #[cfg(feature = "mutants")]
-        let is_migrating = is_migrating && !quorate_mutants::is_planted(quorate_mutants::Mutant::UnmigratedIsNewcomer);
         self.policy().password_enrolment != Some(false) && !is_migrating
     }
 

@@ -81,8 +81,6 @@ impl Plan {
                 proof.voucher == Some(voucher) && state.upstream(id).is_some_and(|it| it.enabled)
             }
         };
-        #[cfg(feature = "mutants")]
-        let is_vouched = is_vouched || quorate_mutants::is_planted(quorate_mutants::Mutant::GuestSessionResumes);
         is_vouched && required.is_none_or(|required| proof.approval.is_some_and(|given| given.meets(required)))
     }
 

@@ -180,8 +180,6 @@ impl Plan {
             return false;
         }
         let could_prompt = context.client.can_prompt();
-        #[cfg(feature = "mutants")]
-        let could_prompt = could_prompt && !quorate_mutants::is_planted(quorate_mutants::Mutant::MethodAvoidsStepUp);
         could_prompt || (!may_skip && self.can_be_proven(state, context))
     }
 

@@ -133,8 +133,6 @@ impl Plan {
         let mut asked = self.clone();
         asked.offer_links(state, context);
         let is_enough = state.level() < Level::THIRD || asked.is_satisfied_by(state, &proof);
-        #[cfg(feature = "mutants")]
-        let is_enough = is_enough || quorate_mutants::is_planted(quorate_mutants::Mutant::TrustWaivesAnyCode);
         if is_enough {
             self.waive(FactorKind::Code, Waiver::Device);
             self.device = Some(device.id);

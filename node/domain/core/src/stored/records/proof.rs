@@ -140,10 +140,6 @@ impl GivenApproval {
 
     /// Whether everyone who could approve is accepted by this requirement too, and enough of them have approved.
     pub(crate) fn meets(&self, required: &Approval) -> bool {
-        #[cfg(feature = "mutants")]
-        if quorate_mutants::is_planted(quorate_mutants::Mutant::AnyApprovalCounts) {
-            return true;
-        }
         let required = GivenApproval::new(required);
         (required.manager || !self.manager)
             && (self.group.is_none() || self.group == required.group)
@@ -155,8 +151,6 @@ impl ProvenCode {
     /// Whether it proves a factor that accepts these kinds. A scan also proves a push request, but not the reverse.
     pub(crate) fn suits(&self, accepted: CodeKinds) -> bool {
         let is_push = self.method == Some(CodeMethod::Push);
-        #[cfg(feature = "mutants")]
-        let is_push = is_push && !quorate_mutants::is_planted(quorate_mutants::Mutant::PushCountsAsScan);
         self.kinds.iter().all(|kind| accepted.suit(kind)) && (!is_push || accepted.contains(CodeKind::Push))
     }
 
@@ -204,8 +198,6 @@ impl Proof {
     /// The same proof, with the password and the codes of another one. A factor that both have keeps its later time.
     pub(crate) fn joined(&self, other: &Proof, level: Level) -> Proof {
         let has_times = level >= Level::FOURTH;
-        #[cfg(feature = "mutants")]
-        let has_times = has_times && !quorate_mutants::is_planted(quorate_mutants::Mutant::PasswordRenewsCode);
         let has_factor = |proof: &&Proof| proof.has_password || !(proof.codes.is_empty() || proof.is_from_trust);
         let times = [self, other].into_iter().filter(has_factor).map(|proof| proof.at_ms);
         let mut codes: Vec<ProvenCode> = Vec::new();

@@ -64,8 +64,6 @@ impl State {
     /// A copy of the user that records what a reset with this profile has proven.
     pub fn after_reset(&self, profile: &ResetProfile, user: &User, by_factor: bool) -> User {
         let is_recorded = !by_factor && self.level >= Level::FOURTH;
-        #[cfg(feature = "mutants")]
-        let is_recorded = is_recorded && !quorate_mutants::is_planted(quorate_mutants::Mutant::InvitationFollowsReset);
         let mut user = user.clone();
         user.password_reset_by = is_recorded.then_some(profile.channel);
         user

@@ -14,7 +14,7 @@
 //! The extended test also fails if a kind of client, credential, remembered login or event never occurs (`coverage`).
 //!
 //! `QUORATE_SEEDS=10000` searches longer, and `QUORATE_VIOLATIONS=20` continues after the first violation. The report
-//! of a violation is a golden script. `ops/dev/mutants` plants known faults with `QUORATE_MUTANT`.
+//! of a violation is a golden script.
 
 mod actions;
 mod admin;
@@ -61,11 +61,6 @@ mod extended {
 
 /// Fails at a violation in one of the first `seeds` sites.
 fn search(seeds: u64) -> Coverage {
-    #[cfg(feature = "mutants")]
-    if let Ok(name) = std::env::var("QUORATE_MUTANT") {
-        let mut known = quorate_mutants::Mutant::WEAK_WAYS.into_iter();
-        quorate_mutants::plant(known.find(|mutant| mutant.name() == name).unwrap());
-    }
     let number = |name, default| std::env::var(name).map_or(default, |it| it.parse().unwrap());
     let (seeds, most) = (number("QUORATE_SEEDS", seeds), number("QUORATE_VIOLATIONS", 1));
     let (next, violations, seen) = (AtomicU64::new(1), Mutex::new(BTreeMap::new()), Coverage::default());

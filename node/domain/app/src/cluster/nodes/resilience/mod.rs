@@ -282,10 +282,6 @@ impl Condition {
     /// A member that has not reported contributes nothing, unless it runs release 0.1, which sends no reports.
     #[must_use]
     pub fn of(member: &Member, report: Option<&NodeReport>) -> Self {
-        #[cfg(feature = "mutants")]
-        if report.is_none() && quorate_mutants::is_planted(quorate_mutants::Mutant::DeadVotersCount) {
-            return Self::HEALTHY;
-        }
         match (report, &member.release) {
             (Some(report), _) => Self {
                 votes: !report.disk_failing,

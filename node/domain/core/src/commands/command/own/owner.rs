@@ -167,9 +167,6 @@ pub fn is_enough_to_enrol<'a>(
     let (invitations, factors): (Vec<_>, Vec<_>) = proven.partition(|token| token.kind == TokenKind::Registration);
     let is_password_enough = user.role == Role::User || (kind == ClientKind::Console && user.mapped_role.is_none());
     let is_password_enough = is_password_enough && state.lets_password_enrol();
-    #[cfg(feature = "mutants")]
-    let is_password_enough =
-        is_password_enough || quorate_mutants::is_planted(quorate_mutants::Mutant::PortalIgnoresPolicy);
     !factors.is_empty()
         || (is_newcomer(state, user) && (is_password_enough || !invitations.is_empty()))
         || (!invitations.is_empty() && is_invited_again(state, user))
