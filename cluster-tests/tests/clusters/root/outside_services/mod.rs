@@ -189,6 +189,8 @@ impl<'a> Cell<'a> {
             self.kind,
             ServiceKind::AddressSource | ServiceKind::BackupStorage | ServiceKind::Acme
         );
+        // A user's first login asks the most of a slow directory.
+        let starts_broken = starts_broken || self.name == "directory-slow";
         if starts_broken {
             self.fail()?;
         }

@@ -20,9 +20,9 @@ pub const GROUPS_PER_SEARCH: usize = 200;
 /// Searches for groups that a node sends to directories at a time. They share their connections with logins.
 pub const GROUP_SEARCHES: usize = 2;
 
-/// Time limit for what a login asks a directory before anything is checked. It leaves time for the password check, and
-/// a NAS does not give up that soon.
-pub const DIRECTORY_LOOKUP: Duration = Duration::from_secs(2);
+/// Time limit for what a login asks a directory before anything is checked. A slow controller has to answer a bind and
+/// two searches in it, or it counts as down. It leaves as much time for the password check.
+pub const DIRECTORY_LOOKUP: Duration = Duration::from_secs(4);
 
 /// Without a password check, a user is read from the directory again if the last read is older than this.
 pub const USER_READ_AFTER: Duration = Duration::from_secs(300);
