@@ -1,5 +1,6 @@
 //! How each kind of service is configured, and what makes a node use it.
 
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use anyhow::Result;
@@ -332,6 +333,9 @@ impl Cell<'_> {
     /// Each user has its own limits on codes and questions.
     pub fn new_user(&self) -> Result<String> {
         let name = format!("user{}", unique());
+        // A node queues fewer password hashes for administrators than there are cells.
+        static HASHING: Mutex<()> = Mutex::new(());
+        let _turn = HASHING.lock();
         self.table.node.api().add_user(&name)?;
         Ok(name)
     }
