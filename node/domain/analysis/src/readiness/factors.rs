@@ -32,24 +32,20 @@ impl Credentials<'_> {
     }
 
     pub(super) fn missing_password(&self, plan: &Plan) -> Option<Obstacle> {
-        (plan.checks_own_password() && !self.has_password)
-            .then(|| self.failed_directory().unwrap_or(Obstacle::NoPassword))
+        let origin = self.user.origin.as_ref();
+        let obstacle = origin.map_or(Obstacle::NoPassword, |it| Obstacle::DirectoryDisabled(it.directory));
+        (plan.checks_own_password() && !self.has_password).then_some(obstacle)
     }
 
     pub(super) fn missing_code(&self, plan: &Plan) -> Option<Obstacle> {
         let codes = codes(&plan.factors);
         let missing = (0..codes.len()).find(|last| !self.have_codes(plan, &codes[..=*last]))?;
-        let cause = |token: &&Arc<Token>| match token.kind {
-            TokenKind::Sent { channel } => Some(Obstacle::NoGateway(channel)),
-            TokenKind::Passkey if !has_password(self.state, self.user) => self.failed_directory(),
-            _ => None,
-        };
         let unusable = self
             .unusable
             .iter()
             .filter(|token| self.suits(plan, codes[missing], token));
-        if let Some(obstacle) = unusable.filter_map(cause).min() {
-            return Some(obstacle);
+        if let Some(channel) = unusable.filter_map(|token| token.kind.channel()).min() {
+            return Some(Obstacle::NoGateway(channel));
         }
         let mut kinds = enrollable(plan, codes[missing].code_kinds()?);
         // A phone has no place to enter a PIN.
@@ -76,10 +72,6 @@ impl Credentials<'_> {
         let is_computed = |kind: &CodeKind| matches!(kind, CodeKind::Totp | CodeKind::Hotp) && !has_pin;
         let kinds: CodeKinds = plan.factors.first()?.code_kinds()?.iter().filter(is_computed).collect();
         (!self.have_codes(plan, &[Factor::Code(kinds)])).then_some(Obstacle::Token(Holdings::OtherTokens, kinds))
-    }
-
-    fn failed_directory(&self) -> Option<Obstacle> {
-        Some(Obstacle::DirectoryDisabled(self.user.origin.as_ref()?.directory))
     }
 
     fn suits(&self, plan: &Plan, factor: Factor, token: &Token) -> bool {

@@ -7,6 +7,7 @@
 //! - The user's location is unknown, so rules that depend on it do not match. If the login is then refused by a rule,
 //!   the user is assumed to be where another rule allows it.
 //! - The login is assumed to need its step-up, because every new device does.
+//! - A disabled directory blocks its users at once, although logins without a password work until its `max_age` ends.
 //! - With EAP-TLS, the user is assumed to have a certificate.
 
 mod approvers;

@@ -65,7 +65,7 @@ fn profile_defect(state: &State, id: Option<TlsProfileId>, checks_peers: bool) -
     }
 }
 
-/// Why this user's password cannot be checked by this method.
+/// Why this user's account or password cannot be checked by this method.
 pub(super) fn password_defect(
     state: &State,
     context: &LoginContext<'_>,
@@ -73,8 +73,7 @@ pub(super) fn password_defect(
     user: &User,
     can_check_mschap: &dyn Fn(&User) -> bool,
 ) -> Option<Obstacle> {
-    let needs_directory = plan.asks_for_password() || plan.is_proven_by_tls();
-    if let Some(origin) = user.origin.as_ref().filter(|_| needs_directory)
+    if let Some(origin) = &user.origin
         && state.enabled_directory_of(user).is_none()
     {
         return Some(Obstacle::DirectoryDisabled(origin.directory));

@@ -27,6 +27,7 @@ use crate::testing::{
 };
 use crate::{Draft, SendReason, SyncOrder};
 
+const DAY_MS: u64 = 86_400_000;
 const PIN: &str = "4711";
 const SMS: TokenKind = TokenKind::Sent { channel: Channel::Sms };
 const HOTP: TokenKind = TokenKind::Hotp {
@@ -108,6 +109,8 @@ impl Site {
             site.equip(site.world.add_user(new).await.id).await;
         }
         site.add_directory().await;
+        // After this, a disabled directory's entries are no longer relied on.
+        site.world.clock.advance_ms(DAY_MS);
         site
     }
 
@@ -159,7 +162,7 @@ impl Site {
         let settings = ApplicationSettings {
             name: name.into(),
             factors: factors.into(),
-            passthru_until_ms: has_grace_period.then(|| self.world.clock.now_ms() + 86_400_000),
+            passthru_until_ms: has_grace_period.then(|| self.world.clock.now_ms() + 2 * DAY_MS),
             ..ApplicationSettings::default()
         };
         let created = self.world.admin.configured.create::<ApplicationId>(ROOT, settings);
