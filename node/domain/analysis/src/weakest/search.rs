@@ -226,7 +226,8 @@ fn is_weaker(things: Capabilities, before: &[Chain]) -> bool {
     !has_token && !things.contains(Capability::Passkey) && !before.iter().any(|(needed, _)| things.includes(*needed))
 }
 
-/// What [`Impact::of`] says, but a change to a source of credentials affects every client.
+/// What [`Impact::of`] says, but a change to a source of credentials affects every client, and one to a role
+/// every user.
 pub(super) fn impact(before: &State, after: &State, changes: &[Change]) -> Impact {
     let mut impact = Impact::of(before, after, changes);
     let is_source = |state: &State, id| {
@@ -237,5 +238,14 @@ pub(super) fn impact(before: &State, after: &State, changes: &[Change]) -> Impac
     impact
         .clients
         .take_if(|clients| clients.iter().any(|id| is_source(before, *id) || is_source(after, *id)));
+    let reach = |state: &State, id| {
+        state
+            .user(id)
+            .filter(|it| it.role != Role::User)
+            .map(|it| (it.role, it.scopes.clone()))
+    };
+    impact
+        .users
+        .take_if(|users| users.iter().any(|id| reach(before, *id) != reach(after, *id)));
     impact
 }
