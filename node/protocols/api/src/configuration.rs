@@ -58,6 +58,10 @@ pub struct ConfigurationPlan {
     pub unlisted: Vec<ConfigurationEntry>,
     /// The effect on users. Absent if nothing changes.
     pub effect: Option<Lockouts>,
+    /// Lockouts that do not need `allow_lockout`, such as those from a disabled message gateway. `effect` then names no
+    /// users, because scripts stop if it does.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lockout_warning: Option<Lockouts>,
 }
 
 /// An object or a group of settings in a configuration.

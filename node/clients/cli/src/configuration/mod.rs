@@ -12,13 +12,14 @@ use clap::Args;
 use quorate_api::FieldProblem;
 use quorate_api::configuration::{AppliedConfiguration, ApplyConfiguration, ConfigurationPlan, PlanConfiguration};
 use quorate_api::endpoints;
+use quorate_message::counted;
 use serde_json::json;
 
 use self::file::File;
 use crate::api::{Api, Connection};
 use crate::commands::pending::Within;
 use crate::confirm::confirm;
-use crate::exit::Done;
+use crate::exit::{Done, Failure};
 use crate::lockouts::LockoutOptions;
 use crate::output::{Format, json, remark, say};
 use crate::{Context, limits, mistake, terminal};
@@ -131,6 +132,14 @@ impl Apply {
             plan: self.plan.as_ref().unwrap_or(&plan.id).clone(),
             allow_lockout: self.lockouts.query().allow_lockout,
         };
+        let locked_out = plan.effect.as_ref().map_or(0, |effect| effect.would_lock_out);
+        if locked_out > 0 && !request.allow_lockout {
+            let message = format!(
+                "the plan would lock out {}; nothing was changed",
+                counted(locked_out, "user")
+            );
+            return Err(Failure::refused(message).advise("--allow-lockout applies it anyway"));
+        }
         confirm(self.yes, "Apply this plan?")?;
         self.within
             .over(api)

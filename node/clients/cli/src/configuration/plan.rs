@@ -14,7 +14,11 @@ pub(super) fn text(plan: &ConfigurationPlan) -> String {
         let names = String::from_iter(plan.unlisted.iter().flat_map(|it| ["\n  ".to_owned(), it.to_string()]));
         parts.push(format!("Not in the file, and kept unless you add --prune:{names}"));
     }
-    parts.extend(plan.effect.as_ref().map(lockouts::text));
+    if let Some(effect) = &plan.effect {
+        let mut found = plan.lockout_warning.as_ref().unwrap_or(effect).clone();
+        found.weakened.clone_from(&effect.weakened);
+        parts.push(lockouts::text(&found));
+    }
     let [created, changed, deleted] = [PlannedAction::Create, PlannedAction::Change, PlannedAction::Delete]
         .map(|action| plan.changes.iter().filter(|it| it.action == action).count());
     parts.push(match plan.changes.is_empty() {

@@ -66,6 +66,10 @@ async fn a_configuration_that_allows_only_chap_is_applied_with_a_warning() {
         json!({"name": "vpn", "networks": ["192.0.2.1"], "application": "vpn", "radius": {"methods": ["chap"]}});
     let mut request = json!({"configuration": {"client": [client]}});
     let plan = node.post("configuration/plan", request.clone()).await;
+    assert_eq!(
+        ["effect", "lockout_warning"].map(|it| &plan[it]["would_lock_out"]),
+        [0, 1]
+    );
     request["plan"] = plan["id"].clone();
     assert_eq!(
         warning(&node, "POST", "configuration/apply", request).await,

@@ -51,6 +51,9 @@ impl Plan {
             if !shown.changes.is_empty() {
                 lockouts = planner.stage.lockouts(actor);
                 shown.effect = Some(lockouts::shape(&state, &lockouts));
+                if lockouts.needs_confirmation && !lockouts.stops_scripts {
+                    shown.lockout_warning = shown.effect.replace(Default::default());
+                }
             }
             shown.id = id(&planner.stage, shown.changes.clone(), &lockouts);
         }
