@@ -1,7 +1,8 @@
 //! Who can log in now, and could not after a change or during an outage.
 //!
 //! Both sides are the answers of an [`Assessor`], with its caveats. A user also counts who loses only the logins that
-//! need a step-up, because every new device needs one, or only those from a place that no rule names.
+//! need a step-up, because every new device needs one, or only those from a place that no rule names. So does a
+//! user who is blocked for now by a gateway or a method, and would lose a factor or be refused as well.
 
 use quorate_core::{
     ApplicationId, Change, Client, ClientId, Command, Outcome, Refusal, Role, ScopeFilter, State, User, UserId,
@@ -90,12 +91,12 @@ impl Comparison<'_, '_> {
             let splitter = census.splitter([client.id], Places::UnknownOrBest);
             for class in classes.iter().flat_map(|class| splitter.split(class)) {
                 let user = census.example(&class);
-                let losses = self.losses(client, user, Checks::All);
-                let Some((application, _)) = losses.first() else {
+                let [losses, refused] = [Checks::All, Checks::Refusing].map(|it| self.losses(client, user, it));
+                let Some((application, _)) = losses.first().or(refused.first()) else {
                     continue;
                 };
                 let lacks_approvers = |why| matches!(why, Some(Obstacle::NoApprover(_)));
-                found.stops_scripts = found.stops_scripts || !self.losses(client, user, Checks::Refusing).is_empty();
+                found.stops_scripts |= !refused.is_empty();
                 found.needs_confirmation |= found.stops_scripts || !losses.iter().all(|(_, why)| lacks_approvers(*why));
                 for position in class {
                     lost[position as usize].get_or_insert(*application);

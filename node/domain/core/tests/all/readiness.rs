@@ -141,6 +141,15 @@ fn every_report_sees_a_missing_gateway_and_a_method_that_cannot_carry_a_factor()
 }
 
 #[test]
+fn a_disabled_gateway_does_not_turn_the_lockout_check_off() {
+    let mut world = site(&[
+        "admin change-application app factors=password,totp|sms ; create-token cell kind=sms user=ann",
+        "admin create-gateway texts channels=sms ; disable-gateway texts",
+    ]);
+    assert!(preview_and_apply(&mut world, "change-application app factors=password,totp").stops_scripts);
+}
+
+#[test]
 fn one_working_method_is_enough_and_each_needs_its_certificates() {
     let mut world = site(&[
         "admin create-token phone user=ann ; create-tls-profile air",

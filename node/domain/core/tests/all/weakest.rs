@@ -197,7 +197,8 @@ fn many_groups_and_rules_leave_no_user_unexamined() {
     for n in 0..300 {
         let groups = BTreeSet::from_iter((0..5).map(|_| dice.roll(200)));
         members += u32::from(groups.iter().any(|group| *group < 5));
-        let groups = Vec::from_iter(groups.iter().map(|group| format!("g{group}"))).join(",");
+        let names = BTreeSet::from_iter(groups.iter().map(|group| format!("g{group}")));
+        let groups = Vec::from_iter(names).join(",");
         changes.push(format!(
             "create-user u{n} password=pw ; create-token t{n} user=u{n} ; set-local u{n} groups={groups}"
         ));

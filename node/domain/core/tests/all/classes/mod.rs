@@ -10,7 +10,10 @@ use quorate_analysis::{
     readiness::{self, Assessor, Readiness},
     weakest::{Capabilities, Way, weakened, weakest},
 };
-use quorate_core::{Client, ClientId, NetworkLogin, RadiusMethod, Role, State, User, UserId, plan::LoginContext};
+use quorate_core::{
+    Change, Client, ClientId, NetworkLogin, RadiusMethod, Role, State, User, UserId, change::DisableUser,
+    plan::LoginContext,
+};
 
 use self::site::Site;
 use crate::lockout::mfa_for_users;
@@ -100,13 +103,23 @@ fn a_lockout_preview_names_each_user_who_loses_any_client() {
             let [now, then] = [before, &after].map(|state| Assessor::new(state, now_ms));
             let found = lockouts(&now, &then, &changes, None, usize::MAX);
             assert_eq!(found, stranded(&now, &then, &|_| true));
-            let lost = before
-                .users_after(None)
-                .filter(|user| is_locked_out(before, &after, user, now_ms));
-            assert_eq!(
-                Vec::from_iter(found.first.iter().map(|(user, _)| *user)),
-                Vec::from_iter(lost.map(|user| user.id))
-            );
+            for user in before.users_after(None) {
+                // A change to one user limits the evaluation to that user.
+                let own = [Change::DisableUser(DisableUser {
+                    user: user.id,
+                    expected: None,
+                })];
+                let alone = lockouts(&now, &then, &own, None, usize::MAX);
+                let [is_named, is_named_alone] =
+                    [&found, &alone].map(|it| it.first.iter().any(|(id, _)| *id == user.id));
+                assert_eq!(is_named, is_named_alone, "{}", user.name);
+                let is_lost = is_locked_out(before, &after, user, now_ms);
+                assert!(
+                    is_named == is_lost || (is_named && alone.stops_scripts),
+                    "{}",
+                    user.name
+                );
+            }
             total += found.users;
         }
     }

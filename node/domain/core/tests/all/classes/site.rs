@@ -8,7 +8,7 @@ use crate::{intruder::dice::Dice, script::World};
 const USERS: usize = 12;
 const RULES: usize = 6;
 const PAGES: &str = "secrets=none networks=none modes=two";
-const GROUPS: [&str; 5] = ["", "red", "blue", "red,blue", "green"];
+const GROUPS: [&str; 5] = ["", "red", "blue", "blue,red", "green"];
 const APPLICATIONS: [&str; 3] = ["app", "second", "third"];
 const CLIENTS: [&str; 4] = ["vpn", "wifi", "lab", "dial"];
 const FACTORS: [&str; 10] = [
