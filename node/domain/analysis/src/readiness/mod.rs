@@ -24,7 +24,7 @@ use quorate_core::{Client, ClientId, ClientKind, CodeKinds, State, User};
 pub use self::{
     assessor::{Assessor, Failed},
     obstacle::{Exclusion, Holdings, Obstacle},
-    report::{Cause, ClientReadiness, ConfigurationVersion, Reports, UsersVersion},
+    report::{Cause, ClientReadiness, ConfigurationVersion, Reports},
 };
 pub(crate) use self::{
     assessor::{Assumptions, Checks},

@@ -33,30 +33,6 @@ impl ConfigurationVersion {
     }
 }
 
-/// Changes when users or their tokens are added, edited or deleted, and when a token starts or stops working. It does
-/// not reflect everything that time and logins change, such as a password that becomes due.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct UsersVersion {
-    newest: Revision,
-    users: usize,
-    active_tokens: usize,
-}
-
-impl UsersVersion {
-    pub fn of(state: &State, now_ms: u64) -> Self {
-        let mut version = Self::default();
-        for user in state.users_by_id() {
-            version.users += 1;
-            version.newest = version.newest.max(user.revision);
-            for token in user.tokens.iter().filter_map(|id| state.token(*id)) {
-                version.active_tokens += usize::from(token.active_at(now_ms));
-                version.newest = version.newest.max(token.revision);
-            }
-        }
-        version
-    }
-}
-
 /// Who can log in at one client.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ClientReadiness {

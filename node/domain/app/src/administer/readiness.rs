@@ -1,13 +1,13 @@
 //! Reports on who can log in at each client ([`quorate_analysis::readiness`]).
 //!
-//! A report reads every user. In a large cluster, it is therefore kept until something changes. If only users have
-//! changed, the previous report is shown while the next is computed.
+//! A report reads every user. In a large cluster, the previous one is therefore shown while the next is computed,
+//! unless the configuration has changed.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use quorate_analysis::readiness::{self, ConfigurationVersion, Obstacle, Readiness, Reports, UsersVersion};
+use quorate_analysis::readiness::{self, ConfigurationVersion, Obstacle, Readiness, Reports};
 use quorate_core::{Actor, Client, ClientId, Permission, User, UserId};
 use tokio::time::Instant;
 
@@ -25,7 +25,6 @@ pub struct ReadinessQueries {
 
 struct Latest {
     version: ConfigurationVersion,
-    users: UsersVersion,
     started: Instant,
     reports: Arc<Reports>,
 }
@@ -57,7 +56,6 @@ impl ReadinessQueries {
         // The search that had the turn before this one may have found the answer.
         let search = move || match this.known() {
             Some((reports, true)) => reports,
-            Some((reports, false)) if this.has_same_users() => reports,
             _ => this.compute(),
         };
         Ok(self.searches.run(patience, search).await.or(known))
@@ -127,19 +125,11 @@ impl ReadinessQueries {
         Some((latest.reports.clone(), latest.started.elapsed() < limits::READINESS_AGE))
     }
 
-    /// Whether the latest reports can be kept, because no change to users or tokens is known.
-    fn has_same_users(&self) -> bool {
-        let users = UsersVersion::of(&self.submitter.state(), self.submitter.clock.now_ms());
-        let is_valid = |it: &Latest| it.users == users && it.started.elapsed() < limits::READINESS_UNCHANGED_AGE;
-        self.latest.lock().as_ref().is_some_and(is_valid)
-    }
-
     fn compute(&self) -> Arc<Reports> {
         let (state, started) = (self.submitter.state(), Instant::now());
         let reports = Arc::new(self.submitter.assessor(&state).reports(readiness::clients(&state)));
         *self.latest.lock() = Some(Latest {
             version: ConfigurationVersion::of(&state),
-            users: UsersVersion::of(&state, self.submitter.clock.now_ms()),
             started,
             reports: reports.clone(),
         });

@@ -112,9 +112,6 @@ pub const READINESS_FRESH_USERS: usize = 2_000;
 /// With more users, a report is reused for this long if the configuration is unchanged.
 pub const READINESS_AGE: Duration = Duration::from_secs(10);
 
-/// How long it is reused if users and tokens are unchanged too. Deadlines that pass in the meantime show this late.
-pub const READINESS_UNCHANGED_AGE: Duration = Duration::from_secs(15 * 60);
-
 /// How long a page waits for a newer report before it shows the previous one: too short to notice.
 pub const READINESS_REFRESH_WAIT: Duration = Duration::from_millis(100);
 
