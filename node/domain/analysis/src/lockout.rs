@@ -95,9 +95,9 @@ impl Comparison<'_, '_> {
                 let Some((application, _)) = losses.first().or(refused.first()) else {
                     continue;
                 };
-                let lacks_approvers = |why| matches!(why, Some(Obstacle::NoApprover(_)));
-                found.stops_scripts |= !refused.is_empty();
-                found.needs_confirmation |= found.stops_scripts || !losses.iter().all(|(_, why)| lacks_approvers(*why));
+                let is_serious = |(_, why): &(_, _)| !matches!(why, Some(Obstacle::NoApprover(_)));
+                found.stops_scripts |= refused.iter().any(is_serious);
+                found.needs_confirmation |= losses.iter().chain(&refused).any(is_serious);
                 for position in class {
                     lost[position as usize].get_or_insert(*application);
                 }

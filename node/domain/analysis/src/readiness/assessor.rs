@@ -49,8 +49,8 @@ pub(crate) struct Assumptions {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Checks {
     All,
-    /// Only those for which the API refuses a change: what the plan refuses, a disabled client or application, and a
-    /// missing password or token. This must not grow, or scripts that work today would be refused.
+    /// Only those that release 0.4 checked: what the plan refuses, a disabled client or application, and a missing
+    /// password, token or approver. This must not grow, or scripts that work today would be refused.
     Refusing,
 }
 
@@ -145,7 +145,9 @@ impl<'a> Assessor<'a> {
         match (now, self.first_obstacle(context, &plan, &lasting, checks)) {
             (None, None) => Readiness::Ready,
             (None, Some(obstacle)) => Readiness::Provisional(obstacle),
-            (_, Some(obstacle)) | (Some(obstacle), None) => Readiness::Blocked(obstacle),
+            (Some(obstacle @ Obstacle::NoApprover(_)), _) | (_, Some(obstacle)) | (Some(obstacle), None) => {
+                Readiness::Blocked(obstacle)
+            }
         }
     }
 
@@ -191,7 +193,7 @@ impl<'a> Assessor<'a> {
         if is_complete && found.is_empty() && context.network.is_some_and(is_hidden) {
             found.extend(has.missing_hidden_code(plan));
         }
-        let approval = plan.application.approval.as_ref().filter(|_| is_complete);
+        let approval = plan.application.approval.as_ref();
         if approval.is_some_and(|approval| !self.approvers.are_enough(approval, user)) {
             found.push(Obstacle::NoApprover(plan.application.id));
         }

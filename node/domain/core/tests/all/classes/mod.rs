@@ -113,12 +113,9 @@ fn a_lockout_preview_names_each_user_who_loses_any_client() {
                 let [is_named, is_named_alone] =
                     [&found, &alone].map(|it| it.first.iter().any(|(id, _)| *id == user.id));
                 assert_eq!(is_named, is_named_alone, "{}", user.name);
+                let is_blocked = readiness::clients(before).any(|it| now.of_login(it, user).obstacle().is_some());
                 let is_lost = is_locked_out(before, &after, user, now_ms);
-                assert!(
-                    is_named == is_lost || (is_named && alone.stops_scripts),
-                    "{}",
-                    user.name
-                );
+                assert!(is_named == is_lost || (is_named && is_blocked), "{}", user.name);
             }
             total += found.users;
         }
