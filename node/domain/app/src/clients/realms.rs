@@ -57,7 +57,7 @@ impl ProxyRoute {
     /// Whether the name is certain to be foreign. One that only a wildcard matches could be a user principal name or
     /// an email address that is not stored here yet, so every directory has to deny that it knows the name.
     pub async fn is_foreign(&self, state: &State, directories: &dyn Directories) -> bool {
-        let (address, deadline) = (self.name.to_string(), Instant::now() + limits::DIRECTORY_LOOKUP);
+        let (address, deadline) = (self.name.to_string(), Instant::now() + limits::OPTIONAL_LOOKUP);
         let asked = Vec::from_iter(state.directories().filter(|it| self.is_wildcard && it.enabled));
         for directory in asked {
             if !matches!(

@@ -164,7 +164,7 @@ impl Sessions {
         if client == ClientId::CONSOLE {
             // A directory that does not answer can still be repaired in the console.
             let status = self.authenticator.account_status(record.user, record.begun_ms);
-            if tokio::time::timeout(limits::DIRECTORY_LOOKUP, status).await == Ok(AccountStatus::Ambiguous) {
+            if tokio::time::timeout(limits::OPTIONAL_LOOKUP, status).await == Ok(AccountStatus::Ambiguous) {
                 return Err(SessionRefused::Ended);
             }
         } else {

@@ -103,7 +103,8 @@ async fn check_in(site: Site, request: Request) -> Result<CheckedIn, Failure> {
     }
     let (agents, logons) = (&site.agents, body.logons.into_iter().map(reported).collect());
     let acknowledged = agents.check_in(&caller, &body.version, body.enforced, logons).await?;
-    let read_until = tokio::time::Instant::now() + quorate_app::limits::DIRECTORY_LOOKUP;
+    // A directory that hangs must not keep the agent from learning about other users.
+    let read_until = tokio::time::Instant::now() + limits::AGENT_RESPONSE / 2;
     let mut drop_offline = Vec::new();
     for offline in body.offline_users {
         if !agents.may_keep(&caller, &offline.grant, read_until).await {

@@ -102,7 +102,7 @@ impl UserDirectories {
         }
         let (query, deadline) = (
             GroupQuery::Named(vec![name.to_owned()]),
-            Instant::now() + limits::DIRECTORY_LOOKUP,
+            Instant::now() + limits::OPTIONAL_LOOKUP,
         );
         let found = self.directories.search_groups(directory, &query, deadline).await;
         let found = found.ok_or_else(msg::could_not_be_looked_up)?;
@@ -132,7 +132,7 @@ impl UserDirectories {
     /// Asks all enabled directories at the same time, so that one that hangs does not hide the others.
     async fn ask_all(&self, state: &State, query: GroupQuery) -> Vec<Answer> {
         let enabled = Vec::from_iter(state.directories().filter(|it| it.enabled).cloned());
-        let deadline = Instant::now() + limits::DIRECTORY_LOOKUP;
+        let deadline = Instant::now() + limits::OPTIONAL_LOOKUP;
         let Ok(_turn) = timeout_at(deadline, self.group_searches.acquire()).await else {
             return enabled.into_iter().map(|directory| (directory, None)).collect();
         };
