@@ -27,6 +27,8 @@ pub struct Lockouts {
     pub needs_confirmation: bool,
     /// Whether the API refuses the change unless it is forced. Obstacles that release 0.4 did not check only warn.
     pub stops_scripts: bool,
+    /// Whether someone would lack approvers, which stops only `config apply`.
+    pub lacks_approvers: bool,
 }
 
 /// The users whom these changes lock out, between the states of the two assessors; lists at most `bound` of them.
@@ -46,14 +48,24 @@ pub fn lockouts<'a>(
     impact.users.take_if(|users| before.approvers.include_any(users));
     let mut users = impact.users(before.state);
     users.retain(|user| scopes.is_none_or(|scopes| scopes.shows(user)));
-    let mut found = Comparison { before, after }.run(users, &|client| impact.includes(client));
+    let mut found = Comparison {
+        before,
+        after,
+        is_change: true,
+    }
+    .run(users, &|client| impact.includes(client));
     found.first.truncate(bound);
     found
 }
 
 /// All users who can log in `before` at one of the clients that `matters` selects, and not `after`.
 pub fn stranded<'a>(before: &Assessor<'a>, after: &Assessor<'a>, matters: &dyn Fn(&Client) -> bool) -> Lockouts {
-    Comparison { before, after }.run(Impact::default().users(before.state), matters)
+    Comparison {
+        before,
+        after,
+        is_change: false,
+    }
+    .run(Impact::default().users(before.state), matters)
 }
 
 /// The state if this command were applied next.
@@ -73,6 +85,8 @@ pub fn state_after(state: &State, command: &Administer) -> Result<State, Refusal
 struct Comparison<'a, 'b> {
     before: &'b Assessor<'a>,
     after: &'b Assessor<'a>,
+    /// Unlike an outage, a change can be refused, and lasts beyond what blocks a user now.
+    is_change: bool,
 }
 
 impl Comparison<'_, '_> {
@@ -91,12 +105,17 @@ impl Comparison<'_, '_> {
             let splitter = census.splitter([client.id], Places::UnknownOrBest);
             for class in classes.iter().flat_map(|class| splitter.split(class)) {
                 let user = census.example(&class);
-                let [losses, refused] = [Checks::All, Checks::Refusing].map(|it| self.losses(client, user, it));
+                let losses = self.losses(client, user, Checks::All);
+                let refused = match self.is_change {
+                    true => self.losses(client, user, Checks::Refusing),
+                    false => Vec::new(),
+                };
                 let Some((application, _)) = losses.first().or(refused.first()) else {
                     continue;
                 };
                 let is_serious = |(_, why): &(_, _)| !matches!(why, Some(Obstacle::NoApprover(_)));
                 found.stops_scripts |= refused.iter().any(is_serious);
+                found.lacks_approvers |= !refused.iter().all(is_serious);
                 found.needs_confirmation |= losses.iter().chain(&refused).any(is_serious);
                 for position in class {
                     lost[position as usize].get_or_insert(*application);

@@ -102,7 +102,8 @@ fn a_lockout_preview_names_each_user_who_loses_any_client() {
             let (before, now_ms) = (&site.world.state, site.world.now_ms);
             let [now, then] = [before, &after].map(|state| Assessor::new(state, now_ms));
             let found = lockouts(&now, &then, &changes, None, usize::MAX);
-            assert_eq!(found, stranded(&now, &then, &|_| true));
+            assert_eq!(found, lockouts(&now, &then, &[mfa_for_users()], None, usize::MAX));
+            let lost = stranded(&now, &then, &|_| true);
             for user in before.users_after(None) {
                 // A change to one user limits the evaluation to that user.
                 let own = [Change::DisableUser(DisableUser {
@@ -110,12 +111,11 @@ fn a_lockout_preview_names_each_user_who_loses_any_client() {
                     expected: None,
                 })];
                 let alone = lockouts(&now, &then, &own, None, usize::MAX);
-                let [is_named, is_named_alone] =
-                    [&found, &alone].map(|it| it.first.iter().any(|(id, _)| *id == user.id));
+                let [is_named, is_named_alone, is_lost] =
+                    [&found, &alone, &lost].map(|it| it.first.iter().any(|(id, _)| *id == user.id));
                 assert_eq!(is_named, is_named_alone, "{}", user.name);
-                let is_blocked = readiness::clients(before).any(|it| now.of_login(it, user).obstacle().is_some());
-                let is_lost = is_locked_out(before, &after, user, now_ms);
-                assert!(is_named == is_lost || (is_named && is_blocked), "{}", user.name);
+                assert_eq!(is_lost, is_locked_out(before, &after, user, now_ms), "{}", user.name);
+                assert!(is_named || !is_lost, "{}", user.name);
             }
             total += found.users;
         }

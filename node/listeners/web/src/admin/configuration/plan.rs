@@ -51,7 +51,7 @@ impl Plan {
             if !shown.changes.is_empty() {
                 lockouts = planner.stage.lockouts(actor);
                 shown.effect = Some(lockouts::shape(&state, &lockouts));
-                if lockouts.needs_confirmation && !lockouts.stops_scripts {
+                if lockouts.users > 0 && !lockouts.stops_scripts && !lockouts.lacks_approvers {
                     shown.lockout_warning = shown.effect.replace(Default::default());
                 }
             }
