@@ -8,7 +8,9 @@ use quorate_core::{
 };
 
 use super::client_class::{gives_credentials, groups};
-use crate::weakest::{Capabilities, Step, client_class::ClientClass, position::Position, staff::Holders};
+use crate::weakest::{
+    Capabilities, Step, attempts::Entry, client_class::ClientClass, position::Position, staff::Holders,
+};
 
 pub(super) struct Intruder<'a> {
     pub state: &'a State,
@@ -50,8 +52,8 @@ impl<'a> Intruder<'a> {
             .filter(move |it| needs_first_token || it.kind.controls_accounts())
     }
 
-    /// The smallest ways into a client as this user. The positions may be those of another user, who differs only in
-    /// what no source asks about. None if the budget of plans runs out.
+    /// The smallest ways into a client as this user. The positions may be those of another user, in whose account the
+    /// intruder gains the same. None if the budget of plans runs out.
     pub fn chains(&self, positions: &[Position], user: &User, target: &ClientClass) -> Option<Vec<Chain>> {
         let mut found = Vec::<Chain>::new();
         let is_known = |found: &[Chain], things: Capabilities| found.iter().any(|(fewer, _)| things.includes(*fewer));
@@ -59,11 +61,7 @@ impl<'a> Intruder<'a> {
             if is_known(&found, at.things) {
                 continue;
             }
-            let entries = match at.steps.is_empty() {
-                true => self.entries(at, user, target)?,
-                false => self.entries(at, &with_name_and_groups(at.state.user(at.user)?, user), target)?,
-            };
-            for entry in entries {
+            for entry in self.entries_as(at, user, target)? {
                 let things = at.things_after(entry.step, entry.things);
                 if !is_known(&found, things) {
                     found.retain(|(more, _)| !more.includes(things));
@@ -72,6 +70,14 @@ impl<'a> Intruder<'a> {
             }
         }
         Some(found)
+    }
+
+    /// The logins as this user, from a position that may be another user's.
+    pub fn entries_as(&self, at: &Position, user: &User, target: &ClientClass) -> Option<Vec<Entry>> {
+        match at.steps.is_empty() {
+            true => self.entries(at, user, target),
+            false => self.entries(at, &with_name_and_groups(at.state.user(at.user)?, user), target),
+        }
     }
 
     /// None if the budget has run out.

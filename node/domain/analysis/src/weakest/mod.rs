@@ -21,6 +21,7 @@ mod capabilities;
 mod chains;
 mod client_class;
 mod extended;
+mod first_token;
 mod fix;
 mod intruder;
 mod login;

@@ -7,7 +7,7 @@ use quorate_core::{
     UserName, apply_decoded, plan::needs_first_token,
 };
 
-use super::{client_class, extended};
+use super::{client_class, extended, first_token};
 use crate::{
     classes::{Census, Class, Places, Splitter},
     impact::Impact,
@@ -16,6 +16,7 @@ use crate::{
         Action, Capabilities, Capability, Way, Ways,
         client_class::ClientClass,
         intruder::{Chain, Intruder},
+        position::Position,
     },
 };
 
@@ -54,6 +55,8 @@ pub(super) struct Search {
     budget: Cell<u64>,
 }
 
+type Found = BTreeMap<(ClientId, Role, Capabilities), Way>;
+
 /// Clients that are alike, with their class in each state.
 struct Target<'a> {
     clients: Vec<&'a Arc<Client>>,
@@ -86,25 +89,26 @@ impl Search {
                 .filter(|user| user.enabled && user.is_active()),
         );
         let targets = targets(&states, &census, impact);
-        let (mut found, mut unexamined_users) = (BTreeMap::new(), 0);
-        let mut add = |way: Way| {
-            let entry = found.entry((way.client, way.role, way.things));
-            entry
-                .and_modify(|known: &mut Way| known.users += way.users)
-                .or_insert(way);
-        };
+        let (mut found, mut unexamined) = (Found::new(), Vec::new());
         for class in self.classes(&census, &intruders) {
-            if self.is_exhausted() || self.examine(&census, &class, &intruders, &targets, &mut add).is_none() {
-                unexamined_users += real_users(&census, &class);
+            for class in first_token::split(&intruders, &census, class) {
+                if self.is_exhausted()
+                    || self
+                        .examine(&census, &class, &intruders, &targets, &mut found)
+                        .is_none()
+                {
+                    unexamined.push(real_users(&census, &class));
+                }
             }
         }
         Ways {
             ways: found.into_values().collect(),
-            unexamined_users,
+            // The report must not look complete if only the users who come later are missing.
+            unexamined_users: unexamined.iter().sum::<u64>().max((!unexamined.is_empty()).into()),
         }
     }
 
-    /// The classes of users in whose accounts an intruder gains the same. Higher roles and larger classes come first, in
+    /// The classes of users whom portals, resets and staff treat alike. Higher roles and larger classes come first, in
     /// case the budget runs out.
     fn classes(&self, census: &Census<'_>, intruders: &[Intruder<'_>]) -> Vec<Class> {
         let classes = census.classes(self.now_ms, |state, user| {
@@ -121,16 +125,9 @@ impl Search {
                 self.is_extended.then(further),
             )
         });
-        let splitters = [false, true].map(|is_new| {
-            let sources = intruders.iter().flat_map(|it| it.sources_for(is_new));
-            census.splitter(sources.map(|it| it.client.id), Places::Any)
-        });
-        let split = |class| {
-            let id = census.example(class).id;
-            let is_new = |it: &Intruder<'_>| it.state.user(id).is_some_and(|user| needs_first_token(it.state, user));
-            splitters[usize::from(intruders.iter().any(is_new))].split(class)
-        };
-        let mut classes = Vec::from_iter(classes.iter().flat_map(split));
+        let sources = intruders.iter().flat_map(|it| it.sources_for(false));
+        let splitter = census.splitter(sources.map(|it| it.client.id), Places::Any);
+        let mut classes = Vec::from_iter(classes.iter().flat_map(|class| splitter.split(class)));
         classes.sort_by_key(|class| Reverse((census.example(class).role, real_users(census, class))));
         classes
     }
@@ -142,29 +139,33 @@ impl Search {
         class: &Class,
         intruders: &[Intruder<'_>],
         targets: &[Target<'_>],
-        add: &mut dyn FnMut(Way),
+        found: &mut Found,
     ) -> Option<()> {
-        let positions: Vec<_> = intruders
-            .iter()
-            .map(|it| it.positions(census.example(class).id))
-            .collect::<Option<_>>()?;
+        let positions_of = |user: &User| {
+            intruders
+                .iter()
+                .map(|it| it.positions(user.id))
+                .collect::<Option<Vec<_>>>()
+        };
+        let (example, state) = (census.example(class), intruders[0].state);
+        let positions = positions_of(example)?;
         for target in targets {
             for class in target.splitter.split(class) {
                 let user = census.example(&class);
-                let chains_in = |state: usize| match (intruders[state].state.user(user.id), &target.classes[state]) {
-                    (Some(user), Some(clients)) => intruders[state].chains(&positions[state], user, clients),
-                    _ => Some(Vec::new()),
-                };
-                let mut chains = chains_in(0)?;
-                if intruders.len() > 1 {
-                    let before = chains_in(1)?;
-                    chains.retain(|(things, _)| is_weaker(*things, &before));
+                let mut chains = target.chains(intruders, &positions, user)?;
+                // The steps that are shown must work for the user who is named, who may enrol at another client.
+                let is_shown = |(things, _): &Chain| !found.contains_key(&(target.clients[0].id, user.role, *things));
+                if user.id != example.id && needs_first_token(state, user) && chains.iter().any(is_shown) {
+                    chains = target.chains(intruders, &positions_of(user)?, user)?;
                 }
                 let mut ways = target.ways(&chains, user, real_users(census, &class));
                 if self.is_extended {
                     ways.extend(extended::ways(&intruders[0], user, &ways));
                 }
-                ways.into_iter().for_each(&mut *add);
+                for way in ways {
+                    let entry = found.entry((way.client, way.role, way.things));
+                    entry.and_modify(|known| known.users += way.users).or_insert(way);
+                }
             }
         }
         Some(())
@@ -185,6 +186,20 @@ fn targets<'a>(states: &[&'a State], census: &Census<'_>, impact: &Impact) -> Ve
 }
 
 impl Target<'_> {
+    /// The chains in the first state that are weaker than those in the second, if there is one.
+    fn chains(&self, intruders: &[Intruder<'_>], positions: &[Vec<Position>], user: &User) -> Option<Vec<Chain>> {
+        let chains_in = |state: usize| match (intruders[state].state.user(user.id), &self.classes[state]) {
+            (Some(user), Some(clients)) => intruders[state].chains(&positions[state], user, clients),
+            _ => Some(Vec::new()),
+        };
+        let mut chains = chains_in(0)?;
+        if intruders.len() > 1 {
+            let before = chains_in(1)?;
+            chains.retain(|(things, _)| is_weaker(*things, &before));
+        }
+        Some(chains)
+    }
+
     /// Each chain for each of the clients.
     fn ways(&self, chains: &[Chain], example: &User, users: u64) -> Vec<Way> {
         let way = |client: ClientId, (things, steps): &Chain| {

@@ -216,6 +216,25 @@ fn many_groups_and_rules_leave_no_user_unexamined() {
 }
 
 #[test]
+fn many_clients_that_enrol_leave_no_new_user_unexamined() {
+    let mut changes = vec!["admin create-application eager enrol=password".to_owned()];
+    changes
+        .extend((0..100).map(|n| format!("create-client c{n} ; create-rule r{n} client=c{n} groups=g{n} then=eager")));
+    let (mut world, mut dice, mut members) = (site(&[&changes.join(" ; ")]), Dice(1), 0);
+    for n in 0..1_000 {
+        let groups = [(); 5].map(|()| dice.roll(200));
+        members += u32::from(groups.iter().any(|group| *group < 100));
+        let groups = Vec::from_iter(BTreeSet::from(groups.map(|group| format!("g{group}")))).join(",");
+        world.answer(&format!(
+            "admin create-user u{n} password=pw ; set-local u{n} groups={groups}"
+        ));
+    }
+    let found = weakest(&world.state, None, world.now_ms);
+    assert_eq!(found.unexamined_users, 0);
+    assert_eq!(listed(&found, "vpn")[0], format!("password {members}"));
+}
+
+#[test]
 fn certificates_and_remembered_stations_are_ways_in() {
     let world = site(&[
         "admin create-user ann password=pw ; create-token a user=ann",
