@@ -5,12 +5,13 @@ use std::collections::BTreeSet;
 use quorate_core::{
     Application, ApplicationId, Change, ClientId, CodeKind, CodeKinds, Configured, DraftState, Factor, RadiusOptions,
     ResetProfileId, RoleMappingId, RuleId, State, UserId, change::SetPolicy, isolation::IsolationLevel,
+    plan::is_in_any,
 };
 
 use super::{relayed, search};
 use crate::{
     impact::Impact,
-    weakest::{Step, Way, search::Search},
+    weakest::{Step, Way, Ways, search::Search},
 };
 
 /// A setting that breaks a chain.
@@ -72,14 +73,17 @@ pub(super) fn keep_helpful(state: &State, ways: &mut [Way], trials: &Search) {
             }
         }
     }
-    let mut useless = Vec::new();
+    let (mut useless, mut drafts) = (Vec::new(), Vec::<(Fix, Option<DraftState>)>::new());
     for (fix, user, indexes) in pending {
-        let remaining = fix.try_on(
-            state,
-            user,
-            indexes.iter().map(|index| ways[*index].client).collect(),
-            trials,
-        );
+        let place = drafts.iter().position(|(known, _)| *known == fix).unwrap_or_else(|| {
+            drafts.push((fix, fix.draft(state, trials)));
+            drafts.len() - 1
+        });
+        let clients = indexes.iter().map(|index| ways[*index].client).collect();
+        let remaining = drafts[place]
+            .1
+            .as_ref()
+            .and_then(|draft| remaining(draft, user, clients, trials));
         let stays = |index: &usize| {
             remaining
                 .as_ref()
@@ -93,6 +97,16 @@ pub(super) fn keep_helpful(state: &State, ways: &mut [Way], trials: &Search) {
             .iter_mut()
             .for_each(|step| step.fix = step.fix.filter(|it| *it != fix));
     }
+}
+
+/// The user's ways into these clients. None if the budget runs out.
+fn remaining(draft: &State, user: Option<UserId>, clients: BTreeSet<ClientId>, trials: &Search) -> Option<Vec<Way>> {
+    let impact = Impact {
+        users: Some(BTreeSet::from_iter(user)),
+        clients: Some(clients),
+    };
+    let found = (!trials.is_exhausted()).then(|| trials.run(draft, None, &impact))?;
+    (found.unexamined_users == 0).then(|| [found.ways, relayed::ways(draft, None)].concat())
 }
 
 fn fixes(way: &Way) -> impl Iterator<Item = Fix> {
@@ -139,44 +153,30 @@ impl Fix {
         self == other || matches!((self, other), (Fix::Factors(one, _), Fix::Factors(other, _)) if one == other)
     }
 
-    /// The user's ways into these clients after this fix. None if it is refused or harmful, or the budget runs out.
-    fn try_on(
-        self,
-        state: &State,
-        user: Option<UserId>,
-        clients: BTreeSet<ClientId>,
-        trials: &Search,
-    ) -> Option<Vec<Way>> {
-        let (change, mut draft) = (
-            self.change(state).filter(|_| !trials.is_exhausted())?,
-            DraftState::of(state),
-        );
+    /// The state after this fix. None if it is refused or harmful, or the budget has run out.
+    fn draft(self, state: &State, trials: &Search) -> Option<DraftState> {
+        let change = self.change(state).filter(|_| !trials.is_exhausted())?;
+        let mut draft = DraftState::of(state);
         draft.change(&change).ok()?;
-        let users = || Some(BTreeSet::from_iter(user));
         let is_harmful = match self {
             Fix::Factors(id, _) => admits_newcomers(state, id) && !admits_newcomers(&draft, id),
             // Its users get another application, which may be weaker. All other fixes only restrict.
-            Fix::Rule(_) => {
+            Fix::Rule(id) => {
+                let groups = &state.rule(id)?.when.groups;
+                let members = state
+                    .users_by_id()
+                    .filter(|user| groups.is_empty() || is_in_any(user, groups));
+                let members = BTreeSet::from_iter(members.map(|user| user.id));
+                trials.charge(members.len());
                 let impact = Impact {
-                    users: users(),
+                    users: Some(members),
                     ..search::impact(state, &draft, &[change])
                 };
-                !trials.run(&draft, Some(state), &impact).ways.is_empty()
+                trials.run(&draft, Some(state), &impact) != Ways::default()
             }
             _ => false,
         };
-        let mut ways = trials
-            .run(
-                &draft,
-                None,
-                &Impact {
-                    users: users(),
-                    clients: Some(clients),
-                },
-            )
-            .ways;
-        ways.extend(relayed::ways(&draft, None));
-        (!is_harmful && !trials.is_exhausted()).then_some(ways)
+        (!is_harmful).then_some(draft)
     }
 
     fn change(self, state: &State) -> Option<Change> {

@@ -73,6 +73,11 @@ impl Search {
         }
     }
 
+    /// Classifying a user costs about as much as a plan.
+    pub fn charge(&self, users: usize) {
+        self.budget.set(self.budget.get().saturating_sub(users as u64));
+    }
+
     pub fn is_exhausted(&self) -> bool {
         self.budget.get() == 0
     }

@@ -235,6 +235,22 @@ fn many_clients_that_enrol_leave_no_new_user_unexamined() {
 }
 
 #[test]
+fn no_fix_disables_a_rule_that_protects_another_user() {
+    let mut world = site(&[
+        "admin create-application codes factors=code ; create-application open factors=password",
+        "admin create-user ann password=pw ; create-token a user=ann ; create-user bob password=pw",
+        "admin create-rule first position=1 client=vpn then=codes",
+    ]);
+    let fix = |world: &World| {
+        let ways = weakest(&world.state, Some(UserId(id("ann"))), world.now_ms).ways;
+        ways.iter().find(|way| things(way) == "token").unwrap().fix()
+    };
+    assert!(matches!(fix(&world), Some(Fix::Rule(_))));
+    world.answer("admin create-rule second position=2 client=vpn user=bob then=open");
+    assert_eq!(fix(&world), None);
+}
+
+#[test]
 fn certificates_and_remembered_stations_are_ways_in() {
     let world = site(&[
         "admin create-user ann password=pw ; create-token a user=ann",
