@@ -24,7 +24,7 @@ pub const GROUP_SEARCHES: usize = 2;
 /// two searches in it, or it counts as down. It leaves as much time for the password check.
 pub const DIRECTORY_LOOKUP: Duration = Duration::from_secs(4);
 
-/// The same for a page or a proxied login, which can continue without the answer.
+/// The same for a page, or for a login that is probably proxied. Neither should wait long for a directory.
 pub const OPTIONAL_LOOKUP: Duration = Duration::from_secs(2);
 
 /// Without a password check, a user is read from the directory again if the last read is older than this.
