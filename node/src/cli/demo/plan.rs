@@ -396,7 +396,8 @@ fn is_free(address: SocketAddr) -> bool {
 /// `Kemo-7tusa-wira`: easy to type, valid under the password rules of a new cluster, and without a digit at the end
 /// that could be taken for a code.
 fn pronounceable() -> String {
-    const CONSONANTS: &[u8; 16] = b"bdfghjklmnprstvw";
+    // Without a d, so that it never contains the name of the user "demo".
+    const CONSONANTS: &[u8; 16] = b"bfghjklmnprstvwz";
     const VOWELS: &[u8; 4] = b"aeio";
     let mut password = String::new();
     for (i, byte) in random::<6>().into_iter().enumerate() {
