@@ -218,8 +218,9 @@ fn many_groups_and_rules_leave_no_user_unexamined() {
 #[test]
 fn many_clients_that_enrol_leave_no_new_user_unexamined() {
     let mut changes = vec!["admin create-application eager enrol=password".to_owned()];
-    changes
-        .extend((0..100).map(|n| format!("create-client c{n} ; create-rule r{n} client=c{n} groups=g{n} then=eager")));
+    changes.extend((0..100).map(|n| {
+        format!("create-client c{n} networks=10.{n}.0.0/16 ; create-rule r{n} client=c{n} groups=g{n} then=eager")
+    }));
     let (mut world, mut dice, mut members) = (site(&[&changes.join(" ; ")]), Dice(1), 0);
     for n in 0..1_000 {
         let groups = [(); 5].map(|()| dice.roll(200));
