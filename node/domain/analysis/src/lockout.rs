@@ -1,8 +1,8 @@
 //! Who can log in now, and could not after a change or during an outage.
 //!
 //! Both sides are the answers of an [`Assessor`], with its caveats. A user also counts who loses only the logins that
-//! need a step-up, because every new device needs one, or only those from a place that no rule names. So does a
-//! user who is blocked for now by a gateway or a method, and would lose a factor or be refused as well.
+//! need a step-up, because every new device needs one, or only those from a place that no rule names. A change
+//! also counts a user who is blocked for now by a gateway or a method, and would lose a factor or be refused as well.
 
 use quorate_core::{
     ApplicationId, Change, Client, ClientId, Command, Outcome, Refusal, Role, ScopeFilter, State, User, UserId,

@@ -1,8 +1,8 @@
 //! Classes of users and of clients that the planner cannot tell apart, so that a report evaluates one of each.
 //!
-//! Users are first classified by everything except their names and groups (`user`), which gives few classes at any size.
-//! Each client then splits these by its own rules (`split`). Classes for all clients together would be useless: with many
-//! groups, almost every user would have their own.
+//! Users are first classified by everything except their names and groups (`user`), which gives few classes at any
+//! size. Each client then splits these by its own rules (`split`). Classes for all clients together would be useless:
+//! with many groups, almost every user would have their own.
 
 mod client;
 mod split;

@@ -29,7 +29,8 @@ struct Chains<'a> {
 }
 
 impl Intruder<'_> {
-    /// Every position that can be reached in a user's account, the cheapest first. None if the budget of plans runs out.
+    /// Every position that can be reached in a user's account, the cheapest first. None if the budget of plans runs
+    /// out.
     pub fn positions(&self, user: UserId) -> Option<Vec<Position>> {
         let mut reached = Vec::new();
         let Some(user) = self.state.user(user).filter(|user| user.enabled && user.is_active()) else {

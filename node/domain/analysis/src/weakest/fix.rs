@@ -57,8 +57,8 @@ pub enum Fix {
     RoleMapping(RoleMappingId),
 }
 
-/// Removes each fix that leaves its chain as it is, does harm, or could not be tried within the budget. The weakest ways
-/// come first, so theirs are tried first.
+/// Removes each fix that leaves its chain as it is, does harm, or could not be tried within the budget. The weakest
+/// ways come first, so theirs are tried first.
 pub(super) fn keep_helpful(state: &State, ways: &mut [Way], trials: &Search) {
     let mut pending = Vec::<(Fix, Option<UserId>, Vec<usize>)>::new();
     for (index, way) in ways.iter().enumerate() {

@@ -86,8 +86,8 @@ impl RecordFailure {
         self.wrong_code.is_some_and(|code| state.knows_wrong_code(code))
     }
 
-    /// Whether the source has to wait for longer than a verdict can take. The right password would then be rejected too,
-    /// so this wrong one need not be counted.
+    /// Whether the source has to wait for longer than a verdict can take. The right password would then be rejected
+    /// too, so this wrong one need not be counted.
     pub fn meets_delay(&self, state: &State, user: &User, now_ms: u64) -> bool {
         state.password_delayed(user.id, &self.judged, now_ms.saturating_add(limits::JUDGEMENT_MS))
     }
