@@ -17,7 +17,7 @@ use crate::{
     values::level::Level,
 };
 
-/// A rule of [`Level::FOURTH`] that rejects logins, or asks for more, where earlier levels did not.
+/// A rule that rejects logins, or asks for more, where earlier levels did not.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr, strum::EnumIter)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Tightening {
@@ -63,13 +63,33 @@ pub struct Affected {
 /// What changes when the level rises. This reads all users. The caller finds the shared identities, because that takes
 /// the application key.
 pub fn pending(state: &State, shared_identities: &dyn Fn() -> Affected) -> Vec<(Tightening, Affected)> {
-    let all = Tightening::iter().filter(|_| state.level() < Level::FOURTH);
+    let all = Tightening::iter().filter(|it| state.level() < it.level());
     all.map(|it| (it, it.affected(state, shared_identities)))
         .filter(|(_, affected)| *affected != Affected::default())
         .collect()
 }
 
 impl Tightening {
+    /// The level from which it applies.
+    fn level(self) -> Level {
+        match self {
+            Self::UpstreamCode
+            | Self::MigrationEnrolment
+            | Self::StepUpByClient
+            | Self::SingleApproval
+            | Self::OuterName
+            | Self::PasscodeInTunnel
+            | Self::ExemptBinds
+            | Self::DeviceAddress
+            | Self::OfflineRules
+            | Self::SharedIdentity
+            | Self::SuperAdminUpstream
+            | Self::SuperAdminFactor
+            | Self::DirectoryAccount
+            | Self::EarlierInvitations => Level::FOURTH,
+        }
+    }
+
     /// What changes, and what to do about it, in complete sentences.
     pub fn message(self) -> Message {
         match self {
