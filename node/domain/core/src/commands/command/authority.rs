@@ -236,7 +236,7 @@ impl Actor {
 
     /// Checks that the actor may make this change. Administrators may make every change that their role permits, except
     /// those that only a directory can know; a directory changes only its own users. Scopes are checked for a command
-    /// as a whole, in `scoped.rs`.
+    /// as a whole, in `scoped`.
     ///
     /// # Errors
     /// As [`Actor::permit`] and [`Actor::reach`].

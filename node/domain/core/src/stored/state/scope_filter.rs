@@ -5,7 +5,7 @@
 //! of their own.
 //!
 //! Caveat: a filtered state is only for reading. The log decides every command on the whole state, where
-//! `command/scoped.rs` enforces the scopes.
+//! `command/scoped` enforces the scopes.
 
 use std::{
     collections::BTreeSet,

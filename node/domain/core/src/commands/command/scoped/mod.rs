@@ -4,6 +4,8 @@
 //! further than the scopes do: to staff with wider scopes, to another user's name, or to what a group or an attribute
 //! grants elsewhere.
 
+mod events;
+
 use std::collections::BTreeSet;
 
 use crate::{
@@ -14,7 +16,7 @@ use crate::{
         configured::ScopeId,
         event::{Event, UserEvent},
         permissions::Permission,
-        records::{Group, Local, Role, User, UserName},
+        records::{Group, Role, User, UserName},
         state::{ScopeFilter, State},
     },
     values::{
@@ -136,28 +138,29 @@ impl ScopeGuard {
 
     fn check_terms(&self, draft: &State, terms: &Terms) -> Result<(), Refusal> {
         self.actor.permit(draft, terms.permission)?;
-        for user in terms.users.iter().filter(|user| !self.created.contains(user)) {
+        for user in &terms.users {
             match *user {
                 UserId(0) if terms.permission != Permission::ManageTokens => Err(Refusal::NotFound),
-                user => self.actor.check_scope(draft, user),
+                user => self.reach(draft, user),
             }?;
         }
         Ok(())
     }
 
+    fn reach(&self, draft: &State, user: UserId) -> Result<(), Refusal> {
+        match self.created.contains(&user) {
+            true => Ok(()),
+            false => self.actor.check_scope(draft, user),
+        }
+    }
+
     fn check_effect(&mut self, draft: &State, index: usize, effect: &Effect) -> Result<(), Refusal> {
         for event in &effect.events {
-            match event {
-                Event::User(UserEvent::UserSaved(user)) => {
-                    self.check_user(draft, user)?;
-                    self.changed.push((index, user.id));
-                }
-                Event::User(UserEvent::TokenSaved(token)) => ScopeLimit::Stock.unless(token.user != UserId(0))?,
-                Event::User(UserEvent::TokenDeleted(id)) => {
-                    ScopeLimit::Stock.unless(draft.token(*id).is_none_or(|token| token.user != UserId(0)))?;
-                }
-                _ => {}
+            if let Event::User(UserEvent::UserSaved(user)) = event {
+                self.created.extend(draft.user(user.id).is_none().then_some(user.id));
+                self.changed.push((index, user.id));
             }
+            self.check_event(draft, event)?;
         }
         // An export names its user only here.
         match effect.object {
@@ -173,28 +176,5 @@ impl ScopeGuard {
         outside.map_or(Ok(()), |(index, _)| {
             Err((*index, Refusal::BeyondScope(ScopeLimit::LeavesScope)))
         })
-    }
-
-    fn check_user(&mut self, draft: &State, user: &User) -> Result<(), Refusal> {
-        let previous = draft.user(user.id);
-        if previous.is_none() {
-            self.created.insert(user.id);
-        }
-        if previous.is_none_or(|previous| previous.name != user.name) {
-            ScopeLimit::Name.unless(self.filter.may_name(draft, &user.name))?;
-            Refusal::NameTaken.unless(draft.users_also_named(&user.name).next().is_none())?;
-        }
-        let none = Local::default();
-        let before = previous.and_then(|it| it.local.as_deref()).unwrap_or(&none);
-        let after = user.local.as_deref().unwrap_or(&none);
-        let groups = [before, after].map(|local| BTreeSet::from_iter(&local.groups));
-        ScopeLimit::Group.unless(
-            groups[0]
-                .symmetric_difference(&groups[1])
-                .all(|it| self.filter.lists(it)),
-        )?;
-        ScopeLimit::Attributes.unless(before.attributes == after.attributes)?;
-        let manager = after.manager.filter(|_| after.manager != before.manager);
-        manager.map_or(Ok(()), |manager| self.actor.see(draft, manager))
     }
 }
