@@ -5,8 +5,8 @@ use quorate_analysis::{
     readiness::{self, Assessor, Exclusion, Holdings, Obstacle, Readiness},
 };
 use quorate_core::{
-    ApplicationId, Channel, ClientId, CodeKind, CodeKinds, DirectoryId, Level, Reason, RuleId, TlsProfileId, UserId,
-    plan::LoginContext,
+    Actor, ApplicationId, Channel, ClientId, CodeKind, CodeKinds, DirectoryId, Level, Reason, RuleId, ScopeFilter,
+    ScopeId, TlsProfileId, UserId, plan::LoginContext,
 };
 
 use crate::{
@@ -58,6 +58,21 @@ fn the_cause_follows_the_tokens_of_the_user() {
     change(&mut world, &["admin disable-application app"]);
     let disabled = Obstacle::ApplicationDisabled(ApplicationId(id("app")));
     assert_eq!(at(&world, "vpn"), Readiness::Blocked(disabled));
+}
+
+#[test]
+fn approvers_count_although_scopes_hide_them() {
+    let mut world = site(&[
+        "admin create-client home secrets=none networks=none modes=two ; create-portal home",
+        "admin create-application safe factors=password approvers=manager,duty needed=2",
+        "admin create-client vault application=safe networks=198.51.100.0/24",
+        "admin create-user boss ; create-token boss kind=email user=boss ; set-local ann groups=north manager=boss",
+        "admin create-user dana ; create-token dana kind=email user=dana ; set-local dana groups=duty",
+        "admin create-scope north groups=north",
+    ]);
+    let filter = ScopeFilter::new(&world.state, Actor::Root { uid: 0 }, &[ScopeId(id("north"))]);
+    world.state = world.state.filtered(filter.into());
+    assert_eq!(at(&world, "vault"), Readiness::Ready);
 }
 
 #[test]

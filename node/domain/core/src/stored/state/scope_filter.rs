@@ -8,6 +8,7 @@
 //! `command/scoped` enforces the scopes.
 
 use std::{
+    borrow::Cow,
     collections::BTreeSet,
     sync::{Arc, OnceLock},
 };
@@ -91,6 +92,17 @@ impl State {
         State {
             filter: Some(filter),
             ..self.clone()
+        }
+    }
+
+    /// The state with all users, for a fact about a shown user that depends on hidden ones. Do not show what it finds.
+    pub fn unfiltered(&self) -> Cow<'_, State> {
+        match self.filter {
+            Some(_) => Cow::Owned(State {
+                filter: None,
+                ..self.clone()
+            }),
+            None => Cow::Borrowed(self),
         }
     }
 

@@ -52,7 +52,7 @@ impl State {
     }
 
     /// Everyone who may be in a group as a rule names it, sorted. This reads one row for each group that has members.
-    pub(crate) fn candidates_in_group(&self, group: &Group) -> Vec<UserId> {
+    pub fn candidates_in_group(&self, group: &Group) -> Vec<UserId> {
         let (entry, names) = (group.entry(), group.meant_hashes());
         let sets = self.user_index.sets.iter().filter(|(key, _)| match key {
             Key::Group(other, hashes) => {

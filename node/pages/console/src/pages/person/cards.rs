@@ -89,6 +89,12 @@ pub(super) fn account(visit: &Visit, user: &User) -> Card {
     let deadline_ms = user.local.as_ref().and_then(|local| local.enrol_by_ms);
     let language = Some(user.language()).filter(|tag| !tag.is_empty()).map(languages::name);
     let waits_until_ms = user.address_wait_at(visit.reader.now_ms);
+    let manager = user.manager(&state.unfiltered()).map(|manager| manager.id);
+    let manager = manager.map(|id| {
+        state
+            .user(id)
+            .map_or(t("Someone outside your scopes"), |it| it.name.text())
+    });
     let facts = Facts::default()
         .with(t("Role"), super::role_with_source(&state, user))
         .with(t("Password"), password(visit, user))
@@ -97,7 +103,7 @@ pub(super) fn account(visit: &Visit, user: &User) -> Card {
         .with("PIN", user.pin.is_some())
         .with(t("Consecutive wrong codes"), user.code_failures)
         .with(t("Message language"), language)
-        .with(t("Manager"), user.manager(&state).map(|manager| manager.name.text()))
+        .with(t("Manager"), manager)
         .with(t("Enrolment deadline"), deadline_ms.map(Text::Time))
         .with(t("Groups"), (!groups.is_empty()).then(|| Text::list(groups)))
         .optional(t("New address usable from"), waits_until_ms.map(Text::Time))
