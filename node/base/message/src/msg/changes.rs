@@ -15,6 +15,11 @@ messages! {
     scope_excludes_staff() = "this user has a role that reaches beyond your scopes; ask an admin without scopes";
     scope_excludes_name() =
         "a directory may have a user with this name; use a domain that your scopes list for local users";
+    scope_excludes_reserved_name() =
+        "a rule or a listed device depends on the old or the new name; ask an admin without scopes";
+    scope_excludes_address() = "use an address in a domain that your scopes list";
+    scope_excludes_manager() = "this user's manager is outside your scopes; ask an admin without scopes";
+    cannot_choose_own_approver() = "you cannot choose or change the approvers of your own logins; ask another admin";
     scope_excludes_group() = "you can add and remove only the groups that your scopes list";
     scope_excludes_attributes() = "only an admin without scopes can change a user's attributes";
     user_must_stay_in_scope() = "the user would be outside your scopes; select a group that your scopes list";

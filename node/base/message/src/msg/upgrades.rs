@@ -12,6 +12,9 @@ messages! {
     tightening_shared_identity() =
         "Users whose email address or NameID also belongs to another user will be rejected where it is sent. Change one \
          of the two values, or set the attribute owns for the user who is entitled to it.";
+    tightening_scoped_staff() =
+        "These users, API tokens and agents with scopes will be more limited in choosing names, email addresses and \
+         approvers. Add the domains that they need to their scopes.";
     tightening_migration_enrolment() =
         "While a client has a migration upstream, a password alone will no longer enrol a first token. Invite these users.";
     tightening_step_up_by_client() =

@@ -1,8 +1,8 @@
 //! An email address or a NameID has one owner, because applications find their accounts by it.
 //!
-//! A value belongs to the user whose name it is, or else to the user who has had it longest
-//! ([`State::held_since`]). If the order is unknown, it belongs to no one. An administrator overrules this with the
-//! attribute [`OWNS`].
+//! A value belongs to the user who has had it longest, as a name ([`State::named_since`]) or otherwise
+//! ([`State::held_since`]). If the order is unknown, it belongs to the user whose name it is, or else to no one. An
+//! administrator overrules this with the attribute [`OWNS`].
 //!
 //! Each node keeps an index of the holders, because finding them takes Unicode tables and the application key. The
 //! index only suggests users, and each of them is checked against the state. So it may be newer than that state, and
@@ -69,12 +69,12 @@ impl Identities {
         if UNIQUE_FIELDS.contains(&field) || is_given(user, &key) {
             return None;
         }
-        if named.is_some_and(|it| it.id != user.id) {
-            return named;
-        }
         let (fields, suggested) = self.0.lock().holders_of(deps, state, &key);
         let mut others = suggested.into_iter().filter(|id| *id != user.id).peekable();
-        others.peek()?;
+        let namesake = named.filter(|it| it.id != user.id);
+        if namesake.is_none() && others.peek().is_none() {
+            return None;
+        }
         let since = |holder: &User| {
             let (values, _) = values_of(deps, state, holder, &fields);
             values
@@ -84,7 +84,11 @@ impl Identities {
                 .min()
         };
         let own = since(user).unwrap_or(u64::MAX);
-        let is_earlier = |since: u64| named.is_none() && since <= own;
+        let named_since = named.map_or(u64::MAX, |it| state.named_since(it));
+        if namesake.is_some_and(|it| named_since <= own || is_given(it, &key)) {
+            return namesake;
+        }
+        let is_earlier = |since: u64| since < named_since && since <= own;
         others
             .filter_map(|id| state.user(id))
             .find(|other| since(other).is_some_and(|since| is_earlier(since) || is_given(other, &key)))
@@ -180,7 +184,10 @@ fn values_of(deps: &Deps, state: &State, user: &User, fields: &BTreeSet<Box<str>
     for token in state.tokens_of(user.id).filter(|token| token.is_confirmed_address()) {
         let since = state.held_since(user.id, Identifier::Token(token.id));
         match deps.open_token(token) {
-            Ok(address) => values.push((Key::new("email", &String::from_utf8_lossy(&address)), since)),
+            Ok(address) => {
+                let address = String::from_utf8_lossy(&address);
+                values.extend(token.may_assert(&address).then(|| (Key::new("email", &address), since)));
+            }
             Err(_) => is_complete = false,
         }
     }

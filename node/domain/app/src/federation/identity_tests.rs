@@ -1,12 +1,15 @@
 //! Who owns an email address.
 
 use quorate_core::tightening::{self, Affected, Tightening};
-use quorate_core::{Channel, ClientSettings, DirectoryId, Factor, Level, NodeId, TokenKind, User};
+use quorate_core::{
+    Actor, Channel, ClientSettings, DirectoryId, Factor, Level, NodeId, Role, ScopeFilter, ScopeId, ScopeSettings,
+    TokenId, TokenKind, User,
+};
 
 use super::identities::Identities;
 use super::*;
-use crate::administer::{Material, SyncOrder, TokenSpec, UserChange};
-use crate::ports::Person;
+use crate::administer::{AdminError, Material, SyncOrder, TokenSpec, UserChange};
+use crate::ports::{Contact, Person};
 use crate::testing::{CONNECTION, HOME, ROOT, World, directory, new_user, secret};
 
 const BOSS: &str = "boss@example.com";
@@ -79,6 +82,44 @@ impl Office {
         users.change_user(ROOT, self.user(name).id, None, change).await.unwrap();
     }
 
+    async fn add_address(&self, actor: Actor, name: &str, address: &str, is_confirmed: bool) -> TokenId {
+        let spec = TokenSpec {
+            kind: TokenKind::Sent {
+                channel: Channel::Email,
+            },
+            material: Material::Address(secret(address)),
+            verified: Some(is_confirmed),
+            ..TokenSpec::default()
+        };
+        let created = self
+            .world
+            .admin
+            .tokens
+            .create_token(actor, Some(self.user(name).id), spec);
+        created.await.unwrap().0.id
+    }
+
+    /// An admin for the directory's users, whose scope lists `guest.example`.
+    async fn scoped_admin(&self) -> Actor {
+        let admin = &self.world.admin;
+        let settings = ScopeSettings {
+            name: "office".into(),
+            directories: [admin.configured.find::<DirectoryId>("office").unwrap().id].into(),
+            domains: ["guest.example".into()].into(),
+            ..ScopeSettings::default()
+        };
+        let scope = admin.configured.create::<ScopeId>(ROOT, settings).await.unwrap().id;
+        let issued = admin
+            .access
+            .create_api_token(ROOT, "ops".into(), Role::Admin, Some([scope].into()));
+        let token = issued.await.unwrap().token;
+        Actor::ApiToken {
+            id: token.id,
+            revision: token.revision,
+            source: HOME,
+        }
+    }
+
     fn deps(&self) -> Deps {
         self.world.deps(NodeId(1), self.world.directories.clone())
     }
@@ -141,22 +182,14 @@ async fn the_first_holder_keeps_an_address_until_giving_it_up() {
 #[tokio::test(start_paused = true)]
 async fn a_sealed_address_counts_once_it_is_confirmed() {
     let office = Office::at(Level::CURRENT).await;
-    let add = async |name: &str, is_confirmed| {
-        let spec = TokenSpec {
-            kind: TokenKind::Sent {
-                channel: Channel::Email,
-            },
-            material: Material::Address(secret("Boss@example.com")),
-            verified: Some(is_confirmed),
-            ..TokenSpec::default()
-        };
-        office.world.add_token(office.user(name).id, spec).await.id
-    };
+    let add = async |name: &str, is_confirmed| office.add_address(ROOT, name, "Boss@example.com", is_confirmed).await;
+    let tokens = &office.world.admin.tokens;
     add("dan", false).await;
+    // Disabling an address does not confirm it.
+    tokens.disable_token(ROOT, add("dan", false).await, None).await.unwrap();
     let token = add("cem", true).await;
     office.set_mail("ann", BOSS).await;
     add("dan", true).await;
-    let tokens = &office.world.admin.tokens;
     tokens.disable_token(ROOT, token, None).await.unwrap();
     assert_eq!(office.owners(["ann", "cem", "dan"]), [false, true, false]);
     tokens.delete_token(ROOT, token, None).await.unwrap();
@@ -220,4 +253,60 @@ async fn an_administrator_can_take_an_address_from_the_user_whose_name_it_is() {
     assert_eq!(owners(), [true, false]);
     office.set_attribute("ben", "owns", address).await;
     assert_eq!(owners(), [false, true]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_new_local_name_displaces_no_owner() {
+    let office = Office::at(Level::CURRENT).await;
+    office.set_attribute("cem", "email", BOSS).await;
+    office.world.add_user(new_user(BOSS)).await;
+    office.add_address(ROOT, BOSS, BOSS, true).await;
+    office.set_mail("ann", BOSS).await;
+    assert_eq!(office.owners(["cem", BOSS, "ann"]), [true, false, false]);
+    office.set_attribute("cem", "email", "cem@example.com").await;
+    assert_eq!(office.owners([BOSS, "ann"]), [true, false]);
+
+    office.set_attribute("ben", "upn", "10001").await;
+    let rename = UserChange {
+        name: Some("10001".into()),
+        ..UserChange::default()
+    };
+    let users = &office.world.admin.users;
+    users
+        .change_user(ROOT, office.user("dan").id, None, rename)
+        .await
+        .unwrap();
+    assert!(office.owns("ben", "upn", "10001") && !office.owns("10001", "upn", "10001"));
+}
+
+#[tokio::test(start_paused = true)]
+async fn scoped_staff_assert_addresses_only_in_their_domains() {
+    let office = Office::at(Level::CURRENT).await;
+    let actor = office.scoped_admin().await;
+    office.set_mail("ann", "").await;
+    let email = || office.world.sessions_at(NodeId(1)).email_of(&office.user("ann"));
+    office.add_address(actor, "ann", BOSS, true).await;
+    office.set_mail("ben", BOSS).await;
+    assert_eq!((email(), office.owners(["ben"])), (None, [true]));
+    office.add_address(actor, "ann", "ann@guest.example", true).await;
+    assert_eq!(email().as_deref(), Some("ann@guest.example"));
+
+    let state = office.world.admin.state();
+    let filter = ScopeFilter::of(&state, actor).unwrap();
+    for address in ["", "a@guest.example", "a@Example.org"] {
+        assert!(filter.may_write_address(&state, address), "{address}");
+    }
+    let change = UserChange {
+        contact: Contact {
+            mobile: None,
+            mail: Some(BOSS.to_owned()),
+        },
+        ..UserChange::default()
+    };
+    let scoped = office.world.admin.filtered(filter);
+    let written = scoped
+        .users
+        .change_user(actor, office.user("ann").id, None, change)
+        .await;
+    assert!(matches!(written, Err(AdminError::Invalid(_))), "{written:?}");
 }

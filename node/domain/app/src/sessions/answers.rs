@@ -177,11 +177,16 @@ impl Sessions {
         if user.origin.as_ref().is_some_and(|origin| !origin.mail.is_empty()) {
             return user.listed_address(Channel::Email, now_ms).map(str::to_owned);
         }
-        let token = state.tokens_of(user.id).find(|token| {
+        let tokens = state.tokens_of(user.id).filter(|token| {
             token.kind.channel() == Some(Channel::Email) && token.active_at(now_ms) && token.awaited.is_none()
-        })?;
-        let address = self.deps.open_token(token).ok()?;
-        Some(String::from_utf8_lossy(&address).into_owned())
+        });
+        for token in tokens {
+            let address = String::from_utf8_lossy(&self.deps.open_token(token).ok()?).into_owned();
+            if token.may_assert(&address) {
+                return Some(address);
+            }
+        }
+        None
     }
 
     /// What ends the session of a pass. The login page's own cookie may have been idle for too long by then.

@@ -14,7 +14,7 @@ use crate::{
         records::{CodeKinds, Invitation, RadiusMethod, Role, Token, User, UserName},
         state::State,
     },
-    values::level::Level,
+    values::level::{Level, LevelRule},
 };
 
 /// A rule that rejects logins, or asks for more, where earlier levels did not.
@@ -41,6 +41,8 @@ pub enum Tightening {
     OfflineRules,
     /// An email address or a NameID that several users have is asserted only for its owner.
     SharedIdentity,
+    /// Staff with scopes choose fewer names, addresses and approvers.
+    ScopedStaff,
     /// An upstream is asked about a super admin only if a super admin has allowed that.
     SuperAdminUpstream,
     /// A super admin in a directory needs a factor that is not sent to an address.
@@ -73,6 +75,7 @@ impl Tightening {
     /// The level from which it applies.
     fn level(self) -> Level {
         match self {
+            Self::ScopedStaff => LevelRule::ScopedIdentities.level(),
             Self::UpstreamCode
             | Self::MigrationEnrolment
             | Self::StepUpByClient
@@ -103,6 +106,7 @@ impl Tightening {
             Self::DeviceAddress => msg::tightening_device_address(),
             Self::OfflineRules => msg::tightening_offline_rules(),
             Self::SharedIdentity => msg::tightening_shared_identity(),
+            Self::ScopedStaff => msg::tightening_scoped_staff(),
             Self::SuperAdminUpstream => msg::tightening_super_admin_upstream(),
             Self::SuperAdminFactor => msg::tightening_super_admin_factor(),
             Self::DirectoryAccount => msg::tightening_directory_account(),
@@ -121,6 +125,7 @@ impl Tightening {
                 })
                 .with_users(state, |user| has_never_enrolled(state, user))
             }
+            Self::ScopedStaff => scoped_staff(state),
             Self::SuperAdminUpstream => {
                 let asks_all = state.clients().any(|it| it.radius().password_upstream.is_some());
                 Affected::clients(state, |it| {
@@ -223,6 +228,30 @@ impl Affected {
             affected
         }
     }
+}
+
+/// API tokens and agents are listed as clients. A helpdesk is affected only if it can reach its own manager.
+fn scoped_staff(state: &State) -> Affected {
+    let mut affected = Affected::default();
+    for user in state.administrators() {
+        let Some(scopes) = user.scopes.as_deref() else { continue };
+        let reaches_manager = user.manager(state).is_some_and(|manager| state.covers(scopes, manager));
+        if user.role == Role::Admin || (user.role == Role::Helpdesk && reaches_manager) {
+            affected.users.push(user.name.clone());
+        }
+    }
+    affected.users.sort();
+    let console = state.client(ClientId::CONSOLE).filter(|_| !affected.users.is_empty());
+    let tokens = state
+        .api_tokens()
+        .filter(|it| it.enabled && it.scopes.is_some() && it.role == Role::Admin);
+    let agents = state
+        .oauth_clients()
+        .filter(|it| it.enabled && it.scopes.is_some() && it.role == Some(Role::Admin));
+    affected.clients.extend(console.map(|it| it.name.clone()));
+    affected.clients.extend(tokens.map(|it| it.name.clone()));
+    affected.clients.extend(agents.map(|it| it.name.clone()));
+    affected
 }
 
 /// The applications that a login at this client can get.

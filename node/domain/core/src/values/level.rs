@@ -89,6 +89,12 @@ pub enum LevelRule {
     PermanentRevocation,
     /// Join tokens and machine tokens record when they were issued.
     TokenIssueTime,
+    /// A local user's new name does not take a value from a user who already has it.
+    NamesKeepOrder,
+    /// Staff with scopes choose no name or address that means something outside them.
+    ScopedIdentities,
+    /// Staff do not choose who approves their own logins, or replace a manager outside their scopes.
+    IndependentApprovers,
     /// Root can unlock a user at an isolated node.
     UnlockInIsolation,
     /// Replicas get fewer heartbeats and probes.
@@ -105,6 +111,9 @@ impl LevelRule {
             Self::TurnBackShortensQuietPhones => Level::FIFTH,
             Self::PermanentRevocation => Level::FIFTH,
             Self::TokenIssueTime => Level::FIFTH,
+            Self::NamesKeepOrder => Level::FIFTH,
+            Self::ScopedIdentities => Level::FIFTH,
+            Self::IndependentApprovers => Level::FIFTH,
             Self::UnlockInIsolation => Level::FIFTH,
             Self::PacedReplicas => Level::FIFTH,
         }

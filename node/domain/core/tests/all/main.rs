@@ -28,5 +28,6 @@ mod replies;
 mod restore;
 mod restore_access;
 mod samples;
+mod scopes;
 mod script;
 mod weakest;

@@ -6,7 +6,7 @@ use quorate_core::change::{
     AllowEnrolment, ChangeUser, CreateUser, DeleteUser, DisableUser, EnableUser, RequirePasswordChange, SetLocal,
     SetPassword, UnlockUser,
 };
-use quorate_core::{Actor, Change, Local, Revision, Sealed, TokenId, User, UserId, UserName};
+use quorate_core::{Actor, Change, Local, Revision, Sealed, State, TokenId, User, UserId, UserName};
 use quorate_credentials::{broken_rules, fold_name, in_normal_form};
 use quorate_message::msg;
 use quorate_seal::Field;
@@ -183,7 +183,7 @@ impl Users {
         let local = local.of(&self.submitter.state(), &mut errors, &former);
         let contact =
             (change.contact != Contact::default()).then(|| self.tokens.repair_contact(&former, change.contact));
-        check_contact(&mut errors, &former, contact.as_ref());
+        check_contact(&self.submitter.state(), &mut errors, &former, contact.as_ref());
         let name = errors.finish_with(name)?;
         // Unchanged values were read here, so without a revision from the caller, the one read here is expected. Only
         // the first change expects it: the changes after it in the same command see the new revision.
@@ -424,10 +424,16 @@ impl Users {
 }
 
 /// Contact details can only be set for directory users; for local users they are part of their tokens.
-fn check_contact(errors: &mut FieldErrors, user: &User, contact: Option<&Contact>) {
+fn check_contact(state: &State, errors: &mut FieldErrors, user: &User, contact: Option<&Contact>) {
     let Some(Contact { mobile, mail }) = contact else {
         return;
     };
+    if let Some((filter, mail)) = state.filter().zip(mail.as_deref())
+        && user.origin.as_ref().is_some_and(|origin| *origin.mail != *mail)
+        && !filter.may_write_address(state, mail)
+    {
+        errors.add("mail", msg::is_outside_your_scopes(), msg::scope_excludes_address());
+    }
     for (field, text) in [("mobile", mobile), ("mail", mail)] {
         let Some(text) = text else { continue };
         errors.check_label(field, text, true);

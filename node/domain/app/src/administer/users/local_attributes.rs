@@ -76,7 +76,11 @@ pub(crate) fn check_own_groups(state: &State, errors: &mut FieldErrors, typed: &
 pub(crate) fn check_scope(state: &State, errors: &mut FieldErrors, name: &UserName, groups: &[Group]) {
     let Some(filter) = state.filter() else { return };
     if let Err(limit) = filter.check_new_user(state, name, groups) {
-        let field = if limit == ScopeLimit::Name { "name" } else { "groups" };
+        let field = if matches!(limit, ScopeLimit::Name | ScopeLimit::ReservedName) {
+            "name"
+        } else {
+            "groups"
+        };
         errors.add(field, msg::is_outside_your_scopes(), limit.message());
     }
 }

@@ -255,6 +255,7 @@ impl Actor {
                     self.may_help_by_role(state, terms.permission, *user)?;
                 }
                 match change {
+                    Change::SetLocal(set) => self.may_set_manager(state, set.user, set.local.manager)?,
                     Change::SetUserAccess(change) => self.may_set_access(state, change)?,
                     // Also for the actor's own account, which the next login would create again.
                     Change::DeleteUser(delete) => self.reach_dormant_role(state, delete.user)?,

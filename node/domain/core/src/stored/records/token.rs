@@ -328,6 +328,9 @@ pub struct RareTokenFields {
     pub expires_ms: Option<u64>,
     /// The masked address that the user is shown; empty if codes are not sent.
     pub hint: Box<str>,
+    /// Set if staff with scopes declared an email address verified: the domains that their scopes listed. An address in
+    /// another domain only receives messages. The log cannot read the address, so it cannot make that comparison.
+    pub asserted_domains: Option<Box<[Box<str>]>>,
     /// Start of its validity, in ms since 1970: no code matches before.
     pub valid_from_ms: Option<u64>,
     /// What else it has used up, beyond `used`.
@@ -366,6 +369,7 @@ with_rare_fields! {
         16: earlier_codes_ms,
         17: relying_party,
         18: passkey,
+        19: asserted_domains,
     }
 }
 

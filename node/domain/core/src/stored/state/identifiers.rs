@@ -18,7 +18,7 @@ use crate::{
     values::{
         digest::digest_16,
         ids::{Fingerprint, TokenId, UserId},
-        level::Level,
+        level::{Level, LevelRule},
     },
 };
 
@@ -46,6 +46,9 @@ pub(super) struct Acquired {
     created: u64,
     #[n(1)]
     later: Box<[(Fingerprint, u64)]>,
+    /// The position of a local user's name, unless it is older than [`LevelRule::NamesKeepOrder`].
+    #[n(2)]
+    named: Option<u64>,
 }
 
 impl State {
@@ -56,6 +59,13 @@ impl State {
             let later = row.later.iter().find(|(other, _)| *other == key);
             later.map_or(row.created, |(_, position)| *position)
         })
+    }
+
+    /// The position at which a user got the name. A name from a directory comes before every value, because users may
+    /// be able to edit their addresses there, but not their names.
+    pub fn named_since(&self, user: &User) -> u64 {
+        let row = self.acquisitions.rows.get(&user.id).filter(|_| user.origin.is_none());
+        row.and_then(|row| row.named).unwrap_or(0)
     }
 
     /// The users who got a value since the audit log had this many records.
@@ -70,13 +80,19 @@ impl State {
             return;
         }
         let position = self.audit.next_seq();
+        let has_new_name = user.origin.is_none() && former.is_none_or(|former| former.name != user.name);
+        let named = (has_new_name && self.level.has(LevelRule::NamesKeepOrder)).then_some(position);
         let Some(former) = former else {
-            if user.field_values().next().is_some() {
+            if named.is_some() || user.field_values().next().is_some() {
                 let (created, later) = (position, Box::default());
-                self.acquisitions.put(user.id, Acquired { created, later });
+                self.acquisitions.put(user.id, Acquired { created, later, named });
             }
             return;
         };
+        if named.is_some() {
+            let row = self.acquisitions.rows.get(&user.id).cloned().unwrap_or_default();
+            self.acquisitions.put(user.id, Acquired { named, ..row });
+        }
         if former.tokens == user.tokens && former.field_values().eq(user.field_values()) {
             return;
         }
@@ -128,10 +144,10 @@ impl Acquisitions {
         gained: impl IntoIterator<Item = Fingerprint>,
         position: u64,
     ) {
-        let Acquired { created, later } = self.rows.get(&user).cloned().unwrap_or_default();
+        let Acquired { created, later, named } = self.rows.get(&user).cloned().unwrap_or_default();
         let kept = later.iter().copied().filter(|(key, _)| is_kept(key));
         let later = kept.chain(gained.into_iter().map(|key| (key, position))).collect();
-        self.put(user, Acquired { created, later });
+        self.put(user, Acquired { created, later, named });
     }
 }
 
@@ -182,6 +198,13 @@ impl User {
 }
 
 impl Token {
+    /// Whether clients may take this token's email address for its user's. The caller has opened it.
+    pub fn may_assert(&self, address: &str) -> bool {
+        let domain = address.rsplit('@').next().unwrap_or_default();
+        let is_listed = |all: &[Box<str>]| all.iter().any(|listed| listed.eq_ignore_ascii_case(domain));
+        self.returns_to != Some(Standing::Unverified) && self.asserted_domains.as_deref().is_none_or(is_listed)
+    }
+
     /// Whether it is an email address that was confirmed here. Disabling the token does not give the address up.
     pub fn is_confirmed_address(&self) -> bool {
         self.kind.channel() == Some(Channel::Email)

@@ -75,8 +75,12 @@ impl ScopeFilter {
         self.stock
     }
 
-    pub(crate) fn lists_domain(&self, domain: &str) -> bool {
-        self.domains.contains(domain)
+    pub(crate) fn domains(&self) -> &BTreeSet<Box<str>> {
+        &self.domains
+    }
+
+    pub(crate) fn lists_directory(&self, directory: DirectoryId) -> bool {
+        self.directories.contains(&directory)
     }
 
     /// Whether a scope lists this local group.

@@ -27,6 +27,15 @@ pub enum ScopeLimit {
     /// A token in stock may later go to anyone, so the actor must not know or choose its secret.
     #[n(5)]
     Stock,
+    /// A rule or a listed device depends on the previous name, or on the new one.
+    #[n(6)]
+    ReservedName,
+    /// The user's manager is outside the scopes.
+    #[n(7)]
+    Manager,
+    /// The actor would decide who approves the actor's own logins. Staff without scopes get this too.
+    #[n(8)]
+    OwnApprover,
 }
 
 impl ScopeLimit {
@@ -34,6 +43,9 @@ impl ScopeLimit {
         match self {
             ScopeLimit::WiderStaff => msg::scope_excludes_staff(),
             ScopeLimit::Name => msg::scope_excludes_name(),
+            ScopeLimit::ReservedName => msg::scope_excludes_reserved_name(),
+            ScopeLimit::Manager => msg::scope_excludes_manager(),
+            ScopeLimit::OwnApprover => msg::cannot_choose_own_approver(),
             ScopeLimit::Group => msg::scope_excludes_group(),
             ScopeLimit::Attributes => msg::scope_excludes_attributes(),
             ScopeLimit::LeavesScope => msg::user_must_stay_in_scope(),

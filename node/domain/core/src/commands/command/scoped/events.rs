@@ -158,7 +158,9 @@ impl ScopeGuard {
         self.reach(draft, *id)?;
         let previous = draft.user(*id).map(|previous| &**previous);
         if previous.is_none_or(|previous| previous.name != *name) {
-            ScopeLimit::Name.unless(self.filter.may_name(draft, name))?;
+            self.filter
+                .check_name(draft, previous.map(|it| &it.name), name)
+                .map_err(Refusal::BeyondScope)?;
             Refusal::NameTaken.unless(draft.users_also_named(name).next().is_none())?;
         }
         let blank = User {
@@ -183,6 +185,7 @@ impl ScopeGuard {
             *address_wait_until_ms == before.address_wait_until_ms,
         ];
         Refusal::NotAllowed.unless(!kept.contains(&false))?;
+        self.protect_approving_groups(draft, before, user)?;
         let none = Local::default();
         let [before, after] = [&before.local, local].map(|local| local.as_deref().unwrap_or(&none));
         self.check_local(draft, before, after)

@@ -4,7 +4,9 @@
 //! further than the scopes do: to staff with wider scopes, to another user's name, or to what a group or an attribute
 //! grants elsewhere.
 
+mod approvers;
 mod events;
+mod identities;
 
 use std::collections::BTreeSet;
 
@@ -16,7 +18,7 @@ use crate::{
         configured::ScopeId,
         event::{Event, UserEvent},
         permissions::Permission,
-        records::{Group, Role, User, UserName},
+        records::{Role, User},
         state::{ScopeFilter, State},
     },
     values::{
@@ -74,32 +76,6 @@ impl Actor {
     }
 }
 
-impl ScopeFilter {
-    /// Checks that the actor may create a local user with this name and these groups.
-    ///
-    /// # Errors
-    /// The limit that is in the way.
-    pub fn check_new_user(&self, state: &State, name: &UserName, groups: &[Group]) -> Result<(), ScopeLimit> {
-        let limits = [
-            (self.may_name(state, name), ScopeLimit::Name),
-            (groups.iter().all(|group| self.lists(group)), ScopeLimit::Group),
-            (!groups.is_empty(), ScopeLimit::LeavesScope),
-        ];
-        limits.iter().find(|(holds, _)| !holds).map_or(Ok(()), |it| Err(it.1))
-    }
-
-    /// Whether the name cannot mean anyone else. The answer does not depend on which users a directory has.
-    fn may_name(&self, state: &State, name: &UserName) -> bool {
-        match name.domain.is_empty() {
-            true => {
-                !state.directories().any(|directory| directory.is_default())
-                    && state.clients().all(|client| client.entrance.default_domain.is_none())
-            }
-            false => self.lists_domain(&name.domain) && state.directory_of_domain(&name.domain).is_none(),
-        }
-    }
-}
-
 /// Checks the changes of one command by an actor with scopes.
 pub(super) struct ScopeGuard {
     actor: Actor,
@@ -131,7 +107,8 @@ impl ScopeGuard {
         decide: impl FnOnce() -> Result<Effect, Refusal>,
     ) -> Result<Effect, Refusal> {
         self.check_terms(draft, terms)?;
-        let effect = decide()?;
+        let mut effect = decide()?;
+        self.filter.limit_addresses(draft, &mut effect.events);
         self.check_effect(draft, index, &effect)?;
         Ok(effect)
     }
@@ -143,6 +120,7 @@ impl ScopeGuard {
                 UserId(0) if terms.permission != Permission::ManageTokens => Err(Refusal::NotFound),
                 user => self.reach(draft, user),
             }?;
+            self.protect_manager(draft, terms.permission, *user)?;
         }
         Ok(())
     }
