@@ -6,16 +6,29 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use parking_lot::Mutex;
 use quorate_app::Decision;
-use quorate_core::{Fingerprint, Verdict};
+use quorate_core::gate::Grantee;
+use quorate_core::{ClientId, Fingerprint, Verdict};
 
 use crate::oidc::history::OidcHistory;
 
 /// The decision of an accepted login.
 #[allow(clippy::disallowed_methods, reason = "it is only compared with")]
-pub const ACCEPT: Decision = match Verdict::Accept.admission() {
+pub const ACCEPT: Decision = match Verdict::Accept.admission(Grantee {
+    client: ClientId(0),
+    user: None,
+}) {
     Ok(admission) => Decision::Accept(admission),
     Err(reason) => Decision::Reject(reason),
 };
+
+/// A decision that equals this one, if it is an accept or a reject. An admission itself cannot be copied.
+pub fn verdict_of(decision: &Decision) -> Option<Decision> {
+    match decision {
+        Decision::Accept(_) => Some(ACCEPT),
+        Decision::Reject(reason) => Some(Decision::Reject(*reason)),
+        Decision::Challenge { .. } | Decision::Silent(_) => None,
+    }
+}
 
 /// A code that a user types.
 #[derive(Debug, Clone)]
@@ -81,7 +94,7 @@ impl Login {
 pub type Submission<'a> = (usize, Option<&'a str>);
 
 /// A node's answer to a login.
-#[derive(Debug, Clone)]
+#[derive(Debug)]
 pub struct Answered {
     pub login: usize,
     pub host: u64,

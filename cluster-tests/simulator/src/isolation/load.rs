@@ -41,7 +41,7 @@ pub enum Typed {
 }
 
 /// One packet.
-#[derive(Debug, Clone)]
+#[derive(Debug)]
 pub struct Login {
     pub host: u64,
     pub user: usize,

@@ -26,6 +26,7 @@ use self::load::{DISABLED, EARLY, FLAPPED, GUESSED, Load, ON_BOTH_SIDES, Typed};
 use crate::clients::{ROOT, timestep_at};
 use crate::clock::BEGIN_MS;
 use crate::dice::Dice;
+use crate::history::verdict_of;
 use crate::host::Host;
 use crate::invariants::Watch;
 use crate::trace;
@@ -193,10 +194,12 @@ impl Run {
     fn ask(&mut self, user: usize) -> Result<Option<Decision>> {
         let login = self.send(self.site, user, Typed::Password);
         self.pass(100)?;
-        Ok(self.load.logins.lock()[login]
-            .answer
-            .clone()
-            .map(|(_, decision)| decision))
+        Ok(self.answer_to(login))
+    }
+
+    fn answer_to(&self, login: usize) -> Option<Decision> {
+        let logins = self.load.logins.lock();
+        verdict_of(&logins[login].answer.as_ref()?.1)
     }
 
     /// The link fails while the journal is being sent. In the end, the site crashes before it learns that its journal
@@ -246,8 +249,7 @@ impl Run {
         let login = self.send(self.site, 0, Typed::UnservedPassword);
         self.is_under_load = false;
         self.pass(3_000)?;
-        let answer = self.load.logins.lock()[login].answer.clone();
-        let is_accepted = answer.is_some_and(|(_, decision)| decision.is_accept());
+        let is_accepted = self.answer_to(login).is_some_and(|decision| decision.is_accept());
         ensure!(is_accepted, "isolation_ends: the site does not serve all clients again");
         self.until("the nodes do not catch up", |run| {
             let applied = Vec::from_iter(run.world.applied().map(|(_, _, at)| at));

@@ -2,13 +2,12 @@
 //! even one that has been cut off since before.
 
 use anyhow::{Result, ensure};
-use quorate_app::{AccessRequest, Decision};
+use quorate_app::AccessRequest;
 use quorate_core::{Attribute, AttributeKind, ClientId, Factor, MacBypass, RadiusOptions};
 
 use super::setup::{Account, draft_client, save_radius_client};
-use super::{Caller, Case, sent};
+use super::{Caller, Case, Sent, sent};
 use crate::clients::ROOT;
-use crate::history::ACCEPT;
 use crate::host::Parts;
 
 const PRINTER: &str = "00-11-22-aa-bb-cc";
@@ -40,14 +39,14 @@ pub async fn run(caller: &Caller, account: Account) -> Result<()> {
     let late = caller.ask_all(connect).await;
     caller.rest().await;
     ensure!(
-        !late.so_far().contains(&ACCEPT),
+        !late.so_far().iter().any(|it| it.is_accept()),
         "a disabled client's printer was accepted"
     );
     caller.cover(Case::BypassAfterDisable, late.so_far().len());
     Ok(())
 }
 
-async fn connect(parts: Parts, account: Account) -> Option<Decision> {
+async fn connect(parts: Parts, account: Account) -> Option<Sent> {
     let access = AccessRequest {
         user_name: PRINTER.into(),
         calling_station_id: Some(PRINTER.into()),

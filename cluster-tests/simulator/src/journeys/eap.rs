@@ -4,12 +4,13 @@
 use anyhow::{Result, ensure};
 use quorate_app::{AccessRequest, Clock, Decision, Replica, TlsSession};
 use quorate_chap::{MsChapV2, NtHash, Response};
+use quorate_core::gate::Grantee;
 use quorate_core::login::Credential;
 use quorate_core::{ClientId, Factor, NetworkLogin, RadiusMethod, RadiusOptions, Reason};
 use zeroize::Zeroizing;
 
 use super::setup::{Account, draft_client, save_radius_client};
-use super::{Caller, Case, sent};
+use super::{Caller, Case, Sent, sent};
 use crate::founding::deadline;
 use crate::history::ACCEPT;
 use crate::host::Parts;
@@ -55,7 +56,10 @@ pub async fn run(caller: &Caller, account: Account) -> Result<()> {
     );
     caller.rest().await;
     for (step, answers) in [("completed", late.0.so_far()), ("resumed", late.1.so_far())] {
-        ensure!(!answers.contains(&ACCEPT), "a disabled user's login was {step}");
+        ensure!(
+            !answers.iter().any(|it| it.is_accept()),
+            "a disabled user's login was {step}"
+        );
         caller.cover(Case::EapAfterDisable, answers.len());
     }
     Ok(())
@@ -68,7 +72,7 @@ async fn race(caller: &Caller, account: Account) -> Result<Option<u8>> {
     let (verdicts, mut accepted) = ([first.so_far(), second.so_far()], None);
     for (conversation, answers) in (0..).zip(&verdicts) {
         let success = exchange(account, conversation).verify(&NtHash::of(&account.code(0)));
-        let accept = (ACCEPT, success.map(|it| it.send_key));
+        let accept = (Sent::new(ACCEPT), success.map(|it| it.send_key));
         if answers.iter().any(|it| it.0.is_accept()) {
             ensure!(
                 accepted.replace(conversation).is_none(),
@@ -100,7 +104,7 @@ fn exchange(account: Account, conversation: u8) -> MsChapV2 {
 }
 
 /// Returns the verdict and one of the session keys.
-async fn respond(parts: Parts, account: Account, conversation: u8) -> Option<(Decision, Option<[u8; 16]>)> {
+async fn respond(parts: Parts, account: Account, conversation: u8) -> Option<(Sent, Option<[u8; 16]>)> {
     let access = AccessRequest {
         credential: Credential::Response(Box::new(Response::MsChapV2(exchange(account, conversation)))),
         network: Some(NetworkLogin::new(METHOD)),
@@ -110,21 +114,25 @@ async fn respond(parts: Parts, account: Account, conversation: u8) -> Option<(De
     Some((sent(answer.decision)?, answer.mschap.map(|it| it.send_key)))
 }
 
-async fn complete(parts: Parts, account: Account, conversation: u8) -> Option<Decision> {
+async fn complete(parts: Parts, account: Account, conversation: u8) -> Option<Sent> {
     let verdict = account.packet(account.clients.eap, &conversation.to_string());
     let tls = TlsSession {
         id: account.name().into_bytes(),
         secret: Zeroizing::new(vec![1; 48]),
     };
-    sent(parts.logins.complete(verdict, Some(tls), deadline()).await)
+    let grantee = Grantee {
+        client: account.clients.eap,
+        user: Some(account.user),
+    };
+    sent(parts.logins.complete(verdict, grantee, Some(tls), deadline()).await)
 }
 
-async fn resume(parts: Parts, account: Account, occasion: &str) -> Option<Decision> {
+async fn resume(parts: Parts, account: Account, occasion: &str) -> Option<Sent> {
     // Each try is a new handshake.
     let label = format!("{occasion} {}", parts.clock.now_ms());
     let mut access = account.request(&parts, account.clients.eap, &label, "")?;
     let Some(session) = parts.logins.resumable(&access, account.name().as_bytes()) else {
-        return Some(Decision::Reject(Reason::EapLost));
+        return sent(Decision::Reject(Reason::EapLost));
     };
     access.credential = Credential::Absent;
     access.network = Some(NetworkLogin {

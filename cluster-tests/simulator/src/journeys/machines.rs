@@ -2,7 +2,6 @@
 //! the machine at once, and rejects it once it is revoked. Each reported logon is audited exactly once.
 
 use anyhow::{Result, ensure};
-use quorate_app::Decision;
 use quorate_app::agents::{AgentError, MachineLogin};
 use quorate_core::audit::{Entry, MachineAct, ReportKind, ReportedLogon};
 use quorate_core::machine::{MachineId, MachineOptions};
@@ -10,9 +9,8 @@ use quorate_core::{ClientId, Factor};
 use zeroize::Zeroizing;
 
 use super::setup::{Account, SOURCE, draft_client};
-use super::{Caller, Case, Rest, sent};
+use super::{Caller, Case, Rest, Sent, sent};
 use crate::clients::ROOT;
-use crate::history::ACCEPT;
 use crate::host::Parts;
 
 const VERSION: &str = "1.0";
@@ -58,7 +56,7 @@ pub async fn run(caller: &Caller, account: Account) -> Result<()> {
     // A repetition is recognised by a digest under the application key, so a rotation can make it a new request.
     if caller.keeps_sessions() {
         ensure!(
-            verdicts.iter().all(|it| *it == (ACCEPT, true)),
+            verdicts.iter().all(|it| it.0.is_accept() && it.1),
             "a fresh code got {verdicts:?}"
         );
         caller.cover(Case::MachineLogin, 1);
@@ -126,7 +124,7 @@ async fn check_in(parts: &Parts, credential: &str, account: Account, logons: u64
 }
 
 /// Returns the verdict, and whether it comes with an offline allowance.
-async fn log_in(parts: Parts, credential: String, account: Account) -> Option<(Decision, bool)> {
+async fn log_in(parts: Parts, credential: String, account: Account) -> Option<(Sent, bool)> {
     let machine = parts.agents.recognise(&credential, SOURCE).await.ok()?;
     let login = MachineLogin {
         user_name: account.name(),

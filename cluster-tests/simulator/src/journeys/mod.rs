@@ -190,7 +190,10 @@ impl Kind {
     }
 }
 
+/// A node's reply, which a script can read more than once.
+type Sent = Arc<Decision>;
+
 /// The reply that a node sends, if it sends one.
-fn sent(decision: Decision) -> Option<Decision> {
-    (!matches!(decision, Decision::Silent(_))).then_some(decision)
+fn sent(decision: Decision) -> Option<Sent> {
+    (!matches!(decision, Decision::Silent(_))).then(|| Arc::new(decision))
 }

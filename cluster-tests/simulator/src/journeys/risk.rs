@@ -1,11 +1,10 @@
 //! A user's history counts each login and each wrong code exactly once, however often its packet is repeated.
 
 use anyhow::{Result, ensure};
-use quorate_app::Decision;
 use quorate_core::{ApplicationRisk, ClientId, Factor, RiskPolicyId, RiskPolicySettings, State};
 
 use super::setup::{Account, SOURCE, draft_client, save_radius_client};
-use super::{Caller, Case, sent};
+use super::{Caller, Case, Sent, sent};
 use crate::clients::ROOT;
 use crate::host::Parts;
 
@@ -53,7 +52,7 @@ pub async fn run(caller: &Caller, account: Account) -> Result<()> {
     Ok(())
 }
 
-async fn log_in(parts: Parts, account: Account, earlier_codes: u64) -> Option<Decision> {
+async fn log_in(parts: Parts, account: Account, earlier_codes: u64) -> Option<Sent> {
     let code = account.code(earlier_codes);
     let mut access = account.request(&parts, account.clients.risk, &code, &code)?;
     access.calling_station_id = Some(SOURCE.to_string().into_bytes());

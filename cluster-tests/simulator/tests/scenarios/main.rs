@@ -19,7 +19,7 @@ use quorate_core::{Level, UserId};
 use quorate_raft::{LinkState, LinkStatus, RaftStatus, Rank, Role};
 use quorate_simulator::clients::{Clients, ROOT, timestep_at};
 use quorate_simulator::dice::Dice;
-use quorate_simulator::history::{ACCEPT, Action};
+use quorate_simulator::history::{ACCEPT, Action, verdict_of};
 use quorate_simulator::host::{Parts, info};
 use quorate_simulator::network::Conditions;
 use quorate_simulator::world::World;
@@ -133,7 +133,7 @@ impl Scenario {
         self.pass(1_000);
         let history = self.world.shared.history.lock();
         let answer = history.answers.iter().find(|answer| answer.login == login);
-        answer.map(|answer| answer.decision.clone())
+        verdict_of(&answer?.decision)
     }
 
     /// Starts a task on a node, lets this much time pass, and returns the result if the task has finished.

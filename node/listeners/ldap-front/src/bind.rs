@@ -40,12 +40,20 @@ pub(crate) struct Validity {
 }
 
 impl Validity {
-    pub fn new(_: Admission, state: &State, client: &Client, user: Option<Arc<User>>) -> Self {
-        Self {
+    /// Fails if the gate has admitted someone else, as when a name has changed hands during the login.
+    pub fn new(
+        admission: Admission,
+        state: &State,
+        client: &Client,
+        user: Option<Arc<User>>,
+    ) -> Result<Self, LdapResult> {
+        let spent = admission.spend(client.id, user.as_ref().map(|user| user.id));
+        spent.map_err(|_| LdapResult::INVALID_CREDENTIALS)?;
+        Ok(Self {
             client: (client.id, client.revision),
             isolation: state.isolation().map(|it| it.id),
             user,
-        }
+        })
     }
 
     /// Fails if the client has changed since the bind, or if the user was disabled or has a new password. An isolated
@@ -136,7 +144,7 @@ impl FrontEnd {
             relay: entry
                 .zip(password)
                 .map(|(entry, password)| Relay::new(entry.directory, &entry.person.dn, password)),
-            validity: Validity::new(admission, &self.replica.state(), client, Some(user.clone())),
+            validity: Validity::new(admission, &self.replica.state(), client, Some(user.clone()))?,
         })
     }
 

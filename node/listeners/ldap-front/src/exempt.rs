@@ -78,7 +78,9 @@ impl FrontEnd {
             self.exempt.note(bind, admitted.is_ok());
             let entry = RelayedEntry {
                 kind: RelayedKind::ExemptBind,
-                verdict: admitted.map_or_else(Verdict::Reject, |_| Verdict::Accept),
+                verdict: admitted
+                    .as_ref()
+                    .map_or_else(|reason| Verdict::Reject(*reason), |_| Verdict::Accept),
                 node: self.authenticator.node(),
                 client: client.id,
                 source: source.to_canonical(),
@@ -90,12 +92,12 @@ impl FrontEnd {
             let recorded = self.authenticator.record_relayed(entry).await;
             recorded.map_err(|_| LdapResult::UNAVAILABLE)?;
         }
-        let identity = |admission| Identity {
+        let admission = admitted.map_err(|_| LdapResult::INVALID_CREDENTIALS)?;
+        Ok(Identity {
             name: format!("dn:{dn}"),
             relay: Some(relay),
-            validity: Validity::new(admission, &self.replica.state(), client, user),
-        };
-        admitted.map(identity).map_err(|_| LdapResult::INVALID_CREDENTIALS)
+            validity: Validity::new(admission, &self.replica.state(), client, user)?,
+        })
     }
 
     fn admit_exempt(&self, client: &Client, user: Option<&User>) -> Result<Admission, Reason> {

@@ -4,9 +4,9 @@ use std::fmt;
 use std::sync::Arc;
 
 use quorate_app::{AccessRequest, Answer, Decision, Silence};
-use quorate_core::Reason;
 use quorate_core::gate::Admission;
-use quorate_radius::{AttributeType, Reply, ReplyTo};
+use quorate_core::{ClientId, Reason};
+use quorate_radius::{AttributeType, Reply, ReplyCode, ReplyTo};
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::{Instant, timeout_at};
 
@@ -86,7 +86,8 @@ pub(crate) async fn judge<L: Logins>(
     if let Decision::Reject(reason) = answer.decision {
         intake.advice_log.note(client, back.peer.address().ip(), reason);
     }
-    let mut reply = match reply_of(&answer) {
+    let mschap_error = answer.mschap_error();
+    let mut reply = match reply_of(answer.decision, client.id, answer.reply.message.as_deref()) {
         Ok(reply) => reply,
         Err(Silence::Late) => return intake.discard(DropReason::Late, &back.peer),
         Err(silence) => {
@@ -98,11 +99,11 @@ pub(crate) async fn judge<L: Logins>(
         }
     };
     // Before the attributes of reply rules, which are left out if there is no room.
-    match (&answer.decision, &answer.mschap) {
-        (Decision::Accept(_), Some(success)) => {
+    match (reply.code(), &answer.mschap) {
+        (ReplyCode::Accept, Some(success)) => {
             reply = reply.mschap_success(&back.reply_to, back.sender.secret(), success)
         }
-        (Decision::Reject(_), _) => reply = reply.mschap_error(&back.reply_to, answer.mschap_error()),
+        (ReplyCode::Reject, _) => reply = reply.mschap_error(&back.reply_to, mschap_error),
         _ => {}
     }
     let left_out = carried::add(&mut reply, &answer.reply, &back.reply_to, back.sender.secret());
@@ -114,9 +115,9 @@ pub(crate) async fn judge<L: Logins>(
     if Instant::now() >= held.until().unwrap_or(received + REPLY_WITHIN) {
         return intake.discard(DropReason::Late, &back.peer);
     }
-    match answer.decision {
-        Decision::Accept(_) if answer.is_held => (),
-        Decision::Accept(_) => {
+    match reply.code() {
+        ReplyCode::Accept if answer.is_held => (),
+        ReplyCode::Accept => {
             // The way to the leader and its quorum takes this long on an idle node, too.
             let waited = received.elapsed().saturating_sub(2 * intake.logins.round_trip());
             intake.overload.accepted(waited, Instant::now());
@@ -183,15 +184,28 @@ fn may_be_misread(answer: &Answer) -> bool {
     )
 }
 
-/// Every Access-Accept for a login starts here.
-pub(crate) fn access_accept(_: Admission) -> Reply {
-    Reply::accept()
+/// Every Access-Accept for a login starts here. It takes one admission, and can then be retransmitted.
+#[derive(Clone, Copy)]
+pub(crate) struct AccessAccept(());
+
+impl AccessAccept {
+    /// Only the client can be compared, because a listener does not resolve names.
+    pub(crate) fn new(admission: Admission, client: ClientId) -> Result<Self, Reason> {
+        let user = admission.grantee().user;
+        admission.spend(client, user).map(Self)
+    }
+
+    pub(crate) fn reply(self) -> Reply {
+        Reply::accept()
+    }
 }
 
-fn reply_of(answer: &Answer) -> Result<Reply, Silence> {
-    let own = answer.reply.message.as_deref();
-    match &answer.decision {
-        Decision::Accept(admission) => Ok(access_accept(*admission).message(own.unwrap_or_default())),
+fn reply_of(decision: Decision, client: ClientId, own: Option<&str>) -> Result<Reply, Silence> {
+    match decision {
+        Decision::Accept(admission) => {
+            let accept = AccessAccept::new(admission, client).map_err(|_| Silence::Refused)?;
+            Ok(accept.reply().message(own.unwrap_or_default()))
+        }
         Decision::Reject(reason) => Ok(Reply::reject().message(own.unwrap_or(reason.reply_text()))),
         Decision::Challenge {
             state,
@@ -201,10 +215,10 @@ fn reply_of(answer: &Answer) -> Result<Reply, Silence> {
         } => {
             // RFC 2869 §5.10: 0 for No-Echo, 1 for Echo.
             let echo = u32::from(!is_secret).to_be_bytes();
-            let challenge = Reply::challenge(state).message(prompt);
+            let challenge = Reply::challenge(&state).message(&prompt);
             Ok(challenge.attribute(AttributeType::PROMPT, &echo))
         }
-        Decision::Silent(silence) => Err(*silence),
+        Decision::Silent(silence) => Err(silence),
     }
 }
 

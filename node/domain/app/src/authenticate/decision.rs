@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::fmt;
 
-use quorate_core::gate::Admission;
+use quorate_core::gate::{Admission, Grantee};
 use quorate_core::login::{ChallengeKind, MissingToken};
 use quorate_core::reply::Reply;
 use quorate_core::{Method, Reason, Verdict};
@@ -71,7 +71,7 @@ impl fmt::Debug for Answer {
 }
 
 /// The reply to send.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Eq)]
 pub enum Decision {
     /// Access-Accept.
     Accept(Admission),
@@ -94,28 +94,45 @@ pub enum Decision {
 
 impl Decision {
     #[cfg(test)]
-    pub(crate) const ACCEPT: Decision = Decision::accepted_in_log();
+    pub(crate) const ACCEPT: Decision = Decision::accepted_in_log(Grantee {
+        client: quorate_core::ClientId(0),
+        user: None,
+    });
 
     /// For an accept that the log has confirmed, to this node or to the one that evaluated the login.
     #[allow(clippy::disallowed_methods, reason = "the verdict comes from the log")]
-    pub(super) const fn accepted_in_log() -> Decision {
-        match Verdict::Accept.admission() {
+    pub(super) const fn accepted_in_log(grantee: Grantee) -> Decision {
+        match Verdict::Accept.admission(grantee) {
             Ok(admission) => Decision::Accept(admission),
             Err(reason) => Decision::Reject(reason),
         }
     }
 
-    /// The gate's permission, if the login is accepted.
-    pub fn admission(&self) -> Option<Admission> {
+    /// Who gets access, if the login is accepted.
+    pub fn grantee(&self) -> Option<Grantee> {
         match self {
-            Decision::Accept(admission) => Some(*admission),
+            Decision::Accept(admission) => Some(admission.grantee()),
             Decision::Reject(_) | Decision::Challenge { .. } | Decision::Silent(_) => None,
         }
     }
 
     /// Whether the login is accepted.
     pub fn is_accept(&self) -> bool {
-        self.admission().is_some()
+        self.grantee().is_some()
+    }
+}
+
+/// Compares what the client is told, so any two accepts are equal. [`Decision::grantee`] says whom one is for.
+impl PartialEq for Decision {
+    fn eq(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Accept(_), Self::Accept(_)) => true,
+            (Self::Reject(own), Self::Reject(other)) => own == other,
+            // A sealed State belongs to one challenge.
+            (Self::Challenge { state: own, .. }, Self::Challenge { state: other, .. }) => own == other,
+            (Self::Silent(own), Self::Silent(other)) => own == other,
+            _ => false,
+        }
     }
 }
 

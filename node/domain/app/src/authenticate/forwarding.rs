@@ -8,14 +8,15 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use minicbor::{Decode, Encode};
+use quorate_core::gate::Grantee;
 use quorate_core::login::{ChallengeKind, Credential};
 use quorate_core::risk::SeenBrowser;
-use quorate_core::{Attribute, Client, ClientId, Fingerprint, Method, Reason, SsoClaim};
+use quorate_core::{Attribute, ClientId, Fingerprint, Method, Reason, SsoClaim, UserId};
 use tokio::time::Instant;
 use zeroize::{Zeroize, Zeroizing};
 
 use super::devices;
-use super::reply::has_reply_rules;
+use super::reply::{Asked, has_reply_rules};
 use super::{AccessRequest, Answer, Authenticator, Decision, PresentedBrowser};
 use crate::limits;
 
@@ -83,6 +84,9 @@ struct ForwardedAnswer {
     method: Option<Method>,
     #[n(2)]
     replayed: bool,
+    /// Who was accepted. Releases up to 0.4 do not say.
+    #[n(3)]
+    user: Option<UserId>,
 }
 
 #[derive(Encode, Decode)]
@@ -107,20 +111,22 @@ enum ForwardedDecision {
 
 impl Authenticator {
     /// Has another node evaluate this login. `None` if no node answered.
-    pub(super) async fn pass_on(
-        &self,
-        client: &Client,
-        login: Zeroizing<Vec<u8>>,
-        deadline: Instant,
-    ) -> Option<Answer> {
+    pub(super) async fn pass_on(&self, asked: &Asked, login: Zeroizing<Vec<u8>>, deadline: Instant) -> Option<Answer> {
         let back = self.deps.replica.pass_on(login, deadline).await?;
         let back: ForwardedAnswer = minicbor::decode(&back).ok()?;
         // The reply is made here, so this node has to know what the other one knew.
-        if matches!(back.decision, ForwardedDecision::Accept) && has_reply_rules(&self.deps.state(), client) {
+        if matches!(back.decision, ForwardedDecision::Accept) && has_reply_rules(&self.deps.state(), &asked.client) {
             self.deps.replica.barrier(deadline).await.ok()?;
         }
         let decision = match back.decision {
-            ForwardedDecision::Accept => Decision::accepted_in_log(),
+            ForwardedDecision::Accept => {
+                let state = self.deps.state();
+                let named = || Some(state.user_by_name(&state.meant(asked.user.as_ref()?))?.id);
+                Decision::accepted_in_log(Grantee {
+                    client: asked.client.id,
+                    user: back.user.or_else(named),
+                })
+            }
             ForwardedDecision::Reject(reason) => Decision::Reject(reason),
             ForwardedDecision::Challenge {
                 state,
@@ -148,6 +154,7 @@ impl Authenticator {
             return Vec::new();
         };
         let answer = self.evaluate_until_settled(access, &mut None).await;
+        let user = answer.decision.grantee().and_then(|grantee| grantee.user);
         let decision = match answer.decision {
             Decision::Accept(_) => ForwardedDecision::Accept,
             Decision::Reject(reason) => ForwardedDecision::Reject(reason),
@@ -168,6 +175,7 @@ impl Authenticator {
             decision,
             method: answer.method,
             replayed: answer.replayed,
+            user,
         };
         minicbor::to_vec(back).expect("invariant: writing to memory does not fail")
     }

@@ -204,9 +204,7 @@ impl Authenticator {
         let answer = self.evaluate_until_settled(access, &mut asked.user).await;
         let mut answer = match packed {
             Some(packed) if answer.decision == Decision::Silent(Silence::Clock) => {
-                Box::pin(self.pass_on(&asked.client, packed, deadline))
-                    .await
-                    .unwrap_or(answer)
+                Box::pin(self.pass_on(&asked, packed, deadline)).await.unwrap_or(answer)
             }
             _ => answer,
         };

@@ -105,13 +105,17 @@ async fn a_password_change_in_the_directory_ends_a_tls_session() {
     };
     let first = full();
     let verdict = first.fingerprint;
-    assert_eq!(node.authenticate(first).await.decision, Decision::ACCEPT);
+    let client = first.client.id;
+    let grantee = node.authenticate(first).await.decision.grantee().unwrap();
+    let alice = office.world.admin.users.find_user(ALICE).unwrap();
+    assert_eq!((grantee.client, grantee.user), (client, Some(alice.id)));
     let tls = TlsSession {
         id: "id".into(),
         secret: Zeroizing::new("secret".into()),
     };
     assert_eq!(
-        node.complete(verdict, Some(tls), Instant::now() + LOGIN_DEADLINE).await,
+        node.complete(verdict, grantee, Some(tls), Instant::now() + LOGIN_DEADLINE)
+            .await,
         Decision::ACCEPT
     );
     let resume = async || {

@@ -1,6 +1,7 @@
 //! The end of an EAP conversation, and the resumption of its TLS session on any node.
 
 use quorate_core::command::CompleteEap;
+use quorate_core::gate::Grantee;
 use quorate_core::limits::TLS_SESSION_BYTES;
 use quorate_core::plan::{LoginContext, plan};
 use quorate_core::{Command, Fingerprint, NetworkLogin, Outcome, RadiusMethod, Reason, Refusal, SealedTlsSession};
@@ -63,8 +64,14 @@ impl Authenticator {
     }
 
     /// Confirms that the accept of the request `verdict` still holds, and makes its TLS session resumable. Every
-    /// Access-Accept of an EAP conversation needs this first, even a repeated one.
-    pub async fn complete(&self, verdict: Fingerprint, tls: Option<TlsSession>, deadline: Instant) -> Decision {
+    /// Access-Accept of an EAP conversation needs this first, even a repeated one. `grantee` is that accept's.
+    pub async fn complete(
+        &self,
+        verdict: Fingerprint,
+        grantee: Grantee,
+        tls: Option<TlsSession>,
+        deadline: Instant,
+    ) -> Decision {
         let sealed = tls.map(|tls| {
             let id = SealedTlsSession::id_of(&tls.id);
             let secret = self.deps.seal(aad_of(id), &tls.secret).into();
@@ -73,7 +80,7 @@ impl Authenticator {
         let tls = sealed.filter(|it| it.secret.as_bytes().len() <= TLS_SESSION_BYTES);
         let command = Command::CompleteEap(CompleteEap { verdict, tls });
         match self.deps.propose(&command, deadline).await.map(|it| it.outcome) {
-            Ok(Outcome::Done { .. }) => Decision::accepted_in_log(),
+            Ok(Outcome::Done { .. }) => Decision::accepted_in_log(grantee),
             Ok(Outcome::Refused(Refusal::Expired)) => Decision::Reject(Reason::ConversationExpired),
             Ok(_) => Decision::Reject(Reason::Voided),
             Err(error) => Decision::Silent(self.cause_of(silence_of(error))),

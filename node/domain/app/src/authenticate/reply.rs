@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use quorate_core::plan::{LoginContext, plan};
 use quorate_core::reply::{Login, Reply, ReplyKind, reply, text_for_strangers};
-use quorate_core::{Attribute, Client, State, User, UserName};
+use quorate_core::{Attribute, Client, State, User, UserId, UserName};
 use tokio::time::Instant;
 
 use super::{AccessRequest, Answer, Authenticator, Decision};
@@ -63,8 +63,8 @@ impl Authenticator {
 
     pub(super) fn with_reply(&self, answer: Answer, asked: &Asked) -> Answer {
         let state = self.deps.state();
-        let reply = match answer.decision {
-            Decision::Accept(_) => self.accept(&state, asked),
+        let reply = match &answer.decision {
+            Decision::Accept(admission) => self.accept(&state, asked, admission.grantee().user),
             Decision::Reject(_) => {
                 let own = text_for_strangers(&state, &asked.client, ReplyKind::Reject);
                 Reply::saying(own.or_else(|| answer.reply.message.clone()))
@@ -74,12 +74,12 @@ impl Authenticator {
         Answer { reply, ..answer }
     }
 
-    fn accept(&self, state: &State, asked: &Asked) -> Reply {
+    fn accept(&self, state: &State, asked: &Asked, user: Option<UserId>) -> Reply {
         if !has_reply_rules(state, &asked.client) {
             return Reply::saying(text_for_strangers(state, &asked.client, ReplyKind::Accept));
         }
         let name = asked.user.as_ref().map(|name| state.meant(name));
-        let user = name.as_ref().and_then(|name| state.user_by_name(name));
+        let user = user.and_then(|id| state.user(id));
         let context = LoginContext {
             name: name.as_ref(),
             ..self.context_of(state, asked, &asked.client, user.map(|user| &**user))

@@ -34,16 +34,21 @@ struct AccessToken {
 }
 
 impl IdentityProvider {
-    pub(super) fn access_token(&self, grant: &Grant, scopes: Scopes, validity_s: Range<u64>) -> String {
-        self.deps.seal_text(
-            ACCESS_TOKEN,
-            &AccessToken {
-                user: grant.user,
-                grant: grant.id,
-                scopes,
-                validity_s,
-            },
-        )
+    pub(super) fn access_token(
+        &self,
+        admission: Admission,
+        grant: &Grant,
+        scopes: Scopes,
+        validity_s: Range<u64>,
+    ) -> Result<String, Rejection> {
+        admission.spend(grant.client, Some(grant.user))?;
+        let token = AccessToken {
+            user: grant.user,
+            grant: grant.id,
+            scopes,
+            validity_s,
+        };
+        Ok(self.deps.seal_text(ACCESS_TOKEN, &token))
     }
 
     pub async fn userinfo(

@@ -121,7 +121,7 @@ impl IdentityProvider {
 
     pub(super) fn issue_code(
         &self,
-        login: &Login<'_>,
+        login: Login<'_>,
         to: &Redirection,
         asked: &CodeRequest,
     ) -> Result<Onward, Rejection> {
@@ -131,6 +131,7 @@ impl IdentityProvider {
         }
         // A problem with the attributes is better shown to the user than to the client's server.
         self.claims(login.client, login.user, &login.proof, asked.scopes)?;
+        login.admission.spend(login.client.id, Some(login.user.id))?;
         let code = Code {
             id: SessionId(self.deps.random_id()),
             user: login.user.id,

@@ -101,7 +101,7 @@ impl IdentityProvider {
     pub(super) async fn answer_entra(
         &self,
         exchange: &Exchange,
-        login: &Login<'_>,
+        login: Login<'_>,
         to: &Redirection,
         asked: &EntraRequest,
     ) -> Result<Onward, Rejection> {
@@ -122,6 +122,7 @@ impl IdentityProvider {
             self.active_key(KeyPurpose::Oidc, SigningAlgorithm::Rs256).await?,
             self.now_ms(),
         );
+        login.admission.spend(login.client.id, Some(login.user.id))?;
         let step = GrantStep::Assert {
             session: login.session.id,
             message: self.single_use(self.deps.random_id(), now_ms),

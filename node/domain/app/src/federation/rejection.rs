@@ -1,7 +1,7 @@
 //! Why a request has failed: a standard error for the client, and an explanation for the audit log.
 
-use quorate_core::Refusal;
 use quorate_core::audit::FederationProblem as Problem;
+use quorate_core::{Reason, Refusal};
 use quorate_oauth::{Error, ErrorCode};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -86,6 +86,13 @@ impl From<quorate_saml::Error> for Rejection {
             Digest | Signature | Unsigned | Wrapped => Self::new(Problem::Signature, error),
             _ => Self::new(Problem::Malformed, error),
         }
+    }
+}
+
+/// The client does not learn why the gate has refused.
+impl From<Reason> for Rejection {
+    fn from(_: Reason) -> Self {
+        Problem::NoAccess.into()
     }
 }
 

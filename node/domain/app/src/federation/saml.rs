@@ -173,10 +173,11 @@ impl IdentityProvider {
     pub(super) async fn assert(
         &self,
         exchange: &Exchange,
-        login: &Login<'_>,
+        login: Login<'_>,
         asked: &SamlRequest,
     ) -> Result<Onward, Rejection> {
         let (client, saml) = (login.client, login.client.saml().ok_or(Problem::UnknownClient)?);
+        login.admission.spend(client.id, Some(login.user.id))?;
         let seal_index = || {
             self.deps
                 .seal_text(

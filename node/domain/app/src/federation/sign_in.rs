@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
 use quorate_core::audit::FederationProblem as Problem;
+use quorate_core::gate::Admission;
 use quorate_core::{Client, ClientId, Portal, Proof, SessionRecord, SpentForm, State, User, UserId};
 use quorate_oauth::ErrorCode;
 use quorate_seal::Field;
@@ -66,6 +67,8 @@ pub enum Denial {
 
 /// A session that the gate has admitted for a request.
 pub(super) struct Login<'a> {
+    /// The answer spends it.
+    pub admission: Admission,
     /// When the oldest factor that the client needs was proven, in ms since 1970.
     pub authenticated_ms: u64,
     pub portal: &'a Portal,
@@ -153,9 +156,9 @@ impl IdentityProvider {
             .login(&state, exchange, portal, request, session)
             .ok_or(Problem::NoAccess)?;
         let answered = match &request.reply {
-            Reply::Code(to, asked) => self.issue_code(&login, to, asked),
-            Reply::Entra(to, asked) => self.answer_entra(exchange, &login, to, asked).await,
-            Reply::Saml(asked) => self.assert(exchange, &login, asked).await,
+            Reply::Code(to, asked) => self.issue_code(login, to, asked),
+            Reply::Entra(to, asked) => self.answer_entra(exchange, login, to, asked).await,
+            Reply::Saml(asked) => self.assert(exchange, login, asked).await,
             Reply::Device(_) => Err(Problem::NotAllowed.into()),
         };
         match answered {
@@ -214,9 +217,13 @@ impl IdentityProvider {
         if demands.not_before_ms == u64::MAX {
             demands.not_before_ms = 0;
         }
-        let admission = self.sessions.admit_answer(state, session, exchange.source, demands);
-        let authenticated_ms = admission.ok()?.authenticated_ms(now_ms);
+        let admission = self
+            .sessions
+            .admit_answer(state, session, exchange.source, demands)
+            .ok()?;
+        let authenticated_ms = admission.authenticated_ms(now_ms);
         Some(Login {
+            admission,
             authenticated_ms,
             portal,
             client: state.client(request.client)?,

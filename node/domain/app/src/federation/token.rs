@@ -285,10 +285,11 @@ impl IdentityProvider {
             self.now_ms(),
             Basis::Remembered(Remembered::Grant(grant), Requester::Original),
         );
-        let admission = admit(&state, basis, now_ms).map_err(|_| Problem::NoAccess)?;
+        let admission = admit(&state, basis, now_ms)?;
         let now_s = now_ms / 1_000;
         let expires_s = (now_s + oidc.token_lifetime_ms / 1_000).min(admission.until_ms() / 1_000);
-        let access_token = self.access_token(grant, issue.scopes, now_s..expires_s);
+        let authenticated_ms = admission.authenticated_ms(now_ms);
+        let access_token = self.access_token(admission, grant, issue.scopes, now_s..expires_s)?;
         let mut response = json!({
             "token_type": "Bearer",
             "access_token": access_token,
@@ -297,7 +298,6 @@ impl IdentityProvider {
             "scope": issue.scopes.to_string(),
         });
         let Some(key) = key else { return Ok(response) };
-        let authenticated_ms = admission.authenticated_ms(now_ms);
         let proof = grant.proof.since(authenticated_ms);
         let mut claims = self.claims(client, user, &proof, issue.scopes)?;
         let own = [

@@ -244,11 +244,13 @@ impl Sessions {
         let (client, record) = (state.client(to.client)?, state.session_at(user, session, now_ms)?);
         let basis = Basis::Remembered(Remembered::Pass(record), Requester::Original);
         let admission = admit(state, basis, now_ms).ok()?;
-        let is_theirs = record.client == client.id && client.returns().any(|url| url == to.return_url);
+        let (begun_ms, ends_ms) = (admission.authenticated_ms(now_ms), admission.until_ms());
+        admission.spend(client.id, Some(user)).ok()?;
+        let is_theirs = client.returns().any(|url| url == to.return_url);
         is_theirs.then_some(Admitted {
             user: state.user(user)?.clone(),
-            begun_ms: admission.authenticated_ms(now_ms),
-            ends_ms: admission.until_ms(),
+            begun_ms,
+            ends_ms,
         })
     }
 }

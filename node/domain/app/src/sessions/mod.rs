@@ -354,15 +354,16 @@ impl Sessions {
         let (settings, now_ms) = (state.console(), self.now_ms());
         let lasting = state.session_at(user, session, now_ms);
         let (record, owner) = lasting.zip(state.user(user)).ok_or(SessionRefused::Ended)?;
-        let admission = self.admit_browser(state, record, source).ok();
+        let admission = self.admit_browser(state, record, source);
+        let admitted = admission.and_then(|it| it.spend(record.client, Some(user))).ok();
         // A user who is barred stays signed in, so that the login page can say why there is no access.
         let is_barred = || {
             [record.source, source]
                 .iter()
                 .any(|from| state.is_session_barred(record, *from, now_ms))
         };
-        let (proven_ms, used_ms) = match (admission, presented) {
-            (Some(_), _) => (presented.map_or(now_ms, |cookie| cookie.proven_ms), now_ms),
+        let (proven_ms, used_ms) = match (admitted, presented) {
+            (Some(()), _) => (presented.map_or(now_ms, |cookie| cookie.proven_ms), now_ms),
             (None, Some(cookie)) if is_barred() => (0, cookie.used_ms),
             (None, _) => return Err(SessionRefused::Ended),
         };

@@ -285,7 +285,7 @@ impl SetNewPassword {
     pub fn answer(self, outcome: &Outcome) -> Step {
         match outcome {
             Outcome::Done { .. } => Step::JudgeAgain,
-            outcome => step::after_outcome(outcome),
+            outcome => step::after_outcome(outcome, &self.attempt.judged()),
         }
     }
 

@@ -20,7 +20,7 @@ use crate::{
     method::{self, Code, Use, verifier},
     stored::{
         configured::{Directory, Factor, Portal, RememberedPassword},
-        records::{CodeKind, CodeKinds, Pin, SentCode, Token, TokenKind},
+        records::{CodeKind, CodeKinds, Evaluation, Pin, SentCode, Token, TokenKind},
         state::State,
     },
     values::{
@@ -78,7 +78,7 @@ impl Step {
 }
 
 /// The reply.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, PartialEq, Eq)]
 pub enum Decision {
     /// Access-Accept.
     Accept(Admission),
@@ -381,7 +381,7 @@ impl SendCode {
             },
             Outcome::Queued { .. } => self.challenge(),
             Outcome::Refused(Refusal::SendLimit) => self.over_limit(),
-            outcome => after_outcome(outcome),
+            outcome => after_outcome(outcome, &self.attempt.judged()),
         }
     }
 
@@ -470,16 +470,19 @@ impl Propose {
         match outcome {
             // The accept is held back for approval.
             Outcome::Queued { .. } => Step::JudgeAgain,
-            outcome => after_outcome(outcome),
+            outcome => {
+                let judged = self.command.evaluation();
+                after_outcome(outcome, judged.expect("invariant: a login proposes only verdicts"))
+            }
         }
     }
 }
 
 /// What the outcome of a command means for the login.
-pub(super) fn after_outcome(outcome: &Outcome) -> Step {
+pub(super) fn after_outcome(outcome: &Outcome, judged: &Evaluation) -> Step {
     match outcome {
         #[allow(clippy::disallowed_methods, reason = "the verdict comes from the log")]
-        Outcome::Verdict { verdict, .. } => Step::Finish(match verdict.admission() {
+        Outcome::Verdict { verdict, .. } => Step::Finish(match verdict.admission(judged.grantee()) {
             Ok(admission) => Decision::Accept(admission),
             Err(reason) => Decision::Reject { reason },
         }),

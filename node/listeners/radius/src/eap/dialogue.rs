@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use quorate_app::{AccessRequest, Decision, TlsSession, WaitingNas, fingerprint, split_name_code};
-use quorate_core::gate::{Admission, Remembered};
+use quorate_core::gate::Remembered;
 use quorate_core::login::Credential;
 use quorate_core::{Failure, Fingerprint, RadiusMethod, Reason};
 use quorate_eap::{Conversation, Login, Step, Verdict};
@@ -21,6 +21,7 @@ use super::{Eap, EapRequest};
 use crate::Logins;
 use crate::carried::LeftOutLog;
 use crate::drops::DropReason;
+use crate::judge::AccessAccept;
 use crate::limits::{EAP_CONVERSATION_BYTES, REPLY_WITHIN};
 
 pub(super) struct Dialogue {
@@ -37,7 +38,7 @@ pub(super) struct Dialogue {
     /// When the cluster was last consulted about this step, to the end.
     consulted: Option<Instant>,
     /// Present if it then confirmed the success.
-    admission: Option<Admission>,
+    confirmed: Option<AccessAccept>,
     /// The sealed State of the prompt that the user is answering.
     prompt: Option<Vec<u8>>,
     accepted: Option<Accepted>,
@@ -55,7 +56,7 @@ impl Dialogue {
             // The NAS has sent the first request by itself.
             step: Step::Request(Vec::new()),
             consulted: None,
-            admission: None,
+            confirmed: None,
             prompt: None,
             accepted: None,
         }
@@ -105,15 +106,21 @@ impl Dialogue {
             let is_checked =
                 outer_name.is_empty() || [&accepted.outer_name, &accepted.user_name].contains(&&outer_name);
             let allows_computers = request.client.enabled && request.client.radius().computer_directory.is_some();
-            let decision = match accepted.verdict {
-                _ if !is_checked => Decision::Reject(Reason::OuterNameMismatch),
-                Confirmation::Logged(verdict) => authenticator.complete(verdict, session, deadline).await,
-                Confirmation::Computer(admission) if allows_computers => Decision::Accept(admission),
-                Confirmation::Computer(_) => Decision::Reject(Reason::Voided),
+            let confirmed = match accepted.verdict {
+                _ if !is_checked => Err(Reason::OuterNameMismatch),
+                Confirmation::Logged(verdict, grantee) => {
+                    match authenticator.complete(verdict, grantee, session, deadline).await {
+                        Decision::Accept(admission) => AccessAccept::new(admission, request.client.id).map(Some),
+                        Decision::Reject(reason) => Err(reason),
+                        Decision::Challenge { .. } | Decision::Silent(_) => Ok(None),
+                    }
+                }
+                Confirmation::Computer(accept) if allows_computers => Ok(Some(accept)),
+                Confirmation::Computer(_) => Err(Reason::Voided),
             };
             // A node that was paused must not act on an old confirmation.
-            self.admission = decision.admission().filter(|_| Instant::now() < deadline);
-            if let Decision::Reject(reason) = decision {
+            self.confirmed = confirmed.ok().flatten().filter(|_| Instant::now() < deadline);
+            if let Err(reason) = confirmed {
                 // Otherwise the audit would show only the accept.
                 let mut refused = Login::refused(match reason {
                     Reason::Voided => Failure::Voided,
@@ -132,8 +139,8 @@ impl Dialogue {
     pub(super) fn reply(&self, request: &EapRequest, left_out: &LeftOutLog) -> Result<Vec<u8>, DropReason> {
         match (&self.step, &self.accepted) {
             (Step::Request(message), _) => replies::challenge(request, self.next, message),
-            (Step::Success(success), Some(accepted)) if let Some(admission) = self.admission => {
-                replies::accept(admission, request, success, accepted, left_out)
+            (Step::Success(success), Some(accepted)) if let Some(confirmed) = self.confirmed => {
+                replies::accept(confirmed, request, success, accepted, left_out)
             }
             (Step::Login(_) | Step::Success(_), _) => Err(DropReason::NoVerdict),
             (Step::Failure, _) => replies::reject(request),
@@ -149,7 +156,7 @@ impl Dialogue {
             // The identity will open a conversation of its own.
             Step::Request(_) if self.conversation.awaits_identity() => Stage::Finished,
             Step::Request(_) if self.prompt.is_none() => Stage::Open,
-            Step::Success(_) if self.admission.is_none() => Stage::Open,
+            Step::Success(_) if self.confirmed.is_none() => Stage::Open,
             Step::Request(_) | Step::Login(_) => Stage::Login,
             Step::Success(_) | Step::Failure => Stage::Finished,
         }
@@ -190,13 +197,13 @@ impl Dialogue {
         }
         let is_computer = access.computer_name().is_some();
         let answer = eap.evaluate(access, || self.copies.held_until()).await;
-        let (verdict, prompt) = match &answer.decision {
+        let (verdict, prompt) = match answer.decision {
             Decision::Accept(admission) => {
                 eap.metrics.resumed.inc_by(is_resumed.into());
                 self.accepted = Some(Accepted {
                     verdict: match is_computer {
-                        true => Confirmation::Computer(*admission),
-                        false => Confirmation::Logged(self.fingerprint),
+                        true => Confirmation::Computer(AccessAccept::new(admission, request.client.id).ok()?),
+                        false => Confirmation::Logged(self.fingerprint, admission.grantee()),
                     },
                     user_name,
                     outer_name: split_name_code(&request.parsed.user_name).0,
@@ -205,7 +212,9 @@ impl Dialogue {
                 });
                 (Verdict::Accept(answer.mschap.as_ref()), None)
             }
-            Decision::Challenge { state, prompt, .. } => (Verdict::Prompt(prompt), Some(state.clone())),
+            Decision::Challenge {
+                ref state, ref prompt, ..
+            } => (Verdict::Prompt(prompt), Some(state.clone())),
             Decision::Reject(_) => (Verdict::Reject(answer.mschap_error()), None),
             Decision::Silent(_) => return None,
         };

@@ -1,6 +1,6 @@
 //! The RADIUS replies that carry EAP packets. None of them has a Reply-Message (RFC 3579 §2.6.5).
 
-use quorate_core::gate::Admission;
+use quorate_core::gate::Grantee;
 use quorate_core::{Fingerprint, reply};
 use quorate_eap::Success;
 use quorate_radius::{AttributeType, Reply};
@@ -9,7 +9,7 @@ use super::EapRequest;
 use super::state::EapState;
 use crate::carried::{self, LeftOutLog};
 use crate::drops::DropReason;
-use crate::judge::access_accept;
+use crate::judge::AccessAccept;
 
 /// The Termination-Action that makes the NAS re-authenticate without disconnecting (RFC 3580 §3.17).
 const RADIUS_REQUEST: u32 = 1;
@@ -18,9 +18,9 @@ const RADIUS_REQUEST: u32 = 1;
 #[derive(Clone, Copy)]
 pub(super) enum Confirmation {
     /// The verdict that the cluster has under this fingerprint.
-    Logged(Fingerprint),
+    Logged(Fingerprint, Grantee),
     /// A computer has no verdict in the log, and no TLS session is kept for it.
-    Computer(Admission),
+    Computer(AccessAccept),
 }
 
 /// An accepted login, kept until the supplicant has finished its method.
@@ -54,14 +54,14 @@ pub(super) fn reject(request: &EapRequest) -> Result<Vec<u8>, DropReason> {
 }
 
 pub(super) fn accept(
-    admission: Admission,
+    confirmed: AccessAccept,
     request: &EapRequest,
     success: &Success,
     accepted: &Accepted,
     log: &LeftOutLog,
 ) -> Result<Vec<u8>, DropReason> {
     let (to, secret) = (&request.parsed.reply_to, &request.secret);
-    let mut reply = access_accept(admission).eap(&success.message);
+    let mut reply = confirmed.reply().eap(&success.message);
     if let Some(keys) = &success.keys {
         reply = reply.session_keys(to, secret, &keys.send, &keys.receive);
     }

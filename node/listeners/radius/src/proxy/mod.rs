@@ -21,7 +21,7 @@ use crate::accounting::name_without_code;
 use crate::clients::Sender;
 use crate::drops::{DropReason, Line};
 use crate::intake::{Intake, attributes};
-use crate::judge::{InFlight, Pending, ReturnPath, access_accept};
+use crate::judge::{AccessAccept, InFlight, Pending, ReturnPath};
 use crate::limits::PROXY_WITHIN;
 use crate::port::Logins;
 
@@ -242,8 +242,9 @@ impl Proxied {
         let now_ms = state.stamp().ms;
         let (reply, verdict) = match answered.reply.code {
             Code::AccessAccept => match admit(&state, Basis::Proxied(&LoginContext::of_client(client, now_ms)), now_ms)
+                .and_then(|admission| AccessAccept::new(admission, client.id))
             {
-                Ok(admission) => (access_accept(admission), Some(Verdict::Accept)),
+                Ok(accept) => (accept.reply(), Some(Verdict::Accept)),
                 Err(reason) => return reject(reason),
             },
             Code::AccessChallenge => (translate::challenge(&answered), None),

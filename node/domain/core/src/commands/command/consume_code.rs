@@ -80,7 +80,8 @@ impl ConsumeCode {
         let asks = subject.asks_for_code() && !subject.plan.enrols;
         require(asks && self.proves_all(subject, &tokens), Field::Judgement)?;
         let (noted, admitted) = self.admit(subject, user, &tokens);
-        if let Some(reason) = admitted.err().or_else(|| self.refuse_codes(subject, user, &tokens)) {
+        let refused = admitted.as_ref().err().copied();
+        if let Some(reason) = refused.or_else(|| self.refuse_codes(subject, user, &tokens)) {
             return Ok(conclude(&self.judged, &self.codes, Err(reason), Vec::from_iter(noted)));
         }
         let is_kept = |token: &Token| keeps_invitation(subject, token);

@@ -63,8 +63,8 @@ impl EnrolToken {
         let at = moment_of_use(subject, &token, self.used, None);
         let method = method::of_token(&token);
         let admitted = subject.admit(user, &proven);
-        if let Some(reason) = admitted
-            .err()
+        let refused = admitted.as_ref().err().copied();
+        if let Some(reason) = refused
             .or_else(|| self.proven.refuse_codes(subject, user, &proven))
             .or_else(|| method.refuse(&token, self.used, at))
         {

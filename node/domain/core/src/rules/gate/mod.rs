@@ -4,6 +4,7 @@
 //! [`Admission`], and only [`admit`] creates one. It compares what was proven with the plan and the facts that apply
 //! now. A new protocol adds a case to [`Basis`] or to [`Remembered`], and so cannot skip a check that the others make.
 //!
+//! - `admission.rs`: the permission, which names its user and client.
 //! - `login.rs`: factors that were proven just now.
 //! - `remembered.rs`: everything that stands in for a login later, and until when it is valid.
 //! - `revocation.rs`: what ends or suspends each kind of remembered login.
@@ -12,11 +13,12 @@
 //! - `listing.rs`: the remembered logins of a user, for display.
 //!
 //! Caveats
-//! - The verdict on a login is decided in the log, possibly on another node. [`Verdict::admission`] carries that
+//! - The verdict on a login is decided in the log, possibly on another node. `Verdict::admission` carries that
 //!   admission to the node that replies. `clippy.toml` forbids calling it, so each use has to state its reason.
 //! - Single sign-on, trusted browsers, stations and TLS sessions only replace factors in a new login. The planner asks
 //!   whether they are valid, and that login then passes the gate.
 
+mod admission;
 mod equipment;
 mod isolated;
 mod listing;
@@ -27,6 +29,7 @@ mod revocation;
 use std::net::IpAddr;
 
 pub use self::{
+    admission::{Admission, Grantee},
     isolated::IsolatedAccess,
     listing::ActiveSession,
     login::Login,
@@ -44,49 +47,8 @@ use crate::{
         records::{Attribute, AttributeKind, ClientKind, LoginFacts, Proof, SessionRecord, User, WaitingLogin},
         state::State,
     },
-    values::{
-        level::Level,
-        outcome::{Reason, Verdict},
-    },
+    values::{level::Level, outcome::Reason},
 };
-
-/// The gate's permission to grant access once, now.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Admission {
-    authenticated_ms: Option<u64>,
-    until_ms: u64,
-}
-
-impl Admission {
-    /// For what was proven in this very request.
-    const NOW: Admission = Admission {
-        authenticated_ms: None,
-        until_ms: u64::MAX,
-    };
-
-    /// When the oldest factor that the client needs was proven, in ms since 1970. `now_ms` if that was just now.
-    pub fn authenticated_ms(&self, now_ms: u64) -> u64 {
-        self.authenticated_ms.map_or(now_ms, |at_ms| at_ms.min(now_ms))
-    }
-
-    /// Nothing that is issued for it may last beyond this time, in ms since 1970.
-    pub fn until_ms(&self) -> u64 {
-        self.until_ms
-    }
-}
-
-impl Verdict {
-    /// What the gate has answered when this verdict was decided in the log.
-    ///
-    /// # Errors
-    /// The reason of a reject.
-    pub const fn admission(self) -> Result<Admission, Reason> {
-        match self {
-            Verdict::Accept => Ok(Admission::NOW),
-            Verdict::Reject(reason) => Err(reason),
-        }
-    }
-}
 
 /// Why access should be granted.
 #[derive(Clone, Copy)]
@@ -146,25 +108,24 @@ pub struct Answer<'a> {
 /// Why it is not.
 pub fn admit(state: &State, basis: Basis<'_>, now_ms: u64) -> Result<Admission, Reason> {
     let now_ms = now_ms.max(state.stamp().ms);
+    let fresh = Admission::now(basis.grantee());
     match basis {
-        Basis::Login(login, proof) => login.check(state, proof, now_ms).map(|()| Admission::NOW),
-        Basis::Approved(login, waiting) => login.check_approved(state, waiting, now_ms).map(|()| Admission::NOW),
+        Basis::Login(login, proof) => login.check(state, proof, now_ms).map(|()| fresh),
+        Basis::Approved(login, waiting) => login.check_approved(state, waiting, now_ms).map(|()| fresh),
         Basis::Remembered(remembered, requester) => admit_remembered(state, remembered, requester, 0, now_ms),
         Basis::Answer(answer) => {
             let not_before_ms = answer.not_before_ms(state)?;
             let session = Remembered::Session(answer.session);
             admit_remembered(state, session, answer.requester, not_before_ms, now_ms)
         }
-        Basis::Computer(context) => equipment::check_computer(state, context).map(|()| Admission::NOW),
-        Basis::MacBypass(context) => equipment::check_bypass(state, context).map(|()| Admission::NOW),
+        Basis::Computer(context) => equipment::check_computer(state, context).map(|()| fresh),
+        Basis::MacBypass(context) => equipment::check_bypass(state, context).map(|()| fresh),
         Basis::ClientCredentials(client) => {
             let is_allowed = client.enabled && client.oidc().is_some_and(|oidc| oidc.client_credentials);
             require(is_allowed, Reason::ClientDisabled)?;
-            state
-                .check_isolated_account(client.id, None, now_ms)
-                .map(|()| Admission::NOW)
+            state.check_isolated_account(client.id, None, now_ms).map(|()| fresh)
         }
-        Basis::Isolated(access) => access.check(state, now_ms).map(|()| Admission::NOW),
+        Basis::Isolated(access) => access.check(state, now_ms).map(|()| fresh),
         Basis::Audience(grant, api) => admit_audience(state, grant, api, now_ms),
         Basis::ExemptBind(context) | Basis::Proxied(context) => {
             require(context.client.enabled, Reason::ClientDisabled)?;
@@ -172,7 +133,7 @@ pub fn admit(state: &State, basis: Basis<'_>, now_ms: u64) -> Result<Admission, 
                 Basis::ExemptBind(_) => state.check_isolated_account(context.client.id, context.user, now_ms)?,
                 _ => state.check_isolation(context.client.id, context.user, now_ms)?,
             }
-            context.user.map_or(Ok(()), check_account).map(|()| Admission::NOW)
+            context.user.map_or(Ok(()), check_account).map(|()| fresh)
         }
     }
 }
@@ -192,9 +153,9 @@ fn admit_audience(state: &State, grant: &Grant, api: &Client, now_ms: u64) -> Re
     let user = state.user(grant.user).ok_or(Reason::UnknownUser)?;
     state.check_isolation(api.id, Some(user), now_ms)?;
     let context = LoginContext::of_user(api, user, now_ms);
-    Requester::Original.check_plan(state, context, remembered, |plan| {
-        plan.check_without_factors(Ok(())).map(|()| admission)
-    })
+    Requester::Original.check_plan(state, context, remembered, |plan| plan.check_without_factors(Ok(())))?;
+    let grantee = Basis::Audience(grant, api).grantee();
+    Ok(Admission { grantee, ..admission })
 }
 
 fn admit_remembered(
@@ -210,7 +171,9 @@ fn admit_remembered(
     check_account(user)?;
     let (client, proof) = (remembered.client(), remembered.proof(state, now_ms));
     state.check_isolation(client.unwrap_or_default(), Some(user), now_ms)?;
+    let grantee = Basis::Remembered(remembered, requester).grantee();
     let admission = |authenticated_ms| Admission {
+        grantee,
         authenticated_ms,
         until_ms,
     };

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use prometheus::Registry;
 use quorate_app::{AccessRequest, Decision};
+use quorate_core::gate::Grantee;
 use quorate_core::login::ChallengeKind;
 use quorate_core::reply::Reply;
 use quorate_core::{ApplicationId, Client, ClientId, ClientSettings, Reason, Revision};
@@ -57,7 +58,10 @@ impl Logins for StubHandle {
 
     async fn authenticate(&self, login: AccessRequest) -> quorate_app::Answer {
         self.0.asked.fetch_add(1, Ordering::SeqCst);
-        let decision = (self.0.verdict)(&login);
+        let decision = match (self.0.verdict)(&login) {
+            Decision::Accept(_) => accept_at(login.client.id),
+            other => other,
+        };
         self.0.gate.acquire().await.unwrap().forget();
         self.0.gate.add_permits(1);
         quorate_app::Answer {
@@ -193,11 +197,16 @@ pub fn ada() -> Request {
     Request::access(b"ada").password(b"correct horse")
 }
 
+/// The stub puts in the client of the request.
+pub const ACCEPT: Decision = accept_at(ClientId(0));
+
 #[allow(clippy::disallowed_methods, reason = "these tests have no log")]
-pub const ACCEPT: Decision = match quorate_core::Verdict::Accept.admission() {
-    Ok(admission) => Decision::Accept(admission),
-    Err(reason) => Decision::Reject(reason),
-};
+const fn accept_at(client: ClientId) -> Decision {
+    match quorate_core::Verdict::Accept.admission(Grantee { client, user: None }) {
+        Ok(admission) => Decision::Accept(admission),
+        Err(reason) => Decision::Reject(reason),
+    }
+}
 
 pub fn accept_if(is_right: bool) -> Decision {
     match is_right {
