@@ -27,6 +27,7 @@ fn applications_work_with_their_default_settings() {
                 chosen_client_id,
                 an_api_checks_tokens,
                 saml_attributes,
+                networks_of_client_tokens,
                 weak_factor,
                 short_keys
             ]
@@ -228,6 +229,22 @@ fn saml_attributes(site: &Site<'_>) -> Result<()> {
         .cli("client change hr --attribute IDPEmail=field:upn;required=true")?;
     redirect(browser, &hr.request("", ""))?.stays(400)?;
     site.explained("attribute", "IDPEmail=field:upn")
+}
+
+fn networks_of_client_tokens(site: &Site<'_>) -> Result<()> {
+    let grant = &[("grant_type", "client_credentials")];
+    for (name, options) in [
+        ("outside", "--network 192.0.2.0/24"),
+        ("blocked", "--blocked-network 127.0.0.0/8"),
+    ] {
+        let job = RelyingParty::create(site, name, "--client-credentials true")?;
+        let earlier = job.call("token", grant)?.json(200)?;
+        site.node
+            .cli(&format!("client change {name} {options} --allow-lockout"))?;
+        job.call("token", grant)?.fails(400, "unauthorized_client")?;
+        ensure!(job.introspect(&earlier["access_token"])?["active"] == false);
+    }
+    site.explained("not_allowed", "do not allow this address")
 }
 
 fn weak_factor(site: &Site<'_>) -> Result<()> {

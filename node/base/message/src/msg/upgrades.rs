@@ -29,6 +29,9 @@ messages! {
     tightening_exempt_binds() =
         "The bind of an exempt DN will need a quorum, will fail if the account is a disabled user, and will be delayed \
          after wrong passwords.";
+    tightening_client_token_networks() =
+        "A client's networks and blocked networks will also apply to the grant client_credentials. Make sure that \
+         they allow the client's own servers.";
     tightening_device_address() =
         "Rules about places, risk policies and the portal's geographic profile will also apply to the device in the \
          device flow.";

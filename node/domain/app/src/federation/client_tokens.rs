@@ -1,8 +1,9 @@
 //! The grant `client_credentials` at a portal (RFC 6749, section 4.4): access tokens that stand for a client.
 //!
 //! Such a token names no user and has no scope, and only introspection accepts it. It is not stored: it is valid while
-//! its client is enabled and has the secret or the keys that it was issued for.
+//! its client is enabled, allows the token's address, and has the secret or the keys that it was issued for.
 
+use std::net::IpAddr;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -10,7 +11,7 @@ use minicbor::{Decode, Encode};
 use quorate_core::audit::{FederationAct, FederationEntry, FederationProblem as Problem};
 use quorate_core::federation::{ClientAuthentication, OidcSettings};
 use quorate_core::gate::{Basis, admit};
-use quorate_core::{Client, ClientId, Fingerprint, State};
+use quorate_core::{Client, ClientId, Fingerprint, Reason, State};
 use quorate_oauth::{ClientCredentials, ClientProof, Parameters};
 use quorate_seal::{Aad, Field};
 use serde_json::{Value, json};
@@ -37,6 +38,9 @@ struct ClientToken {
     /// A restore can bring back an earlier epoch.
     #[n(4)]
     restored_ms: Option<u64>,
+    /// The address that it was issued to.
+    #[n(5)]
+    source: Option<IpAddr>,
 }
 
 impl IdentityProvider {
@@ -49,8 +53,14 @@ impl IdentityProvider {
         authorization: &str,
         form: &Parameters,
     ) -> Result<Value, Rejection> {
-        let oidc = self.admit_client(state, client);
-        let oidc = oidc.ok_or_else(|| Rejection::new(Problem::NotAllowed, "the grant client_credentials is off"))?;
+        let (oidc, source) = (client.oidc().ok_or(Problem::UnknownClient)?, Some(exchange.source));
+        let admission = admit(state, Basis::ClientCredentials(client, source), self.now_ms()).map_err(|reason| {
+            let why = match reason {
+                Reason::NetworkBlocked => "the client's networks do not allow this address",
+                _ => "the grant client_credentials is off",
+            };
+            Rejection::new(Problem::NotAllowed, why)
+        })?;
         self.limit(Limited::ClientTokens(client.id))?;
         let (now_s, lifetime_s) = (self.now_ms() / 1_000, oidc.token_lifetime_ms / 1_000);
         let token = ClientToken {
@@ -62,7 +72,9 @@ impl IdentityProvider {
             },
             validity_s: now_s..now_s + lifetime_s,
             restored_ms: restored_ms(state),
+            source,
         };
+        admission.spend(token.client, None)?;
         self.count(FederationAct::TokensIssued, None);
         self.record(FederationEntry {
             detail: "client_credentials".into(),
@@ -77,7 +89,8 @@ impl IdentityProvider {
     pub(super) fn find_client_token<'a>(&self, state: &'a State, text: &str) -> Option<(&'a Arc<Client>, Range<u64>)> {
         let token: ClientToken = self.deps.open_text(CLIENT_TOKEN, text)?;
         let client = state.client(token.client)?;
-        let oidc = self.admit_client(state, client)?;
+        admit(state, Basis::ClientCredentials(client, token.source), self.now_ms()).ok()?;
+        let oidc = client.oidc()?;
         let has_credential = match oidc.authentication {
             ClientAuthentication::Secret => oidc.secrets.0.contains(&token.credential),
             ClientAuthentication::PrivateKeyJwt => keys_digest(oidc) == token.credential,
@@ -88,12 +101,6 @@ impl IdentityProvider {
             && token.restored_ms == restored_ms(state)
             && super::access_tokens::is_current(&token.validity_s, self.now_ms());
         is_valid.then_some((client, token.validity_s))
-    }
-
-    /// The client's settings, if the gate lets it have tokens of its own.
-    fn admit_client<'a>(&self, state: &State, client: &'a Client) -> Option<&'a OidcSettings> {
-        admit(state, Basis::ClientCredentials(client), self.now_ms()).ok()?;
-        client.oidc()
     }
 }
 

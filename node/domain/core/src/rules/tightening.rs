@@ -37,6 +37,8 @@ pub enum Tightening {
     ExemptBinds,
     /// Places, risk policies and geographic profiles apply to the device in the device flow.
     DeviceAddress,
+    /// A client gets tokens for itself only from its networks.
+    ClientTokenNetworks,
     /// Rules and applications withdraw offline credentials.
     OfflineRules,
     /// An email address or a NameID that several users have is asserted only for its owner.
@@ -76,6 +78,7 @@ impl Tightening {
     fn level(self) -> Level {
         match self {
             Self::ScopedStaff => LevelRule::ScopedIdentities.level(),
+            Self::ClientTokenNetworks => LevelRule::ClientTokenNetworks.level(),
             Self::UpstreamCode
             | Self::MigrationEnrolment
             | Self::StepUpByClient
@@ -104,6 +107,7 @@ impl Tightening {
             Self::PasscodeInTunnel => msg::tightening_passcode_in_tunnel(),
             Self::ExemptBinds => msg::tightening_exempt_binds(),
             Self::DeviceAddress => msg::tightening_device_address(),
+            Self::ClientTokenNetworks => msg::tightening_client_token_networks(),
             Self::OfflineRules => msg::tightening_offline_rules(),
             Self::SharedIdentity => msg::tightening_shared_identity(),
             Self::ScopedStaff => msg::tightening_scoped_staff(),
@@ -189,6 +193,10 @@ impl Tightening {
                     && (state.has_place_rules()
                         || portal.is_some_and(|it| it.geo_profile.is_some())
                         || applications(state, client).any(|it| it.risk.is_some()))
+            }),
+            Self::ClientTokenNetworks => Affected::clients(state, |client| {
+                client.oidc().is_some_and(|oidc| oidc.client_credentials)
+                    && !(client.networks.is_empty() && client.entrance.blocked.is_empty())
             }),
             Self::OfflineRules => Affected::clients(state, |client| {
                 let mut rules = state.rules().filter(|rule| rule.enabled);

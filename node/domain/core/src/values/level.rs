@@ -95,6 +95,8 @@ pub enum LevelRule {
     ScopedIdentities,
     /// Staff do not choose who approves their own logins, or replace a manager outside their scopes.
     IndependentApprovers,
+    /// A client's networks and blocked networks apply to the grant `client_credentials`.
+    ClientTokenNetworks,
     /// Root can unlock a user at an isolated node.
     UnlockInIsolation,
     /// Replicas get fewer heartbeats and probes.
@@ -114,6 +116,7 @@ impl LevelRule {
             Self::NamesKeepOrder => Level::FIFTH,
             Self::ScopedIdentities => Level::FIFTH,
             Self::IndependentApprovers => Level::FIFTH,
+            Self::ClientTokenNetworks => Level::FIFTH,
             Self::UnlockInIsolation => Level::FIFTH,
             Self::PacedReplicas => Level::FIFTH,
         }

@@ -91,7 +91,7 @@ impl Basis<'_> {
             Basis::Audience(grant, api) => (api.id, Some(grant.user)),
             Basis::ExemptBind(context) | Basis::Proxied(context) => (context.client.id, context.user.map(|it| it.id)),
             Basis::Computer(context) | Basis::MacBypass(context) => (context.client.id, None),
-            Basis::ClientCredentials(client) => (client.id, None),
+            Basis::ClientCredentials(client, _) => (client.id, None),
             Basis::Isolated(access) => (access.client, Some(access.user)),
         };
         Grantee { client, user }

@@ -47,7 +47,10 @@ use crate::{
         records::{Attribute, AttributeKind, ClientKind, LoginFacts, Proof, SessionRecord, User, WaitingLogin},
         state::State,
     },
-    values::{level::Level, outcome::Reason},
+    values::{
+        level::{Level, LevelRule},
+        outcome::Reason,
+    },
 };
 
 /// Why access should be granted.
@@ -71,8 +74,9 @@ pub enum Basis<'a> {
     Computer(&'a LoginContext<'a>),
     /// A network device has seen a MAC address. The context has the stand-in of its entry in the client's list.
     MacBypass(&'a LoginContext<'a>),
-    /// An OpenID Connect client has proven its own secret or key. Its token stands for no user.
-    ClientCredentials(&'a Client),
+    /// An OpenID Connect client has proven its own secret or key, from this address. Its token stands for no user.
+    /// Tokens of releases up to 0.4 have no address.
+    ClientCredentials(&'a Client, Option<IpAddr>),
     /// A node has granted this access while it was isolated. An admission only lets it continue.
     Isolated(IsolatedAccess<'a>),
 }
@@ -120,9 +124,13 @@ pub fn admit(state: &State, basis: Basis<'_>, now_ms: u64) -> Result<Admission, 
         }
         Basis::Computer(context) => equipment::check_computer(state, context).map(|()| fresh),
         Basis::MacBypass(context) => equipment::check_bypass(state, context).map(|()| fresh),
-        Basis::ClientCredentials(client) => {
+        Basis::ClientCredentials(client, source) => {
             let is_allowed = client.enabled && client.oidc().is_some_and(|oidc| oidc.client_credentials);
             require(is_allowed, Reason::ClientDisabled)?;
+            if let Some(source) = source.filter(|_| state.level().has(LevelRule::ClientTokenNetworks)) {
+                let is_blocked = client.entrance.blocked.iter().any(|network| network.contains(source));
+                require(client.asks_from(source) && !is_blocked, Reason::NetworkBlocked)?;
+            }
             state.check_isolated_account(client.id, None, now_ms).map(|()| fresh)
         }
         Basis::Isolated(access) => access.check(state, now_ms).map(|()| fresh),
