@@ -1,5 +1,7 @@
 //! Requests to the authorization endpoint (OpenID Connect Core, section 3.1.2.1).
 
+use std::collections::BTreeSet;
+
 use data_encoding::BASE64URL_NOPAD;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
@@ -25,8 +27,12 @@ pub struct AuthorizationRequest {
     pub essential_amr: Option<Vec<String>>,
     /// The claims that the parameter `claims` names.
     pub claims: Vec<String>,
-    /// The only user that the client accepts, if that parameter says so.
+    /// The only user that the client accepts, if that parameter has a `value` for the ID token.
     pub subject: Option<String>,
+    /// The values of `sub` that all parts of that parameter accept, if any part limits them.
+    pub subjects: Option<Vec<String>>,
+    /// Whether an essential `acr` or `amr` has values, but none that is a string in the right place.
+    pub has_unreadable_demand: bool,
 }
 
 impl AuthorizationRequest {
@@ -65,13 +71,26 @@ impl AuthorizationRequest {
             .filter_map(|name| claims[name].as_object());
         self.claims = sections.flat_map(|section| section.keys().cloned()).collect();
         self.subject = claims["id_token"]["sub"]["value"].as_str().map(str::to_owned);
+        let subjects = [&claims["id_token"]["sub"], &claims["userinfo"]["sub"]];
+        let lists = subjects.into_iter().filter(|claim| has_values(claim)).map(values_of);
+        self.subjects = lists.reduce(|one, other| {
+            let other = BTreeSet::from_iter(other);
+            one.into_iter().filter(|it| other.contains(it)).collect()
+        });
         let (acr, amr) = (&claims["id_token"]["acr"], &claims["id_token"]["amr"]);
+        let is_unreadable =
+            |claim: &Value| claim["essential"] == true && has_values(claim) && values_of(claim).is_empty();
+        self.has_unreadable_demand = is_unreadable(acr) || is_unreadable(amr);
         self.essential_amr = Some(values_of(amr)).filter(|values| amr["essential"] == true && !values.is_empty());
         let values = values_of(acr);
         if !values.is_empty() {
             (self.acr_values, self.is_acr_essential) = (values, acr["essential"] == true);
         }
     }
+}
+
+fn has_values(claim: &Value) -> bool {
+    !(claim["value"].is_null() && claim["values"].is_null())
 }
 
 fn values_of(claim: &Value) -> Vec<String> {

@@ -21,7 +21,7 @@ mod xml;
 
 pub use self::binding::{Envelope, MessageKind};
 pub use self::metadata::{ConsumerService, LogoutService, RequestedAttribute, SpMetadata, decode_text, idp_metadata};
-pub use self::received::{AuthnRequest, Body, LogoutRequest, Received};
+pub use self::received::{AuthnRequest, Body, Comparison, LogoutRequest, Received};
 pub use self::sent::{Assertion, Attribute, Header, NameId, Status, encrypt};
 pub use self::signature::Signer;
 

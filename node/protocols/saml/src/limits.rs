@@ -12,6 +12,10 @@ pub const RELAY_STATE_BYTES: usize = 3_072;
 /// The ID of a message. Salesforce sends 224 characters.
 pub const ID_BYTES: usize = 512;
 
+/// The NameID in a request's `Subject`. The standard allows 256 characters for opaque ones. It travels in the address
+/// of the sign-in page.
+pub const SUBJECT_BYTES: usize = 512;
+
 /// Levels of elements. Real documents have about 10, and canonicalisation is recursive.
 pub const DEPTH: usize = 32;
 

@@ -30,10 +30,24 @@ pub struct AuthnRequest {
     pub force_authn: bool,
     pub is_passive: bool,
     pub name_id_format: Option<String>,
-    /// The user whom the SP expects.
+    /// The only user whom the SP accepts. Empty if it names one in any other way than by a single `NameID`.
     pub subject: Option<String>,
-    /// The authentication contexts that the SP accepts.
+    pub subject_format: Option<String>,
+    /// The classes of authentication contexts that the SP accepts.
     pub contexts: Vec<String>,
+    /// The declarations that it accepts, in place of classes.
+    pub declarations: Vec<String>,
+    pub comparison: Comparison,
+}
+
+/// How the context of an assertion must relate to one of those requested (SAML Core, section 3.3.2.2.1).
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
+pub enum Comparison {
+    #[default]
+    Exact,
+    Minimum,
+    Maximum,
+    Better,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -88,11 +102,14 @@ fn authn_request(root: Element<'_>) -> Result<AuthnRequest, Error> {
     let index = attribute(root, "AssertionConsumerServiceIndex")
         .map(str::parse)
         .transpose();
-    let below = |namespace, parent, name| {
-        children(root, namespace, parent)
-            .flat_map(move |it| children(it, ASSERTION, name))
-            .map(xml::text)
+    let requested = || children(root, PROTOCOL, "RequestedAuthnContext");
+    let references = |name| {
+        let elements = requested().flat_map(move |it| children(it, ASSERTION, name));
+        Vec::from_iter(elements.map(xml::text).filter(|text| !text.is_empty()))
     };
+    let subject = children(root, ASSERTION, "Subject").flat_map(|it| it.children());
+    let identifiers =
+        Vec::from_iter(subject.filter(|it| it.is_element() && it.tag_name().name() != "SubjectConfirmation"));
     Ok(AuthnRequest {
         acs_url: attribute(root, "AssertionConsumerServiceURL").map(str::to_owned),
         acs_index: index.map_err(|_| Error::Invalid("AssertionConsumerServiceIndex"))?,
@@ -101,7 +118,22 @@ fn authn_request(root: Element<'_>) -> Result<AuthnRequest, Error> {
         name_id_format: children(root, PROTOCOL, "NameIDPolicy")
             .find_map(|it| attribute(it, "Format"))
             .map(str::to_owned),
-        subject: below(ASSERTION, "Subject", "NameID").next(),
-        contexts: below(PROTOCOL, "RequestedAuthnContext", "AuthnContextClassRef").collect(),
+        subject: match identifiers[..] {
+            [] => None,
+            [name] if name.has_tag_name((ASSERTION, "NameID")) => Some(xml::text(name)),
+            _ => Some(String::new()),
+        },
+        subject_format: identifiers
+            .first()
+            .and_then(|it| attribute(*it, "Format"))
+            .map(str::to_owned),
+        contexts: references("AuthnContextClassRef"),
+        declarations: references("AuthnContextDeclRef"),
+        comparison: match requested().find_map(|it| attribute(it, "Comparison")) {
+            Some("minimum") => Comparison::Minimum,
+            Some("maximum") => Comparison::Maximum,
+            Some("better") => Comparison::Better,
+            _ => Comparison::Exact,
+        },
     })
 }

@@ -27,6 +27,7 @@ pub enum Status {
     NoPassive,
     NoAuthnContext,
     InvalidNameIdPolicy,
+    UnknownPrincipal,
     RequestDenied,
 }
 
@@ -146,6 +147,7 @@ impl Status {
             Self::NoPassive => &["Responder", "NoPassive"],
             Self::NoAuthnContext => &["Responder", "NoAuthnContext"],
             Self::InvalidNameIdPolicy => &["Requester", "InvalidNameIDPolicy"],
+            Self::UnknownPrincipal => &["Responder", "UnknownPrincipal"],
             Self::RequestDenied => &["Responder", "RequestDenied"],
         };
         let around = |inner: String, code| {

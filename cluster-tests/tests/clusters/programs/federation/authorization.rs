@@ -239,6 +239,22 @@ fn contexts(SignedIn { site, app, alice, .. }: &mut SignedIn<'_>) -> Result<()> 
     )];
     ensure!(weak.callback(browser, &essential)?["error"] == "unmet_authentication_requirements");
     site.explained("weak_login", "phr mfa")?;
+    let amr = |method: &str| json!({"id_token": {"amr": {"essential": true, "values": [method]}}});
+    let unreadable = json!({"id_token": {"acr": {"essential": true, "values": "mfa"}}});
+    for (claims, error) in [
+        (amr("pwd"), None),
+        (amr("otp"), Some("unmet_authentication_requirements")),
+        (unreadable, Some("invalid_request")),
+        (json!({"id_token": {"sub": {"values": ["other", alice.id]}}}), None),
+        (
+            json!({"id_token": {"sub": {"values": ["other"]}}}),
+            Some("login_required"),
+        ),
+        (json!({"userinfo": {"sub": {"value": "other"}}}), Some("login_required")),
+    ] {
+        let response = weak.callback(browser, &[("prompt", "none"), ("claims", &claims.to_string())])?;
+        ensure!(response["error"].as_str() == error, "{claims}: {response}");
+    }
 
     // The stricter client asks only for the missing factor.
     ensure!(app.callback(browser, &[("prompt", "none")])?["error"] == "login_required");

@@ -23,6 +23,7 @@ fn requests_are_answered_as_asked_or_rejected_with_an_explanation() {
                 forced_and_passive,
                 name_ids,
                 contexts,
+                subjects,
                 bad_requests,
                 signed_requests
             ]
@@ -146,6 +147,14 @@ fn contexts(site: &Site<'_>) -> Result<()> {
     ensure!(weak.sign_in(browser, &user, "")?.text(CLASS) == PASSWORD);
     ensure!(weak.response(browser, "", &exactly(REFEDS))?.status() == "NoAuthnContext");
     site.explained("weak_login", REFEDS)?;
+    for demand in [
+        exactly(REFEDS).replacen('>', &format!("><a:{CLASS}>urn:unknown</a:{CLASS}>"), 1),
+        exactly(PASSWORD).replacen('>', " Comparison='better'>", 1),
+        exactly("urn:declaration").replace("ClassRef", "DeclRef"),
+    ] {
+        let response = weak.response(browser, "", &demand)?;
+        ensure!(response.status() == "NoAuthnContext", "{demand}");
+    }
 
     let (strong, browser) = (ServiceProvider::create(site, "strong", "")?, &mut site.browser());
     ensure!(strong.sign_in(browser, &user, "")?.text(CLASS) == REFEDS);
@@ -153,6 +162,29 @@ fn contexts(site: &Site<'_>) -> Result<()> {
     ensure!(strong.response(browser, "", &exactly(PASSWORD))?.text(CLASS) == "urn:mfa");
     ensure!(strong.response(browser, "", &exactly(REFEDS))?.text(CLASS) == REFEDS);
     Ok(())
+}
+
+fn subjects(site: &Site<'_>) -> Result<()> {
+    let (vpn, browser) = (
+        ServiceProvider::create(site, "gate", PASSWORD_ONLY)?,
+        &mut site.browser(),
+    );
+    let about = |name: &str| format!("<a:Subject><a:NameID>{name}</a:NameID></a:Subject>");
+    let (grace, heidi) = (site.user("grace")?, site.user("heidi")?);
+    let name_id = vpn.sign_in(browser, &heidi, "")?.text("NameID");
+    for name in ["Heidi", &name_id] {
+        ensure!(vpn.response(browser, "", &about(name))?.text("NameID") == name_id);
+    }
+    for name in ["grace", "stranger"] {
+        ensure!(vpn.response(browser, "IsPassive='1'", &about(name))?.status() == "NoPassive");
+    }
+    let encrypted = "<a:Subject><a:EncryptedID/></a:Subject>";
+    ensure!(vpn.response(browser, "", encrypted)?.status() == "UnknownPrincipal");
+    for (user, status) in [(&heidi, "UnknownPrincipal"), (&grace, "Success")] {
+        let page = redirect(browser, &vpn.request("", &about("grace")))?;
+        ensure!(vpn.receive(&user.sign_in(browser, &page)?)?.status() == status);
+    }
+    site.explained("unknown_user", "another user")
 }
 
 fn bad_requests(site: &Site<'_>) -> Result<()> {

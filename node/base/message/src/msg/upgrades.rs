@@ -32,6 +32,15 @@ messages! {
     tightening_client_token_networks() =
         "A client's networks and blocked networks will also apply to the grant client_credentials. Make sure that \
          they allow the client's own servers.";
+    tightening_static_code_as_mfa() =
+        "A password with a static code will no longer be reported as MFA. If a client requires MFA, give these users \
+         another token.";
+    tightening_codes_as_mfa() =
+        "Several codes without a password will no longer be reported as MFA. If a client requires MFA, require the \
+         password too.";
+    tightening_binding_demands() =
+        "A sign-in will be refused if it does not match the user, authentication context or methods that the client's \
+         request demands. If a SAML client has its own name for MFA, set that as its MFA context.";
     tightening_device_address() =
         "Rules about places, risk policies and the portal's geographic profile will also apply to the device in the \
          device flow.";

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 use data_encoding::{BASE64, HEXLOWER, HEXLOWER_PERMISSIVE};
 use quorate_core::audit::FederationProblem as Problem;
-use quorate_core::federation::{AttributeRule, AttributeSource, NameIdFormat, SamlSettings, Scope, Scopes};
+use quorate_core::federation::{AttributeRule, AttributeSource, MfaRating, NameIdFormat, SamlSettings, Scope, Scopes};
 use quorate_core::plan::is_in_any;
 use quorate_core::tightening::Affected;
 use quorate_core::{Channel, Client, CodeKind, CodeKinds, Level, Proof, ProvenCode, SessionId, State, User};
@@ -213,7 +213,7 @@ impl IdentityProvider {
                 return Err(Rejection::new(Problem::IncompleteGroups, &rule.name));
             }
             let values = rule.values(user, |field| match field {
-                "amr" => Vec::from_iter(assurance::rated_amr(proof, rating).into_iter().map(str::to_owned)),
+                "amr" => self.amr(proof, rating),
                 _ => self.field(user, proof, field),
             });
             if let Some(field) = identifying_field(rule) {
@@ -230,6 +230,11 @@ impl IdentityProvider {
             Some(rule) => Err(Rejection::new(Problem::Attribute, format_args!("no value for {rule}"))),
             None => Ok(all),
         }
+    }
+
+    pub(super) fn amr(&self, proof: &Proof, rating: Option<MfaRating>) -> Vec<String> {
+        let methods = assurance::amr(proof, rating, self.deps.state().level());
+        methods.into_iter().map(str::to_owned).collect()
     }
 
     /// A persistent NameID depends only on the user's random ID and the entity ID, so it survives a rename, a restore
@@ -281,7 +286,7 @@ impl IdentityProvider {
             user.origin.as_ref().map_or("", |origin| &origin.unique_id),
         );
         let value = match name {
-            "amr" => return assurance::amr(proof).into_iter().map(str::to_owned).collect(),
+            "amr" => return self.amr(proof, None),
             "id" => user.id.to_string(),
             "username" => user.name.to_string(),
             "short_name" => user.name.name.to_string(),

@@ -3,12 +3,14 @@
 use minicbor::{Decode, Encode};
 use quorate_core::audit::FederationProblem as Problem;
 use quorate_core::federation::{ClientAuthentication, OidcSettings, Scope, Scopes};
-use quorate_core::{Client, Fingerprint, Level, Portal, SessionId, State, UserId};
+use quorate_core::{Client, Fingerprint, Level, LevelRule, Portal, SessionId, State, UserId};
 use quorate_oauth::jwt::{self, Jwt};
-use quorate_oauth::{AuthorizationRequest, Parameters, discovery, is_registered, limits::STATE_BYTES, with_query};
+use quorate_oauth::limits::{HINT_BYTES, STATE_BYTES};
+use quorate_oauth::{AuthorizationRequest, Parameters, discovery, is_registered, with_query};
 use serde_json::Value;
 use strum::IntoEnumIterator;
 
+use super::assurance::Strength;
 use super::attributes::STANDARD_CLAIMS;
 use super::sign_in::{Login, Reply};
 use super::{
@@ -39,6 +41,12 @@ pub(super) struct CodeRequest {
     acr_values: Vec<String>,
     #[n(4)]
     is_acr_essential: bool,
+    /// The login must have used one of these methods.
+    #[n(5)]
+    amr: Option<Vec<String>>,
+    /// The user must have one of these IDs.
+    #[n(6)]
+    subjects: Option<Vec<String>>,
 }
 
 /// The content of an authorization code. Nothing is stored until it is redeemed.
@@ -80,12 +88,7 @@ impl IdentityProvider {
         ]
         .concat();
         let scopes = Vec::from_iter(Scope::iter().map(|scope| scope.into_str()));
-        discovery::document(
-            &portal.url,
-            &scopes,
-            &claims,
-            &[assurance::ACR_VALUES, assurance::MFA_CONTEXTS].concat(),
-        )
+        discovery::document(&portal.url, &scopes, &claims, &assurance::NAMES.map(|(name, _)| name))
     }
 
     /// Checks a request. A rejection must be shown as a page, because its redirect URI is not known to be the client's.
@@ -125,9 +128,15 @@ impl IdentityProvider {
         to: &Redirection,
         asked: &CodeRequest,
     ) -> Result<Onward, Rejection> {
-        let acr = assurance::requested_acr(&login.proof, &asked.acr_values);
+        let strength = Strength::of(&login.proof, None, self.deps.state().level());
+        let acr = strength.first_met(&asked.acr_values);
         if acr.is_none() && asked.is_acr_essential {
             return Err(Rejection::new(Problem::WeakLogin, asked.acr_values.join(" ")));
+        }
+        if let Some(accepted) = &asked.amr
+            && !self.amr(&login.proof, None).iter().any(|it| accepted.contains(it))
+        {
+            return Err(Rejection::new(Problem::WeakLogin, accepted.join(" ")));
         }
         // A problem with the attributes is better shown to the user than to the client's server.
         self.claims(login.client, login.user, &login.proof, asked.scopes)?;
@@ -169,6 +178,14 @@ fn read_request(
     if oidc.authentication == ClientAuthentication::None && asked.code_challenge.is_none() {
         return Err(Rejection::new(Problem::Malformed, "a public client must use PKCE"));
     }
+    let is_binding = state.level().has(LevelRule::BindingDemands);
+    let mut lists = asked.essential_amr.iter().chain(&asked.subjects);
+    if is_binding && (asked.has_unreadable_demand || lists.any(|it| it.join(" ").len() > HINT_BYTES)) {
+        return Err(Rejection::new(
+            Problem::Malformed,
+            "claims has invalid or too many values",
+        ));
+    }
     let hint = parameters
         .get("id_token_hint")
         .map(|hint| read_id_token(state, portal, hint))
@@ -189,6 +206,8 @@ fn read_request(
         challenge: asked.code_challenge,
         acr_values: asked.acr_values,
         is_acr_essential: asked.is_acr_essential,
+        amr: asked.essential_amr.filter(|_| is_binding),
+        subjects: asked.subjects.filter(|_| is_binding),
     };
     Ok(SignInRequest {
         not_before_ms: match asked.max_age_s {
@@ -232,6 +251,12 @@ pub(super) fn read_id_token(state: &State, portal: &Portal, token: &str) -> Resu
 /// How a code remembers a value that the token request must repeat.
 pub(super) fn bound(value: &str) -> Fingerprint {
     digest("authorization code", value.as_bytes())
+}
+
+impl CodeRequest {
+    pub(super) fn accepts(&self, user: UserId) -> bool {
+        self.subjects.as_ref().is_none_or(|ids| ids.contains(&user.to_string()))
+    }
 }
 
 impl Redirection {

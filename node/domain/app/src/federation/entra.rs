@@ -81,7 +81,11 @@ impl IdentityProvider {
         exchange.user = Some(user);
         let known =
             |all: &Vec<String>| Vec::from_iter(METHODS.map(str::to_owned).into_iter().filter(|it| all.contains(it)));
-        let acr = asked.acr_values.iter().find(|acr| acr.contains("possession"));
+        // Entra ID lists the kinds of factor that it accepts, as in `possessionorinherence`.
+        let acr = asked
+            .acr_values
+            .iter()
+            .find(|acr| acr.split("or").any(|kind| kind == "possession"));
         let request = EntraRequest {
             subject: subject.to_owned(),
             nonce: asked.nonce.clone().unwrap_or_default(),

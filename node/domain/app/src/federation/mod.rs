@@ -33,6 +33,7 @@ mod metadata;
 mod quorum;
 mod rejection;
 mod saml;
+mod saml_contexts;
 mod sign_in;
 mod templates;
 mod token;

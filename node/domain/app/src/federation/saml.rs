@@ -6,7 +6,8 @@ use minicbor::{Decode, Encode};
 use quorate_core::audit::{FederationAct, FederationProblem as Problem};
 use quorate_core::command::GrantStep;
 use quorate_core::federation::{Encryption, NameIdFormat, SamlSettings, SamlSubject, Signed};
-use quorate_core::{Client, ClientId, Portal, Proof};
+use quorate_core::{Client, ClientId, Level, LevelRule, Portal, Proof, SessionId, User};
+use quorate_credentials::fold_text;
 use quorate_saml::{
     Assertion, Attribute, AuthnRequest, Body, Envelope, Error, Header, MessageKind, NameId, Received, Signer, Status,
 };
@@ -14,9 +15,11 @@ use quorate_seal::Field;
 use quorate_signing::{Certificate, Cipher};
 
 use super::client_auth::unverified;
+use super::saml_contexts::{ContextDemand, is_mfa};
 use super::sign_in::{Login, Reply};
-use super::{Exchange, IdentityProvider, Limited, Onward, Rejection, SignInRequest, Started, assurance};
+use super::{Exchange, IdentityProvider, Limited, Onward, Rejection, SignInRequest, Started, assurance::Strength};
 use crate::ports::aad;
+use crate::users::names::{user_by_own_name, with_default_domain};
 
 #[derive(Encode, Decode)]
 pub(super) struct SamlRequest {
@@ -32,9 +35,24 @@ pub(super) struct SamlRequest {
     /// The name under which the provider has asked for MFA.
     #[n(4)]
     mfa_context: Option<String>,
-    /// Whether it accepts nothing less.
+    /// Whether it accepts nothing less. Releases up to 0.4 have this in place of `contexts`.
     #[n(5)]
     requires_mfa: bool,
+    #[n(6)]
+    contexts: Option<ContextDemand>,
+    #[n(7)]
+    subject: Option<RequestedSubject>,
+}
+
+/// The only user whom a request accepts. It is compared with each user who has signed in. A lookup before that could
+/// tell strangers which users exist.
+#[derive(Encode, Decode)]
+struct RequestedSubject {
+    #[n(0)]
+    value: String,
+    /// Whether its format says that it is not a user name.
+    #[n(1)]
+    is_opaque: bool,
 }
 
 /// A message of a registered provider, whose signature is valid if one is required.
@@ -69,20 +87,18 @@ impl IdentityProvider {
         let (Body::AuthnRequest(asked), Some(saml)) = (received.body, client.saml()) else {
             return Err(Error::Missing("AuthnRequest").into());
         };
-        let format = name_id_format(saml, asked.name_id_format.as_deref());
-        let reply = SamlRequest {
+        let mut reply = SamlRequest {
             id: received.id,
-            format: format.unwrap_or(saml.name_id_format),
             ..SamlRequest::new(saml, &asked, relay_state)?
         };
+        let added = reply.add_demands(saml, &asked, self.deps.state().level());
         let request = SignInRequest {
             not_before_ms: if asked.force_authn { u64::MAX } else { 0 },
             is_passive: asked.is_passive,
             login_hint: asked.subject.filter(|name| quorate_core::names::is_name(name)),
             ..SignInRequest::new(exchange, &client, Reply::Saml(reply))
         };
-        if format.is_none() {
-            let rejection = Rejection::new(Problem::NameId, asked.name_id_format.unwrap_or_default());
+        if let Err(rejection) = added {
             return Ok(Started::Refused(
                 self.refuse(exchange, portal, &request, &rejection).await?,
             ));
@@ -170,6 +186,30 @@ impl IdentityProvider {
         })
     }
 
+    /// Whether the request names no user, or this one: by the NameID that the provider gets, or by the user name, as a
+    /// gateway does that has checked the password. Other names do not count, because users may be able to choose them.
+    pub(super) fn is_subject(
+        &self,
+        client: ClientId,
+        asked: &SamlRequest,
+        user: &User,
+        session: Option<SessionId>,
+    ) -> bool {
+        let Some(RequestedSubject { value, is_opaque }) = &asked.subject else {
+            return true;
+        };
+        let state = self.deps.state();
+        let named = user_by_own_name(&state, &with_default_domain(&state, client, value));
+        if let Some(named) = named.filter(|_| !is_opaque) {
+            return named.id == user.id;
+        }
+        // A new session gets a new transient NameID.
+        let session = session.unwrap_or_else(|| SessionId(self.deps.random_id()));
+        let saml = state.client(client).and_then(|client| client.saml());
+        let own = saml.and_then(|saml| self.name_id(saml, asked.format, user, session).ok());
+        own.is_some_and(|own| own == *value || (!is_opaque && fold_text(&own) == fold_text(value)))
+    }
+
     pub(super) async fn assert(
         &self,
         exchange: &Exchange,
@@ -214,7 +254,7 @@ impl IdentityProvider {
             },
             session_index: &subject.session_index,
             authenticated_ms: login.authenticated_ms,
-            context: asked.context(saml, &login.proof)?,
+            context: asked.context(saml, &login.proof, self.deps.state().level())?,
             attributes: &attributes,
         });
         let mut response = header.response(Status::Success, &self.protect(saml, assertion).await?);
@@ -264,6 +304,7 @@ impl IdentityProvider {
             .ok_or(Problem::UnknownClient)?;
         let status = match rejection.problem {
             Some(Problem::WeakLogin) => Status::NoAuthnContext,
+            Some(Problem::UnknownUser) => Status::UnknownPrincipal,
             Some(Problem::NameId) => Status::InvalidNameIdPolicy,
             _ if rejection.code == quorate_oauth::ErrorCode::LoginRequired => Status::NoPassive,
             _ => Status::RequestDenied,
@@ -330,9 +371,6 @@ impl SamlRequest {
                 .find(|it| index.is_none() || it.index.is_none() || it.index == index)
                 .ok_or(format!("index {}", index.unwrap_or(0))),
         };
-        let is_mfa = |context: &String| {
-            assurance::MFA_CONTEXTS.contains(&context.as_str()) || saml.mfa_context.as_deref() == Some(context)
-        };
         Ok(Self {
             acs_url: consumer
                 .map_err(|named| Rejection::new(Problem::UnregisteredUrl, named))?
@@ -341,9 +379,31 @@ impl SamlRequest {
             id: String::new(),
             relay_state,
             format: saml.name_id_format,
-            mfa_context: asked.contexts.iter().find(|context| is_mfa(context)).cloned(),
-            requires_mfa: !asked.contexts.is_empty() && asked.contexts.iter().all(is_mfa),
+            mfa_context: asked.contexts.iter().find(|context| is_mfa(saml, context)).cloned(),
+            requires_mfa: false,
+            contexts: None,
+            subject: None,
         })
+    }
+
+    /// Adds what the request demands of the answer. Fails if no login can meet that.
+    fn add_demands(&mut self, saml: &SamlSettings, asked: &AuthnRequest, level: Level) -> Result<(), Rejection> {
+        let format = asked.name_id_format.as_deref();
+        self.format =
+            name_id_format(saml, format).ok_or_else(|| Rejection::new(Problem::NameId, format.unwrap_or_default()))?;
+        let contexts = ContextDemand::read(saml, asked, level)?;
+        (self.contexts, self.requires_mfa) = (Some(contexts), contexts.least > Strength::SingleFactor);
+        if let Some(value) = asked.subject.clone().filter(|_| level.has(LevelRule::BindingDemands)) {
+            if !(1..=quorate_saml::limits::SUBJECT_BYTES).contains(&value.len()) {
+                return Err(Rejection::new(Problem::UnknownUser, "the Subject has no usable NameID"));
+            }
+            let opaque = [NameIdFormat::Persistent, NameIdFormat::Transient];
+            let is_opaque = opaque
+                .iter()
+                .any(|it| asked.subject_format.as_deref() == Some(it.uri()));
+            self.subject = Some(RequestedSubject { value, is_opaque });
+        }
+        Ok(())
     }
 
     pub(super) fn check(&self, client: &Client) -> Result<(), Rejection> {
@@ -355,20 +415,9 @@ impl SamlRequest {
             .ok_or_else(|| Rejection::new(Problem::UnregisteredUrl, &self.acs_url))
     }
 
-    /// Many libraries ask for exactly a password by default. A stronger login satisfies that, and is stated as it was.
-    fn context<'a>(&'a self, saml: &'a SamlSettings, proof: &Proof) -> Result<&'a str, Rejection> {
-        let mfa = self
-            .mfa_context
-            .as_deref()
-            .or(saml.mfa_context.as_deref())
-            .unwrap_or(assurance::REFEDS_MFA);
-        match assurance::is_rated_multi_factor(proof, saml.mfa_rating) {
-            true => Ok(mfa),
-            false if self.requires_mfa && assurance::is_multi_factor(proof) => Err(Problem::WeakFactor.into()),
-            false if self.requires_mfa => Err(Rejection::new(Problem::WeakLogin, mfa)),
-            false if proof.has_password => Ok("urn:oasis:names:tc:SAML:2.0:ac:classes:PasswordProtectedTransport"),
-            false => Ok("urn:oasis:names:tc:SAML:2.0:ac:classes:unspecified"),
-        }
+    fn context<'a>(&'a self, saml: &'a SamlSettings, proof: &Proof, level: Level) -> Result<&'a str, Rejection> {
+        let demand = self.contexts.unwrap_or(ContextDemand::of_mfa(self.requires_mfa));
+        demand.class(saml, self.mfa_context.as_deref(), proof, level)
     }
 
     fn post(&self, response: &str) -> Onward {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use minicbor::{Decode, Encode};
 use quorate_core::audit::FederationProblem as Problem;
 use quorate_core::gate::Admission;
-use quorate_core::{Client, ClientId, Portal, Proof, SessionRecord, SpentForm, State, User, UserId};
+use quorate_core::{Client, ClientId, Portal, Proof, SessionId, SessionRecord, SpentForm, State, User, UserId};
 use quorate_oauth::ErrorCode;
 use quorate_seal::Field;
 
@@ -142,6 +142,17 @@ impl IdentityProvider {
         Ok((request, client))
     }
 
+    /// Whether a request can be answered for this user. `session` is the one at the request's client, if there is one.
+    #[must_use]
+    pub fn accepts(&self, request: &SignInRequest, user: &User, session: Option<SessionId>) -> bool {
+        let is_named = match &request.reply {
+            Reply::Code(_, asked) => asked.accepts(user.id),
+            Reply::Saml(asked) => self.is_subject(request.client, asked, user, session),
+            Reply::Entra(..) | Reply::Device(_) => true,
+        };
+        is_named && request.user.is_none_or(|id| id == user.id)
+    }
+
     /// The answer for a user who has signed in. A rejection is shown to the user, who can then ask for help.
     pub async fn answer(
         &self,
@@ -155,6 +166,10 @@ impl IdentityProvider {
         let login = self
             .login(&state, exchange, portal, request, session)
             .ok_or(Problem::NoAccess)?;
+        if !self.accepts(request, login.user, Some(session.id)) {
+            let rejection = Rejection::new(Problem::UnknownUser, "another user has signed in");
+            return self.refuse(exchange, portal, request, &rejection).await;
+        }
         let answered = match &request.reply {
             Reply::Code(to, asked) => self.issue_code(login, to, asked),
             Reply::Entra(to, asked) => self.answer_entra(exchange, login, to, asked).await,

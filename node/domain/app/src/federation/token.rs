@@ -18,7 +18,7 @@ use zeroize::{Zeroize, Zeroizing};
 
 use super::authorize::{Code, bound};
 use super::client_auth::digest;
-use super::{Exchange, IdentityProvider, Rejection, assurance, code_aad, limits, require_cluster};
+use super::{Exchange, IdentityProvider, Rejection, assurance::Strength, code_aad, limits, require_cluster};
 use crate::SessionRefused;
 
 const PREFIX: &str = "qrt1.";
@@ -300,6 +300,7 @@ impl IdentityProvider {
         let Some(key) = key else { return Ok(response) };
         let proof = grant.proof.since(authenticated_ms);
         let mut claims = self.claims(client, user, &proof, issue.scopes)?;
+        let strength = Strength::of(&proof, None, state.level());
         let own = [
             ("iss", json!(portal.url)),
             ("aud", client.client_id().into()),
@@ -307,8 +308,8 @@ impl IdentityProvider {
             ("iat", now_s.into()),
             ("exp", expires_s.into()),
             ("auth_time", (authenticated_ms / 1_000).into()),
-            ("acr", issue.acr.as_deref().unwrap_or(assurance::acr(&proof)).into()),
-            ("amr", assurance::amr(&proof).into()),
+            ("acr", issue.acr.as_deref().unwrap_or(strength.acr()).into()),
+            ("amr", self.amr(&proof, None).into()),
             ("at_hash", jwt::token_hash(&access_token).into()),
         ];
         claims.extend(

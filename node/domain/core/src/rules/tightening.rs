@@ -11,7 +11,7 @@ use crate::{
     plan::{has_never_enrolled, is_newcomer},
     stored::{
         configured::{Application, Client, ClientId, Enrolment, RuleAction},
-        records::{CodeKinds, Invitation, RadiusMethod, Role, Token, User, UserName},
+        records::{CodeKind, CodeKinds, Invitation, RadiusMethod, Role, Token, User, UserName},
         state::State,
     },
     values::level::{Level, LevelRule},
@@ -39,6 +39,12 @@ pub enum Tightening {
     DeviceAddress,
     /// A client gets tokens for itself only from its networks.
     ClientTokenNetworks,
+    /// A password and a static code are not stated as MFA.
+    StaticCodeAsMfa,
+    /// Several codes without a password are not stated as MFA.
+    CodesAsMfa,
+    /// A request's contexts, methods and subject must be met. Only the requests show which clients have any.
+    BindingDemands,
     /// Rules and applications withdraw offline credentials.
     OfflineRules,
     /// An email address or a NameID that several users have is asserted only for its owner.
@@ -79,6 +85,9 @@ impl Tightening {
         match self {
             Self::ScopedStaff => LevelRule::ScopedIdentities.level(),
             Self::ClientTokenNetworks => LevelRule::ClientTokenNetworks.level(),
+            Self::StaticCodeAsMfa => LevelRule::MfaByKinds.level(),
+            Self::CodesAsMfa => LevelRule::MfaByKinds.level(),
+            Self::BindingDemands => LevelRule::BindingDemands.level(),
             Self::UpstreamCode
             | Self::MigrationEnrolment
             | Self::StepUpByClient
@@ -108,6 +117,9 @@ impl Tightening {
             Self::ExemptBinds => msg::tightening_exempt_binds(),
             Self::DeviceAddress => msg::tightening_device_address(),
             Self::ClientTokenNetworks => msg::tightening_client_token_networks(),
+            Self::StaticCodeAsMfa => msg::tightening_static_code_as_mfa(),
+            Self::CodesAsMfa => msg::tightening_codes_as_mfa(),
+            Self::BindingDemands => msg::tightening_binding_demands(),
             Self::OfflineRules => msg::tightening_offline_rules(),
             Self::SharedIdentity => msg::tightening_shared_identity(),
             Self::ScopedStaff => msg::tightening_scoped_staff(),
@@ -198,6 +210,25 @@ impl Tightening {
                 client.oidc().is_some_and(|oidc| oidc.client_credentials)
                     && !(client.networks.is_empty() && client.entrance.blocked.is_empty())
             }),
+            Self::StaticCodeAsMfa => {
+                let takes_static =
+                    |it: &Application| all_codes(it).iter().any(|kinds| kinds.contains(CodeKind::Static));
+                Affected::clients(state, |it| {
+                    is_told_strength(it) && applications(state, it).any(takes_static)
+                })
+                .only_users(state, |user| {
+                    state
+                        .tokens_of(user.id)
+                        .any(|token| token.kind.code_kind() == CodeKind::Static)
+                })
+            }
+            Self::CodesAsMfa => Affected::clients(state, |client| {
+                let may_waive = client.checks_password() || !client.entrance.trusted.is_empty();
+                let has_only_codes =
+                    |it: &Application| all_codes(it).len() > 1 && (may_waive || !it.asks_for_password());
+                is_told_strength(client) && applications(state, client).any(has_only_codes)
+            }),
+            Self::BindingDemands => Affected::clients(state, is_told_strength),
             Self::OfflineRules => Affected::clients(state, |client| {
                 let mut rules = state.rules().filter(|rule| rule.enabled);
                 client.machines.is_some_and(|it| it.allows_offline())
@@ -260,6 +291,18 @@ fn scoped_staff(state: &State) -> Affected {
     affected.clients.extend(tokens.map(|it| it.name.clone()));
     affected.clients.extend(agents.map(|it| it.name.clone()));
     affected
+}
+
+/// Whether the client gets `acr` or an authentication context, and can ask for one.
+fn is_told_strength(client: &Client) -> bool {
+    client.oidc().is_some() || client.saml().is_some()
+}
+
+/// The codes of an application, including those of a step-up.
+fn all_codes(application: &Application) -> Vec<CodeKinds> {
+    let mut codes = application.codes();
+    codes.extend(application.risk.iter().flat_map(|risk| &risk.extra_codes));
+    codes
 }
 
 /// The applications that a login at this client can get.

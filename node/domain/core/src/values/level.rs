@@ -97,6 +97,10 @@ pub enum LevelRule {
     IndependentApprovers,
     /// A client's networks and blocked networks apply to the grant `client_credentials`.
     ClientTokenNetworks,
+    /// Tokens and assertions state MFA only for two different kinds of factor.
+    MfaByKinds,
+    /// A SAML or OpenID Connect request is refused unless the login meets all that it demands.
+    BindingDemands,
     /// Root can unlock a user at an isolated node.
     UnlockInIsolation,
     /// Replicas get fewer heartbeats and probes.
@@ -117,6 +121,8 @@ impl LevelRule {
             Self::ScopedIdentities => Level::FIFTH,
             Self::IndependentApprovers => Level::FIFTH,
             Self::ClientTokenNetworks => Level::FIFTH,
+            Self::MfaByKinds => Level::FIFTH,
+            Self::BindingDemands => Level::FIFTH,
             Self::UnlockInIsolation => Level::FIFTH,
             Self::PacedReplicas => Level::FIFTH,
         }

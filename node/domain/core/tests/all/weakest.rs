@@ -349,6 +349,25 @@ fn isolation_adds_used_codes_at_level_2_and_revoked_credentials_at_both_levels()
 }
 
 #[test]
+fn the_upgrade_names_where_mfa_is_no_longer_stated() {
+    let mut world = World::founded(Level::FOURTH);
+    let pages = "secrets=none networks=none";
+    world.run_lines(&[
+        &format!("admin create-application app factors=password ; create-client home {pages} ; create-portal home"),
+        "admin create-application fixed factors=password,static ; create-application pair factors=totp,totp",
+        &format!("admin create-client wiki {pages} portal=home protocol=oidc application=fixed"),
+        &format!("admin create-client shop {pages} portal=home protocol=oidc application=pair"),
+        "admin create-user ann password=pw ; create-user bob password=pw ; create-token pad kind=static user=bob",
+    ]);
+    let pending = tightening::pending(&world.state, &Default::default);
+    let affected = |wanted| &pending.iter().find(|(it, _)| *it == wanted).unwrap().1;
+    assert_eq!(affected(Tightening::StaticCodeAsMfa).clients, ["wiki".into()]);
+    assert_eq!(affected(Tightening::StaticCodeAsMfa).users, [UserName::new("", "bob")]);
+    assert_eq!(affected(Tightening::CodesAsMfa).clients, ["shop".into()]);
+    assert_eq!(affected(Tightening::BindingDemands).clients.len(), 2);
+}
+
+#[test]
 fn the_upgrade_names_who_can_no_longer_enrol_by_password_or_avoid_a_step_up() {
     let mut world = World::founded(Level::THIRD);
     world.run_lines(&[

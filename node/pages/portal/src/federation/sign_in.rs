@@ -4,8 +4,8 @@ use std::ops::ControlFlow::{self, Break, Continue};
 
 use quorate_app::federation::{Denial, Rejection, SignInRequest, Started};
 use quorate_app::{Session, SessionRefused, SingleSignOn, SsoCoverage};
+use quorate_core::Client;
 use quorate_core::audit::FederationProblem;
-use quorate_core::{Client, User};
 use quorate_ui::prelude::*;
 use quorate_ui::protect;
 use quorate_ui::routes::resume_at;
@@ -57,13 +57,13 @@ pub(super) async fn page(mut call: Call<'_>) -> Handled {
         .provider
         .open_request(call.exchange, call.portal, browser.query.get("request"))
         .await?;
-    let (demands, is_wanted) = (request.demands(), |user: &User| {
-        request.user.is_none_or(|id| id == user.id)
+    let (provider, demands) = (call.provider, request.demands());
+    let shared = known(sso::resume(services, browser).await)?.filter(|it| {
+        provider.accepts(&request, &it.user, None) && sso::counts(services, browser, &client, it, demands)
     });
-    let shared = known(sso::resume(services, browser).await)?
-        .filter(|it| is_wanted(&it.user) && sso::counts(services, browser, &client, it, demands));
     let counts = |session: &Session| {
-        is_wanted(&session.user) && !services.sessions.needs_new_login(session, browser.source, demands)
+        provider.accepts(&request, &session.user, Some(session.id))
+            && !services.sessions.needs_new_login(session, browser.source, demands)
     };
     let own = known(resume_at(services, browser, client.id).await)?;
     let step = match own.filter(|it| counts(it) && sign_in::is_done_by(services, browser, &it.user)) {
