@@ -284,6 +284,25 @@ fn a_reopened_account_logs_in_at_once_and_a_recreated_one_is_named_as_such() {
 }
 
 #[test]
+fn a_user_is_found_in_the_directorys_spelling_and_after_a_rename() {
+    with_office(|office| {
+        let entry = format!("cn=p1,{SUFFIX}");
+        office.slapd.add(&format!(
+            "dn: {entry}\nobjectClass: inetOrgPerson\ncn: p1\nsn: p1\nuid:: xLBzbWFpbA==\nuserPassword: {PASSWORD}\n"
+        ))?;
+        // The first login creates the user.
+        for typed in ["İsmail@example.org", "İSMAIL@example.org"] {
+            office.expect(typed, PASSWORD, ACCEPT)?;
+        }
+        office.replace(&entry, "uid", "mia")?;
+        ensure!(office.login("İsmail@example.org", PASSWORD)? != ACCEPT);
+        let renamed = office.api.get("/api/v1/users/mia@example.org")?;
+        ensure!(renamed["disabled_in_directory"].is_null(), "{renamed}");
+        Ok(())
+    });
+}
+
+#[test]
 fn a_new_directory_keeps_its_hourly_sync_until_another_schedule_is_chosen() {
     with_office(|office| {
         for (asked, expected) in [

@@ -55,6 +55,13 @@ pub struct Person {
     pub may_have_namesake: bool,
 }
 
+impl Person {
+    /// The key of the person's cached groups. The distinguished name alone can pass to someone else.
+    pub(crate) fn cache_key(&self) -> String {
+        format!("id={},{}", self.unique_id.as_deref().unwrap_or_default(), self.dn)
+    }
+}
+
 /// A group.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Group {

@@ -6,7 +6,7 @@
 use quorate_address::dn;
 use quorate_app::name_of_entry;
 use quorate_core::limits::FACT_BYTES;
-use quorate_core::{Directory, DirectoryId, Failure, User, UserName};
+use quorate_core::{Directory, DirectoryId, Failure, State, User, UserName};
 use quorate_credentials::fold_name;
 use quorate_directory::{FindError, Person};
 use tokio::time::Instant;
@@ -45,7 +45,7 @@ impl FrontEnd {
             return Ok(Resolved::new(typed.to_owned(), None));
         };
         let (directory, opened) = self.directory(id)?;
-        let found = find(&directory, &opened, typed).await;
+        let found = find(&state, &directory, &opened, typed).await;
         let person = match found.map_err(|error| self.directories.settle(&directory, &[typed], error)) {
             Ok(person) => person,
             Err(FindError::Unavailable(_)) => return Err(LdapResult::NO_DIRECTORY),
@@ -89,7 +89,12 @@ impl Resolved {
     }
 }
 
-async fn find(directory: &Directory, opened: &quorate_directory::Directory, typed: &str) -> Result<Person, FindError> {
+async fn find(
+    state: &State,
+    directory: &Directory,
+    opened: &quorate_directory::Directory,
+    typed: &str,
+) -> Result<Person, FindError> {
     let deadline = Instant::now() + limits::DIRECTORY;
     if dn::is_valid(typed) {
         return opened.find_by_dn(typed, deadline).await;
@@ -97,9 +102,12 @@ async fn find(directory: &Directory, opened: &quorate_directory::Directory, type
     let name = fold_name(typed).map_err(|_| FindError::NotFound)?;
     let own = (name.domain.is_empty() || directory.is_called(&name.domain)).then_some(&*name.name);
     let is_address = typed.contains('@') && !name.domain.is_empty();
+    let known = own.and_then(|own| state.user_by_name(&UserName::new(&directory.domain, own)));
+    let spelling = known.map(|user| user.directory_name());
+    let spelling = spelling.filter(|it| !it.contains(['@', '\\'])).or(own);
     let person = match is_address {
-        true => opened.identify(own, &name.to_string(), deadline).await?,
-        false => opened.find(own.ok_or(FindError::NotFound)?, deadline).await?,
+        true => opened.identify(spelling, &name.to_string(), deadline).await?,
+        false => opened.find(spelling.ok_or(FindError::NotFound)?, deadline).await?,
     };
     // The directory's filter may also find users by an attribute that they can edit.
     let others = person.other_names.iter().filter(|_| is_address);

@@ -43,6 +43,8 @@ messages! {
     attributes_present() = "all attributes are present";
     attributes_missing(entry, attributes) =
         "{entry} has no {attributes}, or the service account is not allowed to read it";
+    unique_ids_unreadable() =
+        "no entry has a unique ID any more, so no one was removed; allow the service account to read that attribute";
     account_enabled() = "the account is enabled";
     account_disabled() = "the account is disabled";
     groups_not_configured() = "groups are not configured";

@@ -24,7 +24,7 @@ use quorate_app::{
     GroupQuery, ListedGroup, NotChanged, People, Person, Replica,
 };
 use quorate_chap::{MsChapV2, Success};
-use quorate_core::{Directory, DirectoryId, Revision};
+use quorate_core::{Directory, DirectoryId, Origin, Revision};
 use quorate_directory::{AuthenticateError, FindError, Outcome};
 use quorate_message::{FieldError, Message, msg};
 use quorate_seal::KeyRing;
@@ -297,6 +297,21 @@ impl Directories for LdapDirectories {
         let adapter = self.adapter(directory).map_err(DirectoryRefused::Unavailable)?;
         let found = adapter.find_uncached(name, deadline).await;
         adapter.answer(found.map_err(|error| self.settle(directory, &[name], error)))
+    }
+
+    async fn find_by_id(
+        &self,
+        directory: &Directory,
+        origin: &Origin,
+        deadline: Instant,
+    ) -> Result<Person, DirectoryRefused> {
+        let adapter = self.adapter(directory).map_err(DirectoryRefused::Unavailable)?;
+        match adapter.find_by_id(&origin.unique_id, deadline).await {
+            Err(FindError::Unavailable(why)) if referred::is_incomplete(&why) && !origin.is_referred => {
+                Err(DirectoryRefused::NotFound)
+            }
+            found => adapter.answer(found),
+        }
     }
 
     async fn find_computer(

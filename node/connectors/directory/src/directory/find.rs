@@ -72,7 +72,7 @@ impl Hit {
 
 /// Where a person's groups may come from.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum GroupSource {
+pub(super) enum GroupSource {
     Cache,
     Directory,
 }
@@ -95,26 +95,30 @@ impl Directory {
     }
 
     pub(crate) async fn find_at(&self, attempt: Attempt, name: &str) -> Result<Result<Person, FindError>, Failure> {
-        self.read_person_at(attempt, name, GroupSource::Cache).await
+        self.read_person_at(attempt, &self.settings.filter_for(name), GroupSource::Cache)
+            .await
     }
 
     async fn read_person(&self, name: &str, source: GroupSource, deadline: Instant) -> Result<Person, FindError> {
         if !is_name(name) {
             return Err(FindError::NotFound);
         }
+        let filter = self.settings.filter_for(name);
         self.endpoints
-            .run(deadline, |attempt| Box::pin(self.read_person_at(attempt, name, source)))
+            .run(deadline, |attempt| {
+                Box::pin(self.read_person_at(attempt, &filter, source))
+            })
             .await?
     }
 
-    async fn read_person_at(
+    pub(super) async fn read_person_at(
         &self,
         attempt: Attempt,
-        name: &str,
+        filter: &str,
         source: GroupSource,
     ) -> Result<Result<Person, FindError>, Failure> {
         let mut connection = attempt.service().await?;
-        let mut hit = match self.seek(&mut connection, &attempt, name).await? {
+        let mut hit = match self.seek_by(&mut connection, &attempt, filter, &[]).await? {
             Ok(hit) => hit,
             Err(error) => return Ok(Err(error)),
         };
@@ -126,7 +130,7 @@ impl Directory {
             connection = attempt.service().await?;
         }
         if source == GroupSource::Directory {
-            self.group_cache.forget(&hit.person.dn);
+            self.group_cache.forget(&hit.person.cache_key());
         }
         self.with_groups(hit, &mut connection, &attempt).await.map(Ok)
     }

@@ -47,11 +47,12 @@ impl Directory {
         let Some(settings) = &self.settings.groups else {
             return Ok(hit.person);
         };
-        let groups = match self.group_cache.find(&hit.person.dn, Instant::now()) {
+        let key = hit.person.cache_key();
+        let groups = match self.group_cache.find(&key, Instant::now()) {
             Some(known) => known,
             None => {
                 let found = self.find_groups(&hit, settings, service, attempt).await?;
-                self.group_cache.remember(&hit.person.dn, found.clone(), Instant::now());
+                self.group_cache.remember(&key, found.clone(), Instant::now());
                 found
             }
         };

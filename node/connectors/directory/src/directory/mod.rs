@@ -5,6 +5,7 @@ mod authenticate;
 mod computers;
 mod contact;
 mod find;
+mod find_by_id;
 mod group_search;
 mod groups;
 mod identify;

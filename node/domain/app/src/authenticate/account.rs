@@ -1,9 +1,11 @@
 //! Reads a directory's user again when no password check does: for certificates, resumed sessions, codes alone, single
 //! sign-on and token refreshes.
 //!
-//! What is read is stored, so that every node and every remembered login follows it. That includes a refusal: an account
-//! that is disabled, expired or gone makes its user inactive. Locks and logon hours are not stored, because they end by
-//! themselves and strangers can cause a lock.
+//! What is read is stored, so that every node and every remembered login follows it. That includes a refusal: an
+//! account that is disabled, expired or gone makes its user inactive. Locks and logon hours are not stored, because
+//! they end by themselves and strangers can cause a lock.
+//!
+//! A user whose name leads to no entry, or to someone else's, is read by unique ID before being taken for a leaver.
 //!
 //! Only a directory that is down lets the stored account stand in for a read that is due, and only up to its maximum
 //! age. One that is merely busy does not, because anyone can cause that.
@@ -20,6 +22,7 @@ use super::{Authenticator, Silence};
 use crate::limits;
 use crate::ports::{DirectoryRefused, Person, Proposed};
 use crate::users::directory_user::{directory_command, directory_of, is_other_entry, sync_person};
+use crate::users::renames::Renames;
 
 /// What this node has last read of each user.
 #[derive(Default)]
@@ -43,6 +46,17 @@ pub(super) struct Reading {
     /// See [`Person::password_set_ms`].
     pub(super) password_set_ms: Option<u64>,
     pub(super) must_change_password: bool,
+    /// The user's previous name no longer leads to the user's entry.
+    pub(super) is_found_by_id: bool,
+}
+
+impl Reading {
+    fn ruling_out(ruled_out: Option<Failure>) -> Self {
+        Self {
+            ruled_out,
+            ..Self::default()
+        }
+    }
 }
 
 /// Whether a user's directory still allows the user.
@@ -83,6 +97,12 @@ impl Authenticator {
         }
     }
 
+    /// Reads a user whose name no longer leads to the user's entry, and stores the new name or that the user has left.
+    pub(crate) async fn read_missing_user(&self, directory: &Directory, user: &User) -> Result<(), Silence> {
+        let (state, deadline) = (self.deps.state(), Instant::now() + limits::LOGIN_DEADLINE);
+        self.read_by_id(&state, directory, user, None, deadline).await.map(drop)
+    }
+
     pub(super) fn is_read_due(&self, state: &State, directory: &Directory, user: &User) -> bool {
         let ages = self.ages(state, directory, user);
         ages.is_some_and(|(age, most)| age >= most.min(limits::USER_READ_AFTER))
@@ -100,12 +120,8 @@ impl Authenticator {
             .ages(state, directory, user)
             .filter(|_| state.level() >= Level::THIRD);
         let is_too_old = ages.is_some_and(|(age, most)| age >= most);
-        let refused = |is_refused: bool| Reading {
-            ruled_out: is_refused.then_some(Failure::DisabledInDirectory),
-            ..Reading::default()
-        };
         if !directory.enabled {
-            return Ok(refused(is_too_old));
+            return Ok(Reading::ruling_out(is_too_old.then_some(Failure::DisabledInDirectory)));
         }
         // A slow directory gets as long as it does before a remembered password is used.
         let patience = match user.is_active() {
@@ -118,14 +134,18 @@ impl Authenticator {
             .find(directory, user.directory_name(), patience)
             .await
         {
-            Ok(person) => self.store_person(state, directory, user, person, deadline).await,
-            Err(DirectoryRefused::Wrong) => Ok(Reading {
-                ruled_out: Some(Failure::UnknownUser),
-                ..Reading::default()
-            }),
+            Ok(person) if !is_other_entry(user, &person) => {
+                self.store_person(state, directory, user, person, deadline).await
+            }
+            Ok(person) if person.is_identity_unclear() => Err(Silence::Directory),
+            Ok(_) => {
+                self.read_by_id(state, directory, user, Some(name_taken(state)), deadline)
+                    .await
+            }
+            Err(DirectoryRefused::Wrong) => Ok(Reading::ruling_out(Some(Failure::UnknownUser))),
             Err(DirectoryRefused::NotFound | DirectoryRefused::Account(_)) => {
-                self.store_leaver(directory, user, deadline).await?;
-                Ok(refused(user.is_active()))
+                let if_gone = user.is_active().then_some(Failure::DisabledInDirectory);
+                self.read_by_id(state, directory, user, if_gone, deadline).await
             }
             Err(DirectoryRefused::Unavailable(_)) if user.is_active() && state.level() >= Level::FOURTH => {
                 Err(Silence::Directory)
@@ -135,6 +155,38 @@ impl Authenticator {
                 suspended: self.last_read(directory, user.id).and_then(|read| read.suspended),
                 ..Reading::default()
             }),
+        }
+    }
+
+    /// Follows a rename, or stores that the user has left. The login then fails with `if_gone`.
+    async fn read_by_id(
+        &self,
+        state: &State,
+        directory: &Directory,
+        user: &User,
+        if_gone: Option<Failure>,
+        deadline: Instant,
+    ) -> Result<Reading, Silence> {
+        let Some(origin) = user.origin.as_deref() else {
+            return Ok(Reading::ruling_out(if_gone));
+        };
+        match self.deps.directories.find_by_id(directory, origin, deadline).await {
+            Ok(person) => {
+                let is_closed = !person.active || person.is_closed_by_service;
+                let mut reading = self.store_person(state, directory, user, person, deadline).await?;
+                // A name that cannot be stored must not keep a closed account open.
+                if is_closed && reading.ruled_out.is_some() {
+                    self.store_leaver(directory, user, deadline).await?;
+                }
+                reading.is_found_by_id = true;
+                Ok(reading)
+            }
+            Err(DirectoryRefused::Wrong | DirectoryRefused::NotFound | DirectoryRefused::Account(_)) => {
+                self.store_leaver(directory, user, deadline).await?;
+                Ok(Reading::ruling_out(if_gone))
+            }
+            // The stored account cannot stand in, because it is known to be outdated.
+            Err(DirectoryRefused::Unavailable(_) | DirectoryRefused::Down(_)) => Err(Silence::Directory),
         }
     }
 
@@ -151,16 +203,10 @@ impl Authenticator {
             suspended: person.suspended(),
             password_set_ms: person.password_set_ms,
             must_change_password: person.must_change_password,
+            is_found_by_id: false,
         };
         let is_own = |sync: &SyncPerson| sync.name == user.name || sync.user(state).is_some_and(|it| it.id == user.id);
-        let may_have_namesake = person.may_have_namesake;
         reading.ruled_out = match sync_person(state, &self.deps.keys, &*self.deps.entropy, directory, person) {
-            // The user's own entry may be on the server that did not answer.
-            Ok(sync) if may_have_namesake && is_other_entry(user, &sync) => return Err(Silence::Directory),
-            Ok(sync) if is_other_entry(user, &sync) => {
-                self.store_leaver(directory, user, deadline).await?;
-                Some(name_taken(state))
-            }
             Ok(sync) if is_own(&sync) => self
                 .store(state, directory, sync, reading.suspended, deadline)
                 .await?
@@ -184,9 +230,18 @@ impl Authenticator {
             return Ok(Ok(()));
         }
         let name = sync.name.clone();
-        let outcome = self
-            .commit_change(directory, Change::SyncPerson(sync), deadline)
-            .await?;
+        let update = |person: Person| sync_person(state, &self.deps.keys, &*self.deps.entropy, directory, person);
+        let renames = Box::pin(Renames::read(
+            state,
+            &*self.deps.directories,
+            directory,
+            &sync,
+            update,
+            deadline,
+        ))
+        .await;
+        let changes = renames.map_or_else(|| vec![Change::SyncPerson(sync)], |it| it.changes());
+        let outcome = self.commit_changes(directory, changes, deadline).await?;
         if !matches!(outcome, Outcome::Done { .. }) {
             tracing::warn!(
                 %name, directory = %directory.name, other = ?outcome,
@@ -206,31 +261,26 @@ impl Authenticator {
     }
 
     /// Stores that the directory no longer has the user's entry, which ends all of the user's access.
-    pub(crate) async fn store_leaver(
-        &self,
-        directory: &Directory,
-        user: &User,
-        deadline: Instant,
-    ) -> Result<(), Silence> {
+    async fn store_leaver(&self, directory: &Directory, user: &User, deadline: Instant) -> Result<(), Silence> {
         if user.is_active() && self.deps.state().level() >= Level::FOURTH {
             let leave = LeaveDirectory {
                 user: user.id,
                 expected: None,
             };
-            self.commit_change(directory, Change::LeaveDirectory(leave), deadline)
+            self.commit_changes(directory, vec![Change::LeaveDirectory(leave)], deadline)
                 .await?;
         }
         Ok(())
     }
 
-    /// Commits a change by a directory, and waits until this node's state has it.
-    async fn commit_change(
+    /// Commits changes by a directory, and waits until this node's state has them.
+    async fn commit_changes(
         &self,
         directory: &Directory,
-        change: Change,
+        changes: Vec<Change>,
         deadline: Instant,
     ) -> Result<Outcome, Silence> {
-        let command = directory_command(&self.deps, directory, change);
+        let command = directory_command(&self.deps, directory, changes);
         let proposed = self.courier.propose_and_notify(&command, deadline).await;
         let Proposed { index, outcome } = proposed.map_err(silence_of)?;
         let applied = self.deps.replica.wait_applied(index, deadline).await;

@@ -17,7 +17,7 @@ const ADDRESS: &str = "203.0.113.1";
 const DISABLED: Decision = Decision::Reject(Reason::DisabledInDirectory);
 const SILENT: Decision = Decision::Silent(Silence::Directory);
 
-async fn present(office: &Office, name: &str, sid: Option<&str>) -> Decision {
+pub(super) async fn present(office: &Office, name: &str, sid: Option<&str>) -> Decision {
     let network = NetworkLogin {
         certificate: Some("CN=alice".into()),
         sid: sid.map(Into::into),

@@ -15,9 +15,10 @@ use zeroize::Zeroizing;
 
 use super::evaluate::{Interrupted, Performed};
 use super::{Authenticator, Login, Silence};
+use crate::clients::received::received_text;
 use crate::limits;
 use crate::ports::DirectoryRefused;
-use crate::users::directory_user::{is_same_name, sync_person};
+use crate::users::directory_user::{is_same_name, newcomer_spelling, sync_person};
 use crate::users::names::fold_received_name;
 
 /// A password that the directory accepted a moment ago, in this login.
@@ -62,7 +63,11 @@ impl Authenticator {
         };
         let begun = Instant::now();
         let directories = &self.deps.directories;
-        let name = check.name();
+        let typed_name = received_text(&login.request.user_name);
+        let name = match check.user() {
+            Some(_) => check.name(),
+            None => newcomer_spelling(&**directories, directory, check.name(), &typed_name, deadline).await,
+        };
         let asked = match login.response() {
             None => directories.authenticate(directory, name, &password, deadline).await,
             Some(Response::MsChapV2(mschap)) if directories.can_check_mschap(directory) => {

@@ -66,7 +66,7 @@ impl Office {
         node.authenticate(access).await.decision
     }
 
-    async fn sync(&self, order: SyncOrder) -> Result<SyncReport, AdminError> {
+    pub async fn sync(&self, order: SyncOrder) -> Result<SyncReport, AdminError> {
         let directories = &self.world.admin.directories;
         directories.sync_directory(&self.directory, order).await
     }

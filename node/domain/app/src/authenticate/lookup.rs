@@ -24,7 +24,7 @@ use super::{Authenticator, Login, Silence};
 use crate::clients::received::received_text;
 use crate::limits;
 use crate::ports::DirectoryRefused;
-use crate::users::directory_user::{Identified, directory_of, identify, is_same_name, sync_person};
+use crate::users::directory_user::{Identified, directory_of, identify, is_same_name, newcomer_spelling, sync_person};
 use crate::users::names::is_address;
 
 /// A login's plan that is made once, when it is first read. Most logins need none before their conversation starts.
@@ -35,6 +35,18 @@ impl<F: FnOnce() -> Option<Plan>> LazyPlan for LazyCell<Option<Plan>, F> {}
 impl Authenticator {
     /// May change the login's user name, or rule the login out.
     pub(super) async fn look_up(&self, login: &mut Login) -> Result<(), Silence> {
+        let typed = login.request.user.clone();
+        match self.look_up_once(login).await {
+            // The user who had the name has been renamed, so the name now means someone else or no one.
+            Err(Silence::Restless) => {
+                login.request.user = typed;
+                self.look_up_once(login).await
+            }
+            done => done,
+        }
+    }
+
+    async fn look_up_once(&self, login: &mut Login) -> Result<(), Silence> {
         let state = self.deps.state();
         let is_refused = matches!(login.request.credential, Credential::Refused(_));
         let Some(typed) = login.request.user.clone().filter(|_| !is_refused) else {
@@ -64,12 +76,10 @@ impl Authenticator {
         let Some(directory) = default.filter(|_| resumed(state, login).is_none()) else {
             return Ok(());
         };
-        match self
-            .deps
-            .directories
-            .find(directory, &user.name.name, lookup_deadline(login))
-            .await
-        {
+        let (directories, deadline) = (&*self.deps.directories, lookup_deadline(login));
+        let typed = received_text(&login.request.user_name).into_owned();
+        let spelling = newcomer_spelling(directories, directory, &user.name.name, &typed, deadline).await;
+        match directories.find(directory, spelling, deadline).await {
             Ok(_) | Err(DirectoryRefused::Wrong | DirectoryRefused::Account(_)) => {
                 login.ruled_out = Some(Failure::AmbiguousName)
             }
@@ -95,12 +105,10 @@ impl Authenticator {
         let Some((name, directory)) = name.zip(directory.filter(|it| it.enabled)) else {
             return Ok(());
         };
-        let person = match self
-            .deps
-            .directories
-            .find(directory, &name.name, lookup_deadline(login))
-            .await
-        {
+        let (directories, deadline) = (&*self.deps.directories, lookup_deadline(login));
+        let typed = received_text(&login.request.user_name).into_owned();
+        let spelling = newcomer_spelling(directories, directory, &name.name, &typed, deadline).await;
+        let person = match directories.find(directory, spelling, deadline).await {
             Ok(person) if is_same_name(&person.name, &name.name) => person,
             Ok(_) | Err(DirectoryRefused::Wrong | DirectoryRefused::NotFound | DirectoryRefused::Account(_)) => {
                 return Ok(());
@@ -137,7 +145,10 @@ impl Authenticator {
                 let suspended = person.suspended();
                 let sync = sync_person(state, &self.deps.keys, &*self.deps.entropy, &directory, *person).ok();
                 // Under the plain login name, a user is created once the password has been checked.
-                let is_plain = |sync: &SyncPerson| sync.origin.login_name.is_none() && sync.name == state.meant(typed);
+                let is_plain = |sync: &SyncPerson| {
+                    let login_name = sync.origin.login_name.as_deref();
+                    login_name.is_none_or(|it| is_same_name(it, &sync.name.name)) && sync.name == state.meant(typed)
+                };
                 if let Some(sync) = sync.filter(|sync| !is_plain(sync)) {
                     self.continue_as(state, login, &directory, sync, suspended).await?;
                 }
@@ -161,6 +172,11 @@ impl Authenticator {
         let Some(read) = now.user(user.id) else {
             return Ok(());
         };
+        // A passkey identifies its user. A certificate or an upstream vouches only for a name.
+        let is_passkey = matches!(login.request.credential, Credential::Passkey { .. });
+        if reading.is_found_by_id && read.name != user.name && !is_passkey {
+            return Err(Silence::Restless);
+        }
         // Without a stamp, the user was not read since the upgrade, so a missing SID says nothing.
         let has_sid = login.request.network.as_ref().is_some_and(|it| it.sid.is_some());
         let is_unread = read.origin.as_ref().is_some_and(|it| it.password.is_none());

@@ -67,6 +67,8 @@ mod readiness_tests;
 mod reauthentication;
 mod reject_time;
 mod relayed;
+#[cfg(test)]
+mod rename_tests;
 mod renewal;
 #[cfg(test)]
 mod renewal_tests;

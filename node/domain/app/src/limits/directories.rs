@@ -52,3 +52,6 @@ pub const RELINKS_PER_PREVIEW: usize = 5_000;
 
 /// How long a synchronisation retries one command: it has to survive a change of leader.
 pub const SYNC_COMMAND_DEADLINE: Duration = Duration::from_secs(60);
+
+/// Users who take each other's names in one command. Each costs a search during a login, and a swap needs only two.
+pub const RENAMES_AT_ONCE: usize = 16;

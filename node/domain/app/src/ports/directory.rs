@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use quorate_chap::{MsChapV2, Success};
-use quorate_core::{Channel, Directory, Failure};
+use quorate_core::{Channel, Directory, Failure, Origin};
 use quorate_message::{FieldError, Message};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
@@ -17,7 +17,7 @@ pub trait Directories: Send + Sync + 'static {
     /// The invalid fields of the settings; empty if a directory can be used with them.
     fn check(&self, settings: &[u8]) -> Vec<FieldError>;
 
-    /// Checks a user's password. The name is folded and has no domain.
+    /// Checks a user's password. The name has no domain, unless the login name has one.
     ///
     /// # Errors
     /// [`DirectoryRefused`].
@@ -29,7 +29,7 @@ pub trait Directories: Send + Sync + 'static {
         deadline: Instant,
     ) -> Result<Person, DirectoryRefused>;
 
-    /// Checks a user's MS-CHAPv2 response. The name is folded, and has neither a domain nor a code.
+    /// Checks a user's MS-CHAPv2 response. The name is as above, without a code.
     ///
     /// # Errors
     /// [`DirectoryRefused`].
@@ -97,6 +97,17 @@ pub trait Directories: Send + Sync + 'static {
     ) -> Result<Person, DirectoryRefused> {
         self.find(directory, name, deadline).await
     }
+
+    /// Finds the entry of a known user by its unique ID, whatever its name is now. A user without one is not found.
+    ///
+    /// # Errors
+    /// [`DirectoryRefused`].
+    async fn find_by_id(
+        &self,
+        directory: &Directory,
+        origin: &Origin,
+        deadline: Instant,
+    ) -> Result<Person, DirectoryRefused>;
 
     /// Finds a computer account by its DNS name, or by its own name if that ends with `$`.
     ///
@@ -249,6 +260,12 @@ pub struct Person {
 }
 
 impl Person {
+    /// Whether this entry cannot show that a user with its name has been replaced: its unique ID may be hidden, or the
+    /// user's own entry may be on a server that did not answer.
+    pub(crate) fn is_identity_unclear(&self) -> bool {
+        self.unique_id.is_empty() || self.may_have_namesake
+    }
+
     /// Why the account cannot be used at the moment, although it is not closed.
     pub(crate) fn suspended(&self) -> Option<Failure> {
         let outside_hours = self.is_outside_hours.then_some(Failure::NotPermittedNow);
@@ -437,6 +454,10 @@ impl Directories for NoDirectories {
     }
 
     async fn find(&self, _: &Directory, _: &str, _: Instant) -> Result<Person, DirectoryRefused> {
+        Err(DirectoryRefused::Unavailable(NO_DIRECTORIES.to_owned()))
+    }
+
+    async fn find_by_id(&self, _: &Directory, _: &Origin, _: Instant) -> Result<Person, DirectoryRefused> {
         Err(DirectoryRefused::Unavailable(NO_DIRECTORIES.to_owned()))
     }
 

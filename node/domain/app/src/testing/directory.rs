@@ -6,7 +6,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_chap::{MsChapV2, NtHash, Success};
-use quorate_core::{Directory, Failure};
+use quorate_core::{Directory, Failure, Origin};
 use quorate_message::{FieldError, msg};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
@@ -92,6 +92,13 @@ impl TestDirectories {
 
     pub(crate) fn part_with(&self, name: &str) {
         self.people.lock().remove(name);
+    }
+
+    pub(crate) fn rename(&self, from: &str, to: &str) {
+        let mut people = self.people.lock();
+        let mut row = people.remove(from).expect("the user exists");
+        to.clone_into(&mut row.0.name);
+        people.insert(to.to_owned(), row);
     }
 
     /// Changes a user's data in the directory.
@@ -238,6 +245,12 @@ impl Directories for TestDirectories {
     ) -> Result<Person, DirectoryRefused> {
         *self.cached_groups.lock() = None;
         self.find(directory, name, deadline).await
+    }
+
+    async fn find_by_id(&self, _: &Directory, origin: &Origin, _: Instant) -> Result<Person, DirectoryRefused> {
+        let people = self.people.lock();
+        let found = people.values().find(|row| *row.0.unique_id == *origin.unique_id);
+        found.map(|row| row.0.clone()).ok_or(DirectoryRefused::NotFound)
     }
 
     /// The computer `pc1.example.org` has the account `pc1$`.

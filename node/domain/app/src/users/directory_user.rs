@@ -7,8 +7,8 @@ use quorate_core::change::{SyncPerson, SyncedAddress};
 use quorate_core::command::Administer;
 use quorate_core::federation::UserAttributes;
 use quorate_core::{
-    Actor, Change, Channel, Command, Directory, Fingerprint, Group, Level, Origin, PasswordStamp, Revision, State,
-    TokenId, User, UserId, UserName,
+    Actor, Change, Channel, Command, Directory, Fingerprint, Group, Level, LevelRule, Origin, PasswordStamp, Revision,
+    State, TokenId, User, UserId, UserName,
 };
 use quorate_credentials::{fold_name, fold_text};
 use quorate_seal::{Field, KeyRing};
@@ -86,23 +86,23 @@ fn password_stamp(state: &State, directory: &Directory, person: &Person, name: &
     })
 }
 
-/// The command with which a directory changes one of its users.
-pub(crate) fn directory_command(deps: &Deps, directory: &Directory, change: Change) -> Command {
+/// The command with which a directory changes its users.
+pub(crate) fn directory_command(deps: &Deps, directory: &Directory, changes: Vec<Change>) -> Command {
     Command::Administer(Administer {
         request: Fingerprint(deps.random()),
         actor: Actor::Directory { id: directory.id },
         node: deps.node,
-        changes: vec![change],
+        changes,
     })
 }
 
 /// Whether an entry that was found under a user's name is someone else's.
-pub(crate) fn is_other_entry(user: &User, sync: &SyncPerson) -> bool {
-    let is_other = |own: &Origin| !own.unique_id.is_empty() && own.unique_id != sync.origin.unique_id;
+pub(crate) fn is_other_entry(user: &User, person: &Person) -> bool {
+    let is_other = |own: &Origin| !own.unique_id.is_empty() && *own.unique_id != *person.unique_id;
     user.origin.as_deref().is_some_and(is_other)
 }
 
-/// The user's name and, if the login name has a domain, the name to ask the directory about. A login name keeps a
+/// The user's name and, if the directory may not know it in that form, the name to ask about. A login name keeps a
 /// foreign domain, so that `bob@partner.example` does not become the directory's own `bob`.
 pub(crate) fn user_name(
     state: &State,
@@ -112,7 +112,11 @@ pub(crate) fn user_name(
     let folded = fold_name(login).map_err(|problem| format!("the name {problem}"))?;
     let here = UserName::new(&directory.domain, &folded.name);
     if is_same_name(login, &folded.name) || state.level() < Level::THIRD {
-        return Ok((here, None));
+        // Directories agree with our folding only on ASCII.
+        let is_stored = state.level().has(LevelRule::DirectorySpelling)
+            && !login.eq_ignore_ascii_case(&folded.name)
+            && quorate_core::names::is_name(login);
+        return Ok((here, is_stored.then(|| login.into())));
     }
     if folded.domain.is_empty() || !state.may_name(directory.id, &folded.domain) {
         return Err("the name has the local domain, or that of another directory".to_owned());
@@ -123,6 +127,25 @@ pub(crate) fn user_name(
         folded
     };
     Ok((name, Some(login.into())))
+}
+
+/// The name to ask a directory about for someone who is no user yet: the `folded` name or, if the directory does not
+/// know that, its spelling in `typed`.
+pub(crate) async fn newcomer_spelling<'a>(
+    directories: &dyn Directories,
+    directory: &Directory,
+    folded: &'a str,
+    typed: &'a str,
+    deadline: Instant,
+) -> &'a str {
+    let is_other_spelling = |part: &&str| !part.eq_ignore_ascii_case(folded) && fold_text(part) == folded;
+    let Some(spelling) = typed.split(['\\', '@']).find(is_other_spelling) else {
+        return folded;
+    };
+    match directories.find(directory, folded, deadline).await {
+        Err(DirectoryRefused::NotFound) => spelling,
+        _ => folded,
+    }
 }
 
 /// The directory that a user comes from.

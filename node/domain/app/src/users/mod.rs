@@ -14,4 +14,5 @@ pub(crate) mod names;
 pub(crate) mod outages;
 pub(crate) mod passwords;
 pub(crate) mod phones;
+pub(crate) mod renames;
 pub mod webauthn;

@@ -9,7 +9,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use parking_lot::Mutex;
 use quorate_chap::{MsChapV2, Success};
-use quorate_core::{Directory, DirectoryId};
+use quorate_core::{Directory, DirectoryId, Origin};
 use quorate_message::FieldError;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
@@ -208,6 +208,16 @@ impl Directories for WatchedDirectories {
             directory,
             self.directories.find_uncached(directory, name, deadline).await,
         )
+    }
+
+    async fn find_by_id(
+        &self,
+        directory: &Directory,
+        origin: &Origin,
+        deadline: Instant,
+    ) -> Result<Person, DirectoryRefused> {
+        let answer = self.directories.find_by_id(directory, origin, deadline).await;
+        self.noted(directory, answer)
     }
 
     async fn find_computer(

@@ -101,6 +101,8 @@ pub enum LevelRule {
     MfaByKinds,
     /// A SAML or OpenID Connect request is refused unless the login meets all that it demands.
     BindingDemands,
+    /// A user's login name is stored as the directory spells it, if folding changes more than the case of ASCII.
+    DirectorySpelling,
     /// Root can unlock a user at an isolated node.
     UnlockInIsolation,
     /// Replicas get fewer heartbeats and probes.
@@ -123,6 +125,7 @@ impl LevelRule {
             Self::ClientTokenNetworks => Level::FIFTH,
             Self::MfaByKinds => Level::FIFTH,
             Self::BindingDemands => Level::FIFTH,
+            Self::DirectorySpelling => Level::FIFTH,
             Self::UnlockInIsolation => Level::FIFTH,
             Self::PacedReplicas => Level::FIFTH,
         }

@@ -132,6 +132,8 @@ async fn people(directory: &Directory) {
     assert_eq!(alice.state, AccountState::default());
     assert!(alice.sid.as_deref().unwrap().starts_with("S-1-5-21-"));
     assert!(alice.password_set_ms.is_some() && alice.unchanged_since_ms.is_some());
+    let by_id = directory.find_by_id(alice.unique_id.as_deref().unwrap(), soon()).await;
+    assert_eq!(by_id.unwrap().dn, alice.dn);
     let by_upn = directory.find("alice@quorate.test", soon()).await.unwrap();
     assert_eq!(by_upn.unique_id, alice.unique_id);
     assert!(matches!(directory.find("*", soon()).await, Err(FindError::NotFound)));

@@ -10,7 +10,7 @@ use zeroize::Zeroizing;
 use super::UserDirectories;
 use crate::limits;
 use crate::ports::ExaminedStep;
-use crate::users::directory_user::{Identified, identify, is_same_name};
+use crate::users::directory_user::{Identified, identify, is_same_name, newcomer_spelling};
 use crate::users::names::is_address;
 
 /// A step's outcome and its sentence.
@@ -73,7 +73,10 @@ impl UserDirectories {
             Identified::Person(other, _) => Err(msg::tested_user_has_other_directory(typed, &other.name)),
             Identified::User(user) => of_user(&user),
             Identified::Busy => Err(msg::tested_address_lookup_busy(typed)),
-            Identified::Unknown if name.domain == directory.domain => Ok(name.name.into()),
+            Identified::Unknown if name.domain == directory.domain => {
+                let spelling = newcomer_spelling(&*self.directories, directory, &name.name, typed, deadline).await;
+                Ok(spelling.to_owned())
+            }
             Identified::Unknown => Err(msg::tested_name_has_other_domain(&name.domain, typed)),
         }
     }

@@ -14,17 +14,19 @@ use std::sync::Arc;
 
 use quorate_core::change::{LeaveDirectory, SyncPerson};
 use quorate_core::command::{FoldGroups, NoteSync};
-use quorate_core::{Actor, Change, Command, Directory, Group, Level, State, User, UserId, UserName};
+use quorate_core::{Actor, Change, Command, Directory, Group, Level, Refusal, State, User, UserId, UserName};
 use quorate_credentials::fold_name;
-use quorate_message::Message;
+use quorate_message::{Message, msg};
+use tokio::time::Instant;
 
 use super::UserDirectories;
 use super::batches::{batches, page_of};
 use crate::administer::{AdminError, Submitter};
 use crate::limits;
 use crate::users::groups::unfolded_groups;
+use crate::users::renames::Renames;
 
-use crate::ports::{People, Person};
+use crate::ports::{Directories, People, Person};
 
 /// Options of a synchronisation.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -72,6 +74,7 @@ enum Kind {
 /// A synchronisation in progress.
 struct Synchronisation<'a> {
     submitter: &'a Submitter,
+    directories: &'a dyn Directories,
     directory: &'a Directory,
     order: SyncOrder,
     /// The state before it began. A user who was created since then was in the directory a moment ago and does not
@@ -97,7 +100,7 @@ impl UserDirectories {
     /// changed users may have been applied. If only users behind a referral are missing, all others are synchronised
     /// before the error is returned.
     pub async fn sync_directory(&self, directory: &Directory, order: SyncOrder) -> Result<SyncReport, AdminError> {
-        let mut sync = Synchronisation::begin(&self.submitter, directory, order);
+        let mut sync = Synchronisation::begin(&self.submitter, &*self.directories, directory, order);
         let mut people = self.directories.people(directory);
         loop {
             match people.recv().await {
@@ -126,9 +129,15 @@ impl UserDirectories {
 }
 
 impl<'a> Synchronisation<'a> {
-    fn begin(submitter: &'a Submitter, directory: &'a Directory, order: SyncOrder) -> Self {
+    fn begin(
+        submitter: &'a Submitter,
+        directories: &'a dyn Directories,
+        directory: &'a Directory,
+        order: SyncOrder,
+    ) -> Self {
         Self {
             submitter,
+            directories,
             directory,
             order,
             before: submitter.state(),
@@ -210,9 +219,13 @@ impl<'a> Synchronisation<'a> {
         self.apply(postponed).await?;
         let state = self.submitter.state();
         let before = Arc::clone(&self.before);
-        let unseen = self
-            .active(&before)
-            .filter(|user| !self.users.contains(&user.id) && !self.names.contains(&user.name));
+        let has_lost_ids = self.report.seen > 0
+            && self.unique_ids.is_empty()
+            && self.active(&before).any(|user| unique_id_of(user).is_some());
+        if has_lost_ids && self.order.allow_leavers.is_none() {
+            return Err(AdminError::Directory(msg::unique_ids_unreadable()));
+        }
+        let unseen = self.active(&before).filter(|user| !self.has_seen(user));
         let unseen = unseen.filter_map(|user| state.user(user.id).filter(|now| now.is_active()));
         let is_unknown = |user: &&Arc<User>| missed.is_some() && user.origin.as_ref().is_some_and(|it| it.is_referred);
         let (unknown, gone): (Vec<_>, Vec<_>) = unseen.partition(is_unknown);
@@ -240,6 +253,12 @@ impl<'a> Synchronisation<'a> {
             self.submitter.submit(&command, limits::SYNC_COMMAND_DEADLINE).await?;
         }
         Ok(self.report)
+    }
+
+    /// Whether the list had the user's entry. The name alone does not show that, because a renamed user may have it.
+    fn has_seen(&self, user: &User) -> bool {
+        self.users.contains(&user.id)
+            || (self.names.contains(&user.name) && unique_id_of(user).is_none_or(|id| self.unique_ids.contains(id)))
     }
 
     /// Users of the directory who may log in.
@@ -275,6 +294,14 @@ impl<'a> Synchronisation<'a> {
                 None => break,
                 Some((at, refusal)) if at < planned.len() => {
                     let refused = planned.remove(at);
+                    if refusal == Refusal::NameTaken
+                        && let Some(renames) = self.rename_with_others(&refused.change).await?
+                    {
+                        planned.retain(|one| !renames.covers(&one.change));
+                        self.report.count(refused.counts_as);
+                        self.report.updated += renames.others();
+                        continue;
+                    }
                     self.report.refuse(refused.who.clone(), refusal.to_string());
                     planned.extend(refused.without_renaming(&self.submitter.state()));
                 }
@@ -284,6 +311,30 @@ impl<'a> Synchronisation<'a> {
         planned.iter().for_each(|one| self.report.count(one.counts_as));
         Ok(())
     }
+
+    /// Makes a change together with the renames that free its name, if there are any.
+    async fn rename_with_others(&self, change: &Change) -> Result<Option<Renames>, AdminError> {
+        let Change::SyncPerson(sync) = change else {
+            return Ok(None);
+        };
+        let (state, patience) = (self.submitter.state(), limits::SYNC_COMMAND_DEADLINE);
+        let update = |person: Person| self.submitter.sync_person(&state, self.directory, person);
+        let deadline = Instant::now() + patience;
+        let renames = Renames::read(&state, self.directories, self.directory, sync, update, deadline).await;
+        let Some(renames) = renames.filter(|it| batches(it.changes(), |change| change).len() == 1) else {
+            return Ok(None);
+        };
+        let actor = Actor::Directory { id: self.directory.id };
+        let refused = self
+            .submitter
+            .propose_changes(actor, renames.changes(), patience)
+            .await?;
+        Ok(refused.is_none().then_some(renames))
+    }
+}
+
+fn unique_id_of(user: &User) -> Option<&str> {
+    Some(&*user.origin.as_ref()?.unique_id).filter(|id| !id.is_empty())
 }
 
 impl Planned {

@@ -154,32 +154,37 @@ impl Sessions {
                 let known = user_name(&state, directory, name).ok();
                 let known = known.and_then(|(own, _)| state.user_by_name(&own)).filter(is_here);
                 if let Some(user) = known.filter(|user| user.directory_name() == name) {
-                    self.store_leaver(directory, user).await?;
+                    self.read_missing_user(directory, user).await?;
                 }
                 return Ok(None);
             }
             Err(DirectoryRefused::Unavailable(_) | DirectoryRefused::Down(_)) => return Err(ResetUnsent::NoDirectory),
         };
-        let may_have_namesake = person.may_have_namesake;
+        let Ok((name, _)) = user_name(&state, directory, &person.name) else {
+            return Ok(None);
+        };
+        let holder = state.user_by_name(&name).filter(is_here);
+        if let Some(user) = holder.filter(|user| is_other_entry(user, &person)) {
+            if person.is_identity_unclear() {
+                return Err(ResetUnsent::NoDirectory);
+            }
+            self.read_missing_user(directory, user).await?;
+            if deps.state().user_by_name(&name).is_some_and(|it| it.id == user.id) {
+                return Err(match state.level() >= Level::FOURTH {
+                    true => ResetUnsent::Replaced(user.id),
+                    false => ResetUnsent::UnknownName,
+                });
+            }
+        }
+        let state = deps.state();
         let Ok(sync) = sync_person(&state, &deps.keys, &*deps.entropy, directory, person) else {
             return Ok(None);
         };
-        let name = sync.name.clone();
         let stored = state.user_by_name(&name);
         if let Some(user) = stored.filter(|user| sync.changes_nothing(&state, user)) {
             return Ok(Some(user.clone()));
         }
-        if let Some(user) = stored.filter(is_here).filter(|user| is_other_entry(user, &sync)) {
-            if may_have_namesake {
-                return Err(ResetUnsent::NoDirectory);
-            }
-            self.store_leaver(directory, user).await?;
-            return Err(match state.level() >= Level::FOURTH {
-                true => ResetUnsent::Replaced(user.id),
-                false => ResetUnsent::UnknownName,
-            });
-        }
-        let command = directory_command(deps, directory, Change::SyncPerson(sync));
+        let command = directory_command(deps, directory, vec![Change::SyncPerson(sync)]);
         let state = self.commit(&command).await.map_err(|refused| match refused {
             // The directory has answered, but its entry cannot become a user.
             SessionRefused::Ended => ResetUnsent::UnknownName,
@@ -188,9 +193,8 @@ impl Sessions {
         Ok(state.user_by_name(&name).cloned())
     }
 
-    async fn store_leaver(&self, directory: &Directory, user: &User) -> Result<(), ResetUnsent> {
-        let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;
-        let stored = self.authenticator.store_leaver(directory, user, deadline).await;
+    async fn read_missing_user(&self, directory: &Directory, user: &User) -> Result<(), ResetUnsent> {
+        let stored = self.authenticator.read_missing_user(directory, user).await;
         stored.map_err(|_| ResetUnsent::NoDirectory)
     }
 }
