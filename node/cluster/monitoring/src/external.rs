@@ -81,7 +81,7 @@ impl ExternalServices {
     }
 
     /// The enabled directories.
-    fn directories(&self) -> Vec<(Arc<Directory>, DirectoryStatus)> {
+    pub(crate) fn directories(&self) -> Vec<(Arc<Directory>, DirectoryStatus)> {
         let standing = |it: &Arc<Directory>| (it.clone(), self.administrator.directories.directory_standing(it));
         let state = self.administrator.state();
         state.directories().filter(|it| it.enabled).map(standing).collect()

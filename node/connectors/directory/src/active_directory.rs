@@ -38,8 +38,24 @@ const NEVER: [i64; 2] = [0, i64::MAX];
 const EPOCH_TICKS: i64 = 116_444_736_000_000_000;
 const TICKS_PER_SECOND: i64 = 10_000_000;
 
+/// AD LDS has this attribute instead of userAccountControl.
+const DISABLED_IN_LDS: &str = "msDS-UserAccountDisabled";
+
+/// Attributes that every account of a domain has.
+const MANDATORY: [&str; 5] = [
+    "userAccountControl",
+    "accountExpires",
+    "pwdLastSet",
+    "objectSid",
+    "primaryGroupID",
+];
+
+/// The ports of the global catalog, which by default lacks accountExpires, pwdLastSet and logonHours.
+pub(crate) const CATALOG_PORTS: [u16; 2] = [3268, 3269];
+
 /// Attributes that show the state of an account.
-pub(crate) const STATE_ATTRIBUTES: [&str; 8] = [
+pub(crate) const STATE_ATTRIBUTES: [&str; 9] = [
+    DISABLED_IN_LDS,
     "userAccountControl",
     "msDS-User-Account-Control-Computed",
     "accountExpires",
@@ -106,7 +122,15 @@ fn rule(text: &str) -> PasswordRefused {
     }
 }
 
-/// The state of an account at the given time.
+/// The attributes that the account must have, but that its entry does not show.
+pub(crate) fn unreadable(entry: &Entry) -> Vec<&'static str> {
+    let lacks = |name: &str| entry.bytes(name).is_none();
+    // A domain grants objectSid and primaryGroupID together, as General Information. AD LDS has only the first.
+    let is_lds = !lacks("objectSid") && lacks("primaryGroupID") && lacks("userAccountControl");
+    MANDATORY.into_iter().filter(|name| !is_lds && lacks(name)).collect()
+}
+
+/// The state of an account at the given time, as far as it is not [`unreadable`].
 pub(crate) fn state(entry: &Entry, now_s: i64) -> AccountState {
     let flags = entry.number("userAccountControl").unwrap_or_default();
     let computed = entry.number("msDS-User-Account-Control-Computed").unwrap_or_default();
@@ -115,7 +139,7 @@ pub(crate) fn state(entry: &Entry, now_s: i64) -> AccountState {
         .filter(|expires| !NEVER.contains(expires));
     let never_expires = flags & PASSWORD_NEVER_EXPIRES != 0;
     AccountState {
-        is_disabled: flags & DISABLED != 0,
+        is_disabled: flags & DISABLED != 0 || entry.is_true(DISABLED_IN_LDS),
         is_expired: expires.is_some_and(|expires| expires.saturating_sub(EPOCH_TICKS) / TICKS_PER_SECOND <= now_s),
         is_locked: computed & LOCKED_OUT != 0,
         is_outside_hours: entry.bytes("logonHours").is_some_and(|hours| !permits(hours, now_s)),
@@ -252,6 +276,7 @@ mod tests {
         for (attribute, value, expected) in [
             ("userAccountControl", "512", None),
             ("userAccountControl", "514", Some(Denied::Disabled)),
+            (DISABLED_IN_LDS, "TRUE", Some(Denied::Disabled)),
             (computed, "8388608", Some(Denied::PasswordExpired)),
             ("accountExpires", "9223372036854775807", None),
             ("pwdLastSet", "0", Some(Denied::MustChangePassword)),
@@ -272,6 +297,18 @@ mod tests {
             denials(&[("logonHours", &hours.map(|byte| !byte))]),
             [Denied::NotPermittedNow]
         );
+    }
+
+    #[test]
+    fn a_catalog_hides_the_expiry_and_lds_hides_nothing() {
+        let missing = |present: &[&str]| {
+            let attributes = Vec::from_iter(present.iter().map(|name| (*name, &b"1"[..])));
+            unreadable(&Entry::with("cn=a", &attributes))
+        };
+        let in_catalog = ["userAccountControl", "objectSid", "primaryGroupID"];
+        assert_eq!(missing(&in_catalog), ["accountExpires", "pwdLastSet"]);
+        assert!(missing(&["objectSid"]).is_empty());
+        assert_eq!(missing(&[]), MANDATORY);
     }
 
     #[test]

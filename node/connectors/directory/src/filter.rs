@@ -70,6 +70,20 @@ pub(crate) fn equals(attribute: &str, value: &[u8]) -> String {
     format!("({attribute}={})", escaped(value))
 }
 
+/// Whether the attribute occurs inside a negation, which matches every entry in which it cannot be read.
+pub(crate) fn negates(filter: &str, attribute: &str) -> bool {
+    let mut are_negations = Vec::new();
+    for term in filter.split('(').skip(1) {
+        are_negations.push(term.starts_with('!'));
+        let name = term.split(['=', ':']).next().unwrap_or_default();
+        if name.eq_ignore_ascii_case(attribute) && are_negations.contains(&true) {
+            return true;
+        }
+        are_negations.truncate(are_negations.len().saturating_sub(term.matches(')').count()));
+    }
+    false
+}
+
 fn joined(operator: char, filters: impl IntoIterator<Item: AsRef<str>>) -> String {
     let filters = Vec::from_iter(filters.into_iter().map(|filter| bracketed(filter.as_ref())));
     match &filters[..] {
@@ -127,6 +141,12 @@ mod tests {
         assert_eq!(check(&deep), Err(msg::filter_too_long(FILTER_BYTES_MAX)));
         let deep = "(!".repeat(200) + "(uid={name})" + &")".repeat(200);
         assert_eq!(check(&deep), Err(msg::filter_too_deep(FILTER_DEPTH_MAX)));
+    }
+
+    #[test]
+    fn a_negation_ends_with_its_parenthesis() {
+        assert!(negates("(&(a=1)(!(|(b=2)(MEMBEROF:1.2:=x))))", "memberOf"));
+        assert!(!negates("(&(!(a=1))(memberOf=x))", "memberOf"));
     }
 
     #[test]

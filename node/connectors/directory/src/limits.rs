@@ -53,6 +53,13 @@ pub const IDLE_UNTESTED_MAX: Duration = Duration::from_secs(1);
 /// How long that test waits. A login can lose this much time, and still open new connections.
 pub const PING: Duration = Duration::from_millis(500);
 
+/// How long it may take to read an account again whose state was hidden: as long as a login.
+pub const UNREADABLE_RECHECK: Duration = Duration::from_secs(10);
+
+/// Entries whose attributes the test checks if no user is named. The first could be the service account, which may
+/// always read itself.
+pub const TESTED_ENTRIES: usize = 20;
+
 /// A connection of this age is not reused, so that a controller taken out of a load balancer's rotation loses its
 /// clients.
 pub const CONNECTION_AGE_MAX: Duration = Duration::from_secs(600);

@@ -28,5 +28,6 @@ pub(crate) fn verify(entry: &Entry, attribute: &str, person: &Person, response: 
     let success = read(entry, attribute).and_then(|hash| response.verify(&hash));
     let success = success.ok_or(Denied::WrongPassword)?;
     let denial = own.denials().chain(of_services.denials()).next();
+    let denial = denial.or((!person.unreadable.is_empty()).then_some(Denied::NotPermittedHere));
     denial.map_or(Ok(success), Err)
 }

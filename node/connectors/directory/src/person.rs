@@ -40,6 +40,10 @@ pub struct Person {
     pub state: AccountState,
     /// The same according to the attributes of Samba and Kerberos, which a bind may ignore.
     pub service_state: AccountState,
+    /// Attributes that every account has, but that could not be read. If there are any, `state` may be incomplete.
+    pub unreadable: Vec<&'static str>,
+    /// The filters exclude the members of a group, and the entry's memberships may be hidden from them.
+    pub may_be_excluded: bool,
     /// When the password was set, in ms since 1970 by the directory's clock. Active Directory erases this time while
     /// the password must be changed.
     pub password_set_ms: Option<u64>,
@@ -116,6 +120,11 @@ pub(crate) fn person(entry: &Entry, attributes: &Attributes, kind: Kind, now_s: 
             Kind::ActiveDirectory => active_directory::state(entry, now_s),
         },
         service_state: account::service_state(entry, now_s),
+        unreadable: match kind {
+            Kind::Ldap => Vec::new(),
+            Kind::ActiveDirectory => active_directory::unreadable(entry),
+        },
+        may_be_excluded: false,
         password_set_ms: password_set_ms(entry),
         // The time has whole seconds.
         unchanged_since_ms: account::time_ms(entry, "whenChanged").map(|at_ms| at_ms.saturating_add(999)),

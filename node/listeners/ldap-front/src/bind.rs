@@ -11,7 +11,7 @@ use quorate_core::gate::Admission;
 use quorate_core::isolation::IsolationId;
 use quorate_core::limits::FACT_BYTES;
 use quorate_core::login::Credential;
-use quorate_core::{Client, ClientId, Fingerprint, LdapOptions, Revision, State, User};
+use quorate_core::{Client, ClientId, Fingerprint, LdapOptions, LevelRule, Revision, State, User};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -118,10 +118,14 @@ impl FrontEnd {
             || Credential::Typed(Zeroizing::new(password.to_vec())),
             Credential::Refused,
         );
+        // A remembered bind must not outlive an account whose state is hidden.
+        let is_unknown = entry.as_ref().is_some_and(|it| !it.person.unreadable.is_empty())
+            && self.replica.state().level().has(LevelRule::UnknownAccountState);
+        let is_remembered = options.remember_ms > 0 && failure.is_none() && !is_unknown;
         let application = Arc::new(WaitingApplication::default());
         let request = AccessRequest {
             // The memory of logins is already keyed by client, name and password.
-            session: (options.remember_ms > 0 && failure.is_none()).then(|| source.to_string().into_bytes()),
+            session: is_remembered.then(|| source.to_string().into_bytes()),
             nas: Some(application.clone()),
             ..self.access_request(client, source, &name, credential)
         };

@@ -45,6 +45,12 @@ messages! {
         "{entry} has no {attributes}, or the service account is not allowed to read it";
     unique_ids_unreadable() =
         "no entry has a unique ID any more, so no one was removed; allow the service account to read that attribute";
+    account_state_unreadable(attributes, entry) =
+        "cannot read {attributes} of {entry}, so the account may be disabled; grant the service account the \
+         permission Read all properties on users and computers, and do not use the global catalog";
+    port_is_global_catalog(port) =
+        "port {port} is the global catalog, which usually hides expiry, logon hours and password changes; use port \
+         636 or 389";
     account_enabled() = "the account is enabled";
     account_disabled() = "the account is disabled";
     groups_not_configured() = "groups are not configured";

@@ -50,6 +50,9 @@ messages! {
     tightening_super_admin_factor() =
         "A super admin whose account is in a directory can no longer sign in with a code by email, SMS or call. Give \
          these users an authenticator app, a hardware token or a passkey.";
+    tightening_unknown_account_state() =
+        "Logins without a password check will stop for users whose account state Active Directory hides. Test the \
+         directory to see which permission is missing.";
     tightening_directory_account() =
         "Certificates will obey the locks, logon hours and SIDs of directory accounts, and all logins will obey Samba \
          and Kerberos flags that disable an account. Token refreshes and logins without a password will stop after a \

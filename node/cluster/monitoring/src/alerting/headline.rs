@@ -35,6 +35,11 @@ fn lines(rule: RuleKind, subject: &str) -> [&'static str; 3] {
             "Message gateway {name} is still down",
             "Resolved: Message gateway {name} was down",
         ],
+        RuleKind::DirectoryUnreadable => [
+            "Directory {name} hides the state of accounts",
+            "Directory {name} still hides the state of accounts",
+            "Resolved: Directory {name} hid the state of accounts",
+        ],
         RuleKind::ServiceDown => [
             "Outside service {name} is down",
             "Outside service {name} is still down",

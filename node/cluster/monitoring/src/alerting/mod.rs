@@ -362,6 +362,7 @@ impl Watch {
 
     fn outside_facts(&mut self) -> Vec<Fact> {
         let mut facts = services::facts(self.deps.process.services());
+        facts.push(services::unreadable(&self.deps.process.outside));
         let previous = std::mem::replace(&mut self.outside, facts.clone());
         facts.extend(previous.into_iter().filter_map(|fact| if_gone(fact, &self.outside)));
         facts

@@ -4,6 +4,7 @@ use quorate_alerts::{Fact, RuleKind};
 use quorate_app::nodes::{Service, ServiceKind};
 use quorate_message::msg;
 
+use crate::external::ExternalServices;
 use crate::services::MAILBOXES;
 
 /// The rule `service_down` covers every kind that has no rule of its own.
@@ -29,4 +30,14 @@ pub(super) fn facts(services: Vec<Service>) -> Vec<Fact> {
         subjects: others,
     });
     facts
+}
+
+/// The directories that hide the state of accounts.
+pub(super) fn unreadable(outside: &ExternalServices) -> Fact {
+    let all = outside.directories().into_iter();
+    let subjects = all.filter_map(|(it, standing)| Some((it.name.to_string(), standing.missing_permission?)));
+    Fact::Subjects {
+        rule: RuleKind::DirectoryUnreadable,
+        subjects: subjects.collect(),
+    }
 }

@@ -495,6 +495,8 @@ fn person(addresses: &Addresses, found: quorate_directory::Person) -> Person {
             .collect(),
         are_groups_cut: found.groups_are_cut,
         active: !state.is_closed(),
+        is_state_unknown: !found.unreadable.is_empty(),
+        may_be_excluded: found.may_be_excluded,
         is_closed_by_service: of_services.is_closed(),
         is_locked: state.is_locked || of_services.is_locked,
         is_outside_hours: state.is_outside_hours,

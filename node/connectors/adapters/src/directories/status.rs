@@ -29,6 +29,7 @@ pub(super) fn described(status: &Status) -> DirectoryStatus {
         referred: servers(&status.referred, " (referral)"),
         hosts: Vec::from_iter(status.controllers.iter().map(|it| it.controller.host.clone())),
         slow,
+        missing_permission: status.missing_permission.clone(),
         warnings: expiring.map(|(name, expiry)| expiry.message(&name)).collect(),
         certificates: certificates.map(|(name, expiry)| (name, expiry.at_ms())).collect(),
     }

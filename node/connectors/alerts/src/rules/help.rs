@@ -15,6 +15,7 @@ impl RuleKind {
             Self::Lockouts => Help::at("docs/guide/operate/alerts.md#many-users-are-locked-out"),
             Self::FailureRate => Help::at("docs/guide/operate/alerts.md#many-logins-are-failing"),
             Self::GatewayDown => Help::at("docs/guide/operate/alerts.md#a-message-gateway-is-down"),
+            Self::DirectoryUnreadable => Help::at("docs/guide/users/directories.md#read-permissions"),
             Self::ServiceDown => Help::at("docs/guide/operate/alerts.md#an-outside-service-is-down"),
             Self::DirectoryDown => Help::at("docs/guide/operate/alerts.md#a-directory-is-down"),
             Self::CertificateExpires => Help::at("docs/guide/operate/alerts.md#a-certificate-expires"),

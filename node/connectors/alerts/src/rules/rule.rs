@@ -44,6 +44,8 @@ pub enum RuleKind {
     FailureRate,
     /// A gateway does not respond, or refuses all messages.
     GatewayDown,
+    /// A directory hides the state of accounts from its service account.
+    DirectoryUnreadable,
     /// A directory does not respond.
     DirectoryDown,
     /// An outside service that has no rule of its own does not respond.
@@ -148,6 +150,7 @@ impl RuleKind {
             RuleKind::Lockouts
             | RuleKind::FailureRate
             | RuleKind::GatewayDown
+            | RuleKind::DirectoryUnreadable
             | RuleKind::DirectoryDown
             | RuleKind::ServiceDown
             | RuleKind::MemberDown
@@ -193,6 +196,7 @@ impl RuleKind {
             | RuleKind::AuditDamaged => &["after_s"],
             RuleKind::BackupFailed
             | RuleKind::LoginDisowned
+            | RuleKind::DirectoryUnreadable
             | RuleKind::FormerNode
             | RuleKind::NodeConflict
             | RuleKind::HighRiskLogin
@@ -234,6 +238,7 @@ impl Rule {
             (RuleKind::DiskFilling, None),
             (RuleKind::AuditDamaged, None),
             (RuleKind::CertificateExpires, None),
+            (RuleKind::DirectoryUnreadable, None),
             (RuleKind::DirectoryDown, Some(120)),
             (RuleKind::GatewayDown, Some(120)),
             (RuleKind::ServiceDown, Some(120)),

@@ -180,7 +180,7 @@ impl Directory {
         if entry.dn.is_empty() {
             return Ok(Err(FindError::NotFound));
         }
-        Ok(match read(&entry) {
+        Ok(match read(&entry).inspect(|person| self.unreadable.note(person)) {
             Some(person) => Ok(Hit {
                 person: Person {
                     is_referred: matches!(location, Location::Elsewhere(_)),

@@ -70,12 +70,17 @@ impl<'a> ListedGroups<'a> {
 
     async fn find(&self, attempt: Attempt, member: &Member<'_>) -> Result<group_cache::Groups, Failure> {
         let (mut connection, directory) = (attempt.service().await?, &self.directory.settings);
+        // The short cut needs memberOf, which a domain usually hides together with the state of the account.
+        let is_hidden =
+            directory.kind == Kind::ActiveDirectory && !active_directory::unreadable(member.entry).is_empty();
         match member.location {
-            Location::Here => {
+            Location::Here if !is_hidden => {
                 let found = self.find_here(member, &mut connection, &attempt.part()).await;
                 found.map_err(Failure::of_groups)
             }
-            Location::Elsewhere(_) => member.groups(directory, self.settings, &mut connection, &attempt).await,
+            Location::Here | Location::Elsewhere(_) => {
+                member.groups(directory, self.settings, &mut connection, &attempt).await
+            }
         }
     }
 

@@ -17,6 +17,7 @@ mod people;
 mod recovery;
 mod referral;
 mod relay;
+mod unreadable;
 
 use std::sync::Arc;
 
@@ -58,6 +59,7 @@ pub struct Directory {
     pub(crate) group_cache: GroupCache,
     pub(crate) mschap: Option<Verifier>,
     pub(crate) client_certificate: Option<Leaf>,
+    unreadable: unreadable::Unreadable,
 }
 
 /// What every search of a directory has in common.
@@ -125,6 +127,8 @@ pub struct Status {
     pub netlogon: Vec<ControllerStatus>,
     /// The servers that referrals have named recently.
     pub referred: Vec<ControllerStatus>,
+    /// The permission that the service account lacks to read the state of accounts.
+    pub missing_permission: Option<Message>,
     /// Load of the bulkhead.
     pub load: Load,
 }
@@ -180,6 +184,7 @@ impl Directory {
             group_cache: GroupCache::new(remember.unwrap_or_default()),
             mschap,
             client_certificate,
+            unreadable: unreadable::Unreadable::default(),
         })
     }
 
@@ -193,6 +198,7 @@ impl Directory {
             netlogon.endpoints.recheck(kind, |at| Box::pin(open(at))).await;
         }
         self.endpoints.read_certificates().await;
+        self.recheck_unreadable().await;
     }
 
     /// Ends the pauses of all controllers, because a test has found that the service account works.
@@ -210,6 +216,7 @@ impl Directory {
             controllers: self.endpoints.status(),
             netlogon: self.netlogon().map_or(Vec::new(), |it| it.status()),
             referred: self.endpoints.referred_status(),
+            missing_permission: self.unreadable.warning(),
             load: self.endpoints.bulkhead().load(),
         }
     }
@@ -217,7 +224,7 @@ impl Directory {
 
 impl SearchSettings {
     /// The attributes to request of a person.
-    fn wanted(&self) -> Vec<&str> {
+    pub(crate) fn wanted(&self) -> Vec<&str> {
         let mut wanted = person::wanted(&self.attributes, self.kind);
         for attribute in &self.login_attributes {
             if !wanted.contains(&attribute.as_str()) {
@@ -228,12 +235,14 @@ impl SearchSettings {
     }
 
     /// Reads a person from an entry; `None` if it has no login name.
-    fn person(&self, entry: &Entry, now_s: i64) -> Option<Person> {
+    pub(crate) fn person(&self, entry: &Entry, now_s: i64) -> Option<Person> {
         let mut person = person::person(entry, &self.attributes, self.kind, now_s)?;
         let addresses = self.login_attributes.iter().flat_map(|name| entry.texts(name));
         let names = entry.texts(&self.attributes.name).skip(1);
         let all = names.chain(addresses.filter(|address| address.contains('@')));
         person.other_names = all.map(str::to_owned).collect();
+        person.may_be_excluded = person.unreadable.contains(&"userAccountControl")
+            && filter::negates(&self.filter_for_all(), listed_groups::MEMBER_OF);
         Some(person)
     }
 

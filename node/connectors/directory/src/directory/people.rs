@@ -115,6 +115,7 @@ impl People<'_> {
         let (settings, now_s) = (&directory.settings, clock::now_s());
         let people = found.entries.iter();
         let mut people = Vec::from_iter(people.filter_map(|entry| Some((entry, settings.person(entry, now_s)?))));
+        people.iter().for_each(|(_, person)| directory.unreadable.note(person));
         if let Some(groups) = &self.groups {
             groups.add_to(&mut people, &location).await?;
         }

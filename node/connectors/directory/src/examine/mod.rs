@@ -20,11 +20,13 @@ use zeroize::Zeroizing;
 use crate::{
     active_directory,
     attempt::log_in,
+    clock,
     connection::{Connection, Query},
     controller::Endpoint,
     directory::{Directory, FindError, check},
     expiry::CertificateExpiry,
     failure::Failure,
+    limits::TESTED_ENTRIES,
     person::Person,
     settings::Security,
     transport,
@@ -74,7 +76,7 @@ pub enum Outcome {
     Passed,
     /// It works, but the operator should know something about it.
     Warning,
-    /// It does not work. Later steps were not tried.
+    /// It does not work. Steps that depend on it were not tried.
     Failed,
     /// It was not requested.
     Skipped,
@@ -149,8 +151,10 @@ impl Walk<'_> {
         })?;
         let begun = Instant::now();
         let stream = transport::connect(&addresses, self.deadline).await;
-        let stream = self.noted(Step::Connect, begun, stream, |_| {
-            (Outcome::Passed, msg::port_is_open(endpoint.at.port))
+        let is_catalog = active_directory::CATALOG_PORTS.contains(&endpoint.at.port);
+        let stream = self.noted(Step::Connect, begun, stream, |_| match is_catalog {
+            true => (Outcome::Warning, msg::port_is_global_catalog(endpoint.at.port)),
+            false => (Outcome::Passed, msg::port_is_open(endpoint.at.port)),
         })?;
         let begun = Instant::now();
         let (tls, request) = self.directory.endpoints.tls().watched();
@@ -238,8 +242,8 @@ impl Walk<'_> {
         let settings = &self.directory.settings;
         let filter = settings.filter_for_all();
         let begun = Instant::now();
-        let name_attribute = [settings.attributes.name.as_str()];
-        let query = Query::subtree(&settings.base, &filter, &name_attribute, 1);
+        let wanted = settings.wanted();
+        let query = Query::subtree(&settings.base, &filter, &wanted, TESTED_ENTRIES);
         let found = connection.search(query, self.deadline).await;
         let found = self.noted(Step::Search, begun, found, |found| match found.entries.first() {
             Some(first) => (Outcome::Passed, msg::filter_finds_users(&first.dn)),
@@ -251,10 +255,17 @@ impl Walk<'_> {
                 )
             }
         });
-        self.skip(Step::Attributes, msg::step_needs_user_name());
+        let entries = found.as_ref().map_or(&[][..], |found| &found.entries[..]);
+        let missing = entries
+            .iter()
+            .find_map(|entry| settings.person(entry, clock::now_s())?.missing_permission());
+        match missing {
+            Some(says) => self.note(Step::Attributes, Outcome::Failed, Duration::ZERO, says),
+            None => self.skip(Step::Attributes, msg::step_needs_user_name()),
+        }
         match found
             .as_ref()
-            .and_then(|it| it.entries.first()?.text(name_attribute[0]))
+            .and_then(|it| it.entries.first()?.text(&settings.attributes.name))
         {
             Some(name) => self.any_groups(connection, endpoint, name).await,
             None => self.skip(Step::Groups, msg::step_needs_user_name()),
@@ -296,6 +307,9 @@ impl Walk<'_> {
     }
 
     fn attributes(&mut self, person: &Person) {
+        if let Some(says) = person.missing_permission() {
+            return self.note(Step::Attributes, Outcome::Failed, Duration::ZERO, says);
+        }
         let wanted = &self.directory.settings.attributes;
         let both = [
             (&wanted.unique_id, &person.unique_id),

@@ -8,7 +8,8 @@
 //! A user whose name leads to no entry, or to someone else's, is read by unique ID before being taken for a leaver.
 //!
 //! Only a directory that is down lets the stored account stand in for a read that is due, and only up to its maximum
-//! age. One that is merely busy does not, because anyone can cause that.
+//! age. One that is merely busy does not, because anyone can cause that. An account whose state is hidden is read
+//! every time, and each such read counts as no answer.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -21,7 +22,9 @@ use super::evaluate::silence_of;
 use super::{Authenticator, Silence};
 use crate::limits;
 use crate::ports::{DirectoryRefused, Person, Proposed};
-use crate::users::directory_user::{directory_command, directory_of, is_other_entry, sync_person};
+use crate::users::directory_user::{
+    directory_command, directory_of, is_other_entry, needs_password_check, sync_person,
+};
 use crate::users::renames::Renames;
 
 /// What this node has last read of each user.
@@ -213,7 +216,15 @@ impl Authenticator {
                 .err(),
             Ok(_) | Err(_) => Some(Failure::DisabledInDirectory),
         };
-        Ok(reading)
+        let is_unknown = self
+            .deps
+            .state()
+            .user(user.id)
+            .is_some_and(|it| needs_password_check(it));
+        match is_unknown && reading.ruled_out.is_none() {
+            true => Err(Silence::Directory),
+            false => Ok(reading),
+        }
     }
 
     /// Creates or updates a user, unless nothing has changed. Returns why logins fail if the cluster refuses.
@@ -296,6 +307,7 @@ impl Authenticator {
         let read_ms = self.last_read(directory, user.id).map(|read| read.at_ms);
         let age_ms = read_ms
             .max(directory.synced_ms)
+            .filter(|_| !needs_password_check(user))
             .map(|at_ms| self.deps.now_ms().saturating_sub(at_ms));
         Some((
             age_ms.map_or(Duration::MAX, Duration::from_millis),

@@ -67,6 +67,33 @@ async fn a_lock_and_logon_hours_reject_a_certificate_while_they_last_and_end_not
 }
 
 #[tokio::test]
+async fn a_hidden_account_state_accepts_no_certificate_and_ends_nothing() {
+    let office = office(Factor::Password, RadiusMethod::EapTls).await;
+    change(&office, |alice| alice.is_state_unknown = true);
+    assert_eq!(present(&office, ALICE, None).await, SILENT, "her first login");
+    office.synchronise().await;
+    let alice = office.user(ALICE).unwrap().id;
+    assert_eq!(office.node.account_status(alice, 0).await, AccountStatus::Unknown);
+    for is_down in [true, false] {
+        *office.world.directories.are_searches_down.lock() = is_down;
+        assert_eq!(present(&office, ALICE, None).await, SILENT);
+    }
+    assert!(is_active(&office));
+    change(&office, |alice| alice.is_state_unknown = false);
+    assert_eq!(present(&office, ALICE, None).await, Decision::ACCEPT);
+}
+
+#[tokio::test]
+async fn a_password_makes_up_for_a_hidden_state_but_not_for_a_hidden_exclusion() {
+    let office = office(Factor::Password, RadiusMethod::Pap).await;
+    change(&office, |alice| alice.is_state_unknown = true);
+    office.synchronise().await;
+    assert_eq!(office.ask(ALICE, "pw").await, Decision::ACCEPT);
+    change(&office, |alice| alice.may_be_excluded = true);
+    assert_eq!(office.ask(ALICE, "pw").await, SILENT);
+}
+
+#[tokio::test]
 async fn a_namesake_ends_nothing_while_the_users_own_server_may_be_down() {
     let office = office(Factor::Password, RadiusMethod::EapTls).await;
     assert_eq!(present(&office, ALICE, None).await, Decision::ACCEPT);

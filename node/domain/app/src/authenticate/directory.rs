@@ -9,7 +9,7 @@ use std::sync::atomic::Ordering;
 
 use quorate_chap::Response;
 use quorate_core::login::{CheckPassword, DirectoryVerdict};
-use quorate_core::{Directory, Failure, Level, Role, State};
+use quorate_core::{Directory, Failure, Level, LevelRule, Role, State};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
@@ -101,6 +101,9 @@ impl Authenticator {
             false => asked,
         };
         let person = match asked {
+            Ok(person) if person.may_be_excluded && state.level().has(LevelRule::UnknownAccountState) => {
+                return Err(Silence::Directory.into());
+            }
             Ok(person) => person,
             Err(DirectoryRefused::Wrong | DirectoryRefused::NotFound) => return wrong(check),
             Err(DirectoryRefused::Account(failure)) => {

@@ -145,6 +145,9 @@ impl Authenticator {
         let Ok(read) = sync_person(&state, &self.deps.keys, &*self.deps.entropy, directory, account) else {
             return Ok(Err(Reason::UnknownComputer));
         };
+        if read.origin.active && read.origin.is_state_unknown {
+            return Err(Silence::Directory);
+        }
         Ok(self.admit_computer(access, asked, name, &User::of_computer(read.name, read.origin)))
     }
 

@@ -24,7 +24,9 @@ use super::{Authenticator, Login, Silence};
 use crate::clients::received::received_text;
 use crate::limits;
 use crate::ports::DirectoryRefused;
-use crate::users::directory_user::{Identified, directory_of, identify, is_same_name, newcomer_spelling, sync_person};
+use crate::users::directory_user::{
+    Identified, directory_of, identify, is_same_name, needs_password_check, newcomer_spelling, sync_person,
+};
 use crate::users::names::is_address;
 
 /// A login's plan that is made once, when it is first read. Most logins need none before their conversation starts.
@@ -241,11 +243,18 @@ impl Authenticator {
         sync: SyncPerson,
         suspended: Option<Failure>,
     ) -> Result<(), Silence> {
-        login.request.user = Some(sync.name.clone());
+        let name = sync.name.clone();
+        login.request.user = Some(name.clone());
         let is_suspending = sync.origin.active && obeys_suspension(state, login);
         let stored = self.store(state, directory, sync, suspended, login.deadline).await?;
         login.ruled_out = stored.err().or(suspended.filter(|_| is_suspending));
-        Ok(())
+        let now = self.deps.state();
+        match now.user_by_name(&name).filter(|_| login.ruled_out.is_none()) {
+            Some(user) if needs_password_check(user) && self.needs_read(&now, login, directory, user) => {
+                Err(Silence::Directory)
+            }
+            Some(_) | None => Ok(()),
+        }
     }
 }
 

@@ -247,6 +247,10 @@ pub struct Person {
     pub addresses: Vec<(Channel, String)>,
     /// Whether the account is neither disabled nor expired.
     pub active: bool,
+    /// Whether the directory hides attributes that could show the account to be closed.
+    pub is_state_unknown: bool,
+    /// Whether the entry may match the filters only because its groups are hidden from them.
+    pub may_be_excluded: bool,
     /// Whether Samba or Kerberos has marked the account as disabled or expired.
     pub is_closed_by_service: bool,
     /// Whether the account is locked after wrong passwords.
@@ -377,6 +381,8 @@ pub struct DirectoryStatus {
     pub certificates: Vec<(String, u64)>,
     /// A warning for each of those certificates that expires soon.
     pub warnings: Vec<Message>,
+    /// The permission that the service account lacks to read the state of accounts.
+    pub missing_permission: Option<Message>,
 }
 
 impl DirectoryStatus {

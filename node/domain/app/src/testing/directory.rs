@@ -71,6 +71,8 @@ impl TestDirectories {
             other_names: Vec::new(),
             addresses: Vec::new(),
             active: true,
+            is_state_unknown: false,
+            may_be_excluded: false,
             is_closed_by_service: false,
             is_locked: false,
             is_outside_hours: false,

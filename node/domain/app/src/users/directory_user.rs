@@ -42,7 +42,11 @@ pub(crate) fn sync_person(
     let addresses = person.addresses.iter();
     let addresses = addresses.map(|(channel, address)| synced_address(keys, entropy, *channel, address));
     let is_fourth = state.level() >= Level::FOURTH;
-    let password = is_fourth.then(|| password_stamp(state, directory, &person, &name));
+    let stored = stored_origin(state, directory, &person, &name);
+    let password = is_fourth.then(|| password_stamp(stored, &person));
+    let is_state_unknown = person.is_state_unknown && state.level().has(LevelRule::UnknownAccountState);
+    let stays_closed = is_state_unknown && stored.is_some_and(|it| !it.active);
+    let is_closed = stays_closed || (person.is_closed_by_service && is_fourth);
     Ok(SyncPerson {
         id: UserId(random_id(entropy)),
         name,
@@ -54,7 +58,8 @@ pub(crate) fn sync_person(
             mobile: label(person.mobile),
             language: label(person.language),
             groups,
-            active: person.active && !(person.is_closed_by_service && is_fourth),
+            active: person.active && !is_closed,
+            is_state_unknown,
             position: person.position.filter(|_| state.level() >= Level::SECOND),
             login_name,
             other_names,
@@ -68,13 +73,17 @@ pub(crate) fn sync_person(
     })
 }
 
-/// The stamp of the user's password, or the stored one if the controller is behind it.
-fn password_stamp(state: &State, directory: &Directory, person: &Person, name: &UserName) -> PasswordStamp {
+/// What the directory has said about the user before.
+fn stored_origin<'a>(state: &'a State, directory: &Directory, person: &Person, name: &UserName) -> Option<&'a Origin> {
     let user = state.person(directory.id, &person.unique_id);
     let origin = user
         .or_else(|| state.user_by_name(name))
-        .and_then(|user| user.origin.as_ref());
-    let origin = origin.filter(|origin| origin.directory == directory.id);
+        .and_then(|user| user.origin.as_deref());
+    origin.filter(|origin| origin.directory == directory.id)
+}
+
+/// The stamp of the user's password, or the stored one if the controller is behind it.
+fn password_stamp(origin: Option<&Origin>, person: &Person) -> PasswordStamp {
     let stored = origin.and_then(|origin| origin.password).unwrap_or_default();
     // Active Directory erases the time of a password that must be changed. The time of the entry then shows whether
     // the controller has yet to learn that the user has changed it.
@@ -146,6 +155,11 @@ pub(crate) async fn newcomer_spelling<'a>(
         Err(DirectoryRefused::NotFound) => spelling,
         _ => folded,
     }
+}
+
+/// Whether only a password check can show that the directory still allows this user.
+pub(crate) fn needs_password_check(user: &User) -> bool {
+    user.origin.as_ref().is_some_and(|it| it.active && it.is_state_unknown)
 }
 
 /// The directory that a user comes from.

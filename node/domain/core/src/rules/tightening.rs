@@ -10,7 +10,7 @@ use crate::{
     gate::Remembered,
     plan::{has_never_enrolled, is_newcomer},
     stored::{
-        configured::{Application, Client, ClientId, Enrolment, RuleAction},
+        configured::{Application, Client, ClientId, Enrolment, PasswordStamp, RuleAction},
         records::{CodeKind, CodeKinds, Invitation, RadiusMethod, Role, Token, User, UserName},
         state::State,
     },
@@ -57,6 +57,8 @@ pub enum Tightening {
     SuperAdminFactor,
     /// Logins without a password check, and token refreshes, follow the account in the directory.
     DirectoryAccount,
+    /// Logins without a password check need an account state that can be read.
+    UnknownAccountState,
     /// The earlier codes of an invitation are not renewed by its reminders.
     EarlierInvitations,
 }
@@ -88,6 +90,7 @@ impl Tightening {
             Self::StaticCodeAsMfa => LevelRule::MfaByKinds.level(),
             Self::CodesAsMfa => LevelRule::MfaByKinds.level(),
             Self::BindingDemands => LevelRule::BindingDemands.level(),
+            Self::UnknownAccountState => LevelRule::UnknownAccountState.level(),
             Self::UpstreamCode
             | Self::MigrationEnrolment
             | Self::StepUpByClient
@@ -126,6 +129,7 @@ impl Tightening {
             Self::SuperAdminUpstream => msg::tightening_super_admin_upstream(),
             Self::SuperAdminFactor => msg::tightening_super_admin_factor(),
             Self::DirectoryAccount => msg::tightening_directory_account(),
+            Self::UnknownAccountState => msg::tightening_unknown_account_state(),
             Self::EarlierInvitations => msg::tightening_earlier_invitations(),
         }
     }
@@ -163,6 +167,12 @@ impl Tightening {
                 })
             }
             Self::DirectoryAccount => Affected::clients(state, |_| state.directories().any(|it| it.enabled)),
+            // Earlier levels store only that Active Directory has never shown pwdLastSet, which needs the same
+            // permission. An alert covers a permission that was withdrawn later.
+            Self::UnknownAccountState => Affected::clients(state, |_| true).only_users(state, |user| {
+                let origin = user.origin.as_ref().filter(|it| it.active && it.sid.is_some());
+                origin.is_some_and(|it| it.password == Some(PasswordStamp::default()))
+            }),
             Self::EarlierInvitations => {
                 let is_reminded = |token: &Token| {
                     matches!(token.invitation, Some(Invitation::Mailed { reminders: 1.. }))

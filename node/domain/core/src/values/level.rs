@@ -103,6 +103,8 @@ pub enum LevelRule {
     BindingDemands,
     /// A user's login name is stored as the directory spells it, if folding changes more than the case of ASCII.
     DirectorySpelling,
+    /// An account whose state the directory hides is not enabled again, and logs in only with a password check.
+    UnknownAccountState,
     /// Root can unlock a user at an isolated node.
     UnlockInIsolation,
     /// Replicas get fewer heartbeats and probes.
@@ -126,6 +128,7 @@ impl LevelRule {
             Self::MfaByKinds => Level::FIFTH,
             Self::BindingDemands => Level::FIFTH,
             Self::DirectorySpelling => Level::FIFTH,
+            Self::UnknownAccountState => Level::FIFTH,
             Self::UnlockInIsolation => Level::FIFTH,
             Self::PacedReplicas => Level::FIFTH,
         }

@@ -180,6 +180,9 @@ impl Sessions {
         let Ok(sync) = sync_person(&state, &deps.keys, &*deps.entropy, directory, person) else {
             return Ok(None);
         };
+        if sync.origin.active && sync.origin.is_state_unknown {
+            return Err(ResetUnsent::NoDirectory);
+        }
         let stored = state.user_by_name(&name);
         if let Some(user) = stored.filter(|user| sync.changes_nothing(&state, user)) {
             return Ok(Some(user.clone()));

@@ -105,6 +105,7 @@ fn revocations(fork: &State, before: &Origin, sync: &SyncPerson) -> Option<SyncP
     let origin = Origin {
         groups: theirs.groups.iter().filter(|it| !is_removed(it)).cloned().collect(),
         groups_known_until: known_until.into_iter().flatten().min(),
+        is_state_unknown: theirs.is_state_unknown || ours.is_state_unknown,
         password: theirs.password.max(ours.password),
         mail: replaced(&before.mail, &theirs.mail, &ours.mail),
         mobile: replaced(&before.mobile, &theirs.mobile, &ours.mobile),

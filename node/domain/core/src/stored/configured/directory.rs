@@ -18,7 +18,7 @@ use crate::{
     },
     values::{
         ids::{Revision, Sealed, identifier},
-        level::Level,
+        level::{Level, LevelRule},
         outcome::{Field, Refusal},
         require::require_free,
     },
@@ -383,6 +383,9 @@ pub struct Origin {
     /// Whether the entry is on a server that the directory's controllers refer to.
     #[cbor(n(14), skip_if = "crate::values::codec::is_false")]
     pub is_referred: bool,
+    /// Whether the last read could not tell if the account is disabled or expired.
+    #[cbor(n(15), skip_if = "crate::values::codec::is_false")]
+    pub is_state_unknown: bool,
 }
 
 /// Tells the passwords of a directory's user apart. A greater stamp means that the password has changed. A lesser one
@@ -400,6 +403,9 @@ pub struct PasswordStamp {
 impl Origin {
     /// The level that can store it.
     pub(crate) fn required_level(&self) -> Level {
+        if self.is_state_unknown {
+            return LevelRule::UnknownAccountState.level();
+        }
         if self.password.is_some() || self.sid.is_some() || self.is_referred {
             return Level::FOURTH;
         }

@@ -94,7 +94,8 @@ impl Served for Directory {
         if let Ok(directory) = site.administrator.configured.find::<DirectoryId>(&self.id) {
             let directories = &site.administrator.directories;
             let mut warnings = directories.group_warnings(&directory);
-            warnings.extend(directories.directory_standing(&directory).warnings);
+            let standing = directories.directory_standing(&directory);
+            warnings.extend(standing.warnings.into_iter().chain(standing.missing_permission));
             self.warnings.extend(warnings.iter().filter_map(CodedMessage::of));
         }
         self

@@ -33,6 +33,7 @@ pub(crate) fn condition(label: &str) -> Text {
         "lockouts" => t("Many users are locked"),
         "failure_rate" => t("Many logins are failing"),
         "gateway_down" => t("A message gateway is down"),
+        "directory_unreadable" => t("A directory hides the state of accounts"),
         "service_down" => t("An outside service is down"),
         "directory_down" => t("A directory is down"),
         "certificate_expires" => t("A certificate expires soon"),
