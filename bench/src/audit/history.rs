@@ -214,6 +214,7 @@ impl Writer<'_> {
             recalled_ms: None,
             browser: None,
             login: None,
+            needs_renewal: false,
             facts: LoginFacts {
                 user_name: name.as_bytes().into(),
                 source: [192, 0, 2, client.0 as u8].into(),

@@ -413,16 +413,14 @@ fn a_password_that_is_due_in_a_directory_is_changed_there_in_a_dialogue_with_thr
         api.add_totp(p1["id"].as_str().context("no ID")?, &[9; 20])?;
         cluster.converged()?;
         let mut reply = cluster.nodes[0].radclient(name, PASSWORD, None)?;
-        // First a password that is too short for the directory, then one that it accepts.
-        for (node, typed) in [(1, "short"), (2, "short"), (0, NEW), (1, NEW)] {
+        let code = otp::code(&[9; 20], otp::timestep());
+        // After the code, a password that is too short for the directory, and then one that it accepts.
+        for (node, typed) in [(2, &*code), (1, "short"), (2, "short"), (0, NEW), (1, NEW)] {
             let state = reply.state().with_context(|| format!("before {typed}"))?.to_owned();
             reply = cluster.nodes[node].radclient(name, typed, Some(&state))?;
             cluster.converged()?;
         }
-        let state = reply.state().context("after the new password")?.to_owned();
-        let code = otp::code(&[9; 20], otp::timestep());
-        let accepted = cluster.nodes[0].radclient(name, &code, Some(&state))?;
-        ensure!(accepted.code == 2, "{accepted:?}");
+        ensure!(reply.code == 2, "{reply:?}");
         no_challenge(cluster, 2, name, PASSWORD)?;
         challenge(cluster, 2, name, NEW)?;
         let kinds = audited(&api)?;

@@ -167,6 +167,7 @@ fn consume(state: &State, round: u64, users: u64) -> Vec<u8> {
         recalled_ms: None,
         browser: None,
         login: None,
+        needs_renewal: false,
         fingerprint: Fingerprint(fingerprint),
         conversation: None,
         proof: None,

@@ -19,6 +19,8 @@ messages! {
         "While a client has a migration upstream, a password alone will no longer enrol a first token. Invite these users.";
     tightening_step_up_by_client() =
         "A RADIUS method without a prompt will no longer avoid a step-up. Its users will need a push token, or a code after their name.";
+    tightening_renewal_after_factors() =
+        "Where a directory allows password changes, an expired password will be changed after the other factors.";
     tightening_single_approval() =
         "Each request and each device will need its own approval. Existing sessions and tokens that depend on an \
          approval will end.";

@@ -24,6 +24,7 @@ fn password(gate: &Gate) -> String {
 #[tokio::test]
 async fn the_new_password_is_typed_twice_and_sent_to_the_directory_with_the_old_one() {
     let gate = gate(true).await;
+    gate.world.raise_level();
     let (state, prompt) = gate.challenge(OLD, None).await;
     assert_eq!(prompt, "Your password has expired. Enter a new password.");
     assert!(gate.user().origin.is_some(), "the login has created her");
@@ -44,6 +45,7 @@ async fn the_new_password_is_typed_twice_and_sent_to_the_directory_with_the_old_
 #[tokio::test]
 async fn one_answer_sent_to_three_nodes_asks_the_directory_once_and_is_never_rejected() {
     let gate = gate(true).await;
+    gate.world.raise_level();
     let (state, _) = gate.challenge(OLD, None).await;
     let (state, _) = gate.challenge(NEW, Some(&state)).await;
     let answers: [Decision; 3] = tokio::join!(

@@ -5,7 +5,10 @@
 
 use crate::{
     command::{Command, ConcludeApproval, Evaluation},
-    login::{ApprovalAsked, ChallengeKind, Conversation, Step, attempt::Attempt, step::Prompt},
+    login::{
+        ApprovalAsked, ChallengeKind, Conversation, Step, attempt::Attempt, conversation::TypedInput, renewal,
+        step::Prompt,
+    },
     stored::{
         records::{ApprovalStage, WaitingLogin},
         state::State,
@@ -13,9 +16,14 @@ use crate::{
     values::ids::{ConversationId, ProofDigest, UserId},
 };
 
-/// Takes over a packet whose login waits already.
+/// Takes over a packet whose login waits already: for approval, or for the new password that follows it.
 pub(super) fn take_over(state: &State, mut attempt: Attempt, otherwise: impl FnOnce(Attempt) -> Step) -> Step {
     let user = attempt.user().map_or(UserId(0), |user| user.id);
+    attempt.renewing = renewal::admitted_as(state, &attempt);
+    // If the expired password is in this packet, it has to be found there first.
+    if let Some(conversation) = attempt.renewing.filter(|_| attempt.due_there.is_some()) {
+        return renewal::begin_after_factors(attempt, conversation);
+    }
     let awaited = attempt.conversation.as_ref().filter(|it| it.awaits_approval);
     let awaited = awaited.map(Conversation::id);
     let is_ours = |waiting: &&WaitingLogin| {
@@ -26,6 +34,9 @@ pub(super) fn take_over(state: &State, mut attempt: Attempt, otherwise: impl FnO
     match (waiting.map(Box::new), awaited) {
         (Some(waiting), _) => {
             attempt.method = waiting.proven.method;
+            if waiting.proven.needs_renewal {
+                attempt.due_there.get_or_insert_with(|| TypedInput::new(b""));
+            }
             Step::HearApprovers(AwaitApprovers { attempt, waiting })
         }
         // It is over, or this node is behind. The log knows which.

@@ -25,7 +25,7 @@ use crate::{
     },
     values::{
         ids::{ConversationId, LoginDigest, ProofDigest, TokenId, UserId},
-        level::Level,
+        level::{Level, LevelRule},
     },
 };
 
@@ -46,8 +46,11 @@ pub(super) struct Attempt {
     pub method: Method,
     /// When the password that is right had been remembered, if it was judged by that.
     pub recalled_ms: Option<u64>,
-    /// The right password, if the directory requires a new one before the user can log in.
+    /// The right password, if the directory requires a new one before the user can log in. Empty if an earlier
+    /// packet had it, and it could not be kept.
     pub due_there: Option<TypedInput>,
+    /// The conversation for the new password, if the log has already admitted this request's factors.
+    pub renewing: Option<ConversationId>,
     cluster: [u8; 16],
     /// The digest of the user name for [`Conversation::user_name`].
     user_name: [u8; 16],
@@ -205,6 +208,7 @@ impl Attempt {
             checked: Vec::new(),
             recalled_ms: None,
             due_there: None,
+            renewing: None,
             password_delayed: false,
             clock: None,
             code_digest: None,
@@ -306,6 +310,16 @@ impl Attempt {
         let is_proven = self.has_proven_password(proofs);
         let is_due_here = |user: &User| user.is_password_due(&self.policy.passwords, self.now_ms);
         is_proven && self.plan.upstream.is_none() && (self.due_there.is_some() || self.user().is_some_and(is_due_here))
+    }
+
+    /// Whether the directory requires a new password, which the user chooses after the other factors.
+    fn renews_last(&self) -> bool {
+        self.due_there.is_some() && self.level.has(LevelRule::RenewalAfterFactors)
+    }
+
+    /// Whether the login cannot continue with its other factors until the password is changed.
+    pub fn renews_first(&self, proofs: &[Proven]) -> bool {
+        self.is_password_due(proofs) && !(self.renews_last() && self.plan.has_prompts)
     }
 
     /// Whether the conversation can be completed under this packet's plan. That needs the same application, something
@@ -599,6 +613,7 @@ impl Attempt {
             is_step_up: self.plan.step_up.is_some(),
             upstream_state: None,
             asks_passkey: false,
+            expired_password: self.due_there.clone().filter(|_| self.renews_last()),
         }
     }
 
@@ -650,6 +665,7 @@ impl Attempt {
             },
             recalled_ms: self.judged_by_memory(),
             browser: self.browser(),
+            needs_renewal: self.renews_last(),
             // An approval counts once, except for the repeated binds of an LDAP client.
             login: request
                 .login

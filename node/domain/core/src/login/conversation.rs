@@ -94,6 +94,9 @@ pub struct Conversation {
     /// Whether it asks for a passkey as its first factor, because the earlier ones were proven elsewhere.
     #[cbor(n(17), skip_if = "crate::values::codec::is_false")]
     pub(super) asks_passkey: bool,
+    /// The password that the directory requires to be changed after the other factors. Empty if it could not be kept.
+    #[n(18)]
+    pub(super) expired_password: Option<TypedInput>,
 }
 
 /// A State attribute after the attempt to unseal it.
@@ -197,6 +200,14 @@ impl Conversation {
     pub(super) fn is_open_at(&self, now_ms: u64) -> bool {
         let latest_ms = now_ms.saturating_add(limits::CONVERSATION_MEMORY_MS);
         (now_ms..=latest_ms).contains(&self.expires_ms)
+    }
+
+    /// Leaves the expired password out if the State has no room for it. It is then asked for again.
+    pub(super) fn fitted(mut self) -> Self {
+        if self.expired_password.is_some() && self.to_bytes().len() > limits::CONVERSATION_BYTES {
+            self.expired_password = Some(TypedInput::new(b""));
+        }
+        self
     }
 
     /// Whether nothing in it has been judged yet.

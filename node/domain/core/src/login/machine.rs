@@ -144,9 +144,7 @@ impl Machine {
         let Machine { attempt, proofs, .. } = self;
         match attempt.barred_after(&proofs) {
             Some(failure) => attempt.fail(failure),
-            // A password that is due must be changed before anything else, because the next packet does not know that
-            // it is due.
-            None if attempt.is_password_due(&proofs) => renewal::begin(attempt, &proofs, Some(factor)),
+            None if attempt.renews_first(&proofs) => renewal::begin(attempt, &proofs, Some(factor)),
             None => Step::SendCode(SendCode::new(attempt, proofs, factor, token, true)),
         }
     }
@@ -188,7 +186,7 @@ impl Machine {
     fn conclude(self) -> Step {
         let Machine { attempt, proofs, .. } = self;
         let missing = self.due.get(proofs.len()).copied();
-        match attempt.is_password_due(&proofs) {
+        match attempt.renews_first(&proofs) {
             true => renewal::begin(attempt, &proofs, missing),
             false => continue_login(attempt, &proofs, missing),
         }

@@ -12,8 +12,9 @@
 //!                 └─(SendCode)─▶ SealState ─▶ Finish(Challenge) … begin ─▶ MatchCode ─▶ Propose ─▶ Finish
 //! ```
 //!
-//! A password that is due is changed on the way (`renewal`): it is entered twice, before the other factors. A user who
-//! needs a token but has never had one gets it at the end (`enrolling`), if the application allows that.
+//! A password that is due is changed on the way (`renewal`): it is entered twice, before the other factors if it is
+//! local, and after them if a directory keeps it. A user who needs a token but has never had one gets it after the
+//! other factors (`enrolling`), if the application allows that.
 //! Otherwise such a user is led to a portal (`welcome`).
 //!
 //! A device may also send nothing that was typed (`untyped`): then a login can begin with a phone or a sent code.
@@ -151,6 +152,7 @@ fn resume(state: &State, mut attempt: Attempt, opened: OpenedState, judge: impl 
     if attempt.client.shows_pictures() {
         attempt.scan = Scan::of(state, conversation.id, attempt.request.received_ms);
     }
+    attempt.due_there.clone_from(&conversation.expired_password);
     attempt.conversation = Some(conversation);
     approval::take_over(state, attempt, |attempt| match (outdated, enrolling, renewal) {
         (Some(failure), ..) => attempt.fail(failure),

@@ -1,5 +1,6 @@
 //! Changes a password that is due before the user can log in. The new one is entered twice, in challenges of the same
-//! login, before the other factors are asked for.
+//! login. A local password is changed before the other factors are asked for. A directory's is changed last, once the
+//! log has admitted the login; below [`LevelRule::RenewalAfterFactors`], it is changed first too.
 //!
 //! The first input is not kept: the next challenge carries its keyed digest, sealed. The same answer to the same
 //! challenge is the same request on every node, so the change is made once, and a copy of the packet continues like the
@@ -33,10 +34,12 @@ use crate::{
     values::{
         digest::digest_16,
         ids::{ConversationId, Fingerprint, ProofDigest, Sealed},
+        level::LevelRule,
         outcome::Outcome,
     },
 };
 
+const ENTER_CURRENT: &str = "Your password has expired. Enter your current password.";
 const ENTER_NEW: &str = "Enter a new password.";
 const ENTER_AGAIN: &str = "Enter it again.";
 
@@ -49,7 +52,7 @@ pub(super) struct Renewal {
     /// How often a new password was asked for.
     #[n(1)]
     asked: u8,
-    /// The previous password, if a directory needs it.
+    /// The previous password, if a directory needs it. Empty while it is asked for again.
     #[n(2)]
     former: Option<TypedInput>,
 }
@@ -81,9 +84,54 @@ pub(super) fn begin(attempt: Attempt, proofs: &[Proven], next: Option<Factor>) -
     ask(attempt, proofs, renewal, vec![why])
 }
 
+/// The conversation for the new password, if the log has already admitted this request's factors.
+pub(super) fn admitted_as(state: &State, attempt: &Attempt) -> Option<ConversationId> {
+    // Looks at the table first, because `judged` allocates.
+    state.renewing_login(attempt.user()?.id, attempt.client.id, attempt.now_ms)?;
+    Some(state.renewing_since(&attempt.judged(), attempt.now_ms)?.conversation())
+}
+
+/// Asks for a directory's new password, in the conversation `id`. The log knows which codes were proven.
+pub(super) fn begin_after_factors(mut attempt: Attempt, id: ConversationId) -> Step {
+    let (Some(user), Some(expired)) = (attempt.user().map(|user| user.id), attempt.due_there.take()) else {
+        return attempt.fail(Failure::PasswordExpired);
+    };
+    attempt.conversation = Some(Conversation {
+        id,
+        proven: [Proven::Password].into(),
+        ..attempt.conversation_of(user)
+    });
+    ask_to_replace(attempt, expired)
+}
+
+/// Asks for a new password, or first for the expired one if that is not known.
+fn ask_to_replace(attempt: Attempt, expired: TypedInput) -> Step {
+    let renewal = Renewal {
+        first: None,
+        asked: 0,
+        former: Some(expired),
+    };
+    match renewal.lacks_previous() {
+        true => challenge(
+            attempt,
+            &[],
+            renewal,
+            Prompt::secret(ChallengeKind::Password, ENTER_CURRENT),
+        ),
+        false => ask(attempt, &[], renewal, vec![msg::password_expired()]),
+    }
+}
+
 /// Handles an answer to one of the challenges.
 pub(super) fn resume(mut attempt: Attempt, renewal: Renewal, state: &State) -> Step {
     if is_done(state, &attempt) {
+        if renewal.former.is_some() && attempt.level.has(LevelRule::RenewalAfterFactors) {
+            return Step::propose(Command::RenewPassword(RenewPassword {
+                request: attempt.request.fingerprint,
+                judged: attempt.judged(),
+                what: Renewed::Completed(request_of(attempt.conversation_id(), attempt.request.proof)),
+            }));
+        }
         let answer_by_ms = attempt.request.received_ms.saturating_add(attempt.policy.challenge_ms);
         if let Some(conversation) = &mut attempt.conversation {
             conversation.expires_ms = answer_by_ms;
@@ -96,6 +144,11 @@ pub(super) fn resume(mut attempt: Attempt, renewal: Renewal, state: &State) -> S
     }
     let answers = &state.memory().answers;
     match renewal.first {
+        // The directory verifies it with the change.
+        None if renewal.lacks_previous() => {
+            let expired = TypedInput::new(attempt.typed());
+            ask_to_replace(attempt, expired)
+        }
         None => Step::CheckNewPassword(CheckNewPassword { attempt, renewal }),
         Some(first) if first != attempt.request.proof => ask_again(attempt, renewal, vec![msg::passwords_differ()]),
         Some(_) if answers.find(&renewal.refusal(&attempt)).is_some() => {
@@ -113,6 +166,10 @@ pub(super) fn resume(mut attempt: Attempt, renewal: Renewal, state: &State) -> S
 }
 
 impl Renewal {
+    fn lacks_previous(&self) -> bool {
+        self.former.as_ref().is_some_and(|it| it.typed().is_empty())
+    }
+
     /// Identifies the order to ask the directory for this answer.
     fn order(&self, attempt: &Attempt) -> Fingerprint {
         self.about(b"new password ordered", attempt)
@@ -281,7 +338,7 @@ impl SetNewPassword {
     }
 
     /// Continues with the outcome. Once the password is set and this node has the change, the login is judged again and
-    /// continues with the factors that are due.
+    /// continues with the factors that are due, or with its verdict.
     pub fn answer(self, outcome: &Outcome) -> Step {
         match outcome {
             Outcome::Done { .. } => Step::JudgeAgain,

@@ -15,6 +15,7 @@ use crate::{
         factor,
         machine::Machine,
         qr::{self, QrOffer},
+        renewal,
         sending::{self, Sent},
     },
     method::{self, Code, Use, verifier},
@@ -161,6 +162,9 @@ impl CheckPassword {
             && self.directory().is_some();
         if right && said == DirectoryVerdict::Due {
             self.machine.attempt.due_there = Some(TypedInput::new(self.machine.typed()));
+            if let Some(conversation) = self.machine.attempt.renewing {
+                return renewal::begin_after_factors(self.machine.attempt, conversation);
+            }
         }
         match said {
             DirectoryVerdict::Refuses(failure) => self.machine.attempt.fail(failure),
@@ -468,7 +472,7 @@ impl Propose {
     /// Continues with the outcome.
     pub fn answer(self, outcome: &Outcome) -> Step {
         match outcome {
-            // The accept is held back for approval.
+            // The accept is held back for approval, or for a new password.
             Outcome::Queued { .. } => Step::JudgeAgain,
             outcome => {
                 let judged = self.command.evaluation();
@@ -533,6 +537,7 @@ pub struct SealState {
 
 impl SealState {
     pub(super) fn new(conversation: Conversation, prompt: Prompt) -> Self {
+        let conversation = conversation.fitted();
         SealState { conversation, prompt }
     }
 

@@ -27,6 +27,8 @@ pub enum Tightening {
     MigrationEnrolment,
     /// A RADIUS method without prompts does not avoid a step-up.
     StepUpByClient,
+    /// A directory's expired password is changed after the other factors, so the prompts come in another order.
+    RenewalAfterFactors,
     /// An approval allows one answer to a client, and earlier approvals do not say who gave them.
     SingleApproval,
     /// The outer name of an EAP login must not be another user's.
@@ -91,6 +93,7 @@ impl Tightening {
             Self::CodesAsMfa => LevelRule::MfaByKinds.level(),
             Self::BindingDemands => LevelRule::BindingDemands.level(),
             Self::UnknownAccountState => LevelRule::UnknownAccountState.level(),
+            Self::RenewalAfterFactors => LevelRule::RenewalAfterFactors.level(),
             Self::UpstreamCode
             | Self::MigrationEnrolment
             | Self::StepUpByClient
@@ -114,6 +117,7 @@ impl Tightening {
             Self::UpstreamCode => msg::tightening_upstream_code(),
             Self::MigrationEnrolment => msg::tightening_migration_enrolment(),
             Self::StepUpByClient => msg::tightening_step_up_by_client(),
+            Self::RenewalAfterFactors => msg::tightening_renewal_after_factors(),
             Self::SingleApproval => msg::tightening_single_approval(),
             Self::OuterName => msg::tightening_outer_name(),
             Self::PasscodeInTunnel => msg::tightening_passcode_in_tunnel(),
@@ -198,6 +202,13 @@ impl Tightening {
                 client.can_prompt()
                     && methods.any(|it| !it.has_prompts() && *it != RadiusMethod::EapTls)
                     && applications(state, client).any(is_enforced)
+            }),
+            Self::RenewalAfterFactors => Affected::clients(state, |client| {
+                let has_more = |it: &Application| it.asks_for_code() || it.approval.is_some();
+                state.directories().any(|it| it.enabled)
+                    && client.can_prompt()
+                    && !client.checks_password()
+                    && applications(state, client).any(|it| it.asks_for_password() && has_more(it))
             }),
             Self::SingleApproval => Affected::clients(state, |client| {
                 client.federation.is_some() && applications(state, client).any(|it| it.approval.is_some())

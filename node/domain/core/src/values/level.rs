@@ -105,6 +105,8 @@ pub enum LevelRule {
     DirectorySpelling,
     /// An account whose state the directory hides is not enabled again, and logs in only with a password check.
     UnknownAccountState,
+    /// A directory's expired password is changed after all other factors. It used to be changed before them.
+    RenewalAfterFactors,
     /// Root can unlock a user at an isolated node.
     UnlockInIsolation,
     /// Replicas get fewer heartbeats and probes.
@@ -129,6 +131,7 @@ impl LevelRule {
             Self::BindingDemands => Level::FIFTH,
             Self::DirectorySpelling => Level::FIFTH,
             Self::UnknownAccountState => Level::FIFTH,
+            Self::RenewalAfterFactors => Level::FIFTH,
             Self::UnlockInIsolation => Level::FIFTH,
             Self::PacedReplicas => Level::FIFTH,
         }

@@ -24,6 +24,7 @@ mod programs;
 mod properties;
 mod random;
 mod readiness;
+mod renewal;
 mod replies;
 mod restore;
 mod restore_access;

@@ -50,6 +50,7 @@ async fn trust(node: &Node, number: u64) {
         },
         recalled_ms: None,
         login: None,
+        needs_renewal: false,
         browser: Some(Browser::default()),
     };
     let codes = Box::new([CodeProof {

@@ -41,7 +41,8 @@ pub struct NextCode {
 impl ConsumeCode {
     /// The codes to send once this command has used up its own. `state` is the one that the login was evaluated by.
     pub fn next_codes(&self, state: &State) -> Vec<NextCode> {
-        if !state.takes_advance_codes(self.judged.client) {
+        // The new password would end them.
+        if self.judged.needs_renewal || !state.takes_advance_codes(self.judged.client) {
             return Vec::new();
         }
         let next = |code: &CodeProof| {

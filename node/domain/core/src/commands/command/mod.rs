@@ -58,6 +58,7 @@ mod rehash_password;
 mod remember_password;
 mod remove_node;
 mod renew_password;
+mod renewing_login;
 mod replace_dead_node;
 mod report_message;
 mod reset_password;
@@ -400,7 +401,7 @@ impl Command {
             Command::GrantAccess(grant) => grant.required_level(),
             Command::Federate(federate) => federate.required_level(),
             Command::EnrolToken(enrol) => enrol.proven.judged.required_level(),
-            Command::RenewPassword(renew) => renew.judged.required_level(),
+            Command::RenewPassword(renew) => renew.required_level(),
             Command::AnswerQuestion(answer) => answer.required_level(),
             Command::SetWakeUp(_) => Level::SECOND,
             Command::ResetPassword(reset) => reset.required_level(),

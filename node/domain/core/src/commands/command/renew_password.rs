@@ -5,7 +5,8 @@
 //!
 //! A password that a directory keeps is changed there. Only the node whose order is the first for an answer asks the
 //! directory, and then records the result. An order without a result means that its node died before recording one:
-//! only the directory knows whether the password was changed.
+//! only the directory knows whether the password was changed. An order needs a login that has passed the gate
+//! (`renewing_login.rs`).
 
 use minicbor::{Decode, Encode};
 
@@ -15,7 +16,8 @@ use crate::{
     command::{
         Evaluation,
         change_own_password::{concluded_there, record_only, set_own},
-        verdict::{Subject, decide_verdict, reject},
+        renewing_login,
+        verdict::{Subject, decide_final_verdict, decide_verdict, reject},
     },
     commands::decide::Decided,
     stored::{
@@ -24,6 +26,7 @@ use crate::{
     },
     values::{
         ids::{Fingerprint, Sealed},
+        level::{Level, LevelRule},
         outcome::{Field, Refusal},
         require::is_sealed,
     },
@@ -55,9 +58,20 @@ pub enum Renewed {
     /// The directory's answer.
     #[n(2)]
     Concluded(#[n(0)] AskStage),
+    /// The directory has changed the password for this request, and the login gets its verdict. `request` is the
+    /// fingerprint of the packet.
+    #[n(3)]
+    Completed(#[n(0)] Fingerprint),
 }
 
 impl RenewPassword {
+    pub(crate) fn required_level(&self) -> Level {
+        match self.what {
+            Renewed::Completed(_) => LevelRule::RenewalAfterFactors.level().max(self.judged.required_level()),
+            Renewed::Here(_) | Renewed::Ordered(_) | Renewed::Concluded(_) => self.judged.required_level(),
+        }
+    }
+
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
         if let Some(decided) = Decided::repeated(state, self.request) {
             return Ok(decided);
@@ -69,6 +83,11 @@ impl RenewPassword {
                 decide_verdict(state, &self.judged, now_ms, |subject| self.judge(subject))
             }
             Renewed::Concluded(stage) => self.conclude(state, *stage),
+            Renewed::Completed(change) => decide_final_verdict(state, &self.judged, now_ms, |subject| {
+                let changed = state.memory().answers.find(change);
+                let user = subject.user.filter(|user| changed == Some(&user.password_revision));
+                Ok(renewing_login::complete(subject, user.ok_or(Refusal::Stale)?))
+            }),
         }
     }
 
@@ -77,7 +96,7 @@ impl RenewPassword {
         let is_theirs = match (&self.what, &user.origin) {
             (Renewed::Here(_), None) => user.password.is_some(),
             (Renewed::Ordered(_), Some(_)) => subject.state.enabled_directory_of(user).is_some(),
-            (Renewed::Here(_) | Renewed::Ordered(_) | Renewed::Concluded(_), _) => false,
+            (Renewed::Here(_) | Renewed::Ordered(_) | Renewed::Concluded(_) | Renewed::Completed(_), _) => false,
         };
         if !is_theirs || !subject.asks_for_password() || !subject.password_settled() {
             return Err(Refusal::Invalid(Field::Judgement));
@@ -89,13 +108,18 @@ impl RenewPassword {
         match &self.what {
             Renewed::Here(password) => set_own(subject.state, user, by, password.clone(), subject.now_ms),
             Renewed::Ordered(order) => {
+                if subject.state.level().has(LevelRule::RenewalAfterFactors)
+                    && let Err(reason) = renewing_login::check_order(subject, user)
+                {
+                    return Ok(reject(&self.judged, reason, Vec::new()));
+                }
                 let also = Event::Admin(AdminEvent::AnswerKept {
                     request: *order,
                     revision: subject.state.revision(),
                 });
                 record_only(subject.state, user, by, ChangeKind::OrderDirectoryPassword, Some(also))
             }
-            Renewed::Concluded(_) => Err(Refusal::Invalid(Field::Judgement)),
+            Renewed::Concluded(_) | Renewed::Completed(_) => Err(Refusal::Invalid(Field::Judgement)),
         }
     }
 

@@ -46,7 +46,7 @@ impl Command {
             },
             Command::RenewPassword(renew) => match renew.what {
                 Renewed::Here(_) | Renewed::Concluded(_) => true,
-                Renewed::Ordered(_) => false,
+                Renewed::Ordered(_) | Renewed::Completed(_) => false,
             },
             Command::ResetPassword(reset) => match reset.step {
                 ResetStep::Set(_) | ResetStep::InDirectory(_) => true,

@@ -8,13 +8,13 @@
 //! 4. stale: refused if a revision that it was judged by is no longer current, or if the rules now choose another plan.
 //!    The node then judges again.
 //! 5. the verdict itself, which is specific to each command. An accept needs the gate's admission, and is held back if
-//!    it needs approval.
+//!    it needs approval, or a new password in a directory.
 //! 6. room: every bounded table must have some, or there is no verdict.
 
 use std::sync::Arc;
 
 use crate::{
-    command::{CodeProof, Evaluation, Method, approval},
+    command::{CodeProof, Evaluation, Method, approval, renewing_login},
     commands::decide::Decided,
     gate::{self, Admission, Basis, Remembered, Requester, admit},
     limits,
@@ -55,11 +55,12 @@ pub(super) fn decide_verdict(
     // Its codes are used up, and the node does not know yet that the login waits.
     Refusal::Stale.unless(state.waiting_since(judged, now_ms).is_none())?;
     decide_final_verdict(state, judged, now_ms, |subject| {
-        approval::hold(subject, with_grounds(verdict(subject)?, subject.plan.grounds()))
+        let decided = renewing_login::require_full_login(subject, verdict(subject)?);
+        approval::hold(subject, with_grounds(decided, subject.plan.grounds()))
     })
 }
 
-/// As [`decide_verdict`], but no accept is held back: only for the verdict after an approval.
+/// As [`decide_verdict`], but without a request for approval: only for a login that has passed that step.
 pub(super) fn decide_final_verdict(
     state: &State,
     judged: &Evaluation,
@@ -67,12 +68,14 @@ pub(super) fn decide_final_verdict(
     verdict: impl FnOnce(&Subject<'_>) -> Result<Decided, Refusal>,
 ) -> Result<Decided, Refusal> {
     check_shape(judged)?;
+    // Its codes are used up, and the node does not know yet that it has to ask for a new password.
+    Refusal::Stale.unless(!judged.needs_renewal || state.renewing_since(judged, now_ms).is_none())?;
     let decided = match remembered(state, judged, now_ms) {
         Some(decided) => decided,
         None => {
             check_age(judged, now_ms)?;
             let subject = current(state, judged, now_ms).ok_or(Refusal::Stale)?;
-            let mut decided = verdict(&subject)?;
+            let mut decided = renewing_login::hold(&subject, verdict(&subject)?)?;
             decided.events.extend(subject.session(&decided.events));
             decided
         }

@@ -5,12 +5,14 @@ use crate::{
     command::SpendTicket,
     stored::{
         configured::ClientId,
-        records::{ClientKind, Evaluation, Guesses, MachineGuesses, PlanSummary, Used, WaitingLogin, Waiver},
+        records::{
+            ClientKind, Evaluation, Guesses, MachineGuesses, PlanSummary, RenewingLogin, Used, WaitingLogin, Waiver,
+        },
         state::{Delay, SourceDigest, State},
     },
     values::{
         ids::{LoginDigest, TokenId, UserId},
-        outcome::Verdict,
+        outcome::{Reason, Verdict},
     },
 };
 
@@ -86,6 +88,8 @@ pub enum LoginEvent {
     TicketSpent(SpendTicket),
     /// This user's login has proven its factors, and waits for approval.
     LoginHeldBack(Evaluation, UserId),
+    /// An admitted login waits for a new password. The audit has a record, because the user may never choose one.
+    RenewalBegun(Evaluation, Box<(RenewingLogin, PlanSummary)>),
     /// A login has begun to wait, or its approval has advanced.
     WaitingLoginSaved(Box<WaitingLogin>),
     /// A step of an approval was added to the audit.
@@ -165,6 +169,13 @@ impl LoginEvent {
             Self::RelayedLoginRecorded(entry) => state.append_audit(Entry::Relayed(entry.clone())),
             Self::TicketSpent(spent) => state.spend_ticket(spent),
             Self::LoginHeldBack(judged, user) => state.hold_back(judged, *user),
+            Self::RenewalBegun(judged, begun) => {
+                let (login, grounds) = &**begun;
+                state.begin_renewal(judged, login.clone());
+                let tokens = Vec::from_iter(login.tokens.iter().map(|(id, _)| *id));
+                let verdict = Verdict::Reject(Reason::PasswordExpired);
+                state.append_audit(Entry::Login(login_entry(judged, &tokens, verdict, *grounds)));
+            }
             Self::WaitingLoginSaved(waiting) => state.memory_mut().put_waiting((**waiting).clone()),
             Self::ApprovalRecorded(entry) => state.append_audit(Entry::Approval(entry.clone())),
         }

@@ -208,6 +208,9 @@ pub(crate) struct Proven {
     /// How each of `tokens` was used.
     #[n(15)]
     pub methods: Option<Box<[CodeMethod]>>,
+    /// See [`super::Evaluation::needs_renewal`].
+    #[cbor(n(16), skip_if = "crate::values::codec::is_false")]
+    pub needs_renewal: bool,
 }
 
 impl Proven {

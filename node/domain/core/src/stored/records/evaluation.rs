@@ -13,7 +13,7 @@ use crate::{
     },
     values::{
         ids::{ConversationId, Fingerprint, LoginDigest, NodeId, ProofDigest, Revision, UserId},
-        level::Level,
+        level::{Level, LevelRule},
     },
 };
 
@@ -70,11 +70,17 @@ pub struct Evaluation {
     /// enough to tell, or has a conversation, which tells it better.
     #[n(16)]
     pub login: Option<LoginDigest>,
+    /// Whether the user's directory requires a new password. An accept then only allows the user to choose one.
+    #[cbor(n(17), skip_if = "crate::values::codec::is_false")]
+    pub needs_renewal: bool,
 }
 
 impl Evaluation {
     /// See [`crate::Command::required_level`].
     pub(crate) fn required_level(&self) -> Level {
+        if self.needs_renewal {
+            return LevelRule::RenewalAfterFactors.level();
+        }
         let has_sid = self.facts.network.as_ref().is_some_and(|it| it.sid.is_some());
         let has_outer_name = self.facts.network.as_ref().is_some_and(|it| it.outer_name.is_some());
         if has_sid || has_outer_name || self.browser.is_some_and(|it| it.for_device.is_some()) {

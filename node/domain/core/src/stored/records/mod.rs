@@ -38,6 +38,7 @@ mod proof;
 mod question;
 mod radius_method;
 mod rare;
+mod renewal;
 mod reset;
 mod retention;
 mod return_url;
@@ -89,6 +90,7 @@ pub use self::{
     question::{PhoneAnswer, PhoneQuestion, PhoneVerdict},
     radius_method::RadiusMethod,
     rare::Rare,
+    renewal::RenewingLogin,
     reset::{Reset, ResetAddress, ResetClaim, ResetStage},
     retention::Retention,
     role::{MappedRole, Mfa, Role, RoleRule, Trust, is_multi_factor},

@@ -88,6 +88,12 @@ impl State {
         for (count, _) in self.approval_budgets(judged, user, now_ms) {
             self.memory.count(&[count], now_ms);
         }
+        self.spend_without_verdict(judged, user);
+    }
+
+    /// Spends the conversation of a login that continues in another one.
+    pub(super) fn spend_without_verdict(&mut self, judged: &Evaluation, user: UserId) {
+        let now_ms = self.stamp.ms;
         let Some((conversation, proof)) = judged.conversation.zip(judged.proof) else {
             return;
         };

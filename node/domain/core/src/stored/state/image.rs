@@ -104,6 +104,7 @@ mod table {
     pub const WRONG_CODES: u8 = 220;
     pub const KNOWN_STATIONS: u8 = 221;
     pub const OUTER_NAMES: u8 = 222;
+    pub const RENEWING_LOGINS: u8 = 223;
     pub const MACHINES: u8 = 134;
     pub const MACHINE_TOKENS: u8 = 135;
     pub const CLUSTER_SETTINGS: u8 = 165;
@@ -162,6 +163,7 @@ impl State {
             answers,
             sent_codes,
             advance_codes,
+            renewing,
             waiting,
             // An index of `waiting`, which is rebuilt from its rows.
             approvers: _,
@@ -238,6 +240,7 @@ impl State {
             .chain(table_rows(table::WRONG_CODES, wrong_codes.rows()))
             .chain(table_rows(table::KNOWN_STATIONS, known_stations.rows()))
             .chain(table_rows(table::OUTER_NAMES, outer_names.rows()))
+            .chain(table_rows(table::RENEWING_LOGINS, renewing.rows()))
             .chain(shared_rows(table::MACHINES, &self.fleet.machines))
             .chain(shared_rows(table::MACHINE_TOKENS, &self.fleet.tokens))
             .chain(self.cluster_settings_row())
@@ -474,6 +477,7 @@ impl StateBuilder {
                 let row: ExpiringValue<WaitingLogin> = codec::from_bytes(value)?;
                 state.memory.put_waiting(row.value);
             }
+            table::RENEWING_LOGINS => take_expiring_row(&mut state.memory.renewing, key, value)?,
             table::DISPATCHES => take_expiring_row(&mut state.memory.dispatches, key, value)?,
             table::SEND_COUNTS => take_expiring_row(&mut state.memory.send_counts, key, value)?,
             table::TICKETS => take_expiring_row(&mut state.memory.tickets, key, value)?,

@@ -101,6 +101,7 @@ impl State {
         memory.sent_codes = Expiring::default();
         memory.advance_codes = Expiring::default();
         memory.dispatches = Expiring::default();
+        memory.renewing = Expiring::default();
         memory.waiting = Expiring::default();
         memory.offers = Expiring::default();
         memory.session_offers = Expiring::default();

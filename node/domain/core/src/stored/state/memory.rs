@@ -13,8 +13,8 @@ use crate::{
     stored::{
         configured::{ClientId, GatewayId},
         records::{
-            Dispatch, Evaluation, PhoneAnswer, RadiusMethod, SentCode, SessionOffer, SessionRecord, SsoSession,
-            Station, UserName, WaitingLogin, site_of,
+            Dispatch, Evaluation, PhoneAnswer, RadiusMethod, RenewingLogin, SentCode, SessionOffer, SessionRecord,
+            SsoSession, Station, UserName, WaitingLogin, site_of,
         },
         state::{RecentPassword, expiring::Expiring, radius_sessions::RadiusSessions},
     },
@@ -277,6 +277,7 @@ pub(crate) struct Memory {
     pub sent_codes: Expiring<TokenId, Arc<SentCode>>,
     /// The code that was sent to each token for its next login.
     pub advance_codes: Expiring<TokenId, Arc<SentCode>>,
+    pub renewing: Expiring<(UserId, ClientId), RenewingLogin>,
     pub waiting: Expiring<(UserId, ClientId), WaitingLogin>,
     /// The keys of `waiting`, behind each of their approvers. Derived, and may name more than there are.
     pub approvers: Expiring<(UserId, UserId, ClientId), ()>,
@@ -328,6 +329,7 @@ impl Memory {
             answers,
             sent_codes,
             advance_codes,
+            renewing,
             waiting,
             approvers,
             dispatches,
@@ -359,6 +361,7 @@ impl Memory {
         answers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         sent_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
         advance_codes.prune(now_ms, limits::PRUNED_PER_COMMAND);
+        renewing.prune(now_ms, limits::PRUNED_PER_COMMAND);
         waiting.prune(now_ms, limits::PRUNED_PER_COMMAND);
         approvers.prune(now_ms, limits::PRUNED_PER_COMMAND);
         dispatches.prune(now_ms, limits::PRUNED_PER_COMMAND);

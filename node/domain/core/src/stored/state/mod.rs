@@ -30,6 +30,7 @@ mod prefetch;
 mod proofs;
 mod radius_sessions;
 mod recent_passwords;
+mod renewals;
 mod resets;
 mod risk;
 mod saved_codes;

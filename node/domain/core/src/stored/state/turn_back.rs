@@ -257,6 +257,7 @@ impl Memory {
             answers,
             sent_codes,
             advance_codes,
+            renewing,
             waiting,
             approvers,
             dispatches,
@@ -311,6 +312,7 @@ impl Memory {
         recent_passwords.expire_by(in_ms(limits::PREVIOUS_PASSWORD_MS));
         *device_requests = Expiring::default();
         *session_offers = Expiring::default();
+        *renewing = Expiring::default();
         *waiting = Expiring::default();
         *approvers = Expiring::default();
         *advance_codes = Expiring::default();

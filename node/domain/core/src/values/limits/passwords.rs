@@ -83,6 +83,10 @@ pub const PASSWORD_AGE_DAYS: std::ops::RangeInclusive<u16> = 1..=3_650;
 /// New passwords that may be tried in one login: each is compared with all that are remembered.
 pub const NEW_PASSWORDS_PER_LOGIN: u8 = 5;
 
+/// Logins that wait for a new password in their directory, or have just set one. Each stays for about ten minutes, so
+/// there is room for a whole site whose passwords have expired at once.
+pub const RENEWING_LOGINS: usize = 50_000;
+
 /// How many characters at the end of a field may be its code: from the shortest possible code to a YubiKey's behind the
 /// longest PIN.
 pub const CUT_LENGTH: std::ops::RangeInclusive<u8> = 6..=56;

@@ -35,6 +35,7 @@ impl Dice<'_> {
         let mut judged = Evaluation {
             browser: None,
             login: None,
+            needs_renewal: false,
             recalled_ms: (self.roll(16) == 0).then(|| self.number()),
             fingerprint: Fingerprint(self.digest(200)),
             conversation,

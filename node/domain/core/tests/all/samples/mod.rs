@@ -60,6 +60,7 @@ pub fn judged() -> Evaluation {
             for_device: None,
         }),
         login: None,
+        needs_renewal: false,
     }
 }
 

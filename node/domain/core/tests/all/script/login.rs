@@ -56,7 +56,7 @@ impl World {
                         }
                         (b"pw", name) if name.ends_with("old") => DirectoryVerdict::Refuses(Failure::PasswordExpired),
                         (b"pw", name) if name.ends_with("due") => DirectoryVerdict::Due,
-                        (typed, name) if name.ends_with("due") && typed.len() > 100 => DirectoryVerdict::Due,
+                        (typed, name) if name.ends_with("due") && typed.len() >= 75 => DirectoryVerdict::Due,
                         (b"pw", _) => DirectoryVerdict::Right,
                         _ => DirectoryVerdict::Wrong,
                     };

@@ -103,6 +103,7 @@ impl World {
                 network: None,
             },
             browser: super::devices::browser(words),
+            needs_renewal: false,
             login: words.key("same").map(|name| LoginDigest(digest(name))),
         }
     }

@@ -102,6 +102,7 @@ fn proven(subject: &Subject<'_>, user: &User, tokens: Box<[TokenId]>, offers_tru
         asked_password: grounds.asked_password,
         recalled_ms: judged.recalled_ms,
         offers_trust,
+        needs_renewal: judged.needs_renewal,
         for_device: judged.browser.and_then(|browser| browser.for_device),
     }
 }

@@ -158,6 +158,7 @@ impl ConcludeApproval {
     fn verdict(&self, subject: &Subject<'_>, user: &User, waiting: &WaitingLogin) -> Result<Verdict, Refusal> {
         // The node did not know the waiting login yet.
         Refusal::Stale.unless(self.judged.facts.method == waiting.proven.method)?;
+        Refusal::Stale.unless(self.judged.needs_renewal || !waiting.proven.needs_renewal)?;
         let is_open = waiting.stage(subject.state, subject.now_ms) == ApprovalStage::Open;
         Refusal::Stale.unless(self.gives_up || !is_open)?;
         let basis = Basis::Approved(subject.login(user), waiting);

@@ -77,6 +77,7 @@ impl ScopeGuard {
             | LoginEvent::RelayedLoginRecorded(..)
             | LoginEvent::TicketSpent(..)
             | LoginEvent::LoginHeldBack(..)
+            | LoginEvent::RenewalBegun(..)
             | LoginEvent::WaitingLoginSaved(..)
             | LoginEvent::ApprovalRecorded(..) => Err(Refusal::NotAllowed),
         }
