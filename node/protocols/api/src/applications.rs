@@ -34,6 +34,9 @@ pub struct Application {
     /// Whether codes are required even in a trusted browser.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub refuses_trust: bool,
+    /// Whether portals reject recovery and temporary codes that the factors do not list.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub refuses_spare_codes: bool,
     /// Whether passkeys that can be synced between devices are rejected.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub device_bound_passkeys: bool,
@@ -197,6 +200,8 @@ pub struct ApplicationSettings {
     pub enrolment: Option<Enrolment>,
     /// Whether codes are required even in a trusted browser. Default: `false`.
     pub refuses_trust: Option<bool>,
+    /// Whether portals reject recovery and temporary codes that the factors do not list. Default: `false`.
+    pub refuses_spare_codes: Option<bool>,
     /// Whether passkeys that can be synced between devices are rejected. Default: `false`.
     pub device_bound_passkeys: Option<bool>,
     /// The AAGUIDs of the only passkey models that are accepted. An attestation source must prove a passkey's model.

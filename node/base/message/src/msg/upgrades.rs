@@ -21,6 +21,9 @@ messages! {
         "A RADIUS method without a prompt will no longer avoid a step-up. Its users will need a push token, or a code after their name.";
     tightening_renewal_after_factors() =
         "Where a directory allows password changes, an expired password will be changed after the other factors.";
+    tightening_spare_codes() =
+        "At a portal, recovery and temporary codes that its application does not list will count only after the \
+         password. A portal that requires a passkey will accept invitations.";
     tightening_single_approval() =
         "Each request and each device will need its own approval. Existing sessions and tokens that depend on an \
          approval will end.";

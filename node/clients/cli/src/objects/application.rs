@@ -68,6 +68,7 @@ impl Kind for Application {
             ("login without a token", until(self.passthru_until_ms)),
             ("first token", enrolment_text(self.enrolment).to_owned()),
             ("refuses trusted browsers", yes_no(self.refuses_trust)),
+            ("refuses spare codes", yes_no(self.refuses_spare_codes)),
             ("device-bound passkeys only", yes_no(self.device_bound_passkeys)),
             ("passkey models", joined_or(&self.passkey_models, "any")),
             ("own settings", own_text(&self.own)),
@@ -159,6 +160,9 @@ pub struct Settings {
     /// Whether codes are required even in a trusted browser
     #[arg(long)]
     refuses_trust: Option<bool>,
+    /// Whether portals reject recovery and temporary codes that the factors do not list
+    #[arg(long)]
+    refuses_spare_codes: Option<bool>,
     /// Whether passkeys that can be synced between devices are rejected
     #[arg(long)]
     device_bound_passkeys: Option<bool>,
@@ -226,6 +230,7 @@ impl Options<ApplicationSettings> for Settings {
             passthru_until_ms: self.passthru_until.as_deref().map(times::coming_ms).transpose()?,
             enrolment: self.enrol.map(Enrol::of),
             refuses_trust: self.refuses_trust,
+            refuses_spare_codes: self.refuses_spare_codes,
             device_bound_passkeys: self.device_bound_passkeys,
             passkey_models: self.passkey_model.map(options::filled),
             risk_policy: self.risk_policy,

@@ -221,7 +221,8 @@ impl Fix {
 fn admits_newcomers(state: &State, id: ApplicationId) -> bool {
     let mut clients = state.portals().filter_map(|portal| state.client(portal.client));
     let asked = state.application(id).zip(state.user(search::NEWCOMER));
-    clients.any(|client| client.application == id) && asked.is_some_and(|(it, user)| it.admits_newcomer(user))
+    clients.any(|client| client.application == id)
+        && asked.is_some_and(|(it, user)| it.admits_newcomer(user, state.level()))
 }
 
 fn edit<Id: Configured>(state: &State, id: Id, change: impl FnOnce(&mut Id::Settings)) -> Option<Change> {

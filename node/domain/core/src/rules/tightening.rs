@@ -8,7 +8,7 @@ use strum::IntoEnumIterator;
 
 use crate::{
     gate::Remembered,
-    plan::{has_never_enrolled, is_newcomer},
+    plan::{SPARE, has_never_enrolled, is_newcomer},
     stored::{
         configured::{Application, Client, ClientId, Enrolment, PasswordStamp, RuleAction},
         records::{CodeKind, CodeKinds, Invitation, RadiusMethod, Role, Token, User, UserName},
@@ -29,6 +29,8 @@ pub enum Tightening {
     StepUpByClient,
     /// A directory's expired password is changed after the other factors, so the prompts come in another order.
     RenewalAfterFactors,
+    /// At a portal, spare codes that the application does not list count only after the password.
+    SpareCodes,
     /// An approval allows one answer to a client, and earlier approvals do not say who gave them.
     SingleApproval,
     /// The outer name of an EAP login must not be another user's.
@@ -94,6 +96,7 @@ impl Tightening {
             Self::BindingDemands => LevelRule::BindingDemands.level(),
             Self::UnknownAccountState => LevelRule::UnknownAccountState.level(),
             Self::RenewalAfterFactors => LevelRule::RenewalAfterFactors.level(),
+            Self::SpareCodes => LevelRule::SpareCodes.level(),
             Self::UpstreamCode
             | Self::MigrationEnrolment
             | Self::StepUpByClient
@@ -118,6 +121,7 @@ impl Tightening {
             Self::MigrationEnrolment => msg::tightening_migration_enrolment(),
             Self::StepUpByClient => msg::tightening_step_up_by_client(),
             Self::RenewalAfterFactors => msg::tightening_renewal_after_factors(),
+            Self::SpareCodes => msg::tightening_spare_codes(),
             Self::SingleApproval => msg::tightening_single_approval(),
             Self::OuterName => msg::tightening_outer_name(),
             Self::PasscodeInTunnel => msg::tightening_passcode_in_tunnel(),
@@ -210,6 +214,17 @@ impl Tightening {
                     && !client.checks_password()
                     && applications(state, client).any(|it| it.asks_for_password() && has_more(it))
             }),
+            Self::SpareCodes => {
+                let is_changed = |it: &Application| {
+                    it.is_for_passkeys(self.level())
+                        || !it.refused_spare_codes(self.level(), it.asks_for_password()).is_empty()
+                };
+                let is_spare = |token: &Token| SPARE.contains(token.kind.code_kind());
+                Affected::clients(state, |client| {
+                    state.portal_of(client.id).is_some() && applications(state, client).any(is_changed)
+                })
+                .with_users(state, |user| state.tokens_of(user.id).any(|token| is_spare(token)))
+            }
             Self::SingleApproval => Affected::clients(state, |client| {
                 client.federation.is_some() && applications(state, client).any(|it| it.approval.is_some())
             }),

@@ -107,6 +107,9 @@ pub enum LevelRule {
     UnknownAccountState,
     /// A directory's expired password is changed after all other factors. It used to be changed before them.
     RenewalAfterFactors,
+    /// At a portal, spare codes that the application does not list count only after the password, and can be turned
+    /// off. A portal that asks only for a passkey accepts invitations.
+    SpareCodes,
     /// Root can unlock a user at an isolated node.
     UnlockInIsolation,
     /// Replicas get fewer heartbeats and probes.
@@ -132,6 +135,7 @@ impl LevelRule {
             Self::DirectorySpelling => Level::FIFTH,
             Self::UnknownAccountState => Level::FIFTH,
             Self::RenewalAfterFactors => Level::FIFTH,
+            Self::SpareCodes => Level::FIFTH,
             Self::UnlockInIsolation => Level::FIFTH,
             Self::PacedReplicas => Level::FIFTH,
         }

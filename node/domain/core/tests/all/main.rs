@@ -31,4 +31,5 @@ mod restore_access;
 mod samples;
 mod scopes;
 mod script;
+mod spare_codes;
 mod weakest;

@@ -26,6 +26,7 @@ async fn new_settings_need_the_level_and_survive_changes_that_omit_them() {
         (POLICY, "password_enrolment", json!(false), json!({"lock_ms": 60_000})),
         (POLICY, "address_wait_ms", json!(60_000), json!({"lock_ms": 90_000})),
         (POLICY, "default_country", json!("49"), json!({"lock_ms": 120_000})),
+        (vpn, "refuses_spare_codes", json!(true), json!({"enrolment": "off"})),
         (
             vpn,
             "refuses_trust",

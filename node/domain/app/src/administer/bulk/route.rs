@@ -47,7 +47,7 @@ impl<'a> Route<'a> {
             let plan = plan::plan(state, &LoginContext::of_user(client, user, now_ms))?;
             let fits = match lost {
                 [] if has_passkey => plan.takes_passkey,
-                [] => plan.application.admits_newcomer(user),
+                [] => plan.application.admits_newcomer(user, state.level()),
                 // The link replaces one code, next to the password.
                 _ => plan.factors.len() <= 2,
             };

@@ -101,6 +101,7 @@ fn default_application(state: &State) -> ApplicationSettings {
         passkeys: applications()
             .filter_map(|it| it.passkeys.as_ref())
             .fold(None, stricter_passkeys),
+        refuses_spare_codes: applications().any(|it| it.refuses_spare_codes),
         ..ApplicationSettings::default()
     };
     let strictest = applications().max_by_key(|application| strictness(application));

@@ -7,18 +7,39 @@
 use crate::{
     plan::{LoginContext, Plan, Waiver, choice::both, is_newcomer, plan},
     stored::{
-        configured::{ClientId, Enrolment, Factor},
+        configured::{ApplicationSettings, ClientId, Enrolment, Factor},
         records::{CodeKind, CodeKinds, PasskeyPolicy, Role, Standing, TokenKind, User},
         state::State,
     },
-    values::level::Level,
+    values::level::{Level, LevelRule},
 };
 
 /// What takes the place of a factor that is lost.
-pub(super) const SPARE: CodeKinds = CodeKinds::of(&[CodeKind::Recovery, CodeKind::Temporary]);
+pub(crate) const SPARE: CodeKinds = CodeKinds::of(&[CodeKind::Recovery, CodeKind::Temporary]);
 
 /// A mailbox often opens with the same password, so it does not count for a user who holds a token.
 const MAILED: CodeKinds = CodeKinds::of(&[CodeKind::Email, CodeKind::Link]);
+
+impl ApplicationSettings {
+    /// Whether a portal with this application starts with the password, unless the user signs in with a passkey.
+    pub fn asks_for_password_at_portal(&self, level: Level) -> bool {
+        self.asks_for_password() || self.is_for_passkeys(level)
+    }
+
+    /// Whether a passkey is its only code. It cannot have an enrolment setting then, so a portal takes the password and
+    /// an invitation for the first passkey.
+    pub(crate) fn is_for_passkeys(&self, level: Level) -> bool {
+        level.has(LevelRule::SpareCodes) && self.codes() == [CodeKinds::PASSKEY]
+    }
+
+    /// The spare codes that a portal with this application rejects.
+    pub(crate) fn refused_spare_codes(&self, level: Level, follows_password: bool) -> CodeKinds {
+        match self.refuses_spare_codes || (level.has(LevelRule::SpareCodes) && !follows_password) {
+            true => self.codes().into_iter().fold(SPARE, CodeKinds::without),
+            false => CodeKinds::default(),
+        }
+    }
+}
 
 impl Plan {
     pub(super) fn ask_as_console(&mut self, state: &State, context: &LoginContext<'_>) {
@@ -29,6 +50,10 @@ impl Plan {
     }
 
     pub(super) fn ask_as_portal(&mut self, state: &State, context: &LoginContext<'_>) {
+        // This applies to unknown names too, so that they get the same steps.
+        if self.application.is_for_passkeys(state.level()) {
+            self.ask_for(true, self.application.codes());
+        }
         let Some(user) = context.user else {
             return;
         };
@@ -48,6 +73,8 @@ impl Plan {
             _ => asked_at_console(state, context),
         };
         self.passkeys = PasskeyPolicy::both(self.passkeys.as_ref(), passkeys.as_ref());
+        let needs_password = needs_password || self.asks_for_password();
+        let refused = self.application.refused_spare_codes(state.level(), needs_password);
         let codes = match (is_newcomer(state, user), at_console.is_empty()) {
             (true, true) => self.newcomer_codes(state, asked),
             (true, false) => vec![CodeKinds::REGISTRATION],
@@ -55,14 +82,15 @@ impl Plan {
             (false, false) if !is_staff_guarded(state) => at_console,
             (false, false) => both(staff_codes(state, user, at_console), &own_codes(state, user, asked)),
         };
+        let codes = codes.into_iter().map(|kinds| kinds.without(refused)).collect();
         let codes = self.or_invitation(state, user, codes, context.now_ms);
-        self.ask_for(needs_password || self.asks_for_password(), codes);
+        self.ask_for(needs_password, codes);
     }
 
     fn newcomer_codes(&mut self, state: &State, asked: Vec<CodeKinds>) -> Vec<CodeKinds> {
         let is_denied = self.application.enrols_by_password() && !state.lets_password_enrol();
         match self.application.enrolment {
-            _ if is_denied => vec![CodeKinds::REGISTRATION],
+            _ if is_denied || self.application.is_for_passkeys(state.level()) => vec![CodeKinds::REGISTRATION],
             Enrolment::ByRegistrationCode => vec![CodeKinds::REGISTRATION],
             Enrolment::ByPassword => {
                 let waived = asked.iter().map(|kinds| (Factor::Code(*kinds), Waiver::Migration));

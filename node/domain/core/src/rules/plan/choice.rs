@@ -87,6 +87,7 @@ fn tightened(base: &Arc<Application>, other: &Arc<Application>) -> Arc<Applicati
             own: base.own,
             risk: base.risk.clone(),
             passkeys: PasskeyPolicy::both(base.passkeys.as_ref(), other.passkeys.as_ref()),
+            refuses_spare_codes: base.refuses_spare_codes || other.refuses_spare_codes,
             refuses_trust: base.refuses_trust || other.refuses_trust || !base.asks_for_password(),
             ..identity.settings.clone()
         },

@@ -66,8 +66,11 @@ impl State {
 
 impl ApplicationSettings {
     /// Whether a portal with this application lets an invited user enrol a first token.
-    pub fn admits_newcomer(&self, user: &User) -> bool {
-        user.role != Role::User || self.enrolment != Enrolment::Off || !self.asks_for_code()
+    pub fn admits_newcomer(&self, user: &User, level: Level) -> bool {
+        user.role != Role::User
+            || self.enrolment != Enrolment::Off
+            || !self.asks_for_code()
+            || self.is_for_passkeys(level)
     }
 }
 
@@ -86,7 +89,7 @@ impl Plan {
         }
         let is_first = has_only_temporary_codes(state, user);
         match codes[..] {
-            _ if is_first && !self.application.admits_newcomer(user) => codes,
+            _ if is_first && !self.application.admits_newcomer(user, state.level()) => codes,
             [only] => vec![only.with(CodeKinds::REGISTRATION)],
             _ if is_first => vec![CodeKinds::REGISTRATION],
             _ => codes,

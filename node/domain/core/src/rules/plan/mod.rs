@@ -36,7 +36,7 @@ mod waivers;
 
 use std::sync::Arc;
 
-pub(crate) use self::guards::has_fitting_sid;
+pub(crate) use self::{account::SPARE, guards::has_fitting_sid};
 pub use self::{
     context::LoginContext,
     invited::{is_invited_again, needs_first_token},

@@ -15,7 +15,11 @@ use crate::{
         state::State,
         violation::{Place, Violations},
     },
-    values::{ids::identifier, level::Level, outcome::Field},
+    values::{
+        ids::identifier,
+        level::{Level, LevelRule},
+        outcome::Field,
+    },
 };
 
 identifier!(
@@ -175,6 +179,9 @@ pub struct ApplicationSettings {
     /// Which passkeys count; none if all do.
     #[n(9)]
     pub passkeys: Option<PasskeyPolicy>,
+    /// Whether portals reject recovery and temporary codes that the factors do not list.
+    #[cbor(n(10), skip_if = "crate::values::codec::is_false")]
+    pub refuses_spare_codes: bool,
 }
 
 impl Settings for ApplicationSettings {
@@ -190,6 +197,7 @@ impl Settings for ApplicationSettings {
         let takes_link = self.factors.iter().any(|factor| factor.takes(CodeKind::Link));
         let approvers = self.approval.iter().flat_map(|approval| &approval.group);
         match self.takes_passkey() || self.takes_qr() || takes_link || self.approval.is_some() {
+            _ if self.refuses_spare_codes => LevelRule::SpareCodes.level(),
             _ if self.takes_passkey_after_code() || self.passkeys.is_some() => Level::FOURTH,
             _ if self.refuses_trust || self.risk.is_some() => Level::THIRD,
             true => Level::SECOND.max(Group::required_level(approvers)),
@@ -245,6 +253,7 @@ impl Behavior for ApplicationId {
             replies,
             approval,
             refuses_trust,
+            refuses_spare_codes,
             risk,
             passkeys,
         } = &application.settings;
@@ -263,6 +272,10 @@ impl Behavior for ApplicationId {
         };
         values.put("enrolment", labels([enrolment]));
         values.put("refuses_trust", refuses_trust.then_some(true).and_then(flag));
+        values.put(
+            "refuses_spare_codes",
+            refuses_spare_codes.then_some(true).and_then(flag),
+        );
         if let Some(PasskeyPolicy { device_bound, models }) = passkeys {
             values.put("device_bound_passkeys", device_bound.then_some(true).and_then(flag));
             values.put("passkey_models", list(models.as_deref().unwrap_or_default()));

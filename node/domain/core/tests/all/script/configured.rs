@@ -100,6 +100,7 @@ fn application(world: &World, words: &Words, name: Box<str>) -> ApplicationSetti
         risk: risk::switches(words),
         passkeys: super::passkeys::policy(words),
         refuses_trust: words.key("trust") == Some("no"),
+        refuses_spare_codes: words.key("spare") == Some("no"),
         passthru_until_ms: words.key("passthru").map(|lasts| world.now_ms + duration_ms(lasts)),
         enrolment: match words.key("enrol") {
             None => Enrolment::Off,

@@ -40,6 +40,7 @@ impl Served for Application {
         set(&mut settings.passthru_until_ms, until_ms);
         set(&mut settings.enrolment, asked.enrolment.map(core_enrolment));
         set(&mut settings.refuses_trust, asked.refuses_trust);
+        set(&mut settings.refuses_spare_codes, asked.refuses_spare_codes);
         let passkeys = settings.passkeys.take().unwrap_or_default();
         settings.passkeys = read_passkeys(errors, asked.device_bound_passkeys, asked.passkey_models, passkeys);
         if let Some(asked) = asked.approval {
@@ -69,6 +70,7 @@ impl Served for Application {
                 quorate_core::Enrolment::ByRegistrationCode => Enrolment::RegistrationCode,
             },
             refuses_trust: application.refuses_trust,
+            refuses_spare_codes: application.refuses_spare_codes,
             device_bound_passkeys: passkeys.device_bound,
             passkey_models: passkeys.models.iter().flatten().map(ToString::to_string).collect(),
             risk_policy: risk.map(|risk| name_of(&site.replica.state(), risk.policy)),

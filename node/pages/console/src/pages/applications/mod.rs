@@ -102,6 +102,9 @@ fn fields(visit: &Visit, application: Option<&Application>) -> Vec<Field> {
         steps,
         Field::switch("refuses_trust", t("Ignore trusted browsers"))
             .hint(t("Codes are required at every login, even in a trusted browser.")),
+        Field::switch("refuses_spare_codes", t("Reject spare codes at portals")).hint(t(
+            "Recovery and temporary codes count only if the factors above list them.",
+        )),
         passkeys::section(visit, application),
         risk::section(visit, application),
         Field::folded(t("Approval by other users"), Field::all_under("approval", approval)).hint(t(

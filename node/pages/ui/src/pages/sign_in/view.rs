@@ -155,7 +155,7 @@ pub(super) fn begins_with_password(services: &Services, door: &SignInContext) ->
     let client = state.client(door.client);
     let application = client.and_then(|client| state.application(client.application));
     application.is_none_or(|application| match state.portal_of(door.client) {
-        Some(_) => application.asks_for_password(),
+        Some(_) => application.asks_for_password_at_portal(state.level()),
         None => application.factors.first() == Some(&Factor::Password),
     })
 }
