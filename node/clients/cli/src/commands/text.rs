@@ -171,9 +171,8 @@ async fn set(api: &Api, which: &TextKey, content: Content) -> Done<MessageText> 
         if lacks_subject {
             subject = current.subject;
         }
-        if !current.built_in {
-            api = api.at_revision(current.revision);
-        }
+        // A built-in text has revision 0, which requires that there is still no other.
+        api = api.at_revision(current.revision);
     }
     let text = text.ok_or_else(|| Failure::refused("the text is missing").advise("use --text or --file"))?;
     api.tell(endpoints::SET_TEXT, &which.names(), &SetText { subject, text })

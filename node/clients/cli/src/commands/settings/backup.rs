@@ -65,6 +65,11 @@ impl BackupOptions {
             keep: self.keep,
             storage: self.storage(&current.storage)?,
         };
+        // These options were merged with the current ones.
+        let api = match change.storage {
+            Some(BackupStorage::S3(_)) => api.clone().at_revision(current.revision),
+            _ => api.clone(),
+        };
         match change == ChangeBackupSchedule::default() {
             true => Ok(current),
             false => api.tell(endpoints::CHANGE_BACKUP_SCHEDULE, &[], &change).await,

@@ -70,6 +70,11 @@ impl HttpsOptions {
             names: given(self.name).map(filled),
             certificate,
         };
+        // These options were merged with the current ones.
+        let api = match change.certificate {
+            Some(HttpsCertificate::Acme(_)) => api.clone().at_revision(current.revision),
+            _ => api.clone(),
+        };
         match change == ChangeHttps::default() {
             true => Ok(current),
             false => api.tell(endpoints::CHANGE_HTTPS, &[], &change).await,

@@ -2,6 +2,8 @@
 
 mod backup;
 mod https;
+#[cfg(test)]
+mod tests;
 
 use std::path::{Path, PathBuf};
 
