@@ -112,6 +112,8 @@ pub enum LevelRule {
     SpareCodes,
     /// Root can unlock a user at an isolated node.
     UnlockInIsolation,
+    /// An isolated node journals the proof of each access, and the cluster compares it with the plan.
+    JournaledProofs,
     /// Replicas get fewer heartbeats and probes.
     PacedReplicas,
 }
@@ -137,6 +139,7 @@ impl LevelRule {
             Self::RenewalAfterFactors => Level::FIFTH,
             Self::SpareCodes => Level::FIFTH,
             Self::UnlockInIsolation => Level::FIFTH,
+            Self::JournaledProofs => Level::FIFTH,
             Self::PacedReplicas => Level::FIFTH,
         }
     }

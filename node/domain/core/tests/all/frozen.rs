@@ -183,6 +183,16 @@ fn an_unlock_in_isolation_needs_level_5_and_keeps_its_bytes() {
 }
 
 #[test]
+fn a_journaled_proof_needs_level_5_and_keeps_its_bytes() {
+    let mut record = samples::isolation::record();
+    let source = Some([192, 0, 2, 1].into());
+    record.entries[0].effects = vec![quorate_core::isolation::Effect::Proof(Box::default(), source)];
+    let command = Command::RecordIsolation(record);
+    assert_eq!(command.required_level(), Level::FIFTH);
+    thaw("isolation_proof.txt", &[("proof".into(), command.to_bytes())]);
+}
+
+#[test]
 fn a_sealed_reply_attribute_keeps_its_bytes() {
     let attribute = ReplyAttribute {
         name: "Tunnel-Password".into(),

@@ -11,6 +11,7 @@ mod eviction;
 mod frozen;
 mod golden;
 mod intruder;
+mod isolated_proofs;
 mod lifecycle;
 mod limits;
 mod lockout;

@@ -141,7 +141,7 @@ pub use self::{
     try_change::TryChange,
     turn_back_time::TurnBackTime,
 };
-pub(crate) use self::{open_console::open_console, record_failure::counted};
+pub(crate) use self::{offers::proof_of_accept, open_console::open_console, record_failure::counted};
 pub use crate::{
     accounting::{AccountingReport, AccountingStatus},
     stored::{

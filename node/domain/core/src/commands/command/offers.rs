@@ -2,7 +2,10 @@
 //! the browser.
 
 use crate::{
-    command::{Evaluation, Method, verdict::Subject},
+    command::{
+        Evaluation, Method,
+        verdict::{Subject, current},
+    },
     limits,
     plan::{PlanSummary, Waiver},
     stored::{
@@ -11,6 +14,7 @@ use crate::{
             ClientKind, CodeKind, CodeKinds, CodeMethod, GivenApproval, NetworkSession, PhoneQuestion, Proof,
             RadiusMethod, SessionOffer, SharedProof, User,
         },
+        state::State,
     },
     values::{
         ids::{DeviceId, TokenId},
@@ -18,6 +22,30 @@ use crate::{
         outcome::Verdict,
     },
 };
+
+/// Everything that an accept rests on, including the factors of earlier logins. `state` is the one that it was decided
+/// in. None for any other event.
+pub(crate) fn proof_of_accept(state: &State, event: &Event) -> Option<Proof> {
+    let Event::Login(LoginEvent::LoginJudged {
+        judged,
+        tokens,
+        verdict: Verdict::Accept,
+        grounds,
+    }) = event
+    else {
+        return None;
+    };
+    let subject = current(state, judged, state.stamp().ms)?;
+    if subject.plan.is_resumed {
+        let (_, resumed) = state.network_session_by_tls(judged.facts.network.as_ref()?.session?)?;
+        return Some(resumed.proof.clone());
+    }
+    let proof = subject.proof(tokens, grounds)?;
+    Some(match subject.inherited() {
+        Some(earlier) => proof.joined(&earlier, state.level()),
+        None => proof,
+    })
+}
 
 impl Subject<'_> {
     /// The session or the offer of one, if these events end with an accept.
@@ -133,6 +161,17 @@ impl Subject<'_> {
             methods: methods.collect(),
             factors,
         }
+    }
+
+    /// The factors of the remembered station or the single sign-on session that this login relies on.
+    fn inherited(&self) -> Option<Proof> {
+        let (state, user) = (self.state, self.user?.id);
+        if self.plan.waives(Waiver::Station) {
+            let id = NetworkSession::id_of(self.client.id, self.judged.facts.calling_station_id.as_deref()?);
+            return Some(state.memory().network_sessions.find((user, id))?.proof.clone());
+        }
+        let session = state.sso_session(user, self.plan.sso.as_ref()?.session, self.now_ms)?;
+        Some(session.usable_factors(state, self.now_ms))
     }
 
     /// None below the level that stores proofs.

@@ -164,7 +164,7 @@ fn repeat_verdict(state: &State, judged: &Evaluation, former: &RememberedVerdict
 }
 
 /// Everything that the login was judged by, if none of it has changed.
-fn current<'a>(state: &'a State, judged: &'a Evaluation, now_ms: u64) -> Option<Subject<'a>> {
+pub(super) fn current<'a>(state: &'a State, judged: &'a Evaluation, now_ms: u64) -> Option<Subject<'a>> {
     let (client, policy) = (state.client(judged.client)?, state.policy());
     if client.revision != judged.client_revision || policy.revision != judged.policy_revision {
         return None;

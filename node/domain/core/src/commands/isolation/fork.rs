@@ -9,7 +9,7 @@ use imbl::OrdMap;
 
 use super::{
     Effect, Isolation, IsolationId, JournalEntry, Tally,
-    journal::effects_of,
+    journal::{effects_of, proof_of},
     premise::{self, Premise},
     record::{granted_by, merge},
     unlock,
@@ -133,8 +133,10 @@ impl Fork {
         if events.is_empty() {
             return Some(self.unchanged(outcome));
         }
+        let before = state.clone();
         events.iter().for_each(|event| evolve(&mut state, event));
         let records = state.take_unjournaled();
+        let proof = proof_of(&before, &events, &records);
         let granted = records
             .iter()
             .find_map(granted_by)
@@ -142,6 +144,7 @@ impl Fork {
         let newcomer = granted.filter(|user| self.base.user(user.id).is_none());
         let mut effects = Vec::from_iter(newcomer.map(|user| Effect::Newcomer(user.name.clone())));
         effects.extend(effects_of(&self.base, &events, records));
+        effects.extend(proof);
         Some(self.prepared(state, outcome, now_ms, effects, Some(command)))
     }
 

@@ -1,17 +1,22 @@
 //! What a result in a fork means for the cluster. These entries contain no secrets.
 
+use std::net::IpAddr;
+
 use minicbor::{Decode, Encode};
 
-use super::IsolationId;
+use super::{IsolationId, record::granted_by};
 use crate::{
     audit::{ChangeKind, Entry, IsolationAct},
-    command::AccountingReport,
+    command::{AccountingReport, proof_of_accept},
     stored::{
         event::{Event, LoginEvent, SessionEvent},
-        records::{ClientKind, Guesses, MachineGuesses, Used, UserName},
+        records::{ClientKind, Guesses, MachineGuesses, Proof, Used, UserName},
         state::State,
     },
-    values::ids::{SessionId, TokenId, UserId},
+    values::{
+        ids::{SessionId, TokenId, UserId},
+        level::{Level, LevelRule},
+    },
 };
 
 /// The result of one command in a fork, or of one act of root.
@@ -58,6 +63,9 @@ pub enum Effect {
     /// As [`Effect::WrongCodes`], for the counts at single machines.
     #[n(8)]
     WrongCodesByMachine(#[n(0)] UserId, #[n(1)] Vec<MachineGuesses>),
+    /// What the access of this entry rests on, and the address of the session if the proof is a session's.
+    #[n(9)]
+    Proof(#[n(0)] Box<Proof>, #[n(1)] Option<IpAddr>),
 }
 
 /// Which of a user's counts of wrong codes is meant.
@@ -76,6 +84,14 @@ pub enum GuessedAt {
 }
 
 impl Effect {
+    pub(super) fn required_level(&self) -> Level {
+        match self {
+            Effect::Act(IsolationAct::Unlocked { .. }) => LevelRule::UnlockInIsolation.level(),
+            Effect::Proof(..) => LevelRule::JournaledProofs.level(),
+            _ => Level::FOURTH,
+        }
+    }
+
     /// The count that it sets, if any. A later effect for the same count replaces it.
     pub fn count(&self) -> Option<(UserId, Option<GuessedAt>)> {
         match *self {
@@ -114,6 +130,23 @@ pub(super) fn effects_of(base: &State, events: &[Event], records: Vec<Entry>) ->
     records
         .chain(events.iter().filter_map(|event| effect_of(base, event)))
         .collect()
+}
+
+/// The proof of the access that these events and their records have granted. `before` is the fork without them.
+pub(super) fn proof_of(before: &State, events: &[Event], records: &[Entry]) -> Option<Effect> {
+    if !before.level().has(LevelRule::JournaledProofs) {
+        return None;
+    }
+    let (proof, source) = match records.iter().find(|record| granted_by(record).is_some())? {
+        Entry::Federation(answer) => {
+            let session = before
+                .sessions_of(answer.user?)
+                .find(|it| Some(it.offer) == answer.login)?;
+            (session.proof.clone()?, Some(session.source))
+        }
+        _ => (events.iter().find_map(|event| proof_of_accept(before, event))?, None),
+    };
+    Some(Effect::Proof(Box::new(proof), source))
 }
 
 fn effect_of(base: &State, event: &Event) -> Option<Effect> {

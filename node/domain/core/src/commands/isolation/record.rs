@@ -9,7 +9,7 @@ use minicbor::{Decode, Encode};
 
 use super::{Effect, GuessedAt, IsolationId, JournalEntry, tally::logins_in};
 use crate::{
-    audit::{Entry, FederationAct, Isolated, IsolationAct, IsolationEntry, RelayedEntry},
+    audit::{Entry, FederationAct, Isolated, IsolationAct, IsolationEntry, LoginEntry, RelayedEntry},
     commands::decide::Decided,
     gate::{Basis, IsolatedAccess, admit},
     limits,
@@ -21,6 +21,7 @@ use crate::{
     },
     values::{
         ids::{NodeId, Revision, TokenId, UserId},
+        level::Level,
         outcome::{Refusal, Verdict},
     },
 };
@@ -40,6 +41,11 @@ pub struct RecordIsolation {
 }
 
 impl RecordIsolation {
+    pub(crate) fn required_level(&self) -> Level {
+        let effects = self.entries.iter().flat_map(|entry| &entry.effects);
+        effects.map(Effect::required_level).fold(Level::FOURTH, Level::max)
+    }
+
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
         Refusal::NotFound.unless(state.is_full_node(self.node))?;
         Refusal::LimitReached.unless(self.entries.len() <= limits::JOURNAL_BATCH_ENTRIES)?;
@@ -123,23 +129,39 @@ impl IsolationReport {
     }
 
     fn check_again(&mut self, state: &mut State, record: &Entry, entry: &JournalEntry) {
-        let Some((user, client)) = granted_by(record) else {
+        let Some((mut user, client)) = granted_by(record) else {
             return;
         };
-        let (user, login) = match (entry.effects.first(), record) {
-            (Some(Effect::Newcomer(name)), _) => match state.user_by_name(name) {
-                Some(known) => (known.id, None),
-                // The directory has accepted the user, and the cluster knows nothing to the contrary.
-                None => return,
-            },
-            (_, Entry::Login(login)) => (user, Some(login)),
-            _ => (user, None),
+        let mut login = match record {
+            Entry::Login(login) => Some(login.clone()),
+            _ => None,
         };
+        let proven = entry.effects.iter().find_map(|effect| match effect {
+            Effect::Proof(proof, source) => Some((proof.clone(), *source)),
+            _ => None,
+        });
+        let (mut proof, source) = proven.unzip();
+        let mut heard = self.heard;
+        if let Some(Effect::Newcomer(name)) = entry.effects.first() {
+            // Otherwise the directory has accepted the user, and the cluster knows nothing to the contrary.
+            let Some(known) = state.user_by_name(name) else { return };
+            // The cluster's record has its own revisions and tokens, so only the kinds of factors can be compared.
+            (user, heard) = (known.id, state.revision());
+            let tokens = Box::default();
+            login = login
+                .filter(|_| proof.is_some())
+                .map(|login| LoginEntry { tokens, ..login });
+            for code in proof.iter_mut().flat_map(|proof| proof.codes.iter_mut()) {
+                code.token = None;
+            }
+        }
         let access = IsolatedAccess {
             user,
             client,
-            login,
-            heard: self.heard,
+            login: login.as_ref(),
+            proof: proof.as_deref(),
+            source: source.flatten(),
+            heard,
         };
         let Err(reason) = admit(state, Basis::Isolated(access), 0) else {
             return;
@@ -207,7 +229,7 @@ pub(super) fn merge(state: &mut State, effect: &Effect) {
             }
         }
         Effect::Accounting(ref reports) => reports.iter().for_each(|report| state.account(report)),
-        Effect::Audit(_) | Effect::Act(_) | Effect::Newcomer(_) => {}
+        Effect::Audit(_) | Effect::Act(_) | Effect::Newcomer(_) | Effect::Proof(..) => {}
     }
 }
 

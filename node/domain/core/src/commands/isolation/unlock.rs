@@ -4,7 +4,7 @@
 //!
 //! Caveat: it never lifts a lock in the cluster, because root at the site cannot see the guesses on the other side.
 
-use super::{Effect, GuessedAt, RecordIsolation};
+use super::{Effect, GuessedAt};
 use crate::{
     audit::IsolationAct,
     stored::{
@@ -12,10 +12,7 @@ use crate::{
         records::{Guesses, User},
         state::State,
     },
-    values::{
-        ids::UserId,
-        level::{Level, LevelRule},
-    },
+    values::ids::UserId,
 };
 
 pub(super) fn apply(state: &mut State, user: UserId) {
@@ -32,14 +29,4 @@ pub(super) fn counts_reset_by(act: &IsolationAct) -> Vec<Effect> {
     let counts = [AfterPassword, Pages, Machines, Ldap].map(|at| Effect::WrongCodes(user, at, Guesses::default()));
     let at_machines = Effect::WrongCodesByMachine(user, Vec::new());
     counts.into_iter().chain([at_machines]).collect()
-}
-
-impl RecordIsolation {
-    pub(crate) fn required_level(&self) -> Level {
-        let mut effects = self.entries.iter().flat_map(|entry| &entry.effects);
-        match effects.any(|effect| matches!(effect, Effect::Act(IsolationAct::Unlocked { .. }))) {
-            true => LevelRule::UnlockInIsolation.level(),
-            false => Level::FOURTH,
-        }
-    }
 }

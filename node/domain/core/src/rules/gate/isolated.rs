@@ -1,12 +1,14 @@
 //! The gate's second look at access that an isolated node has granted, once that node has returned.
 
-use super::{check_account, require};
+use std::net::IpAddr;
+
+use super::{check_account, check_proof, require};
 use crate::{
     audit::LoginEntry,
     plan::{LoginContext, plan},
     stored::{
         configured::ClientId,
-        records::{Method, Standing, User},
+        records::{Method, Proof, Standing, User},
         state::State,
     },
     values::{
@@ -22,6 +24,10 @@ pub struct IsolatedAccess<'a> {
     pub client: ClientId,
     /// The login, unless the access rests on an earlier one or on a directory.
     pub login: Option<&'a LoginEntry>,
+    /// None if another server has checked the login, and in journals from before level 5.
+    pub proof: Option<&'a Proof>,
+    /// The address of the session, if the access rests on one.
+    pub source: Option<IpAddr>,
     /// The last change that the node had heard of.
     pub heard: Revision,
 }
@@ -32,7 +38,9 @@ impl IsolatedAccess<'_> {
         let client = client.ok_or(Reason::ClientDisabled)?;
         let user = state.user(self.user).ok_or(Reason::UnknownUser)?;
         check_account(user)?;
-        let Some(login) = self.login else { return Ok(()) };
+        let Some(login) = self.login else {
+            return self.check_session(state, user, now_ms);
+        };
         let is_in_use = |id| (state.token(id)).is_some_and(|it| it.user == user.id && it.standing == Standing::Enabled);
         require(login.tokens.iter().copied().all(is_in_use), Reason::Voided)?;
         require(login.device.is_none_or(|id| state.has_device(id)), Reason::Voided)?;
@@ -43,7 +51,18 @@ impl IsolatedAccess<'_> {
         };
         let plan = plan(state, &context).ok_or(Reason::ApplicationDisabled)?;
         let mut tokens = login.tokens.iter().filter_map(|id| state.token(*id));
-        plan.check_without_factors(tokens.try_for_each(|token| plan.check_passkey(state, token)))
+        plan.check_without_factors(tokens.try_for_each(|token| plan.check_passkey(state, token)))?;
+        // The planner has compared the proof of a TLS session that the cluster knows too.
+        let proof = self.proof.filter(|_| !plan.is_resumed);
+        proof.map_or(Ok(()), |proof| check_proof(state, &plan, proof))
+    }
+
+    fn check_session(&self, state: &State, user: &User, now_ms: u64) -> Result<(), Reason> {
+        let Some(proof) = self.proof else { return Ok(()) };
+        let has_new_password = proof.has_password && user.password_revision > self.heard;
+        require(!has_new_password, Reason::PasswordChanged)?;
+        let plan = state.plan_on_page(self.client, user.id, self.source, proof.location, now_ms);
+        check_proof(state, &plan.ok_or(Reason::ApplicationDisabled)?, proof)
     }
 
     fn has_new_password(&self, user: &User, login: &LoginEntry) -> bool {

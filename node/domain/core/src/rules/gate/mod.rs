@@ -195,9 +195,7 @@ fn admit_remembered(
             plan.check_without_factors(require(is_recent, Reason::ConversationExpired))?;
             return Ok(remembered.begun_ms());
         };
-        require(plan.application.enabled, Reason::ApplicationDisabled)?;
-        let is_enough = plan.is_satisfied_by(state, proof) && plan.accepts_conditions(state, proof);
-        require(is_enough, plan.refused.map_or(Reason::PlanChanged, |why| why.reason()))?;
+        check_proof(state, &plan, proof)?;
         // A trusted browser never proves a recent code.
         let recent = || proof.since(not_before_ms).with_codes_where(|_| !proof.is_from_trust);
         let is_recent = not_before_ms == 0 || plan.is_satisfied_by(state, &recent());
@@ -206,6 +204,13 @@ fn admit_remembered(
     };
     let context = LoginContext::of_user(client, user, now_ms);
     requester.check_plan(state, context, remembered, check).map(admission)
+}
+
+/// Checks that an earlier login has proven everything that this plan requires.
+fn check_proof(state: &State, plan: &Plan, proof: &Proof) -> Result<(), Reason> {
+    require(plan.application.enabled, Reason::ApplicationDisabled)?;
+    let is_enough = plan.is_satisfied_by(state, proof) && plan.accepts_conditions(state, proof);
+    require(is_enough, plan.refused.map_or(Reason::PlanChanged, |why| why.reason()))
 }
 
 /// Whether the rules apply to a remembered login that has no proof.

@@ -122,7 +122,7 @@ impl State {
     }
 
     /// The plan for a login on our own pages, which report the browser's address and nothing else.
-    fn plan_on_page(
+    pub(crate) fn plan_on_page(
         &self,
         client: ClientId,
         user: UserId,
