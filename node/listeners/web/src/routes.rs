@@ -37,9 +37,9 @@ use crate::admin::configured::{
 };
 use crate::admin::{
     address_data, api_tokens, audit, authority, backups, cluster, cluster_settings, configuration, console, devices,
-    directories, drain, exports, helpdesk, imports, invitations, isolation, join_tokens, keys, logins, machine_tokens,
-    machines, own_tokens, pending, plans, policy, radius_sessions, ratings, restart_turn, risk_what_if, roles,
-    sessions, statistics, texts, tokens, upgrade, users, vitals, weakest,
+    directories, drain, exports, helpdesk, imports, invitations, isolation, join_tokens, kept_restrictions, keys,
+    logins, machine_tokens, machines, own_tokens, pending, plans, policy, radius_sessions, ratings, restart_turn,
+    risk_what_if, roles, sessions, statistics, texts, tokens, upgrade, users, vitals, weakest,
 };
 use crate::call::{self, Answer, Call, Handler, OpenCall};
 use crate::failure::Failure;
@@ -134,6 +134,8 @@ fn administrators() -> Table {
         .at(ReadUsers, SHOW_USER, users::show)
         .at(ManageUsers, CHANGE_USER, users::change)
         .at(ManageUsers, DELETE_USER, users::delete)
+        .at(ReadConfiguration, LIST_KEPT_RESTRICTIONS, kept_restrictions::list)
+        .at(OverridePolicy, LIFT_RESTRICTIONS, kept_restrictions::lift)
         .at(ManageUsers, SET_PASSWORD, users::set_password)
         .at(ManageTokens, SET_PIN, users::set_pin)
         .at(ManageUsers, CHANGE_OWN_PASSWORD, users::change_own_password)

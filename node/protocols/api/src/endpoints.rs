@@ -66,6 +66,10 @@ endpoints! {
         "changeUser" "Users" "Change a user".conditional().query::<LockoutQuery>();
     DELETE_USER: Nothing => Nothing = Delete "/users/{user}"
         "deleteUser" "Users" "Delete a user and the user's tokens".success(204).conditional();
+    LIST_KEPT_RESTRICTIONS: Nothing => Page<KeptRestrictions> = Get "/kept-restrictions"
+        "listKeptRestrictions" "Users" "List the restrictions of deleted directory users".query::<PageQuery>();
+    LIFT_RESTRICTIONS: Nothing => Nothing = Delete "/kept-restrictions/{user}"
+        "liftRestrictions" "Users" "Lift the restrictions of a deleted directory user, by ID".success(204);
     SET_PASSWORD: SetPassword => Previewed<User> = Put "/users/{user}/password"
         "setPassword" "Users" "Set or remove a user's password".conditional().query::<LockoutQuery>();
     SET_PIN: SetPin => Previewed<User> = Put "/users/{user}/pin"

@@ -55,6 +55,7 @@ pub mod invitations;
 pub mod isolation;
 pub mod join_tokens;
 pub mod journal;
+pub mod kept_restrictions;
 pub mod keys;
 pub mod limits;
 pub mod lockouts;
@@ -149,6 +150,7 @@ pub use isolation::{
 };
 pub use join_tokens::{CreateJoinToken, CreatedJoinToken, JoinToken};
 pub use journal::{IsolatedLocks, IsolatedLogins, JournalPage};
+pub use kept_restrictions::KeptRestrictions;
 pub use keys::{KeyPhase, KeyStatus, NodeKey, NodeKeyState, RotateKey, Unseal};
 pub use lockouts::{LOCKED_OUT_HEADER, Lockout, LockoutQuery, Lockouts, PreviewQuery, Previewed};
 pub use logins::{

@@ -57,7 +57,7 @@ pub struct User {
     /// Present if the responding node serves in isolation: the wrong codes and locks that count there. The user's own
     /// fields are those that the node last received from the cluster.
     pub in_isolation: Option<IsolatedLocks>,
-    /// Whether a directory has removed an address that was one of the user's factors. The user cannot enrol as a
+    /// Whether a directory, a deletion or a restore has removed one of the user's factors. The user cannot enrol as a
     /// new user until `/users/{user}/allow-enrolment` is called.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub had_factor: bool,

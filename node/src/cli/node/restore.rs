@@ -87,6 +87,8 @@ pub(super) struct NewerAudit {
     /// How many records of the former cluster's audit were read.
     audit_records: Option<u64>,
     disabled_again: Vec<Change>,
+    /// Users who were restricted since, including those whom a directory will create again.
+    restricted_again: Vec<Change>,
     /// Users, OAuth agents, role mappings and scopes that lost administrative access since, and have lost it again.
     access_reduced: Vec<Change>,
     /// How many active users and API tokens are super admins.
@@ -259,6 +261,7 @@ impl NewerAudit {
         NewerAudit {
             audit_records,
             disabled_again: changes(&made.restored.withdrawn),
+            restricted_again: changes(&made.restored.restricted),
             access_reduced: changes(&made.restored.lowered),
             super_admins: made.restored.state.super_admin_count(),
             undone: changes(&made.restored.undone),
@@ -290,6 +293,9 @@ impl NewerAudit {
         let missing = list(self.lost.len(), &missing, &objects.render(""));
         let undone = format!("changes lost: they were made after {source}; make them again");
         let disabled = of_changes(&self.disabled_again, "disabled again, based on newer audit records");
+        let restricted = "restricted again, based on newer audit records; for users whom a\n\
+                          directory will create again, see quorate user kept-restrictions";
+        let restricted = of_changes(&self.restricted_again, restricted);
         let reduced = format!(
             "with less access: roles or scopes were taken away after {source}; review\n\
              these users, OAuth clients, role mappings and scopes"
@@ -310,10 +316,12 @@ impl NewerAudit {
         let users = Table::of(self.users_without_factor.iter().take(SHOWN)).column("USER", |name| name);
         let enrolled = list(self.users_without_factor.len(), &enrolled, &users.render(""));
         let undone = of_changes(&self.undone, &undone);
-        [disabled, reduced, promoted, vacancy, removed, enrolled, missing, undone]
-            .into_iter()
-            .flatten()
-            .collect()
+        [
+            disabled, restricted, reduced, promoted, vacancy, removed, enrolled, missing, undone,
+        ]
+        .into_iter()
+        .flatten()
+        .collect()
     }
 }
 

@@ -38,7 +38,7 @@ messages! {
     use_yubikey_prefix() = "use the first 12 characters of any code from the YubiKey";
     required_with_aes_key() = "set it together with the AES key";
     required_with_private_id() = "set it together with the private identity";
-    enrolment_blocked() = "cannot be used, because a directory has removed this user's factor";
+    enrolment_blocked() = "cannot be used, because this user's factor was removed";
     allow_enrolment_first() = "first allow enrolment on the user's page, or with `quorate user allow-enrolment`";
     cannot_get_link() = "cannot be sent an enrolment link";
     link_needs_portal() =

@@ -17,6 +17,7 @@ mod invitation;
 pub(crate) mod isolation;
 mod isolation_journal;
 mod join_token;
+mod kept_restrictions;
 mod machine;
 mod password_rules;
 pub mod pending;

@@ -13,6 +13,7 @@ use crate::{
     commands::{
         device,
         export::UserExport,
+        kept_restrictions,
         policy::warn_of_unprotected_admin,
         rating::RiskCommand,
         role::{self, Access, RoleArg},
@@ -142,6 +143,16 @@ Examples:
         #[command(flatten)]
         confirm: Confirm,
     },
+    /// List the restrictions of deleted directory users, which apply again if the users return
+    KeptRestrictions {
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Lift the restrictions of a deleted directory user
+    LiftRestrictions {
+        /// The ID that `kept-restrictions` shows
+        id: String,
+    },
     /// Disable a user. All of the user's logins are rejected immediately
     Disable { user: String },
     /// Enable a disabled user
@@ -150,7 +161,7 @@ Examples:
     Unlock { user: String },
     #[command(flatten)]
     Risk(RiskCommand),
-    /// Allow a user to enrol a first token again, after a directory removed the user's only factor
+    /// Allow a user to enrol a first token again, after a directory, a deletion or a restore removed the only factor
     #[command(after_help = "\
 Verify the user's identity first. If users may enrol with only a password,
 anyone who knows this user's password can then enrol a token.
@@ -251,6 +262,8 @@ impl UserCommand {
             Action::Devices { user, listing } => return device::list(&api, &user, &listing).await,
             Action::RevokeDevice { device } => return device::revoke(&api, context, &device).await,
             Action::RevokeDevices { user } => return device::revoke_all(&api, context, &user).await,
+            Action::KeptRestrictions { listing } => return kept_restrictions::list(&api, &listing).await,
+            Action::LiftRestrictions { id } => return kept_restrictions::lift(&api, context, &id).await,
             Action::Sessions { user, listing } => return session::list(&api, &user, &listing).await,
             Action::Risk(command) => return command.run(&api, context).await,
             Action::SignOut { user, session } => return session::end(&api, context, &user, session).await,

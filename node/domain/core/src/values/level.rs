@@ -87,6 +87,8 @@ pub enum LevelRule {
     TurnBackShortensQuietPhones,
     /// A revoked token or link does not become valid again when the time is turned back.
     PermanentRevocation,
+    /// The restrictions of a directory's user outlast the user's deletion.
+    KeptRestrictions,
     /// Join tokens and machine tokens record when they were issued.
     TokenIssueTime,
     /// A local user's new name does not take a value from a user who already has it.
@@ -127,6 +129,7 @@ impl LevelRule {
             Self::LoginsSurviveTurnBack => Level::FIFTH,
             Self::TurnBackShortensQuietPhones => Level::FIFTH,
             Self::PermanentRevocation => Level::FIFTH,
+            Self::KeptRestrictions => Level::FIFTH,
             Self::TokenIssueTime => Level::FIFTH,
             Self::NamesKeepOrder => Level::FIFTH,
             Self::ScopedIdentities => Level::FIFTH,

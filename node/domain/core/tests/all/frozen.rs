@@ -305,6 +305,18 @@ fn a_single_sign_on_session_keeps_its_bytes() {
 }
 
 #[test]
+fn kept_restrictions_keep_their_bytes() {
+    let mut world = crate::kept_restrictions::site(Level::FIFTH);
+    world.run_line("sync hq ida");
+    world.run_lines(crate::kept_restrictions::RESTRICT);
+    world.run_line("admin delete-user ida");
+    assert_eq!(
+        thaw_rows("kept_restrictions.txt", &world.state, |table| table == 228).len(),
+        1
+    );
+}
+
+#[test]
 fn machines_keep_their_bytes() {
     let mut world = World::founded(Level::THIRD);
     world.run_lines(&[

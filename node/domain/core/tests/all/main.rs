@@ -12,6 +12,7 @@ mod frozen;
 mod golden;
 mod intruder;
 mod isolated_proofs;
+mod kept_restrictions;
 mod lifecycle;
 mod limits;
 mod lockout;

@@ -22,6 +22,7 @@ pub(crate) mod invitations;
 mod isolated_users;
 pub(crate) mod isolation;
 pub(crate) mod join_tokens;
+pub(crate) mod kept_restrictions;
 pub(crate) mod keys;
 pub(crate) mod lockouts;
 pub(crate) mod logins;

@@ -14,6 +14,7 @@ mod enrolment;
 mod imports;
 mod invitations;
 mod isolation;
+mod kept_restrictions;
 mod listeners;
 mod lockouts;
 mod logins;

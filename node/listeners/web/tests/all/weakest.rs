@@ -33,7 +33,7 @@ async fn open_portal(node: &Node) {
 }
 
 /// Adds a directory and its user carol, who has an email address and no token.
-async fn add_directory_user(node: &Node) -> DirectoryId {
+pub async fn add_directory_user(node: &Node) -> DirectoryId {
     let settings = json!({
         "controllers": ["ldaps://a.test"], "base": "o=a", "account": "cn=a", "account_password": "stored",
 

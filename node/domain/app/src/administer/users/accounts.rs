@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use quorate_core::change::{
-    AllowEnrolment, ChangeUser, CreateUser, DeleteUser, DisableUser, EnableUser, RequirePasswordChange, SetLocal,
-    SetPassword, UnlockUser,
+    AllowEnrolment, ChangeUser, CreateUser, DeleteUser, DisableUser, EnableUser, LiftRestrictions,
+    RequirePasswordChange, SetLocal, SetPassword, UnlockUser,
 };
 use quorate_core::{Actor, Change, Local, Revision, Sealed, State, TokenId, User, UserId, UserName};
 use quorate_credentials::{broken_rules, fold_name, in_normal_form};
@@ -316,6 +316,19 @@ impl Users {
     pub async fn delete_user(&self, actor: Actor, user: UserId, expected: Option<Revision>) -> Result<(), AdminError> {
         self.submitter.read_user(user)?;
         let change = Change::DeleteUser(DeleteUser { user, expected });
+        self.submitter.administer(actor, vec![change]).await
+    }
+
+    /// Lifts the restrictions that are kept of the deleted user who had this ID.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn lift_restrictions(&self, actor: Actor, user: UserId) -> Result<(), AdminError> {
+        let state = self.submitter.state();
+        state
+            .kept_restrictions(user)
+            .ok_or(AdminError::NotFound { what: "user" })?;
+        let change = Change::LiftRestrictions(LiftRestrictions { user });
         self.submitter.administer(actor, vec![change]).await
     }
 

@@ -80,9 +80,8 @@ impl Decide for SetUserAccess {
         let is_same = role == user.role && self.scopes.as_ref().is_none_or(|new| new.0 == user.scopes);
         Refusal::RoleIsMapped.unless(is_same || user.mapped_role.is_none())?;
         user.set_role(role, state.policy());
-        user.mfa = self.mfa.unwrap_or(user.mfa);
-        if let Some(mapped) = user.mapped_role.as_deref_mut() {
-            mapped.own_mfa = self.mfa.unwrap_or(mapped.own_mfa);
+        if let Some(mfa) = self.mfa {
+            user.set_own_mfa(mfa);
         }
         user.trust = self.trust.unwrap_or(user.trust);
         if let Some(AssignedScopes(scopes)) = &self.scopes {

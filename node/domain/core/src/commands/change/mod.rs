@@ -24,6 +24,7 @@ mod person;
 mod policy;
 mod relink;
 mod reminder;
+mod restrictions;
 mod retention;
 mod risk;
 mod session;
@@ -55,6 +56,7 @@ pub use self::{
     policy::SetPolicy,
     relink::RelinkUser,
     reminder::SendReminder,
+    restrictions::LiftRestrictions,
     retention::SetRetention,
     risk::{ClearRisk, SetTrip},
     session::EndSessions,
@@ -135,6 +137,9 @@ with_changes!(with_dispatch, {
         /// Deletes a user and the user's tokens.
         #[n(6)]
         DeleteUser(#[n(0)] DeleteUser),
+        /// Lifts the restrictions that are kept of a deleted user.
+        #[n(820)]
+        LiftRestrictions(#[n(0)] LiftRestrictions),
         /// Creates a token for a user or for stock.
         #[n(7)]
         CreateToken(#[n(0)] CreateToken),

@@ -179,7 +179,8 @@ impl SyncPerson {
         if state.invites_new_users_of(self.origin.directory) {
             user.uninvited_since_ms = Some(state.stamp().ms);
         }
-        self.with_addresses(state, user, None)
+        let resumed = state.resume_restrictions(&mut user);
+        Ok(self.with_addresses(state, user, None)?.with(resumed))
     }
 
     /// A local user with that name, or one of another directory, is never taken over. A user who can no longer log in
@@ -233,7 +234,9 @@ impl SyncPerson {
         if former.mail != self.origin.mail && user.uninvited_since_ms.is_some_and(is_late) {
             changed.uninvited_since_ms = None;
         }
-        self.with_addresses(state, changed, Some(former))
+        // A new name or a first unique ID can show that this is a user who was deleted.
+        let resumed = state.resume_restrictions(&mut changed);
+        Ok(self.with_addresses(state, changed, Some(former))?.with(resumed))
     }
 
     /// Saves the user and the tokens whose addresses belong to the directory: they are created, replaced or deleted. A

@@ -63,7 +63,8 @@ impl Decide for RelinkUser {
             (origin.groups, origin.groups_known_until) = (Box::default(), Some(Revision(0)));
         }
         user.void_accepts();
+        let resumed = state.resume_restrictions(&mut user);
         // The new entry's password was counted as wrong for as long as the link was missing.
-        Ok(saved(user).with([Event::delays_forgotten(self.user)]))
+        Ok(saved(user).with(resumed).with([Event::delays_forgotten(self.user)]))
     }
 }

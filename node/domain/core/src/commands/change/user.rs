@@ -297,7 +297,7 @@ impl Decide for DeleteUser {
     fn decide(&self, state: &State, _: Revision) -> Result<Effect, Refusal> {
         let user = expected_user(state, self.user, self.expected)?;
         let deleted = Event::User(UserEvent::UserDeleted(user.id));
-        Ok(Effect::of_user(user, vec![deleted]))
+        Ok(Effect::of_user(user, vec![deleted]).with(state.keep_restrictions(user)))
     }
 }
 

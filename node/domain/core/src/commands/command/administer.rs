@@ -3,7 +3,7 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    audit::{ChangeEntry, evolve_and_compare},
+    audit::{ChangeEntry, Object, evolve_and_compare},
     change::{Change, Effect, Terms},
     command::{authority::removes_last_super_admin, scoped::ScopeGuard},
     commands::{decide::Decided, pending::check_pending_changes},
@@ -61,6 +61,10 @@ impl Administer {
             let effect = effect.map_err(|refusal| (index, refusal))?;
             let mut entry = self.entry(draft, &change.terms(draft), &effect);
             entry.differences = evolve_and_compare(draft, effect.object, &effect.events);
+            if let Object::User(id) = effect.object {
+                let user = draft.user(id).filter(|user| draft.keeps_restrictions_of(user));
+                entry.directory_entry = user.and_then(|user| draft.entry_key(user));
+            }
             events.extend(effect.events);
             events.push(Event::recorded(entry));
         }
@@ -74,6 +78,7 @@ impl Administer {
         let effect = change.decide(draft, revision)?;
         for event in &effect.events {
             self.actor.may_affect_staff(draft, event)?;
+            draft.check_room_for_restrictions(event)?;
         }
         check_pending_changes(draft, &effect.events)?;
         let by_directory = matches!(self.actor, Actor::Directory { .. });

@@ -258,7 +258,12 @@ impl Actor {
                     Change::SetLocal(set) => self.may_set_manager(state, set.user, set.local.manager)?,
                     Change::SetUserAccess(change) => self.may_set_access(state, change)?,
                     // Also for the actor's own account, which the next login would create again.
-                    Change::DeleteUser(delete) => self.reach_dormant_role(state, delete.user)?,
+                    Change::DeleteUser(delete) => {
+                        self.reach_dormant_role(state, delete.user)?;
+                        if state.user(delete.user).is_some_and(|user| user.origin.is_some()) {
+                            self.may_set_manager(state, delete.user, None)?;
+                        }
+                    }
                     _ => {}
                 }
                 self.reach(state, terms.role)

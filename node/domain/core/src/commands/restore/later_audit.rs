@@ -15,6 +15,7 @@ use crate::{
         later_credentials::{LaterCredentials, RemovedCredential},
         later_factors::LaterFactors,
         later_objects::{LaterObjects, LostObject},
+        later_restrictions::LaterRestrictions,
         later_risk::LaterRisk,
         lost_timesteps::LostTimesteps,
         meaning::Meaning,
@@ -42,6 +43,7 @@ pub struct LaterAudit {
     access: LaterAccess,
     credentials: LaterCredentials,
     factors: LaterFactors,
+    restrictions: LaterRestrictions,
     risk: LaterRisk,
     resynced: BTreeSet<TokenId>,
     pub(super) lost_timesteps: LostTimesteps,
@@ -84,6 +86,7 @@ impl LaterAudit {
         self.access.take(&record.entry);
         self.credentials.take(&record.entry);
         self.factors.take(&record.entry);
+        self.restrictions.take(&record.entry);
         self.risk.take(record);
         let Entry::Changed(change) = &record.entry else { return };
         if let (ChangeKind::ResyncToken, Object::Token(token)) = (change.kind, change.object) {
@@ -156,10 +159,17 @@ impl LaterAudit {
             }
         }
         state.spend(revision);
-        let known = self.changed.values().filter(|change| is_there(state, change.object));
+        let is_known = |object| is_there(state, object) || self.restrictions.awaits(object);
+        let known = self.changed.values().filter(|change| is_known(change.object));
         let back_in_stock = self.reassigned.iter().filter(|(token, _)| is_in_stock(state, **token));
         let undone = known.chain(back_in_stock.map(|(_, change)| change)).cloned().collect();
         (by_name(withdrawn), by_name(undone))
+    }
+
+    /// Repeats the restrictions that users got since the backup. Returns a record about each user, sorted by name.
+    pub(super) fn restrict_users(&self, state: &mut State, node: NodeId) -> Vec<ChangeEntry> {
+        let enrolled = self.factors.users(state);
+        by_name(self.restrictions.repeat(state, &enrolled, node))
     }
 
     /// Takes away the administrative access that was taken away since the backup, and brings the roles from directory

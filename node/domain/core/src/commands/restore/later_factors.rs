@@ -1,8 +1,5 @@
-//! What a newer audit says about users' factors, and a backup does not.
-//!
-//! - The users who got their first factor since. If they counted as never enrolled, a migration upstream would accept
-//!   their previous token again.
-//! - The passwords that a mailbox or a phone alone has reset since. A directory keeps such a password.
+//! The users who got their first factor after a backup, according to a newer audit. If they counted as never enrolled,
+//! a migration upstream would accept their previous token again.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +8,7 @@ use crate::{
     plan::has_never_enrolled,
     restore::later_credentials::difference,
     stored::{
-        records::{Channel, CodeKind, TokenKind},
+        records::{CodeKind, TokenKind},
         state::State,
     },
     values::{
@@ -28,8 +25,6 @@ pub(super) struct LaterFactors {
     owners: BTreeMap<TokenId, UserId>,
     /// Tokens that were created since, and do not end a migration permanently.
     provisional: BTreeSet<TokenId>,
-    /// The latest values of [`crate::User::password_reset_by`], where they were not empty.
-    reset_by: BTreeMap<UserId, Channel>,
 }
 
 impl LaterFactors {
@@ -39,17 +34,11 @@ impl LaterFactors {
                 self.in_use
                     .extend(login.tokens.iter().map(|token| (*token, login.user)));
             }
-            Entry::Changed(change) => match (change.object, difference(change, "password_reset_by")) {
-                (Object::Token(token), _) => self.take_change(token, change),
-                (Object::User(user), Some(reset_by)) => {
-                    self.reset_by.remove(&user);
-                    if let Some(Value::Labels(channel)) = &reset_by.new {
-                        self.reset_by
-                            .extend(channel.parse().ok().map(|channel| (user, channel)));
-                    }
+            Entry::Changed(change) => {
+                if let Object::Token(token) = change.object {
+                    self.take_change(token, change);
                 }
-                _ => {}
-            },
+            }
             _ => {}
         }
     }
@@ -70,22 +59,23 @@ impl LaterFactors {
         }
     }
 
-    /// Notes all this in the state. Returns the users with a first factor, by name.
-    pub(super) fn mark(&self, state: &mut State) -> Vec<UserId> {
-        for (user, channel) in &self.reset_by {
-            state.with_user(*user, |user| user.password_reset_by = Some(*channel));
-        }
+    /// The users who have had a factor in use since, whether or not the backup has them.
+    pub(super) fn users(&self, state: &State) -> BTreeSet<UserId> {
         let owner = |(&id, &user): (&TokenId, &Option<UserId>)| {
             let known = state.token(id);
             let is_provisional = self.provisional.contains(&id)
                 || known.is_some_and(|it| matches!(it.kind, TokenKind::Registration | TokenKind::Temporary { .. }));
             let user = user.or(self.owners.get(&id).copied()).or(known.map(|it| it.user))?;
-            let user = state
-                .user(user)
-                .filter(|user| !is_provisional && has_never_enrolled(state, user))?;
-            Some((user.name.clone(), user.id))
+            (!is_provisional).then_some(user)
         };
-        let users = BTreeMap::from_iter(self.in_use.iter().filter_map(owner));
+        self.in_use.iter().filter_map(owner).collect()
+    }
+
+    /// Marks the users for whom it was the first factor, and returns them by name.
+    pub(super) fn mark(&self, state: &mut State) -> Vec<UserId> {
+        let known = self.users(state).into_iter().filter_map(|id| state.user(id));
+        let first = known.filter(|user| has_never_enrolled(state, user));
+        let users = BTreeMap::from_iter(first.map(|user| (user.name.clone(), user.id)));
         for user in users.values() {
             state.with_user(*user, |user| user.had_factor = true);
         }

@@ -35,6 +35,8 @@ impl ChangeKind {
             Kind::EnableUser               => GivesBack,
             Kind::UnlockUser               => Nothing,
             Kind::DeleteUser               => Withdraws,
+            Kind::LiftRestrictions         => Nothing,
+            Kind::RepeatRestrictions       => Nothing,
             Kind::CreateToken              => Creates,
             Kind::ChangeToken              => Changes,
             Kind::DisableToken             => Withdraws,

@@ -24,7 +24,8 @@
 //! Caveats
 //! - A password, client secret, certificate, API token or machine that was withdrawn after the backup is valid again,
 //!   unless the newer audit is available and says so. Likewise, a device that a user has reported since is familiar again.
-//! - The same applies to roles and scopes that were taken away (`later_access.rs`).
+//! - The same applies to roles and scopes that were taken away (`later_access.rs`), and to users' restrictions
+//!   (`later_restrictions.rs`).
 //! - Other changes, such as those of PINs and shared secrets, are only listed.
 //! - A static code is always the same, so no used code of it needs to be refused.
 
@@ -33,6 +34,7 @@ mod later_audit;
 mod later_credentials;
 mod later_factors;
 mod later_objects;
+mod later_restrictions;
 mod later_risk;
 mod lost_timesteps;
 mod meaning;
@@ -79,6 +81,8 @@ pub struct Restored {
     pub narrowed: Vec<ApplicationId>,
     /// What was withdrawn according to the newer audit, and is withdrawn again.
     pub withdrawn: Vec<ChangeEntry>,
+    /// The users who were restricted according to the newer audit, including those whom a directory will create again.
+    pub restricted: Vec<ChangeEntry>,
     /// Users, OAuth agents, role mappings and scopes that lost administrative access according to the newer audit, and
     /// have lost it again. Also the users who are disabled because their groups give more than they had before.
     pub lowered: Vec<ChangeEntry>,
@@ -152,6 +156,7 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &LaterAudi
     // Withdrawing a role mapping can uncover another one, as lowering it can.
     let in_backup = mapped_roles::grants(&state);
     let (withdrawn, undone) = since.repeat(&mut state);
+    let restricted = since.restrict_users(&mut state, founding.node);
     let lowered = since.lower_access(&mut state, &in_backup, founding.node);
     let removed = since.remove_credentials(&mut state);
     let enrolled = since.mark_enrolled(&mut state);
@@ -165,6 +170,7 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &LaterAudi
         taken_back,
         narrowed,
         withdrawn,
+        restricted,
         lowered,
         undone,
         removed,

@@ -31,6 +31,11 @@ with_change_kinds!({
         UnlockUser,
         #[n(6)]
         DeleteUser,
+        #[n(820)]
+        LiftRestrictions,
+        /// By a restore, for what the newer audit says about a user.
+        #[n(821)]
+        RepeatRestrictions,
         #[n(7)]
         CreateToken,
         #[n(8)]

@@ -436,6 +436,9 @@ pub struct ChangeEntry {
     /// The old and new values. None if no setting has changed, and at the first level.
     #[n(7)]
     pub differences: Option<Box<[Difference]>>,
+    /// For a directory's user, from level 5: see [`crate::KeptRestrictions::entry`].
+    #[n(8)]
+    pub directory_entry: Option<Fingerprint>,
 }
 
 impl ChangeEntry {
@@ -450,6 +453,7 @@ impl ChangeEntry {
             owner: None,
             actor_name: None,
             differences: None,
+            directory_entry: None,
         }
     }
 

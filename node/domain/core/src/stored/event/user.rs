@@ -7,7 +7,7 @@ use crate::{
     risk::Trip,
     stored::{
         configured::RememberedPassword,
-        records::{Reset, Standing, Token, User},
+        records::{KeptRestrictions, Reset, Standing, Token, User},
         state::{RecentPassword, SendCount, State},
     },
     values::ids::{ResetId, Sealed, TokenId, UserId},
@@ -19,6 +19,10 @@ pub enum UserEvent {
     UserSaved(Arc<User>),
     /// A user and the user's tokens were deleted.
     UserDeleted(UserId),
+    /// These restrictions wait for a directory to create their user again.
+    RestrictionsKept(Arc<KeptRestrictions>),
+    /// The restrictions of the user who had this ID were lifted, or have moved to the user's new record.
+    RestrictionsDropped(UserId),
     /// A token was created or changed.
     TokenSaved(Arc<Token>),
     /// A token was deleted.
@@ -74,6 +78,8 @@ impl UserEvent {
                 }
             }
             Self::UserDeleted(user) => state.drop_user(*user),
+            Self::RestrictionsKept(kept) => state.put_kept_restrictions(kept.clone()),
+            Self::RestrictionsDropped(user) => state.drop_kept_restrictions(*user),
             // Any administrative change to a token voids the code that was sent to its address.
             Self::TokenSaved(token) => {
                 state.withdraw_from_sessions(token.id, (token.standing == Standing::Enabled).then_some(token.user));

@@ -40,6 +40,7 @@ mod radius_method;
 mod rare;
 mod renewal;
 mod reset;
+mod restrictions;
 mod retention;
 mod return_url;
 mod role;
@@ -92,6 +93,7 @@ pub use self::{
     rare::Rare,
     renewal::RenewingLogin,
     reset::{Reset, ResetAddress, ResetClaim, ResetStage},
+    restrictions::{KeptRestrictions, Restrictions},
     retention::Retention,
     role::{MappedRole, Mfa, Role, RoleRule, Trust, is_multi_factor},
     sent::{Channel, Dispatch, Report, SentCode, StartedLogin},

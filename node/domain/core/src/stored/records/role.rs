@@ -156,6 +156,14 @@ impl User {
         self.role = role;
     }
 
+    /// Changes the setting, also for the time after a mapped role has ended.
+    pub(crate) fn set_own_mfa(&mut self, mfa: Mfa) {
+        self.mfa = mfa;
+        if let Some(mapped) = self.mapped_role.as_deref_mut() {
+            mapped.own_mfa = mfa;
+        }
+    }
+
     /// The scopes that were set by hand, whether they are in force or not.
     pub(crate) fn own_scopes(&self) -> Option<&[ScopeId]> {
         match &self.mapped_role {

@@ -89,7 +89,7 @@ pub struct User {
     /// Whether the local password is still checked by another product's hash. This ends when it is right for the first
     /// time.
     pub foreign_password: bool,
-    /// Whether a directory has taken a token from the user. Such a user is no newcomer, even without any token.
+    /// Whether a directory, a deletion or a restore has taken a token from the user, who is therefore no newcomer.
     pub had_factor: bool,
     /// The other fields, which can be used as if they were declared here.
     pub rare: Rare<RareUserFields>,

@@ -110,6 +110,7 @@ mod table {
     pub const CLUSTER_SETTINGS: u8 = 165;
     pub const SERIAL_BLOCKS: u8 = 240;
     pub const ACQUISITIONS: u8 = 200;
+    pub const KEPT_RESTRICTIONS: u8 = 228;
     pub const NOTICES: u8 = 230;
     pub const ALLOWANCES: u8 = 241;
     pub const ISOLATION_REPORTS: u8 = 242;
@@ -246,7 +247,10 @@ impl State {
             .chain(self.cluster_settings_row())
             .chain(shared_expiring_rows(table::ADVANCE_CODES, advance_codes))
             .chain(table_rows(table::ACQUISITIONS, &self.acquisitions.rows))
-            .chain(table_rows(table::NOTICES, notices.rows()))
+            .chain(
+                shared_rows(table::KEPT_RESTRICTIONS, &self.kept.rows)
+                    .chain(table_rows(table::NOTICES, notices.rows())),
+            )
             .chain(self.isolation_rows())
             .chain(self.time_history_row())
             .chain(self.serial_blocks.iter().map(|(id, (stored_ms, block))| {
@@ -524,6 +528,7 @@ impl StateBuilder {
             table::WITHDRAWALS => take_expiring_row(&mut Arc::make_mut(&mut state.isolations).withdrawals, key, value)?,
             table::TIME_HISTORY => state.time_history = Arc::new(codec::from_bytes(value)?),
             table::CONSOLE => state.console = codec::from_bytes(value)?,
+            table::KEPT_RESTRICTIONS => state.put_kept_restrictions(Arc::new(codec::from_bytes(value)?)),
             table::NOTICES => take_expiring_row(&mut state.memory.notices, key, value)?,
             table::LOGINS => take_expiring_row(&mut state.memory.logins, key, value)?,
             table::TURNS => take_expiring_row(&mut state.memory.turns, key, value)?,

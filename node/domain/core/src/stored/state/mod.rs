@@ -18,6 +18,7 @@ mod identifiers;
 mod image;
 mod invitations;
 mod isolations;
+mod kept_restrictions;
 mod machines;
 mod mapped_groups;
 mod memory;
@@ -119,6 +120,7 @@ pub struct State {
     stock: OrdSet<TokenId>,
     /// Keyed by directory and the user's ID there.
     people: OrdMap<(DirectoryId, Box<str>), UserId>,
+    kept: Arc<kept_restrictions::KeptTable>,
     /// Users who are super admins and can log in.
     super_admins: OrdSet<UserId>,
     /// The users who may use the console.

@@ -34,6 +34,10 @@ pub const ROLE_MAPPINGS: usize = 3 * SCOPES;
 /// its members would change in one log entry.
 pub const MAPPED_GROUP_MEMBERS: usize = 2_000;
 
+/// Deleted users whose restrictions are kept: decades of leavers at 50,000 users, in about 100 MB. Beyond it, deletions
+/// are refused, because dropping the oldest would lift them. A restore or an undo can exceed it.
+pub const KEPT_RESTRICTIONS: usize = 250_000;
+
 /// Local groups of one user.
 pub const GROUPS_PER_USER: usize = 256;
 

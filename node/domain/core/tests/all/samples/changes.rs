@@ -51,6 +51,7 @@ pub fn changes() -> Vec<Change> {
         Change::EnableUser(EnableUser { user, expected }),
         Change::UnlockUser(UnlockUser { user, expected }),
         Change::DeleteUser(DeleteUser { user, expected }),
+        Change::LiftRestrictions(LiftRestrictions { user }),
         Change::CreateToken(CreateToken {
             id: token,
             user,

@@ -280,6 +280,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
         "unlock-user" => Change::UnlockUser(UnlockUser { user, expected }),
         "allow-enrolment" => Change::AllowEnrolment(AllowEnrolment { user, expected }),
         "delete-user" => Change::DeleteUser(DeleteUser { user, expected }),
+        "lift-restrictions" => Change::LiftRestrictions(LiftRestrictions { user }),
         "create-token" => Change::CreateToken(tokens::create(words, name, world.now_ms)),
         "replace-token" => Change::ReplaceToken(ReplaceToken {
             lost: TokenId(id(&words.or("lost", ""))),

@@ -1,5 +1,5 @@
-//! Backups and restores in scripts: `back-up [by=TOKEN]`, `restore [audit=yes] [lowered=yes] [cluster=NAME]`. With
-//! `gone=NAME [strict=yes]`, the backup stands for a surviving node.
+//! Backups and restores in scripts: `back-up [by=TOKEN]`, `restore [audit=yes] [lowered=yes] [restricted=yes]
+//! [cluster=NAME]`. With `gone=NAME [strict=yes]`, the backup stands for a surviving node.
 
 use quorate_core::{
     Command, NodeId, Sealed, TokenId,
@@ -84,6 +84,9 @@ impl World {
         let narrowed = narrowed.map(|id| restored.state.application(*id).unwrap().name.to_string());
         if let Some(names) = show::joined(narrowed, " ") {
             self.say(format_args!("no more by password alone: {names}"));
+        }
+        if words.has("restricted") {
+            self.say(format_args!("restricted: {}", changes(&restored.restricted)));
         }
         if words.has("lowered") {
             self.say(format_args!("lowered: {}", changes(&restored.lowered)));

@@ -133,6 +133,8 @@ pub(crate) fn change_words(menu: &'static Menu, kind: ChangeKind) -> Text {
         ChangeKind::SetTrip => t("Trip changed"),
         ChangeKind::UnlockUser => t("User unlocked"),
         ChangeKind::DeleteUser => t("User deleted"),
+        ChangeKind::LiftRestrictions => t("Restrictions of a deleted user lifted"),
+        ChangeKind::RepeatRestrictions => t("Restrictions repeated after a restore"),
         ChangeKind::CreateToken => t("Token created"),
         ChangeKind::ChangeToken => t("Token changed"),
         ChangeKind::DisableToken => t("Token disabled"),

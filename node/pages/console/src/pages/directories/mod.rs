@@ -3,6 +3,7 @@
 mod fields;
 mod first_sync;
 mod invitations;
+mod kept_restrictions;
 mod relink;
 mod remedies;
 
@@ -60,6 +61,16 @@ fn routes(routes: Routes) -> Routes {
         .ask("/directories/{id}/relink-preview", manage, relink::preview)
         .dangerous("/directories/{id}/relink", manage, relink::confirm)
         .change("/directories/{id}/forget", manage, forget)
+        .page(
+            kept_restrictions::PATH,
+            Permission::ReadConfiguration,
+            kept_restrictions::list,
+        )
+        .dangerous(
+            "/directories/kept-restrictions/lift",
+            Permission::OverridePolicy,
+            kept_restrictions::lift,
+        )
 }
 
 /// Warns if the request turns off groups that are in use.
@@ -88,6 +99,8 @@ async fn cards(visit: &Visit, directory: &Directory) -> Result<Html, Refused> {
     let outage = Link::new(t("Simulate an outage"), at("/outages")).class("button small");
     let health = health.await?.action(outage);
     let people = Link::new(t("View users"), at("/people")).class("button").html();
+    let kept = Link::new(t("Restrictions of deleted users"), kept_restrictions::PATH).class("button");
+    let people = people.and(kept.only_if(visit.state().kept_restrictions_count() > 0));
     let uninvited = Html::all(invitations::card(visit, directory).await?);
     if !visit.may(DIRECTORIES.permission()) {
         return Ok(health.part(people.within("row")).html().and(uninvited));

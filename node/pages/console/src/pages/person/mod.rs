@@ -69,9 +69,11 @@ fn blocked_enrolment(visit: &Visit, user: &User) -> Option<Notice> {
     quorate_app::needs_enrolment_allowed(&visit.state(), user).then(|| {
         let allow = Action::new(t("Allow enrolment"), format!("{}/allow-enrolment", address(user.id)))
             .with("revision", user.revision.0)
-            .confirmed(t("Verify the user’s identity first. The user will be treated as someone who never had a factor."));
+            .confirmed(t(
+                "Verify the user’s identity first. The user will be treated as someone who never had a factor.",
+            ));
         Notice::warning(t(
-            "The directory has removed this user’s factor. Invitations work again after an administrator allows enrolment.",
+            "This user’s factor was removed. Invitations work again after an administrator allows enrolment.",
         ))
         .part(allow.only_if(may(visit, Permission::ManageTokens, user.id)))
     })

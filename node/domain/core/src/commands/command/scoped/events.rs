@@ -10,6 +10,7 @@ use crate::{
     stored::{
         configured::Origin,
         event::{Event, LoginEvent, SessionEvent, UserEvent},
+        permissions::Permission,
         records::{Local, RareUserFields, Role, User},
         state::State,
     },
@@ -41,10 +42,11 @@ impl ScopeGuard {
             UserEvent::UserSaved(user) => self.check_user(draft, user),
             UserEvent::TokenSaved(token) => self.reach_owner(draft, token.user),
             UserEvent::TokenDeleted(id) => self.reach_owner(draft, draft.token(*id).ok_or(Refusal::NotFound)?.user),
-            UserEvent::UserDeleted(user) | UserEvent::RiskCleared(user) | UserEvent::TripSet(user, _) => {
-                self.reach(draft, *user)
-            }
+            UserEvent::UserDeleted(user) => self.check_deletion(draft, *user),
+            UserEvent::RestrictionsKept(kept) => self.reach(draft, kept.user),
+            UserEvent::RiskCleared(user) | UserEvent::TripSet(user, _) => self.reach(draft, *user),
             UserEvent::WakeUpSet(..)
+            | UserEvent::RestrictionsDropped(..)
             | UserEvent::PreferenceNoted { .. }
             | UserEvent::OwnActCounted(..)
             | UserEvent::PasswordRemembered { .. }
@@ -108,6 +110,18 @@ impl ScopeGuard {
             | SessionEvent::AllTrustEnded
             | SessionEvent::AccountingReported(..) => Err(Refusal::NotAllowed),
         }
+    }
+
+    /// A directory creates its user again, so the actor must be allowed to remove whatever does not return.
+    fn check_deletion(&self, draft: &State, id: UserId) -> Result<(), Refusal> {
+        self.reach(draft, id)?;
+        let Some(user) = draft.user(id).filter(|user| draft.keeps_restrictions_of(user)) else {
+            return Ok(());
+        };
+        if draft.reply_rules_of(id).next().is_some() {
+            self.actor.permit(draft, Permission::ManageApplications)?;
+        }
+        self.check_user(draft, &draft.without_unkept_settings(user))
     }
 
     fn reach_owner(&self, draft: &State, owner: UserId) -> Result<(), Refusal> {
