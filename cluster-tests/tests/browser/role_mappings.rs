@@ -44,6 +44,9 @@ fn follow(stage: &mut Stage) -> Result<()> {
     stage.inspect("role-mapping")?;
     stage.click(MIRA)?;
     stage.see("Helpdesk, from the role mapping ward-helpdesk")?;
+    stage.see("Unconfirmed")?;
+    stage.click_and_confirm("Confirm credentials")?;
+    stage.see("The credentials were confirmed.")?;
     stage.open(&format!("/people/{MIRA}/edit"))?;
     stage.see("This role comes from a directory group.")?;
     stage.choose("Can trust browsers", "No")?;

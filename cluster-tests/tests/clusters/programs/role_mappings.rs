@@ -74,6 +74,11 @@ fn a_role_follows_a_group_in_openldap() {
         let shown = node.cli(&format!("user show {ALICE}"))?;
         ensure!(shown.contains("from role mapping desk"), "{shown}");
         fails(&format!("user access {ALICE} --role admin"), "directory group")?;
+        let confirmed = node.cli(&format!("user confirm-credentials {ALICE}"))?;
+        ensure!(
+            shown.contains("unconfirmed") && confirmed.contains("accepted"),
+            "{shown}\n{confirmed}"
+        );
 
         slapd.modify(&membership("delete", &desk, &alice))?;
         node.radclient(ALICE, PASSWORD, None)?;

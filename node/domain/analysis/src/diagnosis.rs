@@ -196,6 +196,9 @@ impl Evidence<'_> {
                 ),
                 None,
             ) => Diagnosis::Resolved,
+            (Verdict::Reject(UnconfirmedCredential), None) if !self.state.has_credentials_to_review(self.user) => {
+                Diagnosis::Resolved
+            }
             (Verdict::Reject(WrongPassword | PasswordExpired), None) if self.has_password_since(last) => {
                 Diagnosis::Resolved
             }

@@ -118,6 +118,7 @@ fn rejection(state: &State, context: &LoginContext<'_>, plan: &Plan, obstacle: O
         Obstacle::NoGateway(_) => return Rejection::NoGateway,
         Obstacle::DirectoryDisabled(_) => return Rejection::DirectoryDisabled,
         Obstacle::NoApprover(_) => Reason::NoApprover,
+        Obstacle::Unconfirmed => Reason::UnconfirmedCredential,
         Obstacle::NoPin => Reason::NoPin,
         Obstacle::SameChannel => Reason::SameChannel,
         Obstacle::Token(..) if plan.has_certificate => Reason::NoPushToken,

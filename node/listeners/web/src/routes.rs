@@ -142,6 +142,7 @@ fn administrators() -> Table {
         .at(DisableUsers, DISABLE_USER, users::disable)
         .at(ManageUsers, ENABLE_USER, users::enable)
         .at(UnlockUsers, UNLOCK_USER, users::unlock)
+        .at(ManageTokens, CONFIRM_CREDENTIALS, users::confirm_credentials)
         .at(ManageTokens, ALLOW_ENROLMENT, users::allow_enrolment)
         .at(ReadLogins, LIST_LOGINS, helpdesk::logins)
         .at(ReadLogins, SHOW_RISK_PROFILE, ratings::show_profile)

@@ -99,6 +99,8 @@ endpoints! {
     CHANGE_ACCESS: ChangeAccess => Previewed<User> = Patch "/users/{user}/access"
         "changeAccess" "Users" "Change a user's role and scopes, and the rules for factors and trusted devices"
         .conditional().query::<LockoutQuery>();
+    CONFIRM_CREDENTIALS: Nothing => User = Post "/users/{user}/confirm-credentials"
+        "confirmCredentials" "Users" "Let a user's present credentials open the user's role".conditional();
     LIST_DEVICES: Nothing => Page<Device> = Get "/users/{user}/devices"
         "listDevices" "Users" "List a user's trusted devices, the oldest first".query::<PageQuery>();
     REVOKE_DEVICES: Nothing => Nothing = Delete "/users/{user}/devices"

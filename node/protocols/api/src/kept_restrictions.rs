@@ -23,6 +23,9 @@ pub struct KeptRestrictions {
     pub scoped: bool,
     /// The local groups whose members a rule refuses.
     pub groups: Vec<String>,
+    /// Whether the password has to be confirmed before it opens a role.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unconfirmed_password: bool,
     /// The enrolment deadline.
     pub enrol_by_ms: Option<u64>,
     pub locked_until_ms: Option<u64>,

@@ -201,7 +201,7 @@ pub use tokens::{
 };
 pub use upgrade::{EndRestartTurn, FinalizeQuery, NodeRelease, RestartTurn, StricterRule, UpgradeStatus};
 pub use upstreams::{Upstream, UpstreamSettings};
-pub use users::{ChangeOwnPassword, ChangeUser, CreateUser, SetPassword, SetPin, User, UserQuery};
+pub use users::{ChangeOwnPassword, ChangeUser, CreateUser, SetPassword, SetPin, StaffCredential, User, UserQuery};
 pub use vitals::{
     ActiveAlert, BackgroundJob, CertificateExpiry, Expiry, FailingServer, NodeTolerance, NodeVitals, RecentFailure,
     Resilience, Tolerance, Vitals,

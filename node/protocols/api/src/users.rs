@@ -69,6 +69,9 @@ pub struct User {
     /// The names of the role mappings that give the role and its scopes. Absent if they were set by hand.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub role_mappings: Vec<String>,
+    /// Only for staff, and from cluster level 5: what leads into the account. A promotion by hand confirms all of it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub credentials: Vec<StaffCredential>,
     pub mfa: MfaRule,
     /// Whether the user needs more than one factor, according to `mfa` and the policy.
     pub mfa_needed: bool,
@@ -92,6 +95,27 @@ pub struct User {
     pub attributes: BTreeMap<String, Vec<String>>,
 }
 
+/// A password, address or token of a user who has a role.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct StaffCredential {
+    /// `password`, `address` for the email address in a directory, or the kind of a token.
+    pub kind: String,
+    /// The ID of the token.
+    pub token: Option<String>,
+    /// The address; a token's is masked. Absent for the helpdesk.
+    pub address: Option<String>,
+    /// Who issued it, or the credential that enrolled it: `super_admin`, `admin`, `helpdesk`, `directory`, or
+    /// `password` if a password alone enrolled it. Absent if it dates from before cluster level 5.
+    pub origin: Option<String>,
+    /// The names of the issuer's scopes. Absent if there was no limit.
+    pub scopes: Option<Vec<String>>,
+    /// `accepted`; `unreviewed` if it works but its origin is unknown; or `unconfirmed` if the console rejects it until
+    /// `/users/{user}/confirm-credentials` is called.
+    pub status: String,
+}
+
 /// Which users to return.
 #[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -107,6 +131,9 @@ pub struct UserQuery {
     /// `true`: only users without a token that they can log in with now; `false`: only the others. A page may then have
     /// fewer than `limit` items and still a `next`.
     pub without_token: Option<bool>,
+    /// `true`: only staff with a password or token that is `unconfirmed` or `unreviewed`; `false`: only the others.
+    /// A page may then have fewer than `limit` items and still a `next`.
+    pub unconfirmed: Option<bool>,
 }
 
 /// A user to create.

@@ -62,6 +62,9 @@ messages! {
         "Certificates will obey the locks, logon hours and SIDs of directory accounts, and all logins will obey Samba \
          and Kerberos flags that disable an account. Token refreshes and logins without a password will stop after a \
          day of a directory outage.";
+    tightening_credential_origins() =
+        "New addresses from a directory, invitations sent there, and credentials from lesser staff will open the \
+         console only after `quorate user confirm-credentials`. Existing credentials keep working.";
     tightening_earlier_invitations() =
         "The next reminder of an invitation will end the links in all emails except the two latest.";
     tightening_offline_rules() =

@@ -9,6 +9,7 @@ mod authority;
 mod cluster;
 mod code;
 mod console;
+mod credentials;
 mod device;
 mod drain;
 mod export;

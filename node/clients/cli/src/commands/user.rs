@@ -11,7 +11,7 @@ use crate::{
     Context,
     api::{Api, Connection},
     commands::{
-        device,
+        credentials, device,
         export::UserExport,
         kept_restrictions,
         policy::warn_of_unprotected_admin,
@@ -61,6 +61,9 @@ enum Action {
         /// Only users without a usable token, including those whose tokens are all lost, disabled or unverified
         #[arg(long)]
         without_token: bool,
+        /// List the credentials of staff who have one that is unconfirmed or of unknown origin
+        #[arg(long, conflicts_with = "without_token")]
+        unconfirmed: bool,
     },
     /// Show a user
     Show { user: String },
@@ -126,6 +129,9 @@ Examples:
     },
     /// Change a user's role and scopes, whether MFA is required, and whether browsers may be trusted
     #[command(after_help = "\
+A higher role or further scopes confirm the user's credentials. The output
+lists them.
+
 Examples:
   quorate user access alice --role helpdesk
   quorate user access alice --scope clinic --scope labs
@@ -136,6 +142,18 @@ Examples:
         access: Access,
         #[command(flatten)]
         lockouts: LockoutOptions,
+    },
+    /// Let a user's present password, address and tokens open the user's role
+    #[command(after_help = "\
+Check with the user first, and remove anything that they do not recognise.
+
+Examples:
+  quorate user list --unconfirmed
+  quorate user confirm-credentials alice@example.org")]
+    ConfirmCredentials {
+        user: String,
+        #[command(flatten)]
+        confirm: Confirm,
     },
     /// Delete a user and the user's tokens
     Delete {
@@ -267,17 +285,25 @@ impl UserCommand {
             Action::Sessions { user, listing } => return session::list(&api, &user, &listing).await,
             Action::Risk(command) => return command.run(&api, context).await,
             Action::SignOut { user, session } => return session::end(&api, context, &user, session).await,
-            Action::List { listing, without_token } => {
+            Action::List {
+                listing,
+                without_token,
+                unconfirmed,
+            } => {
                 let query = |page: PageQuery| UserQuery {
                     limit: page.limit,
                     after: page.after,
                     without_token: without_token.then_some(true),
+                    unconfirmed: unconfirmed.then_some(true),
                 };
                 let none = match without_token {
                     true => "Every user has a usable token.",
                     false => "No users yet. Create one: quorate user create NAME",
                 };
-                let table = |users: &[User]| table(users).render(none);
+                let table = |users: &[User]| match unconfirmed {
+                    true => credentials::table(users, "No credentials of staff need a review."),
+                    false => table(users).render(none),
+                };
                 return listing.show_by(&api, endpoints::LIST_USERS, &[], query, table).await;
             }
             Action::Delete { user, confirm } => {
@@ -294,6 +320,7 @@ impl UserCommand {
                 warn_of_unprotected_admin(&api, &changed).await;
                 changed
             }
+            Action::ConfirmCredentials { user, confirm } => credentials::confirm(api, &user, &confirm).await?,
             Action::Show { user } => api.ask(endpoints::SHOW_USER, &[&user]).await?,
             Action::Disable { user } => api.ask(endpoints::DISABLE_USER, &[&user]).await?,
             Action::Enable { user } => api.ask(endpoints::ENABLE_USER, &[&user]).await?,
@@ -568,6 +595,7 @@ fn text(user: &User) -> String {
         let undo = format!("yes; to undo: quorate user allow-enrolment {}", user.name);
         lines.push(("enrolment blocked", undo));
     }
+    lines.extend(user.credentials.iter().map(|it| ("credential", credentials::line(it))));
     lines.push(("revision", user.revision.to_string()));
     facts(&lines)
 }

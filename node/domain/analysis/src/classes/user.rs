@@ -11,6 +11,8 @@ pub(super) struct UserProfile<'a> {
     role: Role,
     directory: Option<DirectoryId>,
     flags: [bool; 15],
+    /// Whether the password and the listed address open the user's role.
+    confirmed: [bool; 2],
     tokens: Vec<TokenProfile<'a>>,
     /// Set if some of the user's groups are unknown. Then it also matters why each rule does not match.
     alone: Option<UserId>,
@@ -20,7 +22,7 @@ pub(super) struct UserProfile<'a> {
 struct TokenProfile<'a> {
     kind: CodeKind,
     standing: u8,
-    flags: [bool; 5],
+    flags: [bool; 6],
     invitation_channel: Option<Channel>,
     host: Option<&'a str>,
     /// For a passkey, whether each passkey policy accepts it.
@@ -53,6 +55,7 @@ impl<'a> UserProfile<'a> {
                 enrol_by_ms.is_some_and(|by_ms| by_ms <= now_ms),
                 user.mapped_role.is_some(),
             ],
+            confirmed: [user.password_origin(), user.address_origin()].map(|it| it.opens(user, policy)),
             tokens,
             alone: origin.and_then(|origin| origin.groups_known_until).map(|_| user.id),
         }
@@ -75,6 +78,7 @@ fn tokens<'a>(state: &'a State, user: &User, now_ms: u64) -> Vec<TokenProfile<'a
             token.active_at(now_ms),
             token.expired_at(now_ms),
             token.of_directory,
+            token.origin().opens(user, state.policy()),
         ],
         invitation_channel: token.invitation_channel(),
         host: token.relying_party.as_deref(),

@@ -189,6 +189,9 @@ impl<'a> Assessor<'a> {
         found.extend(has.missing_password(plan));
         found.extend(has.missing_code(plan));
         found.extend(factors::refusal(plan, user));
+        if is_complete && found.is_empty() && plan.kind.guards_staff() {
+            found.extend(has.missing_confirmation(plan));
+        }
         let is_hidden = |login: &NetworkLogin| login.method == RadiusMethod::Chap || login.method.uses_mschapv2();
         if is_complete && found.is_empty() && context.network.is_some_and(is_hidden) {
             found.extend(has.missing_hidden_code(plan));

@@ -65,6 +65,14 @@ impl Credentials<'_> {
         ))
     }
 
+    /// For a user who has every factor of the plan.
+    pub(super) fn missing_confirmation(&self, plan: &Plan) -> Option<Obstacle> {
+        let has_codes = has_one_for_each(&codes(&plan.factors), &self.tokens, |factor, token| {
+            self.suits(plan, factor, token) && plan.accepts_origin(self.state, token)
+        });
+        (!has_codes || plan.refused == Some(Refused::UnconfirmedPassword)).then_some(Obstacle::Unconfirmed)
+    }
+
     /// A CHAP or MS-CHAPv2 response hides the first factor. A code can then be checked only if the server can compute
     /// it, which rules out a PIN.
     pub(super) fn missing_hidden_code(&self, plan: &Plan) -> Option<Obstacle> {
@@ -158,6 +166,7 @@ pub(super) fn exclusion(plan: &Plan, user: &User) -> Option<Exclusion> {
         | Refused::NoPin
         | Refused::PasswordUnchecked
         | Refused::SameChannel
+        | Refused::UnconfirmedPassword
         | Refused::NoStepUpToken
         | Refused::NoStepUpPrompt
         | Refused::UpstreamUntrusted => None,

@@ -9,6 +9,8 @@ use quorate_core::{ApplicationId, Channel, CodeKinds, DirectoryId, PortalId, Rul
 pub enum Obstacle {
     /// Too few users can approve the login.
     NoApprover(ApplicationId),
+    /// The password, or a token that the login needs, is not confirmed for the user's role.
+    Unconfirmed,
     /// The policy requires a PIN, and the user has none.
     NoPin,
     /// The user's only codes go to the address that alone has reset the password.
@@ -64,6 +66,7 @@ impl Obstacle {
                 | Self::PasswordDue
                 | Self::NoPin
                 | Self::SameChannel
+                | Self::Unconfirmed
         )
     }
 }

@@ -43,6 +43,8 @@ pub(super) struct Entry {
     pub enrollable: Vec<Vec<TokenKind>>,
     /// Only an enrolment ends an invitation: one in a login uses it up, and one at a portal deletes it.
     pub spends_invitation: bool,
+    /// Whether the tokens that it enrols open the user's role.
+    pub opens_role: bool,
 }
 
 impl Intruder<'_> {
@@ -89,6 +91,7 @@ impl Intruder<'_> {
                 things: login.things,
                 enrollable: enrollable(state, plan, question, login),
                 spends_invitation: plan.kind == ClientKind::Portal || (plan.enrols && plan.asks_for_code()),
+                opens_role: opens_role(state, plan, question, login),
             }));
         }
         found.extend(replays(state, &plan, question, gains).into_iter().map(|things| Entry {
@@ -96,6 +99,7 @@ impl Intruder<'_> {
             things,
             enrollable: Vec::new(),
             spends_invitation: false,
+            opens_role: false,
         }));
         Some(found)
     }
@@ -110,11 +114,7 @@ fn enrollable(state: &State, plan: &Plan, question: &LoginContext<'_>, login: &L
     if plan.enrols {
         return vec![vec![TokenKind::DEFAULT]];
     }
-    let is_proven = |token: &&Token| {
-        let is_asked = plan.factors.iter().any(|it| it.is_met(token.kind.code_kind(), true));
-        is_asked || (plan.takes_passkey && token.kind == TokenKind::Passkey)
-    };
-    let proven = login.tokens.iter().copied().filter(is_proven);
+    let proven = login.tokens.iter().copied().filter(|token| is_proven(plan, token));
     if !plan.kind.controls_accounts() || !is_enough_to_enrol(state, plan.kind, user, proven) {
         return Vec::new();
     }
@@ -127,6 +127,21 @@ fn enrollable(state: &State, plan: &Plan, question: &LoginContext<'_>, login: &L
     }
     let addresses = all.iter().copied().filter(|kind| kind.channel().is_some()).collect();
     [addresses, all].into_iter().filter(|kinds| !kinds.is_empty()).collect()
+}
+
+fn is_proven(plan: &Plan, token: &Token) -> bool {
+    let is_asked = plan.factors.iter().any(|it| it.is_met(token.kind.code_kind(), true));
+    is_asked || (plan.takes_passkey && token.kind == TokenKind::Passkey)
+}
+
+/// A new token inherits the origin of the proven one, and the intruder proves the best that they have.
+fn opens_role(state: &State, plan: &Plan, question: &LoginContext<'_>, login: &Login<'_>) -> bool {
+    let opens = |token: &Token| {
+        question
+            .user
+            .is_some_and(|user| token.origin().opens(user, state.policy()))
+    };
+    !plan.asks_for_code() || login.tokens.iter().any(|token| is_proven(plan, token) && opens(token))
 }
 
 /// The state with a browser that the user trusts after proving every token that leads to trust, if there is one.

@@ -3,8 +3,8 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use quorate_core::{
-    Change, ClientKind, CodeKind, DraftState, PortalId, Reset, ResetAddress, ResetClaim, ResetId, ResetProfile,
-    ResetStage, Standing, State, Token, TokenKind, User, UserId,
+    Change, ClientKind, CodeKind, CredentialOrigin, DraftState, PortalId, Reset, ResetAddress, ResetClaim, ResetId,
+    ResetProfile, ResetStage, Standing, State, Token, TokenKind, User, UserId,
     change::{LoseToken, ReplaceToken},
     plan::{LoginContext, needs_first_token},
 };
@@ -15,8 +15,9 @@ use crate::weakest::{
     staff::Limit,
 };
 
-/// What tells positions apart, besides their things: the password, and each token with whether it is the intruder's.
-type Progress = (bool, Vec<(CodeKind, u8, bool)>);
+/// What tells positions apart, besides their things: the password, and each token with whether it is the intruder's
+/// and whether it opens the user's role.
+type Progress = (bool, Vec<(CodeKind, u8, bool, bool)>);
 
 struct Chains<'a> {
     intruder: &'a Intruder<'a>,
@@ -58,7 +59,10 @@ impl Chains<'_> {
         let (state, gains, things) = (&position.state, &position.gains, &position.things);
         let look = |token: &Arc<Token>| {
             let is_gained = gains.tokens.contains(&token.id);
-            (token.kind.code_kind(), token.standing as u8, is_gained)
+            let opens_role = state
+                .user(token.user)
+                .is_some_and(|user| token.origin().opens(user, state.policy()));
+            (token.kind.code_kind(), token.standing as u8, is_gained, opens_role)
         };
         let mut tokens = Vec::from_iter(state.tokens_of(position.user).map(look));
         tokens.sort();
@@ -85,7 +89,7 @@ impl Chains<'_> {
                 };
                 for kinds in &entry.enrollable {
                     let mut next = at.after(Step { action, ..entry.step }, entry.things);
-                    next.enrol(user.id, kinds, copies, entry.spends_invitation)?;
+                    next.enrol(user.id, kinds, copies, &entry)?;
                     self.add(next);
                 }
             }
@@ -141,8 +145,10 @@ impl Chains<'_> {
                 for factor in factors {
                     let mut next = at.after(by.step(Action::Reset(profile.id), Some(fix)), pin.with(factor.iter()));
                     next.gains.has_password = true;
-                    next.state
-                        .put_user(Arc::new(state.after_reset(profile, user, !needs_no_factor)));
+                    let mut changed = state.after_reset(profile, user, !needs_no_factor);
+                    // Staff can reset only with a factor that opens their role, so the new password does too.
+                    changed.set_password_origin(CredentialOrigin::default());
+                    next.state.put_user(Arc::new(changed));
                     self.add(next);
                 }
             }
@@ -203,6 +209,7 @@ fn with_reset(state: &State, user: &User, profile: &ResetProfile) -> (DraftState
         tries_left: 1,
         until_ms: u64::MAX,
         request: 0,
+        factor: None,
     };
     state.put_reset(id, reset);
     (state, id.to_string())

@@ -12,8 +12,9 @@ use crate::{
     weakest::{Capabilities, client_class::ClientClass, intruder::Intruder, position::Position},
 };
 
-/// The enrolments at one client: the index of the position, what it takes, and whether it ends the invitation.
-type Offer = BTreeSet<(usize, Capabilities, bool)>;
+/// The enrolments at one client: the index of the position, what it takes, whether it ends the invitation, and
+/// whether its token opens the user's role.
+type Offer = BTreeSet<(usize, Capabilities, bool, bool)>;
 
 /// A class that needs no first token stays whole, and so does one for which the budget of plans runs out.
 pub(super) fn split(intruders: &[Intruder<'_>], census: &Census<'_>, class: Class) -> Vec<Class> {
@@ -63,7 +64,14 @@ fn offer(intruder: &Intruder<'_>, positions: &[Position], user: &User, client: &
             .entries_as(at, user, client)?
             .into_iter()
             .filter(|it| !it.enrollable.is_empty());
-        offer.extend(enrolments.map(|it| (index, at.things_after(it.step, it.things), it.spends_invitation)));
+        offer.extend(enrolments.map(|it| {
+            (
+                index,
+                at.things_after(it.step, it.things),
+                it.spends_invitation,
+                it.opens_role,
+            )
+        }));
     }
     Some(offer)
 }

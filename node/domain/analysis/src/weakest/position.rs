@@ -3,11 +3,11 @@
 use std::{net::Ipv4Addr, sync::Arc};
 
 use quorate_core::{
-    Actor, ApiToken, ApiTokenId, Change, Channel, CodeKind, DraftState, Revision, Role, Sealed, Standing, State, Token,
-    TokenId, TokenKind, Used, User, UserId, change::CreateToken, plan::needs_first_token,
+    Actor, ApiToken, ApiTokenId, Change, Channel, CodeKind, DraftState, Issuer, Revision, Role, Sealed, Standing,
+    State, Token, TokenId, TokenKind, Used, User, UserId, change::CreateToken, plan::needs_first_token,
 };
 
-use crate::weakest::{Action, Capabilities, Capability, Fix, Step, login::Gains, staff::Limit};
+use crate::weakest::{Action, Capabilities, Capability, Fix, Step, attempts::Entry, login::Gains, staff::Limit};
 
 /// The invitation that the search expects an administrator to send. Real IDs are random.
 const INVITATION: TokenId = TokenId(u64::MAX / 4);
@@ -92,8 +92,8 @@ impl Position {
     }
 
     /// Gives the user tokens that the intruder holds, up to `copies` of each kind.
-    pub fn enrol(&mut self, user: UserId, kinds: &[TokenKind], copies: usize, spends_invitation: bool) -> Option<()> {
-        let is_kept = |token: &&Arc<Token>| token.kind != TokenKind::Registration || !spends_invitation;
+    pub fn enrol(&mut self, user: UserId, kinds: &[TokenKind], copies: usize, entry: &Entry) -> Option<()> {
+        let is_kept = |token: &&Arc<Token>| token.kind != TokenKind::Registration || !entry.spends_invitation;
         let mut tokens = Vec::from_iter(self.state.tokens_of(user).filter(is_kept).cloned());
         for &kind in kinds {
             let held = tokens
@@ -106,6 +106,7 @@ impl Position {
             for place in held.count()..wanted {
                 let mut token = Token {
                     kind,
+                    issuer: (!entry.opens_role).then_some(Issuer::Password),
                     used: Used::nothing(kind.code_kind()),
                     ..Token::first(self.next_token(0), user, Sealed::default())
                 };

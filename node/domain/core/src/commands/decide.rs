@@ -2,6 +2,7 @@
 
 use crate::{
     command::{Command, open_console},
+    commands::origins,
     rules::mapped_roles,
     stored::{
         event::{AdminEvent, Event, evolve},
@@ -62,6 +63,7 @@ pub fn decide(state: &State, stamp: Stamp, command: &Command) -> Result<Decided,
     if decided.events.iter().any(|event| state.would_revive_key(event)) {
         return Err(Refusal::Stale);
     }
+    origins::record_command(state, command, &mut decided.events);
     if let Outcome::Done { revision } = decided.outcome {
         let updates = mapped_roles::review(state, &decided.events, revision);
         decided.events.extend(updates);

@@ -3,7 +3,8 @@
 use std::{ops::Deref, sync::Arc};
 
 use crate::{
-    ApiToken, Change, Device, NetworkSession, Refusal, Reset, ResetId, Revision, State, Token, User, UserId, evolve,
+    Actor, ApiToken, Change, Device, NetworkSession, Refusal, Reset, ResetId, Revision, State, Token, User, UserId,
+    commands::origins, evolve,
 };
 
 #[derive(Clone)]
@@ -14,12 +15,13 @@ impl DraftState {
         Self(state.clone())
     }
 
-    /// Makes a change without asking who may.
+    /// Makes a change as root, without asking whether it is allowed.
     ///
     /// # Errors
     /// The refusal that the change would get.
     pub fn change(&mut self, change: &Change) -> Result<(), Refusal> {
-        let effect = change.decide(&self.0, Revision::default())?;
+        let mut effect = change.decide(&self.0, Revision::default())?;
+        origins::record_change(&self.0, Actor::Root { uid: 0 }, change, &mut effect.events);
         effect.events.iter().for_each(|event| evolve(&mut self.0, event));
         Ok(())
     }

@@ -9,5 +9,6 @@ pub mod configuration;
 pub(crate) mod decide;
 pub(crate) mod draft;
 pub mod isolation;
+pub(crate) mod origins;
 pub(crate) mod pending;
 pub mod restore;

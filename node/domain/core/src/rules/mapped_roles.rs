@@ -14,10 +14,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{
     audit::{ChangeEntry, ChangeKind, Object, evolve_and_compare},
+    rules::promotion::{self, Promoter},
     stored::{
         configured::{ConfiguredRecord, Directory, DirectoryId, Origin, RoleMapping, ScopeId},
         event::{AdminEvent, Event, UserEvent, evolve},
-        records::{Actor, MappedRole, Mfa, Role, Token, TokenKind, User},
+        records::{Actor, MappedRole, Mfa, Role, User},
         state::State,
     },
     values::{
@@ -219,27 +220,12 @@ fn updates(
             continue;
         };
         let mut entry = ChangeEntry::of_user(actor(origin.directory), node, ChangeKind::MapRole, &user);
-        let gains_role = user.role != stored.role && user.role != Role::User;
-        let mut own = vec![Event::user_saved(User { revision, ..user })];
-        if gains_role {
-            own.extend(state.tokens_of(stored.id).filter_map(|it| expired(state, it, revision)));
-        }
+        let own = promotion::save(state, User { revision, ..user }, Promoter::Mapping);
         entry.differences = evolve_and_compare(&mut draft, entry.object, &own);
         events.extend(own);
         events.push(Event::recorded(entry));
     }
     events
-}
-
-/// Ends a code that staff of a lesser role may have seen. No one reviews the account before a group promotes it.
-fn expired(state: &State, token: &Token, revision: Revision) -> Option<Event> {
-    let is_given_out = matches!(token.kind, TokenKind::Temporary { .. } | TokenKind::Registration);
-    (is_given_out && !state.has_ended_permanently(token)).then(|| {
-        let mut token = token.clone();
-        token.expire();
-        token.revision = revision;
-        Event::token_saved(token)
-    })
 }
 
 /// The mappings that are in force in a state.

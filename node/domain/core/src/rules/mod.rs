@@ -9,5 +9,6 @@ pub mod method;
 pub mod otp;
 pub mod phone;
 pub mod plan;
+pub(crate) mod promotion;
 pub mod reply;
 pub mod tightening;

@@ -59,6 +59,8 @@ pub enum Tightening {
     SuperAdminUpstream,
     /// A super admin in a directory needs a factor that is not sent to an address.
     SuperAdminFactor,
+    /// A new address from a directory, or an invitation that is sent there, needs a confirmation for the console.
+    CredentialOrigins,
     /// Logins without a password check, and token refreshes, follow the account in the directory.
     DirectoryAccount,
     /// Logins without a password check need an account state that can be read.
@@ -97,6 +99,7 @@ impl Tightening {
             Self::UnknownAccountState => LevelRule::UnknownAccountState.level(),
             Self::RenewalAfterFactors => LevelRule::RenewalAfterFactors.level(),
             Self::SpareCodes => LevelRule::SpareCodes.level(),
+            Self::CredentialOrigins => LevelRule::CredentialOrigins.level(),
             Self::UpstreamCode
             | Self::MigrationEnrolment
             | Self::StepUpByClient
@@ -136,6 +139,7 @@ impl Tightening {
             Self::ScopedStaff => msg::tightening_scoped_staff(),
             Self::SuperAdminUpstream => msg::tightening_super_admin_upstream(),
             Self::SuperAdminFactor => msg::tightening_super_admin_factor(),
+            Self::CredentialOrigins => msg::tightening_credential_origins(),
             Self::DirectoryAccount => msg::tightening_directory_account(),
             Self::UnknownAccountState => msg::tightening_unknown_account_state(),
             Self::EarlierInvitations => msg::tightening_earlier_invitations(),
@@ -174,6 +178,8 @@ impl Tightening {
                         && !state.tokens_of(user.id).any(|token| is_held(token))
                 })
             }
+            Self::CredentialOrigins => Affected::clients(state, |client| state.kind_of(client).guards_staff())
+                .only_users(state, |user| user.role != Role::User && user.origin.is_some()),
             Self::DirectoryAccount => Affected::clients(state, |_| state.directories().any(|it| it.enabled)),
             // Earlier levels store only that Active Directory has never shown pwdLastSet, which needs the same
             // permission. An alert covers a permission that was withdrawn later.

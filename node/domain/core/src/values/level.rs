@@ -112,6 +112,8 @@ pub enum LevelRule {
     /// At a portal, spare codes that the application does not list count only after the password, and can be turned
     /// off. A portal that asks only for a passkey accepts invitations.
     SpareCodes,
+    /// Credentials record their origin, and open no higher role until they are confirmed.
+    CredentialOrigins,
     /// Root can unlock a user at an isolated node.
     UnlockInIsolation,
     /// An isolated node journals the proof of each access, and the cluster compares it with the plan.
@@ -141,6 +143,7 @@ impl LevelRule {
             Self::UnknownAccountState => Level::FIFTH,
             Self::RenewalAfterFactors => Level::FIFTH,
             Self::SpareCodes => Level::FIFTH,
+            Self::CredentialOrigins => Level::FIFTH,
             Self::UnlockInIsolation => Level::FIFTH,
             Self::JournaledProofs => Level::FIFTH,
             Self::PacedReplicas => Level::FIFTH,

@@ -18,6 +18,7 @@ mod limits;
 mod lockout;
 mod login;
 mod matrix;
+mod origins;
 mod own_passkeys;
 mod pending;
 mod permissions;

@@ -35,6 +35,7 @@ fn shape(kept: &quorate_core::KeptRestrictions) -> KeptRestrictions {
         mfa_required: restrictions.needs_mfa,
         trust_denied: restrictions.denies_trust,
         had_factor: restrictions.had_factor,
+        unconfirmed_password: restrictions.unconfirmed_password,
         scoped: restrictions.scopes.is_some(),
         groups: restrictions.groups.iter().map(ToString::to_string).collect(),
         enrol_by_ms: restrictions.enrol_by_ms,

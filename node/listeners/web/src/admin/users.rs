@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use quorate_api::{
     ChangeOwnPassword, ChangeUser, CreateUser, MfaRule, Nothing, Page, PageQuery, Previewed, Role, Safeguard,
-    SetPassword, SetPin, TrustRule, User, UserQuery,
+    SetPassword, SetPin, StaffCredential, TrustRule, User, UserQuery,
 };
 use quorate_app::{AccessChange, Contact, NewUser, OwnPasswordChange, UserChange};
-use quorate_core::{Actor, TokenKind, method};
+use quorate_core::{Actor, CredentialRef, TokenKind, method};
 
 use super::configured::scopes;
 use super::mirror::Mirror;
@@ -23,33 +23,39 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<User>> {
         limit,
         after,
         without_token,
+        unconfirmed,
     } = call.query()?;
     let query = PageQuery { limit, after };
     let after = paging::after_user(query.after.as_deref())?;
     let state = call.site.replica.state();
-    if let Some(without_token) = without_token {
-        return by_tokens(&call.site, call.actor, &state, after.as_ref(), &query, without_token);
+    if without_token.is_some() || unconfirmed.is_some() {
+        let now_ms = call.site.clock.now_ms();
+        let is_wanted = |user: &quorate_core::User| {
+            without_token.is_none_or(|wanted| wanted == (usable_tokens(&state, user, now_ms) == 0))
+                && unconfirmed.is_none_or(|wanted| wanted == state.has_credentials_to_review(user))
+        };
+        return filtered(&call.site, call.actor, &state, after.as_ref(), &query, is_wanted);
     }
     let users = state.users_after(after.as_ref());
     let page = paging::cut(users, &query, |user| user.name.to_string())?;
     Ok(Reply::plain(page.map(|user| shape(&call.site, call.actor, user))))
 }
 
-/// Users who have no token that they could log in with, or the others, from a limited number of users.
-fn by_tokens(
+/// The wanted ones among a limited number of users.
+fn filtered(
     site: &Site,
     actor: Actor,
     state: &quorate_core::State,
     after: Option<&quorate_core::UserName>,
     query: &PageQuery,
-    without_token: bool,
+    is_wanted: impl Fn(&quorate_core::User) -> bool,
 ) -> Answer<Page<User>> {
-    let (limit, now_ms) = (paging::limit(query.limit, "limit")?, site.clock.now_ms());
+    let limit = paging::limit(query.limit, "limit")?;
     let mut items = Vec::new();
     let mut next = None;
     let mut users = state.users_after(after).enumerate().peekable();
     while let Some((place, user)) = users.next() {
-        if (usable_tokens(state, user, now_ms) == 0) == without_token {
+        if is_wanted(user) {
             items.push(shape(site, actor, user));
         }
         if items.len() == limit || place + 1 == limits::USERS_SCANNED {
@@ -200,6 +206,12 @@ pub(crate) async fn allow_enrolment(call: Call<Nothing>) -> Answer<User> {
     Ok(reply(&call.site, call.actor, &user))
 }
 
+pub(crate) async fn confirm_credentials(call: Call<Nothing>) -> Answer<User> {
+    let (access, id) = (&call.site.administrator.access, call.user()?.id);
+    let user = access.confirm_credentials(call.actor, id, call.expected).await?;
+    Ok(reply(&call.site, call.actor, &user))
+}
+
 pub(super) fn reply(site: &Site, actor: Actor, user: &Arc<quorate_core::User>) -> Reply<User> {
     Reply::revised(shape(site, actor, user), user.revision.0)
 }
@@ -233,6 +245,7 @@ fn shape(site: &Site, actor: Actor, user: &Arc<quorate_core::User>) -> User {
         role: Role::from_internal(user.role),
         scopes: scopes::shown(&state, user.scopes.as_deref()),
         role_mappings: state.role_sources(user),
+        credentials: credentials(&state, actor, user),
         mfa: MfaRule::from_internal(user.mfa),
         mfa_needed: user.needs_mfa(policy),
         trust: TrustRule::from_internal(user.trust),
@@ -247,6 +260,29 @@ fn shape(site: &Site, actor: Actor, user: &Arc<quorate_core::User>) -> User {
         language: user.language().to_owned(),
         revision: user.revision.0,
     }
+}
+
+fn credentials(state: &quorate_core::State, actor: Actor, user: &quorate_core::User) -> Vec<StaffCredential> {
+    if user.role == quorate_core::Role::User {
+        return Vec::new();
+    }
+    let sees_addresses = sees_attributes(state, actor, user);
+    let shaped = state.credentials_of(user).into_iter().map(|credential| {
+        let (kind, token, address) = match credential.kind {
+            CredentialRef::Password => ("password", None, ""),
+            CredentialRef::Address(address) => ("address", None, address),
+            CredentialRef::Token(it) => (it.kind.code_kind().into_str(), Some(it.id.to_string()), &*it.hint),
+        };
+        StaffCredential {
+            kind: kind.to_owned(),
+            token,
+            address: (sees_addresses && !address.is_empty()).then(|| address.to_owned()),
+            origin: credential.origin.issuer.map(|issuer| issuer.into_str().to_owned()),
+            scopes: scopes::shown(state, credential.origin.details.scopes.as_deref()),
+            status: credential.status.into_str().to_owned(),
+        }
+    });
+    shaped.collect()
 }
 
 /// Attributes include addresses, which the helpdesk must not see of other staff.

@@ -103,6 +103,30 @@ async fn only_an_admin_allows_enrolment() {
 }
 
 #[tokio::test]
+async fn earlier_credentials_of_staff_are_listed_until_they_are_confirmed() {
+    let node = Node::start().await;
+    for (name, role) in [("alice", "auditor"), ("bob", "user")] {
+        node.post(
+            "users",
+            json!({"name": name, "role": role, "password": "seven green lanterns"}),
+        )
+        .await;
+    }
+    node.finalize_upgrade().await;
+    let password = |status: &str| json!([{"kind": "password", "status": status}]);
+    let report = node.get("users?unconfirmed=true").await;
+    assert_eq!(report["items"][0]["credentials"], password("unreviewed"));
+    assert_eq!(report["items"][1], Value::Null);
+
+    let promoted = node
+        .patch("users/bob/access?allow_lockout=1", json!({"role": "auditor"}))
+        .await;
+    assert_eq!(promoted["credentials"], password("accepted"));
+    node.post("users/alice/confirm-credentials", None).await;
+    assert_eq!(node.get("users?unconfirmed=true").await["items"], json!([]));
+}
+
+#[tokio::test]
 async fn an_admin_is_told_who_can_change_what_protects_super_admins() {
     let node = Node::upgraded().await;
     node.post("reset-profiles", json!({"name": "staff"})).await;

@@ -94,6 +94,7 @@ pub(super) fn name(reason: Reason) -> Text {
         Reason::CryptobindingFailed => t("Cryptobinding failed"),
         Reason::OuterNameMismatch => t("Wrong outer identity"),
         Reason::RejectedByUpstream => t("Rejected by the upstream"),
+        Reason::UnconfirmedCredential => t("Credential not confirmed"),
         Reason::SameChannel => t("Code and reset by the same address"),
         Reason::PasswordUnchecked => t("Password not checked"),
         Reason::CodeRepeated => t("Same wrong code again"),
@@ -199,6 +200,9 @@ pub(super) fn sentence(reason: Reason) -> Text {
         Reason::CryptobindingFailed => t("PEAP cryptobinding was missing or wrong."),
         Reason::OuterNameMismatch => t("The outer identity is not a name of the user who logged in."),
         Reason::RejectedByUpstream => t("The upstream rejected the proxied login."),
+        Reason::UnconfirmedCredential => {
+            t("The password or the token has an origin that is not trusted for the user’s role.")
+        }
         Reason::SameChannel => t("The code would go to the mailbox or the phone that alone has reset the password."),
         Reason::PasswordUnchecked => {
             t("The client takes only a code, but its device cannot check a password inside PEAP or EAP-TTLS.")

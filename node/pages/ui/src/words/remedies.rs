@@ -85,6 +85,7 @@ pub(super) fn remedy(reason: Reason) -> Text {
         }
         OuterNameMismatch => t("Enter the user’s own name as the outer identity on the user’s device."),
         RejectedByUpstream => t("Check the upstream’s log."),
+        UnconfirmedCredential => t("Review the credentials on the user’s page, and confirm or replace them."),
         SameChannel => t("Identify the user, and then set a new password or assign another kind of token."),
         PasswordUnchecked => t("Change the client so that Quorate checks the password too."),
         CodeRepeated => t("Remove the saved code from the user’s device, and enter a new one."),
@@ -133,6 +134,7 @@ pub(super) fn who(reason: Reason) -> Text {
         | CertificateExpired | CertificateRevoked | CertificateUnnamed | RevocationUnknown | TlsProfileUnusable
         | EapLost | UpstreamUnusable | NoNtHash | AmbiguousName => t("An administrator"),
         CertificateUnsupported | DomainNotAllowed | UnknownComputer | MacNotListed => t("An administrator"),
+        UnconfirmedCredential => t("An administrator"),
         OuterNameMismatch | CodeRepeated | NotInIsolation | FactorNotInIsolation => t("The user"),
         RejectedByUpstream | PasswordUnchecked | NoPushToken | UpstreamUntrusted | SidMismatch | SameChannel => {
             t("An administrator")

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use quorate_core::change::{AssignedScopes, SetRoleRule, SetUserAccess};
+use quorate_core::change::{AssignedScopes, ConfirmCredentials, SetRoleRule, SetUserAccess};
 use quorate_core::{
     Actor, Change, Mfa, Policy, Revision, Role, RoleRule, State, Trust, User, UserId, limits as core_limits,
 };
@@ -40,6 +40,25 @@ impl Access {
         self.submitter
             .administer(actor, vec![change.of(user, expected)])
             .await?;
+        self.submitter.read_user(user)
+    }
+
+    /// Lets a user's present credentials open the role that the user has now.
+    ///
+    /// # Errors
+    /// [`AdminError`].
+    pub async fn confirm_credentials(
+        &self,
+        actor: Actor,
+        user: UserId,
+        expected: Option<Revision>,
+    ) -> Result<Arc<User>, AdminError> {
+        if self.submitter.read_user(user)?.role == Role::User {
+            let hint = msg::choose_console_user();
+            return Err(AdminError::field("user", msg::may_not_use_console(), hint));
+        }
+        let change = Change::ConfirmCredentials(ConfirmCredentials { user, expected });
+        self.submitter.administer(actor, vec![change]).await?;
         self.submitter.read_user(user)
     }
 

@@ -9,16 +9,17 @@ use crate::{
         user::{revised_user, saved},
     },
     limits,
+    rules::promotion::{self, Promoter},
     stored::{
         configured::ScopeId,
-        event::AdminEvent,
+        event::{AdminEvent, Event, UserEvent},
         permissions::Permission,
         records::{Mfa, Role, RoleRule, Trust},
         state::State,
     },
     values::{
         ids::{Revision, UserId},
-        level::Level,
+        level::{Level, LevelRule},
         outcome::{Field, Refusal},
         require::require,
     },
@@ -50,6 +51,16 @@ pub struct SetUserAccess {
 /// The new value of [`crate::RareUserFields::scopes`].
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct AssignedScopes(#[n(0)] pub Option<Box<[ScopeId]>>);
+
+/// Lets all present credentials of a user open the role and the scopes that the user has now.
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+pub struct ConfirmCredentials {
+    #[n(0)]
+    pub user: UserId,
+    /// The revision at which the credentials were reviewed; none accepts any.
+    #[n(1)]
+    pub expected: Option<Revision>,
+}
 
 /// Changes the policy's rule for a role; see [`RoleRule`].
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
@@ -90,11 +101,28 @@ impl Decide for SetUserAccess {
         } else if role == Role::SuperAdmin {
             user.scopes = None;
         }
-        Ok(saved(user))
+        Ok(Effect::of_user(&user, Vec::new()).with(promotion::save(state, user, Promoter::Staff)))
     }
 
     fn required_level(&self) -> Level {
         self.scopes.as_ref().map_or(Level::FIRST, |_| Level::FOURTH)
+    }
+}
+
+impl Decide for ConfirmCredentials {
+    /// Anyone who may do this could also give the user a new token.
+    fn terms(&self, _: &State) -> Terms {
+        Terms::new(ChangeKind::ConfirmCredentials, Permission::ManageTokens).of(self.user)
+    }
+
+    fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
+        let user = revised_user(state, self.user, self.expected, revision)?;
+        Refusal::NotAllowed.unless(user.role != Role::User)?;
+        Ok(saved(user).with([Event::User(UserEvent::CredentialsConfirmed(self.user))]))
+    }
+
+    fn required_level(&self) -> Level {
+        LevelRule::CredentialOrigins.level()
     }
 }
 

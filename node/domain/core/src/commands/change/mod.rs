@@ -37,7 +37,7 @@ use minicbor::{Decode, Encode};
 
 pub(crate) use self::token::{check_kind, check_resync};
 pub use self::{
-    access::{AssignedScopes, SetRoleRule, SetUserAccess},
+    access::{AssignedScopes, ConfirmCredentials, SetRoleRule, SetUserAccess},
     api_token::{CreateApiToken, DeleteApiToken},
     appearance::SetAppearance,
     ask_directory::{AskDirectory, AskStage, DirectoryWrite},
@@ -206,6 +206,9 @@ with_changes!(with_dispatch, {
         /// Changes a user's role or the user's exceptions from the policy.
         #[n(44)]
         SetUserAccess(#[n(0)] SetUserAccess),
+        /// Confirms a user's credentials for the user's role.
+        #[n(810)]
+        ConfirmCredentials(#[n(0)] ConfirmCredentials),
         /// Changes the policy's rule for a role.
         #[n(45)]
         SetRoleRule(#[n(0)] SetRoleRule),

@@ -11,7 +11,7 @@ use crate::{
         configured::RuleAction,
         event::{Event, UserEvent},
         permissions::Permission,
-        records::{Group, KeptRestrictions, Mfa, Restrictions, Role, Trust, User},
+        records::{Group, Issuer, KeptRestrictions, Mfa, Restrictions, Role, Trust, User},
         state::State,
     },
     values::{
@@ -128,6 +128,7 @@ impl State {
             locked_until_ms: user.locked_until_ms.filter(|_| user.locked_at(now_ms)),
             address_wait_until_ms: user.address_wait_at(now_ms),
             password_reset_by: user.password_reset_by,
+            unconfirmed_password: user.password_issuer.is_some_and(|it| it != Issuer::SuperAdmin),
             scopes: user.own_scopes().map(Box::from),
         }
     }

@@ -6,7 +6,7 @@ use crate::{
     audit::{ChangeEntry, Object, evolve_and_compare},
     change::{Change, Effect, Terms},
     command::{authority::removes_last_super_admin, scoped::ScopeGuard},
-    commands::{decide::Decided, pending::check_pending_changes},
+    commands::{decide::Decided, origins, pending::check_pending_changes},
     limits,
     stored::{event::Event, records::Actor, state::State},
     values::{
@@ -58,7 +58,8 @@ impl Administer {
                 Some(guard) => guard.check(draft, index, &change.terms(draft), decide),
                 None => decide(),
             };
-            let effect = effect.map_err(|refusal| (index, refusal))?;
+            let mut effect = effect.map_err(|refusal| (index, refusal))?;
+            origins::record_change(draft, self.actor, change, &mut effect.events);
             let mut entry = self.entry(draft, &change.terms(draft), &effect);
             entry.differences = evolve_and_compare(draft, effect.object, &effect.events);
             if let Object::User(id) = effect.object {

@@ -160,6 +160,7 @@ impl ResetPassword {
             tries_left: limits::RESET_CODE_TRIES,
             until_ms: now_ms.saturating_add(u64::from(profile.expiry_s) * 1_000),
             request: self.request,
+            factor: None,
         };
         let saved = Event::User(UserEvent::ResetSaved(self.reset, reset));
         Ok(vec![count, saved, record(ChangeKind::ResetBegun)])

@@ -17,7 +17,10 @@ use crate::{
         records::{Actor, Group, KeptRestrictions, Mfa, Restrictions, Role, Trust, User},
         state::State,
     },
-    values::ids::{Fingerprint, NodeId, UserId},
+    values::{
+        ids::{Fingerprint, NodeId, UserId},
+        level::LevelRule,
+    },
 };
 
 #[derive(Debug, Clone, Default)]
@@ -112,6 +115,10 @@ impl LaterUser {
                 self.restrictions.is_disabled |= is_created && difference(change, "enabled").is_none();
             }
             ChangeKind::LiftRestrictions => self.is_awaited = false,
+            // The record does not say which role the actor had.
+            ChangeKind::OrderDirectoryPassword if !matches!(change.actor, Actor::Root { .. } | Actor::Owner { .. }) => {
+                self.restrictions.unconfirmed_password = true;
+            }
             // Records of the first level have no values.
             ChangeKind::DisableUser => self.restrictions.is_disabled = true,
             ChangeKind::EnableUser => self.restrictions.is_disabled = false,
@@ -148,6 +155,8 @@ impl LaterUser {
             needs_mfa: self.mfa == Some(Mfa::Required),
             denies_trust: self.trust == Some(Trust::Denied),
             groups: groups.filter(|it| state.refuses_local_group(it)).cloned().collect(),
+            unconfirmed_password: self.restrictions.unconfirmed_password
+                && state.level().has(LevelRule::CredentialOrigins),
             ..self.restrictions.clone()
         }
     }

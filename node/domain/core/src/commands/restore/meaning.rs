@@ -58,6 +58,7 @@ impl ChangeKind {
             Kind::SendReminder             => Nothing,
             Kind::InviteNewUser            => Creates,
             Kind::AllowEnrolment           => Nothing,
+            Kind::ConfirmCredentials       => Nothing,
             Kind::AddressChanged           => Nothing,
             Kind::CallerNotIdentified      => Nothing,
             Kind::AssignToken              => Nothing,

@@ -5,7 +5,7 @@ use crate::{
     plan::Plan,
     stored::{
         configured::Client,
-        records::{ApprovalStage, Evaluation, Method, Policy, Proof, Standing, User, WaitingLogin},
+        records::{ApprovalStage, Evaluation, Method, Policy, Proof, Standing, Token, User, WaitingLogin},
         state::State,
     },
     values::outcome::Reason,
@@ -28,7 +28,7 @@ impl Login<'_> {
         self.check_password_due(now_ms)?;
         for token in proof.codes.iter().filter_map(|code| state.token(code.token?)) {
             require(token.standing == Standing::Enabled, Reason::NoToken)?;
-            self.plan.check_passkey(state, token)?;
+            self.check_token(state, token)?;
         }
         require(self.plan.has_factors_in(state, proof), Reason::PlanChanged)
     }
@@ -41,13 +41,18 @@ impl Login<'_> {
             ApprovalStage::Approved => {
                 self.check_barred(state, now_ms)?;
                 let mut tokens = waiting.proven.tokens.iter().filter_map(|id| state.token(*id));
-                tokens.try_for_each(|token| self.plan.check_passkey(state, token))?;
+                tokens.try_for_each(|token| self.check_token(state, token))?;
                 require(
                     self.plan.application.id == waiting.question.application,
                     Reason::PlanChanged,
                 )
             }
         }
+    }
+
+    fn check_token(&self, state: &State, token: &Token) -> Result<(), Reason> {
+        self.plan.check_passkey(state, token)?;
+        require(self.plan.accepts_origin(state, token), Reason::UnconfirmedCredential)
     }
 
     /// Checks everything that keeps the user from logging in now, whatever is proven.

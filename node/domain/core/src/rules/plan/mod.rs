@@ -27,6 +27,7 @@ mod invited;
 mod link;
 mod matching;
 mod network;
+mod origins;
 mod passkeys;
 mod proof;
 mod risk;
@@ -145,6 +146,8 @@ pub enum Refused {
     PasswordUnchecked,
     /// The user's only codes go to the mailbox or the phone that alone has reset the password.
     SameChannel,
+    /// The password's origin does not open the user's role.
+    UnconfirmedPassword,
     /// The login is rated High.
     HighRisk,
     /// The user has no token for the step-up.
@@ -176,7 +179,12 @@ impl Refused {
     fn is_lifted_by_passkey(self) -> bool {
         matches!(
             self,
-            Self::MfaRequired | Self::NoPin | Self::NoStepUpToken | Self::NoStepUpPrompt | Self::SameChannel
+            Self::MfaRequired
+                | Self::NoPin
+                | Self::NoStepUpToken
+                | Self::NoStepUpPrompt
+                | Self::SameChannel
+                | Self::UnconfirmedPassword
         )
     }
 
@@ -193,6 +201,7 @@ impl Refused {
             Refused::OuterName => Failure::OuterNameMismatch,
             Refused::PasswordUnchecked => Failure::PasswordUnchecked,
             Refused::SameChannel => Failure::SameChannel,
+            Refused::UnconfirmedPassword => Failure::UnconfirmedCredential,
             Refused::HighRisk => Failure::HighRisk,
             Refused::NoStepUpToken => Failure::NoStepUpToken,
             Refused::NoStepUpPrompt => Failure::NoStepUpPrompt,
@@ -348,7 +357,10 @@ pub fn plan_by<'a>(
     let policy = state.risk_policy_of(&plan.application).map(|it| &it.settings);
     let rated = plan.with_rating(state, context, policy);
     let plan = rated.with_reauthentication(state, context, policy);
-    Some(plan.with_separate_channels(state, context))
+    Some(
+        plan.with_separate_channels(state, context)
+            .with_password_origin(state, context),
+    )
 }
 
 /// What would be done with a rated login if the risk policy of its application had these settings.

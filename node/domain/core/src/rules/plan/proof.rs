@@ -37,6 +37,7 @@ impl Plan {
             |code: &ProvenCode| code.method == Some(CodeMethod::Entered) && code.kinds.contains(CodeKind::Email);
         let counts = |code: &&ProvenCode| {
             code.token.is_none_or(is_in_use)
+                && self.accepts_origin_of_code(state, code)
                 && self.meets_passkey_policy(state, code)
                 && (self.accepts_trust || !proof.is_from_trust)
                 && !(is_email_code(code) && needs_link())

@@ -67,6 +67,8 @@ with_change_kinds!({
         CallerIdentified,
         #[n(221)]
         AllowEnrolment,
+        #[n(810)]
+        ConfirmCredentials,
         /// An invitation was renewed for a scheduled reminder.
         #[n(370)]
         SendReminder,

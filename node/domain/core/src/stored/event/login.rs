@@ -115,7 +115,7 @@ impl LoginEvent {
                     state.remember_station(judged);
                 }
                 if judged.client == ClientId::RESET {
-                    state.note_reset_login(judged, *verdict);
+                    state.note_reset_login(judged, tokens, *verdict);
                 }
                 state.learn_from_verdict(judged, tokens, *verdict, grounds.risk);
                 state.append_audit(Entry::Login(login_entry(judged, tokens, *verdict, *grounds)));

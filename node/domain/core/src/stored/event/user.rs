@@ -27,6 +27,8 @@ pub enum UserEvent {
     TokenSaved(Arc<Token>),
     /// A token was deleted.
     TokenDeleted(TokenId),
+    /// A user's credentials were confirmed for the role and the scopes that the user has now.
+    CredentialsConfirmed(UserId),
     /// A phone has another subscription to Web Push, or none, in this secret.
     WakeUpSet(TokenId, Sealed),
     /// A user chose where codes are sent first, or used another kind of code.
@@ -101,6 +103,7 @@ impl UserEvent {
                 state.drop_sent_code(*token);
                 state.drop_advance_code(*token);
             }
+            Self::CredentialsConfirmed(user) => state.confirm_credentials(*user),
             Self::WakeUpSet(phone, secret) => state.with_token(*phone, |phone| phone.secret = secret.clone()),
             Self::PreferenceNoted { user, preferred } => state.with_user(*user, |user| user.preferred = *preferred),
             Self::OwnActCounted(counts) => {

@@ -14,6 +14,7 @@ mod cluster;
 mod code_kind;
 mod configuration_item;
 mod console;
+mod credential_origin;
 mod device;
 mod entrance;
 mod equipment;
@@ -67,6 +68,7 @@ pub use self::{
     code_kind::{CodeKind, CodeKinds},
     configuration_item::Item,
     console::ConsoleSettings,
+    credential_origin::{CredentialOrigin, Issuer, OriginDetails, StaffRank},
     device::{Browser, Device, DeviceClaim, DeviceDigest},
     entrance::{Domain, Entrance, FactorKind, Trusted},
     equipment::{MacAddress, MacBypass, MalformedMac},

@@ -6,7 +6,7 @@ use crate::{
         configured::ResetProfileId,
         records::{Token, User},
     },
-    values::ids::{ProofDigest, Revision, UserId},
+    values::ids::{ProofDigest, Revision, TokenId, UserId},
 };
 
 /// One attempt to reset a password. It looks the same whether or not anyone has the name.
@@ -33,6 +33,9 @@ pub struct Reset {
     /// The last step, so that a repeated proposal costs no second try.
     #[n(6)]
     pub request: u64,
+    /// The token that was proven, whose origin the new password inherits. None below level 5.
+    #[n(7)]
+    pub factor: Option<TokenId>,
 }
 
 /// Where the codes of a reset are sent.

@@ -6,7 +6,7 @@ use crate::{
     limits,
     stored::{
         configured::ScopeId,
-        records::{Channel, Group, Mfa, Role, Trust, User},
+        records::{Channel, CredentialOrigin, Group, Issuer, Mfa, Role, Trust, User},
     },
     values::ids::{Fingerprint, UserId},
 };
@@ -59,6 +59,9 @@ pub struct Restrictions {
     /// The limit of any role that the user is given by hand.
     #[n(9)]
     pub scopes: Option<Box<[ScopeId]>>,
+    /// Whether lesser staff or a reset may have chosen the directory's password. It then opens no role.
+    #[n(10)]
+    pub unconfirmed_password: bool,
 }
 
 impl Restrictions {
@@ -94,6 +97,9 @@ impl Restrictions {
         user.address_wait_until_ms = user.address_wait_until_ms.max(wait_until_ms.filter(lasts));
         user.locked_until_ms = user.locked_until_ms.max(self.locked_until_ms.filter(lasts));
         user.password_reset_by = self.password_reset_by.or(user.password_reset_by);
+        if self.unconfirmed_password {
+            user.set_password_origin(CredentialOrigin::of(Issuer::Directory));
+        }
         if user.role == Role::User && user.scopes.is_none() {
             user.scopes = self.scopes.clone();
         }

@@ -1,7 +1,9 @@
 use minicbor::{Decode, Encode};
 
 use crate::{
-    stored::records::{Channel, CodeKind, Invitation, PasskeyFacts, Rare, rare::with_rare_fields},
+    stored::records::{
+        Channel, CodeKind, Invitation, Issuer, OriginDetails, PasskeyFacts, Rare, rare::with_rare_fields,
+    },
     values::{
         ids::{Revision, Sealed, SessionId, TokenId, UserId},
         level::Level,
@@ -317,6 +319,8 @@ pub struct Token {
     pub awaited: Option<Box<Awaited>>,
     /// What a registration code was issued for.
     pub invitation: Option<Invitation>,
+    /// See [`Token::origin`].
+    pub issuer: Option<Issuer>,
     /// The other fields, which can be used as if they were declared here.
     pub rare: Rare<RareTokenFields>,
 }
@@ -344,6 +348,8 @@ pub struct RareTokenFields {
     pub relying_party: Option<Box<str>>,
     /// What is known about a passkey's authenticator. One from before the fourth level has none until it is used.
     pub passkey: Option<Box<PasskeyFacts>>,
+    /// See [`Token::origin`].
+    pub origin_details: Option<Box<OriginDetails>>,
 }
 
 with_rare_fields! {
@@ -359,6 +365,7 @@ with_rare_fields! {
         10: of_directory,
         13: awaited,
         14: invitation,
+        19: issuer,
     }
     RareTokenFields {
         8: expires_ms,
@@ -369,6 +376,7 @@ with_rare_fields! {
         16: earlier_codes_ms,
         17: relying_party,
         18: passkey,
+        20: origin_details,
         19: asserted_domains,
     }
 }
@@ -399,6 +407,7 @@ impl Token {
             of_directory: false,
             awaited: None,
             invitation: None,
+            issuer: None,
             rare: Rare::default(),
         }
     }

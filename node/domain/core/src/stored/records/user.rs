@@ -91,6 +91,8 @@ pub struct User {
     pub foreign_password: bool,
     /// Whether a directory, a deletion or a restore has taken a token from the user, who is therefore no newcomer.
     pub had_factor: bool,
+    /// See [`User::password_origin`].
+    pub password_issuer: Option<super::Issuer>,
     /// The other fields, which can be used as if they were declared here.
     pub rare: Rare<RareUserFields>,
 }
@@ -134,6 +136,10 @@ pub struct RareUserFields {
     pub scopes: Option<Box<[ScopeId]>>,
     /// Set while the role and the scopes come from directory groups.
     pub mapped_role: Option<Box<super::MappedRole>>,
+    /// See [`User::password_origin`].
+    pub password_details: Option<Box<super::OriginDetails>>,
+    /// See [`User::address_origin`].
+    pub address_confirmed_for: Option<Box<super::StaffRank>>,
 }
 
 with_rare_fields! {
@@ -156,6 +162,7 @@ with_rare_fields! {
         18: trust,
         22: foreign_password,
         26: had_factor or false,
+        34: password_issuer,
     }
     RareUserFields {
         8: locked_until_ms,
@@ -174,6 +181,8 @@ with_rare_fields! {
         31: uninvited_since_ms,
         32: scopes,
         33: mapped_role,
+        35: password_details,
+        36: address_confirmed_for,
     }
 }
 
@@ -236,6 +245,7 @@ impl User {
             must_change_password: false,
             foreign_password: false,
             had_factor: false,
+            password_issuer: None,
             rare: Rare::default(),
         }
     }

@@ -9,6 +9,7 @@
 mod accounting;
 mod advance_codes;
 mod approvals;
+mod credentials;
 mod devices;
 mod domains;
 mod expiring;
@@ -53,6 +54,7 @@ use std::{net::IpAddr, ops::Bound, sync::Arc};
 
 use imbl::{OrdMap, OrdSet};
 
+pub use self::credentials::{CredentialRef, CredentialStatus, ListedCredential};
 pub use self::identifiers::Identifier;
 pub use self::image::{DamagedImage, DecodedRow, StateBuilder};
 pub(crate) use self::memory::{

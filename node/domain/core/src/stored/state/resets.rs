@@ -12,7 +12,12 @@ use crate::{
         },
         state::{SendCount, State},
     },
-    values::{digest::digest_16, ids::ResetId, level::Level, outcome::Verdict},
+    values::{
+        digest::digest_16,
+        ids::{ResetId, TokenId},
+        level::{Level, LevelRule},
+        outcome::Verdict,
+    },
 };
 
 impl State {
@@ -124,13 +129,19 @@ impl State {
     }
 
     /// A verdict of [`ClientId::RESET`] advances its reset, or costs it a try.
-    pub(crate) fn note_reset_login(&mut self, judged: &Evaluation, verdict: Verdict) {
+    pub(crate) fn note_reset_login(&mut self, judged: &Evaluation, tokens: &[TokenId], verdict: Verdict) {
         let (user, now_ms) = (judged.user.and_then(|(id, _)| self.user(id)), self.stamp.ms);
         let named = judged.facts.nas_identifier.as_deref().unwrap_or_default();
         if let Some((id, reset, _)) = user.and_then(|user| self.reset_awaiting(named, user, now_ms)) {
             let proven = ResetStage::Proven { by_factor: true };
             let reset = match verdict {
-                Verdict::Accept => reset.entering(proven, now_ms, limits::RESET_PASSWORD_S),
+                Verdict::Accept => Reset {
+                    factor: tokens
+                        .first()
+                        .copied()
+                        .filter(|_| self.level().has(LevelRule::CredentialOrigins)),
+                    ..reset.entering(proven, now_ms, limits::RESET_PASSWORD_S)
+                },
                 Verdict::Reject(_) => reset.tried(),
             };
             self.put_reset(id, reset);

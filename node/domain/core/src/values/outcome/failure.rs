@@ -2,7 +2,10 @@
 
 use minicbor::{Decode, Encode};
 
-use crate::values::{level::Level, outcome::Reason};
+use crate::values::{
+    level::{Level, LevelRule},
+    outcome::Reason,
+};
 
 /// How a login failed, as the judging node sees it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -212,6 +215,9 @@ pub enum Failure {
     /// The user's only codes go to the mailbox or the phone that alone has reset the password.
     #[n(390)]
     SameChannel,
+    /// The password is not confirmed for the user's role.
+    #[n(810)]
+    UnconfirmedCredential,
     /// The client is passcode-only, and the method hides the password from its device.
     #[n(422)]
     PasswordUnchecked,
@@ -317,6 +323,7 @@ impl Failure {
             Failure::UpstreamUnusable => Reason::UpstreamUnusable,
             Failure::OuterNameMismatch => Reason::OuterNameMismatch,
             Failure::SameChannel => Reason::SameChannel,
+            Failure::UnconfirmedCredential => Reason::UnconfirmedCredential,
             Failure::PasswordUnchecked => Reason::PasswordUnchecked,
             Failure::NoPushToken => Reason::NoPushToken,
             Failure::NoNtHash => Reason::NoNtHash,
@@ -343,6 +350,7 @@ impl Failure {
             Failure::HighRisk | Failure::NoStepUpToken | Failure::NoStepUpPrompt => Level::THIRD,
             Failure::LinkDenied | Failure::LinkUnopened | Failure::NoConsoleRole | Failure::PhoneQuiet => Level::SECOND,
             Failure::SameChannel => Level::FOURTH,
+            Failure::UnconfirmedCredential => LevelRule::CredentialOrigins.level(),
             Failure::NotInIsolation | Failure::FactorNotInIsolation => Level::FOURTH,
             Failure::PasskeyInvalid | Failure::PasskeyNotAccepted => Level::SECOND,
             Failure::ChapUsed | Failure::MsChapUsed | Failure::EapUsed | Failure::NoPassword => Level::SECOND,

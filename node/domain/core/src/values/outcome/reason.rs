@@ -275,6 +275,9 @@ pub enum Reason {
     #[error("the code would go to the mailbox or the phone that alone has reset the password")]
     #[n(390)]
     SameChannel,
+    #[error("the password or the token is not confirmed for the user's role")]
+    #[n(810)]
+    UnconfirmedCredential,
     #[error("the client is passcode-only, but its device cannot check a password inside PEAP or EAP-TTLS")]
     #[n(422)]
     PasswordUnchecked,

@@ -201,6 +201,7 @@ pub fn changes() -> Vec<Change> {
                 drift: None,
             },
         }),
+        Change::ConfirmCredentials(ConfirmCredentials { user, expected }),
         Change::AllowEnrolment(AllowEnrolment { user, expected }),
         Change::IdentifyCaller(IdentifyCaller {
             user,

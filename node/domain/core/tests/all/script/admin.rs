@@ -398,6 +398,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             token: ApiTokenId(id(name)),
             expected,
         }),
+        "confirm-credentials" => Change::ConfirmCredentials(ConfirmCredentials { user, expected }),
         "set-access" => roles::access(words, user, expected),
         "set-role-rule" => roles::rule(words, expected),
         "set-local" => rules::local(world, words, user, expected),

@@ -10,7 +10,7 @@ use strum::IntoEnumIterator;
 
 use crate::api::core_role;
 use crate::objects::{change::take, names};
-use crate::pages::policy;
+use crate::pages::{person, policy};
 use crate::prelude::*;
 use crate::{limits, scopes};
 
@@ -36,7 +36,8 @@ async fn show(visit: Visit) -> Outcome {
     let page = page.action(Link::new(t("Console settings"), "/access/console").class("button"));
     let cards = [administrators(&visit), roles, api_tokens(&visit, &tokens)];
     let warning = Html::all(policy::unprotected_admins_warning(&visit));
-    visit.show(page.part(warning).part(Html::all(cards)))
+    let review = Html::all(person::credentials::report(&visit.state()));
+    visit.show(page.part(warning).part(review).part(Html::all(cards)))
 }
 
 fn administrators(visit: &Visit) -> Card {

@@ -151,6 +151,7 @@ pub(crate) fn change_words(menu: &'static Menu, kind: ChangeKind) -> Text {
         ChangeKind::CallerIdentified => t("Caller identified"),
         ChangeKind::SendReminder => t("Scheduled reminder"),
         ChangeKind::InviteNewUser => t("New user invited automatically"),
+        ChangeKind::ConfirmCredentials => t("Credentials confirmed"),
         ChangeKind::AllowEnrolment => t("Enrolment allowed again"),
         ChangeKind::AddressChanged => t("Address changed in the directory"),
         ChangeKind::DisownLogin => t("User reported a login as not theirs"),

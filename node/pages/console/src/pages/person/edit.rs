@@ -250,7 +250,8 @@ fn access(visit: &Visit, user: &User) -> Vec<Field> {
         None => Vec::from_iter(
             [role_field(visit, Some(user.role))]
                 .into_iter()
-                .chain(scopes::field(visit)),
+                .chain(scopes::field(visit))
+                .chain(super::credentials::before_promotion(&visit.state(), user)),
         ),
     };
     fields.extend([

@@ -1,6 +1,7 @@
 //! A person: last logins, tokens, devices and account.
 
 mod cards;
+pub(super) mod credentials;
 mod edit;
 mod new;
 
@@ -14,11 +15,13 @@ use crate::users::{address, badges, details, may, of_path};
 
 pub(crate) fn routes(routes: Routes) -> Routes {
     let enrolment = "/people/{id}/allow-enrolment";
+    let confirmation = "/people/{id}/confirm-credentials";
     edit::routes(new::routes(routes))
         .page("/people/{id}", Permission::ReadUsers, show)
         .change("/people/{id}/disable", Permission::DisableUsers, disable)
         .dangerous("/people/{id}/enable", Permission::ManageUsers, enable)
         .dangerous(enrolment, Permission::ManageTokens, allow_enrolment)
+        .dangerous(confirmation, Permission::ManageTokens, credentials::confirm)
         .dangerous("/people/{id}/delete", Permission::ManageUsers, delete)
         .change("/people/{id}/revoke", Permission::RevokeDevices, revoke)
         .change("/people/{id}/end-sessions", Permission::RevokeDevices, end_sessions)
@@ -39,6 +42,7 @@ async fn show(visit: Visit) -> Outcome {
         .part(disowned)
         .part(Html::all(blocked_enrolment(&visit, &user)))
         .part(desk)
+        .part(Html::all(credentials::card(&visit, &user)))
         .part(tokens)
         .part(Html::all(super::readiness::user_card(&visit, &user)))
         .part(Html::all(logins).and(cards::account(&visit, &user)).within("columns"))

@@ -96,6 +96,7 @@ fn fix(state: &State, obstacle: Obstacle) -> Fix {
         Obstacle::Token(Holdings::NeverEnrolled | Holdings::OnlyPasskeys, _) => Fix::Invite,
         Obstacle::Token(Holdings::Nothing | Holdings::OtherTokens | Holdings::RejectedPasskey, _)
         | Obstacle::SameChannel => Fix::AddToken,
+        Obstacle::Unconfirmed => Fix::Open(t("Review the credentials"), Permission::ReadApiTokens, "/access".into()),
         Obstacle::NoPassword => Fix::EditAccount(t("Give the user a password")),
         Obstacle::PasswordDue => Fix::EditAccount(t("Set the password again")),
         Obstacle::NoPin => Fix::EditAccount(t("Give the user a PIN")),

@@ -44,6 +44,7 @@ impl ScopeGuard {
             UserEvent::TokenDeleted(id) => self.reach_owner(draft, draft.token(*id).ok_or(Refusal::NotFound)?.user),
             UserEvent::UserDeleted(user) => self.check_deletion(draft, *user),
             UserEvent::RestrictionsKept(kept) => self.reach(draft, kept.user),
+            UserEvent::CredentialsConfirmed(user) => self.reach(draft, *user),
             UserEvent::RiskCleared(user) | UserEvent::TripSet(user, _) => self.reach(draft, *user),
             UserEvent::WakeUpSet(..)
             | UserEvent::RestrictionsDropped(..)
@@ -138,6 +139,7 @@ impl ScopeGuard {
             role,
             mfa,
             trust,
+            password_issuer,
             display_name: _,
             password: _,
             password_revision: _,
@@ -156,6 +158,8 @@ impl ScopeGuard {
             local,
             scopes,
             mapped_role,
+            password_details,
+            address_confirmed_for,
             address_wait_until_ms,
             locked_until_ms: _,
             preferred: _,
@@ -193,6 +197,9 @@ impl ScopeGuard {
         let kept = [
             *origin == before.origin || *origin == before.origin.as_deref().map(left),
             *role == before.role,
+            *password_issuer == before.password_issuer,
+            *password_details == before.password_details,
+            *address_confirmed_for == before.address_confirmed_for,
             *mfa == before.mfa,
             *trust == before.trust,
             *scopes == before.scopes,
