@@ -19,7 +19,6 @@ use quorate_core::{
     restore::LaterAudit,
 };
 use quorate_raft::{pki, signing::signer_of};
-use rustls_pki_types::{CertificateDer, pem::PemObject};
 
 /// Verifies the export in `dir`.
 ///
@@ -281,9 +280,7 @@ fn read_heads(file: &Path) -> Done<AuditHeads> {
 
 fn read_certificates(file: &Path) -> Done<Vec<Vec<u8>>> {
     let bytes = fs::read(file).or_fail(file.display())?;
-    let certificates = CertificateDer::pem_slice_iter(&bytes).map_while(Result::ok);
-    let all = Vec::from_iter(certificates.map(|der| der.to_vec()));
-    Ok(if all.is_empty() { vec![bytes] } else { all })
+    quorate_pem::certificates(&bytes).map_err(|why| Failure::refused(format!("{} {}", file.display(), why.message())))
 }
 
 fn decode(text: &str) -> Done<Vec<u8>> {

@@ -13,7 +13,7 @@ use rustls::{
     ClientConfig, SignatureScheme,
     client::{ResolvesClientCert, Resumption},
     crypto::ring,
-    pki_types::{PrivateKeyDer, ServerName, pem::PemObject},
+    pki_types::{PrivateKeyDer, ServerName},
     sign::{CertifiedKey, SingleCertAndKey},
 };
 use tokio_rustls::{TlsConnector, client::TlsStream};
@@ -93,16 +93,15 @@ impl TlsError {
 }
 
 impl Identity {
-    /// Reads a certificate chain and its key.
+    /// Reads a certificate chain in any order, and its key.
     ///
     /// # Errors
     /// [`Unusable::Key`] is about the key, any other about the chain.
     pub fn from_pem(chain: &[u8], key: &[u8]) -> Result<Self, Unusable> {
-        let chain = certificates(chain)?;
-        if chain.is_empty() {
-            return Err(Unusable::NoCertificate);
-        }
-        let key = PrivateKeyDer::from_pem_slice(key).map_err(|error| Unusable::Key(error.to_string()))?;
+        let chain = quorate_pem::sorted_chain(&certificates(chain)?);
+        let key = quorate_pem::private_key(key).map_err(|why| Unusable::Key(why.message().to_string()))?;
+        let key = PrivateKeyDer::try_from(key.unwrap_or_default().to_vec());
+        let key = key.map_err(|why| Unusable::Key(why.to_owned()))?;
         let pair = CertifiedKey::from_der(chain, key, &ring::default_provider());
         pair.map(|pair| Self(pair.into()))
             .map_err(|error| Unusable::Pair(error.to_string()))

@@ -14,7 +14,7 @@ use rustls::{
         danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
     },
     crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature},
-    pki_types::{CertificateDer, ServerName, UnixTime, pem::PemObject},
+    pki_types::{CertificateDer, ServerName, UnixTime},
 };
 use sha2::{Digest, Sha256};
 use zeroize::Zeroizing;
@@ -51,10 +51,8 @@ pub struct Authorities(Arc<RootCertStore>);
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{}", self.message())]
 pub enum Unusable {
-    /// There is no BEGIN CERTIFICATE line.
-    NoCertificate,
-    /// A certificate is damaged, or none can be used.
-    Certificate(String),
+    /// There is no certificate that can be read and used.
+    Certificate(Message),
     /// There is no usable private key.
     #[error("contains no private key: {0}")]
     Key(String),
@@ -68,8 +66,7 @@ impl Unusable {
     #[must_use]
     pub fn message(&self) -> Message {
         match self {
-            Self::NoCertificate => msg::has_no_pem_certificate(),
-            Self::Certificate(why) => msg::has_unusable_certificate(why),
+            Self::Certificate(problem) => problem.clone(),
             _ => Message::verbatim(self),
         }
     }
@@ -101,20 +98,20 @@ impl Authorities {
         Ok(authorities.clone())
     }
 
-    /// The certificates in a PEM text. One that cannot be used does not make the others useless.
+    /// The certificates in any form that [`quorate_pem`] reads. Those that cannot be used are skipped.
     ///
     /// # Errors
     /// [`Unusable`], if the text is damaged or no certificate can be used.
     pub fn from_pem(pem: &[u8]) -> Result<Self, Unusable> {
         let mut store = RootCertStore::empty();
-        let mut unusable = Unusable::NoCertificate;
+        let mut unusable = msg::has_no_pem_certificate();
         for certificate in certificates(pem)? {
             if let Err(error) = store.add(certificate) {
-                unusable = Unusable::Certificate(error.to_string());
+                unusable = msg::has_unusable_certificate(error);
             }
         }
         match store.is_empty() {
-            true => Err(unusable),
+            true => Err(Unusable::Certificate(unusable)),
             false => Ok(Self(Arc::new(store))),
         }
     }
@@ -127,10 +124,10 @@ impl Authorities {
     }
 }
 
-/// All certificates in a PEM text, possibly none.
+/// All certificates in a file; at least one.
 pub(crate) fn certificates(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, Unusable> {
-    let all = CertificateDer::pem_slice_iter(pem).collect::<Result<_, _>>();
-    all.map_err(|error| Unusable::Certificate(error.to_string()))
+    let all = quorate_pem::certificates(pem).map_err(|why| Unusable::Certificate(why.message()))?;
+    Ok(all.into_iter().map(CertificateDer::from).collect())
 }
 
 /// Reads a file with certificates or a key.

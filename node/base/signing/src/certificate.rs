@@ -35,21 +35,12 @@ impl Certificate {
         Self::from_der(&BASE64.decode(text.as_bytes()).map_err(unusable)?)
     }
 
-    /// Reads the certificates of a PEM file, or one in Base64 alone, as it is copied from metadata.
+    /// Reads the certificates that an administrator has entered. A blank text has none.
     pub fn all_in(text: &str) -> Result<Vec<Self>, UnusableKey> {
-        let blocks = text.split("-----BEGIN CERTIFICATE-----").skip(1);
-        let mut bodies = Vec::from_iter(blocks.filter_map(|block| block.split("-----").next()));
-        if bodies.is_empty() && !text.trim().is_empty() {
-            bodies.push(text);
+        if text.trim().is_empty() {
+            return Ok(Vec::new());
         }
-        bodies.into_iter().map(Self::from_base64).collect()
+        let all = quorate_pem::certificates(text.as_bytes()).map_err(unusable)?;
+        all.iter().map(|der| Self::from_der(der)).collect()
     }
-}
-
-/// DER as PEM (RFC 7468), 64 characters per line.
-#[must_use]
-pub fn pem(label: &str, der: &[u8]) -> String {
-    let text = BASE64.encode(der);
-    let lines = Vec::from_iter(text.as_bytes().chunks(64).map(String::from_utf8_lossy));
-    format!("-----BEGIN {label}-----\n{}\n-----END {label}-----\n", lines.join("\n"))
 }

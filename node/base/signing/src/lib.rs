@@ -11,7 +11,9 @@ pub mod jws;
 mod private_key;
 mod public_key;
 
-pub use self::certificate::{Certificate, pem};
+pub use quorate_pem::write as pem;
+
+pub use self::certificate::Certificate;
 pub use self::encryption::{Cipher, Encrypted};
 pub use self::private_key::{KeyType, NewKey, PrivateKey};
 pub use self::public_key::{Hash, PublicKey};

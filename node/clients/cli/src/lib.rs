@@ -24,6 +24,7 @@ mod objects;
 mod options;
 pub mod otpauth;
 pub mod output;
+pub mod pem_file;
 mod table;
 pub mod terminal;
 mod times;

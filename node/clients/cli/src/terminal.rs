@@ -116,14 +116,18 @@ pub fn bytes_from(file: &Path, most: usize) -> Done<Zeroizing<Vec<u8>>> {
 /// # Errors
 /// It cannot be read, is too long, or is not UTF-8.
 pub fn text_from(file: &Path) -> Done<String> {
-    let (most, unreadable) = (limits::TEXT_FILE_BYTES, format!("cannot read {}", file.display()));
-    let bytes = match file == Path::new("-") {
-        true => {
-            (bytes_of(std::io::stdin(), most, most).or_fail(&unreadable)?).ok_or_else(|| too_long("the input", most))?
-        }
-        false => bytes_from(file, most)?,
-    };
-    Ok(str::from_utf8(&bytes).or_fail(unreadable)?.to_owned())
+    let bytes = input_from(file, limits::TEXT_FILE_BYTES)?;
+    let text = str::from_utf8(&bytes).or_fail(format!("cannot read {}", file.display()))?;
+    Ok(text.to_owned())
+}
+
+/// Like [`bytes_from`]; `-` reads standard input.
+pub(crate) fn input_from(file: &Path, most: usize) -> Done<Zeroizing<Vec<u8>>> {
+    if file != Path::new("-") {
+        return bytes_from(file, most);
+    }
+    let bytes = bytes_of(std::io::stdin(), most, most).or_fail("cannot read the input")?;
+    bytes.ok_or_else(|| too_long("the input", most))
 }
 
 /// Reads metadata or a key set, in the encodings that editors on Windows save too.
@@ -132,24 +136,6 @@ pub fn document_from(file: &Path) -> Done<String> {
         file,
         quorate_saml::limits::METADATA_BYTES,
     )?))
-}
-
-/// Reads certificates in PEM, or one in DER, and returns them in PEM.
-pub fn certificates_from(file: &Path) -> Done<String> {
-    pem_from(file, "CERTIFICATE")
-}
-
-/// Reads a PEM file, or a DER file, which is returned in PEM with this label.
-pub fn pem_from(file: &Path, label: &str) -> Done<String> {
-    let max_bytes = match label {
-        "X509 CRL" => quorate_api::limits::CONFIGURATION_MAX_BYTES,
-        _ => quorate_saml::limits::METADATA_BYTES,
-    };
-    Ok(match &bytes_from(file, max_bytes)?[..] {
-        // Only an ECDSA key is short enough for a length of one byte.
-        der @ ([0x30, 0x80..=0x84, ..] | [0x30, _, 0x02, ..]) => quorate_signing::pem(label, der),
-        text => quorate_saml::decode_text(text),
-    })
 }
 
 /// Creates a file that only its owner can read.

@@ -27,11 +27,12 @@ pub struct Cluster {
 impl Cluster {
     pub fn of(options: &Options) -> Result<Self, String> {
         let token = read_roots(&options.token, 0o600)?;
+        let token = str::from_utf8(&token).map_err(|_| format!("{} is not UTF-8", options.token.display()))?;
         let token = token.trim_start_matches('\u{feff}').trim();
         if token.contains(char::is_control) {
             return Err(format!("{} must contain only the API token", options.token.display()));
         }
-        let authorities = Authorities::from_pem(read_roots(&options.ca, 0o644)?.as_bytes());
+        let authorities = Authorities::from_pem(&read_roots(&options.ca, 0o644)?);
         let authorities = authorities.map_err(|why| format!("{} {why}", options.ca.display()))?;
         let client = Client::new(options.servers.clone(), Trust::Authorities(authorities), Pace::InTurn);
         Ok(Cluster {
@@ -70,7 +71,7 @@ fn verdict(response: &Response) -> Result<JudgedLogin, Denial> {
 }
 
 /// Reads a file that belongs to root, and allows no more than `mode`.
-fn read_roots(path: &Path, mode: u32) -> Result<Zeroizing<String>, String> {
+fn read_roots(path: &Path, mode: u32) -> Result<Zeroizing<Vec<u8>>, String> {
     let read = || {
         let mut file = File::open(path)?;
         let found = file.metadata()?;
@@ -79,9 +80,9 @@ fn read_roots(path: &Path, mode: u32) -> Result<Zeroizing<String>, String> {
                 "the file must belong to root and have mode {mode:o}"
             )));
         }
-        let mut text = Zeroizing::new(String::new());
-        file.read_to_string(&mut text)?;
-        Ok(text)
+        let mut content = Zeroizing::new(Vec::new());
+        file.read_to_end(&mut content)?;
+        Ok(content)
     };
     read().map_err(|error| format!("cannot use {}: {error}", path.display()))
 }

@@ -7,7 +7,6 @@ use quorate_outbound::{Leaf, plain, read_pem};
 use quorate_raft::Identity;
 use rustls::crypto::ring::default_provider;
 use rustls::sign::CertifiedKey;
-use rustls_pki_types::pem::PemObject;
 use rustls_pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
 
 use crate::settings::Uploaded;
@@ -26,7 +25,7 @@ pub struct Pair {
 pub struct PairError(String);
 
 impl Pair {
-    /// Reads two PEM files, which may be the same.
+    /// Reads two files, which may be the same.
     pub fn read(chain: &Path, key: &Path) -> Result<Pair, PairError> {
         let read = |file: &Path| {
             read_pem(file).map_err(|error| PairError(format!("{} cannot be used: {}", file.display(), plain(&error))))
@@ -38,7 +37,8 @@ impl Pair {
 
     pub fn from_pem(chain: &[u8], key: &[u8]) -> Result<Pair, PairError> {
         let chain = read_chain(chain)?;
-        let key = PrivateKeyDer::from_pem_slice(without_bom(key));
+        let key = quorate_pem::private_key(key).ok().flatten().unwrap_or_default();
+        let key = PrivateKeyDer::try_from(key.to_vec());
         let key = key.map_err(|_| PairError("there is no unencrypted private key".to_owned()))?;
         Pair::new(chain, key)
     }
@@ -60,9 +60,7 @@ impl Pair {
         let (_, parsed) = x509_parser::parse_x509_certificate(first).map_err(|_| missing())?;
         let (leaf, valid_from_s) = (Leaf::of(first), parsed.validity().not_before.timestamp());
         let signer = CertifiedKey::from_der(chain, key, &default_provider()).map_err(|error| match error {
-            rustls::Error::InconsistentKeys(_) => PairError(
-                "the key belongs to another certificate; in a chain, the server's own must come first".to_owned(),
-            ),
+            rustls::Error::InconsistentKeys(_) => PairError("the key belongs to another certificate".to_owned()),
             other => PairError(other.to_string()),
         })?;
         Ok(Pair {
@@ -98,11 +96,9 @@ impl Pair {
 }
 
 fn read_chain(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, PairError> {
-    let chain: Result<_, _> = CertificateDer::pem_slice_iter(without_bom(pem)).collect();
-    chain.map_err(|_| PairError("the certificate is damaged".to_owned()))
-}
-
-/// The parser would skip a first block that follows the byte order mark of an editor on Windows.
-fn without_bom(pem: &[u8]) -> &[u8] {
-    pem.strip_prefix("\u{feff}".as_bytes()).unwrap_or(pem)
+    let all = quorate_pem::certificates(pem).map_err(|why| PairError(format!("the chain {}", why.message())))?;
+    Ok(quorate_pem::sorted_chain(&all)
+        .into_iter()
+        .map(CertificateDer::from)
+        .collect())
 }

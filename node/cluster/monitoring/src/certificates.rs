@@ -3,8 +3,6 @@
 use std::path::{Path, PathBuf};
 
 use quorate_app::expiry::{Expiry, ExpiryKind};
-use rustls_pki_types::CertificateDer;
-use rustls_pki_types::pem::PemObject;
 
 /// A file with a certificate that this node presents, in PEM or DER.
 pub struct CertificateFile {
@@ -27,14 +25,11 @@ impl CertificateFile {
     }
 }
 
-/// The start and end of the first certificate's validity (RFC 5280 §4.1.2.5).
+/// The start and end of the validity of a chain's own certificate (RFC 5280 §4.1.2.5).
 fn validity_ms(file: &Path) -> Option<[u64; 2]> {
     let bytes = std::fs::read(file).ok()?;
-    let der = match CertificateDer::from_pem_slice(&bytes) {
-        Ok(certificate) => certificate.to_vec(),
-        Err(_) => bytes,
-    };
-    let (_, certificate) = x509_parser::parse_x509_certificate(&der).ok()?;
+    let chain = quorate_pem::sorted_chain(&quorate_pem::certificates(&bytes).ok()?);
+    let (_, certificate) = x509_parser::parse_x509_certificate(chain.first()?).ok()?;
     let ends = [certificate.validity().not_before, certificate.validity().not_after];
     Some(ends.map(|end| u64::try_from(end.timestamp()).unwrap_or(0).saturating_mul(1_000)))
 }

@@ -163,6 +163,6 @@ fn add(field: &str, pem: &[u8], all: &mut Vec<u8>, checker: &mut Checker) {
     } else if let Err(unusable) = Authorities::from_pem(pem) {
         checker.wrong(field, unusable.message());
     }
-    all.extend_from_slice(pem);
+    all.extend_from_slice(quorate_pem::text_of(pem, quorate_pem::CERTIFICATE).as_bytes());
     all.push(b'\n');
 }

@@ -15,19 +15,16 @@ pub struct Chain(Vec<CertificateDer<'static>>);
 impl Chain {
     /// Reads the certificates in any order, and sorts them.
     pub fn read(text: &str) -> Result<Self, Unusable> {
-        let ders = pem::certificates(text)?;
+        let ders = quorate_pem::sorted_chain(&pem::certificates(text)?);
         let all = ders.iter().map(|der| parse(der)).collect::<Result<Vec<_>, _>>()?;
-        let mut rest = Vec::from_iter(0..all.len());
-        let mut last = rest.remove(all.iter().position(|it| !it.is_ca()).unwrap_or(0));
-        let mut sorted = vec![ders[last].clone()];
-        while let Some(place) = rest.iter().position(|&it| is_issued_by(&all[last], &all[it])) {
-            last = rest.remove(place);
-            sorted.push(ders[last].clone());
+        for (place, issuer) in all.iter().enumerate().skip(1) {
+            let mut others = all[..place].iter().chain(&all[place + 1..]);
+            let is_named = all[..place].iter().any(|it| it.issuer() == issuer.subject());
+            if !is_named || !others.any(|it| is_issued_by(it, issuer)) {
+                return Err(msg::has_unrelated_certificate(subject(issuer)).into());
+            }
         }
-        match rest.first() {
-            Some(&unrelated) => Err(msg::has_unrelated_certificate(subject(&all[unrelated])).into()),
-            None => Ok(Self(sorted)),
-        }
+        Ok(Self(ders.clone()))
     }
 
     /// Checks what Android, Apple and Windows require.

@@ -17,6 +17,7 @@ mod unsupported;
 mod verifier;
 
 use quorate_message::{Message, msg};
+use quorate_pem::Unreadable;
 pub use quorate_signing::KeyType;
 use quorate_signing::UnusableKey;
 
@@ -46,9 +47,8 @@ pub struct Unusable {
     pub hint: Option<Message>,
 }
 
-impl Unusable {
-    fn to_convert(problem: Message, command: &str) -> Self {
-        let hint = Some(msg::convert_file_with(command));
+impl From<Unreadable> for Unusable {
+    fn from(Unreadable { problem, hint }: Unreadable) -> Self {
         Self { problem, hint }
     }
 }

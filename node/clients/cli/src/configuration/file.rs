@@ -158,7 +158,7 @@ impl File {
             self.add(line, &path, "is not a valid reference", references::USAGE);
             return None;
         };
-        match reference.resolve(path == "appearance.logo") {
+        match reference.resolve(&path) {
             Ok(Some(value)) => return Some(value),
             Ok(None) => drop(self.remedies.insert(path, reference.remedy())),
             Err(problem) => self.add(line, &path, &problem, &reference.remedy()),

@@ -37,14 +37,14 @@ impl Reference {
         (parsed.env.is_some() != parsed.file.is_some()).then_some(parsed)
     }
 
-    /// The value, or none to keep the stored secret.
+    /// The value of the setting with this path, or none to keep the stored secret.
     ///
     /// # Errors
     /// What is wrong, as the rest of a sentence about the setting.
-    pub(super) fn resolve(&self, is_image: bool) -> Result<Option<String>, String> {
+    pub(super) fn resolve(&self, setting: &str) -> Result<Option<String>, String> {
         let value = match &self.file {
             Some(file) if matches!(file.try_exists(), Ok(false)) => None,
-            Some(file) => Some(read(file, is_image)?),
+            Some(file) => Some(read(file, setting)?),
             None => {
                 let value = self.env.as_ref().and_then(std::env::var_os).map(|it| it.into_string());
                 value
@@ -72,13 +72,15 @@ impl Reference {
     }
 }
 
-fn read(file: &Path, is_image: bool) -> Result<String, String> {
+fn read(file: &Path, setting: &str) -> Result<String, String> {
     let bytes =
         terminal::bytes_from(file, quorate_api::limits::CONFIGURATION_MAX_BYTES).map_err(|failure| failure.message)?;
-    if is_image {
+    if setting == "appearance.logo" {
         return Ok(BASE64.encode(&bytes));
     }
-    let text = std::str::from_utf8(&bytes).ok().filter(|text| !text.contains('\0'));
+    let pem = quorate_pem::label_of_field(setting).map(|label| quorate_pem::text_of(&bytes, label));
+    let bytes = pem.as_ref().map_or(bytes.as_slice(), |text| text.as_bytes());
+    let text = std::str::from_utf8(bytes).ok().filter(|text| !text.contains('\0'));
     let text = text.ok_or_else(|| format!("the file {} is not UTF-8", file.display()))?;
     Ok(text
         .trim_start_matches('\u{feff}')

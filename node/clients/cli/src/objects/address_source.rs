@@ -1,7 +1,5 @@
 //! `quorate address-source`: location databases, ASN databases and address lists.
 
-use std::path::PathBuf;
-
 use clap::{Args, Subcommand};
 use quorate_api::{ConfiguredObject, address_sources::*, endpoints};
 use quorate_message::utc;
@@ -15,6 +13,7 @@ use crate::{
     limits::{ADDRESS_REFRESH_POLL, ADDRESS_REFRESH_TIMEOUT},
     options::filled,
     output::{Table, enabled, facts, joined_or, or_dash, quoted, remark, shown_or, yes_no},
+    pem_file::PemFile,
     terminal,
 };
 
@@ -196,7 +195,7 @@ pub struct Settings {
     proxy: Option<String>,
     /// File with the CA certificates to trust for downloads. An empty file selects the system's CAs
     #[arg(long, value_name = "FILE")]
-    server_ca: Option<PathBuf>,
+    server_ca: Option<PemFile>,
 }
 
 impl Options<AddressSourceSettings> for Creation {
@@ -218,7 +217,7 @@ impl Options<AddressSourceSettings> for Settings {
             refresh_hours: self.refresh_hours,
             entries: self.entry.map(filled),
             proxy: self.proxy,
-            ca_pem: self.server_ca.as_deref().map(terminal::certificates_from).transpose()?,
+            ca_pem: self.server_ca.as_ref().map(PemFile::certificates).transpose()?,
         })
     }
 }

@@ -1,7 +1,5 @@
 //! `quorate alert-receiver`: the mailboxes and webhooks that receive alerts.
 
-use std::path::PathBuf;
-
 use clap::{Args, Subcommand};
 use quorate_api::{AlertReceiver, AlertReceiverSettings, endpoints};
 
@@ -9,6 +7,7 @@ use super::{Extras, Help, Kind, Options, Session, examination};
 use crate::{
     exit::Done,
     output::{Table, enabled, facts, or_dash, yes_no},
+    pem_file::PemFile,
     terminal,
 };
 
@@ -68,9 +67,9 @@ pub struct Settings {
     /// Read the secret that signs the webhook's requests from standard input
     #[arg(long)]
     secret_stdin: bool,
-    /// PEM file with the CA certificates to trust for the webhook [default: the system's]
+    /// File with the CA certificates to trust for the webhook [default: the system's]
     #[arg(long, value_name = "FILE")]
-    server_ca: Option<PathBuf>,
+    server_ca: Option<PemFile>,
 }
 
 impl Options<AlertReceiverSettings> for Settings {
@@ -80,7 +79,7 @@ impl Options<AlertReceiverSettings> for Settings {
             email: self.email,
             url: terminal::secret_if(self.url_stdin, "URL")?.or(self.url.map(quorate_api::Confidential::new)),
             secret: terminal::secret_if(self.secret_stdin, "signing secret")?,
-            ca_pem: self.server_ca.as_deref().map(terminal::certificates_from).transpose()?,
+            ca_pem: self.server_ca.as_ref().map(PemFile::certificates).transpose()?,
         })
     }
 }

@@ -14,6 +14,7 @@ use crate::{
     exit::{Done, Failure},
     options::{given, pair},
     output::{Table, enabled, facts, now_ms, shown_or, yes_no},
+    pem_file::PemFile,
     terminal,
 };
 
@@ -91,7 +92,7 @@ pub struct Settings {
     metadata: Option<PathBuf>,
     /// File with a vendor's attestation CAs
     #[arg(long, value_name = "FILE")]
-    ca: Option<PathBuf>,
+    ca: Option<PemFile>,
     /// Model that these CAs are trusted for, with the name that users see; repeat for more. Replaces the whole list
     #[arg(long, value_name = "AAGUID=NAME", value_parser = pair("01020304-0506-0708-0102-030405060708=Staff key"))]
     model: Vec<(String, String)>,
@@ -101,7 +102,7 @@ impl Options<AttestationSourceSettings> for Settings {
     fn request(self, name: Option<String>) -> Done<AttestationSourceSettings> {
         Ok(AttestationSourceSettings {
             name,
-            ca_pem: self.ca.as_deref().map(terminal::certificates_from).transpose()?,
+            ca_pem: self.ca.as_ref().map(PemFile::certificates).transpose()?,
             models: given(self.model).map(BTreeMap::from_iter),
             metadata: self.metadata.as_deref().map(metadata_from).transpose()?,
         })

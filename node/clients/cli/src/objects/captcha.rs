@@ -1,16 +1,15 @@
 //! `quorate captcha`: the check that a browser must pass before a sign-in or a password reset.
 
-use std::path::PathBuf;
-
 use clap::Args;
 use quorate_api::{Captcha, CaptchaSettings};
-use quorate_core::{CaptchaKind, limits::CA_PEM_BYTES};
+use quorate_core::CaptchaKind;
 use strum::IntoEnumIterator;
 
 use super::{Help, Kind, NoExtras, Options};
 use crate::{
     exit::Done,
     output::{Table, enabled, facts, or_dash},
+    pem_file::PemFile,
     terminal,
 };
 
@@ -90,16 +89,14 @@ pub struct Settings {
     /// HTTP proxy for requests to reCAPTCHA; "" for none
     #[arg(long, value_name = "HOST:PORT")]
     proxy: Option<String>,
-    /// PEM file with the CA certificates to trust for reCAPTCHA. An empty file selects the system's CAs
+    /// File with the CA certificates to trust for reCAPTCHA. An empty file selects the system's CAs
     #[arg(long, value_name = "FILE")]
-    service_ca: Option<PathBuf>,
+    service_ca: Option<PemFile>,
 }
 
 impl Options<CaptchaSettings> for Settings {
     fn request(self, name: Option<String>) -> Done<CaptchaSettings> {
         let secret_key = terminal::secret_if(self.secret_stdin, "secret key")?;
-        let read_ca = |file: PathBuf| terminal::bytes_from(&file, CA_PEM_BYTES);
-        let ca_pem = self.service_ca.map(read_ca).transpose()?;
         Ok(CaptchaSettings {
             name,
             kind: self.kind,
@@ -108,7 +105,7 @@ impl Options<CaptchaSettings> for Settings {
             min_score_percent: self.min_score_percent,
             service_url: self.service_url,
             proxy: self.proxy,
-            ca_pem: ca_pem.map(|pem| String::from_utf8_lossy(&pem).into_owned()),
+            ca_pem: self.service_ca.as_ref().map(PemFile::certificates).transpose()?,
             secret_key,
         })
     }

@@ -1,7 +1,5 @@
 //! `quorate signing-key`: the keys that sign ID tokens and SAML messages.
 
-use std::path::PathBuf;
-
 use clap::{Args, Subcommand};
 use quorate_api::{ConfiguredObject, SigningKey, SigningKeySettings};
 use quorate_message::utc;
@@ -11,7 +9,8 @@ use crate::{
     durations::{DurationArg, Span, Unit::Days},
     exit::Done,
     output::{Table, enabled, facts, yes_no},
-    terminal, times,
+    pem_file::PemFile,
+    times,
 };
 
 const DETAILS: &str = "\
@@ -127,7 +126,7 @@ pub struct Settings {
     active_from: Option<String>,
     /// File with a certificate that a CA has issued for this key
     #[arg(long, value_name = "FILE")]
-    certificate: Option<PathBuf>,
+    certificate: Option<PemFile>,
 }
 
 impl Options<SigningKeySettings> for Settings {
@@ -135,11 +134,7 @@ impl Options<SigningKeySettings> for Settings {
         Ok(SigningKeySettings {
             name,
             active_from_ms: self.active_from.as_deref().map(times::coming_ms).transpose()?,
-            certificate_pem: self
-                .certificate
-                .as_deref()
-                .map(terminal::certificates_from)
-                .transpose()?,
+            certificate_pem: self.certificate.as_ref().map(PemFile::certificates).transpose()?,
             ..SigningKeySettings::default()
         })
     }

@@ -7,6 +7,7 @@ use super::{Help, Kind, NoExtras, Options};
 use crate::{
     exit::Done,
     output::{Table, enabled, facts},
+    pem_file::PemFile,
 };
 
 const DETAILS: &str = "\
@@ -56,9 +57,9 @@ pub struct Settings {
     /// Transport protocol [default: tls]
     #[arg(long, value_name = "TRANSPORT", value_parser = ["tls", "tcp", "udp"])]
     transport: Option<String>,
-    /// For TLS: PEM file with the CA certificate that signed the syslog server's certificate
-    #[arg(long, value_name = "FILE", value_parser = |file: &str| std::fs::read_to_string(file))]
-    server_ca: Option<String>,
+    /// For TLS: file with the CA certificate that signed the syslog server's certificate
+    #[arg(long, value_name = "FILE")]
+    server_ca: Option<PemFile>,
 }
 
 impl Options<SyslogProfileSettings> for Settings {
@@ -67,7 +68,7 @@ impl Options<SyslogProfileSettings> for Settings {
             name,
             address: self.address,
             transport: self.transport,
-            ca: self.server_ca,
+            ca: self.server_ca.as_ref().map(PemFile::certificates).transpose()?,
         })
     }
 }

@@ -1,7 +1,5 @@
 //! `quorate syslog-server`: the syslog servers that receive the audit log and alerts.
 
-use std::path::PathBuf;
-
 use clap::{Args, Subcommand};
 use quorate_api::{SyslogServer, SyslogServerSettings, endpoints};
 
@@ -9,7 +7,7 @@ use super::{Extras, Help, Kind, Options, Session, examination};
 use crate::{
     exit::Done,
     output::{Table, enabled, facts, or_dash, yes_no},
-    terminal,
+    pem_file::PemFile,
 };
 
 const DETAILS: &str = "\
@@ -67,18 +65,18 @@ pub struct Settings {
     /// One facility for all messages, such as local0; "" to choose it by the kind of record
     #[arg(long)]
     facility: Option<String>,
-    /// For TLS: PEM file with the CA certificate that signed the server's certificate
+    /// For TLS: file with the CA certificate that signed the server's certificate
     #[arg(long, value_name = "FILE")]
-    server_ca: Option<PathBuf>,
+    server_ca: Option<PemFile>,
     /// For TLS: name in the server's certificate; "" for its host name
     #[arg(long, value_name = "NAME")]
     server_name: Option<String>,
-    /// For TLS: PEM file with a client certificate
+    /// For TLS: file with a client certificate
     #[arg(long, value_name = "FILE")]
-    certificate: Option<PathBuf>,
-    /// For TLS: PEM file with the private key of the client certificate
+    certificate: Option<PemFile>,
+    /// For TLS: file with the private key of the client certificate
     #[arg(long, value_name = "FILE")]
-    key: Option<PathBuf>,
+    key: Option<PemFile>,
 }
 
 impl Options<SyslogServerSettings> for Settings {
@@ -88,17 +86,13 @@ impl Options<SyslogServerSettings> for Settings {
             address: self.address,
             transport: self.transport,
             facility: self.facility,
-            ca: self.server_ca.as_deref().map(terminal::certificates_from).transpose()?,
+            ca: self.server_ca.as_ref().map(PemFile::certificates).transpose()?,
             server_name: self.server_name,
-            certificate_pem: self
-                .certificate
-                .as_deref()
-                .map(terminal::certificates_from)
-                .transpose()?,
+            certificate_pem: self.certificate.as_ref().map(PemFile::certificates).transpose()?,
             key_pem: self
                 .key
-                .as_deref()
-                .map(terminal::text_from)
+                .as_ref()
+                .map(PemFile::private_key)
                 .transpose()?
                 .map(quorate_api::Confidential::new),
         })

@@ -1,7 +1,5 @@
 //! `quorate tls-profile`: the certificates for EAP and RadSec.
 
-use std::path::{Path, PathBuf};
-
 use clap::{Args, Subcommand};
 use quorate_api::{Confidential, ConfiguredObject, TlsProfile, TlsProfileSettings};
 use quorate_message::utc;
@@ -11,7 +9,7 @@ use crate::{
     durations::{DurationArg, Span, Unit::Seconds},
     exit::{Done, Failure},
     output::{Table, enabled, facts, or_dash, yes_no},
-    terminal,
+    pem_file::PemFile,
 };
 
 const DETAILS: &str = "\
@@ -130,19 +128,19 @@ pub struct Settings {
     key_type: Option<String>,
     /// Certificate from another CA, with its chain; can be repeated
     #[arg(long, value_name = "FILE")]
-    certificate_file: Vec<PathBuf>,
+    certificate_file: Vec<PemFile>,
     /// Private key of that certificate, unless it is in the same file
     #[arg(long, value_name = "FILE")]
-    key_file: Option<PathBuf>,
+    key_file: Option<PemFile>,
     /// CAs that issue the certificates of EAP-TLS users and RadSec peers; can be repeated
     #[arg(long, value_name = "FILE")]
-    peer_ca_file: Vec<PathBuf>,
+    peer_ca_file: Vec<PemFile>,
     /// Remove those CAs and their revocation lists
     #[arg(long, conflicts_with_all = ["peer_ca_file", "crl_file", "crl_url"])]
     no_peer_ca: bool,
     /// Revocation lists of those CAs, which replace all uploaded lists; can be repeated
     #[arg(long, value_name = "FILE")]
-    crl_file: Vec<PathBuf>,
+    crl_file: Vec<PemFile>,
     /// Remove the uploaded revocation lists. Without a URL, revoked certificates are then accepted
     #[arg(long, conflicts_with = "crl_file")]
     no_crl: bool,
@@ -174,15 +172,19 @@ pub struct Settings {
 
 impl Options<TlsProfileSettings> for Settings {
     fn request(self, name: Option<String>) -> Done<TlsProfileSettings> {
-        let key_pem = self.key_file.map(|file| read(&file, "PRIVATE KEY")).transpose()?;
+        let key_pem = self
+            .key_file
+            .map(|file| read(&file, PemFile::private_key))
+            .transpose()?;
         Ok(TlsProfileSettings {
             name,
             server_name: self.server_name,
             key_type: self.key_type,
             key_pem: key_pem.map(Confidential::new),
-            certificate_pem: read_all(&self.certificate_file, "CERTIFICATE")?,
-            peer_ca_pem: read_all(&self.peer_ca_file, "CERTIFICATE")?.or(self.no_peer_ca.then(String::new)),
-            crl_pem: read_all(&self.crl_file, "X509 CRL")?.or((self.no_crl || self.no_peer_ca).then(String::new)),
+            certificate_pem: read_all(&self.certificate_file, PemFile::certificates)?,
+            peer_ca_pem: read_all(&self.peer_ca_file, PemFile::certificates)?.or(self.no_peer_ca.then(String::new)),
+            crl_pem: read_all(&self.crl_file, PemFile::revocation_lists)?
+                .or((self.no_crl || self.no_peer_ca).then(String::new)),
             crl_urls: (self.no_crl_url || !self.crl_url.is_empty()).then_some(self.crl_url),
             crl_refresh_s: self.crl_refresh_s,
             proxy: self.proxy,
@@ -194,18 +196,20 @@ impl Options<TlsProfileSettings> for Settings {
     }
 }
 
-fn read_all(files: &[PathBuf], label: &str) -> Done<Option<String>> {
+fn read_all(files: &[PemFile], content: fn(&PemFile) -> Done<String>) -> Done<Option<String>> {
     (!files.is_empty())
-        .then(|| files.iter().map(|file| read(file, label)).collect())
+        .then(|| files.iter().map(|file| read(file, content)).collect())
         .transpose()
 }
 
 /// Rejects the empty file or the error page of a failed download, which would otherwise remove a list.
-fn read(file: &Path, label: &str) -> Done<String> {
-    let text = terminal::pem_from(file, label)?;
+fn read(file: &PemFile, content: fn(&PemFile) -> Done<String>) -> Done<String> {
+    let text = content(file)?;
     match text.contains("-----BEGIN ") {
         true => Ok(text),
-        false => Err(Failure::refused(format!("{} is neither PEM nor DER", file.display()))
-            .advise("check that you passed the right file")),
+        false => {
+            Err(Failure::refused(format!("{file} is neither PEM nor DER"))
+                .advise("check that you passed the right file"))
+        }
     }
 }

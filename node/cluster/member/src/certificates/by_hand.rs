@@ -9,8 +9,6 @@ use quorate_raft::pki::{NodeKey, fingerprint};
 use quorate_raft::signing::is_issued_by;
 use quorate_signing::pem;
 use quorate_storage::DataDir;
-use rustls_pki_types::CertificateDer;
-use rustls_pki_types::pem::PemObject;
 
 use crate::{MemberError, SystemClock, identity};
 
@@ -34,13 +32,12 @@ pub fn install_certificate(data_dir: &Path, issued: &[u8]) -> Result<Vec<String>
     let refused = |why: &str| Err(MemberError::Refused(format!("{why}; nothing was changed")));
     let data_dir = DataDir::open(data_dir)?;
     let (mut who, _) = identity::load(&data_dir)?;
-    let all: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(issued).collect();
-    match &all.unwrap_or_default()[..] {
+    match &quorate_pem::certificates(issued).unwrap_or_default()[..] {
         [own, ca, other @ ..]
             if is_issued_by(own, ca) && other.len() <= 1 && other.iter().chain([ca]).all(|ca| is_issued_by(ca, ca)) =>
         {
-            (who.certificate_der, who.ca_der) = (own.to_vec(), ca.to_vec());
-            who.trust.other_ca_der = other.first().map(|other| other.to_vec());
+            (who.certificate_der, who.ca_der) = (own.clone(), ca.clone());
+            who.trust.other_ca_der = other.first().cloned();
         }
         _ => return refused("this is not the complete output of `quorate certificate issue`"),
     }

@@ -3,7 +3,7 @@
 use quorate_address::{MailAddress, trim_pasted, url, without_plus};
 use quorate_outbound::host_and_port;
 
-use super::{Gateway, HttpAuthentication, Kind, OAuth2, Proxy, Smtp, SmtpAuthentication, Token, smpp};
+use super::{Gateway, HttpAuthentication, Kind, OAuth2, Proxy, Smtp, SmtpAuthentication, Token, Trust, smpp};
 
 /// The port of mail submission (RFC 6409), which forms send if their port field is empty.
 const SUBMISSION_PORT: u16 = 587;
@@ -21,11 +21,13 @@ impl Gateway {
         match &mut self.kind {
             Kind::Smtp(smtp) => repair_smtp(smtp),
             Kind::Smpp(centre) => {
+                repair_trust(&mut centre.trust);
                 for server in &mut centre.servers {
                     repair_host(&mut server.host, &mut server.port, "smpp", smpp::port());
                 }
             }
             Kind::Http(http) => {
+                repair_trust(&mut http.trust);
                 repair_endpoint(&mut http.url, http.proxy.as_mut());
                 if let HttpAuthentication::OAuth2(oauth2) = &mut http.authentication {
                     repair_oauth2(oauth2);
@@ -37,6 +39,7 @@ impl Gateway {
 }
 
 fn repair_smtp(smtp: &mut Smtp) {
+    repair_trust(&mut smtp.trust);
     for server in &mut smtp.servers {
         repair_host(&mut server.host, &mut server.port, "smtp", SUBMISSION_PORT);
     }
@@ -59,7 +62,14 @@ fn repair_smtp(smtp: &mut Smtp) {
 }
 
 fn repair_oauth2(oauth2: &mut OAuth2) {
+    repair_trust(&mut oauth2.trust);
     repair_endpoint(&mut oauth2.token_url, oauth2.proxy.as_mut());
+}
+
+fn repair_trust(trust: &mut Trust) {
+    if let Ok(pem) = quorate_pem::storable_certificates(&trust.ca_pem) {
+        trust.ca_pem = pem;
+    }
 }
 
 fn repair_endpoint(address: &mut String, proxy: Option<&mut Proxy>) {

@@ -40,6 +40,15 @@ impl<'a> FieldView<'a> {
         }
     }
 
+    /// What a file in DER is labelled as, if the field takes PEM. Every such field can be filled from files.
+    fn pem_label(&self) -> Option<&'static str> {
+        quorate_pem::label_of_field(&self.field.name).filter(|_| matches!(self.field.kind, Kind::Area))
+    }
+
+    fn files_label(&self) -> Text {
+        t("Load from files: {field}").with("field", self.field.label.clone())
+    }
+
     fn is_chosen(&self, option: &str) -> bool {
         self.form.values.all(&self.field.name).any(|value| value == option)
     }

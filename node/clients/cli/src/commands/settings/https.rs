@@ -12,7 +12,7 @@ use crate::{
     exit::Done,
     options::{filled, given},
     output::{facts, joined_or, shown_or},
-    terminal::{certificates_from, pem_from},
+    pem_file::PemFile,
 };
 
 #[derive(Debug, Args)]
@@ -25,10 +25,10 @@ pub struct HttpsOptions {
     cluster_ca: bool,
     /// Upload this certificate; repeat for files with its issuers
     #[arg(long, value_name = "FILE", conflicts_with_all = ["AcmeOptions", "RouteOptions"])]
-    certificate: Vec<PathBuf>,
+    certificate: Vec<PemFile>,
     /// The certificate's private key, unless it is unchanged or in the same file
     #[arg(long, value_name = "FILE", requires = "certificate")]
-    key: Option<PathBuf>,
+    key: Option<PemFile>,
     #[command(flatten)]
     acme: AcmeOptions,
     #[command(flatten)]
@@ -82,8 +82,8 @@ impl HttpsOptions {
     }
 
     fn upload(&self) -> Done<UploadedCertificate> {
-        let chain = self.certificate.iter().map(|file| certificates_from(file));
-        let key = self.key.as_ref().map(|file| pem_from(file, "PRIVATE KEY"));
+        let chain = self.certificate.iter().map(PemFile::certificates);
+        let key = self.key.as_ref().map(PemFile::private_key);
         Ok(UploadedCertificate {
             certificate_pem: chain.collect::<Done<Vec<_>>>()?.join("\n"),
             key_pem: key.transpose()?.map(Into::into),

@@ -5,7 +5,7 @@ mod https;
 #[cfg(test)]
 mod tests;
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use quorate_api::{ChangeSites, ChangeWebPush, Confidential, NodeSettings, WebPushSettings, endpoints};
@@ -16,7 +16,8 @@ use crate::{
     exit::Done,
     options::{filled, given},
     output::{facts, joined_or, or_dash, remark, shown_or},
-    terminal::{certificates_from, secret_from},
+    pem_file::PemFile,
+    terminal::secret_from,
 };
 
 /// Show or change the settings that all nodes share
@@ -78,7 +79,7 @@ struct RouteOptions {
     proxy: Option<String>,
     /// File with the CAs that verify the server; "" for the system's
     #[arg(long, value_name = "FILE")]
-    server_ca: Option<String>,
+    server_ca: Option<PemFile>,
 }
 
 impl SettingsCommand {
@@ -139,10 +140,7 @@ impl WebPushOptions {
 
 impl RouteOptions {
     fn ca_pem(&self) -> Done<Option<String>> {
-        match self.server_ca.as_deref() {
-            None | Some("") => Ok(self.server_ca.clone()),
-            Some(file) => certificates_from(Path::new(file)).map(Some),
-        }
+        self.server_ca.as_ref().map(PemFile::certificates_or_none).transpose()
     }
 }
 

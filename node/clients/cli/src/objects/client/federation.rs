@@ -17,7 +17,8 @@ use crate::{
     objects::Session,
     options::{filled, given, seconds_to_ms},
     output::{duration, enabled, facts, joined_or, or_dash, remark, yes_no},
-    terminal::{certificates_from, document_from},
+    pem_file::PemFile,
+    terminal::document_from,
 };
 
 const SHARED: &str = "OpenID Connect and SAML";
@@ -37,7 +38,7 @@ pub struct FederationOptions {
     proxy: Option<String>,
     /// File with the CA certificates to trust for those requests. An empty file selects the system's CAs
     #[arg(long, value_name = "FILE", help_heading = SHARED)]
-    peer_ca: Option<PathBuf>,
+    peer_ca: Option<PemFile>,
     #[command(flatten, next_help_heading = "OpenID Connect")]
     oidc: Option<OidcOptions>,
     #[command(flatten, next_help_heading = "SAML")]
@@ -134,10 +135,10 @@ struct SamlOptions {
     logout_by_post: Option<bool>,
     /// File with the certificates that verify its signatures
     #[arg(long, value_name = "FILE")]
-    certificates: Option<PathBuf>,
+    certificates: Option<PemFile>,
     /// File with the certificate that assertions are encrypted to
     #[arg(long, value_name = "FILE")]
-    encryption_certificate: Option<PathBuf>,
+    encryption_certificate: Option<PemFile>,
     /// persistent, transient, email or unspecified [default: from the metadata, or persistent]
     #[arg(long, value_name = "FORMAT")]
     name_id_format: Option<String>,
@@ -202,7 +203,7 @@ impl FederationOptions {
             attributes: given(self.attribute).map(|all| all.into_iter().filter_map(|rule| rule.0).collect()),
             home_url: self.home_url,
             proxy: self.proxy,
-            ca_pem: self.peer_ca.as_deref().map(certificates_from).transpose()?,
+            ca_pem: self.peer_ca.as_ref().map(PemFile::certificates).transpose()?,
             ..ClientSettings::default()
         })
     }
@@ -238,11 +239,11 @@ impl SamlOptions {
             metadata: self.metadata.as_deref().map(document_from).transpose()?,
             refresh_metadata: self.refresh_metadata.then_some(true),
             acs_urls: given(self.acs_url),
-            certificates_pem: self.certificates.as_deref().map(certificates_from).transpose()?,
+            certificates_pem: self.certificates.as_ref().map(PemFile::certificates).transpose()?,
             encryption_certificate_pem: self
                 .encryption_certificate
-                .as_deref()
-                .map(certificates_from)
+                .as_ref()
+                .map(PemFile::certificates)
                 .transpose()?,
             template: self.template,
             template_host: self.template_host,

@@ -1,8 +1,6 @@
 //! The options that say how to reach and search a directory. `create` and `change` send them as the whole of the
 //! settings, and `set` sends them as a patch.
 
-use std::path::{Path, PathBuf};
-
 use clap::{Args, ValueEnum};
 use serde::Serialize;
 use serde_json::{Map, Value, json};
@@ -15,6 +13,7 @@ use crate::{
     },
     exit::{Done, Failure},
     options::{given, pair},
+    pem_file::PemFile,
     terminal,
 };
 
@@ -50,18 +49,18 @@ pub struct ConnectionOptions {
     /// Read the service account's password from standard input
     #[arg(long)]
     account_password_stdin: bool,
-    /// PEM file with the CA certificates to trust
+    /// File with the CA certificates to trust
     #[arg(long, value_name = "FILE", conflicts_with = "pin")]
-    ca: Option<PathBuf>,
+    ca: Option<PemFile>,
     /// Accept only the certificate with this SHA-256 fingerprint, in hexadecimal; repeat for more
     #[arg(long, value_name = "SHA256")]
     pin: Vec<String>,
     /// File with a client certificate, for servers that require one; "" to remove it with its key
     #[arg(long, value_name = "FILE")]
-    client_certificate: Option<String>,
+    client_certificate: Option<PemFile>,
     /// File with the private key of the client certificate
     #[arg(long, value_name = "FILE")]
-    client_key: Option<PathBuf>,
+    client_key: Option<PemFile>,
     /// Search filter that finds a user; {name} is replaced with the user name
     #[arg(long, value_name = "FILTER")]
     user_filter: Option<String>,
@@ -161,12 +160,9 @@ impl ConnectionOptions {
     pub fn fields(self) -> Done<Map<String, Value>> {
         let has_groups = self.groups.or(self.assumes_groups().then_some(true));
         let password = terminal::secret_if(self.account_password_stdin, "password")?;
-        let ca_pem = self.ca.as_deref().map(terminal::text_from).transpose()?;
-        let certificate = self.client_certificate.map(|file| match file.is_empty() {
-            true => Ok(file),
-            false => terminal::certificates_from(Path::new(&file)),
-        });
-        let key = self.client_key.map(|file| terminal::pem_from(&file, "PRIVATE KEY"));
+        let ca_pem = self.ca.as_ref().map(PemFile::certificates).transpose()?;
+        let certificate = self.client_certificate.as_ref().map(PemFile::certificates_or_none);
+        let key = self.client_key.as_ref().map(PemFile::private_key);
         let fields = [
             ("kind", json!(self.kind)),
             ("controllers", json!(given(self.controller))),

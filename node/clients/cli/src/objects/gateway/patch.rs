@@ -97,7 +97,7 @@ impl ServerOptions {
         }
         if let Some(ca) = &self.ca {
             // A gateway trusts either CAs or pinned certificates.
-            patch["trust"] = json!({ "ca_pem": terminal::text_from(ca)?, "ca_file": null });
+            patch["trust"] = json!({ "ca_pem": ca.certificates()?, "ca_file": null });
             patch["pins"] = Value::Null;
         }
         Ok(json!({ kind: patch }))

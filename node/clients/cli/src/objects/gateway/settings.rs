@@ -9,6 +9,7 @@ use serde_json::{Map, Value, json};
 use crate::{
     exit::{Done, Failure, OrFail},
     options::pair,
+    pem_file::PemFile,
     terminal,
 };
 
@@ -43,9 +44,9 @@ pub struct ServerOptions {
     /// Read the password from standard input
     #[arg(long)]
     pub(super) password_stdin: bool,
-    /// PEM file with the CA certificates to trust for the server
+    /// File with the CA certificates to trust for the server
     #[arg(long, value_name = "FILE")]
-    pub(super) ca: Option<PathBuf>,
+    pub(super) ca: Option<PemFile>,
     /// Use the preset for this provider; see `quorate gateway presets`
     #[arg(long, value_name = "ID", conflicts_with = "console")]
     pub(super) preset: Option<String>,
@@ -123,7 +124,7 @@ impl ServerOptions {
             mail["allow_clear_authentication"] = is_agreed_to_be_clear(&servers).into();
         }
         if let Some(ca) = &self.ca {
-            mail["trust"] = json!({ "ca_pem": terminal::text_from(ca)? });
+            mail["trust"] = json!({ "ca_pem": ca.certificates()? });
         }
         Ok(mail)
     }
@@ -137,7 +138,7 @@ impl ServerOptions {
             centre["sender"] = smpp_sender(from);
         }
         if let Some(ca) = &self.ca {
-            centre["trust"] = json!({ "ca_pem": terminal::text_from(ca)? });
+            centre["trust"] = json!({ "ca_pem": ca.certificates()? });
         }
         Ok(centre)
     }

@@ -7,7 +7,7 @@ use quorate_core::{AddressEntry, AddressSourceId, AddressSourceKind, MalformedCi
 use quorate_message::{Message, msg};
 
 use super::Served;
-use super::read::{set, set_or_remove};
+use super::read::{certificates, set, set_or_remove};
 use crate::admin::address_data;
 use crate::failure::Failure;
 use crate::site::Site;
@@ -34,7 +34,7 @@ impl Served for AddressSource {
         set(&mut settings.refresh_hours, asked.refresh_hours);
         let proxy = asked.proxy.map(|typed| url::server(&typed, "http"));
         set_or_remove(&mut settings.proxy, proxy.map(|proxy| proxy.to_ascii_lowercase()));
-        set_or_remove(&mut settings.ca_pem, asked.ca_pem);
+        set_or_remove(&mut settings.ca_pem, certificates(errors, "ca_pem", asked.ca_pem));
         let url = asked.url.as_ref().map(Confidential::expose);
         if [url, asked.file.as_deref()].iter().flatten().any(|it| !it.is_empty()) {
             (settings.file, settings.url) = (None, settings.url.take().filter(|_| url.is_some()));

@@ -10,8 +10,7 @@ use quorate_core::{AlertReceiverId, State};
 use quorate_message::msg;
 
 use super::Served;
-use super::read::{set, set_or_remove, shown_text};
-use super::syslog_profiles::check_certificates;
+use super::read::{certificates, set, set_or_remove, shown_text};
 use crate::admin::examination;
 use crate::call::{Answer, Call, Reply};
 use crate::{failure::Failure, site::Site};
@@ -32,8 +31,7 @@ impl Served for AlertReceiver {
             Some(Err(_)) => errors.add("email", msg::is_invalid(), msg::use_email_address()),
             None => {}
         }
-        set_or_remove(&mut settings.ca_pem, asked.ca_pem);
-        check_certificates(errors, "ca_pem", settings.ca_pem.as_deref().unwrap_or_default());
+        set_or_remove(&mut settings.ca_pem, certificates(errors, "ca_pem", asked.ca_pem));
         if let Some(url) = asked.url.as_ref().map(|url| trim_pasted(url.expose())) {
             if !url.is_empty() && Webhook::to(url, None, None).is_err() {
                 edit.draft.errors.add("url", msg::is_invalid(), msg::use_web_url());

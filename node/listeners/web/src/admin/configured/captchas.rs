@@ -6,7 +6,7 @@ use quorate_app::{Draft, Edit};
 use quorate_core::{CaptchaId, State};
 
 use super::Served;
-use super::read::{set, set_label, set_or_remove};
+use super::read::{certificates, set, set_label, set_or_remove};
 use crate::failure::Failure;
 use crate::site::Site;
 
@@ -26,7 +26,7 @@ impl Served for Captcha {
         set(&mut settings.service_url, asked.service_url.as_deref().map(url::origin));
         let proxy = asked.proxy.map(|typed| url::server(&typed, "http"));
         set_or_remove(&mut settings.proxy, proxy.map(|proxy| proxy.to_ascii_lowercase()));
-        set_or_remove(&mut settings.ca_pem, asked.ca_pem);
+        set_or_remove(&mut settings.ca_pem, certificates(errors, "ca_pem", asked.ca_pem));
         set_label(errors, "kind", &mut settings.kind, asked.kind);
         let secret_key = asked.secret_key.as_ref().map_or("", Confidential::expose);
         site.administrator.configured.set_captcha_secret(edit, secret_key);

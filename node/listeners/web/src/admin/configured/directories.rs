@@ -305,6 +305,15 @@ fn repaired(mut connection: DirectoryConnection) -> DirectoryConnection {
         *controller = quorate_address::url::controller(controller);
     }
     connection.client_certificate_pem.take_if(|pem| pem.trim().is_empty());
+    for text in connection
+        .ca_pem
+        .iter_mut()
+        .chain(&mut connection.client_certificate_pem)
+    {
+        if let Ok(pem) = quorate_pem::storable_certificates(text) {
+            *text = pem;
+        }
+    }
     if let Some(country) = &mut connection.default_country
         && let Some(code) = quorate_address::country_code(country).map(str::to_owned)
     {

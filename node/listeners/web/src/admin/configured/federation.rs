@@ -10,7 +10,7 @@ use quorate_core::{Client, ClientId, Level, State};
 use quorate_message::msg;
 use quorate_oauth::discovery;
 
-use super::read::{label, set_or_remove};
+use super::read::{certificates, label, set_or_remove};
 use super::{oidc, saml};
 use crate::call::{Answer, Call, Reply};
 use crate::{failure::Failure, site::Site};
@@ -71,7 +71,10 @@ async fn read_into(
             .take()
             .map(|typed| quorate_address::url::server(&typed, "http").to_ascii_lowercase()),
     );
-    set_or_remove(&mut federation.ca_pem, asked.ca_pem.take());
+    set_or_remove(
+        &mut federation.ca_pem,
+        certificates(&mut edit.draft.errors, "ca_pem", asked.ca_pem.take()),
+    );
     let (connection, mut rules) = (federation.clone(), Vec::new());
     match &mut federation.protocol {
         Protocol::Oidc(settings) => oidc::read(site, asked.oidc.take().unwrap_or_default(), edit, settings),

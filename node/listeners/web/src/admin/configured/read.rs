@@ -47,6 +47,22 @@ pub(super) fn label<T: Copy + IntoEnumIterator + Into<&'static str>>(
     found
 }
 
+/// The certificates in a field, as they are stored. A blank text becomes empty, and an unreadable one is reported.
+pub(super) fn certificates(errors: &mut FieldErrors, field: &str, asked: Option<String>) -> Option<String> {
+    let text = asked?;
+    if text.trim().is_empty() {
+        return Some(String::new());
+    }
+    Some(quorate_pem::storable_certificates(&text).unwrap_or_else(|why| {
+        errors.add(
+            field,
+            why.problem,
+            why.hint.unwrap_or_else(msg::provide_pem_certificates),
+        );
+        text
+    }))
+}
+
 /// A list of texts as it is stored, without the spaces that pasting adds.
 pub(super) fn trimmed(texts: Vec<String>) -> Box<[Box<str>]> {
     texts.iter().map(|text| text.trim().into()).collect()

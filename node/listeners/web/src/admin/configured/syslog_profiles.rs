@@ -1,14 +1,12 @@
 //! Syslog profiles, which receive the events of portals.
 
 use quorate_api::{SyslogProfile, SyslogProfileSettings};
-use quorate_app::{Draft, Edit, FieldErrors};
+use quorate_app::{Draft, Edit};
 use quorate_core::{State, SyslogProfileId, SyslogTransport};
 use quorate_message::msg;
-use rustls::RootCertStore;
-use rustls::pki_types::{CertificateDer, pem::PemObject};
 
 use super::Served;
-use super::read::set;
+use super::read::{certificates, set};
 use crate::failure::Failure;
 use crate::site::Site;
 
@@ -34,8 +32,7 @@ impl Served for SyslogProfile {
         if settings.transport != SyslogTransport::Tls {
             settings.ca = Box::default();
         }
-        set(&mut settings.ca, asked.ca);
-        check_certificates(errors, "ca", &settings.ca);
+        set(&mut settings.ca, certificates(errors, "ca", asked.ca));
         Ok(())
     }
 
@@ -49,14 +46,5 @@ impl Served for SyslogProfile {
             enabled: profile.enabled,
             revision: profile.revision.0,
         })
-    }
-}
-
-/// The text is stored unsealed and shown, so a key that came along by mistake is refused.
-pub(super) fn check_certificates(errors: &mut FieldErrors, field: &str, pem: &str) {
-    let found = CertificateDer::pem_slice_iter(pem.as_bytes()).map_while(Result::ok);
-    let (usable, _) = RootCertStore::empty().add_parsable_certificates(found);
-    if !pem.is_empty() && (usable == 0 || usable != pem.matches("-----BEGIN").count()) {
-        errors.add(field, msg::is_invalid(), msg::provide_pem_certificates());
     }
 }

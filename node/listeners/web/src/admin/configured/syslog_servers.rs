@@ -9,8 +9,7 @@ use quorate_message::msg;
 use quorate_outbound::{Identity, is_server_name};
 
 use super::Served;
-use super::read::{dns_name, label, set, set_label, set_or_remove, shown_text};
-use super::syslog_profiles::check_certificates;
+use super::read::{certificates, dns_name, label, set, set_label, set_or_remove, shown_text};
 use crate::admin::examination;
 use crate::call::{Answer, Call, Reply};
 use crate::{failure::Failure, site::Site};
@@ -38,13 +37,15 @@ impl Served for SyslogServer {
         if settings.transport != SyslogTransport::Tls {
             (settings.ca, settings.server_name, settings.certificate_pem) = Default::default();
         }
-        set(&mut settings.ca, asked.ca);
-        check_certificates(errors, "ca", &settings.ca);
+        set(&mut settings.ca, certificates(errors, "ca", asked.ca));
         set_or_remove(&mut settings.server_name, asked.server_name.as_deref().map(dns_name));
         if !settings.server_name.as_deref().is_none_or(is_server_name) {
             errors.add("server_name", msg::is_invalid(), None);
         }
-        set_or_remove(&mut settings.certificate_pem, asked.certificate_pem);
+        set_or_remove(
+            &mut settings.certificate_pem,
+            certificates(errors, "certificate_pem", asked.certificate_pem),
+        );
         read_key(site, asked.key_pem.as_ref().map(Confidential::expose), edit);
         Ok(())
     }
@@ -75,7 +76,6 @@ fn read_key(site: &Site, asked: Option<&str>, edit: &mut Edit<SyslogServerId>) {
         (None, Some(_)) => errors.add("certificate_pem", msg::is_missing(), None),
         (Some(_), None) => errors.add("key_pem", msg::is_missing(), None),
         (Some(chain), Some(key)) => {
-            check_certificates(errors, "certificate_pem", chain);
             if let Err(why) = Identity::from_pem(chain.as_bytes(), &key) {
                 errors.add("key_pem", why.message(), None);
             }

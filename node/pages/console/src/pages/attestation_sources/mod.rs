@@ -5,7 +5,6 @@ mod metadata;
 use quorate_api::AttestationSource;
 use quorate_core::ConfiguredKind;
 
-use super::tls_profiles::file_chooser;
 use crate::objects::{Hooks, Kind, Titles};
 use crate::prelude::*;
 
@@ -40,7 +39,6 @@ fn fields(_: &Visit, source: Option<&AttestationSource>) -> Vec<Field> {
     let mut fields = vec![Field::line("name", t("Name")).required()];
     if source.is_none_or(|it| it.metadata_number.is_none()) {
         fields.extend([
-            file_chooser("ca_pem", t("Attestation CAs"), "CERTIFICATE"),
             Field::area("ca_pem", t("Attestation CAs"))
                 .example("-----BEGIN CERTIFICATE-----")
                 .hint(t(

@@ -8,7 +8,6 @@ use quorate_core::Actor;
 
 use super::cluster::words;
 use super::node_settings::overridden_in;
-use super::tls_profiles::file_chooser;
 use crate::api::Call;
 use crate::objects::connections::outbound_fields;
 use crate::prelude::*;
@@ -101,12 +100,10 @@ pub(super) fn certificate_field() -> Field {
 
 fn upload_fields() -> Vec<Field> {
     vec![
-        file_chooser("certificate.uploaded.certificate_pem", t("Certificate"), "CERTIFICATE"),
         Field::area("certificate_pem", t("Certificate"))
             .required()
             .example("-----BEGIN CERTIFICATE-----")
             .hint(t("Include the intermediate certificates, in any order.")),
-        file_chooser("certificate.uploaded.key_pem", t("Private key"), "PRIVATE KEY"),
         Field::area("key_pem", t("Private key")).hint(t("Leave this empty to keep the stored key.")),
     ]
 }

@@ -88,11 +88,9 @@ pub(super) fn usual_server_name(state: &State) -> String {
 
 fn upload_fields() -> Vec<Field> {
     vec![
-        file_chooser("certificate_pem", t("Certificate"), "CERTIFICATE"),
         Field::area("certificate_pem", t("Certificate"))
             .not_copied()
             .example("-----BEGIN CERTIFICATE-----"),
-        file_chooser("key_pem", t("Private key"), "PRIVATE KEY"),
         Field::area("key_pem", t("Private key")),
     ]
 }
@@ -104,11 +102,9 @@ fn peer_fields() -> Vec<Field> {
         ("common_name", t("Common name (CN)")),
     ];
     vec![
-        file_chooser("peer_ca_pem", t("Trusted CAs"), "CERTIFICATE"),
         Field::area("peer_ca_pem", t("Trusted CAs"))
             .example("-----BEGIN CERTIFICATE-----")
             .if_empty(""),
-        file_chooser("crl_pem", t("Revocation lists"), "X509 CRL"),
         Field::area("crl_pem", t("Revocation lists"))
             .example("-----BEGIN X509 CRL-----")
             .hint(t(
@@ -130,23 +126,6 @@ fn peer_fields() -> Vec<Field> {
             .initially(true)
             .hint(t("Turn this off if Windows computers with an older TPM cannot log in.")),
     ]
-}
-
-#[derive(Template)]
-#[template(path = "pages/tls_profiles/files.html")]
-struct FileChooser {
-    field: &'static str,
-    label: Text,
-    /// What a file in DER is labelled as.
-    pem_label: &'static str,
-}
-
-pub(super) fn file_chooser(field: &'static str, label: Text, pem_label: &'static str) -> Field {
-    Field::part(Html::of(FileChooser {
-        field,
-        label,
-        pem_label,
-    }))
 }
 
 /// The form of a new profile always sends a key type, which applies only to generated certificates. Those need a name.
