@@ -27,6 +27,7 @@ use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use quorate_cli::{
     Context, block_on, booleans,
     exit::{self, Done, Exit, Failure},
+    lists,
     output::{self, Format},
 };
 
@@ -126,7 +127,9 @@ fn command() -> clap::Command {
 }
 
 fn parse(words: &[OsString]) -> Result<Cli, clap::Error> {
-    Cli::from_arg_matches_mut(&mut booleans::parse(command(), words)?).map_err(|error| error.format(&mut command()))
+    let root = command();
+    let words = lists::with_commas(&root, words);
+    Cli::from_arg_matches_mut(&mut booleans::parse(root, &words)?).map_err(|error| error.format(&mut command()))
 }
 
 fn perform(command: Command, context: &Context) -> Done {

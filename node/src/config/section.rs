@@ -227,15 +227,18 @@ impl<'a, 't> Section<'a, 't> {
         }
         let mut list = Vec::new();
         for item in items {
-            match item.get_ref() {
-                DeValue::String(text) => match parse(text) {
+            let DeValue::String(text) = item.get_ref() else {
+                self.wrong_type(key, item, &right);
+                continue;
+            };
+            for text in quorate_address::list::entries(text) {
+                match parse(text) {
                     Ok(one) => list.push(one),
                     Err(hint) => {
                         let problem = format!("\"{text}\" is not {what}");
                         self.wrong(key, item.span(), problem, hint.as_ref().unwrap_or(&right));
                     }
-                },
-                _ => self.wrong_type(key, item, &right),
+                }
             }
         }
         list

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use quorate_adapters::web_push::PushSettings;
 use quorate_address::url;
-use quorate_app::{NetworkError, list_entries, parse_networks, setting_syntax::push_service};
+use quorate_app::{NetworkError, parse_networks, setting_syntax::push_service};
 use quorate_core::Cidr;
 use quorate_https::{AccountBinding, Acme, OwnCertificate, certificate_name, host_names};
 use quorate_outbound::{Content, ServerUrl, host_and_port};
@@ -89,8 +89,7 @@ pub(super) fn proxies(section: &mut Section<'_, '_>, key: &'static str) -> Vec<C
 
 fn networks(section: &mut Section<'_, '_>, key: &'static str) -> Vec<Cidr> {
     let parse = |text: &str| {
-        let networks: Result<Vec<_>, _> = list_entries(text).map(parse_networks).collect();
-        networks.map(|networks| networks.concat()).map_err(|error| match error {
+        parse_networks(text).map_err(|error| match error {
             NetworkError::Malformed(_) => None,
             error => Some(error.to_string()),
         })

@@ -1,4 +1,4 @@
-//! Phone numbers, email addresses and URLs as users type and paste them, converted to one normal form; the
+//! Phone numbers, email addresses, URLs and lists as users type and paste them, converted to one normal form; the
 //! escaping rules of URLs; and the distinguished names of LDAP.
 //!
 //! Input is repaired only if it has a single reasonable meaning, and never to something less secure: a URL without a
@@ -14,6 +14,7 @@
 mod dialling;
 pub mod dn;
 pub mod limits;
+pub mod list;
 mod mail;
 mod phone;
 mod text;

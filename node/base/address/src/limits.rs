@@ -23,3 +23,6 @@ pub const DN_BYTES: usize = 4_096;
 
 /// Bytes of the name of an LDAP attribute, or of one of its options. Real names have less than half of this.
 pub const ATTRIBUTE_BYTES: usize = 128;
+
+/// Hexadecimal digits from which a word in a list is meant as a MAC address, which has 12. A date has only 8.
+pub(crate) const MISTYPED_MAC_DIGITS: usize = 11;

@@ -17,6 +17,7 @@ pub mod durations;
 pub mod exit;
 pub mod limits;
 mod listing;
+pub mod lists;
 mod lockouts;
 pub mod mistake;
 mod names;

@@ -49,7 +49,7 @@ pub use clients::geography::{
     AddressFiles, AddressReport, AddressStore, CopyVersion, Coverage, GeoFile, Geography, SourceReport, Summary,
     parse_address_entry,
 };
-pub use clients::networks::{NetworkError, list_entries, parse_networks};
+pub use clients::networks::{NetworkError, parse_networks};
 pub use clients::outer_identity::readable_identity;
 pub use clients::realms::ProxyRoute;
 pub use clients::received::received_text;

@@ -206,6 +206,7 @@ pub struct ApplicationSettings {
     pub device_bound_passkeys: Option<bool>,
     /// The AAGUIDs of the only passkey models that are accepted. An attestation source must prove a passkey's model.
     /// Default: empty, which accepts every model.
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub passkey_models: Option<Vec<String>>,
     /// ID or name of the risk policy that rates its logins. An empty text removes the policy and `risk_factors`.
     pub risk_policy: Option<String>,

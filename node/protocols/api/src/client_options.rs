@@ -16,6 +16,7 @@ pub struct RadiusSettings {
     pub preset: Option<String>,
     /// The allowed methods: `pap` (the default), `chap`, `mschapv2`, `eap_mschapv2`, `eap_gtc`, `ttls_pap`,
     /// `ttls_mschapv2`, `peap_mschapv2`, `peap_gtc` and `eap_tls`. EAP methods are offered in this order.
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub methods: Option<Vec<String>>,
     /// The attribute in which accepts list the user's groups, such as `Filter-Id={group}`. It acts like a reply rule
     /// that comes after all others.
@@ -39,6 +40,7 @@ pub struct RadiusSettings {
     pub computer_directory: Option<String>,
     /// The devices that are accepted by their MAC address alone, each as `ADDRESS` or `ADDRESS=GROUP`. Replaces the whole
     /// list. At most 4,000.
+    #[serde(deserialize_with = "crate::lists::devices")]
     pub mac_bypass: Option<Vec<String>>,
     /// The TLS profile with which the client connects by RadSec. Its packets are then not accepted over UDP.
     pub radsec_profile: Option<String>,

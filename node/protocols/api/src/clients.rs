@@ -220,6 +220,7 @@ pub struct ClientSettings {
     pub trusted_networks: Option<Vec<TrustedNetwork>>,
     /// Where the login page may send a browser with its answer, as `https://HOST/PATH`. Replaces the whole list. A new
     /// client that has any is an API client.
+    #[serde(deserialize_with = "crate::lists::urls")]
     pub return_urls: Option<Vec<String>>,
     /// With return addresses: ID or name of the portal at which the login page is. Default: the first by name.
     pub portal: Option<String>,

@@ -98,6 +98,7 @@ pub struct HttpsSettings {
 #[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangeHttps {
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub names: Option<Vec<String>>,
     pub certificate: Option<HttpsCertificate>,
 }
@@ -179,6 +180,7 @@ pub struct WebPushSettings {
 #[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangeWebPush {
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub services: Option<Vec<String>>,
     pub contact: Option<String>,
     /// `HOST:PORT` of an HTTP proxy.
@@ -205,6 +207,7 @@ pub struct SiteSettings {
 #[serde(deny_unknown_fields)]
 pub struct ChangeSites {
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub preferred: Option<Vec<String>>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub local_reads: Option<bool>,

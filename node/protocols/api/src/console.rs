@@ -28,6 +28,7 @@ pub struct ConsoleSettings {
 #[cfg_attr(test, derive(utoipa::ToSchema))]
 #[serde(deny_unknown_fields)]
 pub struct ChangeConsole {
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub urls: Option<Vec<String>>,
     pub idle_ms: Option<u64>,
     pub absolute_ms: Option<u64>,

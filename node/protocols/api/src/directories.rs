@@ -80,6 +80,7 @@ pub struct DirectoryConnection {
     /// Servers in order of preference: `ldaps://host`, `starttls://host` or `plain://host`, each with `:port` unless it
     /// uses the default port.
     #[cfg_attr(test, schema(example = json!(["ldaps://dc1.example.org", "ldaps://dc2.example.org"])))]
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub controllers: Vec<String>,
     /// The base DN for searches for users.
     #[cfg_attr(test, schema(example = "ou=people,dc=example,dc=org"))]
@@ -93,6 +94,7 @@ pub struct DirectoryConnection {
     pub ca_pem: Option<String>,
     /// SHA-256 digests of the controllers' certificates, in hexadecimal. If set, only these certificates are accepted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub pins: Vec<String>,
     /// A client certificate for servers that require one, in PEM, followed by any intermediate certificates.
     pub client_certificate_pem: Option<String>,
@@ -118,6 +120,7 @@ pub struct DirectoryConnection {
     /// To which addresses of a user codes can be sent without a token being assigned first: `sms` and `voice` use the
     /// mobile number, `email` the email address.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub send_codes_to: Vec<String>,
     /// Country code for phone numbers that the directory stores without one, such as `90`. Absent if all have one.
     pub default_country: Option<String>,
@@ -249,6 +252,7 @@ pub struct DirectorySettings {
     pub domain: Option<String>,
     /// Other names of that domain that users may type, such as a NetBIOS name or other suffixes. At most 16. Replaces
     /// the whole list.
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub aliases: Option<Vec<String>>,
     /// Whether a name without a domain that belongs to no local user refers to a user of this directory. Only one
     /// directory can be the default.

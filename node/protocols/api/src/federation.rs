@@ -14,7 +14,9 @@ use crate::CodedMessage;
 #[serde(deny_unknown_fields)]
 pub struct OidcSettings {
     /// Compared exactly, except for the port of a loopback address.
+    #[serde(deserialize_with = "crate::lists::urls")]
     pub redirect_uris: Option<Vec<String>>,
+    #[serde(deserialize_with = "crate::lists::urls")]
     pub post_logout_redirect_uris: Option<Vec<String>>,
     /// Receives a logout token when a session ends.
     pub backchannel_logout_uri: Option<String>,
@@ -36,6 +38,7 @@ pub struct OidcSettings {
     pub client_id: Option<String>,
     /// Granted to a request without scopes. Their claims are also sent if a request has none of `profile`, `email` and
     /// `phone`. Default: `openid`, `profile` and `email`; none for clients from release 0.3.
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub default_scopes: Option<Vec<String>>,
     /// The IDs or names of other clients at the portal that may introspect this client's access tokens.
     pub introspected_by: Option<Vec<String>>,
@@ -70,6 +73,7 @@ pub struct SamlSettings {
     /// Metadata in the same request must describe this provider.
     pub entity_id: Option<String>,
     /// The URLs of the assertion consumer service, with the default first.
+    #[serde(deserialize_with = "crate::lists::urls")]
     pub acs_urls: Option<Vec<String>>,
     pub logout_url: Option<String>,
     /// Whether logout messages are sent by HTTP-POST instead of HTTP-Redirect.

@@ -13,6 +13,7 @@ pub const UNHEARD_HEADER: &str = "quorate-unheard";
 #[serde(deny_unknown_fields)]
 pub struct IsolationSettings {
     /// The names of the nodes. An empty list turns isolation off, whatever the other fields say.
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub nodes: Option<Vec<String>>,
     /// 1 accepts only what cannot be reused elsewhere: passwords, certificates, passkeys, and codes that the isolated
     /// node sends. 2 also accepts TOTP codes, once at each isolated node. Default: 1.

@@ -58,6 +58,7 @@ pub mod journal;
 pub mod kept_restrictions;
 pub mod keys;
 pub mod limits;
+mod lists;
 pub mod lockouts;
 pub mod logins;
 pub mod machines;

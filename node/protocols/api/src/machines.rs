@@ -86,6 +86,7 @@ pub struct CreateMachineToken {
     pub lifetime_s: Option<u64>,
     /// The addresses for the installation command, as `https://HOST:PORT`. Default: every node except witnesses.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub servers: Vec<String>,
 }
 

@@ -68,6 +68,7 @@ pub struct OauthClientSettings {
     /// Makes it a user client. Its users sign in and manage their factors under the rules of this portal.
     pub portal: Option<String>,
     /// Limits its tokens to these operation IDs, such as `listUsers`. `metrics` stands for `/metrics`.
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub endpoints: Option<Vec<String>>,
     /// The addresses or networks from which it can get and use tokens. Empty: anywhere.
     pub networks: Option<Vec<String>>,

@@ -140,5 +140,6 @@ pub struct ChangePolicy {
 pub struct LocalDomain {
     /// What they may type with their name, such as a NetBIOS name or an email domain; at most 16. A change replaces the
     /// whole list.
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub aliases: Vec<String>,
 }

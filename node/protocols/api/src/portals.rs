@@ -63,8 +63,10 @@ pub struct PortalSettings {
     /// no weaker than those of the existing portals, unless the policy has `password_enrolment` set to `true`.
     pub application: Option<String>,
     /// What users may enrol: `totp`, `push`, `passkey`, `recovery`. Default: all.
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub methods: Option<Vec<String>>,
     /// Which addresses users may add or change: `sms`, `email`, `voice`. Default: none.
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub own_addresses: Option<Vec<String>>,
     /// From where it may be entered: ID or name in requests, or empty for everywhere; ID in responses.
     pub geo_profile: Option<String>,

@@ -49,6 +49,7 @@ pub struct ScopeSettings {
     /// It also covers the members of any of these groups: `nurses`, `CORP\nurses`, or a distinguished name.
     pub groups: Option<Vec<String>>,
     /// The domains in which its admins may name local users, such as `guest.example`.
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub domains: Option<Vec<String>>,
     /// Whether its holders may see and assign the tokens in stock. Default: false.
     pub stock: Option<bool>,

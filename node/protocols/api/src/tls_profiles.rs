@@ -107,6 +107,7 @@ pub struct TlsProfileSettings {
     /// Revocation lists of those CAs, which replace all uploaded ones; empty for none.
     pub crl_pem: Option<String>,
     /// HTTP or HTTPS URLs of their revocation lists. A new URL is downloaded at once, and refused if that fails.
+    #[serde(deserialize_with = "crate::lists::urls")]
     pub crl_urls: Option<Vec<String>>,
     /// The seconds between two downloads, up to 86400. Default: 900.
     pub crl_refresh_s: Option<u32>,

@@ -47,6 +47,7 @@ pub struct Upstream {
 pub struct UpstreamSettings {
     pub name: Option<String>,
     /// `HOST[:PORT]` of each server, in failover order. The default port is 1812, or 2083 with RadSec.
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub servers: Option<Vec<String>>,
     /// The shared secret for UDP; never shown. Anyone but a super admin must send it again when adding a server.
     pub secret: Option<Confidential>,
@@ -57,6 +58,7 @@ pub struct UpstreamSettings {
     /// How long to wait for a server before trying the next one. Default: 3,000.
     pub timeout_ms: Option<u32>,
     /// The realms that are proxied here: `example.org`, `*.example.org`, or `*` for every realm that is not local.
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub realms: Option<Vec<String>>,
     /// Whether the realm is removed from the user name in proxied requests. Default: false.
     pub strip_realm: Option<bool>,
@@ -64,6 +66,7 @@ pub struct UpstreamSettings {
     /// change the servers while it is on. Default: false.
     pub check_super_admins: Option<bool>,
     /// The reply attributes, such as those of a VLAN, that the servers may set in proxied replies. Default: none.
+    #[serde(deserialize_with = "crate::lists::entries")]
     pub allowed_attributes: Option<Vec<String>>,
     /// Whether replies without a Message-Authenticator are dropped. Default: true.
     pub require_message_authenticator: Option<bool>,

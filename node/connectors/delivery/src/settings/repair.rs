@@ -1,6 +1,6 @@
 //! Repairs settings that were typed or pasted, before they are checked and stored.
 
-use quorate_address::{MailAddress, trim_pasted, url, without_plus};
+use quorate_address::{MailAddress, list, trim_pasted, url, without_plus};
 use quorate_outbound::host_and_port;
 
 use super::{Gateway, HttpAuthentication, Kind, OAuth2, Proxy, Smtp, SmtpAuthentication, Token, Trust, smpp};
@@ -12,6 +12,8 @@ impl Gateway {
     /// Repairs what is unambiguous: a URL without a scheme, `host:port` as a host, `Name <address>` as the sender, and
     /// `+49` as a country code. Everything else is left for [`Gateway::check`] to report.
     pub fn repair(&mut self) {
+        self.country_codes = list::flattened(&self.country_codes, list::entries);
+        self.mail_domains = list::flattened(&self.mail_domains, list::entries);
         for code in &mut self.country_codes {
             *code = without_plus(code).to_owned();
         }
@@ -39,6 +41,7 @@ impl Gateway {
 }
 
 fn repair_smtp(smtp: &mut Smtp) {
+    smtp.pins = list::flattened(&smtp.pins, list::entries);
     repair_trust(&mut smtp.trust);
     for server in &mut smtp.servers {
         repair_host(&mut server.host, &mut server.port, "smtp", SUBMISSION_PORT);

@@ -2,11 +2,12 @@
 //!
 //! The rules for settings are in the core ([`Settings::check`]); what it finds becomes errors here.
 
+use quorate_address::list;
 use quorate_core::{AttributeKind, Cidr, Settings, State, Violations, names};
 use quorate_message::{FieldError, Message, msg};
 use strum::IntoEnumIterator;
 
-use crate::clients::networks::{list_entries, parse_networks};
+use crate::clients::networks::parse_networks;
 use crate::limits;
 
 /// The settings that a request asks for, as far as they could be read, and what could not. A use case reports that
@@ -118,7 +119,11 @@ impl FieldErrors {
 
     /// Parses a single text that names one or more networks.
     pub fn read_network_text(&mut self, field: &str, text: &str) -> Vec<Cidr> {
-        self.read_entries(field, list_entries(text).map(|entry| (None, entry)), parse_entry)
+        self.read_entries(
+            field,
+            list::entries(text).into_iter().map(|entry| (None, entry)),
+            parse_entry,
+        )
     }
 
     /// Parses a list whose texts may each have several entries, and whose entries may each stand for several values.
@@ -130,7 +135,8 @@ impl FieldErrors {
         parse: impl Fn(&str) -> Result<Vec<T>, (Message, Message)>,
     ) -> Vec<T> {
         let numbered = texts.iter().enumerate();
-        let entries = numbered.flat_map(|(place, text)| list_entries(text).map(move |entry| (Some(place), entry)));
+        let entries =
+            numbered.flat_map(|(place, text)| list::entries(text).into_iter().map(move |entry| (Some(place), entry)));
         self.read_entries(field, entries, parse)
     }
 

@@ -10,7 +10,6 @@
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
-use quorate_address::trim_pasted;
 use quorate_core::{Cidr, MalformedCidr};
 use quorate_message::{Message, msg};
 
@@ -35,14 +34,6 @@ impl NetworkError {
             Self::Range => msg::use_ordered_range(),
         }
     }
-}
-
-/// The entries of a list that is separated by commas, semicolons or line breaks. A text without any yields one empty
-/// entry, so that it is reported: an empty list of networks often means all of them.
-pub fn list_entries(text: &str) -> impl Iterator<Item = &str> {
-    let parts = text.split([',', ';', '\n']).map(trim_pasted);
-    let mut entries = parts.filter(|entry| !entry.is_empty());
-    std::iter::once(entries.next().unwrap_or_default()).chain(entries)
 }
 
 /// Reads one address, network or range.

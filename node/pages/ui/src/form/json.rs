@@ -169,10 +169,10 @@ fn read_picks(field: &Field, picked: Vec<String>) -> Result<Value, Text> {
     }
 }
 
-/// The lines that are not blank, each with its number.
+/// The lines that are neither blank nor a comment, each with its number.
 fn filled_lines(typed: &str) -> impl Iterator<Item = (usize, &str)> {
     let numbered = (1..).zip(typed.lines().map(str::trim));
-    numbered.filter(|(_, line)| !line.is_empty())
+    numbered.filter(|(_, line)| !quorate_address::list::without_comment(line).is_empty())
 }
 
 /// The line of a list that a path such as `networks[2]` means. Blank lines are not sent, but they are counted here.

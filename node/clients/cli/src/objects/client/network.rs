@@ -1,6 +1,7 @@
 //! The options of `quorate client` for RADIUS and LDAP, and their lines in its output.
 
 use clap::Args;
+use quorate_address::list;
 use quorate_api::{LdapSettings, RadiusSettings};
 
 use crate::{
@@ -46,7 +47,7 @@ pub struct RadiusOptions {
     computer_directory: Option<String>,
     /// Accept a device such as a printer by its MAC address alone, which can be forged. Replaces the whole list; repeat
     /// or separate with commas for more, "" for none
-    #[arg(long, value_name = "ADDRESS[=GROUP]", value_delimiter = ',')]
+    #[arg(long, value_name = "ADDRESS[=GROUP]")]
     mac_bypass: Vec<String>,
     /// TLS profile with which the client connects by RadSec; "" for UDP
     #[arg(long, value_name = "PROFILE")]
@@ -82,7 +83,8 @@ impl RadiusOptions {
             require_cryptobinding: self.require_cryptobinding,
             require_own_outer_name: self.require_own_outer_name,
             computer_directory: self.computer_directory,
-            mac_bypass: given(self.mac_bypass).map(filled),
+            // A node of release 0.4 would not split them.
+            mac_bypass: given(list::flattened(&self.mac_bypass, list::devices)).map(filled),
             radsec_profile: self.radsec_profile,
             radsec_name: self.radsec_name,
             password_upstream: self.password_upstream,

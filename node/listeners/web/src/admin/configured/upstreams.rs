@@ -1,7 +1,7 @@
 //! Upstream RADIUS servers.
 
 use quorate_api::{Confidential, Upstream, UpstreamSettings};
-use quorate_app::{Edit, list_entries};
+use quorate_app::Edit;
 use quorate_core::{State, UpstreamId};
 use quorate_outbound::{authority, host_and_port};
 
@@ -70,13 +70,10 @@ impl Served for Upstream {
     }
 }
 
-/// A list as it is stored. Each of its texts may have several entries.
+/// A list as it is stored.
 fn entries(asked: Option<Vec<String>>, read: impl Fn(&str) -> String) -> Option<Box<[Box<str>]>> {
     let texts = asked?;
-    let entries = texts
-        .iter()
-        .flat_map(|text| list_entries(text))
-        .filter(|entry| !entry.is_empty());
+    let entries = texts.iter().filter(|entry| !entry.trim().is_empty());
     Some(entries.map(|entry| read(entry).into()).collect())
 }
 
