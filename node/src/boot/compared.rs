@@ -18,7 +18,7 @@ impl Sources {
                 shared("backup", backup, describe::backup(self.cluster_backup().as_ref())),
                 set("https.names", file.https.names.clone(), cluster.https.names.clone()),
                 self.certificate(),
-                shared("web_push", web_push, describe::web_push(&(&cluster.web_push).into())),
+                shared("web_push", web_push, describe::web_push(&self.cluster_web_push())),
                 list(
                     "cluster.preferred_sites",
                     &file.cluster.preferred_sites,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use quorate_adapters::proxy::open_proxy;
 use quorate_adapters::web_push::PushSettings;
 use quorate_alerts::{Rule, RuleKind};
 use quorate_app::AdministratorAlerts;
@@ -12,7 +13,7 @@ use quorate_core::Sealed;
 use quorate_core::cluster_settings::{self, BackupSchedule, CertificateSource, S3, Storage};
 use quorate_https::{AccountBinding, Acme, Uploaded, certificate_name, host_names};
 use quorate_monitoring::{alerting, syslog};
-use quorate_outbound::{Content, host_and_port};
+use quorate_outbound::Content;
 use quorate_raft::Rank;
 use quorate_seal::{Aad, Field};
 use zeroize::Zeroizing;
@@ -116,7 +117,7 @@ impl Sources {
             names,
             contact: acme.contact.clone(),
             ca: acme.route.ca_pem.as_deref().map(Content::text),
-            proxy: acme.route.proxy.clone(),
+            proxy: open_proxy(&self.keys, acme.route.proxy.as_ref()),
             binding: acme.binding.as_ref().and_then(binding),
         }
     }
@@ -172,7 +173,6 @@ impl Sources {
     fn bucket(&self, s3: &S3) -> Option<Bucket> {
         let (name, prefix) = s3_folder(&s3.bucket)?;
         let secret = Content::Text(self.open_shared(Field::S3Secret, &s3.secret).unwrap_or_default());
-        let proxy = s3.route.proxy.as_deref().and_then(host_and_port);
         Some(Bucket {
             name,
             prefix,
@@ -183,15 +183,19 @@ impl Sources {
                 secret,
             },
             ca: s3.route.ca_pem.as_deref().map(Content::text),
-            proxy: proxy.and_then(|(host, port)| Some((host.to_owned(), port?))),
+            proxy: open_proxy(&self.keys, s3.route.proxy.as_ref()),
         })
     }
 
     pub(super) fn web_push(&self) -> PushSettings {
         match self.file.overrides.web_push {
             true => self.file.web_push.clone(),
-            false => PushSettings::from(&self.state.cluster_settings().web_push),
+            false => self.cluster_web_push(),
         }
+    }
+
+    pub(super) fn cluster_web_push(&self) -> PushSettings {
+        PushSettings::open(&self.state.cluster_settings().web_push, &self.keys)
     }
 
     /// How suitable this node is as the leader.

@@ -5,7 +5,7 @@ use std::path::Path;
 use quorate_app::setting_syntax::{is_s3_word, s3_folder};
 use quorate_backup::{BackupPlace, Bucket, BucketKey, Endpoint};
 use quorate_core::{cluster_settings::BackupSchedule, limits};
-use quorate_outbound::{Content, host_and_port};
+use quorate_outbound::Content;
 
 use super::{DEFAULT_DATA_DIR, section::Section};
 
@@ -77,10 +77,7 @@ fn read_bucket(section: &mut Section<'_, '_>) -> Option<Bucket> {
         .map(|(id, secret)| BucketKey::Fixed { id, secret });
     let credentials_file = section.path("s3_credentials_file", "/run/quorate-s3/credentials.json");
     let ca = section.path("s3_ca", "/etc/quorate/s3-ca.pem").map(Content::File);
-    let proxy = parsed(section, "s3_proxy", "proxy.example.org:3128", |text| {
-        let text = quorate_address::url::server(text, "http");
-        host_and_port(&text).and_then(|(host, port)| Some((host.to_owned(), port?)))
-    });
+    let proxy = section.proxy("s3_proxy", "s3_proxy_password_file");
     let (name, prefix) = folder?;
     Some(Bucket {
         name,

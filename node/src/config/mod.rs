@@ -16,6 +16,7 @@ mod backup;
 mod check;
 pub mod describe;
 mod mistake;
+mod proxy;
 mod read;
 mod section;
 #[cfg(test)]

@@ -308,9 +308,15 @@ fn read_webhook(section: &mut Section<'_, '_>, webhooks: &mut Vec<WebhookSetting
     let right = "write secret_file = \"/etc/quorate/webhook.secret\"; it signs the alerts";
     section.require("secret_file", right);
     let ca = section.path("ca", "/etc/quorate/webhook-ca.pem");
+    let proxy = section.proxy("proxy", "proxy_password_file");
     if let (Some(url), Some(secret_file)) = (url, secret_file) {
         let url = quorate_address::url::web(&url);
-        let webhook = WebhookSettings { url, secret_file, ca };
+        let webhook = WebhookSettings {
+            url,
+            secret_file,
+            ca,
+            proxy,
+        };
         for problem in webhook.check().err().unwrap_or_default() {
             section.report(&problem);
         }

@@ -125,7 +125,8 @@ fn the_settings_of_https_survive_being_written() {
         agree_to_terms = true
         contact = "pki@example.org"
         ca = "/ca.pem"
-        proxy = "proxy:3128"
+        proxy = "mfa@proxy:3128"
+        proxy_password_file = "/etc/quorate/proxy.password"
         eab_key_id = "kid-1"
         eab_key_file = "/eab.key"
         "#,

@@ -8,7 +8,7 @@ use quorate_address::url;
 use quorate_app::{NetworkError, parse_networks, setting_syntax::push_service};
 use quorate_core::Cidr;
 use quorate_https::{AccountBinding, Acme, OwnCertificate, certificate_name, host_names};
-use quorate_outbound::{Content, ServerUrl, host_and_port};
+use quorate_outbound::{Content, ServerUrl};
 use quorate_web::Proxies;
 
 use super::section::Section;
@@ -143,7 +143,7 @@ pub(super) fn read_acme(section: &mut Section<'_, '_>, https: &Https) -> Option<
         names: host_names(&https.names),
         contact: section.text("contact", "pki@example.org"),
         ca: section.path("ca", "/etc/quorate/acme-ca.pem").map(Content::File),
-        proxy: read_proxy(section),
+        proxy: section.proxy("proxy", "proxy_password_file"),
         binding: read_binding(section),
     })
 }
@@ -156,15 +156,7 @@ pub(super) fn read_web_push(section: &mut Section<'_, '_>, push: &mut PushSettin
     }
     push.contact = section.text("contact", "mfa@example.org");
     push.ca = section.path("ca", "/etc/quorate/proxy-ca.pem").map(Content::File);
-    push.proxy = read_proxy(section);
-}
-
-fn read_proxy(section: &mut Section<'_, '_>) -> Option<String> {
-    let proxy = url::server(&section.text("proxy", "proxy.example.org:3128")?, "http");
-    if !matches!(host_and_port(&proxy), Some((_, Some(_)))) {
-        section.complain("proxy", "is not HOST:PORT", "write proxy = \"proxy.example.org:3128\"");
-    }
-    Some(proxy)
+    push.proxy = section.proxy("proxy", "proxy_password_file");
 }
 
 fn read_binding(section: &mut Section<'_, '_>) -> Option<AccountBinding> {

@@ -10,6 +10,7 @@ use quorate_alerts::{Rule, syslog::ServerSettings};
 use quorate_backup::{BackupPlace, BucketKey};
 use quorate_https::Acme;
 use quorate_member::keys::KeySource;
+use quorate_outbound::Proxy;
 
 use super::{Backup, Config, Console, Metrics, Portals};
 
@@ -86,6 +87,7 @@ impl Config {
             out.text("url", &webhook.url);
             out.path("secret_file", &webhook.secret_file);
             out.optional_path("ca", &webhook.ca);
+            out.proxy("proxy", &webhook.proxy);
         }
         for mail in &self.mails {
             out.header("[[mail]]");
@@ -138,7 +140,7 @@ pub(super) fn web_push(out: &mut Writer, push: &PushSettings) {
         services => out.list("services", services),
     }
     out.optional_text("contact", &push.contact);
-    out.optional_text("proxy", &push.proxy);
+    out.proxy("proxy", &push.proxy);
     out.optional_text("ca", &push.ca);
 }
 
@@ -147,7 +149,7 @@ pub(super) fn acme(out: &mut Writer, acme: &Acme) {
     out.text("directory", &acme.directory);
     out.plain("agree_to_terms", true);
     out.optional_text("contact", &acme.contact);
-    out.optional_text("proxy", &acme.proxy);
+    out.proxy("proxy", &acme.proxy);
     out.optional_text("ca", &acme.ca);
     if let Some(binding) = &acme.binding {
         out.text("eab_key_id", &binding.key_id);
@@ -174,9 +176,7 @@ pub(super) fn backup(out: &mut Writer, backup: Option<&Backup>) {
                 BucketKey::File(file) => out.path("s3_credentials_file", file),
             }
             out.optional_text("s3_ca", &bucket.ca);
-            if let Some((host, port)) = &bucket.proxy {
-                out.text("s3_proxy", &quorate_outbound::authority(host, *port));
-            }
+            out.proxy("s3_proxy", &bucket.proxy);
         }
     }
     out.plain("every_hours", backup.every_hours);
@@ -229,6 +229,13 @@ impl Writer {
 
     fn optional_text(&mut self, key: &str, value: &Option<impl Display>) {
         value.iter().for_each(|value| self.text(key, &value.to_string()));
+    }
+
+    fn proxy(&mut self, key: &str, proxy: &Option<Proxy>) {
+        self.optional_text(key, proxy);
+        if let Some((_, password)) = proxy.as_ref().and_then(|it| it.account.as_ref()) {
+            self.text(&format!("{key}_password_file"), &password.to_string());
+        }
     }
 
     fn optional_path(&mut self, key: &str, value: &Option<PathBuf>) {

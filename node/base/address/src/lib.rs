@@ -17,10 +17,12 @@ pub mod limits;
 pub mod list;
 mod mail;
 mod phone;
+mod proxy;
 mod text;
 pub mod url;
 
 pub use dialling::{calling_code, country_code, without_plus};
 pub use mail::{MailAddress, MailAddressError, is_domain};
 pub use phone::{Phone, PhoneError, significant_digits};
+pub use proxy::ProxyAddress;
 pub use text::{ascii_domain, straight_apostrophes, trim_pasted};

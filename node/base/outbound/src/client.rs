@@ -8,7 +8,7 @@ use quorate_message::msg;
 use tokio::{net::TcpStream, time::timeout};
 
 use crate::limits::RESPONSE;
-use crate::{Authorities, ConnectTimeout, Server, Tls, Trust, connect, host_and_port, http, proxy, resolve};
+use crate::{Authorities, ConnectTimeout, Proxy, Server, Tls, Trust, connect, host_and_port, http, proxy, resolve};
 
 /// The error of any step.
 pub type BoxError = Box<dyn Error + Send + Sync>;
@@ -17,15 +17,15 @@ pub type BoxError = Box<dyn Error + Send + Sync>;
 #[derive(Debug, Clone)]
 pub struct HttpsClient {
     tls: Tls,
-    proxy: Option<String>,
+    proxy: Option<Proxy>,
     connect_timeout: Duration,
     allows_plain_http: bool,
 }
 
 impl HttpsClient {
-    /// `proxy` is the `HOST:PORT` of an HTTP proxy. The timeout applies to each address of a host.
+    /// The timeout applies to each address of a host.
     #[must_use]
-    pub fn new(authorities: Authorities, proxy: Option<String>, connect_timeout: Duration) -> Self {
+    pub fn new(authorities: Authorities, proxy: Option<Proxy>, connect_timeout: Duration) -> Self {
         Self {
             tls: Tls::new(Trust::Authorities(authorities)).for_http(),
             proxy,
@@ -67,13 +67,17 @@ impl HttpsClient {
         let authority = authority.ok_or_else(|| format!("{url} is not an https URL"))?.as_str();
         head.uri = url.path_and_query().map_or("/", |path| path.as_str()).parse()?;
         head.headers.insert(header::HOST, authority.parse()?);
-        let proxy = self.proxy.as_deref().map(|proxy| split(proxy, 443)).transpose()?;
+        let proxy = self.proxy.as_ref();
         if url.scheme_str() == Some("http") {
             // Proxies refuse a tunnel to port 80, and expect the whole URL instead (RFC 9112, section 3.2.2).
-            if proxy.is_some() {
+            if let Some(proxy) = proxy {
                 head.uri = url.clone();
+                if let Some(value) = proxy.authorization()? {
+                    head.headers.insert(header::PROXY_AUTHORIZATION, value.parse()?);
+                }
             }
-            let stream = reach(proxy.unwrap_or(split(authority, 80)?), None, self.connect_timeout).await?;
+            let first_hop = split(proxy.map_or(authority, |it| it.server.as_str()), 80)?;
+            let stream = reach(first_hop, None, self.connect_timeout).await?;
             return Ok(http::exchange(stream, Request::from_parts(head, body)).await?);
         }
         let (host, port) = split(authority, 443)?;
@@ -87,11 +91,18 @@ impl HttpsClient {
 ///
 /// # Errors
 /// The name cannot be resolved, no address accepts the connection, or the proxy refuses the tunnel.
-pub async fn reach(server: (&str, u16), proxy: Option<(&str, u16)>, timeout: Duration) -> Result<TcpStream, BoxError> {
-    let (host, port) = proxy.unwrap_or(server);
+pub async fn reach(server: (&str, u16), proxy: Option<&Proxy>, timeout: Duration) -> Result<TcpStream, BoxError> {
+    let authorization = proxy.map(Proxy::authorization).transpose()?.flatten();
+    let (host, port) = proxy.map_or(Ok(server), |it| split(&it.server, 80))?;
     let mut stream = connect(&resolve(host, port).await?, ConnectTimeout::Each(timeout)).await?;
     if proxy.is_some() {
-        proxy::tunnel(&mut stream, server.0, server.1, None).await?;
+        proxy::tunnel(
+            &mut stream,
+            server.0,
+            server.1,
+            authorization.as_deref().map(String::as_str),
+        )
+        .await?;
     }
     Ok(stream)
 }

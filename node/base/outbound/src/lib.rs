@@ -42,6 +42,7 @@ pub use connect::{ConnectError, ConnectTimeout, connect, plain};
 pub use content::Content;
 pub use host::{ServerUrl, authority, host_and_port};
 pub use next_attempt::with_next_attempt;
+pub use proxy::Proxy;
 pub use quorate_pacing::ServiceKind;
 pub use quorate_sockets::{keep_names, name_health, resolve};
 pub use server::{Attempt, Server};

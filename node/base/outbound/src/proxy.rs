@@ -1,12 +1,51 @@
 //! CONNECT (RFC 9110 section 9.3.6): a tunnel through an HTTP proxy.
 
-use std::io;
+use std::{fmt, io};
 
+use data_encoding::BASE64;
 use quorate_message::{Message, msg};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use zeroize::Zeroizing;
 
-use crate::{Stream, authority, limits::PROXY_HEAD_BYTES, plain};
+use crate::{Content, Stream, authority, limits::PROXY_HEAD_BYTES, plain};
+
+/// An HTTP proxy. It is displayed as `[USER@]HOST:PORT`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Proxy {
+    /// `HOST:PORT`.
+    pub server: String,
+    /// The user name and password for basic authentication (RFC 7617).
+    pub account: Option<(String, Content)>,
+}
+
+impl Proxy {
+    /// The value of the header Proxy-Authorization. An empty password is not sent, because it could lock the account.
+    pub(crate) fn authorization(&self) -> Result<Option<Zeroizing<String>>, Message> {
+        let Some((user, source)) = &self.account else {
+            return Ok(None);
+        };
+        let content = source
+            .read()
+            .map_err(|error| msg::local_file_unreadable(source, plain(&error)))?;
+        let text = str::from_utf8(&content).unwrap_or_default();
+        let password = text.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']);
+        if password.is_empty() {
+            return Err(msg::proxy_password_unavailable());
+        }
+        let pair = Zeroizing::new([user.as_str(), password].join(":"));
+        let encoded = Zeroizing::new(BASE64.encode(pair.as_bytes()));
+        Ok(Some(Zeroizing::new(["Basic", encoded.as_str()].join(" "))))
+    }
+}
+
+impl fmt::Display for Proxy {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.account {
+            Some((user, _)) => write!(f, "{user}@{}", self.server),
+            None => f.write_str(&self.server),
+        }
+    }
+}
 
 /// Why there is no tunnel.
 #[derive(Debug, thiserror::Error)]
@@ -91,6 +130,33 @@ mod tests {
         assert_eq!(status_of(b"HTTP/1.1 200 Connection established\r\n\r\n"), Some(200));
         assert_eq!(status_of(b"HTTP/1.0 407 \r\n\r\n"), Some(407));
         assert_eq!(status_of(b"SSH-2.0-x\r\n\r\n"), None);
+    }
+
+    #[tokio::test]
+    async fn the_password_is_sent_for_tunnels_and_plain_requests_unless_it_is_unavailable() {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let with = |password: &str| Proxy {
+            server: listener.local_addr().unwrap().to_string(),
+            account: Some(("mfa".to_owned(), Content::text(password))),
+        };
+        assert_eq!(with("").authorization().err(), Some(msg::proxy_password_unavailable()));
+        let authorities = crate::Authorities::from_pem(include_bytes!("../../pem/samples/der.cer")).unwrap();
+        let client = crate::HttpsClient::new(authorities, Some(with("s3cret\r\n")), crate::limits::RESPONSE);
+        let client = client.with_plain_http();
+        for (url, start) in [
+            ("https://ca.test/", "CONNECT ca.test:443 "),
+            ("http://ca.test/", "GET http://ca.test/ "),
+        ] {
+            let server = crate::Server::new(crate::ServiceKind::RevocationList, url);
+            let request = hyper::Request::get(url).body(bytes::Bytes::new()).unwrap();
+            let listening = async { head(&mut listener.accept().await.unwrap().0).await.unwrap() };
+            let (_, heard) = tokio::join!(client.send(&server, request), listening);
+            let heard = String::from_utf8(heard).unwrap();
+            assert!(
+                heard.starts_with(start) && heard.contains(": Basic bWZhOnMzY3JldA==\r\n"),
+                "{heard}"
+            );
+        }
     }
 
     proptest! {

@@ -70,6 +70,8 @@ fields! {
         HttpsKey = 166,
         /// The key of the external account for ACME.
         AcmeKey = 167,
+        /// The password for an HTTP proxy. Its record is always 0.
+        ProxyPassword = 168,
         /// A notice that waits to be sent.
         Notice = 230,
         /// The verifier of a password that the user's directory accepted, for outages of the directory.

@@ -80,6 +80,15 @@ pub fn secret_if(is_given: bool, what: &str) -> Done<Option<Confidential>> {
     Ok(secret.map(|secret| Confidential::new(secret.as_str())))
 }
 
+/// For options such as `--proxy-password-file`: reads the secret if the option was given.
+///
+/// # Errors
+/// As [`secret_from`].
+pub fn secret_in(file: Option<&Path>, what: &str) -> Done<Option<Confidential>> {
+    let secret = file.map(|file| secret_from(file, what)).transpose()?;
+    Ok(secret.map(|secret| Confidential::new(secret.as_str())))
+}
+
 /// The content of a file without its final line break; `-` reads the next line of standard input.
 ///
 /// # Errors

@@ -119,7 +119,7 @@ async fn exchange(bucket: &Bucket, request: Request<Bytes>, most: usize) -> Resu
 
 async fn connect(bucket: &Bucket) -> Result<BoxStream, BoxError> {
     let server = &bucket.endpoint;
-    let proxy = bucket.proxy.as_ref().map(|(host, port)| (host.as_str(), *port));
+    let proxy = bucket.proxy.as_ref();
     let stream = reach((server.host.as_str(), server.port), proxy, limits::CONNECT).await?;
     if !server.is_tls {
         return Ok(Box::new(stream));

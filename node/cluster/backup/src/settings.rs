@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::PathBuf;
 
 use quorate_app::setting_syntax::s3_endpoint;
-use quorate_outbound::{Content, authority};
+use quorate_outbound::{Content, Proxy, authority};
 
 /// The scheduled backups of one node.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,7 +40,7 @@ pub struct Bucket {
     /// Verifies the server, instead of the system's authorities.
     pub ca: Option<Content>,
     /// Host and port of an HTTP proxy.
-    pub proxy: Option<(String, u16)>,
+    pub proxy: Option<Proxy>,
 }
 
 impl Bucket {

@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 use std::path::PathBuf;
 
-use quorate_outbound::{Content, is_server_name};
+use quorate_outbound::{Content, Proxy, is_server_name};
 use quorate_raft::pki::impersonates;
 use zeroize::Zeroizing;
 
@@ -46,7 +46,7 @@ pub struct Acme {
     /// Verifies the directory's own certificate, instead of the system's authorities.
     pub ca: Option<Content>,
     /// `HOST:PORT` of an HTTP proxy through which it is reached.
-    pub proxy: Option<String>,
+    pub proxy: Option<Proxy>,
     pub binding: Option<AccountBinding>,
 }
 

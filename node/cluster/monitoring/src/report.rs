@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use quorate_adapters::accounts::Accounts;
 use quorate_adapters::installer::Spool;
+use quorate_adapters::revocation_lists::ListDownloader;
 use quorate_alerts::syslog::Server;
 use quorate_app::expiry::Expiry;
 use quorate_app::isolation::Isolator;
@@ -53,6 +54,7 @@ pub struct Process {
     pub backups: Option<Arc<Schedule>>,
     pub alerts: Board,
     pub sinks: Sinks,
+    pub list_downloader: ListDownloader,
     pub tested_receivers: TestedReceivers,
     pub accounts: Arc<Accounts>,
     pub onsets: Onsets,
@@ -140,7 +142,7 @@ impl Host for Process {
     }
 
     fn list_downloads(&self) -> Option<&dyn quorate_app::ListDownloads> {
-        Some(&quorate_adapters::revocation_lists::ListDownloader)
+        Some(&self.list_downloader)
     }
 
     fn backup_store(&self) -> Option<Box<dyn BackupStore>> {

@@ -15,6 +15,7 @@ pub mod geo_file;
 pub mod installer;
 mod lanes;
 pub mod peers;
+pub mod proxy;
 pub mod recaptcha;
 pub mod revocation_lists;
 mod texts;

@@ -1,16 +1,20 @@
 //! Requests to the URLs of OpenID Connect and SAML clients.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
 use hyper::{Request, header};
 use quorate_app::federation::{PeerHttp, limits::PEER_DEADLINE};
 use quorate_core::federation::Federation;
-use quorate_outbound::{Authorities, BoxError, HttpsClient, Server, ServiceKind};
+use quorate_outbound::{Authorities, BoxError, HttpsClient, Proxy, Server, ServiceKind};
+use quorate_seal::KeyRing;
 use tokio::time::timeout;
 
+use crate::proxy::open_proxy;
+
 /// It follows no redirects, so a peer cannot lead it to another host.
-pub struct PeerHttps;
+pub struct PeerHttps(pub Arc<KeyRing>);
 
 #[async_trait]
 impl PeerHttp for PeerHttps {
@@ -21,7 +25,7 @@ impl PeerHttp for PeerHttps {
         url: &str,
         form: Option<String>,
     ) -> Result<Vec<u8>, String> {
-        match timeout(PEER_DEADLINE, exchange(kind, client, url, form)).await {
+        match timeout(PEER_DEADLINE, exchange(&self.0, kind, client, url, form)).await {
             Ok(result) => result.map_err(|error| error.to_string()),
             Err(_) => Err(format!("no response within {} seconds", PEER_DEADLINE.as_secs())),
         }
@@ -29,6 +33,7 @@ impl PeerHttp for PeerHttps {
 }
 
 async fn exchange(
+    keys: &KeyRing,
     kind: ServiceKind,
     client: &Federation,
     url: &str,
@@ -41,7 +46,8 @@ async fn exchange(
     let request = request
         .header(header::USER_AGENT, "Quorate")
         .body(form.unwrap_or_default().into())?;
-    let https = https_client(client.ca_pem.as_deref(), client.proxy.as_deref(), PEER_DEADLINE)?;
+    let proxy = open_proxy(keys, client.proxy.as_ref());
+    let https = https_client(client.ca_pem.as_deref(), proxy, PEER_DEADLINE)?;
     let response = https.send(&Server::new(kind, url), request).await?;
     if !response.status().is_success() {
         return Err(format!("the server returned {}", response.status()).into());
@@ -53,12 +59,12 @@ async fn exchange(
 /// A client that can try several addresses of a host before the deadline.
 pub(crate) fn https_client(
     ca_pem: Option<&str>,
-    proxy: Option<&str>,
+    proxy: Option<Proxy>,
     deadline: Duration,
 ) -> Result<HttpsClient, BoxError> {
     let authorities = match ca_pem {
         Some(pem) => Authorities::from_pem(pem.as_bytes())?,
         None => Authorities::system()?,
     };
-    Ok(HttpsClient::new(authorities, proxy.map(str::to_owned), deadline / 3))
+    Ok(HttpsClient::new(authorities, proxy, deadline / 3))
 }

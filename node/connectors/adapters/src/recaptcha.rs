@@ -3,16 +3,20 @@
 //! It fails closed. When the quota is exceeded, reCAPTCHA reports success for any response and only adds an error code.
 //! Any error code that is not about the browser's response therefore counts as a failure of the service.
 
+use std::sync::Arc;
+
 use async_trait::async_trait;
 use hyper::{Request, StatusCode, header};
 use quorate_app::{CaptchaAnswer, Recaptcha, RecaptchaVerdict, limits};
 use quorate_core::CaptchaSettings;
 use quorate_message::Message;
 use quorate_outbound::{BoxError, Server, ServiceKind};
+use quorate_seal::KeyRing;
 use serde::Deserialize;
 use tokio::time::timeout;
 
 use crate::lanes::Lanes;
+use crate::proxy::open_proxy;
 
 /// The error codes that blame the browser's token.
 const TOKEN_ERRORS: [&str; 4] = [
@@ -23,6 +27,7 @@ const TOKEN_ERRORS: [&str; 4] = [
 ];
 
 pub struct SiteVerify {
+    keys: Arc<KeyRing>,
     places: Lanes,
 }
 
@@ -36,9 +41,10 @@ struct Assessment {
     error_codes: Vec<String>,
 }
 
-impl Default for SiteVerify {
-    fn default() -> Self {
+impl SiteVerify {
+    pub fn new(keys: Arc<KeyRing>) -> Self {
         Self {
+            keys,
             places: Lanes::new(limits::RECAPTCHAS_AT_ONCE),
         }
     }
@@ -54,7 +60,7 @@ impl Recaptcha for SiteVerify {
     ) -> Option<RecaptchaVerdict> {
         let asking = async {
             let _place = self.places.enter(&profile.service_url).await;
-            ask(profile, secret_key, answer).await
+            ask(&self.keys, profile, secret_key, answer).await
         };
         let said = timeout(limits::RECAPTCHA_DEADLINE, asking)
             .await
@@ -72,7 +78,12 @@ impl Recaptcha for SiteVerify {
     }
 }
 
-async fn ask(profile: &CaptchaSettings, secret_key: &[u8], answer: &CaptchaAnswer<'_>) -> Result<Assessment, BoxError> {
+async fn ask(
+    keys: &KeyRing,
+    profile: &CaptchaSettings,
+    secret_key: &[u8],
+    answer: &CaptchaAnswer<'_>,
+) -> Result<Assessment, BoxError> {
     let form = form_urlencoded::Serializer::new(String::new())
         .append_pair("secret", str::from_utf8(secret_key)?)
         .append_pair("response", answer.text)
@@ -83,7 +94,7 @@ async fn ask(profile: &CaptchaSettings, secret_key: &[u8], answer: &CaptchaAnswe
         .body(form.into())?;
     let client = crate::peers::https_client(
         profile.ca_pem.as_deref(),
-        profile.proxy.as_deref(),
+        open_proxy(keys, profile.proxy.as_ref()),
         limits::RECAPTCHA_DEADLINE,
     )?;
     let server = Server::new(ServiceKind::Recaptcha, &*profile.service_url);

@@ -1,14 +1,18 @@
 //! Downloads the revocation lists of TLS profiles.
 
+use std::sync::Arc;
+
 use async_trait::async_trait;
 use quorate_app::{ListDownloads, limits};
 use quorate_core::TlsProfileSettings;
 use quorate_outbound::{Authorities, HttpsClient, Server, ServiceKind};
+use quorate_seal::KeyRing;
 
 use crate::download::download;
+use crate::proxy::open_proxy;
 
 /// Allows plain HTTP, which most CAs use, because the lists are signed.
-pub struct ListDownloader;
+pub struct ListDownloader(pub Arc<KeyRing>);
 
 #[async_trait]
 impl ListDownloads for ListDownloader {
@@ -19,7 +23,7 @@ impl ListDownloads for ListDownloader {
         if let Ok(system) = Authorities::system() {
             authorities = authorities.and(&system);
         }
-        let proxy = profile.proxy.as_deref().map(str::to_owned);
+        let proxy = open_proxy(&self.0, profile.proxy.as_ref());
         let client = HttpsClient::new(authorities, proxy, limits::CRL_CONNECT_TIMEOUT).with_plain_http();
         let server = Server::new(ServiceKind::RevocationList, url);
         let file = download(&client, &server, url, limits::CRL_FILE_BYTES).await;

@@ -75,6 +75,7 @@ pub use self::{
             UserEvent, evolve,
         },
         permissions::Permission,
+        proxy::HttpProxy,
         records::{
             Aaguid, Actor, ApiToken, Appearance, Approval, ApprovalStage, Approver, AttestedModel, Attribute,
             AttributeKind, Authorities, AuthorityStage, Awaited, Browser, Channel, Cidr, ClientKind, Cluster, CodeKind,

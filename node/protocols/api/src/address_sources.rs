@@ -60,8 +60,10 @@ pub struct AddressSourceSettings {
     pub refresh_hours: Option<u32>,
     /// For lists: up to 200 addresses, networks or AS numbers, in addition to those of the file or URL.
     pub entries: Option<Vec<String>>,
-    /// `HOST:PORT` of an HTTP proxy for downloads; empty for none.
+    /// `[USER@]HOST:PORT` of an HTTP proxy for downloads; empty for none.
     pub proxy: Option<String>,
+    /// The password of the proxy's user; never shown. Required again when `proxy` changes.
+    pub proxy_password: Option<Confidential>,
     /// The CAs that the nodes trust for downloads; empty for the system's.
     pub ca_pem: Option<String>,
 }

@@ -84,6 +84,8 @@ pub struct AlertReceiver {
     pub name: String,
     pub email: String,
     pub ca_pem: String,
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub proxy: String,
     /// The host of the URL; empty for a mailbox.
     pub url_host: String,
     pub has_secret: bool,
@@ -105,6 +107,10 @@ pub struct AlertReceiverSettings {
     pub url: Option<Confidential>,
     /// The key that signs a webhook's requests, 16 to 1,024 bytes; never shown. Empty for no signature.
     pub secret: Option<Confidential>,
+    /// `[USER@]HOST:PORT` of an HTTP proxy for an `https` webhook; empty for none.
+    pub proxy: Option<String>,
+    /// The password of the proxy's user; never shown. Required again when `proxy` changes.
+    pub proxy_password: Option<Confidential>,
     /// The CAs that nodes trust for a webhook; empty for the system's.
     pub ca_pem: Option<String>,
 }

@@ -53,8 +53,10 @@ pub struct CaptchaSettings {
     pub min_score_percent: Option<u8>,
     /// reCAPTCHA: who serves the script and verifies answers. Default: `https://www.google.com`.
     pub service_url: Option<String>,
-    /// reCAPTCHA: `HOST:PORT` of an HTTP proxy for the nodes; empty for none.
+    /// reCAPTCHA: `[USER@]HOST:PORT` of an HTTP proxy for the nodes; empty for none.
     pub proxy: Option<String>,
+    /// The password of the proxy's user; never shown. Required again when `proxy` changes.
+    pub proxy_password: Option<Confidential>,
     /// reCAPTCHA: the CAs that the nodes trust for the service; empty for the system's.
     pub ca_pem: Option<String>,
     /// reCAPTCHA: never shown. It must be sent again when `service_url` or `ca_pem` changes.

@@ -246,8 +246,10 @@ pub struct ClientSettings {
     pub attributes: Option<Vec<AttributeRule>>,
     /// With OpenID Connect or SAML: where its tile leads. An empty value removes it.
     pub home_url: Option<String>,
-    /// `HOST:PORT` of an HTTP proxy through which nodes reach its metadata, keys and logout URI.
+    /// `[USER@]HOST:PORT` of an HTTP proxy through which nodes reach its metadata, keys and logout URI.
     pub proxy: Option<String>,
+    /// The password of the proxy's user; never shown. Required again when `proxy` changes.
+    pub proxy_password: Option<Confidential>,
     /// The CAs that nodes trust for those requests; empty for the system's.
     pub ca_pem: Option<String>,
     /// A note, such as where the device is. An empty value removes it.

@@ -65,8 +65,10 @@ pub struct S3Storage {
     pub key_id: String,
     /// Never shown. Required again when the endpoint, key ID, proxy or CAs change.
     pub secret: Option<Confidential>,
-    /// `HOST:PORT` of an HTTP proxy.
+    /// `[USER@]HOST:PORT` of an HTTP proxy.
     pub proxy: Option<String>,
+    /// The password of the proxy's user; never shown. Required again when `proxy` changes.
+    pub proxy_password: Option<Confidential>,
     /// The CAs that verify the server, instead of the system's.
     pub ca_pem: Option<String>,
 }
@@ -152,8 +154,10 @@ pub struct AcmeSettings {
     pub eab_key_id: Option<String>,
     /// In base64url. Never shown. Required again when the directory, key ID, proxy or CAs change.
     pub eab_key: Option<Confidential>,
-    /// `HOST:PORT` of an HTTP proxy.
+    /// `[USER@]HOST:PORT` of an HTTP proxy.
     pub proxy: Option<String>,
+    /// The password of the proxy's user; never shown. Required again when `proxy` changes.
+    pub proxy_password: Option<Confidential>,
     /// The CAs that verify the server, instead of the system's.
     pub ca_pem: Option<String>,
 }
@@ -167,7 +171,7 @@ pub struct WebPushSettings {
     pub services: Vec<String>,
     /// An email address for the services.
     pub contact: Option<String>,
-    /// `HOST:PORT` of an HTTP proxy.
+    /// `[USER@]HOST:PORT` of an HTTP proxy.
     pub proxy: Option<String>,
     /// The CAs that verify the server, instead of the system's.
     pub ca_pem: Option<String>,
@@ -183,8 +187,10 @@ pub struct ChangeWebPush {
     #[serde(deserialize_with = "crate::lists::entries")]
     pub services: Option<Vec<String>>,
     pub contact: Option<String>,
-    /// `HOST:PORT` of an HTTP proxy.
+    /// `[USER@]HOST:PORT` of an HTTP proxy.
     pub proxy: Option<String>,
+    /// The password of the proxy's user; never shown. Required again when `proxy` changes.
+    pub proxy_password: Option<Confidential>,
     /// The CAs that verify the server, instead of the system's.
     pub ca_pem: Option<String>,
 }

@@ -111,8 +111,10 @@ pub struct TlsProfileSettings {
     pub crl_urls: Option<Vec<String>>,
     /// The seconds between two downloads, up to 86400. Default: 900.
     pub crl_refresh_s: Option<u32>,
-    /// `HOST:PORT` of the HTTP proxy for these URLs; empty for none.
+    /// `[USER@]HOST:PORT` of the HTTP proxy for these URLs; empty for none.
     pub proxy: Option<String>,
+    /// The password of the proxy's user; never shown. Required again when `proxy` changes.
+    pub proxy_password: Option<Confidential>,
     /// The field of an EAP-TLS certificate that names its user: `upn` (the default), `email` or `common_name`.
     pub user_field: Option<String>,
     /// Whether an EAP-TLS certificate must have its user's Active Directory SID. Default: false.

@@ -6,9 +6,9 @@ use quorate_adapters::gateways::Gateways;
 use quorate_adapters::web_push::PushSettings;
 use quorate_app::Administrator;
 use quorate_backup::BackupPlace;
-use quorate_core::{CaptchaKind, Client, State};
+use quorate_core::{CaptchaKind, Client, HttpProxy, State};
 use quorate_monitoring::destination::{Destination, Destinations};
-use quorate_outbound::ServiceKind;
+use quorate_outbound::{Proxy, ServiceKind};
 
 use super::UseCases;
 use crate::boot::merged::{Merged, Sources};
@@ -33,8 +33,11 @@ fn of_kind(
         }
         ServiceKind::AlertReceiver => {
             let receivers = sources.alerts().receivers;
-            let of_cluster = receivers.iter().filter_map(|it| Some(&*it.url.as_ref()?.host));
-            of_connector(file.webhooks.iter().map(|it| &*it.url).chain(of_cluster))
+            let of_cluster = receivers
+                .iter()
+                .filter_map(|it| stored_server(&it.proxy).or(Some(&*it.url.as_ref()?.host)));
+            let of_file = file.webhooks.iter().map(|it| server(&it.proxy).unwrap_or(&it.url));
+            of_connector(of_file.chain(of_cluster))
         }
         _ if sources.is_witness => Vec::new(),
         // These are reached by their addresses.
@@ -50,7 +53,7 @@ fn of_kind(
             let profiles = state
                 .captchas()
                 .filter(|it| it.enabled && it.kind != CaptchaKind::BuiltIn);
-            Vec::from_iter(profiles.map(|it| Destination::new(&it.name, &it.service_url, it.proxy.as_deref())))
+            Vec::from_iter(profiles.map(|it| Destination::new(&it.name, &it.service_url, stored_server(&it.proxy))))
         }
         ServiceKind::KeySet => of_clients(state, |client| match client.entra() {
             Some(entra) => Some(entra.keys_url().into()),
@@ -61,23 +64,23 @@ fn of_kind(
         ServiceKind::RevocationList => {
             let profiles = state.tls_profiles().filter(|it| it.enabled);
             let lists = profiles.flat_map(|it| it.crl_urls.iter().map(move |list| (it, &list.url)));
-            Vec::from_iter(lists.map(|(it, url)| Destination::new(&it.name, url, it.proxy.as_deref())))
+            Vec::from_iter(lists.map(|(it, url)| Destination::new(&it.name, url, stored_server(&it.proxy))))
         }
         ServiceKind::AddressSource => {
             let enabled = state.address_sources().filter(|it| it.enabled);
             let hosts = enabled.filter_map(|it| Some((it, &it.url.as_ref()?.host)));
-            Vec::from_iter(hosts.map(|(it, host)| Destination::new(&it.name, host, it.proxy.as_deref())))
+            Vec::from_iter(hosts.map(|(it, host)| Destination::new(&it.name, host, stored_server(&it.proxy))))
         }
         ServiceKind::BackupStorage => match sources.backup().map(|it| it.place) {
             Some(BackupPlace::Bucket(bucket)) => {
-                let proxy = bucket.proxy.as_ref().map(|(host, _)| &**host);
+                let proxy = server(&bucket.proxy);
                 vec![Destination::new(&bucket.name, &bucket.endpoint.authority(), proxy)]
             }
             Some(BackupPlace::Directory(_)) | None => Vec::new(),
         },
         ServiceKind::Acme => {
             let acme = sources.https().acme;
-            Vec::from_iter(acme.map(|it| Destination::new("https", &it.directory, it.proxy.as_deref())))
+            Vec::from_iter(acme.map(|it| Destination::new("https", &it.directory, server(&it.proxy))))
         }
     }
 }
@@ -89,7 +92,7 @@ fn of_connector(addresses: impl IntoIterator<Item: AsRef<str>>) -> Vec<Destinati
 
 fn of_clients(state: &State, url: impl Fn(&Client) -> Option<Box<str>>) -> Vec<Destination> {
     Vec::from_iter(state.clients().filter(|it| it.enabled).filter_map(|client| {
-        let proxy = client.federation.as_ref()?.proxy.as_deref();
+        let proxy = stored_server(&client.federation.as_ref()?.proxy);
         Some(Destination::new(&client.name, &url(client)?, proxy))
     }))
 }
@@ -98,10 +101,18 @@ fn of_clients(state: &State, url: impl Fn(&Client) -> Option<Box<str>>) -> Vec<D
 fn push_services(settings: &PushSettings) -> Vec<Destination> {
     let built_in = PushSettings::default().services;
     Vec::from_iter(settings.services.iter().map(|service| {
-        let destination = Destination::new("web_push", service, settings.proxy.as_deref());
+        let destination = Destination::new("web_push", service, server(&settings.proxy));
         match settings.proxy.is_none() && built_in.contains(service) {
             true => destination.on_demand(),
             false => destination,
         }
     }))
+}
+
+fn server(proxy: &Option<Proxy>) -> Option<&str> {
+    Some(&proxy.as_ref()?.server)
+}
+
+fn stored_server(proxy: &Option<HttpProxy>) -> Option<&str> {
+    Some(&proxy.as_ref()?.server)
 }

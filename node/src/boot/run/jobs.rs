@@ -84,7 +84,7 @@ pub(super) fn start(
     background.spawn(Job::Membership, quorate_app::nodes::audit_moves(replica.clone()));
     background.spawn(
         Job::RevocationLists,
-        quorate_app::refresh_revocation_lists(replica.clone(), Arc::new(ListDownloader)),
+        quorate_app::refresh_revocation_lists(replica.clone(), Arc::new(ListDownloader(parts.key_ring.clone()))),
     );
     if config.cluster.replace_dead_after_s > 0 {
         let patience = Duration::from_secs(config.cluster.replace_dead_after_s);

@@ -41,6 +41,7 @@ pub(super) struct UseCases {
     pub(super) administrator: Arc<Administrator>,
     pub(super) phones: Arc<Phones>,
     pub(super) keys: Arc<Keys>,
+    pub(super) key_ring: Arc<KeyRing>,
     pub(super) authenticator: Arc<Authenticator>,
     pub(super) sessions: Arc<Sessions>,
     pub(super) identity_provider: Arc<IdentityProvider>,
@@ -111,12 +112,13 @@ impl UseCases {
             outside: ExternalServices::new(administrator.clone()),
             hashes: deps.hashes.clone(),
             keys: quorate_replica::connect_keys(&deps, Arc::new(store), &stack.raft, &stack.published, &stack.answers),
+            key_ring: keys.clone(),
             phones: Arc::new(Phones::new(&deps)),
             administrator,
             identity_provider: Arc::new(IdentityProvider::new(
                 &serving,
                 sessions.clone(),
-                Arc::new(PeerHttps),
+                Arc::new(PeerHttps(keys.clone())),
                 Some(chores.clone()),
             )),
             sessions,
@@ -146,6 +148,7 @@ impl UseCases {
 
 fn address_store(config: &Config, deps: &Deps, chores: &tokio::runtime::Handle) -> Option<Arc<AddressStore>> {
     let folder = AddressFolder {
+        keys: deps.keys.clone(),
         unanswered: Default::default(),
         path: config.node.data_dir.join("addresses"),
         reserve_bytes: u64::from(config.limits.disk_reserve_mib) << 20,

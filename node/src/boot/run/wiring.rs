@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use quorate_adapters::recaptcha::SiteVerify;
+use quorate_adapters::revocation_lists::ListDownloader;
 use quorate_api::Check;
 use quorate_app::expiry::ExpiryKind;
 use quorate_app::jobs::Background;
@@ -101,6 +102,7 @@ pub(super) fn process(
         settings: stack.settings.live(Sources::compared),
         backups: parts.schedule.clone(),
         alerts: Arc::default(),
+        list_downloader: ListDownloader(parts.key_ring.clone()),
         sinks: alerting::Sinks {
             node: file.node.name.clone(),
             own_console: crate::boot::own_console(&file).unwrap_or_default(),
@@ -231,7 +233,7 @@ pub(super) fn console(
 ) -> Console {
     Console {
         services: Arc::new(quorate_ui::Services {
-            recaptcha: Arc::new(SiteVerify::default()),
+            recaptcha: Arc::new(SiteVerify::new(parts.key_ring.clone())),
             administrator: parts.administrator.clone(),
             sessions: parts.sessions.clone(),
             identity_provider: parts.identity_provider.clone(),

@@ -27,6 +27,8 @@ messages! {
     proxy_refused(status) = "the proxy returned {status} to CONNECT";
     proxy_connection_lost(cause) = "connection to the proxy lost: {cause}";
     proxy_response_too_long() = "the proxy's response to CONNECT is too long";
+    proxy_password_unavailable() = "this node cannot read the proxy's password";
+    use_proxy_address() = "use HOST:PORT or USER@HOST:PORT, and enter the proxy's password separately";
     proxy_is_not_http() = "the proxy does not speak HTTP";
     message_printed() = "printed";
     message_not_printed(cause) = "cannot print: {cause}";

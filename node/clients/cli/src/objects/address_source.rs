@@ -1,5 +1,7 @@
 //! `quorate address-source`: location databases, ASN databases and address lists.
 
+use std::path::PathBuf;
+
 use clap::{Args, Subcommand};
 use quorate_api::{ConfiguredObject, address_sources::*, endpoints};
 use quorate_message::utc;
@@ -191,8 +193,11 @@ pub struct Settings {
     #[arg(long = "refresh-every", alias = "refresh-hours", duration = Span::<u32>::of(Hours))]
     refresh_hours: Option<u32>,
     /// HTTP proxy for downloads; "" for none
-    #[arg(long, value_name = "HOST:PORT")]
+    #[arg(long, value_name = "[USER@]HOST:PORT")]
     proxy: Option<String>,
+    /// File with the password of the proxy's user; - for standard input
+    #[arg(long, value_name = "FILE")]
+    proxy_password_file: Option<PathBuf>,
     /// File with the CA certificates to trust for downloads. An empty file selects the system's CAs
     #[arg(long, value_name = "FILE")]
     server_ca: Option<PemFile>,
@@ -217,6 +222,7 @@ impl Options<AddressSourceSettings> for Settings {
             refresh_hours: self.refresh_hours,
             entries: self.entry.map(filled),
             proxy: self.proxy,
+            proxy_password: terminal::secret_in(self.proxy_password_file.as_deref(), "password")?,
             ca_pem: self.server_ca.as_ref().map(PemFile::certificates).transpose()?,
         })
     }

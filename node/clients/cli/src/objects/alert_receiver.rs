@@ -1,5 +1,7 @@
 //! `quorate alert-receiver`: the mailboxes and webhooks that receive alerts.
 
+use std::path::PathBuf;
+
 use clap::{Args, Subcommand};
 use quorate_api::{AlertReceiver, AlertReceiverSettings, endpoints};
 
@@ -48,6 +50,7 @@ impl Kind for AlertReceiver {
             ("state", enabled(self.enabled)),
             ("email", or_dash(&self.email)),
             ("webhook", or_dash(&self.url_host)),
+            ("proxy", or_dash(&self.proxy)),
             ("signed", yes_no(self.has_secret)),
         ])
     }
@@ -67,6 +70,12 @@ pub struct Settings {
     /// Read the secret that signs the webhook's requests from standard input
     #[arg(long)]
     secret_stdin: bool,
+    /// HTTP proxy for the webhook; "" for none
+    #[arg(long, value_name = "[USER@]HOST:PORT")]
+    proxy: Option<String>,
+    /// File with the password of the proxy's user; - for standard input
+    #[arg(long, value_name = "FILE")]
+    proxy_password_file: Option<PathBuf>,
     /// File with the CA certificates to trust for the webhook [default: the system's]
     #[arg(long, value_name = "FILE")]
     server_ca: Option<PemFile>,
@@ -79,6 +88,8 @@ impl Options<AlertReceiverSettings> for Settings {
             email: self.email,
             url: terminal::secret_if(self.url_stdin, "URL")?.or(self.url.map(quorate_api::Confidential::new)),
             secret: terminal::secret_if(self.secret_stdin, "signing secret")?,
+            proxy: self.proxy,
+            proxy_password: terminal::secret_in(self.proxy_password_file.as_deref(), "password")?,
             ca_pem: self.server_ca.as_ref().map(PemFile::certificates).transpose()?,
         })
     }

@@ -1,5 +1,7 @@
 //! `quorate captcha`: the check that a browser must pass before a sign-in or a password reset.
 
+use std::path::PathBuf;
+
 use clap::Args;
 use quorate_api::{Captcha, CaptchaSettings};
 use quorate_core::CaptchaKind;
@@ -87,8 +89,11 @@ pub struct Settings {
     #[arg(long, value_name = "URL")]
     service_url: Option<String>,
     /// HTTP proxy for requests to reCAPTCHA; "" for none
-    #[arg(long, value_name = "HOST:PORT")]
+    #[arg(long, value_name = "[USER@]HOST:PORT")]
     proxy: Option<String>,
+    /// File with the password of the proxy's user; - for standard input
+    #[arg(long, value_name = "FILE")]
+    proxy_password_file: Option<PathBuf>,
     /// File with the CA certificates to trust for reCAPTCHA. An empty file selects the system's CAs
     #[arg(long, value_name = "FILE")]
     service_ca: Option<PemFile>,
@@ -105,6 +110,7 @@ impl Options<CaptchaSettings> for Settings {
             min_score_percent: self.min_score_percent,
             service_url: self.service_url,
             proxy: self.proxy,
+            proxy_password: terminal::secret_in(self.proxy_password_file.as_deref(), "password")?,
             ca_pem: self.service_ca.as_ref().map(PemFile::certificates).transpose()?,
             secret_key,
         })

@@ -1,5 +1,7 @@
 //! `quorate tls-profile`: the certificates for EAP and RadSec.
 
+use std::path::PathBuf;
+
 use clap::{Args, Subcommand};
 use quorate_api::{Confidential, ConfiguredObject, TlsProfile, TlsProfileSettings};
 use quorate_message::utc;
@@ -10,6 +12,7 @@ use crate::{
     exit::{Done, Failure},
     output::{Table, enabled, facts, or_dash, yes_no},
     pem_file::PemFile,
+    terminal,
 };
 
 const DETAILS: &str = "\
@@ -154,8 +157,11 @@ pub struct Settings {
     #[arg(long = "crl-refresh", alias = "crl-refresh-s", duration = Span::<u32>::of(Seconds))]
     crl_refresh_s: Option<u32>,
     /// HTTP proxy for the downloads; empty for none
-    #[arg(long, value_name = "HOST:PORT")]
+    #[arg(long, value_name = "[USER@]HOST:PORT")]
     proxy: Option<String>,
+    /// File with the password of the proxy's user; - for standard input
+    #[arg(long, value_name = "FILE")]
+    proxy_password_file: Option<PathBuf>,
     /// Field of an EAP-TLS certificate that names its user: upn, email or common_name [default: upn]
     #[arg(long, value_name = "FIELD")]
     user_field: Option<String>,
@@ -188,6 +194,7 @@ impl Options<TlsProfileSettings> for Settings {
             crl_urls: (self.no_crl_url || !self.crl_url.is_empty()).then_some(self.crl_url),
             crl_refresh_s: self.crl_refresh_s,
             proxy: self.proxy,
+            proxy_password: terminal::secret_in(self.proxy_password_file.as_deref(), "password")?,
             rsa_pss: self.rsa_pss,
             user_field: self.user_field,
             require_sid: self.require_sid,

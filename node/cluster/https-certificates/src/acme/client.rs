@@ -10,7 +10,7 @@ use hyper::body::{Body, Bytes};
 use hyper::{Request, header};
 use instant_acme::{BodyWrapper, BytesResponse, HttpClient};
 use parking_lot::Mutex;
-use quorate_outbound::{Authorities, BoxError, HttpsClient, Server, ServiceKind, http};
+use quorate_outbound::{Authorities, BoxError, HttpsClient, Proxy, Server, ServiceKind, http};
 
 use super::limits;
 
@@ -24,7 +24,7 @@ pub struct Client {
 }
 
 impl Client {
-    pub fn new(directory: &str, authorities: Authorities, proxy: Option<String>) -> Client {
+    pub fn new(directory: &str, authorities: Authorities, proxy: Option<Proxy>) -> Client {
         Client {
             https: HttpsClient::new(authorities, proxy, limits::CONNECT),
             server: Server::new(ServiceKind::Acme, directory),

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use quorate_adapters::gateways::Gateways;
+use quorate_adapters::proxy::open_proxy;
 use quorate_alerts::limits::ATTEMPT;
 use quorate_alerts::{AlertSink, TEST_HELP, TEST_TEXT, Webhook, WebhookSecret};
 use quorate_app::Replica;
@@ -62,7 +63,8 @@ impl Sinks {
             [] => None,
             _ => WebhookSecret::new(&open(&receiver.secret)?),
         };
-        Webhook::to(str::from_utf8(&url).ok()?, secret, receiver.ca_pem.clone()).ok()
+        let proxy = open_proxy(&self.keys, receiver.proxy.as_ref());
+        Webhook::to(str::from_utf8(&url).ok()?, secret, receiver.ca_pem.clone(), proxy).ok()
     }
 
     async fn test(&self, target: &AlertTarget) -> Result<(), Message> {

@@ -7,6 +7,7 @@ use std::fs::{self, DirBuilder, File};
 use std::io::{self, Read, Write};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::UNIX_EPOCH;
 
 use async_trait::async_trait;
@@ -15,16 +16,19 @@ use quorate_app::{AddressFiles, limits};
 use quorate_core::{AddressSourceId, AddressSourceSettings};
 use quorate_message::{Message, msg};
 use quorate_outbound::{Server, ServiceKind, plain};
+use quorate_seal::KeyRing;
 use rustix::fs::statvfs;
 
 use crate::{
     download::{Unanswered, download},
     peers::https_client,
+    proxy::open_proxy,
 };
 
 /// A folder with one file for each source, named after its ID.
 pub struct AddressFolder {
     pub path: PathBuf,
+    pub keys: Arc<KeyRing>,
     /// Bytes that saving a copy must leave free. A node whose disk is full stops answering logins.
     pub reserve_bytes: u64,
     /// The names of the sources whose server has not answered the last download.
@@ -37,7 +41,7 @@ impl AddressFiles for AddressFolder {
         self.unanswered.lock().remove(&source.name);
         let client = https_client(
             source.ca_pem.as_deref(),
-            source.proxy.as_deref(),
+            open_proxy(&self.keys, source.proxy.as_ref()),
             limits::ADDRESS_SERVER_SILENCE,
         );
         let client = client.map_err(msg::address_data_not_downloaded)?;

@@ -2,7 +2,10 @@
 
 use quorate_address::url::UrlParts;
 use quorate_core::cluster_settings::WebPush;
-use quorate_outbound::Content;
+use quorate_outbound::{Content, Proxy};
+use quorate_seal::KeyRing;
+
+use crate::proxy::open_proxy;
 
 /// The push services that a node may contact, and how it reaches them.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -13,28 +16,32 @@ pub struct PushSettings {
     pub contact: Option<String>,
     /// Verifies their certificates, instead of the system's authorities.
     pub ca: Option<Content>,
-    /// `HOST:PORT` of an HTTP proxy through which they are reached.
-    pub proxy: Option<String>,
+    /// An HTTP proxy through which they are reached.
+    pub proxy: Option<Proxy>,
 }
 
 impl Default for PushSettings {
     fn default() -> Self {
-        Self::from(&WebPush::default())
-    }
-}
-
-impl From<&WebPush> for PushSettings {
-    fn from(stored: &WebPush) -> Self {
-        PushSettings {
-            services: stored.services.clone(),
-            contact: stored.contact.clone(),
-            ca: stored.route.ca_pem.as_deref().map(Content::text),
-            proxy: stored.route.proxy.clone(),
+        Self {
+            services: WebPush::default().services,
+            contact: None,
+            ca: None,
+            proxy: None,
         }
     }
 }
 
 impl PushSettings {
+    /// The cluster's settings.
+    pub fn open(stored: &WebPush, keys: &KeyRing) -> Self {
+        PushSettings {
+            services: stored.services.clone(),
+            contact: stored.contact.clone(),
+            ca: stored.route.ca_pem.as_deref().map(Content::text),
+            proxy: open_proxy(keys, stored.route.proxy.as_ref()),
+        }
+    }
+
     /// The origin of an endpoint, if it belongs to one of the services. Users choose endpoints, so this is what keeps
     /// them from having requests sent into the operator's network. It compares the exact text that is then
     /// requested: normalising it would allow spellings that the HTTP client reads differently.

@@ -22,8 +22,9 @@ use bytes::Bytes;
 use hyper::header::{CONTENT_TYPE, HOST, USER_AGENT};
 use hyper::{Method, Request, Uri};
 use quorate_message::{FieldError, Message, msg};
-use quorate_outbound::{BoxStream, ConnectTimeout, host_and_port, http, resolve};
-use tokio::time::Instant;
+use quorate_outbound::{BoxStream, ConnectTimeout, Proxy, host_and_port, http, reach, resolve};
+use tokio::net::TcpStream;
+use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
 
 use super::signature::{WebhookSecret, sign};
@@ -45,6 +46,8 @@ pub struct WebhookSettings {
     pub secret_file: PathBuf,
     /// CA that must have signed the receiver's certificate, PEM; the machine's trusted CAs if not set.
     pub ca: Option<PathBuf>,
+    /// The proxy for an `https` URL.
+    pub proxy: Option<Proxy>,
 }
 
 /// Why a webhook cannot be used.
@@ -123,6 +126,7 @@ pub struct Webhook {
     target: Target,
     ca: Option<PathBuf>,
     pem: Option<tls::Pem>,
+    proxy: Option<Proxy>,
     /// Whether the path of the URL must stay out of the status and the log.
     hides_path: bool,
     secret: Option<WebhookSecret>,
@@ -139,6 +143,7 @@ impl Webhook {
             target,
             ca: settings.ca.clone(),
             pem: None,
+            proxy: settings.proxy.clone(),
             hides_path: false,
             secret: Some(read_secret(&settings.secret_file)?),
         })
@@ -148,12 +153,18 @@ impl Webhook {
     ///
     /// # Errors
     /// The URL is invalid. The problem quotes it.
-    pub fn to(url: &str, secret: Option<WebhookSecret>, ca_pem: Option<Box<str>>) -> Result<Webhook, FieldError> {
+    pub fn to(
+        url: &str,
+        secret: Option<WebhookSecret>,
+        ca_pem: Option<Box<str>>,
+        proxy: Option<Proxy>,
+    ) -> Result<Webhook, FieldError> {
         let target = Target::parse(url)?;
         Ok(Webhook {
             target,
             ca: None,
             pem: ca_pem.map(|ca| tls::Pem { ca, identity: None }),
+            proxy,
             hides_path: true,
             secret,
         })
@@ -190,15 +201,27 @@ impl Webhook {
         }
     }
 
-    async fn connect(&self) -> Result<BoxStream, Message> {
+    async fn connect_tcp(&self) -> Result<TcpStream, Message> {
         let Target { host, port, .. } = &self.target;
+        // Plain HTTP must not leave this machine.
+        if self.proxy.is_some() && self.target.secure {
+            let tunnel = reach((host.as_str(), *port), self.proxy.as_ref(), limits::CONNECT / 2);
+            return match timeout(limits::CONNECT, tunnel).await {
+                Ok(stream) => stream.map_err(Message::verbatim),
+                Err(_) => Err(msg::server_silent(limits::CONNECT.as_secs())),
+            };
+        }
         let patience = ConnectTimeout::Until(Instant::now() + limits::CONNECT);
         let addresses = resolve(host, *port)
             .await
             .map_err(|error| msg::host_not_resolved(host, error))?;
-        let stream = quorate_outbound::connect(&addresses, patience)
+        quorate_outbound::connect(&addresses, patience)
             .await
-            .map_err(Message::verbatim)?;
+            .map_err(Message::verbatim)
+    }
+
+    async fn connect(&self) -> Result<BoxStream, Message> {
+        let stream = self.connect_tcp().await?;
         if !self.target.secure {
             return Ok(Box::new(stream));
         }
@@ -208,7 +231,7 @@ impl Webhook {
         };
         let client = self.pem.as_ref().map_or_else(|| files.client(), tls::Pem::client);
         let client = client.map_err(|error| error.message())?.for_http();
-        tls::connect(stream, &client, host)
+        tls::connect(stream, &client, &self.target.host)
             .await
             .map_err(|error| error.message())
     }
@@ -284,6 +307,7 @@ mod tests {
             url: url.to_owned(),
             secret_file: "/secret".into(),
             ca: None,
+            proxy: None,
         };
         settings.check().err().map(|problems| problems[0].to_string())
     }
@@ -312,6 +336,21 @@ mod tests {
         }
     }
 
+    #[tokio::test]
+    async fn a_webhook_is_reached_through_its_proxy() {
+        use tokio::io::{AsyncBufReadExt, BufReader};
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let server = listener.local_addr().unwrap().to_string();
+        let proxy = Proxy { server, account: None };
+        let webhook = Webhook::to("https://alerts.test/hook", None, None, Some(proxy)).unwrap();
+        let listening = async {
+            let mut lines = BufReader::new(listener.accept().await.unwrap().0).lines();
+            lines.next_line().await.unwrap()
+        };
+        let (_, heard) = tokio::join!(webhook.is_reachable(), listening);
+        assert_eq!(heard.as_deref(), Some("CONNECT alerts.test:443 HTTP/1.1"));
+    }
+
     #[test]
     fn secrets_are_the_first_line_of_a_file() {
         let folder = tempfile::tempdir().unwrap();
@@ -320,6 +359,7 @@ mod tests {
             url: "http://127.0.0.1:9/hook?token=1".to_owned(),
             secret_file: file.clone(),
             ca: None,
+            proxy: None,
         };
         assert!(matches!(Webhook::new(&settings), Err(WebhookError::Unreadable { .. })));
         std::fs::write(&file, "short\n").unwrap();

@@ -15,6 +15,7 @@ fn settings(receiver: &Receiver, scheme: &str) -> WebhookSettings {
         url: format!("{scheme}://localhost:{}/quorate?site=ankara", receiver.port),
         secret_file: receiver.folder.path().join("secret"),
         ca: None,
+        proxy: None,
     }
 }
 

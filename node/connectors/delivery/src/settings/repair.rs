@@ -1,6 +1,6 @@
 //! Repairs settings that were typed or pasted, before they are checked and stored.
 
-use quorate_address::{MailAddress, list, trim_pasted, url, without_plus};
+use quorate_address::{MailAddress, ProxyAddress, list, trim_pasted, url, without_plus};
 use quorate_outbound::host_and_port;
 
 use super::{Gateway, HttpAuthentication, Kind, OAuth2, Proxy, Smtp, SmtpAuthentication, Token, Trust, smpp};
@@ -78,6 +78,12 @@ fn repair_trust(trust: &mut Trust) {
 fn repair_endpoint(address: &mut String, proxy: Option<&mut Proxy>) {
     *address = url::web(address);
     if let Some(proxy) = proxy {
+        if let Some(typed) = ProxyAddress::parse(&proxy.host)
+            && let Some(user) = typed.user
+            && (proxy.user.is_empty() || proxy.user == user)
+        {
+            (proxy.host, proxy.user) = (typed.server, user);
+        }
         repair_host(&mut proxy.host, &mut proxy.port, "http", 0);
     }
 }

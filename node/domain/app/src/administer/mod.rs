@@ -61,7 +61,7 @@ pub use self::cluster::{
 };
 pub use self::configured::{
     AdministratorAlerts, ConfiguredObjects, Credentials, Destination, Edit, LARGE_LISTS, RedirectedSecret,
-    SecretChange, Stored, TlsFiles, upstream_secret,
+    SecretChange, Stored, TlsFiles, TypedProxy, upstream_secret,
 };
 pub use self::directories::{
     GroupProblem, GroupSearch, Relink, RelinkPlan, RelinkSelection, SyncOrder, SyncReport, UserDirectories,

@@ -9,7 +9,7 @@ use quorate_message::msg;
 
 use crate::{
     limits,
-    stored::{state::SealedPlace, violation::Violations},
+    stored::{proxy::HttpProxy, state::SealedPlace, violation::Violations},
     values::{
         ids::{Revision, Sealed},
         outcome::Field,
@@ -84,9 +84,9 @@ pub struct S3 {
 /// How nodes reach another system.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Route {
-    /// `HOST:PORT` of an HTTP proxy.
+    /// An HTTP proxy.
     #[n(0)]
-    pub proxy: Option<String>,
+    pub proxy: Option<HttpProxy>,
     /// Verifies the server, instead of the system's CAs.
     #[n(1)]
     pub ca_pem: Option<String>,
@@ -204,7 +204,34 @@ impl Default for WebPush {
     }
 }
 
+impl BackupSchedule {
+    pub fn proxy(&self) -> Option<&HttpProxy> {
+        match &self.storage {
+            Storage::S3(s3) => s3.route.proxy.as_ref(),
+            Storage::Directory(_) => None,
+        }
+    }
+}
+
+impl Https {
+    pub fn proxy(&self) -> Option<&HttpProxy> {
+        match &self.certificate {
+            CertificateSource::Acme(acme) => acme.route.proxy.as_ref(),
+            CertificateSource::ClusterCa | CertificateSource::Uploaded(_) => None,
+        }
+    }
+}
+
 impl ClusterSettings {
+    pub(crate) fn proxy_passwords(&self) -> impl Iterator<Item = &Sealed> {
+        let proxies = [
+            self.backup.proxy(),
+            self.https.proxy(),
+            self.web_push.route.proxy.as_ref(),
+        ];
+        proxies.into_iter().flatten().filter_map(HttpProxy::password)
+    }
+
     pub(crate) fn sealed_values(&self) -> impl Iterator<Item = (SealedPlace, &Sealed)> {
         let of_backups = match &self.backup.storage {
             Storage::Directory(_) => None,
@@ -215,17 +242,23 @@ impl ClusterSettings {
             CertificateSource::Uploaded(uploaded) => Some((SealedPlace::HttpsKey, &uploaded.key)),
             CertificateSource::Acme(acme) => acme.binding.as_ref().map(|(_, key)| (SealedPlace::AcmeKey, key)),
         };
-        of_backups.into_iter().chain(of_https)
+        let of_proxies = self.proxy_passwords().map(|it| (SealedPlace::ProxyPassword, it));
+        of_backups.into_iter().chain(of_https).chain(of_proxies)
     }
 
     pub(crate) fn with_secrets(&mut self, change: impl Fn(&mut Sealed)) {
+        self.web_push.route.with_secret(&change);
         if let Storage::S3(s3) = &mut self.backup.storage {
             change(&mut s3.secret);
+            s3.route.with_secret(&change);
         }
         match &mut self.https.certificate {
             CertificateSource::ClusterCa => {}
             CertificateSource::Uploaded(uploaded) => change(&mut uploaded.key),
-            CertificateSource::Acme(acme) => acme.binding.iter_mut().for_each(|(_, key)| change(key)),
+            CertificateSource::Acme(acme) => {
+                acme.binding.iter_mut().for_each(|(_, key)| change(key));
+                acme.route.with_secret(&change);
+            }
         }
     }
 
@@ -250,9 +283,21 @@ impl ClusterSettings {
 }
 
 impl Route {
+    /// Whether both have the same proxy server and the same CAs. The proxy's account may differ.
+    pub fn has_same_servers(&self, other: &Self) -> bool {
+        let [own, others] = [self, other].map(|route| route.proxy.as_ref().map(|it| &it.server));
+        own == others && self.ca_pem == other.ca_pem
+    }
+
+    fn with_secret(&mut self, change: impl Fn(&mut Sealed)) {
+        if let Some(password) = self.proxy.as_mut().and_then(HttpProxy::password_mut) {
+            change(password);
+        }
+    }
+
     fn check(&self) -> Violations {
         let mut found = Violations::default();
-        found.outbound(self.proxy.as_deref(), self.ca_pem.as_deref());
+        found.outbound(self.proxy.as_ref(), self.ca_pem.as_deref());
         found
     }
 }

@@ -11,6 +11,7 @@ pub(crate) mod event;
 pub mod federation;
 pub mod machine;
 pub(crate) mod permissions;
+pub(crate) mod proxy;
 pub(crate) mod records;
 pub mod risk;
 pub(crate) mod state;

@@ -10,6 +10,7 @@ use quorate_message::{FieldError, Message, msg};
 
 use crate::{
     limits, names,
+    stored::proxy::HttpProxy,
     stored::records::{Cidr, Group, host_of},
     values::outcome::{Field, Refusal},
 };
@@ -166,7 +167,14 @@ impl Violations {
     }
 
     /// The proxy and the CAs with which nodes reach another system.
-    pub(crate) fn outbound(&mut self, proxy: Option<&str>, ca_pem: Option<&str>) {
+    pub(crate) fn outbound(&mut self, proxy: Option<&HttpProxy>, ca_pem: Option<&str>) {
+        if let Some((user, password)) = proxy.and_then(|it| it.account.as_deref()) {
+            self.label(Field::Settings.named("proxy"), user);
+            if password.0.len() > limits::SEALED_BYTES {
+                self.add(Field::Settings.named("proxy_password"), msg::is_too_long(), None);
+            }
+        }
+        let proxy = proxy.map(|it| &it.server);
         if !proxy.is_none_or(|proxy| proxy.contains(':') && host_of(&format!("https://{proxy}")).is_some()) {
             self.add(
                 Field::Settings.named("proxy"),

@@ -114,6 +114,10 @@ pub enum LevelRule {
     SpareCodes,
     /// Credentials record their origin, and open no higher role until they are confirmed.
     CredentialOrigins,
+    /// HTTP proxies can have a user name and a password.
+    ProxyAccounts,
+    /// Alert webhooks can have a proxy.
+    WebhookProxy,
     /// Root can unlock a user at an isolated node.
     UnlockInIsolation,
     /// An isolated node journals the proof of each access, and the cluster compares it with the plan.
@@ -144,6 +148,8 @@ impl LevelRule {
             Self::RenewalAfterFactors => Level::FIFTH,
             Self::SpareCodes => Level::FIFTH,
             Self::CredentialOrigins => Level::FIFTH,
+            Self::ProxyAccounts => Level::FIFTH,
+            Self::WebhookProxy => Level::FIFTH,
             Self::UnlockInIsolation => Level::FIFTH,
             Self::JournaledProofs => Level::FIFTH,
             Self::PacedReplicas => Level::FIFTH,

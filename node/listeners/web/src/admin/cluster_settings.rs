@@ -5,14 +5,16 @@
 use quorate_api::cluster_settings::*;
 use quorate_api::{Confidential, Nothing};
 use quorate_app::nodes::NodeSetting;
+use quorate_app::{AdminError, TypedProxy};
 use quorate_core::cluster_settings::{Acme, CertificateSource, Route, S3, Storage, Uploaded};
-use quorate_core::{Sealed, State};
+use quorate_core::{HttpProxy, Sealed, State};
 use quorate_message::msg;
 use quorate_tls_profile::{Certificate, names_of};
 
-use super::configured::set;
+use super::configured::{set, shown_text, typed_proxy};
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;
+use crate::site::Site;
 
 pub(crate) async fn show_backup(call: Call<Nothing>) -> Answer<BackupSchedule> {
     Ok(backup(&call.site.replica.state()))
@@ -27,7 +29,7 @@ pub(crate) async fn change_backup(call: Call<ChangeBackupSchedule>) -> Answer<Ba
     set(&mut new.keep, asked.keep);
     let mut secret = None;
     if let Some(storage) = asked.storage {
-        (new.storage, secret) = read_storage(storage);
+        (new.storage, secret) = read_storage(&site, storage, new.proxy())?;
     }
     site.administrator
         .settings
@@ -47,7 +49,7 @@ pub(crate) async fn change_https(call: Call<ChangeHttps>) -> Answer<HttpsSetting
     set(&mut new.names, asked.names);
     let mut secret = None;
     if let Some(certificate) = asked.certificate {
-        (new.certificate, secret) = read_certificate(certificate)?;
+        (new.certificate, secret) = read_certificate(&site, certificate, new.proxy())?;
     }
     site.administrator
         .settings
@@ -66,7 +68,14 @@ pub(crate) async fn change_web_push(call: Call<ChangeWebPush>) -> Answer<WebPush
     set(&mut new.revision, call.expected);
     set(&mut new.services, asked.services);
     new.contact = filled(asked.contact.or(new.contact));
-    new.route = route(asked.proxy.or(new.route.proxy), asked.ca_pem.or(new.route.ca_pem));
+    let proxy = typed_proxy(&asked.proxy, &asked.proxy_password);
+    new.route = route(
+        &site,
+        "",
+        new.route.proxy.as_ref(),
+        proxy,
+        asked.ca_pem.or(new.route.ca_pem),
+    )?;
     site.administrator.settings.set_web_push(call.actor, new).await?;
     Ok(web_push(&site.replica.state()))
 }
@@ -123,24 +132,33 @@ fn add(all: &mut Vec<ComparedSetting>, node: &str, NodeSetting { name, own, clus
     setting.differs |= setting.values.len() > 1;
 }
 
-fn read_storage(asked: BackupStorage) -> (Storage, Option<Confidential>) {
-    match asked {
+fn read_storage(
+    site: &Site,
+    asked: BackupStorage,
+    stored: Option<&HttpProxy>,
+) -> Result<(Storage, Option<Confidential>), Failure> {
+    Ok(match asked {
         BackupStorage::Directory(directory) => (Storage::Directory(filled(directory.path)), None),
         BackupStorage::S3(asked) => {
+            let proxy = typed_proxy(&asked.proxy, &asked.proxy_password);
             let s3 = S3 {
                 bucket: asked.bucket,
                 endpoint: asked.endpoint,
                 region: filled(asked.region),
                 key_id: asked.key_id,
                 secret: not_yet_sealed(),
-                route: route(asked.proxy, asked.ca_pem),
+                route: route(site, "storage.s3.", proxy.address.and(stored), proxy, asked.ca_pem)?,
             };
             (Storage::S3(s3.into()), asked.secret)
         }
-    }
+    })
 }
 
-fn read_certificate(asked: HttpsCertificate) -> Result<(CertificateSource, Option<Confidential>), Failure> {
+fn read_certificate(
+    site: &Site,
+    asked: HttpsCertificate,
+    stored: Option<&HttpProxy>,
+) -> Result<(CertificateSource, Option<Confidential>), Failure> {
     Ok(match asked {
         HttpsCertificate::ClusterCa => (CertificateSource::ClusterCa, None),
         HttpsCertificate::Uploaded(asked) => {
@@ -155,11 +173,18 @@ fn read_certificate(asked: HttpsCertificate) -> Result<(CertificateSource, Optio
             ));
         }
         HttpsCertificate::Acme(asked) => {
+            let proxy = typed_proxy(&asked.proxy, &asked.proxy_password);
             let acme = Acme {
                 directory: asked.directory,
                 contact: filled(asked.contact),
                 binding: filled(asked.eab_key_id).map(|id| (id, not_yet_sealed())),
-                route: route(asked.proxy, asked.ca_pem),
+                route: route(
+                    site,
+                    "certificate.acme.",
+                    proxy.address.and(stored),
+                    proxy,
+                    asked.ca_pem,
+                )?,
             };
             (CertificateSource::Acme(acme.into()), asked.eab_key)
         }
@@ -170,11 +195,20 @@ fn not_yet_sealed() -> Sealed {
     Vec::new().into()
 }
 
-fn route(proxy: Option<String>, ca_pem: Option<String>) -> Route {
-    Route {
-        proxy: filled(proxy),
-        ca_pem: filled(ca_pem),
-    }
+fn route(
+    site: &Site,
+    prefix: &str,
+    stored: Option<&HttpProxy>,
+    proxy: TypedProxy<'_>,
+    ca_pem: Option<String>,
+) -> Result<Route, Failure> {
+    let proxy = site.administrator.configured.read_proxy(stored, proxy, true);
+    let proxy = proxy.map_err(|mut errors| {
+        errors.iter_mut().for_each(|error| error.field.insert_str(0, prefix));
+        AdminError::from(errors)
+    })?;
+    let ca_pem = filled(ca_pem);
+    Ok(Route { proxy, ca_pem })
 }
 
 fn filled(text: Option<String>) -> Option<String> {
@@ -195,7 +229,8 @@ fn backup(state: &State) -> Reply<BackupSchedule> {
             region: s3.region,
             key_id: s3.key_id,
             secret: None,
-            proxy: s3.route.proxy,
+            proxy: shown_text(&s3.route.proxy),
+            proxy_password: None,
             ca_pem: s3.route.ca_pem,
         }),
     };
@@ -227,7 +262,8 @@ fn https(state: &State) -> Reply<HttpsSettings> {
             contact: acme.contact,
             eab_key_id: acme.binding.map(|(id, _)| id),
             eab_key: None,
-            proxy: acme.route.proxy,
+            proxy: shown_text(&acme.route.proxy),
+            proxy_password: None,
             ca_pem: acme.route.ca_pem,
         }),
     };
@@ -253,7 +289,7 @@ fn web_push(state: &State) -> Reply<WebPushSettings> {
     let shown = WebPushSettings {
         services: stored.services,
         contact: stored.contact,
-        proxy: stored.route.proxy,
+        proxy: shown_text(&stored.route.proxy),
         ca_pem: stored.route.ca_pem,
         revision: stored.revision.0,
     };

@@ -121,12 +121,23 @@ pub(crate) fn health(health: Health) -> Badge {
 /// The proxy and the CAs for the HTTPS requests that nodes make for an object.
 pub(crate) fn outbound_fields() -> Vec<Field> {
     vec![
-        Field::line("proxy", t("Proxy"))
-            .example("proxy.example.org:3128")
-            .if_empty(""),
+        proxy_field(),
+        proxy_password_field(),
         Field::area("ca_pem", t("Trusted CAs"))
             .example("-----BEGIN CERTIFICATE-----")
             .hint(t("Leave this empty to use the system’s CAs."))
             .if_empty(""),
     ]
+}
+
+pub(crate) fn proxy_field() -> Field {
+    Field::line("proxy", t("Proxy"))
+        .example("proxy.example.org:3128")
+        .if_empty("")
+}
+
+pub(crate) fn proxy_password_field() -> Field {
+    Field::secret("proxy_password", t("Proxy password")).hint(t(
+        "Enter the proxy as USER@HOST:PORT. Leave this empty to keep the stored password.",
+    ))
 }

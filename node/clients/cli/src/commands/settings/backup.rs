@@ -5,12 +5,13 @@ use std::path::PathBuf;
 use clap::Args;
 use quorate_api::{BackupDirectory, BackupSchedule, BackupStorage, ChangeBackupSchedule, S3Storage, endpoints};
 
-use super::{RouteOptions, route_facts, secret_in};
+use super::{RouteOptions, route_facts};
 use crate::{
     api::Api,
     durations::{DurationArg, Span, Unit::Hours},
     exit::Done,
     output::{duration, enabled, facts, shown_or},
+    terminal,
 };
 
 #[derive(Debug, Args)]
@@ -92,9 +93,10 @@ impl BackupOptions {
             endpoint: s3.s3_endpoint.unwrap_or(current.endpoint),
             region: s3.s3_region.or(current.region),
             key_id: s3.s3_key_id.unwrap_or(current.key_id),
-            secret: secret_in(s3.s3_secret_file)?,
+            secret: terminal::secret_in(s3.s3_secret_file.as_deref(), "key")?,
             ca_pem: route.ca_pem()?.or(current.ca_pem),
             proxy: route.proxy.or(current.proxy),
+            proxy_password: terminal::secret_in(route.proxy_password_file.as_deref(), "password")?,
         })))
     }
 }

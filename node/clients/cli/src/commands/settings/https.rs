@@ -6,13 +6,14 @@ use clap::Args;
 use quorate_api::{AcmeSettings, ChangeHttps, HttpsCertificate, HttpsSettings, UploadedCertificate, endpoints};
 use quorate_message::utc;
 
-use super::{RouteOptions, route_facts, secret_in};
+use super::{RouteOptions, route_facts};
 use crate::{
     api::Api,
     exit::Done,
     options::{filled, given},
     output::{facts, joined_or, shown_or},
     pem_file::PemFile,
+    terminal,
 };
 
 #[derive(Debug, Args)]
@@ -103,9 +104,10 @@ impl AcmeOptions {
             agree_to_terms: self.agree_to_terms || (current.agree_to_terms && is_same_server),
             contact: self.contact.or(current.contact),
             eab_key_id: self.eab_key_id.or(current.eab_key_id),
-            eab_key: secret_in(self.eab_key_file)?,
+            eab_key: terminal::secret_in(self.eab_key_file.as_deref(), "key")?,
             ca_pem: route.ca_pem()?.or(current.ca_pem),
             proxy: route.proxy.or(current.proxy),
+            proxy_password: terminal::secret_in(route.proxy_password_file.as_deref(), "password")?,
         })
     }
 }

@@ -8,7 +8,7 @@ mod tests;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use quorate_api::{ChangeSites, ChangeWebPush, Confidential, NodeSettings, WebPushSettings, endpoints};
+use quorate_api::{ChangeSites, ChangeWebPush, NodeSettings, WebPushSettings, endpoints};
 
 use crate::{
     Context,
@@ -17,7 +17,7 @@ use crate::{
     options::{filled, given},
     output::{facts, joined_or, or_dash, remark, shown_or},
     pem_file::PemFile,
-    terminal::secret_from,
+    terminal,
 };
 
 /// Show or change the settings that all nodes share
@@ -75,8 +75,11 @@ struct WebPushOptions {
 #[derive(Debug, Default, PartialEq, Args)]
 struct RouteOptions {
     /// HTTP proxy through which nodes reach the server; "" for none
-    #[arg(long, value_name = "HOST:PORT")]
+    #[arg(long, value_name = "[USER@]HOST:PORT")]
     proxy: Option<String>,
+    /// File with the password of the proxy's user; - for standard input
+    #[arg(long, value_name = "FILE")]
+    proxy_password_file: Option<PathBuf>,
     /// File with the CAs that verify the server; "" for the system's
     #[arg(long, value_name = "FILE")]
     server_ca: Option<PemFile>,
@@ -130,6 +133,7 @@ impl WebPushOptions {
             contact: self.contact,
             ca_pem: self.route.ca_pem()?,
             proxy: self.route.proxy,
+            proxy_password: terminal::secret_in(self.route.proxy_password_file.as_deref(), "password")?,
         };
         match change == ChangeWebPush::default() {
             true => api.ask(endpoints::SHOW_WEB_PUSH, &[]).await,
@@ -142,11 +146,6 @@ impl RouteOptions {
     fn ca_pem(&self) -> Done<Option<String>> {
         self.server_ca.as_ref().map(PemFile::certificates_or_none).transpose()
     }
-}
-
-fn secret_in(file: Option<PathBuf>) -> Done<Option<Confidential>> {
-    file.map(|file| Ok(secret_from(&file, "key")?.as_str().into()))
-        .transpose()
 }
 
 /// The command has succeeded by now, so a failure to compare is ignored.

@@ -18,7 +18,7 @@ use crate::{
     options::{filled, given, seconds_to_ms},
     output::{duration, enabled, facts, joined_or, or_dash, remark, yes_no},
     pem_file::PemFile,
-    terminal::document_from,
+    terminal::{self, document_from},
 };
 
 const SHARED: &str = "OpenID Connect and SAML";
@@ -34,8 +34,11 @@ pub struct FederationOptions {
     #[arg(long, value_name = "URL", help_heading = SHARED)]
     home_url: Option<String>,
     /// HTTP proxy for requests to the client's metadata, keys and logout URI; "" for none
-    #[arg(long, value_name = "HOST:PORT", help_heading = SHARED)]
+    #[arg(long, value_name = "[USER@]HOST:PORT", help_heading = SHARED)]
     proxy: Option<String>,
+    /// File with the password of the proxy's user; - for standard input
+    #[arg(long, value_name = "FILE", help_heading = SHARED)]
+    proxy_password_file: Option<PathBuf>,
     /// File with the CA certificates to trust for those requests. An empty file selects the system's CAs
     #[arg(long, value_name = "FILE", help_heading = SHARED)]
     peer_ca: Option<PemFile>,
@@ -203,6 +206,7 @@ impl FederationOptions {
             attributes: given(self.attribute).map(|all| all.into_iter().filter_map(|rule| rule.0).collect()),
             home_url: self.home_url,
             proxy: self.proxy,
+            proxy_password: terminal::secret_in(self.proxy_password_file.as_deref(), "password")?,
             ca_pem: self.peer_ca.as_ref().map(PemFile::certificates).transpose()?,
             ..ClientSettings::default()
         })

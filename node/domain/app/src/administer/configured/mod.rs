@@ -17,6 +17,7 @@ mod expiries;
 mod gateways;
 mod outline;
 mod portals;
+mod proxies;
 mod reply_rules;
 mod reset_profiles;
 #[cfg(test)]
@@ -39,6 +40,7 @@ pub use self::alerts::AdministratorAlerts;
 pub use self::clients::{Credentials, SecretChange};
 pub use self::destination::{Destination, RedirectedSecret};
 pub use self::edit::{Edit, Stored};
+pub use self::proxies::TypedProxy;
 pub use self::tls_peers::LARGE_LISTS;
 pub use self::tls_profiles::TlsFiles;
 pub use self::upstreams::upstream_secret;

@@ -33,6 +33,7 @@ pub(crate) fn aad_of(state: &State, place: SealedPlace) -> Option<Aad> {
         SealedPlace::S3Secret => (Field::S3Secret, 0),
         SealedPlace::HttpsKey => (Field::HttpsKey, 0),
         SealedPlace::AcmeKey => (Field::AcmeKey, 0),
+        SealedPlace::ProxyPassword => (Field::ProxyPassword, 0),
         SealedPlace::ApiToken(id) => (Field::ApiTokenVerifier, id.0),
         SealedPlace::JoinToken(id) => (Field::JoinTokenSecret, id.0),
         configured_place!() => place.configured().map(|(field, id)| (Field::Configured(field), id))?,

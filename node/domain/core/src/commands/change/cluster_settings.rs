@@ -7,7 +7,11 @@ use crate::{
     change::{Decide, Effect, Terms, expect},
     cluster_settings::{BackupSchedule, ClusterSettings, Https, Sites, WebPush},
     stored::{event::AdminEvent, permissions::Permission, state::State, violation::Violations},
-    values::{ids::Revision, level::Level, outcome::Refusal},
+    values::{
+        ids::Revision,
+        level::{Level, LevelRule},
+        outcome::Refusal,
+    },
 };
 
 /// Replaces one of the [`ClusterSettings`]. The new value has the revision of the one that it replaces.
@@ -69,7 +73,10 @@ impl Decide for SetClusterSetting {
     }
 
     fn required_level(&self) -> Level {
+        let mut settings = ClusterSettings::default();
+        self.put_into(&mut settings);
         match self {
+            _ if settings.proxy_passwords().next().is_some() => LevelRule::ProxyAccounts.level(),
             Self::Sites(sites) if sites.local_reads.is_some() => Level::FOURTH,
             _ => Level::THIRD,
         }

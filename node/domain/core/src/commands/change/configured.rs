@@ -7,6 +7,7 @@ use crate::{
     stored::{
         configured::{Behavior, ConfiguredAction, Record, RecordOf, Settings},
         event::Event,
+        proxy::HttpProxy,
         state::State,
     },
     values::{ids::Revision, level::Level, outcome::Refusal, require::require_free},
@@ -78,7 +79,8 @@ impl<Id: Behavior> Decide for Create<Id, Id::Settings> {
     }
 
     fn required_level(&self) -> Level {
-        self.settings.required_level().max(Id::LEVEL)
+        let of_proxy = HttpProxy::required_level(self.settings.proxy());
+        self.settings.required_level().max(Id::LEVEL).max(of_proxy)
     }
 
     fn referrers<'a>(&'a self, state: &'a State) -> Referrers<'a> {
@@ -104,7 +106,8 @@ impl<Id: Behavior> Decide for Configure<Id, Id::Settings> {
     }
 
     fn required_level(&self) -> Level {
-        self.settings.required_level().max(Id::LEVEL)
+        let of_proxy = HttpProxy::required_level(self.settings.proxy());
+        self.settings.required_level().max(Id::LEVEL).max(of_proxy)
     }
 
     fn referrers<'a>(&'a self, state: &'a State) -> Referrers<'a> {

@@ -61,7 +61,7 @@ impl Values {
     }
 
     fn route(&mut self, prefix: &str, route: &Route) {
-        self.put(format!("{prefix}.proxy"), list(&route.proxy));
+        self.proxy(&format!("{prefix}."), route.proxy.as_ref());
         self.put(format!("{prefix}.ca_pem"), route.ca_pem.as_deref().and_then(hidden));
     }
 }

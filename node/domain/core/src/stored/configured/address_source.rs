@@ -15,6 +15,7 @@ use crate::{
     stored::{
         configured::{Behavior, Record, Secrets, Settings},
         permissions::Permission,
+        proxy::HttpProxy,
         records::Cidr,
         state::State,
         violation::Violations,
@@ -54,9 +55,9 @@ pub struct AddressSourceSettings {
     /// Entries of a list, in addition to those of its file or URL.
     #[n(5)]
     pub entries: Box<[AddressEntry]>,
-    /// `HOST:PORT` of the HTTP proxy through which nodes reach the URL.
+    /// The HTTP proxy through which nodes reach the URL.
     #[n(6)]
-    pub proxy: Option<Box<str>>,
+    pub proxy: Option<HttpProxy>,
     /// The CAs that nodes trust for the URL, instead of the system's.
     #[n(7)]
     pub ca_pem: Option<Box<str>>,
@@ -145,7 +146,7 @@ impl AddressSourceSettings {
         if !self.is_fetched() && self.entries.is_empty() {
             found.add(at("url"), msg::is_missing(), msg::provide_address_data());
         }
-        found.outbound(self.proxy.as_deref(), self.ca_pem.as_deref());
+        found.outbound(self.proxy.as_ref(), self.ca_pem.as_deref());
     }
 }
 
@@ -170,6 +171,14 @@ impl Settings for AddressSourceSettings {
 
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn proxy(&self) -> Option<&HttpProxy> {
+        self.proxy.as_ref()
+    }
+
+    fn proxy_mut(&mut self) -> Option<&mut HttpProxy> {
+        self.proxy.as_mut()
     }
 
     fn check(&self, _: &State) -> Violations {
@@ -219,7 +228,7 @@ impl Behavior for AddressSourceId {
         values.put("url", url.as_ref().and_then(|url| secret(&url.sealed)));
         values.put("refresh_hours", number(*refresh_hours));
         values.put("entries", list(entries));
-        values.put("proxy", list(proxy));
+        values.proxy("", proxy.as_ref());
         values.put("ca_pem", ca_pem.as_deref().and_then(hidden));
     }
 

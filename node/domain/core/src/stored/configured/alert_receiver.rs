@@ -9,12 +9,13 @@ use crate::{
     stored::{
         configured::{Behavior, Record, SealedUrl, Secrets, Settings},
         permissions::Permission,
+        proxy::HttpProxy,
         state::State,
         violation::Violations,
     },
     values::{
         ids::{Sealed, identifier},
-        level::Level,
+        level::{Level, LevelRule},
         outcome::Field,
     },
 };
@@ -45,6 +46,9 @@ pub struct AlertReceiverSettings {
     /// The CAs that nodes trust for a webhook, instead of the system's.
     #[n(4)]
     pub ca_pem: Option<Box<str>>,
+    /// The proxy through which nodes reach a webhook.
+    #[n(5)]
+    pub proxy: Option<HttpProxy>,
 }
 
 impl Settings for AlertReceiverSettings {
@@ -55,12 +59,29 @@ impl Settings for AlertReceiverSettings {
         &self.name
     }
 
+    fn proxy(&self) -> Option<&HttpProxy> {
+        self.proxy.as_ref()
+    }
+
+    fn proxy_mut(&mut self) -> Option<&mut HttpProxy> {
+        self.proxy.as_mut()
+    }
+
+    fn required_level(&self) -> Level {
+        match self.proxy {
+            Some(_) => LevelRule::WebhookProxy.level(),
+            None => Level::FIRST,
+        }
+    }
+
     fn check(&self, _: &State) -> Violations {
         let (mut found, at) = (Violations::default(), |name: &'static str| Field::Settings.named(name));
         found.name::<AlertReceiverId>(&self.name);
         let is_webhook = self.url.is_some() || self.ca_pem.is_some() || !self.secret.0.is_empty();
         match &self.email {
-            Some(_) if is_webhook => found.add(at("email"), msg::is_not_for_webhooks(), msg::enter_email_or_url()),
+            Some(_) if is_webhook || self.proxy.is_some() => {
+                found.add(at("email"), msg::is_not_for_webhooks(), msg::enter_email_or_url())
+            }
             None if self.url.is_none() => found.add(at("email"), msg::is_empty(), msg::enter_email_or_url()),
             _ => {}
         }
@@ -71,7 +92,7 @@ impl Settings for AlertReceiverSettings {
         {
             found.add(at("url"), msg::is_too_long(), None);
         }
-        found.outbound(None, self.ca_pem.as_deref());
+        found.outbound(self.proxy.as_ref(), self.ca_pem.as_deref());
         found
     }
 }
@@ -98,6 +119,7 @@ impl Behavior for AlertReceiverId {
             url,
             secret: key,
             ca_pem,
+            proxy,
         } = &receiver.settings;
         values.put("name", text(name));
         values.put("enabled", flag(receiver.enabled));
@@ -105,6 +127,7 @@ impl Behavior for AlertReceiverId {
         values.put("url_host", url.as_ref().and_then(|url| text(&url.host)));
         values.put("url", url.as_ref().and_then(|url| secret(&url.sealed)));
         values.put("secret", secret(key));
+        values.proxy("", proxy.as_ref());
         values.put("ca_pem", ca_pem.as_deref().and_then(hidden));
     }
 }

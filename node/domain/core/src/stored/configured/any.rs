@@ -7,6 +7,7 @@ use crate::{
     change::Change,
     stored::{
         configured::{Behavior, ConfiguredKind, Record, Settings},
+        proxy::HttpProxy,
         state::{SealedPlace, State},
     },
     values::{codec, ids::Sealed},
@@ -53,11 +54,14 @@ impl<Id: Behavior<Settings = S>, S: Settings> AnyRecord for Record<Id, S> {
     }
 
     fn sealed_values(&self) -> Vec<(SealedPlace, &Sealed)> {
-        let (Some(place), Some(secrets)) = (Id::PLACE, Id::SECRETS) else {
-            return Vec::new();
-        };
-        let (place, values) = (place(self.id), (secrets.read)(&self.settings));
-        values.into_iter().map(|sealed| (place, sealed)).collect()
+        let mut all = Vec::new();
+        if let (Some(place), Some(secrets)) = (Id::PLACE, Id::SECRETS) {
+            let values = (secrets.read)(&self.settings);
+            all.extend(values.into_iter().map(|sealed| (place(self.id), sealed)));
+        }
+        let password = self.settings.proxy().and_then(HttpProxy::password);
+        all.extend(password.map(|sealed| (SealedPlace::ProxyPassword, sealed)));
+        all
     }
 
     fn refers_to(&self, object: Object) -> bool {

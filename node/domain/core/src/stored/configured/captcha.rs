@@ -6,12 +6,13 @@ use quorate_message::msg;
 use crate::{
     audit::{
         Object,
-        values::{Values, flag, list, number, secret, text},
+        values::{Values, flag, number, secret, text},
     },
     limits,
     stored::{
         configured::{Behavior, Record, Referrers, Secrets, Settings},
         permissions::Permission,
+        proxy::HttpProxy,
         records::host_of,
         state::State,
         violation::Violations,
@@ -55,9 +56,9 @@ pub struct CaptchaSettings {
     /// The origin that serves the script and verifies its answers.
     #[n(6)]
     pub service_url: Box<str>,
-    /// `HOST:PORT` of the HTTP proxy through which nodes reach it.
+    /// The HTTP proxy through which nodes reach it.
     #[n(7)]
-    pub proxy: Option<Box<str>>,
+    pub proxy: Option<HttpProxy>,
     /// The CAs that nodes trust for it, instead of the system's.
     #[n(8)]
     pub ca_pem: Option<Box<str>>,
@@ -106,6 +107,14 @@ impl Settings for CaptchaSettings {
         &self.name
     }
 
+    fn proxy(&self) -> Option<&HttpProxy> {
+        self.proxy.as_ref()
+    }
+
+    fn proxy_mut(&mut self) -> Option<&mut HttpProxy> {
+        self.proxy.as_mut()
+    }
+
     fn check(&self, _: &State) -> Violations {
         let (mut found, at) = (Violations::default(), |name: &'static str| Field::Settings.named(name));
         found.name::<CaptchaId>(&self.name);
@@ -126,7 +135,7 @@ impl Settings for CaptchaSettings {
         if host_of(&self.service_url).is_none() {
             found.add(at("service_url"), msg::is_invalid(), msg::use_origin());
         }
-        found.outbound(self.proxy.as_deref(), self.ca_pem.as_deref());
+        found.outbound(self.proxy.as_ref(), self.ca_pem.as_deref());
         found
     }
 }
@@ -164,7 +173,7 @@ impl Behavior for CaptchaId {
         values.put("secret_key", secret(secret_key));
         values.put("min_score_percent", number(*min_score_percent));
         values.put("service_url", text(service_url));
-        values.put("proxy", list(proxy));
+        values.proxy("", proxy.as_ref());
         // Too long for a record, which only says that it has changed.
         let pem = ca_pem.as_ref().map(|pem| Sealed::from(pem.as_bytes().to_vec()));
         values.put("ca_pem", pem.as_ref().and_then(secret));

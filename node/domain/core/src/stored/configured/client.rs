@@ -19,6 +19,7 @@ use crate::{
             RadiusOptions, Record, Reference, Referrers, Secrets, Settings, TlsProfileId,
         },
         permissions::Permission,
+        proxy::HttpProxy,
         records::{Cidr, ClientKind, Domain, Entrance, FactorKind, Group, IsolationOptions},
         state::State,
         violation::Violations,
@@ -207,6 +208,14 @@ impl Settings for ClientSettings {
 
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn proxy(&self) -> Option<&HttpProxy> {
+        self.federation.as_ref()?.proxy.as_ref()
+    }
+
+    fn proxy_mut(&mut self) -> Option<&mut HttpProxy> {
+        self.federation.as_mut()?.proxy.as_mut()
     }
 
     fn required_level(&self) -> Level {

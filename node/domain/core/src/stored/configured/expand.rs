@@ -136,13 +136,8 @@ macro_rules! kinds {
                 self
             }
 
-            pub(crate) fn sealed_values_mut(&mut self) -> Vec<&mut crate::Sealed> {
-                match self {
-                    $(Self::$kind(record) => match $id::SECRETS {
-                        Some(secrets) => (secrets.write)(&mut Arc::make_mut(record).settings),
-                        None => Vec::new(),
-                    },)*
-                }
+            pub(crate) fn with_secrets(&mut self, change: impl Fn(&mut crate::Sealed)) {
+                match self { $(Self::$kind(record) => change_secrets::<$id>(Arc::make_mut(record), change),)* }
             }
         }
 
@@ -228,10 +223,11 @@ macro_rules! kinds {
                 }
             }
 
-            /// Changes the sealed fields at this place, if it is a configured object.
+            /// Changes the sealed fields of the configured objects at this place.
             pub(crate) fn with_secrets_at(&mut self, place: SealedPlace, change: impl Fn(&mut crate::Sealed)) {
                 match place {
                     $($(SealedPlace::$place(id) => self.with_secrets(id, change),)?)*
+                    SealedPlace::ProxyPassword => { $(self.with_secrets_of_proxied::<$id>(&change);)* }
                     _ => {}
                 }
             }

@@ -75,7 +75,7 @@ pub(crate) use self::{
     any::AnyRecord,
     behavior::{Behavior, RecordOf, Reference, Registered, Secrets},
     expand::append_variants,
-    store::{Rank, Store},
+    store::{Rank, Store, change_secrets},
 };
 use crate::{
     audit::{ChangeKind, Object},

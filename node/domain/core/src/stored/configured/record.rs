@@ -5,7 +5,7 @@ use std::{fmt::Debug, ops::Deref};
 use minicbor::{Decode, Decoder, Encode, Encoder, decode, encode};
 
 use crate::{
-    stored::{permissions::Permission, state::State, violation::Violations},
+    stored::{permissions::Permission, proxy::HttpProxy, state::State, violation::Violations},
     values::{codec, ids::Revision, level::Level},
 };
 
@@ -38,6 +38,16 @@ pub trait Settings: Clone + Debug + PartialEq + Send + Sync + 'static + Encode<(
 
     /// The name of the object; unique among its kind.
     fn name(&self) -> &str;
+
+    /// The proxy for the object's requests. Its level, key rotation and export follow from this.
+    fn proxy(&self) -> Option<&HttpProxy> {
+        None
+    }
+
+    /// The same proxy, for key rotation.
+    fn proxy_mut(&mut self) -> Option<&mut HttpProxy> {
+        None
+    }
 
     /// The lowest level that knows these values: what a later release has added needs its level.
     fn required_level(&self) -> Level {

@@ -228,6 +228,6 @@ impl TlsProfileSettings {
         }
         let interval_s = self.crl_interval_s();
         found.within(at("crl_refresh_s"), interval_s, limits::CRL_REFRESH_S, msg::use_range);
-        found.outbound(self.proxy.as_deref(), None);
+        found.outbound(self.proxy.as_ref(), None);
     }
 }

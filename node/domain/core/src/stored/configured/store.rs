@@ -8,6 +8,7 @@ use crate::{
     audit::Object,
     stored::{
         configured::{AnyRecord, Behavior, Record, RecordOf, Settings},
+        proxy::HttpProxy,
         state::{State, Table},
     },
     values::ids::Sealed,
@@ -134,10 +135,28 @@ impl State {
 
     /// Changes the sealed fields of an object in place.
     pub(super) fn with_secrets<Id: Behavior>(&mut self, id: Id, change: impl Fn(&mut Sealed)) {
-        if let (Some(record), Some(secrets)) = (Id::store_mut(self).records.get_mut(&id.into()), Id::SECRETS) {
-            (secrets.write)(&mut Arc::make_mut(record).settings)
-                .into_iter()
-                .for_each(change);
+        if let Some(record) = Id::store_mut(self).records.get_mut(&id.into()) {
+            change_secrets::<Id>(Arc::make_mut(record), change);
         }
+    }
+
+    /// The same for every object of a kind whose proxy has a password.
+    pub(super) fn with_secrets_of_proxied<Id: Behavior>(&mut self, change: impl Fn(&mut Sealed)) {
+        let all = Id::store_mut(self).records.values();
+        let proxied = all.filter(|it| it.settings.proxy().and_then(HttpProxy::password).is_some());
+        let ids: Vec<Id> = proxied.map(|it| it.id).collect();
+        for id in ids {
+            self.with_secrets(id, &change);
+        }
+    }
+}
+
+/// Changes the sealed fields of an object, including the password of its proxy.
+pub(crate) fn change_secrets<Id: Behavior>(record: &mut RecordOf<Id>, change: impl Fn(&mut Sealed)) {
+    if let Some(secrets) = Id::SECRETS {
+        (secrets.write)(&mut record.settings).into_iter().for_each(&change);
+    }
+    if let Some(password) = record.settings.proxy_mut().and_then(HttpProxy::password_mut) {
+        change(password);
     }
 }

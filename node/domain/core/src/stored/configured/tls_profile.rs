@@ -11,6 +11,7 @@ use crate::{
     stored::{
         configured::{Behavior, CrlHeader, CrlUrl, Record, Secrets, Settings},
         permissions::Permission,
+        proxy::HttpProxy,
         records::host_of,
         state::State,
         violation::Violations,
@@ -72,9 +73,9 @@ pub struct TlsProfileSettings {
     /// The seconds between two downloads; none for the default.
     #[n(12)]
     pub crl_refresh_s: Option<u32>,
-    /// `HOST:PORT` of the HTTP proxy for the downloads.
+    /// The HTTP proxy for the downloads.
     #[n(13)]
-    pub proxy: Option<Box<str>>,
+    pub proxy: Option<HttpProxy>,
     /// Whether EAP-TLS asks RSA keys only for PKCS #1 signatures, because some TPMs get RSA-PSS wrong.
     #[cbor(n(14), skip_if = "crate::values::codec::is_false")]
     pub omits_rsa_pss: bool,
@@ -113,6 +114,14 @@ impl Settings for TlsProfileSettings {
 
     fn name(&self) -> &str {
         &self.name
+    }
+
+    fn proxy(&self) -> Option<&HttpProxy> {
+        self.proxy.as_ref()
+    }
+
+    fn proxy_mut(&mut self) -> Option<&mut HttpProxy> {
+        self.proxy.as_mut()
     }
 
     fn required_level(&self) -> Level {
@@ -198,7 +207,7 @@ impl Behavior for TlsProfileId {
         values.put("rsa_pss", flag(false).filter(|_| *omits_rsa_pss));
         values.put("crl_urls", list(crl_urls.iter().map(|it| &it.url)));
         values.put("crl_refresh_s", crl_refresh_s.and_then(number));
-        values.put("proxy", list(proxy));
+        values.proxy("", proxy.as_ref());
         // Too long to show, so the record only says that they have changed.
         values.put("certificate_pem", hidden(chain_pem));
         values.put("peer_ca_pem", peer_ca_pem.as_deref().and_then(hidden));

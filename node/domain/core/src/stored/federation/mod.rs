@@ -26,6 +26,7 @@ use crate::{
     limits,
     stored::{
         configured::{Client, ClientSettings},
+        proxy::HttpProxy,
         state::State,
         violation::{Place, Violations},
     },
@@ -44,9 +45,9 @@ pub struct Federation {
     /// Where its tile leads.
     #[n(2)]
     pub home_url: Option<Box<str>>,
-    /// `HOST:PORT` of the HTTP proxy through which nodes reach its URLs.
+    /// The HTTP proxy through which nodes reach its URLs.
     #[n(3)]
-    pub proxy: Option<Box<str>>,
+    pub proxy: Option<HttpProxy>,
     /// The CAs that nodes trust for its URLs, instead of the system's.
     #[n(4)]
     pub ca_pem: Option<Box<str>>,
@@ -123,7 +124,7 @@ impl Federation {
             found.append(&format!("attributes[{place}]."), broken);
         }
         found.urls("home_url", &self.home_url, urls::is_web);
-        found.outbound(self.proxy.as_deref(), self.ca_pem.as_deref());
+        found.outbound(self.proxy.as_ref(), self.ca_pem.as_deref());
     }
 
     pub(crate) fn audit_values(&self, state: &State, values: &mut Values) {
@@ -142,7 +143,7 @@ impl Federation {
         }
         values.put("attributes", list(attributes));
         values.put("home_url", list(home_url));
-        values.put("proxy", list(proxy));
+        values.proxy("", proxy.as_ref());
         values.put("ca_pem", ca_pem.as_deref().and_then(hidden));
     }
 }

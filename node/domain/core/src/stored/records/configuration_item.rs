@@ -169,7 +169,7 @@ impl Item {
 
     pub(crate) fn with_secrets(&mut self, change: impl Fn(&mut Sealed)) {
         match self {
-            Self::Record(record) => record.sealed_values_mut().into_iter().for_each(change),
+            Self::Record(record) => record.with_secrets(change),
             Self::ClusterSettings(all) => all.with_secrets(change),
             _ => {}
         }

@@ -10,7 +10,7 @@ use strum::IntoEnumIterator;
 
 use crate::{
     stored::{
-        configured::{ConfiguredKind, configured_place, with_sealed_places},
+        configured::{ClientId, ConfiguredKind, change_secrets, configured_place, with_sealed_places},
         event::{AdminEvent, ClusterEvent, Event, MessageEvent, UserEvent},
         records::{Cluster, KeysInUse, PreviousObject, User},
         state::{State, expiring::Expiring},
@@ -59,6 +59,9 @@ with_sealed_places!({
         /// The key of the external account for ACME.
         #[n(167)]
         AcmeKey,
+        /// The password of any HTTP proxy.
+        #[n(168)]
+        ProxyPassword,
         /// A notice that waits to be sent.
         #[n(460)]
         Notice(#[n(0)] CodeId),
@@ -138,6 +141,10 @@ impl State {
             SealedPlace::S3Secret | SealedPlace::HttpsKey | SealedPlace::AcmeKey => {
                 Arc::make_mut(&mut self.cluster_settings).with_secrets(swap);
             }
+            SealedPlace::ProxyPassword => {
+                self.with_secrets_at(new.place, swap);
+                Arc::make_mut(&mut self.cluster_settings).with_secrets(swap);
+            }
             SealedPlace::ApiToken(id) => edit(self.api_tokens.get_mut(&id), |it| swap(&mut it.verifier)),
             SealedPlace::JoinToken(id) => edit(self.join_tokens.get_mut(&id), |it| swap(&mut it.secret)),
         }
@@ -147,7 +154,7 @@ impl State {
     fn reseal_pending(&mut self, swap: impl Fn(&mut Sealed)) {
         for id in Vec::from_iter(self.pending.keys().copied()) {
             edit(self.pending.get_mut(&id), |pending| match &mut pending.former {
-                PreviousObject::Client(client) => client.settings.secrets.iter_mut().for_each(&swap),
+                PreviousObject::Client(client) => change_secrets::<ClientId>(client, &swap),
                 PreviousObject::Directory(directory) => swap(&mut directory.settings.adapter),
                 PreviousObject::Configuration(items) => {
                     items.iter_mut().for_each(|item| item.with_secrets(&swap));

@@ -28,6 +28,7 @@ pub fn receiver(words: &Words, name: &str) -> AlertReceiverSettings {
         }),
         secret: words.key("secret").map(sealed).unwrap_or_default(),
         ca_pem: None,
+        proxy: None,
     }
 }
 

@@ -2,8 +2,9 @@
 
 use std::marker::PhantomData;
 
+use quorate_api::configuration::stored_secret;
 use quorate_app::{Edit, Stored};
-use quorate_core::{Actor, Configured, Permission, Record, State};
+use quorate_core::{Actor, Configured, HttpProxy, Permission, Record, State};
 use quorate_message::msg;
 use serde_json::{Value, json};
 
@@ -65,6 +66,7 @@ impl<K: Declared> Objects<K> {
     fn entry(site: &Site, record: &RecordOf<K>) -> Result<Value, Failure> {
         let mut entry = tree::settings_of(json!(K::shape(site, record)?), fields_of::<K::Settings>());
         entry["enabled"] = record.enabled.into();
+        mark_proxy_password(&mut entry, "", quorate_core::Settings::proxy(&record.settings));
         K::adjust(site, record, &mut entry)?;
         tree::remove_nulls(&mut entry);
         Ok(entry)
@@ -168,6 +170,13 @@ impl<K: Declared> Section for Objects<K> {
     fn delete(&self, site: &Site, actor: Actor, name: &str) -> Result<(), Failure> {
         let objects = &site.administrator.configured;
         Ok(wait(objects.delete_alone(actor, objects.find::<K::Id>(name)?.id))?)
+    }
+}
+
+/// Adds the placeholder for a proxy's password, if there is one.
+pub(super) fn mark_proxy_password(entry: &mut Value, prefix: &str, proxy: Option<&HttpProxy>) {
+    if proxy.and_then(HttpProxy::password).is_some() {
+        tree::set(entry, &format!("{prefix}proxy_password"), stored_secret());
     }
 }
 

@@ -11,6 +11,7 @@ use strum::IntoEnumIterator;
 
 use super::defaults::Omitted;
 use super::fields::fields_of;
+use super::objects::mark_proxy_password;
 use super::sections::{Job, Section, Written};
 use super::{tree, wait};
 use crate::admin::{audit, cluster_settings, console, policy, roles, texts};
@@ -87,6 +88,8 @@ pub(super) const BACKUP: Single = Single {
             cluster_settings::show_backup,
             fields_of::<api::ChangeBackupSchedule>(),
         )?;
+        let state = site.replica.state();
+        mark_proxy_password(&mut entry, "storage.s3.", state.cluster_settings().backup.proxy());
         tree::set(&mut entry, "storage.s3.secret", stored_secret());
         Ok(entry)
     },
@@ -99,6 +102,8 @@ pub(super) const HTTPS: Single = Single {
     whole: &["certificate"],
     show: |site| {
         let mut entry = get(site, cluster_settings::show_https, fields_of::<api::ChangeHttps>())?;
+        let state = site.replica.state();
+        mark_proxy_password(&mut entry, "certificate.acme.", state.cluster_settings().https.proxy());
         tree::set(&mut entry, "certificate.uploaded.key_pem", stored_secret());
         if entry.pointer("/certificate/acme/eab_key_id").is_some() {
             tree::set(&mut entry, "certificate.acme.eab_key", stored_secret());
@@ -112,7 +117,12 @@ pub(super) const WEB_PUSH: Single = Single {
     key: "web_push",
     permission: Permission::ManageCluster,
     whole: &[],
-    show: |site| get(site, cluster_settings::show_web_push, fields_of::<api::ChangeWebPush>()),
+    show: |site| {
+        let mut entry = get(site, cluster_settings::show_web_push, fields_of::<api::ChangeWebPush>())?;
+        let state = site.replica.state();
+        mark_proxy_password(&mut entry, "", state.cluster_settings().web_push.route.proxy.as_ref());
+        Ok(entry)
+    },
     write: |job, entry| send(job, cluster_settings::change_web_push, &entry),
 };
 

@@ -1,13 +1,12 @@
 //! The settings of address sources.
 
-use quorate_address::url;
 use quorate_api::{AddressSource, AddressSourceSettings, Confidential};
 use quorate_app::{Draft, Edit, NetworkError, parse_address_entry};
 use quorate_core::{AddressEntry, AddressSourceId, AddressSourceKind, MalformedCidr, State, risk::ListKind};
 use quorate_message::{Message, msg};
 
 use super::Served;
-use super::read::{certificates, set, set_or_remove};
+use super::read::{certificates, set, set_or_remove, shown_text, typed_proxy};
 use crate::admin::address_data;
 use crate::failure::Failure;
 use crate::site::Site;
@@ -25,6 +24,8 @@ impl Served for AddressSource {
 
     fn read(site: &Site, asked: AddressSourceSettings, edit: &mut Edit<AddressSourceId>) -> Result<(), Failure> {
         read_kind(asked.kind, edit);
+        let proxy = typed_proxy(&asked.proxy, &asked.proxy_password);
+        edit.draft.settings.proxy = site.administrator.configured.proxy_after(edit, proxy);
         let Draft { settings, errors } = &mut edit.draft;
         let entries = asked
             .entries
@@ -32,8 +33,6 @@ impl Served for AddressSource {
         set(&mut settings.name, asked.name);
         set(&mut settings.entries, entries);
         set(&mut settings.refresh_hours, asked.refresh_hours);
-        let proxy = asked.proxy.map(|typed| url::server(&typed, "http"));
-        set_or_remove(&mut settings.proxy, proxy.map(|proxy| proxy.to_ascii_lowercase()));
         set_or_remove(&mut settings.ca_pem, certificates(errors, "ca_pem", asked.ca_pem));
         let url = asked.url.as_ref().map(Confidential::expose);
         if [url, asked.file.as_deref()].iter().flatten().any(|it| !it.is_empty()) {
@@ -53,7 +52,7 @@ impl Served for AddressSource {
             url_host: source.url.as_ref().map(|url| url.host.to_string()).unwrap_or_default(),
             refresh_hours: source.refresh_hours,
             entries: source.entries.iter().map(AddressEntry::to_string).collect(),
-            proxy: source.proxy.as_deref().unwrap_or_default().to_owned(),
+            proxy: shown_text(&source.proxy).unwrap_or_default(),
             ca_pem: source.ca_pem.as_deref().unwrap_or_default().to_owned(),
             enabled: source.enabled,
             revision: source.revision.0,

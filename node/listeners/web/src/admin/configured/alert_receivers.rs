@@ -10,7 +10,7 @@ use quorate_core::{AlertReceiverId, State};
 use quorate_message::msg;
 
 use super::Served;
-use super::read::{certificates, set, set_or_remove, shown_text};
+use super::read::{certificates, set, set_or_remove, shown_text, typed_proxy};
 use crate::admin::examination;
 use crate::call::{Answer, Call, Reply};
 use crate::{failure::Failure, site::Site};
@@ -23,6 +23,8 @@ impl Served for AlertReceiver {
     }
 
     fn read(site: &Site, asked: AlertReceiverSettings, edit: &mut Edit<AlertReceiverId>) -> Result<(), Failure> {
+        let proxy = typed_proxy(&asked.proxy, &asked.proxy_password);
+        edit.draft.settings.proxy = site.administrator.configured.proxy_after(edit, proxy);
         let Draft { settings, errors } = &mut edit.draft;
         set(&mut settings.name, asked.name);
         set_or_remove(&mut settings.email, asked.email);
@@ -33,7 +35,7 @@ impl Served for AlertReceiver {
         }
         set_or_remove(&mut settings.ca_pem, certificates(errors, "ca_pem", asked.ca_pem));
         if let Some(url) = asked.url.as_ref().map(|url| trim_pasted(url.expose())) {
-            if !url.is_empty() && Webhook::to(url, None, None).is_err() {
+            if !url.is_empty() && Webhook::to(url, None, None, None).is_err() {
                 edit.draft.errors.add("url", msg::is_invalid(), msg::use_web_url());
             }
             site.administrator.configured.set_webhook_url(edit, url);
@@ -58,6 +60,7 @@ impl Served for AlertReceiver {
                 .as_ref()
                 .map(|url| url.host.to_string())
                 .unwrap_or_default(),
+            proxy: shown_text(&receiver.proxy).unwrap_or_default(),
             has_secret: !receiver.secret.as_bytes().is_empty(),
             ca_pem: shown_text(&receiver.ca_pem).unwrap_or_default(),
             enabled: receiver.enabled,

@@ -6,7 +6,7 @@ use quorate_app::{Draft, Edit};
 use quorate_core::{CaptchaId, State};
 
 use super::Served;
-use super::read::{certificates, set, set_label, set_or_remove};
+use super::read::{certificates, set, set_label, set_or_remove, shown_text, typed_proxy};
 use crate::failure::Failure;
 use crate::site::Site;
 
@@ -18,14 +18,14 @@ impl Served for Captcha {
     }
 
     fn read(site: &Site, asked: CaptchaSettings, edit: &mut Edit<CaptchaId>) -> Result<(), Failure> {
+        let proxy = typed_proxy(&asked.proxy, &asked.proxy_password);
+        edit.draft.settings.proxy = site.administrator.configured.proxy_after(edit, proxy);
         let Draft { settings, errors } = &mut edit.draft;
         set(&mut settings.name, asked.name);
         set(&mut settings.effort, asked.effort);
         set(&mut settings.site_key, asked.site_key);
         set(&mut settings.min_score_percent, asked.min_score_percent);
         set(&mut settings.service_url, asked.service_url.as_deref().map(url::origin));
-        let proxy = asked.proxy.map(|typed| url::server(&typed, "http"));
-        set_or_remove(&mut settings.proxy, proxy.map(|proxy| proxy.to_ascii_lowercase()));
         set_or_remove(&mut settings.ca_pem, certificates(errors, "ca_pem", asked.ca_pem));
         set_label(errors, "kind", &mut settings.kind, asked.kind);
         let secret_key = asked.secret_key.as_ref().map_or("", Confidential::expose);
@@ -42,7 +42,7 @@ impl Served for Captcha {
             site_key: captcha.site_key.to_string(),
             min_score_percent: captcha.min_score_percent,
             service_url: captcha.service_url.to_string(),
-            proxy: captcha.proxy.as_deref().unwrap_or_default().to_owned(),
+            proxy: shown_text(&captcha.proxy).unwrap_or_default(),
             ca_pem: captcha.ca_pem.as_deref().unwrap_or_default().to_owned(),
             enabled: captcha.enabled,
             revision: captcha.revision.0,

@@ -10,7 +10,7 @@ use quorate_core::{Client, ClientId, Level, State};
 use quorate_message::msg;
 use quorate_oauth::discovery;
 
-use super::read::{certificates, label, set_or_remove};
+use super::read::{certificates, label, set_or_remove, typed_proxy};
 use super::{oidc, saml};
 use crate::call::{Answer, Call, Reply};
 use crate::{failure::Failure, site::Site};
@@ -38,6 +38,7 @@ pub(super) async fn read(site: &Site, asked: &mut ClientSettings, edit: &mut Edi
         ("attributes", asked.attributes.is_some()),
         ("home_url", asked.home_url.is_some()),
         ("proxy", asked.proxy.is_some()),
+        ("proxy_password", asked.proxy_password.is_some()),
         ("ca_pem", asked.ca_pem.is_some()),
     ] {
         if is_left {
@@ -64,13 +65,9 @@ async fn read_into(
     federation: &mut Federation,
 ) -> Result<(), Failure> {
     set_or_remove(&mut federation.home_url, asked.home_url.take());
-    set_or_remove(
-        &mut federation.proxy,
-        asked
-            .proxy
-            .take()
-            .map(|typed| quorate_address::url::server(&typed, "http").to_ascii_lowercase()),
-    );
+    let proxy = typed_proxy(&asked.proxy, &asked.proxy_password);
+    federation.proxy = site.administrator.configured.proxy_after(edit, proxy);
+    (asked.proxy, asked.proxy_password) = (None, None);
     set_or_remove(
         &mut federation.ca_pem,
         certificates(&mut edit.draft.errors, "ca_pem", asked.ca_pem.take()),

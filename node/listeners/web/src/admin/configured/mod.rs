@@ -43,7 +43,7 @@ use quorate_app::{AdminError, ConfiguredObjects, Edit, LockoutPolicy, Stored};
 use quorate_core::{Actor, Configured, ConfiguredKind, Record, State};
 
 pub(crate) use self::list::{Order, list};
-pub(super) use self::read::{set, set_or_remove, set_reference};
+pub(super) use self::read::{set, set_or_remove, set_reference, shown_text, typed_proxy};
 use super::lockouts;
 use crate::call::{Answer, Call, Reply};
 use crate::failure::Failure;

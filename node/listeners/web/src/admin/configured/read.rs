@@ -1,6 +1,7 @@
 //! What requests say about the settings of an object: a field that is absent keeps its value.
 
-use quorate_app::{FieldErrors, read_group};
+use quorate_api::Confidential;
+use quorate_app::{FieldErrors, TypedProxy, read_group};
 use quorate_core::{Configured, Group};
 use quorate_message::msg;
 use serde_json::{Map, Value};
@@ -63,6 +64,14 @@ pub(super) fn certificates(errors: &mut FieldErrors, field: &str, asked: Option<
     }))
 }
 
+/// The fields `proxy` and `proxy_password` of a request.
+pub(crate) fn typed_proxy<'a>(proxy: &'a Option<String>, password: &'a Option<Confidential>) -> TypedProxy<'a> {
+    TypedProxy {
+        address: proxy.as_deref(),
+        password: password.as_ref().map_or("", Confidential::expose),
+    }
+}
+
 /// A list of texts as it is stored, without the spaces that pasting adds.
 pub(super) fn trimmed(texts: Vec<String>) -> Box<[Box<str>]> {
     texts.iter().map(|text| text.trim().into()).collect()
@@ -76,8 +85,8 @@ pub(super) fn dns_name(typed: &str) -> String {
 }
 
 /// An optional text as the API shows it.
-pub(super) fn shown_text(text: &Option<Box<str>>) -> Option<String> {
-    text.as_deref().map(str::to_owned)
+pub(crate) fn shown_text(text: &Option<impl ToString>) -> Option<String> {
+    text.as_ref().map(ToString::to_string)
 }
 
 /// The groups that a rule or a client names, as they are stored.

@@ -8,7 +8,7 @@ use quorate_signing::pem;
 use quorate_tls_profile::{Certificate, KeyType};
 
 use super::Served;
-use super::read::{dns_name, set, set_label, set_or_remove, shown_text};
+use super::read::{dns_name, set, set_label, shown_text, typed_proxy};
 use crate::{failure::Failure, site::Site};
 
 impl Served for TlsProfile {
@@ -27,7 +27,8 @@ impl Served for TlsProfile {
             &mut edit.draft.settings.server_name,
             asked.server_name.as_deref().map(dns_name),
         );
-        set_or_remove(&mut edit.draft.settings.proxy, asked.proxy.take());
+        let proxy = typed_proxy(&asked.proxy, &asked.proxy_password);
+        edit.draft.settings.proxy = site.administrator.configured.proxy_after(edit, proxy);
         let files = TlsFiles {
             key_type: asked.key_type.as_deref().map(key_type).transpose()?,
             certificate_pem: asked.certificate_pem.as_deref(),

@@ -39,15 +39,16 @@ fn fields(_: &Visit, receiver: Option<&AlertReceiver>) -> Vec<Field> {
     let ca = Field::area("ca_pem", t("Trusted CAs"))
         .example("-----BEGIN CERTIFICATE-----")
         .if_empty("");
+    let (proxy, password) = (connections::proxy_field(), connections::proxy_password_field());
     match receiver {
         None => vec![
             name,
             email,
-            Field::group(t("Or send alerts to a webhook"), vec![url, secret, ca]),
+            Field::group(t("Or send alerts to a webhook"), vec![url, secret, ca, proxy, password]),
         ],
         Some(receiver) if receiver.email.is_empty() => {
             let kept = t("Leave empty to keep the URL at {host}.").with("host", &receiver.url_host);
-            vec![name, url.hint(kept), secret, ca]
+            vec![name, url.hint(kept), secret, ca, proxy, password]
         }
         Some(_) => vec![name, email.required()],
     }

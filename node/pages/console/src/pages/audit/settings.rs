@@ -155,6 +155,7 @@ fn known(label: &str) -> Option<Text> {
         "pin" => t("PIN"),
         "pin_ms" => t("PIN lifetime"),
         "proxy" => t("Proxy"),
+        "proxy_password" => t("Proxy password"),
         "refuse" => t("Reject the login"),
         "reject_message" => t("Reject message"),
         "unique_id" => t("Unique ID"),

@@ -92,6 +92,7 @@ fn label(setting: &str, key: &str) -> Text {
         "services" => t("Allowed push services"),
         "contact" => t("Contact email address"),
         "proxy" | "s3_proxy" => t("Proxy"),
+        "proxy_password_file" | "s3_proxy_password_file" => t("Proxy password"),
         "ca" | "s3_ca" => t("Trusted CAs"),
         "agree_to_terms" => t("I accept the CA’s terms of service"),
         "eab_key_id" => t("External account key ID"),

@@ -9,7 +9,7 @@ use quorate_message::Message;
 use quorate_ui::protect::download;
 use serde_json::Value;
 
-use crate::objects::{Hooks, Kind, Titles, change, unused};
+use crate::objects::{Hooks, Kind, Titles, change, connections, unused};
 use crate::prelude::*;
 
 pub(super) static TLS_PROFILES: Kind<TlsProfile> = Kind {
@@ -117,9 +117,8 @@ fn peer_fields() -> Vec<Field> {
                 "One URL per line. Use a URL for lists that are too large for this form.",
             )),
         Field::number("crl_refresh_s", t("Seconds between downloads")).initially(DEFAULT_CRL_REFRESH_S),
-        Field::line("proxy", t("Proxy"))
-            .example("proxy.example.org:3128")
-            .if_empty(""),
+        connections::proxy_field(),
+        connections::proxy_password_field(),
         Field::choice("user_field", t("Field with the user name"), user_fields),
         Field::switch("require_sid", t("Require the user’s Active Directory SID")),
         Field::switch("rsa_pss", t("Ask for RSA-PSS signatures"))

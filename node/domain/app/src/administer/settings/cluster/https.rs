@@ -91,7 +91,7 @@ impl GlobalSettings {
         );
         let state = self.submitter.state();
         let stored = match &state.cluster_settings().https.certificate {
-            CertificateSource::Acme(it) if it.directory == acme.directory && it.route == acme.route => {
+            CertificateSource::Acme(it) if it.directory == acme.directory && it.route.has_same_servers(&acme.route) => {
                 it.binding.as_ref()
             }
             _ => None,

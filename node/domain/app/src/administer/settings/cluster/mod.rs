@@ -101,7 +101,9 @@ impl GlobalSettings {
         errors.normalise_route("storage.s3.", &mut s3.route);
         let state = self.submitter.state();
         let stored = match &state.cluster_settings().backup.storage {
-            Storage::S3(it) if it.endpoint == s3.endpoint && it.key_id == s3.key_id && it.route == s3.route => {
+            Storage::S3(it)
+                if it.endpoint == s3.endpoint && it.key_id == s3.key_id && it.route.has_same_servers(&s3.route) =>
+            {
                 Some(&it.secret)
             }
             _ => None,
@@ -157,7 +159,6 @@ impl FieldErrors {
     }
 
     fn normalise_route(&mut self, prefix: &str, route: &mut Route) {
-        route.proxy = route.proxy.as_ref().map(|proxy| url::server(proxy, "http"));
         match route.ca_pem.as_deref().map(read_authorities).transpose() {
             Ok(pem) => route.ca_pem = pem,
             Err(error) => self.add(format!("{prefix}ca_pem"), error.problem, error.hint),
