@@ -7,6 +7,7 @@ Options select how it behaves:
 
   --tls none|starttls|implicit    with --certificate and --key
   --user, --password              who may log in; nobody needs to if not given
+  --without MECHANISM             does not offer this way to log in
   --notices                       also record notifications of changed passwords and factors, which
                                   arrive in the background whenever a test creates a token
   --mode ok                       accepts mail
@@ -38,6 +39,7 @@ parser.add_argument("--certificate")
 parser.add_argument("--key")
 parser.add_argument("--user")
 parser.add_argument("--password")
+parser.add_argument("--without", action="append")
 parser.add_argument("--mode", default="ok")
 parser.add_argument("--notices", action="store_true")
 arguments = parser.parse_args()
@@ -140,6 +142,7 @@ async def main() -> None:
     options: dict[str, Any] = {"enable_SMTPUTF8": True, "hostname": "mail.test"}
     if arguments.user:
         options.update(authenticator=authenticator, auth_required=True, auth_require_tls=False)
+        options.update(auth_exclude_mechanism=arguments.without)
     if arguments.tls == "starttls":
         options.update(tls_context=context, require_starttls=True)
 

@@ -1,7 +1,7 @@
 //! SMTP authentication (RFC 4954) with PLAIN, LOGIN or XOAUTH2.
 //!
-//! The operator chooses the mechanism. If the server does not offer it, no other is tried: that could expose the
-//! password in a form that the operator did not agree to.
+//! Under TLS, PLAIN and LOGIN replace each other if the server offers only one of them. Otherwise, only the mechanism
+//! that the operator has chosen is used.
 
 use data_encoding::BASE64;
 use quorate_message::msg;
@@ -13,6 +13,7 @@ use crate::{
     http::TokenSource,
     mask::encodings,
     secret::Secret,
+    settings::SmtpTls,
 };
 
 /// Credentials for a mail server.
@@ -24,8 +25,12 @@ pub(crate) enum Authentication {
 }
 
 impl Authentication {
-    fn mechanism(&self) -> &'static str {
+    fn mechanism(&self, offered: &[&str], tls: SmtpTls) -> &'static str {
+        let has_only =
+            |one: &str, other: &str| tls != SmtpTls::None && offered.contains(&one) && !offered.contains(&other);
         match self {
+            Self::Plain(..) if has_only("LOGIN", "PLAIN") => "LOGIN",
+            Self::Login(..) if has_only("PLAIN", "LOGIN") => "PLAIN",
             Self::None => "",
             Self::Plain(..) => "PLAIN",
             Self::Login(..) => "LOGIN",
@@ -48,13 +53,18 @@ impl Authentication {
     }
 
     /// Logs in, if authentication is configured.
-    pub(super) async fn log_in(&self, session: &mut Session, trace: &mut Trace) -> Result<(), AttemptError> {
+    pub(super) async fn log_in(
+        &self,
+        session: &mut Session,
+        tls: SmtpTls,
+        trace: &mut Trace,
+    ) -> Result<(), AttemptError> {
         if matches!(self, Self::None) {
             return Ok(());
         }
-        let mechanism = self.mechanism();
-        trace.begin(StepName::Authenticate, msg::timed_out_logging_in(mechanism));
         let offered = session.mechanisms();
+        let mechanism = self.mechanism(&offered, tls);
+        trace.begin(StepName::Authenticate, msg::timed_out_logging_in(mechanism));
         if !offered.contains(&mechanism) {
             let answer = match offered.is_empty() {
                 true => msg::smtp_no_authentication(),
@@ -64,12 +74,12 @@ impl Authentication {
         }
         let has_password = !matches!(self, Self::Xoauth2(..));
         let turn = if has_password { trace.login_turn().await? } else { None };
-        let mut reply = self.converse(session, trace).await?;
+        let mut reply = self.converse(session, mechanism, trace).await?;
         if let (Self::Xoauth2(_, source), true) = (self, reply.code == 535)
             && source.forget().await
         {
             // The cached token may have been revoked: retry with a new one.
-            reply = self.converse(session, trace).await?;
+            reply = self.converse(session, mechanism, trace).await?;
         }
         let blame = match reply.code {
             535 if has_password => Blame::Password,
@@ -82,19 +92,19 @@ impl Authentication {
     }
 
     /// One attempt to log in, up to the final reply.
-    async fn converse(&self, session: &mut Session, trace: &mut Trace) -> Result<Reply, AttemptError> {
+    async fn converse(&self, session: &mut Session, mechanism: &str, trace: &mut Trace) -> Result<Reply, AttemptError> {
         let (user, secret) = match self {
             Self::None => ("", Secret::default()),
             Self::Plain(user, password) | Self::Login(user, password) => (user.as_str(), password.clone()),
             Self::Xoauth2(user, source) => (user.as_str(), source.token(trace).await?),
         };
-        trace.begin(StepName::Authenticate, msg::timed_out_logging_in(self.mechanism()));
+        trace.begin(StepName::Authenticate, msg::timed_out_logging_in(mechanism));
         match self {
-            Self::None | Self::Plain(..) => {
+            _ if mechanism == "LOGIN" => login(session, user, &secret).await,
+            Self::None | Self::Plain(..) | Self::Login(..) => {
                 let response = plain_response(user, &secret);
                 one_response(session, "PLAIN", &response).await
             }
-            Self::Login(..) => login(session, user, &secret).await,
             Self::Xoauth2(..) => {
                 let response = Zeroizing::new(format!("user={user}\x01auth=Bearer {}\x01\x01", secret.expose()));
                 trace.hide(&encoded(&response));

@@ -64,7 +64,7 @@ impl SmtpEngine {
         };
         let server = &self.servers[at];
         let mut session = self.open(server, trace).await?;
-        self.authentication.log_in(&mut session, trace).await?;
+        self.authentication.log_in(&mut session, server.tls, trace).await?;
         trace.begin(StepName::Send, msg::timed_out_sending(&server.host));
         let content = mail::compose(self, to, message, SystemTime::now());
         let mut accepted = self.send(&mut session, to, &content, trace).await?;
@@ -78,7 +78,7 @@ impl SmtpEngine {
     pub(crate) async fn probe(&self, at: usize, trace: &mut Trace) -> Result<(), AttemptError> {
         let server = &self.servers[at];
         let mut session = self.open(server, trace).await?;
-        self.authentication.log_in(&mut session, trace).await?;
+        self.authentication.log_in(&mut session, server.tls, trace).await?;
         trace.begin(StepName::Sender, msg::timed_out_sending(&server.host));
         let utf8 = self.utf8(&self.from, &session)?;
         let reply = session

@@ -70,6 +70,18 @@ async fn addresses_of_any_script_go_to_servers_that_take_them() {
 }
 
 #[tokio::test]
+async fn under_tls_the_password_is_sent_with_the_mechanism_that_is_offered() {
+    let certificates = Certificates::new();
+    for (missing, authentication) in [("PLAIN", plain("s3cret")), ("LOGIN", login("s3cret"))] {
+        let options = format!("--tls starttls --user mfa --password s3cret --without {missing}");
+        let server = mail_server(&Vec::from_iter(options.split(' ')), Some(&certificates));
+        let servers = [(server.port("port"), SmtpTls::Starttls)];
+        let sent = send(&[mail_gateway(&servers, authentication, &certificates.ca_pem)], &mail()).await;
+        assert_eq!(outcomes(&sent), [("mail", "accepted")], "{missing}: {sent:?}");
+    }
+}
+
+#[tokio::test]
 async fn every_way_to_log_in_works_with_and_without_tls() {
     let certificates = Certificates::new();
     for (mode, tls) in [
