@@ -59,8 +59,11 @@ pub(super) fn remedy(reason: Reason) -> Text {
             t("Give the user an approved security key, and have them add it.")
         }
         PasskeyModelUnknown => t("Have the user add an approved key again, and allow the browser to share its model."),
-        ChapUsed | MsChapUsed | EapUsed | MethodNotAllowed => {
+        ChapUsed | MsChapUsed | EapUsed => {
             t("Allow the method for the client, or choose an allowed method on the device.")
+        }
+        MethodNotAllowed => {
+            t("Allow the method for the client, or choose another on the device. For MAC bypass, use PAP, not EAP-MD5.")
         }
         EapFragment => t("Check the network for lost or reordered packets, or use RadSec."),
         EapTooLarge => t("Use a shorter certificate chain on the user’s device."),

@@ -376,9 +376,10 @@ impl Reason {
                 "set its authentication method to PAP; if it cannot ask for anything, its users need a phone that \
                  approves logins",
             ),
-            Reason::MethodNotAllowed => {
-                Some("choose one of the allowed methods there, or allow its method for the client")
-            }
+            Reason::MethodNotAllowed => Some(
+                "choose one of the allowed methods there, or allow its method for the client; EAP-MD5 is not \
+                 supported, so use PAP for MAC bypass",
+            ),
             Reason::EapFragment => Some("check the network path for lost or reordered packets, or use RadSec"),
             Reason::EapTooLarge => Some("give the supplicant a shorter certificate chain"),
             Reason::EapInvalid => Some("check the supplicant's EAP settings, or update its software"),
