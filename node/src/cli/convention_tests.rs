@@ -1,9 +1,9 @@
 //! Every command and option follows the conventions in `docs/reference/command-line.md`, and released spellings still work.
 
-use std::{any::TypeId, collections::BTreeSet};
+use std::{any::TypeId, collections::BTreeSet, ffi::OsString};
 
 use clap::{Arg, Command};
-use quorate_cli::booleans::is_boolean;
+use quorate_cli::{booleans::is_boolean, lists::with_commas, pem_file::PemFile};
 
 use super::{command, headings::HEADINGS, tests::parse};
 
@@ -101,6 +101,48 @@ fn every_boolean_option_takes_an_optional_value() {
             (false, true) => !["BOOL", "true|false", "yes|no", "on|off"].contains(&value_name(option)),
         };
         (!is_right).then(|| "does not have the form --flag[=BOOL]".to_owned())
+    });
+}
+
+#[test]
+fn every_certificate_option_uses_the_one_reader() {
+    let der = OsString::from(concat!(env!("CARGO_MANIFEST_DIR"), "/base/pem/samples/der.cer"));
+    let read = PemFile::from(der).certificates();
+    assert!(read.is_ok_and(|text| text.starts_with("-----BEGIN CERTIFICATE-----\n")));
+    check_options(|path, option| {
+        let name = option.get_long()?;
+        let is_of_kind = name
+            .split('-')
+            .any(|word| ["ca", "certificate", "certificates", "crl"].contains(&word));
+        // These files are written, or are read by the command itself and not sent to a node.
+        let is_local = ["ca-file", "ca-out"].contains(&name) || path == "quorate audit verify";
+        let is_read = option.get_value_parser().type_id() == TypeId::of::<PemFile>();
+        (is_of_kind && value_name(option) == "FILE" && !is_local && !is_read).then(|| "is not a PemFile".to_owned())
+    });
+}
+
+#[test]
+fn every_proxy_option_has_one_for_its_password() {
+    check_commands(|_, command| {
+        let names = Vec::from_iter(command.get_arguments().filter_map(Arg::get_long));
+        let proxies = names.iter().filter(|name| name.ends_with("proxy"));
+        let needed = proxies.map(|name| format!("{name}-password-file"));
+        needed.filter(|name| !names.contains(&name.as_str())).collect()
+    });
+}
+
+#[test]
+fn every_option_that_takes_commas_takes_every_form_of_a_list() {
+    let root = command();
+    check_options(|path, option| {
+        let flag = format!("--{}", option.get_value_delimiter().and(option.get_long())?);
+        let line = |list: &str| {
+            let joined = format!("{flag}={list}");
+            let words = path.split(' ').chain([flag.as_str(), list, joined.as_str()]);
+            Vec::from_iter(words.map(OsString::from))
+        };
+        let read = with_commas(&root, &line("a, b;c # not d, e\r\nf"));
+        (read != line("a,b,c,f")).then(|| format!("becomes {read:?}"))
     });
 }
 

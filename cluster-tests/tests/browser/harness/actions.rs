@@ -17,7 +17,7 @@ const ARROW_DOWN: &str = "\u{e015}";
 const BACKSPACE: &str = "\u{e003}";
 
 const CONTROLS: &str = "a[href], button, summary, input[type=submit], input[type=checkbox], input[type=radio]";
-const FIELDS: &str = "input:not([type=checkbox], [type=radio], [type=submit]), textarea";
+const FIELDS: &str = "input:not([type=checkbox], [type=radio], [type=submit], [type=file]), textarea";
 
 /// More stops than any page has.
 const TAB_STOPS: usize = 400;

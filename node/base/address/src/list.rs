@@ -31,7 +31,7 @@ pub fn urls(text: &str) -> Vec<&str> {
 /// `MAC[=GROUP]`. A group may contain separators, so a separator or a space counts only before the next address.
 pub fn devices(text: &str) -> Vec<&str> {
     read(text, |line| {
-        split_before(line.trim_end_matches(is_separator), |entry, word| {
+        split_before(line, |entry, word| {
             resembles_mac_address(word.split('=').next().unwrap_or(word)) && !entry.trim_end().ends_with('=')
         })
     })
@@ -62,7 +62,7 @@ fn split_before(line: &str, starts_entry: fn(&str, &str) -> bool) -> Vec<&str> {
         }
         at += word.len();
     }
-    all.push(&line[start..]);
+    all.push(line[start..].trim_end_matches(is_separator));
     all
 }
 

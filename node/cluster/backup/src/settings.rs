@@ -39,7 +39,7 @@ pub struct Bucket {
     pub key: BucketKey,
     /// Verifies the server, instead of the system's authorities.
     pub ca: Option<Content>,
-    /// Host and port of an HTTP proxy.
+    /// The HTTP proxy through which it is reached.
     pub proxy: Option<Proxy>,
 }
 

@@ -45,7 +45,7 @@ pub struct Acme {
     pub contact: Option<String>,
     /// Verifies the directory's own certificate, instead of the system's authorities.
     pub ca: Option<Content>,
-    /// `HOST:PORT` of an HTTP proxy through which it is reached.
+    /// An HTTP proxy through which it is reached.
     pub proxy: Option<Proxy>,
     pub binding: Option<AccountBinding>,
 }

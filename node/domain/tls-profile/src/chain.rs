@@ -87,3 +87,33 @@ fn is_issued_by(certificate: &X509Certificate<'_>, issuer: &X509Certificate<'_>)
     certificate.issuer() == issuer.subject()
         && certificate.verify_signature(Some(issuer.public_key())) != Err(X509Error::SignatureVerificationError)
 }
+
+#[cfg(test)]
+mod tests {
+    use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
+
+    use super::*;
+
+    #[test]
+    fn a_chain_with_a_cross_signed_root_is_read_in_every_order() {
+        let [leaf, middle, root, old] = ["leaf", "middle", "root", "old"].map(|name| {
+            let mut params = CertificateParams::default();
+            params.distinguished_name.push(DnType::CommonName, name);
+            if name != "leaf" {
+                params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+            }
+            (params, KeyPair::generate().unwrap())
+        });
+        let all = [(&leaf, &middle), (&middle, &root), (&root, &root), (&root, &old)].map(|(own, issuer)| {
+            let issuer = Issuer::from_params(&issuer.0, &issuer.1);
+            own.0.signed_by(&own.1, &issuer).unwrap().pem()
+        });
+        for order in 0..24_usize {
+            let mut rest = all.to_vec();
+            let text = [order / 6, order / 2 % 3, order % 2, 0]
+                .map(|place| rest.remove(place))
+                .concat();
+            assert_eq!(Chain::read(&text).unwrap().to_pem(), all.concat(), "{order}");
+        }
+    }
+}

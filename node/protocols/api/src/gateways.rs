@@ -122,7 +122,6 @@ pub struct GatewaySettings {
     pub channels: Option<Vec<String>>,
     /// Serve only the users of the directories with these domains. `local` stands for all local users.
     /// Default: empty, for all users.
-    #[serde(deserialize_with = "crate::lists::entries")]
     pub domains: Option<Vec<String>>,
     /// Gateways with a lower value are used first. Default: 0.
     pub priority: Option<u16>,

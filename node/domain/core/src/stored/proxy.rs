@@ -94,7 +94,44 @@ impl Values {
 
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
+
     use super::*;
+    use crate::{
+        stored::{
+            configured::{Captcha, CaptchaId, CaptchaSettings},
+            state::{Resealed, State},
+        },
+        values::ids::Revision,
+    };
+
+    #[test]
+    fn a_key_rotation_finds_and_replaces_the_password() {
+        let sealed_by = |key: u8| Sealed::from(vec![0, 0, 0, key, 7]);
+        let proxy = HttpProxy {
+            account: Some(Box::new(("u".to_owned(), sealed_by(1)))),
+            ..HttpProxy::from("a:1")
+        };
+        let mut state = State::default();
+        state.put_record(Arc::new(Captcha {
+            id: CaptchaId(1),
+            settings: CaptchaSettings {
+                proxy: Some(proxy),
+                ..CaptchaSettings::default()
+            },
+            enabled: true,
+            revision: Revision(1),
+            epoch: 0,
+        }));
+        let (place, former) = state
+            .not_sealed_by(2)
+            .map(|(place, it)| (place, it.digest()))
+            .next()
+            .unwrap();
+        let sealed = sealed_by(2);
+        state.reseal(&Resealed { place, former, sealed });
+        assert_eq!([1, 2].map(|key| state.not_sealed_by(key).count()), [1, 0]);
+    }
 
     #[test]
     fn a_proxy_keeps_its_bytes() {

@@ -10,8 +10,10 @@ use quorate_message::{FieldError, Message, msg};
 
 use crate::{
     limits, names,
-    stored::proxy::HttpProxy,
-    stored::records::{Cidr, Group, host_of},
+    stored::{
+        proxy::HttpProxy,
+        records::{Cidr, Group, host_of},
+    },
     values::outcome::{Field, Refusal},
 };
 

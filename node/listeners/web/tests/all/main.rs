@@ -27,6 +27,7 @@ mod pending;
 mod permissions;
 mod portals;
 mod ratings;
+mod readers;
 mod replies;
 mod request_log;
 mod risk_policies;
