@@ -12,6 +12,7 @@ mod devices;
 pub mod directory;
 mod directory_certificate;
 mod directory_forest;
+mod directory_references;
 mod directory_relink;
 mod directory_users;
 pub mod eap;

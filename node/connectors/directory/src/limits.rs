@@ -98,6 +98,9 @@ pub const GROUP_DEPTH_MAX: usize = 16;
 /// Groups in one search when a level is looked up. Bounds the size of the filter.
 pub const GROUPS_PER_SEARCH: usize = 64;
 
+/// Length of the unique ID of a group. A UUID has 36 characters.
+pub const UNIQUE_ID_BYTES_MAX: usize = 64;
+
 /// People whose groups are cached, for each directory. A group takes about 100 bytes. When the cache is full, expired
 /// entries are dropped, and then all.
 pub const GROUP_CACHE_PEOPLE_MAX: usize = 10_000;

@@ -73,6 +73,8 @@ pub struct Group {
     pub dn: String,
     /// Common name.
     pub cn: String,
+    /// A filter that finds the entry whatever its name; empty if its unique ID cannot be read.
+    pub unique_id: String,
 }
 
 /// A directory's warning about a correct password.

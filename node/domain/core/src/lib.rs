@@ -15,6 +15,7 @@
 //! `stored/`: records, the state and its events
 //! - [`State`]: persistent maps, so that a clone is an immutable snapshot that costs almost nothing; its image as rows.
 //! - `configured/`: clients, rules and the other objects that have settings, one file each ([`Configured`]).
+//! - [`references`]: the names in the configuration that stand for entries of directories.
 //! - [`Permission`]: what each role may do, one row each.
 //! - [`audit`]: the hash chain that records every verdict and change, in the same log entry as its decision.
 //! - [`risk`]: the history of each user's logins, and the rating that a verdict carries.
@@ -57,7 +58,7 @@ mod values;
 pub use self::{
     commands::{change, command, configuration, isolation, restore},
     rules::{gate, method, otp, phone, plan, reply, tightening},
-    stored::{accounting, audit, cluster_settings, federation, machine, risk},
+    stored::{accounting, audit, cluster_settings, federation, machine, references, risk},
     values::{limits, names},
 };
 

@@ -90,7 +90,7 @@ impl FrontEnd {
         }
         let name = received_text(name);
         // The directory gets the configured spelling, so it cannot read another entry into the name than we did.
-        let exempt = options.exempt_dns.iter().find(|exempt| dn::is_same(exempt, &name));
+        let exempt = options.current_exempt_dns().find(|exempt| dn::is_same(exempt, &name));
         if let Some((directory, exempt)) = options.directory.zip(exempt) {
             return self.bind_exempt(client, directory, source, exempt, password).await;
         }

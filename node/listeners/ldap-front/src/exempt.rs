@@ -18,6 +18,7 @@ use quorate_app::user_named;
 use quorate_core::audit::{RelayedEntry, RelayedKind};
 use quorate_core::gate::{Admission, Basis, admit};
 use quorate_core::plan::LoginContext;
+use quorate_core::references::{BoundEntry, EntryId};
 use quorate_core::{Client, ClientId, DirectoryId, Level, Reason, User, Verdict};
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -110,6 +111,21 @@ impl FrontEnd {
         admit(&state, Basis::ExemptBind(&context), now_ms)
     }
 
+    /// Whether another entry than the exempt one has this DN now.
+    async fn is_replaced(&self, client: &Client, directory: DirectoryId, dn: &str) -> Result<bool, LdapResult> {
+        if bound_accounts(client, directory).all(|(place, _)| place != dn) {
+            return Ok(false);
+        }
+        let ((_, opened), names) = (self.directory(directory)?, [dn.to_owned()]);
+        let found = opened
+            .locate_entries(&names, &[], Instant::now() + limits::DIRECTORY)
+            .await;
+        let found = found.map_err(|_| LdapResult::NO_DIRECTORY)?;
+        let id = found.first().and_then(|it| EntryId::of(&it.unique_id));
+        let mut accounts = bound_accounts(client, directory);
+        Ok(!accounts.any(|(place, it)| it.is(id, it.dn.filter(|_| place == dn))))
+    }
+
     /// Checks the password, and returns the user who has the DN, if there is one.
     async fn check_exempt(
         &self,
@@ -136,10 +152,19 @@ impl FrontEnd {
             Err(LdapResult::INVALID_CREDENTIALS) => return Ok(Err(Reason::WrongPassword)),
             bound => bound?,
         }
+        if self.is_replaced(client, directory, dn).await? {
+            return Ok(Err(Reason::ReplacedInDirectory));
+        }
         let (resolved, state) = (resolved?, self.replica.state());
         let user = resolved
             .entry
             .and_then(|entry| user_named(&state, &resolved.name).filter(|user| entry.is_of(user)));
         Ok(Ok(user.cloned()))
     }
+}
+
+/// The client's service accounts whose entries are known, each with its last DN.
+fn bound_accounts(client: &Client, directory: DirectoryId) -> impl Iterator<Item = (&str, &BoundEntry)> {
+    let names = client.ldap.iter().flat_map(|it| &it.exempt_dns);
+    names.filter_map(move |name| Some((name.current(directory), name.binding(directory)?.chosen()?)))
 }

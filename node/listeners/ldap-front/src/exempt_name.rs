@@ -42,7 +42,7 @@ impl RecentAccounts {
 }
 
 impl FrontEnd {
-    /// The exempt DN that `typed` means, as it is configured. `found` is the user with that name.
+    /// The exempt DN that `typed` means, as it was last seen. `found` is the user with that name.
     pub(crate) async fn exempt_by_name<'a>(
         &self,
         client: &Client,
@@ -50,7 +50,7 @@ impl FrontEnd {
         typed: &str,
         found: Option<&Resolved>,
     ) -> Result<Option<&'a str>, LdapResult> {
-        let exempt = &options.exempt_dns;
+        let exempt = Vec::from_iter(options.current_exempt_dns());
         let applies = !exempt.is_empty() && !dn::is_valid(typed) && self.replica.state().level() >= Level::FOURTH;
         let name = fold_name(typed).ok().filter(|name| applies && !name.domain.is_empty());
         let name = name.filter(|_| !found.is_some_and(|found| self.has_enrolled(client, &found.name)));
@@ -61,24 +61,22 @@ impl FrontEnd {
         let is_named = |person: &Person| has_name(&directory, person, &name);
         let entry = found.and_then(|found| found.entry.as_ref());
         if let Some(entry) = entry.filter(|entry| is_named(&entry.person)) {
-            return Ok(exempt
-                .iter()
-                .find(|it| dn::is_same(it, &entry.person.dn))
-                .map(|it| &**it));
+            return Ok(exempt.iter().find(|it| dn::is_same(it, &entry.person.dn)).copied());
         }
         // Service accounts are often outside the base or the filters.
         let (recent, key) = (&self.exempt.accounts, (client.id, client.revision));
         let accounts = match recent.find(key) {
             Some(accounts) => accounts,
             None => {
-                let read = opened.read_all(exempt, Instant::now() + limits::DIRECTORY).await;
+                let names = Vec::from_iter(options.current_exempt_dns().map(Box::<str>::from));
+                let read = opened.read_all(&names, Instant::now() + limits::DIRECTORY).await;
                 recent.keep(key, read.map_err(|_| LdapResult::NO_DIRECTORY)?.into())
             }
         };
         let place = accounts
             .iter()
             .position(|account| account.as_ref().is_some_and(is_named));
-        Ok(place.map(|place| &*exempt[place]))
+        Ok(place.map(|place| exempt[place]))
     }
 
     /// Whether the user has a token, and so binds with a code under this name. An address does not count, because a

@@ -226,6 +226,8 @@ fn administrators() -> Table {
         .at(ManageDirectories, FORGET_PASSWORDS, directories::forget_passwords)
         .at(ManageDirectories, EXAMINE_DIRECTORY, directories::examine)
         .at(ManageDirectories, SYNC_DIRECTORY, directories::sync)
+        .at(ReadConfiguration, SHOW_DIRECTORY_REFERENCES, crate::admin::references::show)
+        .at(ManageDirectories, CONFIRM_REFERENCE, crate::admin::references::confirm)
         .at(ManageDirectories, RELINK_USERS, crate::admin::relink::relink)
         .at(ManageDirectories, TEST_NEW_DIRECTORY, configured::drafts::test_directory)
         .at(ManageDirectories, TEST_DIRECTORY_CHANGE, configured::drafts::test_directory)

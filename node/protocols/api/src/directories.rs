@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::Confidential;
 use crate::configured::configured;
+use crate::{Confidential, DirectoryReference};
 
 configured!(Directory {
     settings: DirectorySettings,
@@ -336,4 +336,7 @@ pub struct DirectorySync {
     /// How many entries cannot become users.
     #[serde(default)]
     pub refused_count: u64,
+    /// The configured names whose entries in this directory have changed. A dry run does not look them up again.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub references: Vec<DirectoryReference>,
 }

@@ -258,6 +258,10 @@ endpoints! {
         "testDirectoryChange" "Directories" "Test a change to a directory without saving it";
     SYNC_DIRECTORY: SyncDirectory => DirectorySync = Post "/directories/{directory}/sync"
         "syncDirectory" "Directories" "Synchronise the users of a directory";
+    SHOW_DIRECTORY_REFERENCES: Nothing => DirectoryReferences = Get "/directory-references"
+        "showReferences" "Directories" "Show the configured names whose directory entries have changed";
+    CONFIRM_REFERENCE: ConfirmReference => DirectoryReferences = Post "/directory-references/confirm"
+        "confirmReference" "Directories" "Accept what a configured name matches now";
     RELINK_USERS: RelinkUsers => RelinkedUsers = Post "/directories/{directory}/relink"
         "relinkUsers" "Directories" "Preview or confirm linking users to their recreated directory entries";
 

@@ -76,7 +76,8 @@ mod portals;
 pub mod problem;
 pub mod radius_sessions;
 mod ratings;
-pub mod relink;
+pub mod references;
+mod relink;
 pub mod replies;
 mod reset_profiles;
 pub mod response;
@@ -179,6 +180,7 @@ pub use radius_sessions::{RadiusSession, RadiusSessionQuery, RadiusSessionStatus
 pub use ratings::{
     KnownBrowser, KnownNetwork, LoginOrigin, LoginRating, RatingSignal, RiskIncident, RiskProfile, SetTrip, Trip,
 };
+pub use references::{ConfirmReference, DirectoryReference, DirectoryReferences};
 pub use relink::{LinkedEntry, RelinkUsers, RelinkedUser, RelinkedUsers};
 pub use replies::{
     ExplainedAttribute, ExplainedReply, KnownAttribute, OmittedAttribute, ReplyAttribute, ReplyConditions, ReplyRule,

@@ -15,6 +15,7 @@ mod network;
 mod other_node;
 mod plain_keys;
 mod progress;
+mod references;
 mod services;
 mod settings;
 mod tls_profiles;
@@ -91,6 +92,7 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
             }
             findings.push(weakest::check(&api).await);
             findings.extend(admins::check(&api).await);
+            findings.extend(references::check(&api).await);
             findings.extend(addresses::check(&api).await);
             findings.extend(tls_profiles::check(&api).await);
         }

@@ -46,6 +46,16 @@ messages! {
         "Groups are not looked up in this directory, but these reply rules use groups: {names}.";
     groups_off_for_applications(names) =
         "Groups are not looked up in this directory, but these applications use groups: {names}.";
+    directory_reference(object, name, directory, change: Message) = "{object} names {name} in {directory}: {change}";
+    reference_recreated(entry) = "the entry was replaced by {entry}, which is not confirmed";
+    reference_name_taken(entry) = "the entry is now {entry}, and an unconfirmed entry has its previous name";
+    reference_moved(entry) = "the entry is now {entry}, and still counts";
+    reference_not_found() = "the entry does not exist, cannot be read, or is outside the base or the filter";
+    reference_without_id() = "the entry has no readable unique ID, so a rename cannot be followed";
+    reference_matches_more(entries) = "the name now matches {entries}";
+    reference_matches_less(entries) = "the name no longer matches {entries}";
+    reference_still_refuses(entries) = "the name no longer matches {entries}, and confirming this ends their refusal";
+    reference_outdated() = "This change is no longer listed. Review the current changes.";
     groups_not_read_yet(directory) =
         "The members of the groups in {directory} are not fully known until it has been synchronised.";
     must_exceed_group_cache() = "must be greater than 0 and greater than remember_s";

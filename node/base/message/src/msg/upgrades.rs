@@ -9,6 +9,10 @@ messages! {
     tightening_upstream_code() =
         "A migration upstream will count as one TOTP or HOTP code. Add one of these kinds to the application, or users \
          without a token here will be rejected.";
+    tightening_qualified_groups() =
+        "A local group will no longer match a distinguished name or a name with a domain. Use a plain name.";
+    tightening_bound_names() =
+        "A distinguished name will follow its entry. A recreated entry will grant nothing until you confirm it.";
     tightening_shared_identity() =
         "Users whose email address or NameID also belongs to another user will be rejected where it is sent. Change one \
          of the two values, or set the attribute owns for the user who is entitled to it.";

@@ -182,6 +182,11 @@ fn lines(rule: RuleKind, subject: &str) -> [&'static str; 3] {
             "Reminder: Review what happened while a node was isolated",
             "The alert about the isolation {name} has expired",
         ],
+        RuleKind::ReferenceChanged => [
+            "A directory change affects the configuration",
+            "Reminder: A directory change affects the configuration",
+            "A directory change no longer needs attention",
+        ],
         RuleKind::StricterUpgrade => [
             "Finalizing the upgrade will change some logins",
             "Reminder: Finalizing the upgrade will change some logins",

@@ -17,6 +17,7 @@ mod isolation;
 mod mail;
 mod notice;
 mod receivers;
+mod references;
 mod services;
 mod settings;
 mod sinks;
@@ -107,6 +108,7 @@ pub fn start(settings: FileSettings<'_>, deps: Deps, background: &mut Background
         first_own: 0,
         backup_seen_ms: None,
         expiries,
+        references: references::References::default(),
         tightenings: upgrade::Tightenings::default(),
         deps,
     };
@@ -139,6 +141,7 @@ struct Watch {
     /// End of the last backup that the rules have seen, in ms since 1970.
     backup_seen_ms: Option<u64>,
     expiries: watch::Receiver<Fact>,
+    references: references::References,
     tightenings: upgrade::Tightenings,
     deps: Deps,
 }
@@ -198,10 +201,12 @@ impl Watch {
             &self.deps.identity_provider,
             SystemClock.now_ms(),
         );
+        self.references.refresh(&self.deps.process.replica.state());
         let has_jumped = !self.deps.process.replica.state().time_jumps().is_empty();
         let on_demand = [
             (RuleKind::NodeConflict, has_conflicts),
             (RuleKind::ClockJumped, has_jumped),
+            (RuleKind::ReferenceChanged, !self.references.is_empty()),
             (RuleKind::StricterUpgrade, !self.tightenings.is_empty()),
         ];
         let has_isolation = isolation::is_in_use(&self.deps.process.replica.state(), SystemClock.now_ms());
@@ -336,6 +341,7 @@ impl Watch {
             self.machine.observe(now_ms, &Fact::AddressSources { stale });
         }
         self.machine.observe(now_ms, &self.tightenings.fact());
+        self.machine.observe(now_ms, &self.references.fact());
         self.observe_backup();
         // Without a quorum many jobs fail, and that has its own alert.
         if seen.can_commit() {

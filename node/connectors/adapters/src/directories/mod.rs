@@ -20,8 +20,8 @@ use parking_lot::Mutex;
 use quorate_app::keys::secret_aad;
 use quorate_app::nodes::AccountOwner;
 use quorate_app::{
-    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, FoundGroups,
-    GroupQuery, ListedGroup, NotChanged, People, Person, Replica,
+    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, EntryQuery, ExaminedStep,
+    FoundGroups, GroupQuery, ListedGroup, NotChanged, People, Person, Replica,
 };
 use quorate_chap::{MsChapV2, Success};
 use quorate_core::{Directory, DirectoryId, Origin, Revision};
@@ -52,6 +52,8 @@ pub struct OpenedDirectory {
     allowed: Allowed,
     max_age: Duration,
     reads_groups: bool,
+    /// The distinguished names in the bases and filters, as they are configured.
+    search_names: Vec<String>,
     mschap_support: MsChapSupport,
     /// The last synchronisation that the cache of groups is known to be newer than.
     synced_ms: AtomicU64,
@@ -119,7 +121,12 @@ impl LdapDirectories {
             }
             return Ok(adapter.clone());
         }
-        let read = self.read_settings(directory)?;
+        let (mut read, mut search_names) = (self.read_settings(directory)?, Vec::new());
+        read.settings.replace_names(|name| {
+            search_names.push(name.to_owned());
+            let moved = directory.moved_names().find(|it| it.0.eq_ignore_ascii_case(name));
+            moved.map(|it| it.1.to_owned())
+        });
         // Testing a draft must not affect the account or the connections that logins use.
         let is_draft = directory.revision == quorate_app::ConfiguredObjects::UNSAVED;
         let account = match is_draft {
@@ -132,6 +139,7 @@ impl LdapDirectories {
             reads_groups: read.settings.groups.is_some(),
             asked: quorate_directory::Directory::with_account(read.settings, &account)
                 .map_err(|error| error.to_string())?,
+            search_names,
             addresses: read.addresses,
             sync_interval: read.sync_interval,
             allowed: read.allowed,
@@ -346,14 +354,24 @@ impl Directories for LdapDirectories {
             GroupQuery::Containing(text) => adapter.groups_containing(text, most, deadline).await.ok()?,
             GroupQuery::Named(names) => adapter.groups_named(names, most, deadline).await.ok()?,
         };
-        let groups = found
-            .groups
-            .into_iter()
-            .map(|it| ListedGroup { name: it.cn, dn: it.dn });
+        let groups = found.groups.into_iter().map(listed_group);
         Some(FoundGroups {
             groups: groups.collect(),
             is_cut: found.is_cut,
         })
+    }
+
+    async fn locate(&self, directory: &Directory, query: &EntryQuery, deadline: Instant) -> Option<Vec<ListedGroup>> {
+        let adapter = self.adapter(directory).ok()?;
+        let found = match query.is_for_groups {
+            true => adapter.locate_groups(&query.names, &query.unique_ids, deadline).await,
+            false => adapter.locate_entries(&query.names, &query.unique_ids, deadline).await,
+        };
+        Some(found.ok()?.into_iter().map(listed_group).collect())
+    }
+
+    fn search_names(&self, directory: &Directory) -> Option<Vec<String>> {
+        Some(self.adapter(directory).ok()?.search_names.clone())
     }
 
     fn reads_groups(&self, directory: &Directory) -> bool {
@@ -485,14 +503,7 @@ fn person(addresses: &Addresses, found: quorate_directory::Person) -> Person {
         mail: found.mail.unwrap_or_default(),
         mobile: found.mobile.unwrap_or_default(),
         language: found.language.unwrap_or_default(),
-        groups: found
-            .groups
-            .into_iter()
-            .map(|group| ListedGroup {
-                name: group.cn,
-                dn: group.dn,
-            })
-            .collect(),
+        groups: found.groups.into_iter().map(listed_group).collect(),
         are_groups_cut: found.groups_are_cut,
         active: !state.is_closed(),
         is_state_unknown: !found.unreadable.is_empty(),
@@ -502,5 +513,13 @@ fn person(addresses: &Addresses, found: quorate_directory::Person) -> Person {
         is_outside_hours: state.is_outside_hours,
         is_referred: found.is_referred,
         may_have_namesake: found.may_have_namesake,
+    }
+}
+
+fn listed_group(group: quorate_directory::Group) -> ListedGroup {
+    ListedGroup {
+        name: group.cn,
+        dn: group.dn,
+        unique_id: group.unique_id,
     }
 }

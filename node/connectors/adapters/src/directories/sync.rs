@@ -1,6 +1,6 @@
 //! Scheduled synchronisation of directories. The leader runs it. A new leader synchronises every directory again, which
 //! is harmless: users that have not changed stay as they are. It also completes the names of groups that an earlier
-//! release stored.
+//! release stored, and looks up the configured names between synchronisations.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,6 +16,9 @@ const POLL_INTERVAL: Duration = Duration::from_secs(10);
 
 /// How often to check, in between, whether group settings have changed. An administrator is waiting for the result.
 const GROUPS_POLL_INTERVAL: Duration = Duration::from_secs(1);
+
+/// How often the configured names are looked up. A base or a service account that has moved does not work until then.
+const NAMES_INTERVAL: Duration = Duration::from_secs(60);
 
 /// How long the default schedule waits after a change of the settings, so that an operator can test and preview first.
 const PREVIEW_TIME: Duration = Duration::from_secs(300);
@@ -36,6 +39,7 @@ type Failures = BTreeMap<DirectoryId, Message>;
 pub async fn synchronise(is_leader: impl Fn() -> bool, administrator: Arc<Administrator>) {
     let mut failures = Failures::new();
     let (mut schedule, mut are_groups_folded) = (Schedule::new(), false);
+    let mut names_due = Instant::now() + NAMES_INTERVAL;
     loop {
         if let Some(all) = failures.values().cloned().reduce(msg::several_failures) {
             jobs::fail(all);
@@ -45,6 +49,10 @@ pub async fn synchronise(is_leader: impl Fn() -> bool, administrator: Arc<Admini
             schedule.clear();
             failures.clear();
             continue;
+        }
+        if names_due <= Instant::now() {
+            administrator.directories.follow_names().await;
+            names_due = Instant::now() + NAMES_INTERVAL;
         }
         let state = administrator.state();
         if !are_groups_folded && state.level() >= Level::THIRD {

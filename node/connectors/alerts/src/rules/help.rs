@@ -40,6 +40,7 @@ impl RuleKind {
             Self::IsolationEnding => Help::at("docs/guide/operate/alerts.md#an-isolation-is-ending"),
             Self::IsolationCodeReused => Help::at("docs/guide/operate/alerts.md#a-code-was-used-on-both-sides"),
             Self::IsolationNeedsReview => Help::at("docs/guide/operate/alerts.md#an-isolation-needs-a-review"),
+            Self::ReferenceChanged => Help::at("docs/guide/users/renames.md"),
             Self::StricterUpgrade => Help::at("docs/guide/operate/upgrade.md#see-which-logins-will-change"),
         }
     }

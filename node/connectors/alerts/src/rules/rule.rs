@@ -90,6 +90,8 @@ pub enum RuleKind {
     NodeConflict,
     /// The next cluster level will reject logins that work today, or ask for more.
     StricterUpgrade,
+    /// A name in the configuration no longer matches the same entries of a directory.
+    ReferenceChanged,
     /// The node serves clients without a quorum.
     NodeIsolated,
     /// Another member may be serving clients without a quorum.
@@ -131,6 +133,7 @@ impl RuleKind {
         self.urgency() == Urgency::Critical
             || self == RuleKind::ClockJumped
             || self == RuleKind::StricterUpgrade
+            || self == RuleKind::ReferenceChanged
             || RuleKind::OF_ISOLATION.contains(&self)
             || Rule::built_in().any(|rule| rule.rule == self)
     }
@@ -166,6 +169,7 @@ impl RuleKind {
             | RuleKind::HighRiskLogin
             | RuleKind::ClockJumped
             | RuleKind::StricterUpgrade
+            | RuleKind::ReferenceChanged
             | RuleKind::NodeIsolated
             | RuleKind::MemberIsolated
             | RuleKind::IsolationNeedsReview
@@ -202,6 +206,7 @@ impl RuleKind {
             | RuleKind::HighRiskLogin
             | RuleKind::ClockJumped
             | RuleKind::StricterUpgrade
+            | RuleKind::ReferenceChanged
             | RuleKind::IsolationEnding
             | RuleKind::IsolationCodeReused
             | RuleKind::IsolationNeedsReview

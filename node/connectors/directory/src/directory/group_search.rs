@@ -55,14 +55,19 @@ impl Directory {
             .await
     }
 
-    async fn search_groups(&self, attempt: Attempt, term: &str, most: usize) -> Result<FoundGroups, Failure> {
+    pub(super) async fn search_groups(
+        &self,
+        attempt: Attempt,
+        term: &str,
+        most: usize,
+    ) -> Result<FoundGroups, Failure> {
         let Some(settings) = &self.settings.groups else {
             return Ok(FoundGroups::default());
         };
         let base = settings.base.as_deref().unwrap_or(&self.settings.base);
         let filter = filter::all([settings.filter.as_str(), term]);
         let mut connection = attempt.service().await?;
-        let query = Query::subtree(base, &filter, &["cn"], most);
+        let query = Query::subtree(base, &filter, &groups::ATTRIBUTES, most);
         let found = connection.search(query, attempt.soon()).await?;
         Ok(FoundGroups {
             groups: found.entries.iter().map(groups::of_entry).collect(),

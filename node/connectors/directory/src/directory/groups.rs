@@ -23,12 +23,16 @@ use crate::{
     connection::{Connection, Entry, Query},
     failure::Failure,
     filter, group_cache,
-    limits::{GROUP_DEPTH_MAX, GROUPS_MAX, GROUPS_PER_SEARCH},
+    limits::{GROUP_DEPTH_MAX, GROUPS_MAX, GROUPS_PER_SEARCH, UNIQUE_ID_BYTES_MAX},
     person::{Group, Person},
     settings::{Groups, Kind, MemberFormat},
 };
 
-const NAMING_CONTEXTS: &str = "namingContexts";
+pub(super) const NAMING_CONTEXTS: &str = "namingContexts";
+
+/// The name of a group, and the unique IDs that servers assign. The attribute that is configured for users may be one
+/// that groups lack, or that their owners can set.
+pub(super) const ATTRIBUTES: [&str; 4] = ["cn", "entryUUID", "nsUniqueId", "objectGUID"];
 
 /// Matches every entry.
 const ANY_ENTRY: &str = "(objectClass=*)";
@@ -143,7 +147,14 @@ pub(super) fn dn_attribute(kind: Kind) -> &'static str {
 pub(super) fn of_entry(entry: &Entry) -> Group {
     let cn = entry.text("cn").map(str::to_owned);
     let cn = cn.or_else(|| Some(Dn::parse_lossy(&entry.dn).first_value()?.trim().to_owned()));
+    let unique_id = ATTRIBUTES[1..].iter().find_map(|name| {
+        let value = entry
+            .bytes(name)
+            .filter(|it| (1..=UNIQUE_ID_BYTES_MAX).contains(&it.len()))?;
+        Some(filter::equals(name, value))
+    });
     Group {
+        unique_id: unique_id.unwrap_or_default(),
         cn: cn.unwrap_or_else(|| entry.dn.clone()),
         dn: entry.dn.clone(),
     }
@@ -360,7 +371,7 @@ impl<'a> Walk<'a> {
         let (mut new, mut returned) = (Vec::new(), HashSet::new());
         loop {
             let filter = filter::all(&terms);
-            let query = Query::subtree(&base, &filter, &["cn"], GROUPS_MAX);
+            let query = Query::subtree(&base, &filter, &ATTRIBUTES, GROUPS_MAX);
             let found = connection.search(query, attempt.soon()).await?;
             let before = returned.len();
             for entry in found.entries {
@@ -404,7 +415,7 @@ impl<'a> Walk<'a> {
         connection: &mut Connection,
         attempt: &Attempt,
     ) -> Result<Option<String>, Failure> {
-        let query = Query::entry(base, &["cn"]);
+        let query = Query::entry(base, &ATTRIBUTES);
         match connection.search(query, attempt.soon()).await {
             Ok(found) => Ok(found.entries.into_iter().next().and_then(|entry| self.take(entry))),
             Err(Failure::NoBase { .. } | Failure::Referred(_)) => Ok(None),

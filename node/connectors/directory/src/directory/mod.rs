@@ -12,6 +12,7 @@ mod identify;
 mod listed_groups;
 mod lockout;
 mod mschap;
+mod named_entries;
 mod passwords;
 mod people;
 mod recovery;

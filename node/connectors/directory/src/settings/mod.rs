@@ -1,6 +1,7 @@
 //! The settings of a directory, as plain data. [`Settings::check`] reports every invalid field, not only the first.
 
 mod check;
+mod names;
 
 use std::{fmt, time::Duration};
 

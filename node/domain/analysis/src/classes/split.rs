@@ -9,6 +9,7 @@ use std::{
 use quorate_core::{
     ClientId, ClientKind, DirectoryId, Group, Rule, RuleAction, State, User,
     plan::{is_named_like, memberships},
+    references::EntryName,
 };
 
 use super::rules_of;
@@ -67,7 +68,7 @@ impl Splitter {
             .chain([&client.entrance.required_groups])
             .filter(|it| !it.is_empty())
         {
-            self.0.insert(vec![members.condition(groups, None, true)]);
+            self.0.insert(vec![members.condition((&groups[..], None, false), true)]);
         }
         let (kind, mut rules) = (state.kind_of(client), Vec::from_iter(rules_of(state, id)));
         self.add_rules(members, &rules, places);
@@ -88,8 +89,16 @@ impl Splitter {
         };
         let mut add = |applies: &dyn Fn(&Rule) -> bool, is_final: &dyn Fn(&Rule) -> bool| {
             let rules = rules.iter().copied().filter(|rule| applies(rule));
-            let conditions =
-                rules.map(|rule| members.condition(&rule.when.groups, rule.when.user.as_deref(), is_final(rule)));
+            let conditions = rules.flat_map(|rule| {
+                let (groups, pattern) = (&rule.when.groups[..], rule.when.user.as_ref());
+                let own = members.condition((groups, pattern, rule.then == RuleAction::Refuse), is_final(rule));
+                // The unconfirmed successor of a group adds to what later rules ask for.
+                let bound = groups.iter().filter(|it| it.is_bound());
+                let successors = bound.map(|it| members.condition((std::slice::from_ref(it), None, true), false));
+                let name = pattern.filter(|_| groups.iter().any(Group::is_bound));
+                let named = name.map(|_| members.condition((&groups[..0], pattern, false), false));
+                Vec::from_iter([own].into_iter().chain(successors).chain(named))
+            });
             self.0.insert(conditions.collect());
         };
         match places {
@@ -113,7 +122,8 @@ pub(super) struct Members<'a> {
 }
 
 type ByGroup<'a> = HashMap<(&'a Group, Option<DirectoryId>), Vec<usize>>;
-type GroupsAndPattern<'a> = (&'a [Group], Option<&'a str>);
+/// With whether they are matched as a refusal's are.
+type GroupsAndPattern<'a> = (&'a [Group], Option<&'a EntryName>, bool);
 
 impl<'a> Members<'a> {
     pub fn new(state: &'a State, users: Vec<Option<&'a User>>) -> Self {
@@ -125,33 +135,35 @@ impl<'a> Members<'a> {
         }
     }
 
-    fn condition(&self, groups: &'a [Group], pattern: Option<&'a str>, is_final: bool) -> Condition {
+    fn condition(&self, asked: GroupsAndPattern<'a>, is_final: bool) -> Condition {
         let mut known = self.known.borrow_mut();
-        let users = known
-            .entry((groups, pattern))
-            .or_insert_with(|| self.matching(groups, pattern));
+        let users = known.entry(asked).or_insert_with(|| self.matching(asked));
         Condition {
             users: users.clone(),
             is_final,
         }
     }
 
-    fn matching(&self, groups: &[Group], pattern: Option<&str>) -> Bits {
+    fn matching(&self, (groups, pattern, is_refusal): GroupsAndPattern<'_>) -> Bits {
         let mut bits = vec![0; self.users.len().div_ceil(64)];
-        for position in self.in_any(groups) {
-            let is_named = |pattern| self.users[position].is_some_and(|user| has_name_like(user, pattern));
+        for position in self.in_any(groups, is_refusal) {
+            let is_named = |pattern: &EntryName| {
+                self.users[position]
+                    .is_some_and(|user| has_name_like(user, pattern) || (is_refusal && pattern.has_matched(user)))
+            };
             bits[position / 64] |= u64::from(pattern.is_none_or(is_named)) << (position % 64);
         }
         bits.into()
     }
 
     /// Everyone, if there are no groups.
-    fn in_any(&self, groups: &[Group]) -> Vec<usize> {
+    fn in_any(&self, groups: &[Group], is_refusal: bool) -> Vec<usize> {
         if groups.is_empty() {
             return (0..self.users.len()).collect();
         }
         let all = self.by_group.get_or_init(|| self.index()).iter();
-        let meant = all.filter(|((group, directory), _)| groups.iter().any(|it| it.means(group, *directory)));
+        let means = if is_refusal { Group::may_mean } else { Group::means };
+        let meant = all.filter(|((group, directory), _)| groups.iter().any(|it| means(it, group, *directory)));
         meant.flat_map(|(_, members)| members).copied().collect()
     }
 

@@ -52,8 +52,7 @@ fn exempt_entries(client: &Client, user: Option<&User>) -> Option<u64> {
                 .is_some_and(|it| it.is_of(&dn.to_lowercase()))
     };
     let entries = ldap
-        .exempt_dns
-        .iter()
+        .current_exempt_dns()
         .filter(|dn| user.is_none_or(|user| is_theirs(user, dn)));
     Some(entries.count() as u64).filter(|count| *count > 0)
 }

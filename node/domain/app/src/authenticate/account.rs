@@ -22,6 +22,7 @@ use super::evaluate::silence_of;
 use super::{Authenticator, Silence};
 use crate::limits;
 use crate::ports::{DirectoryRefused, Person, Proposed};
+use crate::users::binding::NameBinder;
 use crate::users::directory_user::{
     directory_command, directory_of, is_other_entry, needs_password_check, sync_person,
 };
@@ -240,6 +241,7 @@ impl Authenticator {
             self.note_read(directory, user.id, suspended);
             return Ok(Ok(()));
         }
+        Box::pin(NameBinder::new(&self.deps).bind_for_login(&sync.origin, deadline)).await;
         let name = sync.name.clone();
         let update = |person: Person| sync_person(state, &self.deps.keys, &*self.deps.entropy, directory, person);
         let renames = Box::pin(Renames::read(

@@ -27,6 +27,12 @@ pub const DIRECTORY_LOOKUP: Duration = Duration::from_secs(4);
 /// The same for a page, or for a login that is probably proxied. Neither should wait long for a directory.
 pub const OPTIONAL_LOOKUP: Duration = Duration::from_secs(2);
 
+/// Time limit for looking up all configured names in one directory: a few hundred searches at the largest sites.
+pub const NAMES_LOOKUP: Duration = Duration::from_secs(30);
+
+/// Findings about configured names in one response or among the alerts. More appear as these are settled.
+pub const REFERENCES_SHOWN: usize = 200;
+
 /// Without a password check, a user is read from the directory again if the last read is older than this.
 pub const USER_READ_AFTER: Duration = Duration::from_secs(300);
 

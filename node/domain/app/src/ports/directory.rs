@@ -143,6 +143,16 @@ pub trait Directories: Send + Sync + 'static {
         None
     }
 
+    /// Finds entries by name and by unique ID. `None` if the directory cannot be asked.
+    async fn locate(&self, _: &Directory, _: &EntryQuery, _deadline: Instant) -> Option<Vec<ListedGroup>> {
+        None
+    }
+
+    /// The distinguished names in the bases and filters, as they are configured. `None` if they cannot be read.
+    fn search_names(&self, _: &Directory) -> Option<Vec<String>> {
+        None
+    }
+
     /// Whether users' groups are read.
     fn reads_groups(&self, directory: &Directory) -> bool;
 
@@ -180,6 +190,16 @@ pub enum GroupQuery {
     Containing(String),
     /// Those with one of these names or distinguished names.
     Named(Vec<String>),
+}
+
+/// Which entries to locate: those with one of the names, or with one of the IDs.
+#[derive(Debug, Clone)]
+pub struct EntryQuery {
+    /// Otherwise entries of any class are found, but only by distinguished names.
+    pub is_for_groups: bool,
+    pub names: Vec<String>,
+    /// See [`ListedGroup::unique_id`].
+    pub unique_ids: Vec<String>,
 }
 
 /// The answer to a [`GroupQuery`].
@@ -286,12 +306,14 @@ pub enum Claim {
     Unusable,
 }
 
-/// A group in a directory.
+/// A group in a directory, or another entry that the configuration names.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ListedGroup {
     pub name: String,
     /// The distinguished name.
     pub dn: String,
+    /// In a form that only the adapter reads; empty if the entry has none.
+    pub unique_id: String,
 }
 
 /// Why a directory did not accept a login.

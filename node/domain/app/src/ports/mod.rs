@@ -31,8 +31,8 @@ pub use blocked::Blocked;
 pub use deps::Deps;
 pub(crate) use deps::aad;
 pub use directory::{
-    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, FoundGroups,
-    GroupQuery, ListedGroup, NoDirectories, NotChanged, People, Person,
+    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, EntryQuery, ExaminedStep,
+    FoundGroups, GroupQuery, ListedGroup, NoDirectories, NotChanged, People, Person,
 };
 pub use links::{LinkState, LinkTrouble, NetworkStatus, NodeLink};
 pub use notifier::{

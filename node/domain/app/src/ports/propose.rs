@@ -49,3 +49,18 @@ pub async fn propose_until_known(
         pause = Backoff::new(limits::RETRY_PAUSE_MIN, limits::RETRY_PAUSE_MAX).after(pause);
     }
 }
+
+/// Splits items into batches whose commands leave room for logins.
+pub(crate) fn batches_by_size<T>(items: impl IntoIterator<Item = T>, size: impl Fn(&T) -> usize) -> Vec<Vec<T>> {
+    let (mut all, mut batch, mut bytes) = (Vec::new(), Vec::new(), 0);
+    for item in items {
+        bytes += size(&item);
+        batch.push(item);
+        if bytes > limits::SYNC_BYTES_PER_COMMAND || batch.len() >= limits::ROWS_PER_COMMAND {
+            all.push(std::mem::take(&mut batch));
+            bytes = 0;
+        }
+    }
+    all.extend((!batch.is_empty()).then_some(batch));
+    all
+}

@@ -47,6 +47,7 @@ pub(crate) fn groups(names: &[&str]) -> Vec<ListedGroup> {
     let group = |name: &&str| ListedGroup {
         name: (*name).to_owned(),
         dn: format!("cn={name},dc=example"),
+        unique_id: String::new(),
     };
     names.iter().map(group).collect()
 }

@@ -197,14 +197,14 @@ fn other_names(state: &State, directory: &Directory, person: &Person, own: &User
 fn groups(state: &State, directory: &Directory, person: &Person) -> (Box<[Group]>, Option<Revision>) {
     let listed = person.groups.iter();
     let all: BTreeSet<Group> = listed
-        .map(|group| listed_group(state.level(), &group.name, &group.dn))
+        .map(|group| listed_group(state.level(), &group.name, &group.dn, &group.unique_id))
         .collect();
     let most = quorate_core::limits::directory_groups(state.level());
     let mut groups = Vec::from_iter(all);
     let mut known_until = person.are_groups_cut.then_some(Revision(0));
     if groups.len() > most || groups.iter().map(Group::size).sum::<usize>() > limits::GROUP_BYTES_PER_USER {
         let named: BTreeSet<&Group> = state.named_groups().collect();
-        let is_named = |group: &Group| named.iter().any(|wanted| wanted.means(group, Some(directory.id)));
+        let is_named = |group: &Group| named.iter().any(|wanted| wanted.may_mean(group, Some(directory.id)));
         groups.sort_by_cached_key(|group| !is_named(group));
         let mut bytes = 0;
         let fitting = groups.iter().take(most).take_while(|group| {

@@ -6,7 +6,8 @@
 use std::collections::BTreeSet;
 
 use quorate_address::dn::Dn;
-use quorate_core::{Group, GroupKeys, Level, State};
+use quorate_core::references::EntryId;
+use quorate_core::{Group, GroupKeys, Level, LevelRule, State};
 use quorate_credentials::fold_text;
 
 /// A group as an administrator has typed it. It has keys only if the cluster's level can store them.
@@ -31,13 +32,14 @@ pub(crate) fn group_with_keys(state: &State, typed: &str) -> Group {
         entry,
         folded: folded(typed),
         directory,
+        id: None,
     };
     Group::new(typed, keys)
 }
 
 /// A group that a directory lists. One whose name cannot be stored gets a repaired name, so that its entry still
 /// counts.
-pub(crate) fn listed_group(level: Level, name: &str, dn: &str) -> Group {
+pub(crate) fn listed_group(level: Level, name: &str, dn: &str, unique_id: &str) -> Group {
     let name = name.replace(char::is_control, "\u{fffd}");
     let name = name[..name.floor_char_boundary(quorate_core::limits::NAME_BYTES)].trim_matches(' ');
     if level < Level::THIRD {
@@ -47,6 +49,7 @@ pub(crate) fn listed_group(level: Level, name: &str, dn: &str) -> Group {
         entry: canonical(dn).as_deref().map(GroupKeys::digest),
         folded: folded(name),
         directory: None,
+        id: EntryId::of(unique_id).filter(|_| level.has(LevelRule::BoundNames)),
     };
     Group::new(name, keys)
 }
@@ -58,6 +61,13 @@ pub(crate) fn unfolded_groups(state: &State) -> BTreeSet<Group> {
     let names: BTreeSet<&str> = stored.filter(|group| !group.has_keys()).map(|group| &**group).collect();
     let groups = names.into_iter().map(|name| read_group(state, name));
     groups.filter(Group::has_keys).collect()
+}
+
+/// A name as it is written, and without what may be a domain.
+pub(crate) fn spellings(name: &str) -> impl Iterator<Item = &str> {
+    [name]
+        .into_iter()
+        .chain(name.split_once('\\').map(|(_domain, rest)| rest))
 }
 
 /// `None` if ignoring the case of ASCII letters has the same effect.
@@ -90,7 +100,7 @@ mod tests {
     use super::*;
 
     fn means(typed: &str, name: &str, dn: &str) -> bool {
-        let member = listed_group(Level::THIRD, name, dn);
+        let member = listed_group(Level::THIRD, name, dn, "");
         group_with_keys(&State::new(), typed).means(&member, Some(DirectoryId(1)))
     }
 
@@ -138,7 +148,7 @@ mod tests {
     #[test]
     fn a_group_with_an_unusable_name_still_counts_by_its_entry() {
         let name = format!("a\n{}", "é".repeat(200));
-        let group = listed_group(Level::THIRD, &name, "cn=a,dc=x");
+        let group = listed_group(Level::THIRD, &name, "cn=a,dc=x", "");
         assert!(quorate_core::names::is_label(&group));
         assert!(means("cn=a,dc=x", &name, "cn=a,dc=x"));
     }

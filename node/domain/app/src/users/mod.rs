@@ -4,6 +4,7 @@
 //! passwords, passkeys and phones; addresses, and the courier that sends messages to them.
 
 pub(crate) mod address;
+pub(crate) mod binding;
 pub(crate) mod courier;
 pub(crate) mod directory_passwords;
 pub(crate) mod directory_user;

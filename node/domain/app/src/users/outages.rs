@@ -17,8 +17,8 @@ use zeroize::Zeroizing;
 
 use crate::limits;
 use crate::ports::{
-    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, FoundGroups,
-    GroupQuery, NotChanged, People, Person,
+    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, EntryQuery, ExaminedStep,
+    FoundGroups, GroupQuery, ListedGroup, NotChanged, People, Person,
 };
 
 /// A report about a directory.
@@ -245,6 +245,14 @@ impl Directories for WatchedDirectories {
 
     async fn search_groups(&self, directory: &Directory, query: &GroupQuery, deadline: Instant) -> Option<FoundGroups> {
         self.directories.search_groups(directory, query, deadline).await
+    }
+
+    async fn locate(&self, directory: &Directory, query: &EntryQuery, deadline: Instant) -> Option<Vec<ListedGroup>> {
+        self.directories.locate(directory, query, deadline).await
+    }
+
+    fn search_names(&self, directory: &Directory) -> Option<Vec<String>> {
+        self.directories.search_names(directory)
     }
 
     fn reads_groups(&self, directory: &Directory) -> bool {

@@ -3,7 +3,7 @@
 use crate::{
     command::{Command, open_console},
     commands::origins,
-    rules::mapped_roles,
+    rules::{mapped_roles, renamed_users},
     stored::{
         event::{AdminEvent, Event, evolve},
         state::State,
@@ -67,6 +67,8 @@ pub fn decide(state: &State, stamp: Stamp, command: &Command) -> Result<Decided,
     if let Outcome::Done { revision } = decided.outcome {
         let updates = mapped_roles::review(state, &decided.events, revision);
         decided.events.extend(updates);
+        let rules = renamed_users::review(state, &decided.events);
+        decided.events.extend(rules);
     }
     if state.level() >= Level::SECOND {
         name_actors(state, &mut decided.events);
@@ -150,6 +152,7 @@ fn dispatch(state: &State, stamp: Stamp, now_ms: u64, command: &Command) -> Resu
         Command::RecordAccounting(record) => record.decide(state),
         Command::EnrolMachine(enrol) => enrol.decide(state, now_ms),
         Command::CheckInMachine(check_in) => check_in.decide(state, now_ms),
+        Command::BindNames(bind) => bind.decide(state),
         Command::NoteSync(note) => note.decide(state, now_ms),
     }
 }

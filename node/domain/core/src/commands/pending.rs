@@ -141,7 +141,7 @@ fn saved_again<Id: Behavior>(previous: &RecordOf<Id>, state: &State, revision: R
     let mut record = previous.clone();
     record.revision = revision;
     Id::undo(&mut record, state);
-    Id::saved(record)
+    Id::saved(record).keeping_bindings(state)
 }
 
 impl Pending {

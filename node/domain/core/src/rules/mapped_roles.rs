@@ -96,11 +96,7 @@ fn possible_staff(state: &State) -> Vec<UserId> {
 
 /// Everyone who may be in the group of one of these mappings.
 fn candidates<'a>(state: &State, mappings: impl Iterator<Item = &'a RoleMapping>) -> Vec<UserId> {
-    let entries = BTreeSet::from_iter(mappings.filter_map(|it| it.group.entry_in(it.directory)));
-    entries
-        .into_iter()
-        .flat_map(|entry| state.candidates_in_entry(entry))
-        .collect()
+    state.candidates_in_entries(mappings.flat_map(|it| it.group_keys()))
 }
 
 /// Reviews all users, after a restore has changed the state without a command.
@@ -240,8 +236,10 @@ impl<'a> Mappings<'a> {
 
     fn of_groups(&self, origin: &Origin) -> Vec<&'a RoleMapping> {
         let state = self.0;
-        let entries = origin.groups.iter().filter_map(|it| it.entry_in(origin.directory));
-        let found = entries.flat_map(|entry| state.mappings_of_group((origin.directory, entry)));
+        let found = origin
+            .groups
+            .iter()
+            .flat_map(|it| state.mappings_of_group(origin.directory, it));
         let mut found = Vec::from_iter(found.filter(|mapping| is_in_force(state, mapping)));
         let highest = found.iter().map(|mapping| mapping.role).max();
         found.sort_by_key(|mapping| (Some(mapping.role) != highest, mapping.id));

@@ -10,5 +10,6 @@ pub mod otp;
 pub mod phone;
 pub mod plan;
 pub(crate) mod promotion;
+pub(crate) mod renamed_users;
 pub mod reply;
 pub mod tightening;

@@ -11,7 +11,7 @@ use crate::{
     plan::{SPARE, has_never_enrolled, is_newcomer},
     stored::{
         configured::{Application, Client, ClientId, Enrolment, PasswordStamp, RuleAction},
-        records::{CodeKind, CodeKinds, Invitation, RadiusMethod, Role, Token, User, UserName},
+        records::{CodeKind, CodeKinds, GroupSet, Invitation, RadiusMethod, Role, Token, User, UserName},
         state::State,
     },
     values::level::{Level, LevelRule},
@@ -51,6 +51,10 @@ pub enum Tightening {
     BindingDemands,
     /// Rules and applications withdraw offline credentials.
     OfflineRules,
+    /// A local group does not satisfy a distinguished name, or a name with a directory's domain.
+    QualifiedGroups,
+    /// Distinguished names and refusals follow their entries, and a recreated entry has to be confirmed.
+    BoundNames,
     /// An email address or a NameID that several users have is asserted only for its owner.
     SharedIdentity,
     /// Staff with scopes choose fewer names, addresses and approvers.
@@ -100,6 +104,7 @@ impl Tightening {
             Self::RenewalAfterFactors => LevelRule::RenewalAfterFactors.level(),
             Self::SpareCodes => LevelRule::SpareCodes.level(),
             Self::CredentialOrigins => LevelRule::CredentialOrigins.level(),
+            Self::QualifiedGroups | Self::BoundNames => LevelRule::BoundNames.level(),
             Self::UpstreamCode
             | Self::MigrationEnrolment
             | Self::StepUpByClient
@@ -135,6 +140,8 @@ impl Tightening {
             Self::CodesAsMfa => msg::tightening_codes_as_mfa(),
             Self::BindingDemands => msg::tightening_binding_demands(),
             Self::OfflineRules => msg::tightening_offline_rules(),
+            Self::QualifiedGroups => msg::tightening_qualified_groups(),
+            Self::BoundNames => msg::tightening_bound_names(),
             Self::SharedIdentity => msg::tightening_shared_identity(),
             Self::ScopedStaff => msg::tightening_scoped_staff(),
             Self::SuperAdminUpstream => msg::tightening_super_admin_upstream(),
@@ -158,6 +165,36 @@ impl Tightening {
                 .with_users(state, |user| has_never_enrolled(state, user))
             }
             Self::ScopedStaff => scoped_staff(state),
+            Self::QualifiedGroups => {
+                let qualified = GroupSet::new(state.named_groups().filter(|it| it.is_qualified()));
+                let poses = |user: &User| {
+                    user.local
+                        .iter()
+                        .flat_map(|it| &it.groups)
+                        .any(|it| qualified.has(it, None))
+                };
+                let mut affected = Affected::clients(state, |_| true).only_users(state, poses);
+                if affected.users.is_empty() {
+                    affected = Affected::clients(state, |client| {
+                        client
+                            .radius()
+                            .mac_bypass
+                            .iter()
+                            .flatten()
+                            .any(|it| poses(&it.stand_in()))
+                    });
+                }
+                affected
+            }
+            Self::BoundNames => Affected::clients(state, |client| {
+                let rules = state
+                    .rules()
+                    .filter(|it| it.enabled && it.when.client.is_none_or(|id| id == client.id));
+                let mut groups = rules.flat_map(|it| &it.when.groups).chain(client.named_groups());
+                groups.any(|it| it.entry().is_some())
+                    || client.ldap.as_ref().is_some_and(|it| !it.exempt_dns.is_empty())
+                    || (client.id == ClientId::CONSOLE && state.role_mappings_in_force().next().is_some())
+            }),
             Self::SuperAdminUpstream => {
                 let asks_all = state.clients().any(|it| it.radius().password_upstream.is_some());
                 Affected::clients(state, |it| {

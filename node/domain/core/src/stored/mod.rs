@@ -13,6 +13,7 @@ pub mod machine;
 pub(crate) mod permissions;
 pub(crate) mod proxy;
 pub(crate) mod records;
+pub mod references;
 pub mod risk;
 pub(crate) mod state;
 pub(crate) mod violation;

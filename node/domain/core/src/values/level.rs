@@ -122,6 +122,8 @@ pub enum LevelRule {
     UnlockInIsolation,
     /// An isolated node journals the proof of each access, and the cluster compares it with the plan.
     JournaledProofs,
+    /// Configured names are bound to directory entries, and a qualified name never matches a local group.
+    BoundNames,
     /// Replicas get fewer heartbeats and probes.
     PacedReplicas,
 }
@@ -152,6 +154,7 @@ impl LevelRule {
             Self::WebhookProxy => Level::FIFTH,
             Self::UnlockInIsolation => Level::FIFTH,
             Self::JournaledProofs => Level::FIFTH,
+            Self::BoundNames => Level::FIFTH,
             Self::PacedReplicas => Level::FIFTH,
         }
     }

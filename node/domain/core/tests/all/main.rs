@@ -27,6 +27,7 @@ mod programs;
 mod properties;
 mod random;
 mod readiness;
+mod references;
 mod renewal;
 mod replies;
 mod restore;

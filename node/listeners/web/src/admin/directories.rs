@@ -4,7 +4,7 @@ use quorate_api::{Directory, DirectorySync, Examination, ExamineDirectory, Nothi
 use quorate_app::SyncOrder;
 use quorate_core::DirectoryId;
 
-use super::{configured, examination};
+use super::{configured, examination, references};
 use crate::call::{Answer, Call, Reply};
 use crate::secret;
 
@@ -40,6 +40,7 @@ pub(crate) async fn sync(call: Call<SyncDirectory>) -> Answer<DirectorySync> {
         updated: report.updated,
         gone: report.gone,
         gone_allowed: report.gone_allowed,
+        references: references::listed(&call.site.replica.state(), Some(directory.id)),
         refused_count: report.refused_count,
         refused: report.refused.into_iter().map(|(name, why)| [name, why]).collect(),
     }))

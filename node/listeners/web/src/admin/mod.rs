@@ -37,6 +37,7 @@ pub(crate) mod plans;
 pub(crate) mod policy;
 pub(crate) mod radius_sessions;
 pub(crate) mod ratings;
+pub(crate) mod references;
 pub(crate) mod relink;
 pub(crate) mod restart_turn;
 pub(crate) mod risk_what_if;

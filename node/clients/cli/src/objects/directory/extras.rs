@@ -3,7 +3,12 @@
 use clap::Subcommand;
 use quorate_api::{Directory, DirectorySettings, DirectorySync, ExamineDirectory, SyncDirectory, endpoints};
 
-use super::{AllSettings, relink::Relink, update};
+use super::{
+    AllSettings,
+    references::{self, References},
+    relink::Relink,
+    update,
+};
 use crate::{
     durations::{DurationArg, Span, Unit::Hours},
     exit::Done,
@@ -65,6 +70,8 @@ pub enum DirectoryExtras {
     },
     /// Reconnect users to directory accounts that were recreated, so that they keep their tokens
     Relink(Relink),
+    /// Show the configured names whose directory entries have changed, and confirm such changes
+    References(References),
 }
 
 impl Extras for DirectoryExtras {
@@ -119,6 +126,7 @@ impl Extras for DirectoryExtras {
                 format.show(&synced, |synced| sync_text(synced, dry_run));
                 return Ok(());
             }
+            Self::References(references) => return references.perform(&api, format).await,
             Self::Relink(relink) => return relink.perform(api, session.context).await,
         };
         session.change::<Directory>(&directory, &change).await.map(drop)
@@ -142,6 +150,7 @@ fn sync_text(synced: &DirectorySync, dry_run: bool) -> String {
     }
     let unlisted = synced.refused_count.saturating_sub(synced.refused.len() as u64);
     lines.extend((unlisted > 0).then(|| ("skipped", format!("{unlisted} more"))));
+    lines.extend(references::lines(&synced.references));
     let heading = match dry_run {
         true => "Nothing was changed. A synchronisation would do this:\n\n",
         false => "",

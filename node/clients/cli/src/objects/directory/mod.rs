@@ -4,6 +4,7 @@ mod connection;
 mod extras;
 mod invitations;
 mod netlogon;
+mod references;
 mod relink;
 mod update;
 

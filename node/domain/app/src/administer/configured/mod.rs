@@ -138,6 +138,12 @@ impl ConfiguredObjects {
             }
         }
         self.administer::<Id>(actor, action, changes).await?;
+        let state = self.submitter.state();
+        let is_stored = read(&state, id)?.revision != configuration::STAGED;
+        let has_names = is_stored && state.name_uses().any(|it| it.0 == id.object());
+        if has_names {
+            Box::pin(self.submitter.binder.bind_new(Some(id.object()))).await;
+        }
         read(&self.submitter.state(), id)
     }
 

@@ -6,7 +6,7 @@ use quorate_message::msg;
 use tokio::sync::mpsc::Receiver;
 
 use crate::administer::AdminError;
-use crate::limits;
+use crate::ports::propose::batches_by_size;
 use crate::ports::{People, Person};
 
 /// The next page of a directory's users, or `None` once the directory has confirmed that the list is complete.
@@ -24,19 +24,9 @@ pub(super) fn page_of(said: Option<People>) -> Result<Option<Vec<Person>>, Admin
     }
 }
 
-/// Splits items into batches whose commands leave room for logins.
+/// Splits items by the size of their changes.
 pub(super) fn batches<T>(items: impl IntoIterator<Item = T>, change: impl Fn(&T) -> &Change) -> Vec<Vec<T>> {
-    let (mut all, mut batch, mut bytes) = (Vec::new(), Vec::new(), 0);
-    for item in items {
-        bytes += size(change(&item));
-        batch.push(item);
-        if bytes > limits::SYNC_BYTES_PER_COMMAND || batch.len() >= limits::ROWS_PER_COMMAND {
-            all.push(std::mem::take(&mut batch));
-            bytes = 0;
-        }
-    }
-    all.extend((!batch.is_empty()).then_some(batch));
-    all
+    batches_by_size(items, |item| size(change(item)))
 }
 
 /// Approximate size in a command, in bytes.

@@ -12,7 +12,7 @@ use tokio::time::{Instant, timeout_at};
 use super::UserDirectories;
 use crate::limits;
 use crate::ports::{FoundGroups, GroupQuery};
-use crate::users::groups::{listed_group, read_group};
+use crate::users::groups::{listed_group, read_group, spellings};
 
 /// The groups whose name contains a text.
 #[derive(Debug, Default)]
@@ -77,11 +77,11 @@ impl UserDirectories {
         if groups.is_empty() {
             return Vec::new();
         }
-        let mut spellings = Vec::new();
-        for group in &groups {
-            spellings.push(str::to_owned(group));
-            spellings.extend(group.split_once('\\').map(|(_domain, name)| name.to_owned()));
-        }
+        let spellings = groups
+            .iter()
+            .flat_map(|group| spellings(group))
+            .map(str::to_owned)
+            .collect();
         let answers = self.ask_all(&state, GroupQuery::Named(spellings)).await;
         let problem = |group: &Group| Some((str::to_owned(group), self.problem(&state, group, &answers)?));
         groups.iter().filter_map(problem).collect()
@@ -116,7 +116,7 @@ impl UserDirectories {
         let mut problem = GroupProblem::Missing;
         for (directory, found) in answers {
             let listed = found.iter().flat_map(|found| &found.groups);
-            let mut listed = listed.map(|it| listed_group(state.level(), &it.name, &it.dn));
+            let mut listed = listed.map(|it| listed_group(state.level(), &it.name, &it.dn, &it.unique_id));
             if listed.any(|it| group.means(&it, Some(directory.id))) {
                 return None;
             }

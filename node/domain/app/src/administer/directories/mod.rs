@@ -6,6 +6,7 @@ mod examine;
 mod group_uses;
 mod groups;
 pub(super) mod probe;
+mod references;
 mod relink;
 mod sync;
 

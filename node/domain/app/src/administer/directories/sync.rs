@@ -100,6 +100,19 @@ impl UserDirectories {
     /// changed users may have been applied. If only users behind a referral are missing, all others are synchronised
     /// before the error is returned.
     pub async fn sync_directory(&self, directory: &Directory, order: SyncOrder) -> Result<SyncReport, AdminError> {
+        if order.only_look {
+            return self.sync_users(directory, order).await;
+        }
+        // A base may have moved.
+        self.submitter.binder.bind_all(directory.id).await;
+        let current = self.submitter.state().directory(directory.id).cloned();
+        let report = self.sync_users(current.as_deref().unwrap_or(directory), order).await?;
+        // A group counts as present for as long as a stored user is in it.
+        self.submitter.binder.bind_all(directory.id).await;
+        Ok(report)
+    }
+
+    async fn sync_users(&self, directory: &Directory, order: SyncOrder) -> Result<SyncReport, AdminError> {
         let mut sync = Synchronisation::begin(&self.submitter, &*self.directories, directory, order);
         let mut people = self.directories.people(directory);
         loop {

@@ -22,6 +22,7 @@ pub(super) use self::weakening::{Searches, can_weaken};
 pub use self::weakening::{is_weakening_watched, watch_weakening};
 use super::AdminError;
 use crate::ports::{Clock, Deps, Directories, Entropy, Notifier, Person, Replica, random, random_id};
+use crate::users::binding::NameBinder;
 use crate::users::courier::Courier;
 use crate::users::directory_user::sync_person;
 
@@ -42,6 +43,7 @@ pub(crate) struct Submitter {
     pub(super) entropy: Arc<dyn Entropy>,
     pub(super) node: NodeId,
     pub(super) courier: Courier,
+    pub(super) binder: NameBinder,
     pub(super) searches: Searches,
     pub(super) options: ChangeOptions,
     directories: Arc<dyn Directories>,
@@ -57,6 +59,7 @@ impl Submitter {
             entropy: Arc::clone(&deps.entropy),
             node: deps.node,
             courier: Courier::new(deps),
+            binder: NameBinder::new(deps),
             searches: Searches::default(),
             options: ChangeOptions::default(),
             directories: Arc::clone(&deps.directories),

@@ -98,11 +98,13 @@ impl<Id: Behavior> Decide for Configure<Id, Id::Settings> {
         Id::check_change(&previous.settings, &self.settings)?;
         let settings = Id::stored(&self.settings, Some(&previous.settings), state);
         check(self.id, &settings, state)?;
-        Ok(saved(Record {
+        let mut effect = saved(Record {
             settings,
             revision,
             ..*previous
-        }))
+        });
+        effect.events = effect.events.into_iter().map(|it| it.keeping_bindings(state)).collect();
+        Ok(effect)
     }
 
     fn required_level(&self) -> Level {

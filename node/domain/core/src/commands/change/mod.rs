@@ -22,6 +22,7 @@ mod machine;
 mod new_user;
 mod person;
 mod policy;
+mod reference;
 mod relink;
 mod reminder;
 mod restrictions;
@@ -54,6 +55,7 @@ pub use self::{
     new_user::InviteNewUser,
     person::{LeaveDirectory, SyncPerson, SyncedAddress},
     policy::SetPolicy,
+    reference::ConfirmReference,
     relink::RelinkUser,
     reminder::SendReminder,
     restrictions::LiftRestrictions,
@@ -239,6 +241,9 @@ with_changes!(with_dispatch, {
         /// Forgets the remembered passwords of a directory's users.
         #[n(56)]
         ForgetPasswords(#[n(0)] ForgetPasswords),
+        /// Accepts what a configured name matches in a directory now.
+        #[n(780)]
+        ConfirmReference(#[n(0)] ConfirmReference),
         /// Links a user to another entry of the user's directory.
         #[n(223)]
         RelinkUser(#[n(0)] RelinkUser),

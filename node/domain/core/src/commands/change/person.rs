@@ -14,6 +14,7 @@ use crate::{
     },
     limits, names,
     plan::is_newcomer,
+    rules::renamed_users::may_rename,
     stored::{
         configured::{Origin, PasswordStamp},
         event::{Event, UserEvent},
@@ -195,6 +196,7 @@ impl SyncPerson {
         if self.changes_nothing(state, user) {
             return Ok(Effect::of_user(user, Vec::new()));
         }
+        Refusal::LimitReached.unless(may_rename(state, user, &self.name))?;
         // An expired account leaves even after a jump of the clocks. Administrators revoke access by expiring accounts,
         // and disabling an inactive one changes nothing here, so sessions that were kept could outlast a revocation.
         let leaves = former.active && !self.origin.active;

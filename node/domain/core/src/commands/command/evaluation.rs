@@ -66,6 +66,7 @@ impl Command {
             | Command::HoldTurn(_)
             | Command::FoldGroups(_)
             | Command::NoteSync(_)
+            | Command::BindNames(_)
             | Command::GrantAccess(_)
             | Command::Federate(_)
             | Command::CompleteEap(_)

@@ -22,6 +22,7 @@ mod apply_configuration;
 mod approval;
 mod authority;
 mod back_up;
+mod bind_names;
 mod change_own_password;
 mod complete_eap;
 mod complete_replacement;
@@ -93,6 +94,7 @@ pub use self::{
     apply_configuration::ApplyConfiguration,
     approval::{AdvanceApproval, ApprovalStep, ConcludeApproval},
     back_up::BackUp,
+    bind_names::{BindNames, Rebinding},
     change_own_password::{ChangeOwnPassword, OwnPassword},
     complete_eap::CompleteEap,
     complete_replacement::CompleteReplacement,
@@ -315,6 +317,9 @@ pub enum Command {
     /// Adds keys to the names of groups that an earlier release stored.
     #[n(110)]
     FoldGroups(#[n(0)] FoldGroups),
+    /// Records which entries the configured names have in a directory.
+    #[n(780)]
+    BindNames(#[n(0)] BindNames),
     /// Records that a directory was synchronised.
     #[n(111)]
     NoteSync(#[n(0)] NoteSync),
@@ -396,6 +401,7 @@ impl Command {
             Command::RecordAccounting(record) => record.required_level(),
             Command::EnrolMachine(_) | Command::CheckInMachine(_) => Level::THIRD,
             Command::FoldGroups(_) | Command::CompleteEap(_) => Level::THIRD,
+            Command::BindNames(_) => LevelRule::BoundNames.level(),
             Command::NoteSync(note) => note.required_level(),
             Command::NotePasswordChange(note) => note.required_level(),
             Command::GrantAccess(grant) => grant.required_level(),

@@ -21,6 +21,7 @@ impl Command {
             | Command::ChangeOwn(_)
             | Command::EnrolPhone(_)
             | Command::NoteSync(_)
+            | Command::BindNames(_)
             | Command::FoldGroups(_)
             | Command::RecordIsolation(_)
             | Command::RaiseLevel(_) => true,

@@ -77,7 +77,11 @@ fn restore(item: &Item, state: &State, revision: Revision) -> Option<Effect> {
         Item::NoRecord(object) => (object.configured_name(state)?.to_owned(), item.clone()),
         other => (other.object().to_string(), other.clone()),
     };
-    Some(Effect::new(item.object(), name, vec![item.event(revision)]))
+    Some(Effect::new(
+        item.object(),
+        name,
+        vec![item.event(revision).keeping_bindings(state)],
+    ))
 }
 
 /// The changes that delete what cannot exist without a new object.

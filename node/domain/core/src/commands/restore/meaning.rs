@@ -111,6 +111,8 @@ impl ChangeKind {
             Kind::DirectoryContactRefused  => Nothing,
             Kind::DirectoryContactUnknown  => Nothing,
             Kind::ForgetPasswords          => Nothing,
+            Kind::ConfirmReference         => Changes,
+            Kind::ReferenceChanged         => Nothing,
             Kind::RelinkUser               => Changes,
             Kind::SetText                  => Changes,
             Kind::RemoveText               => Changes,

@@ -3,6 +3,8 @@
 //! The first matching rule decides, with one exception. A rule that names no client is usually written for a VPN
 //! ("from the office, the password is enough"), but it also matches portals, resets and the console. There it can only
 //! add to what the login would be asked for without it.
+//!
+//! A rule whose group was recreated can likewise only add, until an administrator confirms the new group.
 
 use std::sync::Arc;
 
@@ -21,7 +23,7 @@ pub(super) struct Choice {
     pub rule: Option<Arc<Rule>>,
     pub passed: Vec<(RuleId, Mismatch)>,
     pub application: Arc<Application>,
-    /// The application that a rule without a client has tightened, if one has.
+    /// The application that another rule has tightened, if one has.
     pub base: Option<Arc<Application>>,
 }
 
@@ -32,9 +34,13 @@ pub(super) fn choose<'a>(
     context: &LoginContext<'_>,
 ) -> Option<Choice> {
     let (mut rules, mut passed) = (rules.into_iter(), Vec::new());
+    let mut unconfirmed = Vec::new();
     let mut matches = |rule: &&Arc<Rule>| {
         let mismatch = matching::mismatch(rule, context, state.level());
         passed.extend(mismatch.map(|mismatch| (rule.id, mismatch)));
+        if mismatch == Some(Mismatch::Group) && matching::is_in_successor(rule, context) {
+            unconfirmed.push(Arc::clone(*rule));
+        }
         mismatch.is_none()
     };
     // A refused login is still asked for its factors first. A reset always has its own application.
@@ -45,7 +51,7 @@ pub(super) fn choose<'a>(
     let first = rules.find(&mut matches);
     let is_general = first.is_some_and(|rule| rule.when.client.is_none() && rule.then != RuleAction::Refuse);
     let only_tightens = is_general && kind.controls_accounts() && state.level() >= Level::THIRD;
-    let (rule, application, base) = match only_tightens {
+    let (rule, mut application, mut base) = match only_tightens {
         false => (first, application_of(first)?.clone(), None),
         true => {
             let own = rules.filter(|rule| rule.when.client.is_some()).find(matches);
@@ -54,6 +60,10 @@ pub(super) fn choose<'a>(
             (own.or(first), application, Some(base.clone()))
         }
     };
+    for other in &unconfirmed {
+        base = base.or_else(|| Some(application.clone()));
+        application = tightened(&application, application_of(Some(other))?);
+    }
     Some(Choice {
         rule: rule.cloned(),
         passed,

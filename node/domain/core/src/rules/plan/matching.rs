@@ -3,8 +3,8 @@
 use crate::{
     plan::{LoginContext, is_in_any},
     stored::{
-        configured::{AttributeTest, Rule, When},
-        records::{AttributeKind, UserName},
+        configured::{AttributeTest, Rule, RuleAction, When},
+        records::{AttributeKind, EntryName, User, UserName, may_be_in_any},
     },
     values::{glob, level::Level},
 };
@@ -48,8 +48,12 @@ pub(super) fn mismatch(rule: &Rule, context: &LoginContext<'_>, level: Level) ->
     if client.is_some_and(|client| client != context.client.id) {
         return Some(Mismatch::Client);
     }
-    let is_named = |pattern: &str| context.name.is_some_and(|name| is_named_like(name, pattern));
-    if !user.as_deref().is_none_or(is_named) {
+    let is_refusal = rule.then == RuleAction::Refuse;
+    let is_named = |pattern: &EntryName| {
+        context.name.is_some_and(|name| is_named_like(name, pattern))
+            || (is_refusal && context.user.is_some_and(|user| pattern.has_matched(user)))
+    };
+    if !user.as_ref().is_none_or(is_named) {
         return Some(Mismatch::User);
     }
     if !networks.is_empty() {
@@ -69,8 +73,18 @@ pub(super) fn mismatch(rule: &Rule, context: &LoginContext<'_>, level: Level) ->
     if let Some(test) = attributes.iter().find(|test| !holds(test, context)) {
         return Some(Mismatch::Attribute(test.kind));
     }
-    let is_member = groups.is_empty() || context.user.is_some_and(|user| is_in_any(user, groups));
+    let is_in = |user: &User| match is_refusal {
+        true => may_be_in_any(user, groups.iter()),
+        false => is_in_any(user, groups),
+    };
+    let is_member = groups.is_empty() || context.user.is_some_and(is_in);
     (!is_member).then_some(Mismatch::Group)
+}
+
+/// Whether the user may be in an unconfirmed successor of one of the rule's groups.
+pub(super) fn is_in_successor(rule: &Rule, context: &LoginContext<'_>) -> bool {
+    let bound = rule.when.groups.iter().filter(|it| it.is_bound());
+    context.user.is_some_and(|user| may_be_in_any(user, bound))
 }
 
 /// Whether a name matches the pattern of a rule.

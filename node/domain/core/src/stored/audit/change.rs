@@ -198,6 +198,11 @@ with_change_kinds!({
         DirectoryContactUnknown,
         #[n(66)]
         ForgetPasswords,
+        #[n(780)]
+        ConfirmReference,
+        /// A directory has other entries for a name in the object than before.
+        #[n(781)]
+        ReferenceChanged,
         #[n(223)]
         RelinkUser,
         #[n(71)]

@@ -12,7 +12,7 @@ use crate::{
     stored::{
         configured::{Behavior, Places, Rank, Record, Referrers, Secrets, Settings},
         permissions::Permission,
-        records::{Channel, Group, Outline, Position, User, UserName},
+        records::{Channel, EntryName, Group, Outline, Position, User, UserName},
         state::State,
         violation::Violations,
     },
@@ -70,6 +70,9 @@ pub struct DirectorySettings {
     /// Only the members of these groups are invited; none instead of an empty list.
     #[n(10)]
     pub invited_groups: Option<Box<[Group]>>,
+    /// The distinguished names in the bases and filters of `adapter`. Set by the cluster.
+    #[n(11)]
+    pub search_names: Option<Box<[EntryName]>>,
 }
 
 /// Counts the changes to how a directory's groups are found, to tell whether the stored groups follow the last one.
@@ -167,6 +170,7 @@ impl Behavior for DirectoryId {
             group_changes: _,
             invites_new_users,
             invited_groups,
+            search_names: _,
         } = &directory.settings;
         values.put("name", text(name));
         values.put("enabled", flag(directory.enabled));
@@ -197,6 +201,7 @@ impl Behavior for DirectoryId {
         DirectorySettings {
             domain: previous.unwrap_or(settings).domain.clone(),
             memory: PasswordMemory { hours, forgotten_ms },
+            search_names: previous.and_then(|previous| previous.search_names.clone()),
             synced_ms: previous.and_then(|previous| previous.synced_ms),
             group_changes: settings.group_changes.map(|changes| GroupChanges {
                 synced: previous.and_then(|it| it.group_changes).unwrap_or_default().synced,
@@ -322,6 +327,14 @@ impl DirectorySettings {
 }
 
 impl Directory {
+    /// The names in its bases and filters whose entries have moved, each with the name to use instead.
+    pub fn moved_names(&self) -> impl Iterator<Item = (&str, &str)> {
+        let names = self.search_names.iter().flatten();
+        names
+            .map(|name| (&**name, name.current(self.id)))
+            .filter(|(written, current)| written != current)
+    }
+
     /// The remembered password of one of its users, as long as it may be used: not if it is too old or forgotten, and
     /// never if the user is barred.
     pub fn recalled<'a>(&self, user: &'a User, now_ms: u64) -> Option<&'a RememberedPassword> {
@@ -407,7 +420,7 @@ impl Origin {
             return LevelRule::UnknownAccountState.level();
         }
         if self.password.is_some() || self.sid.is_some() || self.is_referred {
-            return Level::FOURTH;
+            return Level::FOURTH.max(Group::required_level(&self.groups));
         }
         match self.login_name.is_some()
             || self.other_names.is_some()

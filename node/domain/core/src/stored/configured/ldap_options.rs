@@ -8,6 +8,7 @@ use crate::{
     limits,
     stored::{
         configured::{ClientSettings, DirectoryId},
+        records::EntryName,
         state::State,
         violation::Violations,
     },
@@ -22,7 +23,7 @@ pub struct LdapOptions {
     pub directory: Option<DirectoryId>,
     /// The DNs of service accounts. Their binds are passed to the directory, and need no second factor.
     #[n(1)]
-    pub exempt_dns: Box<[Box<str>]>,
+    pub exempt_dns: Box<[EntryName]>,
     /// For how long an accepted bind can be repeated with the same code, in ms.
     #[n(2)]
     pub remember_ms: u64,
@@ -43,6 +44,12 @@ impl Default for LdapOptions {
 }
 
 impl LdapOptions {
+    /// The DNs under which the service accounts were last seen, in the order of `exempt_dns`.
+    pub fn current_exempt_dns(&self) -> impl Iterator<Item = &str> {
+        let directory = self.directory.unwrap_or_default();
+        self.exempt_dns.iter().map(move |name| name.current(directory))
+    }
+
     pub(super) fn check(&self, client: &ClientSettings, state: &State, found: &mut Violations) {
         let field = |name: &str| Field::Settings.named(format!("ldap.{name}"));
         if !client.secrets.is_empty() {

@@ -1,5 +1,7 @@
 //! Role mappings, which give the members of a directory's group a role. `mapped_roles.rs` applies them.
 
+use std::collections::BTreeSet;
+
 use minicbor::{Decode, Encode};
 use quorate_message::msg;
 
@@ -66,24 +68,23 @@ impl RoleMappingSettings {
 
     /// The active users of its directory who are known to be in its group, in the order of their IDs.
     pub fn members<'a>(&'a self, state: &'a State) -> impl Iterator<Item = &'a User> {
-        let entry = self.group.entry_in(self.directory);
         let is_member = move |user: &&User| {
             let origin = user.origin.iter().filter(|origin| origin.directory == self.directory);
             let mut groups = origin.flat_map(|origin| origin.groups.iter());
-            user.is_active() && groups.any(|group| group.entry_in(self.directory) == entry)
+            user.is_active() && groups.any(|group| self.group.means(group, Some(self.directory)))
         };
         let candidates = self.candidates(state).into_iter().filter_map(move |id| state.user(id));
         candidates.map(|user| &**user).filter(is_member)
     }
 
-    /// Its directory, and the digest of its group's distinguished name.
-    pub(crate) fn group_key(&self) -> Option<(DirectoryId, Fingerprint)> {
-        Some((self.directory, self.group.entry_in(self.directory)?))
+    /// What indexes find its group by; nothing unless that is a distinguished name.
+    pub(crate) fn group_keys(&self) -> BTreeSet<Fingerprint> {
+        let is_entry = self.group.entry_in(self.directory).is_some();
+        self.group.entry_keys().filter(|_| is_entry).collect()
     }
 
     fn candidates(&self, state: &State) -> Vec<UserId> {
-        let entry = self.group.entry_in(self.directory);
-        entry.map_or_else(Vec::new, |entry| state.candidates_in_entry(entry))
+        state.candidates_in_entries(self.group_keys())
     }
 
     /// Reads no user unless the group may be too large.

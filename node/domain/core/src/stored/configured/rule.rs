@@ -10,7 +10,7 @@ use crate::{
     stored::{
         configured::{ApplicationId, Behavior, ClientId, ConfiguredKind, Places, Rank, Record, Reference, Settings},
         permissions::Permission,
-        records::{AttributeKind, Cidr, Group},
+        records::{AttributeKind, Cidr, EntryName, Group},
         state::State,
         violation::Violations,
     },
@@ -144,7 +144,7 @@ pub struct When {
     /// Users whose canonical names match this pattern: `*` stands for any characters, `?` for one. A pattern with an
     /// `@` is compared with `name@domain`, otherwise with the name alone.
     #[n(2)]
-    pub user: Option<Box<str>>,
+    pub user: Option<EntryName>,
     /// Users whose own address is in any of these networks, if the client reports it.
     #[n(3)]
     pub networks: Box<[Cidr]>,

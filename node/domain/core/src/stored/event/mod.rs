@@ -74,7 +74,7 @@ impl Event {
 /// Applies an event to the state.
 pub fn evolve(state: &mut State, event: &Event) {
     match event {
-        Event::Saved(record) => state.save(record),
+        Event::Saved(record) => state.save_tracked(record.clone()),
         Event::Deleted(object) => state.delete(*object),
         Event::Login(event) => event.apply(state),
         Event::User(event) => event.apply(state),

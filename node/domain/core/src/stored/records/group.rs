@@ -8,14 +8,21 @@ use std::{collections::BTreeMap, fmt, ops::Deref};
 use minicbor::{Decode, Decoder, Encode, Encoder, data::Type, decode, encode};
 
 use crate::{
-    stored::{configured::DirectoryId, records::User},
-    values::{digest::digest_16, ids::Fingerprint, level::Level},
+    stored::{
+        configured::DirectoryId,
+        records::{Binding, BoundEntry, EntryId, EntryName, EntryTie, User},
+    },
+    values::{
+        digest::digest_16,
+        ids::Fingerprint,
+        level::{Level, LevelRule},
+    },
 };
 
 /// A group's name as it was written, and how it is compared. Without keys, it is stored as a plain text.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Group {
-    name: Box<str>,
+    name: EntryName,
     keys: Option<Box<GroupKeys>>,
 }
 
@@ -31,6 +38,9 @@ pub struct GroupKeys {
     /// The directory that the name starts with, as in `CORP\admins`.
     #[n(2)]
     pub directory: Option<DirectoryId>,
+    /// The unique ID of a group that a user is in, from level 5 on.
+    #[n(3)]
+    pub id: Option<EntryId>,
 }
 
 impl GroupKeys {
@@ -44,7 +54,7 @@ impl Group {
     /// A group with these keys.
     pub fn new(name: impl Into<Box<str>>, keys: GroupKeys) -> Self {
         Group {
-            name: name.into(),
+            name: EntryName::from(name),
             keys: (keys != GroupKeys::default()).then(|| Box::new(keys)),
         }
     }
@@ -57,10 +67,31 @@ impl Group {
     /// Whether this group, as a rule or a client names it, is the one that a user is in. `directory` is where the
     /// user's group comes from; none for a local group.
     pub fn means(&self, member: &Group, directory: Option<DirectoryId>) -> bool {
+        match directory.and_then(|it| self.chosen(it)) {
+            Some(chosen) => chosen.is(member.id(), member.entry()),
+            None if directory.is_none() && self.is_qualified() && self.name.is_tracked() => false,
+            None => self.names(member, directory),
+        }
+    }
+
+    /// The same for a refusal, which also applies to the entries that it has matched, and to their possible successors.
+    pub fn may_mean(&self, member: &Group, directory: Option<DirectoryId>) -> bool {
+        let Some(binding) = directory.and_then(|it| self.name.binding(it)) else {
+            return self.means(member, directory);
+        };
+        let (id, dn) = (member.id(), member.entry());
+        match binding.entries.iter().find(|it| it.is(id, dn)) {
+            Some(known) => known.tie != EntryTie::Unrelated || id.is_none(),
+            None => self.names(member, directory) || binding.entries.iter().any(|it| dn.is_some() && it.dn == dn),
+        }
+    }
+
+    /// Whether a group has this name now, whatever the name is bound to.
+    pub fn names(&self, member: &Group, directory: Option<DirectoryId>) -> bool {
         let (entry, scope) = (self.entry(), self.keys.as_ref().and_then(|keys| keys.directory));
         // Anyone who may create groups in a directory can choose their names, so there a qualified name is never
         // compared as a whole.
-        if directory.is_none() || (entry.is_none() && scope.is_none()) {
+        if directory.is_none() || !self.is_qualified() {
             return self.name.eq_ignore_ascii_case(member) || self.folded().eq_ignore_ascii_case(member.folded());
         }
         let is_named = || {
@@ -70,10 +101,53 @@ impl Group {
         (scope.is_none() || scope == directory) && entry.map_or_else(is_named, |_| entry == member.entry())
     }
 
+    pub fn name(&self) -> &EntryName {
+        &self.name
+    }
+
+    pub(crate) fn name_mut(&mut self) -> &mut EntryName {
+        &mut self.name
+    }
+
+    /// See [`GroupKeys::id`].
+    pub fn id(&self) -> Option<EntryId> {
+        self.keys.as_ref()?.id
+    }
+
+    /// Whether it is a distinguished name, or starts with a directory's domain.
+    pub(crate) fn is_qualified(&self) -> bool {
+        self.keys
+            .as_ref()
+            .is_some_and(|keys| keys.entry.is_some() || keys.directory.is_some())
+    }
+
+    /// False if it starts with the domain of another directory.
+    pub fn can_be_in(&self, directory: DirectoryId) -> bool {
+        self.keys
+            .as_ref()
+            .and_then(|keys| keys.directory)
+            .is_none_or(|id| id == directory)
+    }
+
+    /// Whether it is a distinguished name that was found in a directory.
+    pub fn is_bound(&self) -> bool {
+        self.name.bindings().iter().any(|it| it.chosen().is_some())
+    }
+
+    /// A distinguished name shares one of these with every group of a directory that it means.
+    pub(crate) fn entry_keys(&self) -> impl Iterator<Item = Fingerprint> {
+        let chosen = self.name.bindings().iter().filter_map(Binding::chosen);
+        let own = self.entry().into_iter().chain(self.id().map(EntryId::key));
+        own.chain(chosen.flat_map(BoundEntry::keys))
+    }
+
+    fn chosen(&self, directory: DirectoryId) -> Option<&BoundEntry> {
+        self.name.binding(directory)?.chosen()
+    }
+
     /// The digest of its distinguished name; none if it has only a plain name, or names another directory.
     pub fn entry_in(&self, directory: DirectoryId) -> Option<Fingerprint> {
-        let keys = self.keys.as_ref()?;
-        keys.entry.filter(|_| keys.directory.is_none_or(|id| id == directory))
+        self.entry().filter(|_| self.can_be_in(directory))
     }
 
     /// Approximate size in a command, in bytes.
@@ -87,10 +161,12 @@ impl Group {
 
     /// The level that can store these groups.
     pub(crate) fn required_level<'a>(groups: impl IntoIterator<Item = &'a Group>) -> Level {
-        match groups.into_iter().any(Group::has_keys) {
-            true => Level::THIRD,
-            false => Level::FIRST,
-        }
+        let levels = groups.into_iter().map(|group| match group.id() {
+            Some(_) => LevelRule::BoundNames.level(),
+            None if group.has_keys() => Level::THIRD,
+            None => Level::FIRST,
+        });
+        levels.max().unwrap_or(Level::FIRST)
     }
 
     /// Hashes of the name as it was written, and as it is folded.
@@ -98,7 +174,7 @@ impl Group {
         [&*self.name, self.folded()].map(|name| hash(name.as_bytes()))
     }
 
-    /// Any group that this one [means](Group::means) has one of these among its name hashes, or the same entry.
+    /// Any group that this one [means](Group::means) has one of these among its name hashes, or shares an entry key.
     pub(crate) fn meant_hashes(&self) -> [u64; 3] {
         let [name, folded] = self.name_hashes();
         [name, folded, self.unqualified_hash().unwrap_or(folded)]
@@ -143,7 +219,7 @@ impl GroupSet {
     fn keys(group: &Group) -> impl Iterator<Item = u64> {
         let folded = group.keys.as_ref().and_then(|keys| keys.folded.as_deref());
         let names = [Some(&*group.name), folded].into_iter().flatten();
-        let entry = group.entry().map(|entry| hash(&entry.0));
+        let entry = group.entry_keys().map(|entry| hash(&entry.0));
         names.map(|name| hash(name.as_bytes())).chain(entry)
     }
 }
@@ -177,6 +253,7 @@ impl fmt::Display for Group {
 impl<Ctx> Encode<Ctx> for Group {
     fn encode<W: encode::Write>(&self, encoder: &mut Encoder<W>, ctx: &mut Ctx) -> Result<(), encode::Error<W::Error>> {
         match &self.keys {
+            None if self.name.is_tracked() => (&self.name, GroupKeys::default()).encode(encoder, ctx),
             None => self.name.encode(encoder, ctx),
             Some(keys) => (&self.name, keys).encode(encoder, ctx),
         }
@@ -187,7 +264,10 @@ impl<'b, Ctx> Decode<'b, Ctx> for Group {
     fn decode(decoder: &mut Decoder<'b>, ctx: &mut Ctx) -> Result<Self, decode::Error> {
         match decoder.datatype()? {
             Type::String => Ok(decoder.str()?.into()),
-            _ => <(Box<str>, GroupKeys)>::decode(decoder, ctx).map(|(name, keys)| Group::new(name, keys)),
+            _ => <(EntryName, GroupKeys)>::decode(decoder, ctx).map(|(name, keys)| Group {
+                name,
+                ..Group::new("", keys)
+            }),
         }
     }
 }
@@ -212,6 +292,12 @@ pub fn is_in_any(user: &User, groups: &[Group]) -> bool {
     memberships(user).any(|(group, directory)| groups.iter().any(|wanted| wanted.means(group, directory)))
 }
 
+/// The same for a refusal; see [`Group::may_mean`].
+pub fn may_be_in_any<'a>(user: &User, groups: impl IntoIterator<Item = &'a Group>) -> bool {
+    let mut groups = groups.into_iter();
+    groups.any(|wanted| memberships(user).any(|(group, directory)| wanted.may_mean(group, directory)))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -224,6 +310,7 @@ mod tests {
                 entry: dn.map(GroupKeys::digest),
                 folded: folded.map(Into::into),
                 directory,
+                id: None,
             };
             Group::new(name, keys)
         };

@@ -9,6 +9,7 @@ mod appearance;
 mod approval;
 mod attribute;
 mod authority;
+mod binding;
 mod client_kind;
 mod cluster;
 mod code_kind;
@@ -17,6 +18,7 @@ mod console;
 mod credential_origin;
 mod device;
 mod entrance;
+mod entry_name;
 mod equipment;
 mod evaluation;
 mod group;
@@ -63,6 +65,7 @@ pub use self::{
     approval::{Approval, ApprovalStage, Approver, Position, WaitingLogin},
     attribute::{Attribute, AttributeKind},
     authority::{Authorities, AuthorityAct, AuthorityStage, Endorsement, NextAuthority, PreviousAuthority},
+    binding::{Binding, BoundEntry, EntryId, EntryPresence, EntryTie},
     client_kind::ClientKind,
     cluster::{Cluster, Node, Replacement, RestartTurn},
     code_kind::{CodeKind, CodeKinds},
@@ -71,9 +74,10 @@ pub use self::{
     credential_origin::{CredentialOrigin, Issuer, OriginDetails, StaffRank},
     device::{Browser, Device, DeviceClaim, DeviceDigest},
     entrance::{Domain, Entrance, FactorKind, Trusted},
+    entry_name::{EntryName, NameKind},
     equipment::{MacAddress, MacBypass, MalformedMac},
     evaluation::{Evaluation, LoginFacts, Method},
-    group::{Group, GroupKeys, groups_of, is_in_any, memberships},
+    group::{Group, GroupKeys, groups_of, is_in_any, may_be_in_any, memberships},
     invitation::{Invitation, Reminders},
     isolation::{Allowance, Isolation, IsolationId, IsolationReport, Terms},
     isolation_options::{IsolationLevel, IsolationOptions},

@@ -361,50 +361,6 @@ impl State {
         users.take_while(move |user| *user.name.domain == *domain)
     }
 
-    /// The groups that rules, clients, applications, reply rules, directories and scopes name. Some may be repeated.
-    pub fn named_groups(&self) -> impl Iterator<Item = &crate::Group> {
-        self.group_uses().map(|(_, group)| group)
-    }
-
-    /// The same, each with the object that names it.
-    pub fn group_uses(&self) -> impl Iterator<Item = (crate::audit::Object, &crate::Group)> {
-        use std::iter::repeat;
-
-        use crate::audit::Object;
-
-        let rules = self
-            .rules()
-            .flat_map(|it| repeat(Object::Rule(it.id)).zip(&it.when.groups));
-        let clients = self
-            .clients()
-            .flat_map(|it| repeat(Object::Client(it.id)).zip(it.named_groups()));
-        let approvers = self
-            .applications()
-            .filter_map(|it| Some((Object::Application(it.id), it.approval.as_ref()?.group.as_ref()?)));
-        let replies = self
-            .reply_rules()
-            .flat_map(|it| repeat(Object::ReplyRule(it.id)).zip(&it.when.groups));
-        let mapped = self.clients().flat_map(|it| {
-            let rules = it.attribute_rules().iter();
-            rules.filter_map(move |rule| Some((Object::Client(it.id), rule.if_group.as_ref()?)))
-        });
-        let invited = self
-            .directories()
-            .flat_map(|it| repeat(Object::Directory(it.id)).zip(it.invited_groups()));
-        let scopes = self
-            .scopes()
-            .flat_map(|it| repeat(Object::Scope(it.id)).zip(&it.groups));
-        let roles = self.role_mappings().map(|it| (Object::RoleMapping(it.id), &it.group));
-        rules
-            .chain(clients)
-            .chain(mapped)
-            .chain(approvers)
-            .chain(replies)
-            .chain(invited)
-            .chain(roles)
-            .chain(scopes)
-    }
-
     /// What authenticator apps show above the codes of new tokens.
     pub fn issuer(&self) -> String {
         let own = self.policy().issuer.as_deref();

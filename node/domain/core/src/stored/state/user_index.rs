@@ -11,12 +11,12 @@ use std::{
     sync::Arc,
 };
 
-use imbl::OrdMap;
+use imbl::{OrdMap, OrdSet};
 
 use crate::{
     stored::{
         configured::ScopeId,
-        records::{Group, Role, User, memberships},
+        records::{EntryId, Group, Role, User, memberships},
         state::{State, Table},
     },
     values::ids::{Fingerprint, UserId},
@@ -26,6 +26,8 @@ use crate::{
 pub(super) struct UserIndex {
     /// No set is empty.
     sets: OrdMap<Key, Users>,
+    /// The keys of those sets whose groups have a unique ID, by that ID.
+    by_id: OrdSet<(Fingerprint, Key)>,
     /// Separate, because nearly every position would have a set of one user.
     positions: Table<(Fingerprint, UserId), ()>,
 }
@@ -34,8 +36,8 @@ type Users = Table<UserId, ()>;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Key {
-    /// The digest of its distinguished name, and [`Group::name_hashes`].
-    Group(Option<Fingerprint>, [u64; 2]),
+    /// The digest of its distinguished name, [`Group::name_hashes`], and its unique ID.
+    Group(Option<Fingerprint>, [u64; 2], Option<EntryId>),
     OwnScope(ScopeId),
     Staff,
 }
@@ -53,21 +55,30 @@ impl State {
 
     /// Everyone who may be in a group as a rule names it, sorted. This reads one row for each group that has members.
     pub fn candidates_in_group(&self, group: &Group) -> Vec<UserId> {
-        let (entry, names) = (group.entry(), group.meant_hashes());
+        let (entries, names) = (Vec::from_iter(group.entry_keys()), group.meant_hashes());
         let sets = self.user_index.sets.iter().filter(|(key, _)| match key {
-            Key::Group(other, hashes) => {
-                (entry.is_some() && entry == *other) || hashes.iter().any(|hash| names.contains(hash))
+            Key::Group(entry, hashes, id) => {
+                let mut own = entry.iter().copied().chain(id.map(EntryId::key));
+                own.any(|key| entries.contains(&key)) || hashes.iter().any(|hash| names.contains(hash))
             }
             Key::OwnScope(_) | Key::Staff => false,
         });
         union(sets.map(|(_, users)| users))
     }
 
-    /// Everyone in a group with this distinguished name, in any directory, sorted.
-    pub(crate) fn candidates_in_entry(&self, entry: Fingerprint) -> Vec<UserId> {
-        let key = |hash: u64| Key::Group(Some(entry), [hash; 2]);
-        let sets = self.user_index.sets.range(key(0)..=key(u64::MAX));
-        union(sets.map(|(_, users)| users))
+    /// Everyone in a group with one of these [`Group::entry_keys`], in any directory, sorted.
+    pub(crate) fn candidates_in_entries(&self, entries: impl IntoIterator<Item = Fingerprint>) -> Vec<UserId> {
+        let (index, mut keys) = (&self.user_index, BTreeSet::<Key>::new());
+        for entry in entries {
+            let named = index
+                .sets
+                .range(Key::Group(Some(entry), [0; 2], None)..)
+                .map(|(key, _)| *key);
+            keys.extend(named.take_while(|key| matches!(key, Key::Group(Some(other), ..) if *other == entry)));
+            let identified = index.by_id.range((entry, Key::Group(None, [0; 2], None))..);
+            keys.extend(identified.take_while(|row| row.0 == entry).map(|row| row.1));
+        }
+        union(keys.iter().filter_map(|key| index.sets.get(key)))
     }
 
     /// Everyone whose entry has the name of this user's manager, in any directory, sorted.
@@ -114,6 +125,7 @@ impl UserIndex {
             positions.extend(position(user).map(|key| (key, ())));
         }
         UserIndex {
+            by_id: sets.keys().copied().filter_map(with_id).collect(),
             sets: sets.into_iter().map(|(key, ids)| (key, Users::from(ids))).collect(),
             positions: Table::from(positions),
         }
@@ -123,6 +135,7 @@ impl UserIndex {
         if let Some(users) = self.sets.get_mut(&key) {
             users.insert(id, ());
         } else {
+            self.by_id.extend(with_id(key));
             self.sets.insert(key, Users::from(vec![(id, ())]));
         }
     }
@@ -132,15 +145,25 @@ impl UserIndex {
         users.remove(&id);
         if users.len() == 0 {
             self.sets.remove(&key);
+            if let Some(row) = with_id(key) {
+                self.by_id.remove(&row);
+            }
         }
     }
 }
 
 fn keys(user: &User) -> impl Iterator<Item = Key> {
-    let groups = memberships(user).map(|(group, _)| Key::Group(group.entry(), group.name_hashes()));
+    let groups = memberships(user).map(|(group, _)| Key::Group(group.entry(), group.name_hashes(), group.id()));
     let scopes = user.own_scopes().into_iter().flatten().copied().map(Key::OwnScope);
     let is_staff = user.role != Role::User || user.mapped_role.is_some();
     groups.chain(scopes).chain(is_staff.then_some(Key::Staff))
+}
+
+fn with_id(key: Key) -> Option<(Fingerprint, Key)> {
+    match key {
+        Key::Group(_, _, Some(id)) => Some((id.key(), key)),
+        _ => None,
+    }
 }
 
 fn position(user: &User) -> Option<(Fingerprint, UserId)> {
@@ -167,6 +190,7 @@ mod tests {
                 entry: dn.map(GroupKeys::digest),
                 folded: folded.map(Into::into),
                 directory: directory.map(DirectoryId),
+                id: None,
             };
             Group::new(name, keys)
         };

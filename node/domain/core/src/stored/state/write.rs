@@ -49,6 +49,7 @@ impl State {
             self.infer_proofs();
         }
         self.level = self.level.max(level);
+        self.track_names();
     }
 
     /// Audit segments that were closed since the last call, oldest first. They are not part of the state's rows: the

@@ -38,6 +38,14 @@ pub const MAPPED_GROUP_MEMBERS: usize = 2_000;
 /// are refused, because dropping the oldest would lift them. A restore or an undo can exceed it.
 pub const KEPT_RESTRICTIONS: usize = 250_000;
 
+/// Entries of one directory that a group's name remembers. They have to fit into a command with the rest of the object.
+/// Further groups with that name match only while they have it.
+pub const BOUND_ENTRIES: usize = 64;
+
+/// Renamed users of one directory that a rule's pattern remembers, at about 50 bytes each. Beyond that, a user whom
+/// the rule refuses is not renamed.
+pub const RENAMED_USERS: usize = 1_000;
+
 /// Local groups of one user.
 pub const GROUPS_PER_USER: usize = 256;
 

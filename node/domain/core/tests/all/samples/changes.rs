@@ -241,6 +241,10 @@ pub fn changes() -> Vec<Change> {
         }),
         Change::LeaveDirectory(LeaveDirectory { user, expected }),
         Change::ForgetPasswords(ForgetPasswords { directory, expected }),
+        Change::ConfirmReference(ConfirmReference {
+            object: rule.object(),
+            finding: Fingerprint([7; 16]),
+        }),
         Change::RelinkUser(RelinkUser {
             user,
             expected,

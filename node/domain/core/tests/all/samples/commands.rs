@@ -419,6 +419,7 @@ pub fn commands() -> Vec<Command> {
                         entry: Some(Fingerprint([1; 16])),
                         folded: Some("corp\\é".into()),
                         directory: Some(DirectoryId(2)),
+                        id: None,
                     },
                 ),
             ]
@@ -427,6 +428,7 @@ pub fn commands() -> Vec<Command> {
         super::accounting::command(),
         machines::command(&Words::parse("enrol pc token=first")),
         machines::command(&Words::parse("check-in pc enforced=yes logons=1-3")),
+        crate::script::references::sample(),
         Command::NoteSync(NoteSync {
             directory: DirectoryId(2),
             started_ms: 25_000,

@@ -352,6 +352,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             session: words.key("session").map(|name| quorate_core::SessionId(id(name))),
         }),
         "forget-passwords" => Change::ForgetPasswords(ForgetPasswords { directory, expected }),
+        "confirm-reference" => super::references::confirmation(&world.state, name),
         "relink-user" => Change::RelinkUser(RelinkUser {
             user,
             expected,

@@ -31,6 +31,7 @@ mod passwords;
 mod pending;
 mod phones;
 pub mod portals;
+pub mod references;
 pub mod replies;
 mod resets;
 mod restore;
@@ -216,6 +217,7 @@ impl World {
             "fold-groups" => self.fold_groups(words),
             "accounting" => self.accounting(words),
             "crl" => self.crl(words),
+            "look-up" => self.look_up(words),
             "note-sync" => self.note_sync(words),
             "approver" => self.approver(words),
             "phone" => self.phone(words),

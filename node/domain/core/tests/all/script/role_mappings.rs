@@ -1,6 +1,6 @@
 //! Role mappings in scripts.
 
-use quorate_core::{Change, DirectoryId, Group, GroupKeys, RoleMappingId, RoleMappingSettings};
+use quorate_core::{Change, DirectoryId, Group, GroupKeys, RoleMappingId, RoleMappingSettings, references::EntryId};
 
 use super::words::{Words, id};
 
@@ -16,12 +16,15 @@ pub fn settings(words: &Words, name: Box<str>) -> RoleMappingSettings {
 }
 
 /// `it/desk` is the group `desk` with a distinguished name of its own. A name without a slash has none.
+/// `it/desk:7` also has the unique ID 7.
 pub fn group(path: &str) -> Group {
+    let (path, unique_id) = path.split_once(':').unwrap_or((path, ""));
     let Some((_, name)) = path.split_once('/') else {
         return path.into();
     };
     let keys = GroupKeys {
         entry: Some(GroupKeys::digest(path)),
+        id: EntryId::of(unique_id),
         ..GroupKeys::default()
     };
     Group::new(name, keys)

@@ -24,7 +24,7 @@ pub fn settings(words: &Words, name: Box<str>) -> RuleSettings {
         position: words.number("position", 10) as u32,
         when: When {
             client: words.key("client").map(|name| ClientId(id(name))),
-            groups: words.list("groups", |name| name.into()),
+            groups: words.list("groups", super::role_mappings::group),
             user: words.key("user").map(Into::into),
             networks: words.list("from", |text| text.parse().unwrap()),
             attributes: words.list("with", |text| test(attribute(text))),
@@ -51,7 +51,7 @@ pub fn entrance(words: &Words) -> Entrance {
     };
     let directory = |name: &str| quorate_core::DirectoryId(id(name));
     Entrance {
-        required_groups: words.list("required", |name| name.into()),
+        required_groups: words.list("required", super::role_mappings::group),
         blocked: words.list("blocked", |text| text.parse().unwrap()),
         trusted: words.list("trusted", trusted),
         default_domain: words.key("default-domain").map(directory),

@@ -73,6 +73,7 @@ pub(crate) async fn apply(call: Call<ApplyConfiguration>) -> Answer<AppliedConfi
     }
     let warning = lockouts::header(&call.site.replica.state(), &plan.lockouts).filter(|_| !allow_lockout);
     let id = plan.stage.commit(call.actor, confirm_within_ms).await?;
+    call.site.administrator.directories.bind_new_names().await;
     let state = call.site.replica.state();
     Ok(Reply::plain(AppliedConfiguration {
         secrets: plan.generated,

@@ -153,7 +153,9 @@ fn attribute(name: &str, value: &str) -> ReplyAttribute {
 
 fn read_ldap(site: &Site, asked: LdapSettings, options: &mut LdapOptions) {
     set_reference(site, &mut options.directory, asked.directory);
-    set(&mut options.exempt_dns, asked.exempt_dns.map(trimmed));
+    if let Some(names) = asked.exempt_dns {
+        options.exempt_dns = trimmed(names).into_iter().map(Into::into).collect();
+    }
     set(&mut options.remember_ms, asked.remember_bind_ms);
     set(&mut options.allows_plaintext, asked.allow_plaintext);
 }

@@ -204,6 +204,8 @@ pub(crate) fn change_words(menu: &'static Menu, kind: ChangeKind) -> Text {
         ChangeKind::DirectoryContactRefused => t("Contact details rejected by the directory"),
         ChangeKind::DirectoryContactUnknown => t("Contact details not confirmed by the directory"),
         ChangeKind::ForgetPasswords => t("Cached passwords deleted"),
+        ChangeKind::ConfirmReference => t("Directory entries of a name confirmed"),
+        ChangeKind::ReferenceChanged => t("Directory entries of a name changed"),
         ChangeKind::RelinkUser => t("User linked to a new directory entry"),
         ChangeKind::SetText => t("Message template changed"),
         ChangeKind::RemoveText => t("Message template removed"),

@@ -54,6 +54,7 @@ pub(crate) fn condition(label: &str) -> Text {
         "disk_full" => t("A node’s disk is full"),
         "audit_damaged" => t("The audit log is damaged"),
         "node_conflict" => t("A node was cloned or reverted"),
+        "reference_changed" => t("A directory change affects the configuration"),
         "stricter_upgrade" => t("The upgrade will change some logins"),
         "node_isolated" => t("A node is serving in isolation"),
         "member_isolated" => t("A node may be serving in isolation"),

@@ -4,6 +4,7 @@ mod fields;
 mod first_sync;
 mod invitations;
 mod kept_restrictions;
+mod references;
 mod relink;
 mod remedies;
 
@@ -60,6 +61,7 @@ fn routes(routes: Routes) -> Routes {
         .dangerous("/directories/{id}/sync", manage, synchronise)
         .ask("/directories/{id}/relink-preview", manage, relink::preview)
         .dangerous("/directories/{id}/relink", manage, relink::confirm)
+        .dangerous("/directories/{id}/confirm-reference", manage, references::confirm)
         .change("/directories/{id}/forget", manage, forget)
         .page(
             kept_restrictions::PATH,
@@ -87,7 +89,9 @@ fn warnings(visit: &Visit, directory: Option<&Directory>, request: &Value) -> Re
 
 async fn overview(visit: &Visit, directory: &Directory) -> Result<Html, Refused> {
     let warnings = Html::all(directory.warnings.iter().map(|it| Notice::warning(Message::from(it))));
-    Ok(warnings.and(cards(visit, directory).await?))
+    let all = visit.api(SHOW_DIRECTORY_REFERENCES).call().await?;
+    let changed = references::card(visit, directory, &all.references);
+    Ok(warnings.and(changed).and(cards(visit, directory).await?))
 }
 
 async fn cards(visit: &Visit, directory: &Directory) -> Result<Html, Refused> {
@@ -164,7 +168,8 @@ async fn synchronise(visit: Visit) -> Outcome {
     };
     let done = visit.api_here(SYNC_DIRECTORY).send(&order).await?;
     let page = DIRECTORIES.subpage(&directory, t("Synchronisation"));
-    visit.show(page.part(report(t("What was changed"), &done)))
+    let changed = references::card(&visit, &directory, &done.references);
+    visit.show(page.part(report(t("What was changed"), &done)).part(changed))
 }
 
 fn report(title: Text, sync: &DirectorySync) -> Card {

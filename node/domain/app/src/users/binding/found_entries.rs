@@ -1,0 +1,102 @@
+//! What one lookup has found, and what that means for each configured name.
+//!
+//! The groups of stored users count too. A search does not find primary groups outside the base, or groups on the
+//! servers of referrals.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+use quorate_core::references::{Binding, BoundEntry, EntryPresence, EntryTie};
+use quorate_core::{DirectoryId, Fingerprint, Group, State};
+use quorate_credentials::fold_text;
+
+use crate::ports::ListedGroup;
+use crate::users::groups::{listed_group, spellings};
+
+#[derive(Default)]
+pub(super) struct FoundEntries {
+    directory: DirectoryId,
+    all: Vec<(Group, BoundEntry)>,
+    /// Positions in `all`, by unique ID and by distinguished name.
+    by_key: HashMap<Fingerprint, usize>,
+    /// The same by folded name.
+    by_name: HashMap<String, Vec<usize>>,
+}
+
+impl FoundEntries {
+    pub(super) fn new(state: &State, directory: DirectoryId, listed: Vec<ListedGroup>) -> Self {
+        let mut found = Self {
+            directory,
+            ..Self::default()
+        };
+        for it in listed {
+            found.add(
+                listed_group(state.level(), &it.name, &it.dn, &it.unique_id),
+                &it.dn,
+                &it.unique_id,
+            );
+        }
+        found
+    }
+
+    /// Adds what the stored memberships say. This reads every user.
+    pub(super) fn add_stored(&mut self, state: &State) {
+        let users = state.people_of(self.directory).filter(|user| user.is_active());
+        let groups: HashSet<&Group> = users.flat_map(|user| &user.origin).flat_map(|it| &it.groups).collect();
+        for group in BTreeSet::from_iter(groups) {
+            self.add(group.clone(), group, "");
+        }
+    }
+
+    /// The binding of a name after this lookup.
+    pub(super) fn binding(&self, wanted: &Group, previous: Option<&Binding>) -> Binding {
+        let dn = wanted.entry_in(self.directory);
+        let keys = previous
+            .into_iter()
+            .flat_map(|it| &it.entries)
+            .flat_map(BoundEntry::keys)
+            .chain(dn);
+        let mut places = BTreeSet::from_iter(keys.filter_map(|key| self.by_key.get(&key)));
+        places.extend(
+            spellings(wanted)
+                .filter_map(|name| self.by_name.get(&fold_text(name)))
+                .flatten(),
+        );
+        let found = Vec::from_iter(places.into_iter().map(|place| {
+            let (group, entry) = &self.all[*place];
+            let presence = match wanted.names(group, Some(self.directory)) {
+                true => EntryPresence::Named,
+                false => EntryPresence::Elsewhere,
+            };
+            BoundEntry {
+                presence,
+                ..entry.clone()
+            }
+        }));
+        let binding = previous
+            .cloned()
+            .unwrap_or_else(|| Binding::new(self.directory, dn.is_some()));
+        binding.updated(&found, previous.is_none())
+    }
+
+    /// The first entry with an ID or in a place counts. A later one shows only that the first was renamed.
+    fn add(&mut self, group: Group, name: &str, unique_id: &str) {
+        let entry = BoundEntry {
+            id: group.id(),
+            unique_id: unique_id.into(),
+            name: name.into(),
+            dn: group.entry_in(self.directory),
+            ..BoundEntry::default()
+        };
+        let known = entry.keys().find_map(|key| self.by_key.get(&key).copied());
+        match known {
+            Some(place) if self.all[place].1.dn != entry.dn => self.all[place].1.tie = EntryTie::Unrelated,
+            None if entry.dn.is_some() => {
+                let place = self.all.len();
+                self.by_key.extend(entry.keys().map(|key| (key, place)));
+                self.by_name.entry(fold_text(&group)).or_default().push(place);
+                self.all.push((group, entry));
+            }
+            _ => {}
+        }
+    }
+}

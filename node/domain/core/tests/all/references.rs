@@ -1,0 +1,138 @@
+//! Configured names while a directory renames, swaps and recreates their entries.
+
+use quorate_core::{
+    Level, Role, State, UserId,
+    references::findings,
+    tightening::{self, Tightening},
+};
+
+use crate::script::{World, words::id};
+
+fn world_at(level: Level, lines: &[&str]) -> World {
+    let mut world = World::founded(level);
+    world.run_line(
+        "admin create-application app factors=password ; create-client vpn ; create-directory hq domain=corp",
+    );
+    world.run_lines(lines);
+    world
+}
+
+fn plan(world: &mut World, login: &str) -> String {
+    let start = world.output().len();
+    world.run_line(&format!("plan {login}"));
+    world.output()[start..].to_owned()
+}
+
+/// Whether a member of this group is refused.
+fn refuses(world: &mut World, client: &str, group: &str) -> bool {
+    world.run_line(&format!("sync hq ann groups={group}"));
+    plan(world, &format!("{client} ann@corp")).contains("refused")
+}
+
+fn statuses(world: &World) -> Vec<&'static str> {
+    findings(&world.state).iter().map(|it| it.status.into_str()).collect()
+}
+
+#[test]
+fn a_required_group_keeps_its_entry_until_another_is_confirmed() {
+    let lines = ["admin create-client gate required=it/a", "look-up hq found=it/a:1"];
+    let world = &mut world_at(Level::CURRENT, &lines);
+    world.state = State::from_rows(world.state.rows()).unwrap();
+    assert!(!refuses(world, "gate", "hr/b:1"));
+    assert!(refuses(world, "gate", "it/a:2"));
+    assert!(!refuses(world, "gate", "it/a"), "without an ID, the name decides");
+
+    world.run_lines(&["look-up hq found=it/a:2", "admin configure-client gate required=it/a"]);
+    assert_eq!(statuses(world), ["replaced"]);
+    assert!(refuses(world, "gate", "it/a:2") && refuses(world, "gate", "it/a"));
+    world.run_line("admin confirm-reference gate");
+    assert!(!refuses(world, "gate", "it/a:2") && statuses(world).is_empty());
+}
+
+#[test]
+fn a_refusal_covers_renamed_groups_and_successors_but_not_a_swapped_group() {
+    for (name, refuses_swapped) in [("a", true), ("it/a", false)] {
+        let rule = format!("admin create-rule out groups={name} then=refuse");
+        let world = &mut world_at(Level::CURRENT, &[&rule, "look-up hq found=it/a:1,it/b:2"]);
+        assert!(refuses(world, "vpn", "it/c:1") && refuses(world, "vpn", "it/a:3"));
+        assert!(!refuses(world, "vpn", "it/b:2"));
+        world.run_line("look-up hq found=it/b:1,it/a:2 renamed=it/a:2");
+        assert_eq!(refuses(world, "vpn", "it/a:2"), refuses_swapped);
+        world.run_line("look-up hq found=it/b:4");
+        assert!(
+            refuses(world, "vpn", "it/d:4"),
+            "recreated under its new name, and renamed again"
+        );
+    }
+}
+
+#[test]
+fn an_unconfirmed_group_adds_factors_and_removes_none() {
+    let lines = [
+        "admin create-application strong factors=password,totp ; create-client gate application=strong",
+        "admin create-rule up client=vpn groups=it/a then=strong ; create-rule down client=gate groups=it/a then=app",
+        "look-up hq found=it/a:1",
+        "sync hq ann groups=it/a:2",
+    ];
+    let world = &mut world_at(Level::CURRENT, &lines);
+    for login in ["vpn ann@corp", "gate ann@corp"] {
+        let plan = plan(world, login);
+        assert!(
+            plan.contains("no rule") && !plan.contains("asks for password\n"),
+            "{plan}"
+        );
+    }
+}
+
+#[test]
+fn a_renamed_user_stays_refused_until_that_is_confirmed() {
+    let lines = [
+        "admin create-rule out user=cl* then=refuse",
+        "sync hq cleo",
+        "sync hq thea uid=cleo",
+    ];
+    let world = &mut world_at(Level::CURRENT, &lines);
+    assert!(plan(world, "vpn thea@corp").contains("refused"));
+    world.run_lines(&["admin delete-user cleo", "sync hq thea uid=cleo"]);
+    assert!(plan(world, "vpn thea@corp").contains("refused"));
+    world.run_line("admin confirm-reference out");
+    assert!(!plan(world, "vpn thea@corp").contains("refused"));
+}
+
+#[test]
+fn a_role_moves_with_the_confirmation() {
+    let lines = [
+        "admin create-role-mapping desk role=helpdesk",
+        "look-up hq found=it/desk:1",
+        "sync hq hal groups=it/support:1",
+        "sync hq eve groups=it/desk:2",
+    ];
+    let mut world = world_at(Level::CURRENT, &lines);
+    let roles = |world: &World| ["hal", "eve"].map(|name| world.state.user(UserId(id(name))).unwrap().role);
+    assert_eq!(roles(&world), [Role::Helpdesk, Role::User]);
+    let mapping = world.state.role_mappings().next().unwrap();
+    assert_eq!(
+        Vec::from_iter(mapping.members(&world.state).map(|it| it.id)),
+        [UserId(id("hal"))]
+    );
+    world.run_lines(&[
+        "look-up hq found=it/support:1,it/desk:2",
+        "admin confirm-reference desk",
+    ]);
+    assert_eq!(roles(&world), [Role::User, Role::Helpdesk]);
+}
+
+#[test]
+fn a_local_group_stops_satisfying_a_qualified_name_when_the_level_rises() {
+    let lines = ["admin create-client gate required=it/a ; create-user bob password=pw ; set-local bob groups=a"];
+    let world = &mut world_at(Level::FOURTH, &lines);
+    assert!(!plan(world, "gate bob").contains("refused"));
+    let pending = tightening::pending(&world.state, &Default::default);
+    assert!(
+        pending
+            .iter()
+            .any(|(it, affected)| *it == Tightening::QualifiedGroups && affected.users.len() == 1)
+    );
+    world.run_lines(&["raise to=5", "admin create-client door required=it/a"]);
+    assert!(plan(world, "gate bob").contains("refused") && plan(world, "door bob").contains("refused"));
+}
