@@ -21,6 +21,16 @@ pub(crate) const BACKDATING_S: u64 = 2 * DAY_S;
 /// the end, so an earlier warning would appear although nothing is wrong.
 pub(crate) const OVERDUE_DIVISOR: u64 = 20;
 
+/// The longest that a downloaded list is overdue before it expires. By default, AD CS publishes the next one at most
+/// 12 hours before that.
+pub(crate) const OVERDUE_DOWNLOAD_S: u64 = 6 * 3_600;
+
+/// A list that lasts longer is usually signed by hand at an offline CA, which takes days to arrange.
+pub(crate) const AUTOMATIC_LIST_S: u64 = 100 * DAY_S;
+
+/// The URLs that are tried for one delta list. CAs name one or two web servers.
+pub(crate) const DELTA_URLS: usize = 4;
+
 /// The PEM blocks of one file. Each certificate or list is compared with each CA.
 pub(crate) const BLOCKS: usize = 32;
 

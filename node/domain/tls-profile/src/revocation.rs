@@ -2,19 +2,20 @@
 //!
 //! A list belongs to a CA's name and key together. A CA that has renewed its key therefore has two lists.
 
+use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::fmt::Display;
 use std::sync::Arc;
 
-use quorate_core::{CrlHeader, SerialBlock, SerialDigest, limits::FACT_BYTES};
+use quorate_core::{CrlHeader, CrlUrl, SerialBlock, SerialDigest, limits::FACT_BYTES};
 use quorate_message::msg;
 use sha2::{Digest, Sha256};
-use webpki::BorrowedCertRevocationList;
+use webpki::{BorrowedCertRevocationList, RevocationReason};
 use x509_parser::asn1_rs::BitString;
 use x509_parser::oid_registry::OID_X509_EXT_ISSUER_DISTRIBUTION_POINT;
 use x509_parser::prelude::{
-    ASN1Time, AlgorithmIdentifier, CRLDistributionPoint, DistributionPointName, FromDer, GeneralName, ParsedExtension,
-    X509Certificate, X509Extension, X509Name,
+    ASN1Time, AlgorithmIdentifier, CRLDistributionPoint, CRLDistributionPoints, DistributionPointName, FromDer,
+    GeneralName, ParsedExtension, X509Certificate, X509Extension, X509Name,
 };
 
 use crate::certificate::{parse, printable, seconds};
@@ -24,11 +25,18 @@ use crate::{Unsupported, Unusable, der, limits, pem};
 const TIMES: [u8; 2] = [0x17, 0x18];
 const EXTENSIONS: u8 = 0xa0;
 
+/// The OIDs of extensions, in DER without a header.
+const CRL_NUMBER: &[u8] = &[0x55, 29, 20];
+const DELTA_CRL_INDICATOR: &[u8] = &[0x55, 29, 27];
+const FRESHEST_CRL: &[u8] = &[0x55, 29, 46];
+
 /// A list whose signature was verified.
 #[derive(Debug, Clone)]
 pub struct RevocationList {
     pub header: CrlHeader,
     pub blocks: Vec<Arc<SerialBlock>>,
+    /// The HTTP and HTTPS URLs that it names for its delta list. They are not stored.
+    pub delta_urls: Vec<String>,
 }
 
 /// Checks that these CAs have signed the lists in a text. Returns the newest edition of each list, and the same in PEM.
@@ -56,8 +64,13 @@ pub fn signer_of(ca: &[u8]) -> Option<[u8; 32]> {
 }
 
 /// When a list should have been replaced, in seconds since 1970.
-pub fn overdue_s(list: &CrlHeader) -> u64 {
-    list.expires_s - list.expires_s.saturating_sub(list.issued_s) / limits::OVERDUE_DIVISOR
+pub fn overdue_s(list: &CrlHeader, is_downloaded: bool) -> u64 {
+    let lifetime_s = list.expires_s.saturating_sub(list.issued_s);
+    let mut margin_s = lifetime_s / limits::OVERDUE_DIVISOR;
+    if is_downloaded && lifetime_s <= limits::AUTOMATIC_LIST_S {
+        margin_s = margin_s.min(limits::OVERDUE_DOWNLOAD_S);
+    }
+    list.expires_s - margin_s
 }
 
 impl RevocationList {
@@ -72,13 +85,21 @@ impl RevocationList {
         if let Some(Unsupported(what)) = Unsupported::in_list(&parts.extensions) {
             return Err(msg::has_unverifiable_revocation_list(printable(&parts.issuer), what).into());
         }
-        let entries = BorrowedCertRevocationList::from_der(der).map_err(unusable_list)?;
+        let readable = parts.for_webpki(der);
+        let entries = BorrowedCertRevocationList::from_der(&readable).map_err(unusable_list)?;
         let signer = parts.signer(der, ca_pem)?;
-        let digests = (&entries)
-            .into_iter()
-            .map(|it| it.map(|it| SerialDigest::of(it.serial_number)));
-        let digests = digests.collect::<Result<Vec<_>, _>>().map_err(unusable_list)?;
-        let revoked = digests.len() as u64;
+        let base = parts.number(DELTA_CRL_INDICATOR);
+        let freshest = parts.extension(FRESHEST_CRL).filter(|_| base.is_none());
+        let (mut digests, mut revoked) = (Vec::new(), 0);
+        for entry in &entries {
+            let entry = entry.map_err(unusable_list)?;
+            if base.is_some() && entry.reason_code == Some(RevocationReason::RemoveFromCrl) {
+                digests.push(SerialDigest::of_released(entry.serial_number));
+            } else {
+                digests.push(SerialDigest::of(entry.serial_number));
+                revoked += 1;
+            }
+        }
         let blocks = Vec::from_iter(SerialBlock::all_of(digests).into_iter().map(Arc::new));
         let issuer = printable(&parts.issuer);
         let header = CrlHeader {
@@ -86,22 +107,40 @@ impl RevocationList {
             signer,
             scope: parts.scope.into(),
             issued_s: parts.issued_s,
-            number: parts.number(),
+            number: parts.number(CRL_NUMBER).unwrap_or_default(),
             expires_s: parts.expires_s,
             revoked,
             blocks: blocks.iter().map(|block| block.id()).collect(),
+            base,
+            announces_deltas: freshest.is_some(),
         };
-        Ok(Self { header, blocks })
+        let delta_urls = freshest.and_then(http_urls).unwrap_or_default();
+        Ok(Self {
+            header,
+            blocks,
+            delta_urls,
+        })
     }
 
     pub(crate) fn revokes(&self, serial: &[u8]) -> bool {
-        let digest = SerialDigest::of(serial);
+        self.contains(SerialDigest::of(serial))
+    }
+
+    /// Whether this list cancels the other one's entry. Only a current delta list can take a certificate off hold.
+    pub(crate) fn overrides(&self, other: &CrlHeader, serial: &[u8], now_s: u64) -> bool {
+        let own = &self.header;
+        let updates_it = own.continues(other) && own.number > other.number && now_s < own.expires_s;
+        own.includes(other) || (updates_it && self.contains(SerialDigest::of_released(serial)))
+    }
+
+    fn contains(&self, digest: SerialDigest) -> bool {
         self.blocks.iter().any(|block| block.contains(digest))
     }
 
-    /// Whether the list is responsible for this certificate of its CA (RFC 5280, section 6.3.3 b).
+    /// Whether this is the complete list for this certificate of its CA (RFC 5280, section 6.3.3 b).
     pub(crate) fn covers(&self, certificate: &[u8], is_ca: bool) -> bool {
-        self.header.scope.is_empty() || is_in_scope(&self.header.scope, certificate, is_ca).unwrap_or(false)
+        let scope = &self.header.scope;
+        !self.header.is_delta() && (scope.is_empty() || is_in_scope(scope, certificate, is_ca).unwrap_or(false))
     }
 }
 
@@ -112,6 +151,8 @@ struct Parts<'a> {
     expires_s: u64,
     extensions: Vec<X509Extension<'a>>,
     scope: &'a [u8],
+    /// Where the OID of the delta CRL indicator starts in the list.
+    indicator_offset: Option<usize>,
 }
 
 impl<'a> Parts<'a> {
@@ -128,24 +169,38 @@ impl<'a> Parts<'a> {
             .iter()
             .find(|(_, it)| it.oid == OID_X509_EXT_ISSUER_DISTRIBUTION_POINT);
         let scope = scope.map(|(der, _)| *der).unwrap_or_default();
+        let mut oids = all.iter().map(|(extension, _)| der::content(der::content(extension)));
+        let indicator = oids.find(|oid| *oid == DELTA_CRL_INDICATOR);
         Some(Self {
             issuer: X509Name::from_der(fields[first_time.checked_sub(1)?]).ok()?.1,
             issued_s: time_s(first_time)?,
             expires_s: time_s(first_time + 1).unwrap_or(0),
             extensions: all.into_iter().map(|(_, extension)| extension).collect(),
             scope,
+            indicator_offset: indicator.map(|oid| oid.as_ptr().addr() - der.as_ptr().addr()),
         })
     }
 
-    fn number(&self) -> [u8; 20] {
-        let mut number = [0; 20];
-        for extension in &self.extensions {
-            if let ParsedExtension::CRLNumber(value) = extension.parsed_extension() {
-                let digits = number.iter_mut().rev().zip(value.to_bytes_le());
-                digits.for_each(|(place, digit)| *place = digit);
-            }
+    fn extension(&self, oid: &[u8]) -> Option<&'a [u8]> {
+        Some(self.extensions.iter().find(|it| it.oid.as_bytes() == oid)?.value)
+    }
+
+    /// The CRL number in an extension. webpki checks that it fits.
+    fn number(&self, oid: &[u8]) -> Option<[u8; 20]> {
+        let (mut number, value) = ([0; 20], der::content(self.extension(oid)?));
+        let digits = number.iter_mut().rev().zip(value.iter().rev());
+        digits.for_each(|(place, digit)| *place = *digit);
+        Some(number)
+    }
+
+    /// webpki refuses delta lists, so it gets a copy in which the indicator is another CRL number, which has the same
+    /// syntax. The signature is verified on the original.
+    fn for_webpki(&self, der: &'a [u8]) -> Cow<'a, [u8]> {
+        let mut list = Cow::Borrowed(der);
+        if let Some(offset) = self.indicator_offset {
+            list.to_mut()[offset..offset + CRL_NUMBER.len()].copy_from_slice(CRL_NUMBER);
         }
-        number
+        list
     }
 
     fn signer(&self, der: &[u8], ca_pem: &str) -> Result<[u8; 32], Unusable> {
@@ -223,6 +278,13 @@ fn is_in_scope(scope: &[u8], certificate: &[u8], is_ca: bool) -> Option<bool> {
     Some(named.any(|uri| own.contains(&uri)))
 }
 
+fn http_urls(freshest_crl: &[u8]) -> Option<Vec<String>> {
+    let (_, points) = CRLDistributionPoints::from_der(freshest_crl).ok()?;
+    let all = points.iter().flat_map(|it| uris(it.distribution_point.as_ref()));
+    let usable = all.filter(|url| CrlUrl::is_valid(url)).take(limits::DELTA_URLS);
+    Some(usable.map(str::to_owned).collect())
+}
+
 fn uris<'a>(point: Option<&DistributionPointName<'a>>) -> Vec<&'a str> {
     let Some(DistributionPointName::FullName(names)) = point else {
         return Vec::new();
@@ -237,5 +299,22 @@ fn unusable_list(reason: impl Display) -> Unusable {
     Unusable {
         problem: msg::has_unusable_revocation_list(reason),
         hint: Some(msg::use_complete_revocation_list()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_downloaded_list_is_not_overdue_before_ad_cs_publishes_the_next() {
+        let hours = [(1_u64, true), (30, true), (30, false), (365, true)].map(|(days, is_downloaded)| {
+            let list = CrlHeader {
+                expires_s: days * 86_400,
+                ..CrlHeader::default()
+            };
+            (list.expires_s - overdue_s(&list, is_downloaded)) / 3_600
+        });
+        assert_eq!(hours, [1, 6, 36, 438]);
     }
 }

@@ -67,7 +67,8 @@ impl PeerVerifier {
                     let mut lists = this.lists.iter().flatten();
                     lists.any(|list| list.header.signer == signer_of_parsed(ca) && list.revokes(serial))
                 }
-                false => this.is_revoked(der::content(issuer), serial),
+                // The anchors outlast any delta list, so none takes a CA off hold.
+                false => this.is_revoked(der::content(issuer), serial, u64::MAX),
             };
             if !is_revoked {
                 this.anchors.add(der.clone()).map_err(msg::has_unusable_certificate)?;
@@ -79,13 +80,14 @@ impl PeerVerifier {
 
     /// Looks at the lists of all keys of the issuer. After a renewal, some CAs revoke the old key's certificates on the
     /// new key's list. A serial number is unique for the issuer's name (RFC 5280, section 4.1.2.2).
-    fn is_revoked(&self, issuer: &[u8], serial: &[u8]) -> bool {
+    fn is_revoked(&self, issuer: &[u8], serial: &[u8], now_s: u64) -> bool {
         let is_of_issuer = |list: &RevocationList| {
             let mut signers = self.signers.iter();
             signers.any(|(name, signer)| name == issuer && *signer == list.header.signer)
         };
-        let mut lists = self.lists.iter().flatten();
-        lists.any(|list| is_of_issuer(list) && list.revokes(serial))
+        let lists = || self.lists.iter().flatten();
+        let mut revoking = lists().filter(|list| is_of_issuer(list) && list.revokes(serial));
+        revoking.any(|list| !lists().any(|later| later.overrides(&list.header, serial, now_s)))
     }
 
     fn verify(
@@ -115,7 +117,7 @@ impl PeerVerifier {
             let next_update = UnixTime::since_unix_epoch(std::time::Duration::from_secs(list.header.expires_s));
             if now >= next_update {
                 Err(webpki::Error::CrlExpired { time: now, next_update })
-            } else if self.is_revoked(certificate.issuer(), certificate.serial()) {
+            } else if self.is_revoked(certificate.issuer(), certificate.serial(), now.as_secs()) {
                 Err(webpki::Error::CertRevoked)
             } else {
                 Ok(())

@@ -55,7 +55,7 @@ pub struct TlsProfile {
     pub tls13: bool,
     #[serde(default = "offers_rsa_pss")]
     pub rsa_pss: bool,
-    /// What makes handshakes fail, or soon will.
+    /// What makes handshakes fail, or soon will, and what hides revocations.
     pub warnings: Vec<CodedMessage>,
     pub enabled: bool,
     pub revision: u64,
@@ -82,7 +82,10 @@ pub struct RevocationList {
     pub issuer: String,
     /// The number of revoked certificates.
     pub revoked: u64,
-    /// From when all certificates of the issuer are rejected, in ms since 1970.
+    /// Whether it has only the changes since a complete list.
+    #[serde(default)]
+    pub delta: bool,
+    /// In ms since 1970. Once a complete list has expired, all certificates of the issuer are rejected.
     pub expires_ms: u64,
 }
 
@@ -104,9 +107,10 @@ pub struct TlsProfileSettings {
     pub key_pem: Option<Confidential>,
     /// The CAs that issue the certificates of EAP-TLS users and RadSec peers; empty for none.
     pub peer_ca_pem: Option<String>,
-    /// Revocation lists of those CAs, which replace all uploaded ones; empty for none.
+    /// Complete and delta revocation lists of those CAs, which replace all uploaded ones; empty for none.
     pub crl_pem: Option<String>,
     /// HTTP or HTTPS URLs of their revocation lists. A new URL is downloaded at once, and refused if that fails.
+    /// The delta lists that they name are downloaded too.
     #[serde(deserialize_with = "crate::lists::urls")]
     pub crl_urls: Option<Vec<String>>,
     /// The seconds between two downloads, up to 86400. Default: 900.

@@ -28,6 +28,7 @@ fn finding(profile: &TlsProfile) -> Finding {
     let first_ms = profile
         .crls
         .iter()
+        .filter(|it| !it.delta)
         .map(|it| it.expires_ms)
         .fold(profile.expires_ms, u64::min);
     match first_ms <= now_ms() {

@@ -1,4 +1,4 @@
-//! Large revocation lists, lists from a URL, and certificates that cannot be verified.
+//! Large revocation lists, lists from a URL, delta lists, and certificates that cannot be verified.
 
 use std::fs;
 use std::net::{Ipv4Addr, TcpListener};
@@ -108,6 +108,59 @@ fn a_list_with_100_000_entries_is_uploaded_and_then_refreshed_from_a_url() {
             Ok(node.cli("tls-profile show wifi")?.contains("77 revoked"))
         })?;
         device.run(node.radius)?.must_succeed().map(drop)
+    });
+}
+
+/// Writes `base.crl`, which names `$url` as AD CS does. `delta.crl` revokes alice, and `gap.crl` has a later base.
+const DELTA_LISTS: &str = r"
+    printf '%s\n' '[ca]' default_ca=ca database=index crlnumber=number default_md=sha256 default_crl_days=7 \
+        '[base]' freshestCRL=URI:ldap:///CN=Company,URI:$url \
+        '[delta]' 2.5.29.27=critical,ASN1:INTEGER:1 '[gap]' 2.5.29.27=critical,ASN1:INTEGER:3 >ca.cnf
+    req() { openssl req -x509 -config /dev/null -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 $*; }
+    ca() { openssl ca -config ca.cnf -cert ca.crt -keyfile ca.key $*; }
+    req -days 365 -keyout ca.key -out ca.crt -subj /CN=Company -addext basicConstraints=critical,CA:true
+    req -CA ca.crt -CAkey ca.key -keyout alice.key -out alice.pem -subj /CN=alice -addext extendedKeyUsage=clientAuth
+    cat alice.key >>alice.pem
+    : >index; echo 01 >number
+    ca -gencrl -crlexts base -out base.crl
+    ca -revoke alice.pem
+    ca -gencrl -crlexts delta -out delta.crl
+    : >index; echo 04 >number
+    ca -gencrl -crlexts gap -out gap.crl";
+
+#[test]
+fn a_delta_list_is_followed_or_uploaded_and_its_revocations_outlast_its_url() {
+    with_wifi(1, |wifi| {
+        wifi.user("alice")?;
+        let (folder, node) = (wifi.cluster.folder(), &wifi.cluster.nodes[0]);
+        let (base_url, delta_url) = (serve_file(folder.join("base.crl"))?, serve_file(folder.join("served"))?);
+        let (alice, run) = (folder.join("alice.pem"), |script: &str| shell(node, folder, script));
+        let set = |options: &str| run(&format!("quorate tls-profile set wifi {options} 2>&1"));
+        run(&format!("url={delta_url}{DELTA_LISTS}"))?;
+
+        let options = format!("--peer-ca-file ca.crt --crl-refresh-s 1 --crl-url {base_url}");
+        set(&options)?.must_have(["no current delta list of CN=Company"])?;
+        wifi.until_profile_has("404 Not Found")?;
+        wifi.logs_in(&alice, 0)?;
+        run("cp delta.crl served")?;
+        wait::until_true("the delta list", READY, || {
+            Ok(node.cli_json("tls-profile show wifi")?["warnings"][0].is_null())
+        })?;
+        run("cp gap.crl served")?;
+        wifi.until_profile_has("has_no_matching_delta_list")?;
+        wifi.is_rejected(&alice, 0, "certificate_revoked")?;
+
+        run("! quorate tls-profile set wifi --no-crl-url --crl-file base.crl 2>&1")?.must_have(["would drop"])?;
+        run("cp delta.crl served")?;
+        for options in [
+            "--no-crl-url --crl-file base.crl --crl-file delta.crl".to_owned(),
+            format!("--crl-file base.crl --crl-url {delta_url}"),
+            format!("--no-crl --crl-url {base_url}"),
+        ] {
+            set(&options)?.must_have(["delta list", "1 revoked"])?;
+            wifi.is_rejected(&alice, 0, "certificate_revoked")?;
+        }
+        Ok(())
     });
 }
 

@@ -20,7 +20,7 @@ messages! {
     use_server_dns_name() = "use a DNS name, such as radius.example.org";
     has_no_revocation_list() = "contains no revocation list";
     has_unusable_revocation_list(reason) = "contains a revocation list that cannot be used: {reason}";
-    use_complete_revocation_list() = "use a version 2 list with a next update time, and no delta lists";
+    use_complete_revocation_list() = "use a version 2 list with a next update time, and no indirect lists";
     has_foreign_revocation_list(issuer) = "contains a list that none of the trusted CAs has signed: {issuer}";
     has_expired_revocation_list(issuer) = "contains a list that has expired: {issuer}";
     alert_revocation_list_expires(name, time) = "a revocation list of the TLS profile {name} expires: {time}";
@@ -31,6 +31,16 @@ messages! {
         "contains a list of {issuer} that cannot be verified, because this is not supported: {what}";
     has_future_revocation_list(issuer) = "contains a list that is dated in the future: {issuer}";
     has_older_revocation_list(issuer) = "contains a list that is older than the stored one: {issuer}";
+    has_delta_list_before_upgrade() = "contains a delta list, which needs cluster level 5";
+    has_delta_list_without_base(issuer) =
+        "contains a delta list of {issuer}, but its complete list is missing or too old; add the current one";
+    lacks_stored_delta_list(issuer) =
+        "would drop the revocations on the stored delta list of {issuer}; add the current delta list";
+    has_no_matching_delta_list() = "contains no delta list for this complete list";
+    names_unusable_delta_list(url, problem: Message) = "names a delta list that cannot be used: {url} {problem}";
+    alert_delta_list_missing(name, issuer) =
+        "the TLS profile {name} has no current delta list of {issuer}, so recently revoked certificates may be \
+         accepted; have the CA publish it over HTTP and add its URL, or upload it";
     cannot_be_downloaded(reason) = "cannot be downloaded: {reason}";
     has_list_that_cannot_be_stored(reason) = "contains a list that cannot be stored: {reason}";
     has_unusable_list_url(url, problem: Message) = "has a URL that cannot be used: {url} {problem}";

@@ -32,6 +32,9 @@ messages! {
         "Each request and each device will need its own approval. Existing sessions and tokens that depend on an \
          approval will end.";
     tightening_outer_name() = "An EAP login will be rejected if its outer identity is the name of another user.";
+    tightening_delta_lists() =
+        "If the downloaded revocation lists for these clients name delta lists, the certificates on those will be \
+         rejected too. Make sure that all nodes can reach their URLs.";
     tightening_passcode_in_tunnel() =
         "PEAP and EAP-TTLS logins at a passcode-only client will be rejected, because nothing checks their password. \
          Change the mode to one-step or two-step.";

@@ -78,7 +78,7 @@ impl Kind for TlsProfile {
                 list.revoked,
                 utc(list.expires_ms)
             );
-            lines.push(("revocation list", text));
+            lines.push((if list.delta { "delta list" } else { "revocation list" }, text));
         }
         for url in &self.crl_urls {
             lines.push(("list URL", format!("{url}; every {} s", self.crl_refresh_s)));

@@ -19,6 +19,7 @@ const READ_INTERVAL: Duration = Duration::from_secs(2);
 
 /// How the subjects that are no certificates start. The name of the object follows.
 const LISTS: &str = "revocation lists of ";
+const DELTAS: &str = "delta revocation lists of ";
 const DOWNLOADS: &str = "downloads of revocation lists for ";
 pub(super) const FIDO_METADATA: &str = "FIDO metadata of ";
 
@@ -46,6 +47,9 @@ fn fact(process: &Process, now_ms: u64) -> Fact {
                 Expiring { expires_ms: None, text },
             );
         }
+    }
+    for (name, text) in process.outside.administrator.configured.missing_delta_lists() {
+        subjects.insert(format!("{DELTAS}{name}"), Expiring { expires_ms: None, text });
     }
     Fact::Expiries(subjects)
 }
@@ -86,5 +90,5 @@ fn describe(expiry: &Expiry, now_ms: u64) -> Expiring {
 
 /// Whether an alert with this subject is about revocation lists, and not about a certificate.
 pub(super) fn is_about_lists(subject: &str) -> bool {
-    subject.starts_with(LISTS) || subject.starts_with(DOWNLOADS)
+    subject.starts_with(LISTS) || subject.starts_with(DELTAS) || subject.starts_with(DOWNLOADS)
 }

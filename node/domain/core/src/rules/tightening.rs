@@ -35,6 +35,8 @@ pub enum Tightening {
     SingleApproval,
     /// The outer name of an EAP login must not be another user's.
     OuterName,
+    /// The delta lists that a downloaded revocation list names are downloaded and applied.
+    DeltaLists,
     /// A passcode-only client cannot use PEAP or EAP-TTLS.
     PasscodeInTunnel,
     /// Exempt binds need a quorum and an enabled account, and wrong passwords delay them.
@@ -95,6 +97,7 @@ impl Tightening {
     /// The level from which it applies.
     fn level(self) -> Level {
         match self {
+            Self::DeltaLists => LevelRule::DeltaLists.level(),
             Self::ScopedStaff => LevelRule::ScopedIdentities.level(),
             Self::ClientTokenNetworks => LevelRule::ClientTokenNetworks.level(),
             Self::StaticCodeAsMfa => LevelRule::MfaByKinds.level(),
@@ -132,6 +135,7 @@ impl Tightening {
             Self::SpareCodes => msg::tightening_spare_codes(),
             Self::SingleApproval => msg::tightening_single_approval(),
             Self::OuterName => msg::tightening_outer_name(),
+            Self::DeltaLists => msg::tightening_delta_lists(),
             Self::PasscodeInTunnel => msg::tightening_passcode_in_tunnel(),
             Self::ExemptBinds => msg::tightening_exempt_binds(),
             Self::DeviceAddress => msg::tightening_device_address(),
@@ -272,6 +276,7 @@ impl Tightening {
                 client.federation.is_some() && applications(state, client).any(|it| it.approval.is_some())
             }),
             Self::OuterName => Affected::clients(state, |client| client.radius().methods.iter().any(|it| it.is_eap())),
+            Self::DeltaLists => Affected::clients(state, |client| downloads_lists(state, client)),
             Self::PasscodeInTunnel => Affected::clients(state, |client| {
                 client.modes.passcode_only && client.radius().methods.iter().any(|it| it.is_tunnelled())
             }),
@@ -346,6 +351,19 @@ impl Affected {
             affected
         }
     }
+}
+
+/// Whether the client's logins depend on downloaded revocation lists. Which of them have deltas is not yet stored.
+fn downloads_lists(state: &State, client: &Client) -> bool {
+    let radius = client.radius();
+    let upstreams = [radius.password_upstream, radius.migration_upstream];
+    let of_upstreams = upstreams.map(|id| state.upstream(id?)?.radsec_profile);
+    let eap = radius
+        .eap_profile
+        .filter(|_| radius.methods.contains(&RadiusMethod::EapTls));
+    let own = [eap, radius.radsec.as_ref().map(|peer| peer.profile)];
+    let mut profiles = own.into_iter().chain(of_upstreams).flatten();
+    profiles.any(|id| state.tls_profile(id).is_some_and(|it| !it.crl_urls.is_empty()))
 }
 
 /// API tokens and agents are listed as clients. A helpdesk is affected only if it can reach its own manager.

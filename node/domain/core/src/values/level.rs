@@ -124,6 +124,8 @@ pub enum LevelRule {
     JournaledProofs,
     /// Configured names are bound to directory entries, and a qualified name never matches a local group.
     BoundNames,
+    /// TLS profiles store and apply delta revocation lists.
+    DeltaLists,
     /// Replicas get fewer heartbeats and probes.
     PacedReplicas,
 }
@@ -155,6 +157,7 @@ impl LevelRule {
             Self::UnlockInIsolation => Level::FIFTH,
             Self::JournaledProofs => Level::FIFTH,
             Self::BoundNames => Level::FIFTH,
+            Self::DeltaLists => Level::FIFTH,
             Self::PacedReplicas => Level::FIFTH,
         }
     }

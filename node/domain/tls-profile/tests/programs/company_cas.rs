@@ -5,7 +5,7 @@ use rustls::CertificateError::{Revoked, UnknownRevocationStatus};
 use rustls::Error;
 use rustls::pki_types::UnixTime;
 
-use crate::Folder;
+use crate::{Folder, assert_fails};
 
 /// The usual files, and those of a script that uses the same functions.
 fn pki_with(script: &str) -> Folder {
@@ -72,6 +72,39 @@ fn a_partitioned_list_covers_only_the_certificates_that_name_it() {
     assert_eq!(verify(&pki, "users.crt", "a.crl b.crl", "b"), None);
     let unknown = Some(UnknownRevocationStatus.into());
     assert_eq!(verify(&pki, "users.crt", "b.crl", "a"), unknown);
+}
+
+#[test]
+fn a_delta_list_revokes_until_it_is_included_and_releases_only_while_it_is_current() {
+    let pki = pki_with(
+        r#"printf '[delta]\n2.5.29.27 = critical,ASN1:INTEGER:0x80\n' >>ca.cnf
+        echo 80 >number
+        as users -revoke short.crt -crl_reason certificateHold
+        as users -gencrl -out base.crl
+        : >index
+        as users -revoke alice.crt -crl_reason certificateHold
+        as users -revoke short.crt -crl_reason removeFromCRL
+        as users -gencrl -crlexts delta -out delta.crl
+        as users -gencrl -crlexts delta -out stale.crl -crl_nextupdate "$(at '1 hour ago')"
+        as impostor -gencrl -crlexts delta -out forged.crl
+        : >index
+        as users -gencrl -out next.crl"#,
+    );
+    for (lists, name, expected) in [
+        ("base.crl delta.crl", "alice", Some(Revoked)),
+        ("base.crl delta.crl", "twins", Some(Revoked)),
+        ("base.crl delta.crl", "short", None),
+        ("base.crl stale.crl", "alice", Some(Revoked)),
+        ("base.crl stale.crl", "short", Some(Revoked)),
+        ("base.crl stale.crl", "server", None),
+        ("next.crl delta.crl", "alice", None),
+        ("delta.crl", "twins", Some(UnknownRevocationStatus)),
+    ] {
+        let expected = expected.map(Error::from);
+        assert_eq!(verify(&pki, "users.crt", lists, name), expected, "{name}: {lists}");
+    }
+    let forged = read_revocation_lists(&pki.cat("forged.crl"), &pki.cat("users.crt"));
+    assert_fails(forged, "has_foreign_revocation_list");
 }
 
 #[test]

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use quorate_core::{AttestationSource, Directory, State, TlsProfile, TlsProfileId};
-use quorate_tls_profile::{Certificate, overdue_s};
+use quorate_message::Message;
+use quorate_tls_profile::Certificate;
 use serde::Deserialize;
 
 use super::ConfiguredObjects;
@@ -49,25 +50,47 @@ impl ConfiguredObjects {
         found
     }
 
+    /// The name of each enabled TLS profile that lacks a current delta list, with a message about that.
+    #[must_use]
+    pub fn missing_delta_lists(&self) -> Vec<(String, Message)> {
+        let mut found = Vec::new();
+        self.read_tls_profiles(&self.submitter.state(), |name, status| {
+            found.extend(
+                status
+                    .missing_deltas(self.now_s())
+                    .pop()
+                    .map(|it| (name.to_owned(), it)),
+            );
+        });
+        found
+    }
+
     fn of_tls_profiles(&self, state: &State) -> Vec<Expiry> {
-        let (mut read, mut found) = (self.read_profiles.lock(), Vec::new());
-        let (mut previous, now_s) = (std::mem::take(&mut *read), self.submitter.clock.now_ms() / 1_000);
-        for profile in state.tls_profiles().filter(|it| it.enabled) {
-            let known = previous.remove(&profile.id).filter(|it| Arc::ptr_eq(&it.0, profile));
-            let status = known.map_or_else(|| TlsStatus::of(profile), |(_, status)| status);
-            let expiry = |kind, at_s: u64| Expiry::new(kind, &profile.name, at_s.saturating_mul(1_000));
+        let mut found = Vec::new();
+        self.read_tls_profiles(state, |name, status| {
+            let expiry = |kind, at_s: u64| Expiry::new(kind, name, at_s.saturating_mul(1_000));
             found.extend(
                 status
                     .first_expiry()
                     .map(|(_, at_s)| expiry(ExpiryKind::TlsProfile, at_s)),
             );
-            found.extend(status.most_urgent_list(now_s).map(|list| Expiry {
-                overdue_ms: Some(overdue_s(list).saturating_mul(1_000)),
+            found.extend(status.most_urgent_list(self.now_s()).map(|list| Expiry {
+                overdue_ms: Some(status.overdue_s(list).saturating_mul(1_000)),
                 ..expiry(ExpiryKind::RevocationList, list.expires_s)
             }));
+        });
+        found
+    }
+
+    fn read_tls_profiles(&self, state: &State, mut visit: impl FnMut(&str, &TlsStatus)) {
+        let mut read = self.read_profiles.lock();
+        let mut previous = std::mem::take(&mut *read);
+        for profile in state.tls_profiles().filter(|it| it.enabled) {
+            let known = previous.remove(&profile.id).filter(|it| Arc::ptr_eq(&it.0, profile));
+            let status = known.map_or_else(|| TlsStatus::of(profile), |(_, status)| status);
+            visit(&profile.name, &status);
             read.insert(profile.id, (profile.clone(), status));
         }
-        found
     }
 
     fn client_certificate(&self, directory: &Directory) -> Option<String> {

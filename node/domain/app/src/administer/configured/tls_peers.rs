@@ -2,14 +2,14 @@
 //!
 //! A new URL is downloaded before the profile is saved. Otherwise a wrong URL would reject every certificate.
 
-use quorate_core::{Configured, CrlHeader, CrlUrl, TlsProfileId, TlsProfileSettings, limits as core_limits};
+use quorate_core::{Configured, CrlHeader, CrlUrl, Level, TlsProfileId, TlsProfileSettings, limits as core_limits};
 use quorate_message::{FieldError, Message, msg};
 use quorate_tls_profile::{Certificate, RevocationList, read_authorities, read_revocation_lists, signer_of};
 use tokio::time::Instant;
 
 use super::tls_profiles::invalid;
 use super::{ConfiguredObjects, Edit, TlsFiles};
-use crate::clients::tls_profiles::{block_commands, download_lists};
+use crate::clients::tls_profiles::{Download, block_commands, deltas, newest_lists};
 use crate::limits;
 
 /// Is shown instead of lists that are too large to be stored as PEM. A request that sends it back keeps them.
@@ -21,6 +21,7 @@ impl ConfiguredObjects {
         edit: &mut Edit<TlsProfileId>,
         files: TlsFiles<'_>,
     ) -> Result<(), Vec<FieldError>> {
+        let (before, level) = (newest_lists(&edit.draft.settings), self.submitter.state().level());
         if let Some(text) = files.peer_ca_pem {
             let cas = (!text.is_empty()).then(|| read_authorities(text));
             edit.draft.settings.peer_ca_pem = cas.transpose().map_err(invalid("peer_ca_pem"))?.map(Into::into);
@@ -30,8 +31,12 @@ impl ConfiguredObjects {
         }
         let is_kept = |text: &str| text.trim() == LARGE_LISTS && !edit.draft.settings.large_crls.is_empty();
         let upload = files.crl_pem.filter(|text| !is_kept(text));
-        set_uploads(edit, upload, self.now_s()).await?;
-        self.set_urls(edit, files).await
+        set_uploads(edit, upload, level, self.now_s()).await?;
+        self.set_urls(edit, files).await?;
+        let is_upload = upload.is_some_and(|text| !text.is_empty()) || files.crl_urls.is_none();
+        let field = if is_upload { "crl_pem" } else { "crl_urls" };
+        let checked = deltas::check_change(&before, &newest_lists(&edit.draft.settings));
+        checked.map_err(|problem| vec![FieldError::new(field, problem, None)])
     }
 
     async fn set_urls(&self, edit: &mut Edit<TlsProfileId>, files: TlsFiles<'_>) -> Result<(), Vec<FieldError>> {
@@ -51,6 +56,7 @@ impl ConfiguredObjects {
             signers(&edit.draft.settings),
             Instant::now() + limits::CRL_FIRST_DOWNLOADS,
         );
+        let mut added = Vec::new();
         for url in urls {
             if edit.draft.settings.crl_urls.iter().any(|it| *it.url == *url) {
                 continue;
@@ -59,34 +65,52 @@ impl ConfiguredObjects {
             entry.url = url.into();
             entry.lists.retain(|list| signers.contains(&list.signer));
             if entry.lists.is_empty() {
-                let lists = self.first_download(edit, url, files, deadline).await;
-                let lists = lists.map_err(|problem| refuse(msg::has_unusable_list_url(url, problem), None))?;
-                entry.lists = store_blocks(edit, lists);
+                let unusable = |problem| refuse(msg::has_unusable_list_url(url, problem), None);
+                let download = self.download(edit, files, deadline).map_err(unusable)?;
+                let lists = download.lists(url).await.map_err(unusable)?;
+                entry.lists = store_blocks(edit, lists.clone());
+                added.push((edit.draft.settings.crl_urls.len(), lists));
             }
             edit.draft.settings.crl_urls.push(entry);
+        }
+        // Delta lists come last, so that they do not use up the time. If one fails, the leader's download reports why.
+        for (place, lists) in added {
+            let download = self.download(edit, files, deadline).map_err(|why| refuse(why, None))?;
+            let (named, _) = download.deltas(&lists).await;
+            let headers = store_blocks(edit, named);
+            edit.draft.settings.crl_urls[place].lists.extend(headers);
         }
         Ok(())
     }
 
-    async fn first_download(
+    fn download<'a>(
         &self,
-        edit: &Edit<TlsProfileId>,
-        url: &str,
-        files: TlsFiles<'_>,
+        edit: &'a Edit<TlsProfileId>,
+        files: TlsFiles<'a>,
         deadline: Instant,
-    ) -> Result<Vec<RevocationList>, Message> {
+    ) -> Result<Download<'a>, Message> {
         // The log checks this too, but only after the node has connected to an address of the caller's choice.
         let permitted = edit.actor.permit(&self.submitter.state(), TlsProfileId::PERMISSION);
         permitted.map_err(msg::cannot_be_downloaded)?;
-        let downloads = files
+        let port = files
             .downloads
             .ok_or_else(|| msg::cannot_be_downloaded("this node downloads nothing"))?;
-        download_lists(downloads, url, &edit.draft.settings, deadline).await
+        Ok(Download {
+            port,
+            profile: &edit.draft.settings,
+            level: self.submitter.state().level(),
+            deadline,
+        })
     }
 }
 
 /// Stored lists are checked too, because their CA may have been removed.
-async fn set_uploads(edit: &mut Edit<TlsProfileId>, upload: Option<&str>, now_s: u64) -> Result<(), Vec<FieldError>> {
+async fn set_uploads(
+    edit: &mut Edit<TlsProfileId>,
+    upload: Option<&str>,
+    level: Level,
+    now_s: u64,
+) -> Result<(), Vec<FieldError>> {
     let settings = &mut edit.draft.settings;
     let ca_pem = settings.peer_ca_pem.clone().unwrap_or_default();
     let stored = settings.crl_pem.take().unwrap_or_default();
@@ -107,13 +131,19 @@ async fn set_uploads(edit: &mut Edit<TlsProfileId>, upload: Option<&str>, now_s:
     known.extend(RevocationList::all_in(&stored, &ca_pem).into_iter().map(|it| it.header));
     let read = crate::run_blocking(move || read_revocation_lists(&text, &ca_pem)).await;
     let read = read.unwrap_or_else(|error| Err(msg::cannot_be_read(error).into()));
-    let (lists, pem) = read.map_err(invalid("crl_pem"))?;
-    let mut headers = lists.iter().map(|list| &list.header);
-    if let Some(list) = headers.find(|list| list.expires_s <= now_s && !known.contains(list)) {
+    let (mut lists, pem) = read.map_err(invalid("crl_pem"))?;
+    let is_known = |list: &CrlHeader| {
+        known
+            .iter()
+            .any(|it| it.is_same_list(list) && it.edition() == list.edition())
+    };
+    let mut headers = lists.iter().map(|list| &list.header).filter(|list| !list.is_delta());
+    if let Some(list) = headers.find(|list| list.expires_s <= now_s && !is_known(list)) {
         return Err(invalid("crl_pem")(
             msg::has_expired_revocation_list(&list.issuer).into(),
         ));
     }
+    deltas::fit_to_level(&mut lists, level).map_err(|problem| invalid("crl_pem")(problem.into()))?;
     if pem.len() <= core_limits::CRL_PEM_BYTES {
         settings.crl_pem = Some(pem.into());
     } else {

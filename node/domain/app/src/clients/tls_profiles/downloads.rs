@@ -1,7 +1,8 @@
 //! Downloads the revocation lists of TLS profiles on a schedule. Only the leader does, and the log carries the result.
 //!
 //! A list is trusted for its signature alone, so the transport may be plain HTTP. Anyone on the path could return an
-//! earlier list, which is why an older edition never replaces a stored one.
+//! earlier list, which is why an older edition never replaces a stored one. A delta list that a complete list
+//! names is downloaded after it, and stored under the URL of the complete list.
 //!
 //! Caveat: the schedule is not replicated. A new leader, and any change to a profile, start with a download.
 
@@ -11,12 +12,15 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use quorate_core::command::{NoteCrlDownload, StoreSerials};
-use quorate_core::{Command, CrlUrl, Outcome, Revision, SerialBlock, TlsProfile, TlsProfileId, TlsProfileSettings};
+use quorate_core::{
+    Command, CrlHeader, CrlUrl, Level, Outcome, Revision, SerialBlock, TlsProfile, TlsProfileId, TlsProfileSettings,
+};
 use quorate_message::{Message, msg};
 use quorate_tls_profile::{RevocationList, now_s, overdue_s, read_downloaded_lists};
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{Instant, timeout_at};
 
+use super::{deltas, newest_lists};
 use crate::cluster::jobs;
 use crate::cluster::nodes::ServiceKind;
 use crate::{Replica, Role, limits, propose_until_known, run_blocking};
@@ -30,7 +34,8 @@ pub trait ListDownloads: Send + Sync + 'static {
 
 /// The latest download from a URL.
 struct Attempt {
-    revision: Revision,
+    /// A change to either is followed by a download.
+    basis: (Revision, Level),
     started: Instant,
     task: AbortHandle,
 }
@@ -59,11 +64,13 @@ pub async fn refresh_revocation_lists(replica: Arc<dyn Replica>, downloads: Arc<
                 ));
             }
             let key = (profile.id, url.url.clone());
+            let basis = (profile.revision, state.level());
             let mut attempt = previous.remove(&key);
-            if tasks.len() < limits::CRL_DOWNLOADS && attempt.as_ref().is_none_or(|it| it.is_over(profile, url)) {
+            if tasks.len() < limits::CRL_DOWNLOADS && attempt.as_ref().is_none_or(|it| it.is_over(basis, profile, url))
+            {
                 let refresh = refresh(replica.clone(), downloads.clone(), profile.clone(), url.clone());
                 attempt = Some(Attempt {
-                    revision: profile.revision,
+                    basis,
                     started: Instant::now(),
                     task: tasks.spawn(refresh),
                 });
@@ -78,43 +85,89 @@ pub async fn refresh_revocation_lists(replica: Arc<dyn Replica>, downloads: Arc<
 
 impl Attempt {
     /// Whether it is time for the next one.
-    fn is_over(&self, profile: &TlsProfile, url: &CrlUrl) -> bool {
-        self.task.is_finished() && (self.revision != profile.revision || Instant::now() >= self.next_at(profile, url))
+    fn is_over(&self, basis: (Revision, Level), profile: &TlsProfile, url: &CrlUrl) -> bool {
+        self.task.is_finished() && (self.basis != basis || Instant::now() >= self.next_at(profile, url))
     }
 
     fn next_at(&self, profile: &TlsProfile, url: &CrlUrl) -> Instant {
         let mut pause = Duration::from_secs(profile.crl_interval_s().into());
-        if url.problem.is_some() || url.lists.iter().any(|list| overdue_s(list) <= now_s()) {
+        if url.problem.is_some() || url.lists.iter().any(|list| overdue_s(list, true) <= now_s()) {
             pause = pause.min(limits::CRL_RETRY);
         }
         self.started + pause
     }
 }
 
-/// Downloads and verifies the lists at a URL. The error continues a sentence that starts with the URL.
-pub(crate) async fn download_lists(
-    downloads: &dyn ListDownloads,
-    url: &str,
-    profile: &TlsProfileSettings,
-    deadline: Instant,
-) -> Result<Vec<RevocationList>, Message> {
-    let file = timeout_at(deadline, downloads.download(url, profile)).await;
-    let file = file.unwrap_or_else(|_| Err("timed out".to_owned()));
-    let file = file.map_err(msg::cannot_be_downloaded)?;
-    if file.len() > limits::CRL_FILE_BYTES {
-        return Err(msg::is_larger_than(limits::CRL_FILE_BYTES));
+/// Downloads and verifies lists for a profile. Each error continues a sentence that starts with the URL.
+pub(crate) struct Download<'a> {
+    pub(crate) port: &'a dyn ListDownloads,
+    pub(crate) profile: &'a TlsProfileSettings,
+    pub(crate) level: Level,
+    pub(crate) deadline: Instant,
+}
+
+impl Download<'_> {
+    pub(crate) async fn lists(&self, url: &str) -> Result<Vec<RevocationList>, Message> {
+        let file = timeout_at(self.deadline, self.port.download(url, self.profile)).await;
+        let file = file.unwrap_or_else(|_| Err("timed out".to_owned()));
+        let file = file.map_err(msg::cannot_be_downloaded)?;
+        if file.len() > limits::CRL_FILE_BYTES {
+            return Err(msg::is_larger_than(limits::CRL_FILE_BYTES));
+        }
+        let ca_pem = self.profile.peer_ca_pem.clone().unwrap_or_default();
+        let lists = run_blocking(move || read_downloaded_lists(&file, &ca_pem)).await;
+        let lists = lists.map_err(msg::cannot_be_read)?;
+        let mut lists = lists.map_err(|why| why.hint.into_iter().fold(why.problem, msg::with_hint))?;
+        deltas::fit_to_level(&mut lists, self.level)?;
+        for RevocationList { header, .. } in &lists {
+            // It would count as newer than all lists until that date.
+            if header.issued_s > now_s() + limits::CRL_CLOCK_SKEW_S {
+                return Err(msg::has_future_revocation_list(&header.issuer));
+            }
+            // An expired delta list still revokes.
+            if header.expires_s <= now_s() && !header.is_delta() {
+                return Err(msg::has_expired_revocation_list(&header.issuer));
+            }
+        }
+        Ok(lists)
     }
-    let ca_pem = profile.peer_ca_pem.clone().unwrap_or_default();
-    let lists = run_blocking(move || read_downloaded_lists(&file, &ca_pem)).await;
-    let lists = lists.map_err(msg::cannot_be_read)?.map_err(|error| error.problem)?;
-    // It would count as newer than all lists until that date.
-    let is_early = |list: &&RevocationList| list.header.issued_s > now_s() + limits::CRL_CLOCK_SKEW_S;
-    if let Some(list) = lists.iter().find(is_early) {
-        return Err(msg::has_future_revocation_list(&list.header.issuer));
+
+    /// The delta lists that these lists name, and why one is missing. The complete lists are usable without them.
+    pub(crate) async fn deltas(&self, lists: &[RevocationList]) -> (Vec<RevocationList>, Option<Message>) {
+        let (mut found, mut problem) = (Vec::new(), None);
+        for list in lists {
+            if self.has_delta_url(&list.header) || lists.iter().any(|it| it.header.continues(&list.header)) {
+                continue;
+            }
+            let mut failure = None;
+            for url in &list.delta_urls {
+                match self.delta(url, &list.header).await {
+                    Ok(delta) => {
+                        found.push(delta);
+                        failure = None;
+                        break;
+                    }
+                    Err(why) => failure = Some(msg::names_unusable_delta_list(url, why)),
+                }
+            }
+            problem = problem.or(failure);
+        }
+        (found, problem)
     }
-    match lists.iter().find(|list| list.header.expires_s <= now_s()) {
-        Some(list) => Err(msg::has_expired_revocation_list(&list.header.issuer)),
-        None => Ok(lists),
+
+    async fn delta(&self, url: &str, complete: &CrlHeader) -> Result<RevocationList, Message> {
+        let mut lists = self.lists(url).await?.into_iter();
+        let delta = lists.find(|it| it.header.continues(complete));
+        delta.ok_or_else(msg::has_no_matching_delta_list)
+    }
+
+    /// Whether an administrator has given the delta list a URL, which then replaces those in the complete list.
+    fn has_delta_url(&self, complete: &CrlHeader) -> bool {
+        let urls = self.profile.crl_urls.iter();
+        let of_deltas = urls.filter(|url| url.lists.iter().all(CrlHeader::is_delta));
+        of_deltas
+            .flat_map(|url| &url.lists)
+            .any(|it| it.has_same_scope(complete))
     }
 }
 
@@ -125,41 +178,70 @@ pub(crate) fn block_commands(list: &RevocationList) -> impl Iterator<Item = Comm
 }
 
 async fn refresh(replica: Arc<dyn Replica>, downloads: Arc<dyn ListDownloads>, profile: Arc<TlsProfile>, url: CrlUrl) {
-    let Err(problem) = update(&*replica, &*downloads, &profile, &url).await else {
-        return;
+    let download = Download {
+        port: &*downloads,
+        profile: &profile.settings,
+        level: replica.state().level(),
+        deadline: Instant::now() + limits::CRL_DOWNLOAD_DEADLINE,
     };
-    let problem = problem.truncated(limits::CRL_PROBLEM_TEXT_BYTES);
-    tracing::warn!(profile = &*profile.name, url = &*url.url, %problem, "cannot refresh a revocation list");
-    if url.problem.as_ref() != Some(&problem) {
+    let downloaded = new_lists(&download, &url).await;
+    let (lists, problem) = downloaded.unwrap_or_else(|problem| (Vec::new(), Some(problem)));
+    if let Err(problem) = store(&*replica, &profile, &url, &lists, problem).await {
         // After a failure, the next attempt finds the same difference.
-        let _ = propose(&*replica, note(&profile, &url, &[], Some(problem))).await;
+        let _ = store(&*replica, &profile, &url, &[], Some(problem)).await;
     }
 }
 
-async fn update(
+/// The lists that the URL lacks, and the problem with a delta list.
+async fn new_lists(download: &Download<'_>, url: &CrlUrl) -> Result<(Vec<RevocationList>, Option<Message>), Message> {
+    let mut lists = download.lists(&url.url).await?;
+    check_not_older(url, &lists)?;
+    if lists.iter().any(|list| list.header.is_delta()) {
+        let before = newest_lists(download.profile);
+        let after = before.iter().chain(lists.iter().map(|list| &list.header));
+        deltas::check_change(&before, &Vec::from_iter(after.cloned()))?;
+    }
+    let (named, problem) = download.deltas(&lists).await;
+    let problem = problem.or(check_not_older(url, &named).err());
+    lists.extend(named);
+    lists.retain(|list| url.lacks(&list.header));
+    Ok((lists, problem))
+}
+
+fn check_not_older(url: &CrlUrl, lists: &[RevocationList]) -> Result<(), Message> {
+    let is_older = |list: &&RevocationList| url.lists.iter().any(|stored| stored.replaces(&list.header));
+    match lists.iter().find(is_older) {
+        Some(list) => Err(msg::has_older_revocation_list(&list.header.issuer)),
+        None => Ok(()),
+    }
+}
+
+/// Proposes the result of a download, unless that would change nothing.
+async fn store(
     replica: &dyn Replica,
-    downloads: &dyn ListDownloads,
     profile: &TlsProfile,
     url: &CrlUrl,
+    lists: &[RevocationList],
+    problem: Option<Message>,
 ) -> Result<(), Message> {
-    let deadline = Instant::now() + limits::CRL_DOWNLOAD_DEADLINE;
-    let mut lists = download_lists(downloads, &url.url, profile, deadline).await?;
-    let is_older = |list: &&RevocationList| url.lists.iter().any(|stored| stored.replaces(&list.header));
-    if let Some(list) = lists.iter().find(is_older) {
-        return Err(msg::has_older_revocation_list(&list.header.issuer));
-    }
-    lists.retain(|list| url.lacks(&list.header));
     let mut after = url.clone();
     after.store(lists.iter().map(|list| &list.header), now_s());
-    if after.lists == url.lists && url.problem.is_none() {
+    after.problem = problem.map(|it| it.truncated(limits::CRL_PROBLEM_TEXT_BYTES));
+    if let Some(problem) = &after.problem {
+        tracing::warn!(profile = &*profile.name, url = &*url.url, %problem, "cannot refresh a revocation list");
+    }
+    if after == *url {
         return Ok(());
     }
+    let is_refreshed = !lists.is_empty() || after.problem.is_none();
     let mut commands = Vec::from_iter(lists.iter().flat_map(block_commands));
-    commands.push(note(profile, url, &lists, None));
+    commands.push(note(profile, url, lists, after.problem));
     for command in commands {
         propose(replica, command).await?;
     }
-    tracing::info!(profile = &*profile.name, url = &*url.url, "refreshed a revocation list");
+    if is_refreshed {
+        tracing::info!(profile = &*profile.name, url = &*url.url, "refreshed a revocation list");
+    }
     Ok(())
 }
 

@@ -3,6 +3,7 @@
 //! Reading the key and the revocation lists takes longer than a handshake, so opened profiles are cached until they
 //! change or their certificate is renewed.
 
+pub(crate) mod deltas;
 mod downloads;
 mod status;
 
@@ -17,9 +18,10 @@ use quorate_seal::KeyRing;
 use quorate_tls_profile::{Authority, RevocationList, Tls, Unusable, UserField};
 use zeroize::Zeroizing;
 
+pub(crate) use self::downloads::{Download, block_commands};
 pub use self::downloads::{ListDownloads, refresh_revocation_lists};
-pub(crate) use self::downloads::{block_commands, download_lists};
 pub use self::status::TlsStatus;
+pub(crate) use self::status::newest_lists;
 use crate::cluster::keys::secret_aad;
 
 /// The TLS profiles that this node has used.
@@ -93,13 +95,18 @@ fn revocation_lists(state: &State, profile: &TlsProfile) -> Vec<RevocationList> 
             .iter()
             .map(|id| state.serial_block(*id).cloned())
             .collect();
-        // A list that lacks a block counts as expired, so that it accepts no one.
+        // A list that lacks a block counts as complete and expired, so that it accepts no one.
         let header = CrlHeader {
             expires_s: blocks.as_ref().map_or(0, |_| header.expires_s),
+            base: header.base.filter(|_| blocks.is_some()),
             ..header.clone()
         };
         let blocks = blocks.unwrap_or_default();
-        RevocationList { header, blocks }
+        RevocationList {
+            header,
+            blocks,
+            delta_urls: Vec::new(),
+        }
     }));
     lists
 }

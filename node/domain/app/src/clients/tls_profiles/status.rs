@@ -4,6 +4,7 @@ use quorate_core::{CrlHeader, TlsProfileSettings};
 use quorate_message::{Message, msg, utc};
 use quorate_tls_profile::{Certificate, RevocationList, Unsupported, limits::APPLE_LIFETIME_S, overdue_s, signer_of};
 
+use super::deltas;
 use crate::limits;
 
 /// The certificates and revocation lists of a profile. Times are in seconds since 1970.
@@ -15,6 +16,7 @@ pub struct TlsStatus {
     pub peer_cas: Vec<Certificate>,
     /// The newest edition of each list.
     pub lists: Vec<CrlHeader>,
+    downloaded: Vec<CrlHeader>,
     failed_downloads: Vec<Message>,
 }
 
@@ -31,6 +33,7 @@ impl TlsStatus {
             is_generated: profile.own_ca.is_some(),
             peer_cas: Certificate::all_in(profile.peer_ca_pem.as_deref().unwrap_or_default()),
             lists: newest_lists(profile),
+            downloaded: profile.crl_urls.iter().flat_map(|it| &it.lists).cloned().collect(),
             failed_downloads: Self::failed_downloads(profile).collect(),
         }
     }
@@ -54,17 +57,31 @@ impl TlsStatus {
             .min_by_key(|it| it.1)
     }
 
-    /// The overdue revocation list that expires first, or else the one that will be overdue first.
+    /// The overdue complete list that expires first, or else the one that will be overdue first.
     pub(crate) fn most_urgent_list(&self, now_s: u64) -> Option<&CrlHeader> {
         self.lists
             .iter()
-            .min_by_key(|list| (overdue_s(list).max(now_s), list.expires_s))
+            .filter(|list| !list.is_delta())
+            .min_by_key(|list| (self.overdue_s(list).max(now_s), list.expires_s))
+    }
+
+    pub(crate) fn overdue_s(&self, list: &CrlHeader) -> u64 {
+        overdue_s(list, self.downloaded.contains(list))
+    }
+
+    /// One message for each complete list that lacks a current delta list.
+    pub(crate) fn missing_deltas(&self, now_s: u64) -> Vec<Message> {
+        let lacking = self
+            .lists
+            .iter()
+            .filter(|it| deltas::is_missing(it, &self.lists, now_s));
+        Vec::from_iter(lacking.map(|it| msg::alert_delta_list_missing(&self.name, &it.issuer)))
     }
 
     fn overdue_list(&self, now_s: u64) -> Option<Message> {
         let expires_s = self
             .most_urgent_list(now_s)
-            .filter(|list| overdue_s(list) <= now_s)?
+            .filter(|list| self.overdue_s(list) <= now_s)?
             .expires_s;
         Some(match expires_s <= now_s {
             true => msg::alert_revocation_list_expired(&self.name, time(expires_s)),
@@ -72,7 +89,7 @@ impl TlsStatus {
         })
     }
 
-    /// Everything that makes handshakes fail, or soon will.
+    /// Everything that makes handshakes fail, or soon will, and what hides revocations.
     #[must_use]
     pub fn warnings(&self, now_s: u64) -> Vec<Message> {
         let expiry = self
@@ -85,6 +102,7 @@ impl TlsStatus {
         let mut warnings = Vec::from_iter(expiry.into_iter().chain(self.overdue_list(now_s)));
         let unlisted = self.peer_cas.iter().filter(|ca| self.lacks_list(ca));
         warnings.extend(unlisted.map(|ca| msg::ca_has_no_revocation_list(&ca.subject)));
+        warnings.extend(self.missing_deltas(now_s));
         warnings.extend(self.failed_downloads.iter().cloned());
         for ca in self.peer_cas.iter().filter(|ca| !self.is_parent(ca)) {
             let cause = Unsupported::in_authority(&ca.der);
@@ -99,7 +117,8 @@ impl TlsStatus {
 
     fn lacks_list(&self, ca: &Certificate) -> bool {
         let signer = signer_of(&ca.der);
-        !self.lists.is_empty() && !self.is_parent(ca) && !self.lists.iter().any(|list| Some(list.signer) == signer)
+        let mut complete = self.lists.iter().filter(|list| !list.is_delta());
+        !self.lists.is_empty() && !self.is_parent(ca) && !complete.any(|list| Some(list.signer) == signer)
     }
 
     /// A CA that has issued another trusted CA usually issues no certificates to peers.
@@ -108,7 +127,7 @@ impl TlsStatus {
     }
 }
 
-fn newest_lists(profile: &TlsProfileSettings) -> Vec<CrlHeader> {
+pub(crate) fn newest_lists(profile: &TlsProfileSettings) -> Vec<CrlHeader> {
     let ca_pem = profile.peer_ca_pem.as_deref().unwrap_or_default();
     let uploaded = RevocationList::all_in(profile.crl_pem.as_deref().unwrap_or_default(), ca_pem);
     let all = uploaded.iter().map(|it| &it.header).chain(profile.crl_headers());

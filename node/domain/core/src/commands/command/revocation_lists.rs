@@ -16,7 +16,10 @@ use crate::{
         event::{ClusterEvent, Event},
         state::State,
     },
-    values::outcome::{Field, Refusal},
+    values::{
+        level::Level,
+        outcome::{Field, Refusal},
+    },
 };
 
 /// Stores a block, and removes those that are no longer used.
@@ -69,6 +72,11 @@ fn unused_blocks(state: &State, now_ms: u64) -> BTreeSet<SerialBlockId> {
 }
 
 impl NoteCrlDownload {
+    pub(crate) fn required_level(&self) -> Level {
+        let levels = self.lists.iter().map(CrlHeader::required_level);
+        levels.fold(Level::FOURTH, Level::max)
+    }
+
     pub(crate) fn decide(&self, state: &State, now_ms: u64) -> Result<Decided, Refusal> {
         let mut profile = TlsProfile::clone(state.tls_profile(self.profile).ok_or(Refusal::NotFound)?);
         let mut urls = profile.settings.crl_urls.iter_mut();

@@ -2,6 +2,9 @@
 //!
 //! A node verifies a list, and keeps its [`CrlHeader`] and a digest of each serial number. The digests do not fit into
 //! one command, so they are stored first, as [`SerialBlock`]s. A list takes effect when the profile gets its header.
+//!
+//! A delta list (RFC 5280, section 5.2.4) has the changes since a complete list, its base. Only the newest one is kept,
+//! so a node must not propose one whose base is missing: the revocations between the two would be lost.
 
 use std::{collections::BTreeSet, fmt};
 
@@ -11,7 +14,12 @@ use quorate_message::{Message, msg};
 use crate::{
     limits,
     stored::{configured::TlsProfileSettings, records::host_of, violation::Violations},
-    values::{codec, digest::digest_16, outcome::Field},
+    values::{
+        codec,
+        digest::digest_16,
+        level::{Level, LevelRule},
+        outcome::Field,
+    },
 };
 
 /// A revocation list without its entries. Times are in seconds since 1970.
@@ -33,11 +41,17 @@ pub struct CrlHeader {
     pub number: [u8; 20],
     #[n(5)]
     pub expires_s: u64,
-    /// The number of its entries.
+    /// The number of certificates that it revokes.
     #[n(6)]
     pub revoked: u64,
     #[n(7)]
     pub blocks: Vec<SerialBlockId>,
+    /// For a delta list, the CRL number of its base.
+    #[n(8)]
+    pub base: Option<[u8; 20]>,
+    /// Whether this is a complete list with the extension Freshest CRL.
+    #[cbor(n(9), skip_if = "crate::values::codec::is_false")]
+    pub announces_deltas: bool,
 }
 
 /// A URL from which the leader downloads revocation lists, and what it has got there.
@@ -73,7 +87,26 @@ pub struct SerialDigest([u8; 8]);
 impl CrlHeader {
     /// Whether both are editions of the same list.
     pub fn is_same_list(&self, other: &Self) -> bool {
+        self.has_same_scope(other) && self.is_delta() == other.is_delta()
+    }
+
+    /// Whether both are about the same certificates.
+    pub fn has_same_scope(&self, other: &Self) -> bool {
         self.signer == other.signer && self.scope == other.scope
+    }
+
+    pub fn is_delta(&self) -> bool {
+        self.base.is_some()
+    }
+
+    /// Whether this is a delta list that leaves no gap after that complete list.
+    pub fn continues(&self, complete: &Self) -> bool {
+        self.has_same_scope(complete) && !complete.is_delta() && self.base.is_some_and(|base| base <= complete.number)
+    }
+
+    /// Whether this is a complete list that was issued after that delta list, which therefore no longer applies.
+    pub fn includes(&self, delta: &Self) -> bool {
+        delta.continues(self) && self.number > delta.number && self.issued_s >= delta.issued_s
     }
 
     /// Greater for a newer edition.
@@ -83,7 +116,9 @@ impl CrlHeader {
 
     /// Whether this is a newer edition of the other list.
     pub fn replaces(&self, other: &Self) -> bool {
-        self.is_same_list(other) && self.edition() > other.edition()
+        // An edition that was stored before level 5 does not say that it announces delta lists.
+        let rank = |list: &Self| (list.edition(), list.announces_deltas);
+        self.is_same_list(other) && rank(self) > rank(other)
     }
 
     /// Removes older editions and exact copies, and keeps the order of the other lists.
@@ -94,6 +129,13 @@ impl CrlHeader {
         };
         let mut kept = all.iter().enumerate().map(is_kept);
         lists.retain(|_| kept.next() == Some(true));
+    }
+
+    pub(crate) fn required_level(&self) -> Level {
+        match self.is_delta() || self.announces_deltas {
+            true => LevelRule::DeltaLists.level(),
+            false => Level::FOURTH,
+        }
     }
 
     fn is_within_limits(&self) -> bool {
@@ -110,7 +152,7 @@ impl CrlUrl {
         editions.all(|stored| list.replaces(stored))
     }
 
-    /// Adds the downloaded lists that it lacks, and drops each expired list whose CA has a current one.
+    /// Adds the downloaded lists that it lacks, and drops the expired lists that others have taken over from.
     pub fn store<'a>(&mut self, downloaded: impl IntoIterator<Item = &'a CrlHeader>, now_s: u64) {
         for list in downloaded {
             if self.lacks(list) {
@@ -121,8 +163,17 @@ impl CrlUrl {
         // A CA can change the scope of its list. Its last list must stay, because that may revoke another trusted CA,
         // which could otherwise remove it by serving a list of its own at this URL.
         let is_current = |list: &CrlHeader| list.expires_s > now_s;
-        let active = BTreeSet::from_iter(self.lists.iter().filter(|it| is_current(it)).map(|it| it.signer));
-        self.lists.retain(|it| is_current(it) || !active.contains(&it.signer));
+        let complete = Vec::from_iter(self.lists.iter().filter(|it| !it.is_delta()).cloned());
+        let active = BTreeSet::from_iter(complete.iter().filter(|it| is_current(it)).map(|it| it.signer));
+        let is_abandoned = |list: &CrlHeader| !is_current(list) && active.contains(&list.signer);
+        let is_obsolete = |delta: &CrlHeader| {
+            let mut of_scope = complete.iter().filter(|it| it.has_same_scope(delta));
+            of_scope.any(|it| is_abandoned(it) || (it.includes(delta) && !is_current(delta)))
+        };
+        self.lists.retain(|list| match list.is_delta() {
+            true => !is_obsolete(list),
+            false => !is_abandoned(list),
+        });
     }
 
     /// Whether this is an HTTP or HTTPS URL without credentials, which would be shown and audited.
@@ -138,7 +189,15 @@ impl CrlUrl {
 impl SerialDigest {
     /// `serial` is the content of the ASN.1 integer.
     pub fn of(serial: &[u8]) -> Self {
-        let digest = digest_16(b"serial number", &[serial]);
+        Self::shortened(digest_16(b"serial number", &[serial]))
+    }
+
+    /// For an entry of a delta list that takes a certificate off hold.
+    pub fn of_released(serial: &[u8]) -> Self {
+        Self::shortened(digest_16(b"released serial number", &[serial]))
+    }
+
+    fn shortened(digest: [u8; 16]) -> Self {
         Self(std::array::from_fn(|place| digest[place]))
     }
 }
@@ -208,13 +267,21 @@ impl TlsProfileSettings {
                 older.for_each(|list| list.clone_from(stored));
             }
             let stored = current.crl_urls.iter().find(|it| it.url == url.url);
+            for delta in stored.iter().flat_map(|it| &it.lists) {
+                if url.lacks(delta) && url.lists.iter().any(|list| delta.continues(list)) {
+                    url.lists.push(delta.clone());
+                }
+            }
             url.problem = stored.and_then(|it| it.problem.clone());
         }
     }
 
     pub(super) fn check_revocation(&self, found: &mut Violations) {
         let at = |name: &'static str| Field::Certificate.named(name);
-        found.count(at("crl_urls"), self.crl_headers().count(), limits::CRLS);
+        for is_delta in [false, true] {
+            let lists = self.crl_headers().filter(|list| list.is_delta() == is_delta);
+            found.count(at("crl_urls"), lists.count(), limits::CRLS);
+        }
         let is_valid = |it: &CrlUrl| {
             CrlUrl::is_valid(&it.url)
                 && !it.lists.is_empty()
@@ -229,5 +296,50 @@ impl TlsProfileSettings {
         let interval_s = self.crl_interval_s();
         found.within(at("crl_refresh_s"), interval_s, limits::CRL_REFRESH_S, msg::use_range);
         found.outbound(self.proxy.as_ref(), None);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::stored::configured::Settings;
+
+    fn list(number: u8, base: Option<u8>, expires_s: u64) -> CrlHeader {
+        CrlHeader {
+            number: [number; 20],
+            base: base.map(|it| [it; 20]),
+            expires_s,
+            ..CrlHeader::default()
+        }
+    }
+
+    #[test]
+    fn an_expired_delta_list_stays_until_a_complete_list_includes_it() {
+        let (mut url, first) = (CrlUrl::default(), [list(1, None, 70), list(2, Some(1), 10)]);
+        url.store(&first, 20);
+        assert_eq!(url.lists, first);
+        url.store([&list(3, None, 90)], 20);
+        assert_eq!(url.lists, [list(3, None, 90)]);
+    }
+
+    #[test]
+    fn a_change_that_was_prepared_before_the_first_delta_list_keeps_it() {
+        let profile = |lists| TlsProfileSettings {
+            crl_urls: vec![CrlUrl {
+                lists,
+                ..CrlUrl::default()
+            }],
+            ..TlsProfileSettings::default()
+        };
+        let announcing = CrlHeader {
+            announces_deltas: true,
+            ..list(1, None, 70)
+        };
+        let mut earlier = profile(vec![list(1, None, 70)]);
+        let current = profile(vec![announcing, list(2, Some(1), 10)]);
+        assert_eq!(earlier.required_level(), Level::FOURTH);
+        earlier.keep_downloads_of(&current);
+        assert_eq!(earlier, current);
+        assert_eq!(earlier.required_level(), Level::FIFTH);
     }
 }

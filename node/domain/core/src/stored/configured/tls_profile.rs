@@ -128,7 +128,10 @@ impl Settings for TlsProfileSettings {
         let has_lists = !self.large_crls.is_empty() || !self.crl_urls.is_empty();
         let has_download_settings = self.crl_refresh_s.is_some() || self.proxy.is_some();
         match self.requires_sid || self.omits_rsa_pss || has_lists || has_download_settings {
-            true => Level::FOURTH,
+            true => self
+                .crl_headers()
+                .map(CrlHeader::required_level)
+                .fold(Level::FOURTH, Level::max),
             false => Level::FIRST,
         }
     }

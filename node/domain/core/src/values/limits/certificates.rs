@@ -17,7 +17,7 @@ pub const ENDORSEMENTS: usize = 5;
 /// certificates. Larger ones are stored in blocks.
 pub const CRL_PEM_BYTES: usize = 160 * 1024;
 
-/// The revocation lists that a TLS profile stores in blocks: more than it can have CAs.
+/// The complete lists that a TLS profile stores in blocks: more than it can have CAs. Each can have a delta list.
 pub const CRLS: usize = 32;
 
 /// Serial numbers in one block, which then fills half a command.

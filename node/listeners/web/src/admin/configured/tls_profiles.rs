@@ -83,6 +83,7 @@ impl Served for TlsProfile {
             crl_refresh_s: profile.crl_interval_s(),
             proxy: shown_text(&profile.proxy).unwrap_or_default(),
             crls: Vec::from_iter(status.lists.into_iter().map(|list| RevocationList {
+                delta: list.is_delta(),
                 issuer: list.issuer.into(),
                 revoked: list.revoked,
                 expires_ms: list.expires_s * 1_000,

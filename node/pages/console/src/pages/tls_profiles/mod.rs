@@ -168,12 +168,10 @@ fn expiries(profile: &TlsProfile) -> Card {
             .iter()
             .map(|it| row(t("Trusted CA"), &it.subject, it.expires_ms)),
     );
-    rows.extend(
-        profile
-            .crls
-            .iter()
-            .map(|it| row(t("Revocation list"), &it.issuer, it.expires_ms)),
-    );
+    rows.extend(profile.crls.iter().map(|it| match it.delta {
+        true => row(t("Delta revocation list"), &it.issuer, it.expires_ms),
+        false => row(t("Revocation list"), &it.issuer, it.expires_ms),
+    }));
     Card::new(t("Certificates")).part(Table::new([t("Kind"), t("Name"), t("Expires")], rows))
 }
 
