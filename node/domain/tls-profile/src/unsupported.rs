@@ -7,7 +7,9 @@ use quorate_message::{Message, msg};
 use rustls::pki_types::CertificateDer;
 use rustls::{CertificateError, Error, OtherError};
 use x509_parser::asn1_rs::Oid;
-use x509_parser::prelude::{AlgorithmIdentifier, FromDer, GeneralName, X509Certificate, X509Extension};
+use x509_parser::prelude::{
+    AlgorithmIdentifier, FromDer, GeneralName, SubjectPublicKeyInfo, X509Certificate, X509Extension,
+};
 use x509_parser::public_key::PublicKey;
 
 use crate::certificate::parse;
@@ -44,12 +46,15 @@ impl Unsupported {
 
     /// What will probably keep the certificates of a trusted CA from being verified.
     pub fn in_authority(der: &[u8]) -> Option<Self> {
+        Self::in_signer(der).or_else(|| Self::constraint_of(&parse(der).ok()?, |_| true))
+    }
+
+    /// The same for its signatures alone.
+    pub fn in_signer(der: &[u8]) -> Option<Self> {
         let ca = parse(der).ok()?;
         // A CA usually signs as it was signed, except that old ones have moved on from SHA-1.
         let is_old = [RSA_WITH_MD5, RSA_WITH_SHA1].contains(&&*ca.signature_algorithm.algorithm.to_id_string());
-        Self::key_of(&ca)
-            .or_else(|| Self::signature_of(der).filter(|_| !is_old))
-            .or_else(|| Self::constraint_of(&ca, |_| true))
+        Self::key_of(&ca).or_else(|| Self::signature_of(der).filter(|_| !is_old))
     }
 
     /// Follows the issuers' names from a rejected certificate. None if they lead to no trusted CA, which is then the
@@ -88,7 +93,12 @@ impl Unsupported {
     }
 
     pub(crate) fn key_of(certificate: &X509Certificate<'_>) -> Option<Self> {
-        let key = certificate.public_key();
+        Self::in_key(certificate.public_key().raw)
+    }
+
+    /// `key` is a SubjectPublicKeyInfo in DER.
+    pub fn in_key(key: &[u8]) -> Option<Self> {
+        let (_, key) = SubjectPublicKeyInfo::from_der(key).ok()?;
         let algorithm = der::content(der::fields(key.raw).next()?);
         let is_known = ALGORITHMS.all.iter().any(|it| *it.public_key_alg_id() == *algorithm);
         let name = match key.parsed() {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+use crate::CodedMessage;
 use crate::configured::configured;
 
 configured!(AttestationSource {
@@ -32,10 +33,19 @@ pub struct AttestationSource {
     pub models: BTreeMap<String, String>,
     /// The AAGUIDs of the models that the metadata reports as compromised or revoked.
     pub compromised: Vec<String>,
+    /// The AAGUIDs of the models that no key can prove, because they have no supported CA.
+    #[serde(default)]
+    pub unprovable: Vec<String>,
+    /// The AAGUIDs of the models that have both supported and unsupported CAs.
+    #[serde(default)]
+    pub partly_provable: Vec<String>,
     /// The serial number of the metadata file.
     pub metadata_number: Option<u64>,
     /// The date by which a newer metadata file is published, as YYYY-MM-DD.
     pub next_update: Option<String>,
+    /// Outdated metadata, unsupported CAs and unprovable models.
+    #[serde(default)]
+    pub warnings: Vec<CodedMessage>,
     pub enabled: bool,
     pub revision: u64,
 }

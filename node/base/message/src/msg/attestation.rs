@@ -7,6 +7,7 @@ messages! {
     has_invalid_aaguid(value) = "contains {value}, which is not an AAGUID";
     list_models_of_cas() = "enter the AAGUID and the name of each model that these CAs sign";
     provide_attestation_cas() = "provide the vendor's attestation CAs";
+    models_cannot_be_proven(names) = "no key can prove these models, because they have no supported CA: {names}";
     has_too_many_models() = "has too many models or CAs";
     remove_unused_models() = "remove the entries that you do not need";
     is_not_fido_metadata() = "is not a FIDO metadata file, or is incomplete";

@@ -90,26 +90,30 @@ impl Kind for Application {
             policy::warn_of_password_enrolment(api).await;
         }
         if sent.passkey_models.as_ref().is_some_and(|it| !it.is_empty()) {
-            warn_of_unknown_models(api, &self.passkey_models).await;
+            warn_of_unprovable_models(api, &self.passkey_models).await;
         }
     }
 }
 
 /// A mistyped AAGUID is valid, and matches no key.
-async fn warn_of_unknown_models(api: &Api, models: &[String]) {
+async fn warn_of_unprovable_models(api: &Api, models: &[String]) {
     let Ok(sources) = api.ask(AttestationSource::LIST, &[]).await else {
         return;
     };
-    let is_known = |model: &String| {
-        sources
-            .items
-            .iter()
-            .any(|it| it.enabled && it.models.contains_key(model))
-    };
-    for model in models.iter().filter(|model| !is_known(model)) {
-        remark(format!(
-            "warning: no attestation source has the model {model}, so no key can prove it"
-        ));
+    for model in models {
+        let enabled = sources.items.iter().filter(|it| it.enabled);
+        let listing = Vec::from_iter(enabled.filter(|it| it.models.contains_key(model)));
+        let proving = Vec::from_iter(listing.iter().filter(|it| !it.unprovable.contains(model)));
+        let problem = if listing.is_empty() {
+            format!("no attestation source has the model {model}, so no key can prove it")
+        } else if proving.is_empty() {
+            format!("the model {model} has no supported CA, so no key can prove it")
+        } else if proving.iter().all(|it| it.partly_provable.contains(model)) {
+            format!("a CA of the model {model} is not supported, so some keys cannot prove it")
+        } else {
+            continue;
+        };
+        remark(format!("warning: {problem}"));
     }
 }
 

@@ -7,13 +7,12 @@ use std::{
 
 use clap::Args;
 use quorate_api::{AttestationSource, AttestationSourceSettings, limits::FIDO_METADATA_MAX_BYTES};
-use quorate_message::utc;
 
 use super::{Help, Kind, NoExtras, Options};
 use crate::{
     exit::{Done, Failure},
     options::{given, pair},
-    output::{Table, enabled, facts, now_ms, shown_or, yes_no},
+    output::{Table, enabled, facts, shown_or, yes_no},
     pem_file::PemFile,
     terminal,
 };
@@ -58,26 +57,29 @@ impl Kind for AttestationSource {
             .column("AAGUID", |(aaguid, _)| aaguid)
             .column("MODEL", |(_, name)| name)
             .column("COMPROMISED", |(aaguid, _)| yes_no(self.compromised.contains(aaguid)))
+            .column("PROVABLE", |(aaguid, _)| provable(self, aaguid))
             .render("No models.");
         let facts = facts(&[
             ("source", self.name.clone()),
             ("id", self.id.clone()),
             ("state", enabled(self.enabled)),
             ("content", content(self)),
-            (
-                "next update",
-                shown_or(self.next_update.as_deref().map(next_update), "-"),
-            ),
+            ("next update", shown_or(self.next_update.clone(), "-")),
         ]);
         format!("{}\n\n{models}", facts.trim_end())
     }
+
+    fn warnings(&self) -> Vec<String> {
+        self.warnings.iter().map(|warning| warning.text.clone()).collect()
+    }
 }
 
-/// Dates in this form are in order as texts.
-fn next_update(date: &str) -> String {
-    match utc(now_ms()).split(' ').next().is_some_and(|today| date < today) {
-        true => format!("{date} (OVERDUE: upload the current edition)"),
-        false => date.to_owned(),
+fn provable(source: &AttestationSource, aaguid: &str) -> &'static str {
+    let is_among = |models: &[String]| models.iter().any(|it| it == aaguid);
+    match (is_among(&source.unprovable), is_among(&source.partly_provable)) {
+        (true, _) => "no",
+        (_, true) => "some keys",
+        _ => "yes",
     }
 }
 

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::support::Node;
+use crate::support::{Node, column};
 
 pub const MODEL: &str = "01020304-0506-0708-0102-030405060708";
 const SOURCES: &str = "attestation-sources";
@@ -62,6 +62,44 @@ async fn metadata_is_reduced_exported_and_replaced_only_by_a_later_edition() {
     for field in ["models", "compromised", "metadata_number", "next_update"] {
         assert_eq!(copy[field], updated[field]);
     }
+}
+
+const P521_CA: &str = "-----BEGIN CERTIFICATE-----
+MIICIzCCAYSgAwIBAgIUSX5tG9CAQb9ESgWF2H66IiTciv4wCgYIKoZIzj0EAwQw
+IzEhMB8GA1UEAwwYRXhhbXBsZSBBdHRlc3RhdGlvbiBSb290MB4XDTI3MDEwMTA0
+MjYwOFoXDTQ2MTIyNzA0MjYwOFowIzEhMB8GA1UEAwwYRXhhbXBsZSBBdHRlc3Rh
+dGlvbiBSb290MIGbMBAGByqGSM49AgEGBSuBBAAjA4GGAAQANdGEpjzuI57CduX4
+rZkmui4/pbyhQlQVqBO0o+uHXPC4k5A6UAk6V42h0nL1ZejpVDghdUeRFMrx2O07
+PE9bvpYB1TyM9WlqKIecWAN0AGRqkj6JMONwKy0TqomrEG/UmwhcjsSaHZEw1IVW
+CfDqrpm5aTSnu9/pP6RQAdhr7M+w0h2jUzBRMB0GA1UdDgQWBBTBsY+Sj4C/L+1v
+gesoHca1nlFrWzAfBgNVHSMEGDAWgBTBsY+Sj4C/L+1vgesoHca1nlFrWzAPBgNV
+HRMBAf8EBTADAQH/MAoGCCqGSM49BAMEA4GMADCBiAJCAfGXpr43KuEimSiOjRrO
+ybLEKQtFXWAZjM8nNbvUTtMiMQQrHI6LySjsP6NGq8AHv2eiKaDUQ61ka0rpQ3FC
+iFVrAkIBKN0KhC7Ii+AzMBfFFA1NCnNX3NHVasKRJ7zgU/kqRXEkuveY1/xi7H2A
+/ArRcNaBaiPj+SRcgDwxUK98dBvEjaY=
+-----END CERTIFICATE-----
+";
+
+#[tokio::test]
+async fn unsupported_cas_unprovable_models_and_outdated_metadata_are_reported() {
+    let (node, supported) = (Node::upgraded().await, vendor()["ca_pem"].as_str().unwrap().to_owned());
+    let p521 = json!({"name": "a", "ca_pem": P521_CA, "models": {MODEL: "Key"}});
+    let (source, path) = (node.post(SOURCES, p521).await, "attestation-sources/a");
+    let codes = |source: &Value| column(&source["warnings"], "code");
+    assert_eq!(codes(&source), ["ca_is_unsupported", "models_cannot_be_proven"]);
+    assert_eq!(source["unprovable"], json!([MODEL]));
+    let both = node
+        .patch(path, json!({"ca_pem": format!("{P521_CA}{supported}")}))
+        .await;
+    assert_eq!(both["partly_provable"], json!([MODEL]));
+    assert!(codes(&node.patch(path, json!({"ca_pem": supported})).await).is_empty());
+
+    let outdated = metadata(1, "FIDO_CERTIFIED").replace("2027-01-01", "2020-01-01");
+    let source = node.post(SOURCES, json!({"name": "b", "metadata": outdated})).await;
+    assert_eq!(
+        codes(&source),
+        ["alert_fido_metadata_outdated", "models_cannot_be_proven"]
+    );
 }
 
 #[tokio::test]

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use quorate_core::{AttestationSource, Directory, State, TlsProfile, TlsProfileId};
+use quorate_core::{Directory, State, TlsProfile, TlsProfileId};
 use quorate_message::Message;
 use quorate_tls_profile::Certificate;
 use serde::Deserialize;
@@ -12,6 +12,7 @@ use serde::Deserialize;
 use super::ConfiguredObjects;
 use crate::TlsStatus;
 use crate::cluster::expiry::{Expiry, ExpiryKind};
+use crate::users::webauthn::outdated_ms;
 
 /// Revocation lists take long to verify, so a profile is read again only when it has changed.
 pub(super) type ReadProfiles = Arc<Mutex<BTreeMap<TlsProfileId, (Arc<TlsProfile>, TlsStatus)>>>;
@@ -104,11 +105,4 @@ impl ConfiguredObjects {
 fn first_expiry_ms(chain_pem: &str) -> Option<u64> {
     let chain = Certificate::all_in(chain_pem);
     chain.iter().map(|it| it.validity_s.end * 1_000).min()
-}
-
-/// The end of the day by which the next edition of FIDO metadata is published.
-fn outdated_ms(source: &AttestationSource) -> Option<u64> {
-    let date = source.catalogue.metadata.as_ref()?.next_update.as_ref()?;
-    let end: jiff::Timestamp = format!("{date}T23:59:59Z").parse().ok()?;
-    end.as_millisecond().try_into().ok()
 }

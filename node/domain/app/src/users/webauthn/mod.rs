@@ -12,6 +12,7 @@ mod ceremony;
 #[cfg(test)]
 mod ceremony_tests;
 mod options;
+mod source_status;
 
 use quorate_core::{Token, TokenId, TokenKind, UserId};
 use quorate_seal::{Field, KeyRing};
@@ -23,6 +24,8 @@ pub use self::catalogue::{read_cas, read_metadata, reduced_metadata};
 pub(crate) use self::ceremony::wants_attestation;
 pub use self::ceremony::{Ceremony, PasskeyChallenge, Purpose, relying_party_of};
 pub use self::options::{creation_options, request_options};
+pub(crate) use self::source_status::outdated_ms;
+pub use self::source_status::{Provable, source_warnings};
 use crate::ports::aad;
 
 /// None if the token is no passkey, or its secret does not open.

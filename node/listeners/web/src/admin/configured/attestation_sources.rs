@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate_api::{AttestationSource, AttestationSourceSettings};
-use quorate_app::webauthn::{read_cas, read_metadata};
+use quorate_api::{AttestationSource, AttestationSourceSettings, CodedMessage};
+use quorate_app::webauthn::{Provable, read_cas, read_metadata, source_warnings};
 use quorate_app::{Draft, Edit, FieldErrors};
 use quorate_core::{Aaguid, AttestationSourceId, ModelCatalogue, State};
 use quorate_message::msg;
@@ -46,17 +46,22 @@ impl Served for AttestationSource {
         Ok(())
     }
 
-    fn shape(_: &Site, source: &quorate_core::AttestationSource) -> Result<Self, Failure> {
+    fn shape(site: &Site, source: &quorate_core::AttestationSource) -> Result<Self, Failure> {
         let (models, version) = (&source.catalogue.models, source.catalogue.metadata.as_ref());
         let compromised = models.iter().filter(|model| model.is_compromised);
+        let aaguids = |it: Provable| Vec::from_iter(it.models(&source.catalogue).map(|it| it.aaguid.to_string()));
+        let warnings = source_warnings(source, site.clock.now_ms());
         Ok(AttestationSource {
             id: source.id.to_string(),
             name: source.name.to_string(),
             ca_pem: source.ca_pem.to_string(),
             models: BTreeMap::from_iter(models.iter().map(|it| (it.aaguid.to_string(), it.name.to_string()))),
             compromised: compromised.map(|model| model.aaguid.to_string()).collect(),
+            unprovable: aaguids(Provable::Never),
+            partly_provable: aaguids(Provable::Partly),
             metadata_number: version.map(|it| it.number),
             next_update: version.and_then(|it| it.next_update.as_deref()).map(str::to_owned),
+            warnings: warnings.iter().filter_map(CodedMessage::of).collect(),
             enabled: source.enabled,
             revision: source.revision.0,
         })

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use quorate_api::Application;
+use quorate_app::webauthn::Provable;
 
 use crate::prelude::*;
 
@@ -10,14 +11,21 @@ pub(super) fn section(visit: &Visit, application: Option<&Application>) -> Field
     let state = visit.state();
     // A model stays in the list when its source is removed.
     let listed = application.iter().flat_map(|it| &it.passkey_models);
-    let mut labels = BTreeMap::from_iter(listed.map(|aaguid| (aaguid.clone(), aaguid.clone())));
-    let sources = state.attestation_sources().filter(|source| source.enabled);
-    for model in sources.flat_map(|source| &source.catalogue.models) {
-        labels.insert(model.aaguid.to_string(), format!("{} ({})", model.name, model.aaguid));
+    let mut labels = BTreeMap::from_iter(listed.map(|aaguid| (aaguid.clone(), (aaguid.clone(), Provable::Never))));
+    for source in state.attestation_sources().filter(|source| source.enabled) {
+        for model in &source.catalogue.models {
+            let (aaguid, here) = (model.aaguid.to_string(), Provable::of(&source.catalogue, model));
+            let provable = labels.get(&aaguid).map_or(here, |(_, elsewhere)| here.max(*elsewhere));
+            labels.insert(aaguid, (format!("{} ({})", model.name, model.aaguid), provable));
+        }
     }
     let mut models = Vec::from_iter(labels);
     models.sort_by(|one, other| one.1.cmp(&other.1));
-    let models = models.into_iter().map(|(aaguid, label)| (aaguid, label.text()));
+    let models = models.into_iter().map(|(aaguid, (label, provable))| match provable {
+        Provable::Never => (aaguid, t("{model} – cannot be proven").with("model", label)),
+        Provable::Partly => (aaguid, t("{model} – only some keys can be proven").with("model", label)),
+        Provable::Always => (aaguid, label.text()),
+    });
     let fields = vec![
         Field::switch("device_bound_passkeys", t("Accept only device-bound passkeys"))
             .hint(t("Passkeys in password managers and other synced passkeys are rejected.")),

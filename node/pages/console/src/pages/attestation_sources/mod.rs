@@ -30,10 +30,14 @@ pub(super) static ATTESTATION_SOURCES: Kind<AttestationSource> = Kind {
     fields,
     hooks: Hooks {
         routes: metadata::routes,
-        overview: |visit, source| Box::pin(async { Ok(metadata::card(visit, source)) }),
+        overview: |visit, source| Box::pin(async { Ok(overview(visit, source)) }),
         ..Hooks::NONE
     },
 };
+
+fn overview(visit: &Visit, source: &AttestationSource) -> Html {
+    super::tls_profiles::warnings(&source.warnings).and(metadata::card(visit, source))
+}
 
 fn fields(_: &Visit, source: Option<&AttestationSource>) -> Vec<Field> {
     let mut fields = vec![Field::line("name", t("Name")).required()];

@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 
 use quorate_address::url::is_host_name;
-use quorate_api::TlsProfile;
+use quorate_api::{CodedMessage, TlsProfile};
 use quorate_core::{ConfiguredKind, State, TlsProfileId, limits::DEFAULT_CRL_REFRESH_S};
 use quorate_message::Message;
 use quorate_ui::protect::download;
@@ -136,11 +136,12 @@ fn request(visit: &Visit, request: &mut Value) {
     }
 }
 
+pub(super) fn warnings(all: &[CodedMessage]) -> Html {
+    let notice = |it: &CodedMessage| Notice::warning(t("Warning: {problem}").with("problem", Message::from(it)));
+    Html::all(all.iter().map(notice))
+}
+
 fn overview(profile: &TlsProfile) -> Html {
-    let warnings = profile
-        .warnings
-        .iter()
-        .map(|it| Notice::warning(t("Warning: {problem}").with("problem", Message::from(it))));
     let mut devices = Card::new(t("Set up users’ devices"))
         .lead(t(
             "Install the CA certificate on each device, and enter this domain in its network settings.",
@@ -152,7 +153,7 @@ fn overview(profile: &TlsProfile) -> Html {
             .action(link.class("button small"))
             .part(Shown::new(t("CA fingerprint (SHA-256)"), &profile.ca_fingerprint));
     }
-    Html::all(warnings).and(devices).and(expiries(profile))
+    warnings(&profile.warnings).and(devices).and(expiries(profile))
 }
 
 fn expiries(profile: &TlsProfile) -> Card {
