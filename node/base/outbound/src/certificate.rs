@@ -119,6 +119,15 @@ pub(crate) fn complaint(error: &rustls::Error, asked: &ServerName<'_>) -> Messag
         CertificateError::UnsupportedSignatureAlgorithmContext {
             signature_algorithm_id, ..
         } => unsupported_signature(signature_algorithm_id),
+        CertificateError::InvalidPurpose | CertificateError::InvalidPurposeContext { .. } => {
+            msg::certificate_not_for_servers()
+        }
+        CertificateError::Other(cause) => match cause.0.downcast_ref::<webpki::Error>() {
+            Some(webpki::Error::CaUsedAsEndEntity) => msg::certificate_is_ca(),
+            Some(webpki::Error::UnsupportedCertVersion) => msg::certificate_version_old(),
+            Some(webpki::Error::UnsupportedCriticalExtension) => msg::certificate_extension_unsupported(),
+            _ => Message::verbatim(cause),
+        },
         other => Message::verbatim(other),
     }
 }

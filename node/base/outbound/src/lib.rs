@@ -28,6 +28,8 @@ mod host;
 pub mod http;
 pub mod limits;
 mod next_attempt;
+#[cfg(test)]
+mod programs;
 pub mod proxy;
 mod server;
 mod tls;

@@ -13,10 +13,12 @@ use rustls::{
         WebPkiServerVerifier,
         danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
     },
-    crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature},
-    pki_types::{CertificateDer, ServerName, UnixTime},
+    crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature, verify_tls13_signature_with_raw_key},
+    pki_types::{CertificateDer, ServerName, SubjectPublicKeyInfoDer, UnixTime},
 };
 use sha2::{Digest, Sha256};
+use webpki::RawPublicKeyEntity;
+use x509_parser::prelude::{FromDer, X509Certificate};
 use zeroize::Zeroizing;
 
 use crate::{
@@ -158,6 +160,13 @@ impl Verifier {
         Self { trust, provider }
     }
 
+    /// The key of a pinned certificate. rustls cannot read version 1, or unknown critical extensions.
+    fn pinned_key(&self, certificate: &CertificateDer<'_>) -> Option<SubjectPublicKeyInfoDer<'static>> {
+        let Trust::Pinned(_) = self.trust else { return None };
+        let (_, parsed) = X509Certificate::from_der(certificate).ok()?;
+        Some(parsed.public_key().raw.to_vec().into())
+    }
+
     fn is_removed(&self, certificate: &CertificateDer<'_>) -> bool {
         let Trust::PinnedAuthorities { removed, .. } = &self.trust else {
             return false;
@@ -222,7 +231,18 @@ impl ServerCertVerifier for Verifier {
         cert: &CertificateDer<'_>,
         dss: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        verify_tls12_signature(message, cert, dss, &self.provider.signature_verification_algorithms)
+        let supported = &self.provider.signature_verification_algorithms;
+        let Some(key) = self.pinned_key(cert) else {
+            return verify_tls12_signature(message, cert, dss, supported);
+        };
+        let key = RawPublicKeyEntity::try_from(&key).map_err(|_| CertificateError::BadEncoding)?;
+        // In TLS 1.2, a scheme does not name the curve, so it has several algorithms.
+        let of_scheme = supported.mapping.iter().filter(|(scheme, _)| *scheme == dss.scheme);
+        let mut algorithms = of_scheme.flat_map(|(_, algorithms)| algorithms.iter());
+        match algorithms.any(|it| key.verify_signature(*it, message, dss.signature()).is_ok()) {
+            true => Ok(HandshakeSignatureValid::assertion()),
+            false => Err(CertificateError::BadSignature.into()),
+        }
     }
 
     fn verify_tls13_signature(
@@ -231,7 +251,11 @@ impl ServerCertVerifier for Verifier {
         cert: &CertificateDer<'_>,
         dss: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, rustls::Error> {
-        verify_tls13_signature(message, cert, dss, &self.provider.signature_verification_algorithms)
+        let supported = &self.provider.signature_verification_algorithms;
+        match self.pinned_key(cert) {
+            Some(key) => verify_tls13_signature_with_raw_key(message, &key, dss, supported),
+            None => verify_tls13_signature(message, cert, dss, supported),
+        }
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {

@@ -72,6 +72,7 @@ messages! {
     controller_may_be_down() = "the controller may be down, or a firewall may be dropping packets";
     configure_issuer() = "configure the certificate of the CA that issued it, or pin it";
     use_certificate_name() = "enter the controller under a name that its certificate contains";
+    add_certificate_name() = "give the controller a certificate with a subjectAltName, or pin the current one";
     renew_or_pin_certificate() = "renew the controller's certificate, or pin the current one";
     port_may_lack_tls() = "the port may not support TLS: ldaps usually uses 636, and StartTLS and plain use 389";
     try_ldaps() = "the controller may have no certificate; try ldaps";
@@ -91,6 +92,10 @@ messages! {
     certificate_signature_weak(hash) = "it or an intermediate CA is signed with {hash}, which is not secure";
     certificate_signature_unsupported(algorithm) =
         "it or an intermediate CA is signed with an algorithm that is not supported ({algorithm})";
+    certificate_is_ca() = "it is a CA certificate, and a server needs one with basicConstraints=CA:FALSE";
+    certificate_version_old() = "it has X.509 version 1, and a server needs version 3 with a subjectAltName";
+    certificate_extension_unsupported() = "it or an intermediate CA has a critical extension that is not supported";
+    certificate_not_for_servers() = "it or an intermediate CA lacks the extended key usage serverAuth";
     certificate_not_pinned() = "it is not the pinned certificate";
     certificate_of_removed_node() = "it belongs to a node that was removed from the cluster";
     host_invalid_for_certificate(host) = "{host} is not a valid name for a certificate";

@@ -453,7 +453,10 @@ fn advice(failure: &Failure) -> Message {
         Failure::TimedOut(_) => msg::controller_may_be_down(),
         Failure::Certificate(refused) if refused.why == msg::certificate_issuer_unknown() => msg::configure_issuer(),
         Failure::Certificate(refused) if refused.why.code() == Some("certificate_for_other_host") => {
-            msg::use_certificate_name()
+            match refused.leaf.names.is_empty() {
+                true => msg::add_certificate_name(),
+                false => msg::use_certificate_name(),
+            }
         }
         Failure::Certificate(_) => msg::renew_or_pin_certificate(),
         Failure::Tls { .. } => msg::port_may_lack_tls(),
