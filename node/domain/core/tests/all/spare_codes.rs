@@ -15,6 +15,8 @@ fn portal(level: Level, application: &str) -> World {
         "create-user ann password=pw ; create-token phone user=ann ; create-token sheet kind=recovery user=ann",
         "create-token loan kind=temporary user=ann lasts=3600s uses=5",
         "create-user bob password=pw ; create-token slip kind=registration user=bob lasts=3600s",
+        "create-user cem password=pw ; create-token old user=cem",
+        "lose-token old ; replace-token link lost=old user=cem kind=registration lasts=3600s",
     ] {
         let said = world.answer(&format!("admin {change}"));
         assert!(said.starts_with("done"), "{change}: {said}");
@@ -52,6 +54,12 @@ fn a_portal_that_requires_a_passkey_takes_an_invitation_after_the_password() {
     for application in ["factors=passkey spare=no", "factors=password,passkey"] {
         assert_eq!(signs_in(application, "bob", "{slip}"), (false, true), "{application}");
     }
+}
+
+#[test]
+fn the_invitation_for_a_lost_token_never_counts_without_the_password() {
+    assert_eq!(signs_in("factors=totp", "cem", "{link}"), (false, false));
+    assert_eq!(signs_in("factors=passkey", "cem", "{link}"), (false, true));
 }
 
 #[test]
