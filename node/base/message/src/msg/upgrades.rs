@@ -24,7 +24,8 @@ messages! {
     tightening_step_up_by_client() =
         "A RADIUS method without a prompt will no longer avoid a step-up. Its users will need a push token, or a code after their name.";
     tightening_renewal_after_factors() =
-        "Where a directory allows password changes, an expired password will be changed after the other factors.";
+        "Where a directory allows password changes, an expired password will be changed after the other factors. \
+         Users who have a factor will be able to change it only in a login that asks for one.";
     tightening_spare_codes() =
         "At a portal, recovery and temporary codes that its application does not list will count only after the \
          password. A portal that requires a passkey will accept invitations.";

@@ -27,7 +27,7 @@ pub enum Tightening {
     MigrationEnrolment,
     /// A RADIUS method without prompts does not avoid a step-up.
     StepUpByClient,
-    /// A directory's expired password is changed after the other factors, so the prompts come in another order.
+    /// A directory's expired password is changed after the other factors, and a user who has one must prove it.
     RenewalAfterFactors,
     /// At a portal, spare codes that the application does not list count only after the password.
     SpareCodes,
@@ -255,12 +255,12 @@ impl Tightening {
                     && applications(state, client).any(is_enforced)
             }),
             Self::RenewalAfterFactors => Affected::clients(state, |client| {
-                let has_more = |it: &Application| it.asks_for_code() || it.approval.is_some();
                 state.directories().any(|it| it.enabled)
                     && client.can_prompt()
                     && !client.checks_password()
-                    && applications(state, client).any(|it| it.asks_for_password() && has_more(it))
-            }),
+                    && applications(state, client).any(|it| it.asks_for_password())
+            })
+            .with_users(state, |user| user.origin.is_some() && !is_newcomer(state, user)),
             Self::SpareCodes => {
                 let is_changed = |it: &Application| {
                     it.is_for_passkeys(self.level())

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use data_encoding::HEXLOWER;
 use quorate_core::audit::{ChangeKind, Object};
-use quorate_core::command::ConsumeCode;
+use quorate_core::command::{ConsumeCode, RenewPassword, Renewed};
 use quorate_core::{
     Aaguid, Anchor, AttestedModel, Change, Command, Fingerprint, Level, Outcome, PasskeyFacts, PasskeyPolicy, Refusal,
     ReplyAttribute, SealedPlace, State, UserId,
@@ -190,6 +190,27 @@ fn a_journaled_proof_needs_level_5_and_keeps_its_bytes() {
     let command = Command::RecordIsolation(record);
     assert_eq!(command.required_level(), Level::FIFTH);
     thaw("isolation_proof.txt", &[("proof".into(), command.to_bytes())]);
+}
+
+#[test]
+fn a_completed_renewal_needs_level_5_and_keeps_its_bytes() {
+    let command = Command::RenewPassword(RenewPassword {
+        request: Fingerprint([1; 16]),
+        judged: samples::judged(),
+        what: Renewed::Completed(Fingerprint([2; 16])),
+    });
+    assert_eq!(command.required_level(), Level::FIFTH);
+    thaw("renewal.txt", &[("completed".into(), command.to_bytes())]);
+}
+
+#[test]
+fn a_login_that_waits_for_a_new_password_keeps_its_bytes() {
+    let mut world = crate::renewal::with_token(Level::FIFTH);
+    world.run_line("login vpn ann-due@example.org pw{phone}");
+    assert_eq!(
+        thaw_rows("renewing_login.txt", &world.state, |table| table == 223).len(),
+        1
+    );
 }
 
 #[test]

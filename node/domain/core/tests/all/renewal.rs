@@ -1,6 +1,9 @@
 //! A directory's expired password is changed only for a login that the gate has admitted.
 
-use quorate_core::Level;
+use quorate_core::{
+    Level, State, UserName,
+    tightening::{self, Tightening},
+};
 
 use crate::script::World;
 
@@ -24,7 +27,7 @@ fn site(level: Level, application: &str, changes: &[&str]) -> World {
     world
 }
 
-fn with_token(level: Level) -> World {
+pub fn with_token(level: Level) -> World {
     site(level, "factors=password,totp", &["create-token phone user=ann-due"])
 }
 
@@ -53,6 +56,7 @@ fn the_code_is_used_up_first_and_a_refused_password_needs_no_other() {
     enter(world, "{phone} state=code node=2", NEW);
     enter(world, "{phone+1} state=code", "Access-Reject");
     enter(world, "pw{phone}", "code_used");
+    world.state = State::from_rows(world.state.rows()).unwrap();
     world.run_line("wait 100s");
     enter(world, "short state=new save=again", AGAIN);
     enter(world, "short state=again save=new", "too short");
@@ -99,6 +103,28 @@ fn a_user_without_a_factor_changes_the_password_only_where_that_user_could_log_i
 }
 
 #[test]
+fn a_user_with_a_factor_changes_nothing_where_no_code_is_asked_for() {
+    let token = ["create-token phone user=ann-due"];
+    let world = &mut site(Level::FOURTH, "factors=password", &token);
+    let pending = tightening::pending(&world.state, &Default::default);
+    let (_, affected) = pending
+        .iter()
+        .find(|it| it.0 == Tightening::RenewalAfterFactors)
+        .unwrap();
+    assert_eq!(affected.clients, ["vpn".into()]);
+    assert_eq!(affected.users, [UserName::new("example.org", "ann-due")]);
+    world.run_line("raise to=5");
+    enter(world, "pw", "password_expired");
+    world.run_line("admin lose-token phone");
+    enter(world, "pw", "password_expired");
+
+    let world = &mut with_token(Level::CURRENT);
+    world.run_line("admin change-client vpn modes=one,two trusted=10.0.0.0/8:code");
+    enter(world, "pw station=10.0.0.1", "password_expired");
+    enter(world, "pw station=203.0.113.1", CODE);
+}
+
+#[test]
 fn a_long_password_is_entered_again_if_an_enrolment_leaves_no_room_for_it() {
     let invitation = "create-token slip user=ann-due kind=registration lasts=3600s";
     let world = &mut site(Level::CURRENT, "factors=password,totp enrol=code", &[invitation]);
@@ -136,4 +162,30 @@ fn a_trusted_browser_does_not_replace_the_code() {
     world.run_line("trust laptop after=entered");
     enter(world, "pw device=laptop", CODE);
     assert!(world.output().contains("AcceptSingleFactor: queued"), "it was trusted");
+}
+
+#[test]
+fn single_sign_on_does_not_replace_the_code() {
+    let page = "secrets=none networks=none modes=two";
+    let shared = format!("{page} portal=home return=https://wiki.example.com/back sso=yes");
+    let changes: [&str; 4] = [
+        "create-token phone user=ann-due ; create-application bare factors=code",
+        &format!("create-client home {page} ; create-portal home"),
+        &format!("create-client bare application=bare {shared}"),
+        &format!("create-client wiki {shared}"),
+    ];
+    let world = &mut site(Level::CURRENT, "factors=password,totp", &changes);
+    world.run_lines(&[
+        "login bare ann-due@example.org {phone} request=desk",
+        "session begin ann-due/desk desk",
+    ]);
+    for (input, expected) in [
+        (r#""" sso=ann-due/desk save=password"#, "Enter your password"),
+        ("pw sso=ann-due/desk state=password", "voided"),
+        (r#""" sso=ann-due/desk"#, "voided"),
+        ("pw", CODE),
+    ] {
+        let said = world.answer(&format!("login wiki ann-due@example.org {input}"));
+        assert!(said.contains(expected), "{input}: {}", world.output());
+    }
 }

@@ -2,13 +2,14 @@
 //!
 //! A directory's password also opens systems that do not ask Quorate. So it is changed only for a login that would
 //! otherwise have been accepted: its codes are used up, its first token is enrolled, and its approvers have agreed.
+//! A user who has had a factor cannot change it in a login that asks for none.
 
 use crate::{
     command::verdict::{Subject, reject, verdict_of},
     commands::decide::Decided,
     gate::Admission,
     limits,
-    plan::{PlanSummary, Waiver},
+    plan::{PlanSummary, Waiver, is_newcomer},
     stored::{
         event::{Event, LoginEvent, SessionEvent, UserEvent},
         records::{NetworkSession, RenewingLogin, User},
@@ -39,7 +40,8 @@ pub(super) fn require_full_login(subject: &Subject<'_>, decided: Decided) -> Dec
         (.., Some(station)) if plan.waives(Waiver::Station) => {
             SessionEvent::NetworkSessionEnded((user.id, NetworkSession::id_of(judged.client, station)))
         }
-        _ => return decided,
+        _ if plan.asks_for_code() || is_newcomer(subject.state, user) => return decided,
+        _ => return reject(judged, Reason::PasswordExpired, Vec::new()),
     };
     Decided::new(CONTINUES, vec![Event::Session(ended)])
 }
