@@ -377,7 +377,7 @@ with_rare_fields! {
         17: relying_party,
         18: passkey,
         20: origin_details,
-        19: asserted_domains,
+        21: asserted_domains,
     }
 }
 
