@@ -2,7 +2,7 @@
 
 use quorate_analysis::{explain::Rejection, readiness::Assessor, weakest::weakest};
 use quorate_core::{
-    ClientId, Level, Reason, State, User, UserId,
+    ClientId, Level, Reason, Refusal, State, User, UserId,
     plan::LoginContext,
     tightening::{self, Tightening},
 };
@@ -156,6 +156,52 @@ fn a_replacement_inherits_its_origin() {
         );
         assert_eq!(sign_in(&mut world, "console", "app"), expected);
     }
+}
+
+#[test]
+fn an_unconfirmed_token_changes_no_token_that_opens_the_role() {
+    let mut world = site(&[
+        "admin create-token app user=hal",
+        "admin by=local create-token fob user=hal",
+        "sync hq hal mail=hal@x groups=it/near",
+    ]);
+    assert_eq!(sign_in(&mut world, "home", "fob"), ACCEPTED);
+    run(&mut world, &["my hal/home add early replaces=app", PROMOTE]);
+    for action in [
+        "remove app",
+        "rename app to=old",
+        "add late replaces=app",
+        "confirm early",
+        "disown-replaced early",
+    ] {
+        let line = format!("my hal/home {action}");
+        assert_eq!(
+            world.answer(&line),
+            format!("refused: {}", Refusal::NotAllowed),
+            "{line}"
+        );
+        run(&mut world.clone(), &[CONFIRM, &line]);
+    }
+}
+
+#[test]
+fn a_trusted_browser_does_not_hide_the_origin_of_its_token() {
+    let mut world = site(&[
+        "admin set-role-rule admin mfa=yes trust=yes",
+        "admin by=local create-token app user=hal",
+        PROMOTE,
+    ]);
+    assert_eq!(sign_in(&mut world, "home", "app"), ACCEPTED);
+    let trust = format!("trust laptop after={}", world.now_ms);
+    run(&mut world, &[&trust]);
+    assert_eq!(
+        world.answer("login home hal@corp pw device=laptop request=trusted"),
+        ACCEPTED
+    );
+    run(&mut world, &["session begin hal/trusted trusted"]);
+    assert!(world.answer("my hal/trusted add other").starts_with("refused"));
+    let said = world.answer("login console hal@corp pw device=laptop");
+    assert!(said.contains("Access-Challenge"), "{said}");
 }
 
 #[test]

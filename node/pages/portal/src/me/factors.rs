@@ -96,7 +96,7 @@ fn page(visit: &Visit, problem: Option<Text>) -> Outcome {
     let form = problem
         .into_iter()
         .fold(form, |form, problem| form.error("name", problem));
-    let has_own_name = token.standing == Standing::Enabled && !token.of_directory && kind != CodeKind::Recovery;
+    let has_own_name = owner.may_rename(token) && kind != CodeKind::Recovery;
     let can_drift = matches!(kind, CodeKind::Totp | CodeKind::Hotp)
         && matches!(token.standing, Standing::Enabled | Standing::Suspended);
     let ways = [

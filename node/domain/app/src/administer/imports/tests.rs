@@ -1,4 +1,4 @@
-use quorate_core::Role;
+use quorate_core::{Issuer, Level, Role};
 use tokio::time::{Duration, Instant};
 
 use super::*;
@@ -98,6 +98,30 @@ async fn users_are_imported_completely_and_recognised_the_next_time() {
     assert_eq!(gather(&world, &again, rows()).await, [const { RowVerdict::There }; 4]);
     let done = world.admin.imports.commit_import(ROOT, &again, false).await.unwrap();
     assert_eq!((done.users_created, done.users_there, done.tokens_there), (0, 2, 2));
+}
+
+#[tokio::test]
+async fn imported_credentials_have_the_origin_of_the_importer() {
+    let world = World::founded();
+    world.raise_level_to(Level::CURRENT);
+    let (actor, imports) = (script(&world, Role::Admin).await, &world.admin.imports);
+    let alice = ImportRow::User(ImportedUser {
+        name: "alice".to_owned(),
+        password: Some(ImportedPassword::Clear(secret("seven green lanterns"))),
+        addresses: vec![(Channel::Email, secret("alice@example.org"))],
+        ..ImportedUser::default()
+    });
+    let rows = vec![alice, token(Some("alice"), "phone")];
+    let import = imports.begin_import(actor).unwrap();
+    let deadline = Instant::now() + Duration::from_secs(60);
+    imports
+        .gather_rows(actor, &import, (rows, 0), false, deadline)
+        .await
+        .unwrap();
+    imports.commit_import(actor, &import, false).await.unwrap();
+    let (state, alice) = (world.admin.state(), world.admin.users.find_user("alice").unwrap());
+    let issuers = Vec::from_iter(state.credentials_of(&alice).iter().map(|it| it.origin.issuer));
+    assert_eq!(issuers, [Some(Issuer::Admin); 3]);
 }
 
 #[tokio::test]

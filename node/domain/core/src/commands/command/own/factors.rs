@@ -189,8 +189,7 @@ impl Owner<'_> {
 
     pub(super) fn rename(&self, token: TokenId, name: &str) -> Result<Vec<Event>, Refusal> {
         let own = self.token(token)?;
-        let is_editable = own.standing == Standing::Enabled && !own.of_directory;
-        Refusal::NotAllowed.unless(self.may_change_factors() && is_editable)?;
+        Refusal::NotAllowed.unless(self.may_change_factors() && self.may_rename(own))?;
         let change = ChangeToken {
             token,
             expected: None,

@@ -69,7 +69,18 @@ impl<'a> Owner<'a> {
     pub fn manages(&self, token: &Token) -> bool {
         let is_limited = token.expires_ms.is_some() || token.waits_at(self.now_ms);
         let is_free = token.standing == Standing::Enabled && !token.of_directory && !is_limited;
-        token.user == self.user.id && is_free && self.is_offered(token.kind.code_kind())
+        token.user == self.user.id && is_free && self.is_offered(token.kind.code_kind()) && self.reaches(token)
+    }
+
+    /// Whether the user may give this token another name.
+    pub fn may_rename(&self, token: &Token) -> bool {
+        token.standing == Standing::Enabled && !token.of_directory && self.reaches(token)
+    }
+
+    /// A session that rests on an unconfirmed token must not change one that opens the user's role (ADR 81).
+    fn reaches(&self, token: &Token) -> bool {
+        let opens_role = |token: &Token| token.origin().opens(self.user, self.state.policy());
+        !opens_role(token) || self.proven().all(opens_role)
     }
 
     /// Whether removing this token would leave the user without a factor, to whom a password is enough again. A passkey
@@ -103,6 +114,8 @@ impl<'a> Owner<'a> {
         let is_ours = token.awaited.as_ref().is_some_and(|it| it.session == self.session.id);
         let is_open = token.standing == Standing::Unverified && !token.expired_at(self.now_ms);
         Refusal::NotFound.unless(is_ours && is_open)?;
+        let replaced = token.awaited.as_ref().and_then(|it| self.token(it.replaces?).ok());
+        Refusal::NotAllowed.unless(replaced.is_none_or(|old| self.reaches(old)))?;
         self.permit(token.kind).map(|()| token)
     }
 
