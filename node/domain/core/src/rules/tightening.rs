@@ -366,13 +366,12 @@ fn downloads_lists(state: &State, client: &Client) -> bool {
     profiles.any(|id| state.tls_profile(id).is_some_and(|it| !it.crl_urls.is_empty()))
 }
 
-/// API tokens and agents are listed as clients. A helpdesk is affected only if it can reach its own manager.
+/// API tokens and agents are listed as clients. A helpdesk is affected only if logins need approval.
 fn scoped_staff(state: &State) -> Affected {
     let mut affected = Affected::default();
-    for user in state.administrators() {
-        let Some(scopes) = user.scopes.as_deref() else { continue };
-        let reaches_manager = user.manager(state).is_some_and(|manager| state.covers(scopes, manager));
-        if user.role == Role::Admin || (user.role == Role::Helpdesk && reaches_manager) {
+    let has_approvals = state.applications().any(|it| it.approval.is_some());
+    for user in state.administrators().filter(|user| user.scopes.is_some()) {
+        if user.role == Role::Admin || (user.role == Role::Helpdesk && has_approvals) {
             affected.users.push(user.name.clone());
         }
     }

@@ -1,11 +1,11 @@
-//! The names and approvers that staff cannot choose.
+//! The names, addresses and approvers that staff and users cannot choose.
 
 use quorate_core::{
-    Level, ScopeLimit, UserName,
+    Actor, Identifier, Level, Permission, Refusal, ScopeLimit, SessionId, TokenId, UserId, UserName,
     tightening::{self, Tightening},
 };
 
-use crate::script::World;
+use crate::script::{World, words::id};
 
 /// The admin `ada` is outside her scope, and so is `boss`, who manages her and `ida`.
 fn site(level: Level, line: &str) -> World {
@@ -88,6 +88,68 @@ fn staff_do_not_choose_their_own_approvers() {
         "create-token mine kind=email user=boss",
         None,
     );
+}
+
+#[test]
+fn scoped_staff_take_over_no_member_of_an_approving_group() {
+    let duty = "create-application safe approvers=duty ; set-local nils groups=north,duty";
+    let own = Some(ScopeLimit::OwnApprover);
+    check(duty, "create-token mine kind=email user=nils", own);
+    check(duty, "set-local nils groups=north", own);
+    check(duty, "unlock-user nils", None);
+    check(duty, "create-token mine kind=email user=ida", None);
+
+    // Pages, bulk actions and imports ask beforehand.
+    let ada = Actor::Session {
+        user: UserId(id("ada")),
+        session: SessionId(id("tab")),
+        source: [192, 0, 2, 9].into(),
+    };
+    let world = site(Level::CURRENT, &format!("admin {duty}"));
+    let asked = ada.may_help(&world.state, Permission::GiveTemporaryCodes, UserId(id("nils")));
+    assert_eq!(asked.err(), own.map(Refusal::BeyondScope));
+}
+
+/// Once ada is in his scope, nils can sign in as her.
+#[test]
+fn a_scoped_admin_chooses_no_approver_through_a_colleague() {
+    let peers = "create-application safe approvers=manager ; set-local nils groups=north manager=ida ; \
+                 set-access nils role=admin scopes=north";
+    let reached = format!("{peers} ; set-local ada groups=north");
+    for change in [
+        "create-token mine kind=email user=ida",
+        "set-local nils groups=north manager=ada",
+    ] {
+        check(peers, change, None);
+        check(&reached, change, Some(ScopeLimit::OwnApprover));
+    }
+}
+
+#[test]
+fn an_address_from_a_portal_ranks_after_every_holder_at_its_confirmation() {
+    let mut world = World::founded(Level::CURRENT);
+    for line in [
+        "admin create-application app factors=password ; create-user ann ; create-user eve password=pw",
+        "admin create-client home secrets=none networks=none modes=two",
+        "admin create-portal home own-addresses=email",
+        "login home eve pw request=first",
+        "session begin eve/tab first",
+        "my eve/tab add claim kind=email",
+        "admin create-token inbox kind=email user=ann",
+        "send-code claim owner=eve/tab",
+    ] {
+        let said = world.answer(line);
+        assert!(!said.starts_with("refused"), "{line}: {said}");
+    }
+    assert!(!world.token("claim").unwrap().is_confirmed_address());
+    let code = world.state.sent_code(TokenId(id("claim"))).unwrap().id.0;
+    world.run_line(&format!("my eve/tab confirm claim code={code}"));
+    let since = |user, token| {
+        world
+            .state
+            .held_since(UserId(id(user)), Identifier::Token(TokenId(id(token))))
+    };
+    assert!(since("ann", "inbox") < since("eve", "claim"));
 }
 
 #[test]

@@ -170,6 +170,7 @@ impl Actor {
         let role = state.user(user).map(|user| user.role);
         self.reach(state, role)?;
         self.respect_protection(state, permission, user)?;
+        self.protect_approver(state, permission, user)?;
         let shows_secret = match permission {
             Permission::ReplaceTokens | Permission::IdentifyCallers => true,
             // Scripts could always give a code to their own role, and may rely on it.

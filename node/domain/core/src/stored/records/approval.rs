@@ -65,8 +65,13 @@ impl Approval {
 
     /// Whether this user may approve that user's logins now.
     pub(crate) fn admits(&self, state: &State, approver: &User, user: &User, now_ms: u64) -> bool {
+        self.names(state, approver, user) && approver.enabled && approver.is_active() && !approver.locked_at(now_ms)
+    }
+
+    /// The same, whatever the state of the approver's account.
+    pub(crate) fn names(&self, state: &State, approver: &User, user: &User) -> bool {
         let is_named = (self.manager && approver.manages(state, user)) || is_in_any(approver, self.group.as_slice());
-        is_named && approver.id != user.id && approver.enabled && approver.is_active() && !approver.locked_at(now_ms)
+        is_named && approver.id != user.id
     }
 }
 

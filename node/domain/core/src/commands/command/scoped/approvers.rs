@@ -1,13 +1,14 @@
 //! Staff must not choose who approves their own logins.
 //!
-//! Caveat: staff with scopes can still manage the members of an approving group who are in those scopes.
+//! Every application counts, also one that the actor cannot use today, because a planted token would outlast that.
+//! Caveat: a token that the actor gave to a user who became an approver later still approves.
 
 use super::ScopeGuard;
 use crate::{
     command::Actor,
     stored::{
         permissions::Permission,
-        records::{Approval, User, is_in_any},
+        records::{Approval, Role, User, is_in_any},
         state::State,
     },
     values::{
@@ -31,43 +32,61 @@ impl Actor {
         if new == stored || new == user.local_manager(state).map(|manager| manager.id) {
             return Ok(());
         }
-        ScopeLimit::OwnApprover.unless(!matches!(self, Actor::Session { user: own, .. } if *own == user.id))?;
+        ScopeLimit::OwnApprover.unless(!self.account(state).is_some_and(|own| can_act_as(state, user, own)))?;
         ScopeLimit::Manager.unless(
             user.manager(state)
                 .is_none_or(|manager| self.see(state, manager.id).is_ok()),
         )
     }
-}
 
-impl ScopeGuard {
-    /// Refuses what would let the actor answer in place of the actor's own manager.
-    pub(super) fn protect_manager(&self, draft: &State, permission: Permission, user: UserId) -> Result<(), Refusal> {
+    /// Refuses what would let staff with scopes answer in place of one of their approvers.
+    pub(crate) fn protect_approver(&self, state: &State, permission: Permission, user: UserId) -> Result<(), Refusal> {
         use Permission::{GiveTemporaryCodes, ManageTokens, ManageUsers, ReplaceTokens};
         let takes_over = matches!(
             permission,
             ManageUsers | ManageTokens | GiveTemporaryCodes | ReplaceTokens
         );
-        let manager = self.own_account_unless(draft, user).and_then(|own| own.manager(draft));
-        let approves = manager.is_some_and(|manager| manager.id == user) && approvals(draft).any(|it| it.manager);
-        ScopeLimit::OwnApprover.unless(!(takes_over && approves))
+        let own = self
+            .account(state)
+            .filter(|own| takes_over && own.scopes.is_some() && own.id != user);
+        let Some((own, target)) = own.zip(state.user(user)) else {
+            return Ok(());
+        };
+        let approves = approvals(state).any(|approval| {
+            let state = state.unfiltered();
+            let mut staff = state.administrators();
+            staff.any(|it| can_act_as(&state, it, own) && approval.names(&state, target, it))
+        });
+        ScopeLimit::OwnApprover.unless(!approves)
     }
 
-    /// Refuses to add another user to a group that approves logins.
-    pub(super) fn protect_approving_groups(&self, draft: &State, before: &User, after: &User) -> Result<(), Refusal> {
-        let joins = |it: &Approval| is_in_any(after, it.group.as_slice()) && !is_in_any(before, it.group.as_slice());
-        ScopeLimit::OwnApprover
-            .unless(self.own_account_unless(draft, after.id).is_none() || !approvals(draft).any(joins))
-    }
-
-    /// The actor's account, if it is not the changed one. API tokens and agents have no logins to approve.
-    fn own_account_unless<'a>(&self, draft: &'a State, changed: UserId) -> Option<&'a User> {
-        match self.actor {
-            Actor::Session { user, .. } if user != changed && draft.level().has(LevelRule::IndependentApprovers) => {
-                draft.user(user).map(|user| &**user)
+    /// The actor's account, if these rules apply. API tokens and agents have no logins to approve.
+    fn account<'a>(&self, state: &'a State) -> Option<&'a User> {
+        match *self {
+            Actor::Session { user, .. } if state.level().has(LevelRule::IndependentApprovers) => {
+                state.user(user).map(|user| &**user)
             }
             _ => None,
         }
     }
+}
+
+impl ScopeGuard {
+    /// Refuses to add another user to a group that approves logins.
+    pub(super) fn protect_approving_groups(&self, draft: &State, before: &User, after: &User) -> Result<(), Refusal> {
+        let joins = |it: &Approval| is_in_any(after, it.group.as_slice()) && !is_in_any(before, it.group.as_slice());
+        let is_other = self.actor.account(draft).is_some_and(|own| own.id != after.id);
+        ScopeLimit::OwnApprover.unless(!(is_other && approvals(draft).any(joins)))
+    }
+}
+
+/// Whether it is this user's account, or one whose password and tokens the user can set as an admin with scopes.
+fn can_act_as(state: &State, user: &User, account: &User) -> bool {
+    user.id == account.id
+        || (user.role == Role::Admin
+            && user.scopes.is_some()
+            && !state.policy().protects(account.role)
+            && state.may_manage(user.role, user.scopes.as_deref(), account))
 }
 
 fn approvals(state: &State) -> impl Iterator<Item = &Approval> {

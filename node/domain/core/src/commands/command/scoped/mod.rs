@@ -120,7 +120,6 @@ impl ScopeGuard {
                 UserId(0) if terms.permission != Permission::ManageTokens => Err(Refusal::NotFound),
                 user => self.reach(draft, user),
             }?;
-            self.protect_manager(draft, terms.permission, *user)?;
         }
         Ok(())
     }
