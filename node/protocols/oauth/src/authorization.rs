@@ -31,7 +31,7 @@ pub struct AuthorizationRequest {
     pub subject: Option<String>,
     /// The values of `sub` that all parts of that parameter accept, if any part limits them.
     pub subjects: Option<Vec<String>>,
-    /// Whether an essential `acr` or `amr` has values, but none that is a string in the right place.
+    /// Whether an essential `acr` has values, but none that is a string in the right place.
     pub has_unreadable_demand: bool,
 }
 
@@ -78,9 +78,7 @@ impl AuthorizationRequest {
             one.into_iter().filter(|it| other.contains(it)).collect()
         });
         let (acr, amr) = (&claims["id_token"]["acr"], &claims["id_token"]["amr"]);
-        let is_unreadable =
-            |claim: &Value| claim["essential"] == true && has_values(claim) && values_of(claim).is_empty();
-        self.has_unreadable_demand = is_unreadable(acr) || is_unreadable(amr);
+        self.has_unreadable_demand = acr["essential"] == true && has_values(acr) && values_of(acr).is_empty();
         self.essential_amr = Some(values_of(amr)).filter(|values| amr["essential"] == true && !values.is_empty());
         let values = values_of(acr);
         if !values.is_empty() {

@@ -6,7 +6,7 @@ pub const PARAMETERS: usize = 64;
 /// `state` travels in the address of the sign-in page, and proxies limit that to 8 KiB.
 pub const STATE_BYTES: usize = 3_072;
 
-/// The same applies to `nonce`, `login_hint` and the requested users, methods and authentication contexts.
+/// The same applies to `nonce`, `login_hint` and the requested users and authentication contexts.
 pub const HINT_BYTES: usize = 512;
 
 /// Keys in a key set, each of which may be tried on a signature.

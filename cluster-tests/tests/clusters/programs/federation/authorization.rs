@@ -239,11 +239,11 @@ fn contexts(SignedIn { site, app, alice, .. }: &mut SignedIn<'_>) -> Result<()> 
     )];
     ensure!(weak.callback(browser, &essential)?["error"] == "unmet_authentication_requirements");
     site.explained("weak_login", "phr mfa")?;
-    let amr = |method: &str| json!({"id_token": {"amr": {"essential": true, "values": [method]}}});
+    let amr = json!({"id_token": {"amr": {"essential": true, "values": ["otp"]}}});
     let unreadable = json!({"id_token": {"acr": {"essential": true, "values": "mfa"}}});
     for (claims, error) in [
-        (amr("pwd"), None),
-        (amr("otp"), Some("unmet_authentication_requirements")),
+        // OpenID Connect Core, section 5.5.1, allows no error for it.
+        (amr, None),
         (unreadable, Some("invalid_request")),
         (json!({"id_token": {"sub": {"values": ["other", alice.id]}}}), None),
         (

@@ -52,7 +52,7 @@ messages! {
         "Several codes without a password will no longer be reported as MFA. If a client requires MFA, require the \
          password too.";
     tightening_binding_demands() =
-        "A sign-in will be refused if it does not match the user, authentication context or methods that the client's \
+        "A sign-in will be refused if it does not match the user or authentication context that the client's \
          request demands. If a SAML client has its own name for MFA, set that as its MFA context.";
     tightening_device_address() =
         "Rules about places, risk policies and the portal's geographic profile will also apply to the device in the \

@@ -41,11 +41,8 @@ pub(super) struct CodeRequest {
     acr_values: Vec<String>,
     #[n(4)]
     is_acr_essential: bool,
-    /// The login must have used one of these methods.
-    #[n(5)]
-    amr: Option<Vec<String>>,
     /// The user must have one of these IDs.
-    #[n(6)]
+    #[n(5)]
     subjects: Option<Vec<String>>,
 }
 
@@ -133,11 +130,6 @@ impl IdentityProvider {
         if acr.is_none() && asked.is_acr_essential {
             return Err(Rejection::new(Problem::WeakLogin, asked.acr_values.join(" ")));
         }
-        if let Some(accepted) = &asked.amr
-            && !self.amr(&login.proof, None).iter().any(|it| accepted.contains(it))
-        {
-            return Err(Rejection::new(Problem::WeakLogin, accepted.join(" ")));
-        }
         // A problem with the attributes is better shown to the user than to the client's server.
         self.claims(login.client, login.user, &login.proof, asked.scopes)?;
         login.admission.spend(login.client.id, Some(login.user.id))?;
@@ -179,8 +171,11 @@ fn read_request(
         return Err(Rejection::new(Problem::Malformed, "a public client must use PKCE"));
     }
     let is_binding = state.level().has(LevelRule::BindingDemands);
-    let mut lists = asked.essential_amr.iter().chain(&asked.subjects);
-    if is_binding && (asked.has_unreadable_demand || lists.any(|it| it.join(" ").len() > HINT_BYTES)) {
+    let has_too_many = asked
+        .subjects
+        .as_ref()
+        .is_some_and(|it| it.join(" ").len() > HINT_BYTES);
+    if is_binding && (asked.has_unreadable_demand || has_too_many) {
         return Err(Rejection::new(
             Problem::Malformed,
             "claims has invalid or too many values",
@@ -206,7 +201,6 @@ fn read_request(
         challenge: asked.code_challenge,
         acr_values: asked.acr_values,
         is_acr_essential: asked.is_acr_essential,
-        amr: asked.essential_amr.filter(|_| is_binding),
         subjects: asked.subjects.filter(|_| is_binding),
     };
     Ok(SignInRequest {

@@ -49,7 +49,7 @@ pub enum Tightening {
     StaticCodeAsMfa,
     /// Several codes without a password are not stated as MFA.
     CodesAsMfa,
-    /// A request's contexts, methods and subject must be met. Only the requests show which clients have any.
+    /// A request's contexts and subject must be met. Only the requests show which clients have any.
     BindingDemands,
     /// Rules and applications withdraw offline credentials.
     OfflineRules,
