@@ -29,6 +29,9 @@ identifier!(
     MachineTokenId, "mt-"
 );
 
+/// The NAS-Port-Id of a sign-in at AD FS.
+pub const ADFS_LOGON: &str = "adfs";
+
 /// The settings of a machine client. Both limits are 0 if it allows no offline logon.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Encode, Decode)]
 pub struct MachineOptions {

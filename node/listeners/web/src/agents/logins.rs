@@ -9,7 +9,7 @@ use quorate_app::{Decision, Silence};
 use quorate_core::Channel;
 use quorate_core::gate::Admission;
 use quorate_core::login::ChallengeKind;
-use quorate_core::machine::{MachineOptions, OfflineGrant};
+use quorate_core::machine::{ADFS_LOGON, MachineOptions, OfflineGrant};
 
 use crate::admin::logins::state;
 use crate::failure::Failure;
@@ -122,7 +122,7 @@ pub(super) fn label(kind: LogonKind) -> &'static str {
         LogonKind::Unlock => "unlock",
         LogonKind::Remote => "remote",
         LogonKind::Elevation => "elevation",
-        LogonKind::Adfs => "adfs",
+        LogonKind::Adfs => ADFS_LOGON,
         LogonKind::Other => "other",
     }
 }

@@ -4,6 +4,7 @@ use std::net::{IpAddr, Ipv4Addr};
 
 use crate::{
     login::Request,
+    machine::ADFS_LOGON,
     risk::{Location, Rating},
     stored::{
         configured::Client,
@@ -12,7 +13,7 @@ use crate::{
             User, UserName,
         },
     },
-    values::level::Level,
+    values::level::{Level, LevelRule},
 };
 
 /// A login, as far as rules look at it. All of it travels with the verdict, so every node makes the same plan.
@@ -126,6 +127,14 @@ impl<'a> LoginContext<'a> {
     /// Whether the client has checked the password of this login.
     pub(crate) fn client_checks_password(&self, level: Level) -> bool {
         self.client.checks_password() && !self.hides_password_from_client(level)
+    }
+
+    /// Whether only two kinds of factor may be accepted, because AD FS reports every accept as MFA.
+    pub(crate) fn is_reported_as_mfa(&self, level: Level) -> bool {
+        let is_adfs = |it: &Attribute| {
+            it.kind == AttributeKind::NasPortId && it.value.eq_ignore_ascii_case(ADFS_LOGON.as_bytes())
+        };
+        self.client.machines.is_some() && level.has(LevelRule::MfaByKinds) && self.attributes.iter().any(is_adfs)
     }
 
     /// Whether the client is passcode-only, although its device cannot see into this login's tunnel.

@@ -27,7 +27,13 @@ impl Plan {
                 self.ask_as_external_mfa();
                 (self.waive_as_configured(state, context), false)
             }
-            ClientKind::Machine => (self.waive_as_configured(state, context), false),
+            ClientKind::Machine => {
+                let is_multi_factor = self.waive_as_configured(state, context);
+                if context.is_reported_as_mfa(state.level()) {
+                    self.ask_for_possession();
+                }
+                (is_multi_factor, false)
+            }
             ClientKind::Console => {
                 self.ask_as_console(state, context);
                 (self.waive_as_configured(state, context), true)
@@ -71,6 +77,20 @@ impl Plan {
             if let Factor::Code(kinds) = factor {
                 *kinds = kinds.without(CodeKinds::of(&[CodeKind::Email, CodeKind::Link, CodeKind::Static]));
             }
+        }
+    }
+
+    /// One of the codes must not be static, because that is the same kind of factor as the password.
+    fn ask_for_possession(&mut self) {
+        let known = CodeKinds::of(&[CodeKind::Static]);
+        let codes = self.factors.iter_mut().filter_map(|factor| match factor {
+            Factor::Code(kinds) if *kinds != known => Some(kinds),
+            _ => None,
+        });
+        // Nothing changes if one of them takes no static code anyway.
+        match codes.min_by_key(|kinds| kinds.contains(CodeKind::Static)) {
+            Some(kinds) => *kinds = kinds.without(known),
+            None => self.refused = self.refused.or(Some(Refused::MfaRequired)),
         }
     }
 

@@ -6,6 +6,7 @@ use std::sync::atomic::Ordering;
 
 use quorate_agent_api::{CHECK_IN_PATH, ENROL_PATH, Enrolled, LOGINS_PATH, ca_fingerprint};
 use quorate_api::{Confidential, ProblemKind};
+use quorate_core::Level;
 use serde_json::{Value, json};
 
 use crate::logins::{SEED, code};
@@ -13,7 +14,10 @@ use crate::support::{Answer, Node};
 
 /// Creates a machine client and Alice. Returns a token for two machines.
 async fn laptops() -> (Node, Confidential) {
-    let node = Node::upgraded().await;
+    laptops_at(Node::upgraded().await).await
+}
+
+async fn laptops_at(node: Node) -> (Node, Confidential) {
     node.post(
         "applications",
         json!({"name": "logon", "factors": [["password"], ["totp", "push"]]}),
@@ -169,4 +173,33 @@ async fn an_allowance_ends_with_its_token_and_its_grant_does_not_name_the_token(
         "{accepted}"
     );
     assert_eq!(offline["proof"], format!("{}.{id}", offline["grant"].as_str().unwrap()));
+}
+
+#[tokio::test]
+async fn ad_fs_gets_an_accept_only_for_two_kinds_of_factor_from_level_5() {
+    let code = code(0);
+    for (factors, typed, is_mfa) in [
+        (json!([["password"], ["totp", "static"]]), code.as_str(), true),
+        (json!([["password"], ["totp", "static"]]), "314159", false),
+        (json!([["password"], ["static"]]), "314159", false),
+        (json!([["password"]]), "", false),
+    ] {
+        for (level, kind, is_accepted) in [
+            (Level::FOURTH, "adfs", true),
+            (Level::FIFTH, "logon", true),
+            (Level::FIFTH, "adfs", is_mfa),
+        ] {
+            let (node, token) = laptops_at(Node::at(level).await).await;
+            node.post("users/alice/tokens", json!({"kind": "static", "code": "314159"}))
+                .await;
+            node.patch("clients/laptops", json!({"machines": {"allow_without_code": true}}))
+                .await;
+            node.patch("applications/logon", json!({"factors": factors})).await;
+            let farm = enrolled(&node, &token, "a").await;
+            let login = json!({"user": "alice", "typed": typed, "kind": kind, "idempotency_key": "k".repeat(16)});
+            let Answer { status, body, .. } = node.with_token(&farm.credential, "POST", LOGINS_PATH, login).await;
+            let found = (status.as_u16(), body["result"] == "accepted");
+            assert_eq!(found, (200, is_accepted), "{level:?} {kind} {factors}: {body}");
+        }
+    }
 }

@@ -199,6 +199,18 @@ impl Node {
         self.post("upgrade/finalize", None).await;
     }
 
+    /// A node at the level of an earlier release.
+    pub async fn at(to: Level) -> Self {
+        let node = Self::start().await;
+        let raise = quorate_core::command::RaiseLevel {
+            actor: None,
+            node: NODE,
+            to,
+        };
+        node.replica.apply(&Command::RaiseLevel(raise));
+        node
+    }
+
     /// Sends a request as root, as over the Unix socket.
     pub async fn root(&self, method: &str, path: &str, body: impl Into<Option<Value>>) -> Answer {
         self.send(request(method, path, body), ROOT).await
