@@ -189,10 +189,8 @@ fn may_be_misread(answer: &Answer) -> bool {
 pub(crate) struct AccessAccept(());
 
 impl AccessAccept {
-    /// Only the client can be compared, because a listener does not resolve names.
     pub(crate) fn new(admission: Admission, client: ClientId) -> Result<Self, Reason> {
-        let user = admission.grantee().user;
-        admission.spend(client, user).map(Self)
+        admission.spend_on_reply(client).map(Self)
     }
 
     pub(crate) fn reply(self) -> Reply {

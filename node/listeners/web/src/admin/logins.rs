@@ -33,7 +33,12 @@ pub(crate) async fn judge(call: Call<JudgeLogin>) -> Answer<JudgedLogin> {
         _ => (None, None),
     };
     let (result, challenge) = match login.decision {
-        Decision::Accept(_) => (LoginVerdict::Accepted, None),
+        Decision::Accept(admission) => {
+            let client = call.actor.client(&call.site.replica.state()).map(|it| it.id);
+            let spent = client.and_then(|client| admission.spend_on_reply(client).ok());
+            spent.ok_or(ApiLoginError::NoClient)?;
+            (LoginVerdict::Accepted, None)
+        }
         Decision::Reject(_) => (LoginVerdict::Rejected, None),
         Decision::Challenge { state, prompt, .. } => (LoginVerdict::Challenge, Some((state, prompt))),
         Decision::Silent(why) => return Err(Failure::new(ProblemKind::NoVerdict).because(why.into_str())),

@@ -7,7 +7,6 @@ use quorate_api::ProblemKind;
 use quorate_app::agents::{MachineLogin, MachineLoginResult};
 use quorate_app::{Decision, Silence};
 use quorate_core::Channel;
-use quorate_core::gate::Admission;
 use quorate_core::login::ChallengeKind;
 use quorate_core::machine::{ADFS_LOGON, MachineOptions, OfflineGrant};
 
@@ -29,13 +28,21 @@ pub(super) async fn log_in(site: Site, request: Request) -> Result<LoginResult, 
         idempotency_key: body.idempotency_key,
     };
     let _in_progress = site.nodes.drain.note_login();
-    let MachineLoginResult { answer, offline } = site.agents.log_in(caller, login).await?;
+    let MachineLoginResult {
+        answer,
+        client,
+        offline,
+    } = site.agents.log_in(caller, login).await?;
     // A poll is not a login without a verdict, which would raise alerts.
     if answer.decision != Decision::Silent(Silence::Phone) {
         site.counts.judged(&answer.decision);
     }
     let (result, challenge) = match answer.decision {
-        Decision::Accept(_) => (Verdict::Accepted, None),
+        Decision::Accept(admission) => {
+            let spent = admission.spend_on_reply(client);
+            spent.map_err(|_| Failure::internal("a login was accepted for another client"))?;
+            (Verdict::Accepted, None)
+        }
         Decision::Reject(_) => (Verdict::Rejected, None),
         Decision::Challenge {
             state, prompt, asks, ..
@@ -47,13 +54,13 @@ pub(super) async fn log_in(site: Site, request: Request) -> Result<LoginResult, 
     Ok(LoginResult {
         result,
         challenge,
-        offline: offline.map(|(options, grant, admission)| allowance(options, grant, admission, site.clock.now_ms())),
+        offline: offline.map(|(options, grant, until_ms)| allowance(options, grant, until_ms, site.clock.now_ms())),
         message: answer.reply.message.map(String::from),
     })
 }
 
-fn allowance(options: MachineOptions, grant: OfflineGrant, admission: Admission, now_ms: u64) -> OfflineAllowance {
-    let left_s = admission.until_ms().saturating_sub(now_ms) / 1_000;
+fn allowance(options: MachineOptions, grant: OfflineGrant, until_ms: u64, now_ms: u64) -> OfflineAllowance {
+    let left_s = until_ms.saturating_sub(now_ms) / 1_000;
     let lifetime_s = left_s.min(u64::from(options.offline_days) * DAY_S);
     let proof = grant.to_string();
     // Agents delete a credential if its grant changes, so the grant must not depend on the token that was used.

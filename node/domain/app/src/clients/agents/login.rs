@@ -2,9 +2,8 @@
 
 use std::net::IpAddr;
 
-use quorate_core::AttributeKind;
-use quorate_core::gate::Admission;
 use quorate_core::machine::{MachineOptions, OfflineGrant};
+use quorate_core::{AttributeKind, ClientId};
 use zeroize::Zeroizing;
 
 use super::{AgentError, Agents, KnownMachine};
@@ -25,8 +24,10 @@ pub struct MachineLogin {
 /// The result of one step.
 pub struct MachineLoginResult {
     pub answer: Answer,
-    /// The offline allowance, if the login has earned one.
-    pub offline: Option<(MachineOptions, OfflineGrant, Admission)>,
+    /// The client of the machine that gets the answer.
+    pub client: ClientId,
+    /// The offline allowance, if the login has earned one, and its latest end in ms since 1970.
+    pub offline: Option<(MachineOptions, OfflineGrant, u64)>,
 }
 
 impl Agents {
@@ -55,15 +56,21 @@ impl Agents {
         access.nas_identifier = Some(caller.machine.nas_identifier().into_bytes());
         let fingerprint = access.fingerprint;
         let answer = self.authenticator.authenticate(access).await;
-        let mut offline = None;
-        if let Some(options) = options.filter(|_| answer.decision.is_accept()) {
+        let (client, mut offline) = (caller.machine.client, None);
+        if let Some((options, accepted)) = options.zip(answer.decision.grantee()) {
             // The verdict may have reached this node before its log entry.
             let state = self.serving_state().await?;
             offline = state.offline_grant(fingerprint).and_then(|grant| {
                 let admission = state.admit_offline(&caller.machine, &grant, self.deps.now_ms())?;
-                Some((options, grant, admission))
+                let until_ms = admission.until_ms();
+                admission.spend(client, accepted.user).ok()?;
+                Some((options, grant, until_ms))
             });
         }
-        Ok(MachineLoginResult { answer, offline })
+        Ok(MachineLoginResult {
+            answer,
+            client,
+            offline,
+        })
     }
 }

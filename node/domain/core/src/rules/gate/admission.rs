@@ -44,6 +44,14 @@ impl Admission {
         require(self.grantee == Grantee { client, user }, Reason::Voided)
     }
 
+    /// Uses it up for the reply to a login. Only the client can be compared, because a listener does not resolve names.
+    ///
+    /// # Errors
+    /// It was given for another client.
+    pub fn spend_on_reply(self, client: ClientId) -> Result<(), Reason> {
+        require(self.grantee.client == client, Reason::Voided)
+    }
+
     /// Whom the gate has admitted.
     pub fn grantee(&self) -> Grantee {
         self.grantee
@@ -107,6 +115,8 @@ mod tests {
         let (client, user) = (ClientId(1), Some(UserId(2)));
         let admission = || Admission::now(Grantee { client, user });
         assert_eq!(admission().spend(client, user), Ok(()));
+        assert_eq!(admission().spend_on_reply(client), Ok(()));
+        assert_eq!(admission().spend_on_reply(ClientId(3)), Err(Reason::Voided));
         for (client, user) in [(ClientId(3), user), (client, Some(UserId(3))), (client, None)] {
             assert_eq!(admission().spend(client, user), Err(Reason::Voided));
         }
