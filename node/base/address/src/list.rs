@@ -19,13 +19,19 @@ pub fn entries(text: &str) -> Vec<&str> {
 }
 
 /// URLs, which may contain separators. A separator or a space counts only before the next URL, and not within a query.
+/// A URL on its own keeps a final separator, because a redirect URI must match exactly.
 pub fn urls(text: &str) -> Vec<&str> {
-    read(text, |line| {
+    let all = read(text, |line| {
         split_before(line, |entry, word| {
             let has_scheme = crate::url::split_scheme(word).0.is_some();
             has_scheme && (entry.ends_with(char::is_whitespace) || !entry.contains('?'))
         })
-    })
+    });
+    let whole = trim_pasted(text);
+    match all[..] {
+        [only] if only == whole.trim_end_matches([',', ';']) => vec![whole],
+        _ => all,
+    }
 }
 
 /// `MAC[=GROUP]`. A group may contain separators, so a separator or a space counts only before the next address.
@@ -100,6 +106,7 @@ mod tests {
         ] {
             assert_eq!(urls(&format!("{url}, {url}")), [url; 2]);
         }
+        assert_eq!(urls("https://a.test/back;"), ["https://a.test/back;"]);
     }
 
     #[test]
