@@ -1,5 +1,6 @@
 //! The kinds of fields.
 
+use quorate_address::list;
 use serde_json::Value;
 
 use super::defaults::DefaultValue;
@@ -27,6 +28,8 @@ pub struct Field {
     pub(super) source: Option<&'static str>,
     /// Remarks on single values, which do not prevent saving.
     pub(super) warnings: Vec<(String, Text)>,
+    /// How the API splits the lines of a list before it numbers the entries in its errors.
+    pub(super) splitter: Option<list::Reader>,
     pub(super) default: DefaultValue,
     pub(super) is_left_out_of_copies: bool,
     pub(super) class: &'static str,
@@ -106,6 +109,28 @@ impl Field {
         /// Day and time; ms since 1970 in the API.
         moment => Moment;
         file => File;
+    }
+
+    /// A list whose errors count entries, of which a line may have several. Those of networks count lines.
+    pub fn entries(name: &str, label: Text) -> Self {
+        Self::split_list(name, label, list::entries)
+    }
+
+    /// The same for URLs.
+    pub fn urls(name: &str, label: Text) -> Self {
+        Self::split_list(name, label, list::urls)
+    }
+
+    /// The same for MAC addresses with their groups.
+    pub fn devices(name: &str, label: Text) -> Self {
+        Self::split_list(name, label, list::devices)
+    }
+
+    fn split_list(name: &str, label: Text, splitter: list::Reader) -> Self {
+        Self {
+            splitter: Some(splitter),
+            ..Self::list(name, label)
+        }
     }
 
     pub fn hidden(name: &str, value: impl ToString) -> Self {

@@ -178,7 +178,10 @@ fn filled_lines(typed: &str) -> impl Iterator<Item = (usize, &str)> {
 /// The line of a list that a path such as `networks[2]` means. Blank lines are not sent, but they are counted here.
 pub(super) fn line_of(field: &Field, values: &Values, path: &str) -> Option<usize> {
     let (place, _) = path.strip_prefix(&field.name)?.strip_prefix('[')?.split_once(']')?;
-    let (number, _) = filled_lines(values.get(&field.name)).nth(place.parse().ok()?)?;
+    let count = |line: &str| field.splitter.map_or(1, |split| split(line).len());
+    let lines = filled_lines(values.get(&field.name));
+    let mut numbers = lines.flat_map(|(number, line)| std::iter::repeat_n(number, count(line)));
+    let number = numbers.nth(place.parse().ok()?)?;
     matches!(field.kind, Kind::List).then_some(number)
 }
 
@@ -240,6 +243,14 @@ mod tests {
             "way": {"basic": {"user": "u"}}, "rate": {"burst": 3},
         });
         assert_eq!(read(&fields(), &show(&fields(), &object, &reader), &reader), Ok(object));
+    }
+
+    #[test]
+    fn an_error_names_the_line_of_its_entry() {
+        let typed = Values::parse(b"all=a,b%0A%0Ac%0Ad");
+        let lines = |field: Field| ["all[1]", "all[2]"].map(|path| line_of(&field, &typed, path));
+        assert_eq!(lines(Field::entries("all", "".text())), [Some(1), Some(3)]);
+        assert_eq!(lines(Field::list("all", "".text())), [Some(3), Some(4)]);
     }
 
     #[test]

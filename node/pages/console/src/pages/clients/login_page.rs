@@ -58,7 +58,7 @@ pub(super) fn section(visit: &Visit) -> Field {
 }
 
 fn return_urls() -> Field {
-    Field::list("return_urls", t("Return URLs"))
+    Field::urls("return_urls", t("Return URLs"))
         .example("https://wiki.example.org/.quorate/return")
         .hint(t("Where users return after signing in. One URL per line."))
 }

@@ -218,11 +218,11 @@ fn oidc(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
         .initially(initial.typed_claims),
     ];
     let logout = vec![
-        Field::list("oidc.post_logout_redirect_uris", t("Redirect URIs after logout")),
+        Field::urls("oidc.post_logout_redirect_uris", t("Redirect URIs after logout")),
         Field::line("oidc.backchannel_logout_uri", t("Back-channel logout URI")).if_empty(""),
     ];
     vec![
-        Field::list("oidc.redirect_uris", t("Redirect URIs")).example("https://app.example.org/callback"),
+        Field::urls("oidc.redirect_uris", t("Redirect URIs")).example("https://app.example.org/callback"),
         Field::folded(t("Client authentication"), authentication),
         Field::folded(t("Tokens"), tokens),
         Field::folded(t("Logout"), logout),
@@ -252,7 +252,7 @@ fn metadata() -> Vec<Field> {
 fn addresses() -> Vec<Field> {
     vec![
         Field::line("saml.entity_id", t("Entity ID")),
-        Field::list("saml.acs_urls", t("ACS URLs")),
+        Field::urls("saml.acs_urls", t("ACS URLs")),
     ]
 }
 

@@ -110,7 +110,7 @@ fn methods(current: Option<&[String]>) -> Vec<Field> {
             t("Also recognise devices by their MAC address"),
         )
         .hint(t("A MAC address can be forged. The first factor is still checked.")),
-        Field::list("radius.mac_bypass", t("Devices accepted by MAC address alone"))
+        Field::devices("radius.mac_bypass", t("Devices accepted by MAC address alone"))
             .example("00:11:22:aa:bb:cc=printers")
             .hint(t(
                 "For printers and similar devices. The group selects their reply rules.",

@@ -43,7 +43,7 @@ pub(super) fn form(visit: &Visit) -> Form {
             .hint(step_up),
     ];
     let hint = t("One per line. Links use the first address. Passkeys stop working if their host name is removed.");
-    let urls = Field::list("urls", t("Public addresses")).hint(hint);
+    let urls = Field::entries("urls", t("Public addresses")).hint(hint);
     let urls = urls.example(format!("https://{}", visit.header("host")));
     let fields = vec![urls, super::captchas::field(visit), Field::group(t("Sessions"), limits)];
     Form::new(visit, PATH, t("Save"), fields).editable(visit.may(Permission::ManagePolicy))

@@ -18,7 +18,7 @@ pub(super) fn all(visit: &Visit, directory: Option<&Directory>) -> Vec<Field> {
     ];
     fields.extend(directory.is_none().then_some(domain));
     fields.extend([
-        Field::list("aliases", t("Domain aliases"))
+        Field::entries("aliases", t("Domain aliases"))
             .not_copied()
             .hint(t("One per line.")),
         Field::switch("is_default", t("Use this directory for names without a domain"))
@@ -45,7 +45,7 @@ pub(super) fn all(visit: &Visit, directory: Option<&Directory>) -> Vec<Field> {
 fn connection(exists: bool) -> Field {
     let password = Field::secret("account_password", t("Service account password"));
     let fields = vec![
-        Field::list("controllers", t("Servers"))
+        Field::entries("controllers", t("Servers"))
             .example("ldaps://dc1.example.org")
             .hint(t("One per line, in order of preference.")),
         Field::line("base", t("Base DN"))
@@ -65,7 +65,7 @@ fn connection(exists: bool) -> Field {
 fn trust() -> Field {
     let fields = vec![
         Field::area("ca_pem", t("CA certificates (PEM)")),
-        Field::list("pins", t("Server certificate fingerprints (SHA-256)")).hint(t("One per line.")),
+        Field::entries("pins", t("Server certificate fingerprints (SHA-256)")).hint(t("One per line.")),
     ];
     Field::folded(t("Trusted certificates"), fields).hint(t("If both are empty, the system CAs are trusted."))
 }

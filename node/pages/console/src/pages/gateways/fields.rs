@@ -81,10 +81,10 @@ fn reach() -> Field {
             .hint(t(
                 "One per line. The user’s directory decides, not the name that the user enters.",
             )),
-        Field::list("settings.country_codes", t("Country codes"))
+        Field::entries("settings.country_codes", t("Country codes"))
             .example("49")
             .hint(t("One per line.")),
-        Field::list("settings.mail_domains", t("Email domains"))
+        Field::entries("settings.mail_domains", t("Email domains"))
             .example("example.org")
             .hint(t("One per line.")),
     ];
@@ -135,7 +135,7 @@ fn smtp() -> Vec<Field> {
         Field::line("reply_to", t("Reply-to address")),
         Field::line("helo_name", t("EHLO name")),
         in_clear(),
-        Field::list("pins", t("Server certificate fingerprints (SHA-256)")).hint(t("One per line.")),
+        Field::entries("pins", t("Server certificate fingerprints (SHA-256)")).hint(t("One per line.")),
     ];
     vec![
         servers(587, Field::choice("tls", t("Encryption"), encryption)),

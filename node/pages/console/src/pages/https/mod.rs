@@ -80,7 +80,7 @@ fn form(visit: &Visit, confirmation: Option<Field>) -> Form {
 pub(super) fn fields() -> Vec<Field> {
     let hint =
         t("One per line, for certificates from ACME or the cluster’s CA. Leave this empty to use the console’s name.");
-    let names = Field::list("names", t("Host names"))
+    let names = Field::entries("names", t("Host names"))
         .example("mfa.example.org")
         .hint(hint);
     let agents =

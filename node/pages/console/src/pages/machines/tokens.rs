@@ -71,7 +71,7 @@ fn form(visit: &Visit, clients: &[String]) -> Form {
         Field::duration("lifetime_s", t("Valid for"))
             .initially(limits::MACHINE_TOKEN_LIFETIME_S)
             .by_default(limits::MACHINE_TOKEN_LIFETIME_S),
-        Field::list("servers", t("Servers"))
+        Field::entries("servers", t("Servers"))
             .example("https://mfa.example.org")
             .hint(t("One URL per line. Leave empty to use the addresses of all nodes.")),
     ];

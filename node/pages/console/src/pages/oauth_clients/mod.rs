@@ -64,7 +64,7 @@ fn fields(visit: &Visit, client: Option<&OauthClient>) -> Vec<Field> {
         )),
     ];
     let mut limits = vec![
-        Field::list("endpoints", t("Allowed endpoints"))
+        Field::entries("endpoints", t("Allowed endpoints"))
             .example("listUsers")
             .hint(t("One operation ID per line. Leave empty to allow all.")),
         Field::list("networks", t("Addresses")).example("192.0.2.0/24"),

@@ -162,7 +162,7 @@ pub(super) fn fields(policy: &Policy) -> Vec<Field> {
         Field::line("issuer", t("Issuer")).without_default().if_empty("").hint(t(
             "The name that authenticator apps show above the codes. Leave empty to use the name under Appearance.",
         )),
-        Field::list("local_domain.aliases", t("Domains that local users can enter")).hint(t("One per line.")),
+        Field::entries("local_domain.aliases", t("Domains that local users can enter")).hint(t("One per line.")),
     ];
     let factors = vec![
         password_enrolment_field(policy.password_enrolment.is_none()),

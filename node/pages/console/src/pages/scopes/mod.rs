@@ -38,7 +38,7 @@ fn fields(visit: &Visit, _: Option<&Scope>) -> Vec<Field> {
         Field::picks("directories", t("Directories"), directories)
             .hint(t("The scope covers every user of these directories.")),
         groups::several("groups", t("Groups")).hint(t("It also covers the members of these groups.")),
-        Field::list("domains", t("Domains for new local users")).hint(t("One per line.")),
+        Field::entries("domains", t("Domains for new local users")).hint(t("One per line.")),
         Field::switch("stock", t("Include unassigned tokens")),
     ]
 }

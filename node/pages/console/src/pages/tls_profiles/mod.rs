@@ -111,7 +111,7 @@ fn peer_fields() -> Vec<Field> {
                 "Once you add a list, a certificate is rejected if its CA’s list is missing or has expired.",
             ))
             .if_empty(""),
-        Field::list("crl_urls", t("URLs of revocation lists"))
+        Field::urls("crl_urls", t("URLs of revocation lists"))
             .example("http://pki.example.org/users.crl")
             .hint(t(
                 "One URL per line. Use a URL for lists that are too large for this form.",

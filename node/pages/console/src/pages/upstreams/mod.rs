@@ -36,7 +36,7 @@ fn fields(visit: &Visit, upstream: Option<&Upstream>) -> Vec<Field> {
     let secret = Field::secret("secret", t("Shared secret"));
     vec![
         Field::line("name", t("Name")).required(),
-        Field::list("servers", t("Servers"))
+        Field::entries("servers", t("Servers"))
             .required()
             .example("nps1.example.org:1812")
             .hint(t("One per line, in failover order.")),
@@ -73,10 +73,10 @@ fn radsec_fields(visit: &Visit) -> Vec<Field> {
 
 fn proxy_fields() -> Vec<Field> {
     vec![
-        Field::list("realms", t("Realms")).example("example.net").hint(t(
+        Field::entries("realms", t("Realms")).example("example.net").hint(t(
             "Use *.example.net for subdomains, or * for every realm that is not local.",
         )),
         Field::switch("strip_realm", t("Remove the realm from the user name")),
-        Field::list("allowed_attributes", t("Reply attributes that the servers may set")).example("Filter-Id"),
+        Field::entries("allowed_attributes", t("Reply attributes that the servers may set")).example("Filter-Id"),
     ]
 }

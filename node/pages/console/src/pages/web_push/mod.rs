@@ -39,7 +39,7 @@ fn form(visit: &Visit) -> Form {
 
 pub(super) fn fields() -> Vec<Field> {
     vec![
-        Field::list("services", t("Allowed push services"))
+        Field::entries("services", t("Allowed push services"))
             .hint(t(
                 "One per line. If the list is empty, users must open the app to see a request.",
             ))
