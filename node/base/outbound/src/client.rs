@@ -8,7 +8,11 @@ use quorate_message::msg;
 use tokio::{net::TcpStream, time::timeout};
 
 use crate::limits::RESPONSE;
-use crate::{Authorities, ConnectTimeout, Proxy, Server, Tls, Trust, connect, host_and_port, http, proxy, resolve};
+use crate::proxy::{ProxyError, tunnel};
+use crate::proxy_login::ProxyLogin;
+use crate::{
+    Authorities, ConnectTimeout, Proxy, Server, ServiceKind, Tls, Trust, connect, host_and_port, http, resolve,
+};
 
 /// The error of any step.
 pub type BoxError = Box<dyn Error + Send + Sync>;
@@ -54,11 +58,11 @@ impl HttpsClient {
     /// # Errors
     /// The URL is not an `https` URL, or the connection fails.
     pub async fn send(&self, server: &Server, request: Request<Bytes>) -> Result<http::Response, BoxError> {
-        let response = timeout(RESPONSE, server.observe(self.exchange(request))).await;
+        let response = timeout(RESPONSE, server.observe(self.exchange(server.kind, request))).await;
         response.map_err(|_| msg::server_silent(RESPONSE.as_secs()))?
     }
 
-    async fn exchange(&self, request: Request<Bytes>) -> Result<http::Response, BoxError> {
+    async fn exchange(&self, kind: ServiceKind, request: Request<Bytes>) -> Result<http::Response, BoxError> {
         let (mut head, body) = request.into_parts();
         let url = head.uri;
         let authority = url
@@ -70,18 +74,24 @@ impl HttpsClient {
         let proxy = self.proxy.as_ref();
         if url.scheme_str() == Some("http") {
             // Proxies refuse a tunnel to port 80, and expect the whole URL instead (RFC 9112, section 3.2.2).
-            if let Some(proxy) = proxy {
+            if proxy.is_some() {
                 head.uri = url.clone();
-                if let Some(value) = proxy.authorization()? {
-                    head.headers.insert(header::PROXY_AUTHORIZATION, value.parse()?);
-                }
+            }
+            let login = ProxyLogin::start(proxy, kind)?;
+            if let Some(login) = &login {
+                head.headers
+                    .insert(header::PROXY_AUTHORIZATION, login.authorization.parse()?);
             }
             let first_hop = split(proxy.map_or(authority, |it| it.server.as_str()), 80)?;
-            let stream = reach(first_hop, None, self.connect_timeout).await?;
-            return Ok(http::exchange(stream, Request::from_parts(head, body)).await?);
+            let stream = reach(kind, first_hop, None, self.connect_timeout).await?;
+            let response = http::exchange(stream, Request::from_parts(head, body)).await?;
+            if let Some(login) = login {
+                login.end(response.status().as_u16());
+            }
+            return Ok(response);
         }
         let (host, port) = split(authority, 443)?;
-        let stream = reach((host, port), proxy, self.connect_timeout).await?;
+        let stream = reach(kind, (host, port), proxy, self.connect_timeout).await?;
         let stream = self.tls.connect(stream, host).await?;
         Ok(http::exchange(stream, Request::from_parts(head, body)).await?)
     }
@@ -91,18 +101,22 @@ impl HttpsClient {
 ///
 /// # Errors
 /// The name cannot be resolved, no address accepts the connection, or the proxy refuses the tunnel.
-pub async fn reach(server: (&str, u16), proxy: Option<&Proxy>, timeout: Duration) -> Result<TcpStream, BoxError> {
-    let authorization = proxy.map(Proxy::authorization).transpose()?.flatten();
+pub async fn reach(
+    kind: ServiceKind,
+    server: (&str, u16),
+    proxy: Option<&Proxy>,
+    timeout: Duration,
+) -> Result<TcpStream, BoxError> {
+    let login = ProxyLogin::start(proxy, kind)?;
     let (host, port) = proxy.map_or(Ok(server), |it| split(&it.server, 80))?;
     let mut stream = connect(&resolve(host, port).await?, ConnectTimeout::Each(timeout)).await?;
     if proxy.is_some() {
-        proxy::tunnel(
-            &mut stream,
-            server.0,
-            server.1,
-            authorization.as_deref().map(String::as_str),
-        )
-        .await?;
+        let authorization = login.as_ref().map(|it| it.authorization.as_str());
+        let answer = tunnel(&mut stream, server.0, server.1, authorization).await;
+        if let (Some(login), Ok(status) | Err(ProxyError::Refused(status))) = (login, &answer) {
+            login.end(*status);
+        }
+        answer?;
     }
     Ok(stream)
 }

@@ -31,6 +31,7 @@ mod next_attempt;
 #[cfg(test)]
 mod programs;
 pub mod proxy;
+mod proxy_login;
 mod server;
 mod tls;
 mod trust;

@@ -17,6 +17,9 @@ pub const HEAD_BYTES: usize = 64 * 1024;
 /// Bytes of a proxy's response to CONNECT.
 pub const PROXY_HEAD_BYTES: usize = 8 * 1024;
 
+/// Proxy passwords whose refusals are remembered. A site has a few, and each change of one adds another.
+pub const PROXY_ACCOUNTS: usize = 256;
+
 /// How long a server may take to start its response, including the connection. One that hangs is then tried again
 /// within a minute.
 pub const RESPONSE: Duration = Duration::from_secs(30);

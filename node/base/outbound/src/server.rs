@@ -19,7 +19,7 @@ static KNOWN: Mutex<BTreeMap<ServiceKind, BTreeMap<String, Health<Message>>>> = 
 /// Whose health a request counts for, wherever it is redirected.
 #[derive(Debug, Clone)]
 pub struct Server {
-    kind: ServiceKind,
+    pub(crate) kind: ServiceKind,
     address: String,
 }
 

@@ -120,7 +120,8 @@ async fn exchange(bucket: &Bucket, request: Request<Bytes>, most: usize) -> Resu
 async fn connect(bucket: &Bucket) -> Result<BoxStream, BoxError> {
     let server = &bucket.endpoint;
     let proxy = bucket.proxy.as_ref();
-    let stream = reach((server.host.as_str(), server.port), proxy, limits::CONNECT).await?;
+    let address = (server.host.as_str(), server.port);
+    let stream = reach(ServiceKind::BackupStorage, address, proxy, limits::CONNECT).await?;
     if !server.is_tls {
         return Ok(Box::new(stream));
     }

@@ -22,7 +22,7 @@ use bytes::Bytes;
 use hyper::header::{CONTENT_TYPE, HOST, USER_AGENT};
 use hyper::{Method, Request, Uri};
 use quorate_message::{FieldError, Message, msg};
-use quorate_outbound::{BoxStream, ConnectTimeout, Proxy, host_and_port, http, reach, resolve};
+use quorate_outbound::{BoxStream, ConnectTimeout, Proxy, ServiceKind, host_and_port, http, reach, resolve};
 use tokio::net::TcpStream;
 use tokio::time::{Instant, timeout};
 use zeroize::Zeroizing;
@@ -205,7 +205,13 @@ impl Webhook {
         let Target { host, port, .. } = &self.target;
         // Plain HTTP must not leave this machine.
         if self.proxy.is_some() && self.target.secure {
-            let tunnel = reach((host.as_str(), *port), self.proxy.as_ref(), limits::CONNECT / 2);
+            let address = (host.as_str(), *port);
+            let tunnel = reach(
+                ServiceKind::AlertReceiver,
+                address,
+                self.proxy.as_ref(),
+                limits::CONNECT / 2,
+            );
             return match timeout(limits::CONNECT, tunnel).await {
                 Ok(stream) => stream.map_err(Message::verbatim),
                 Err(_) => Err(msg::server_silent(limits::CONNECT.as_secs())),
