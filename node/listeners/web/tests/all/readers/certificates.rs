@@ -6,7 +6,7 @@ use quorate_pem::{CERTIFICATE, PRIVATE_KEY, label_of_field, text_of, write};
 use rcgen::{CertificateParams, ExtendedKeyUsagePurpose, KeyPair};
 use serde_json::{Value, json};
 
-use super::{Field, assert_complete, node};
+use super::{Field, assert_complete, gateways, node, values_of};
 
 /// It has an RSA key, which SAML's encryption needs.
 const CA: &[u8] = include_bytes!("../../../../../base/pem/samples/der.cer");
@@ -36,7 +36,7 @@ fn server() -> (Vec<u8>, KeyPair) {
 async fn every_field_reads_every_form_and_stores_no_private_key() {
     let (leaf, key) = server();
     let (key, ca) = (key.serialize_pem(), write(CERTIFICATE, CA));
-    // It must be for a key that the node has generated, and is read like those of SAML.
+    // It must be for a key that the node has generated, so it has its own test.
     let mut listed = vec!["SigningKeySettings.certificate_pem".to_owned()];
     for (kind, der) in [("ca", CA), ("chain", leaf.as_slice())] {
         let (node, stored) = (node().await, write(CERTIFICATE, der));
@@ -56,6 +56,26 @@ async fn every_field_reads_every_form_and_stores_no_private_key() {
         }
     }
     assert_complete(&listed, |name, _| label_of_field(name) == Some(CERTIFICATE));
+}
+
+#[tokio::test]
+async fn signing_keys_and_message_gateways_read_every_form() {
+    let node = node().await;
+    let created = node
+        .post("signing-keys", json!({"name": "own", "algorithm": "ES256"}))
+        .await;
+    let own = created["certificate_pem"].as_str().unwrap();
+    let der = quorate_pem::certificates(own.as_bytes()).unwrap().remove(0);
+    for file in files(CERTIFICATE, &der, &server().1.serialize_pem()) {
+        let converted = text_of(&file, CERTIFICATE);
+        let text = str::from_utf8(&file).unwrap_or(converted.as_str());
+        let changed = node.patch("signing-keys/own", json!({"certificate_pem": text})).await;
+        assert_eq!(changed["certificate_pem"], own);
+        assert_eq!(
+            values_of(&gateways(text, "", ""), "ca_pem"),
+            [&json!(write(CERTIFICATE, &der)); 4]
+        );
+    }
 }
 
 #[test]

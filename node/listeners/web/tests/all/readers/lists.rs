@@ -4,7 +4,8 @@ use quorate_api as api;
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};
 
-use super::{Field, assert_complete, node};
+use super::{Field, assert_complete, gateways, node, values_of};
+use crate::support::NOW_MS;
 
 /// Lists of the entries `$1` and `$2`.
 const FORMS: [&str; 5] = [
@@ -98,7 +99,18 @@ async fn every_field_reads_every_form() {
             listed.push(field.label());
         }
     }
-    // The first also takes the names of directories. The second is read like the places of a rule.
+    node.post("users", json!({"name": "alice"})).await;
+    for form in forms(["CH", "DE"]) {
+        let trip = json!({"countries": [form], "until_ms": NOW_MS + 60_000});
+        let shown = json!([
+            node.put("users/alice/trip", trip).await["trip"],
+            gateways("", "", &form)
+        ]);
+        for field in ["countries", "country_codes", "mail_domains", "pins"] {
+            assert_eq!(*values_of(&shown, field)[0], json!(["CH", "DE"]), "{field}: {form:?}");
+        }
+    }
+    // A message gateway's domains include the names of directories, and are never split.
     listed.extend(["GatewaySettings.domains", "SetTrip.countries"].map(String::from));
     assert_complete(&listed, |name, schema| {
         schema["items"]["type"] == "string" && !NAMES.contains(&name)

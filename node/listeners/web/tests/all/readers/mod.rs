@@ -7,6 +7,7 @@ mod proxies;
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU32, Ordering};
 
+use quorate_core::Level;
 use serde_json::{Value, json};
 
 use crate::support::{Answer, Node};
@@ -76,7 +77,11 @@ impl Field {
 }
 
 async fn node() -> Node {
-    let node = Node::upgraded().await;
+    node_at(Level::CURRENT).await
+}
+
+async fn node_at(level: Level) -> Node {
+    let node = Node::at(level).await;
     node.post(
         "applications",
         json!({"name": "vpn", "factors": [["password"], ["code"]]}),
@@ -84,6 +89,23 @@ async fn node() -> Node {
     .await;
     node.post("portals", json!({"name": "door", "url": "door.test"})).await;
     node
+}
+
+/// A message gateway of each kind, after its adapter has read these inputs. The API only passes them on.
+fn gateways(ca: &str, proxy: &str, list: &str) -> Value {
+    let (trust, proxy, url) = (json!({"ca_pem": ca}), json!({"host": proxy}), "https://a.test/");
+    let oauth2 = json!({"token_url": url, "client": {"id": "a"}, "proxy": proxy, "trust": trust});
+    let kinds = [
+        json!({"http": {"url": url, "proxy": proxy, "trust": trust, "authentication": {"o_auth2": oauth2}}}),
+        json!({"smtp": {"servers": [], "from": "a@a.test", "trust": trust, "pins": [list]}}),
+        json!({"smpp": {"servers": [], "system_id": "a", "trust": trust}}),
+    ];
+    json!(kinds.map(|kind| {
+        let asked = json!({"name": "a", "channels": [], "country_codes": [list], "mail_domains": [list], "kind": kind});
+        let mut gateway: quorate_delivery::Gateway = serde_json::from_value(asked).unwrap();
+        gateway.repair();
+        gateway
+    }))
 }
 
 /// The values with this key, at any depth.

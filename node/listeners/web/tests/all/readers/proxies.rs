@@ -1,21 +1,24 @@
 //! HTTP proxies and their passwords.
 
-use quorate_core::SealedPlace;
+use quorate_core::{Level, SealedPlace};
 use serde_json::json;
 
-use super::{Field, assert_complete, node, values_of};
+use super::{Field, assert_complete, gateways, node, node_at, values_of};
 use crate::support::Node;
+
+/// What is entered, with which password, and what is then shown.
+const FORMS: [(&str, &str, &str); 3] = [
+    (" HTTP://Proxy.test:3128/ ", "", "proxy.test:3128"),
+    ("[::1]:3128", "", "[::1]:3128"),
+    ("http://Mfa%40corp@proxy.test:80", "s3cret", "Mfa@corp@proxy.test:80"),
+];
 
 #[tokio::test]
 async fn every_field_reads_every_form_and_seals_the_password() {
     let fields = Field::all("proxy");
     for field in &fields {
         let node = node().await;
-        for (typed, password, shown) in [
-            (" HTTP://Proxy.test:3128/ ", "", "proxy.test:3128"),
-            ("[::1]:3128", "", "[::1]:3128"),
-            ("http://Mfa%40corp@proxy.test:80", "s3cret", "Mfa@corp@proxy.test:80"),
-        ] {
+        for (typed, password, shown) in FORMS {
             let asked = json!({"proxy": typed, "proxy_password": password});
             field.assert_reads(&node, asked, |it| *it == shown).await;
         }
@@ -61,4 +64,36 @@ async fn a_password_is_kept_only_for_the_same_proxy() {
     let moved = node.wrong_fields("PATCH", "captchas/a", json!({"proxy": "mfa@other.test:1"}));
     assert_eq!(moved.await, ["proxy_password"]);
     assert_eq!(node.patch("captchas/a", json!({"proxy": ""})).await["proxy"], "");
+}
+
+#[tokio::test]
+async fn accounts_and_the_proxies_of_webhooks_wait_for_level_5() {
+    let node = node_at(Level::FOURTH).await;
+    for field in Field::all("proxy") {
+        let account = json!({"proxy": "mfa@proxy.test:1", "proxy_password": "s3cret"});
+        assert_eq!(field.send(&node, account).await.status, 409, "{}", field.label());
+        let plain = field.send(&node, json!({"proxy": "proxy.test:1"})).await;
+        assert_eq!(
+            plain.status.is_success(),
+            field.path != "alert-receivers",
+            "{}",
+            plain.body
+        );
+    }
+}
+
+#[test]
+fn message_gateways_read_every_form() {
+    for (typed, _, shown) in FORMS {
+        let (user, server) = shown.rsplit_once('@').unwrap_or(("", shown));
+        let read = |it: &serde_json::Value| {
+            let proxy: quorate_delivery::Proxy = serde_json::from_value(it.clone()).unwrap();
+            (
+                proxy.user,
+                quorate_outbound::authority(&proxy.host, proxy.port).to_lowercase(),
+            )
+        };
+        let found = Vec::from_iter(values_of(&gateways("", typed, ""), "proxy").into_iter().map(read));
+        assert_eq!(found, vec![(user.to_owned(), server.to_owned()); 2]);
+    }
 }
