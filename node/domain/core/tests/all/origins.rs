@@ -268,6 +268,21 @@ fn a_password_from_lesser_staff_stays_unconfirmed_after_a_restore_or_a_deletion(
 }
 
 #[test]
+fn a_restore_follows_an_unconfirmed_password_through_a_deletion() {
+    let mut world = site(&[
+        "back-up",
+        "sync hq ida",
+        "admin by=local ask-directory ida",
+        "admin by=local delete-user ida",
+        "sync hq ida id=second",
+    ]);
+    world.run_line("restore audit=yes");
+    run(&mut world, &["sync hq ida id=third groups=it/ops"]);
+    let ida = world.state.user(UserId(id("third"))).unwrap();
+    assert!(!ida.password_origin().opens(ida, world.state.policy()));
+}
+
+#[test]
 fn a_promotion_by_hand_confirms_tokens_and_ends_the_codes_of_lesser_staff() {
     let mut world = site(&[
         "admin by=local create-token app user=hal ; ask-directory hal",

@@ -52,8 +52,13 @@ impl LaterRestrictions {
         let Object::User(id) = change.object else { return };
         // A deletion unsets every value, and a mapping sets its values again by itself.
         if !matches!(change.kind, ChangeKind::DeleteUser | ChangeKind::MapRole) {
-            self.holders.extend(change.directory_entry.map(|entry| (entry, id)));
-            self.users.entry(id).or_default().take(change);
+            let previous = change.directory_entry.and_then(|entry| self.holders.insert(entry, id));
+            // The record of a creation has the other restrictions that were taken over, but not this one.
+            let previous = previous.and_then(|previous| self.users.get(&previous));
+            let is_unconfirmed = previous.is_some_and(|it| it.is_awaited && it.restrictions.unconfirmed_password);
+            let user = self.users.entry(id).or_default();
+            user.restrictions.unconfirmed_password |= is_unconfirmed;
+            user.take(change);
         }
     }
 
