@@ -63,6 +63,17 @@ fn the_invitation_for_a_lost_token_never_counts_without_the_password() {
 }
 
 #[test]
+fn a_general_rule_for_passkeys_does_not_open_a_portal_to_invitations() {
+    for (enrolment, expected) in [("", false), ("enrol=code", true)] {
+        let settings = format!(
+            "factors=password,totp|passkey {enrolment} ; \
+             create-application keys factors=password,passkey ; create-rule all user=b* then=keys"
+        );
+        assert_eq!(signs_in(&settings, "bob", "{slip}"), (false, expected), "{enrolment}");
+    }
+}
+
+#[test]
 fn the_upgrade_names_the_portal_and_the_users_with_spare_codes() {
     let affected = |application| {
         let pending = tightening::pending(&portal(Level::FOURTH, application).state, &Default::default);

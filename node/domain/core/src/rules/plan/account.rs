@@ -76,7 +76,7 @@ impl Plan {
         let needs_password = needs_password || self.asks_for_password();
         let refused = self.application.refused_spare_codes(state.level(), needs_password);
         let codes = match (is_newcomer(state, user), at_console.is_empty()) {
-            (true, true) => self.newcomer_codes(state, asked),
+            (true, true) => self.newcomer_codes(state, user, asked),
             (true, false) => vec![CodeKinds::REGISTRATION],
             (false, true) => own_codes(state, user, asked),
             (false, false) if !is_staff_guarded(state) => at_console,
@@ -87,10 +87,11 @@ impl Plan {
         self.ask_for(needs_password, codes);
     }
 
-    fn newcomer_codes(&mut self, state: &State, asked: Vec<CodeKinds>) -> Vec<CodeKinds> {
+    fn newcomer_codes(&mut self, state: &State, user: &User, asked: Vec<CodeKinds>) -> Vec<CodeKinds> {
         let is_denied = self.application.enrols_by_password() && !state.lets_password_enrol();
+        let is_first_passkey = self.application.is_for_passkeys(state.level()) && self.admits_newcomer(state, user);
         match self.application.enrolment {
-            _ if is_denied || self.application.is_for_passkeys(state.level()) => vec![CodeKinds::REGISTRATION],
+            _ if is_denied || is_first_passkey => vec![CodeKinds::REGISTRATION],
             Enrolment::ByRegistrationCode => vec![CodeKinds::REGISTRATION],
             Enrolment::ByPassword => {
                 let waived = asked.iter().map(|kinds| (Factor::Code(*kinds), Waiver::Migration));

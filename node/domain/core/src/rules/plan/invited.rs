@@ -75,6 +75,12 @@ impl ApplicationSettings {
 }
 
 impl Plan {
+    /// A rule that only tightens must not open a portal to invitations by leaving only passkeys.
+    pub(super) fn admits_newcomer(&self, state: &State, user: &User) -> bool {
+        let mut applications = self.base.iter().chain([&self.application]);
+        applications.all(|it| it.admits_newcomer(user, state.level()))
+    }
+
     /// The codes that a portal asks for, with the invitation of such a user.
     pub(super) fn or_invitation(
         &self,
@@ -89,7 +95,7 @@ impl Plan {
         }
         let is_first = has_only_temporary_codes(state, user);
         match codes[..] {
-            _ if is_first && !self.application.admits_newcomer(user, state.level()) => codes,
+            _ if is_first && !self.admits_newcomer(state, user) => codes,
             [only] => vec![only.with(CodeKinds::REGISTRATION)],
             _ if is_first => vec![CodeKinds::REGISTRATION],
             _ => codes,
