@@ -3,7 +3,7 @@
 use std::{collections::BTreeSet, rc::Rc};
 
 use quorate_analysis::weakest::{Capabilities, Capability};
-use quorate_core::{Channel, CodeKind, ResetAddress, ResetId, ResetStage, Standing, plan};
+use quorate_core::{Channel, CodeKind, Issuer, ResetAddress, ResetId, ResetStage, Role, Standing, plan};
 
 use super::{
     coverage::Case,
@@ -12,6 +12,10 @@ use super::{
     site::{APPROVED_KEY, LISTED_NUMBER, Layout, Site, victim},
 };
 use crate::script::{World, words::id};
+
+/// What tells positions apart: the password, and for each token its kind, its standing, whether it is the intruder's,
+/// and its issuer if the victim has a role.
+type Progress = (bool, Vec<(CodeKind, &'static str, bool, Option<Issuer>)>);
 
 #[derive(Clone)]
 pub struct Intruder {
@@ -86,15 +90,19 @@ impl Intruder {
         reached
     }
 
-    fn progress(&self) -> (bool, Vec<(CodeKind, &'static str, bool)>) {
+    fn progress(&self) -> Progress {
         let is_own = |id| {
             self.has
                 .tokens
                 .iter()
                 .any(|held| held.id() == id && held.thing.is_none())
         };
-        let tokens = self.world.state.tokens_of(victim());
-        let mut tokens = Vec::from_iter(tokens.map(|it| (it.kind.code_kind(), it.standing.into_str(), is_own(it.id))));
+        let state = &self.world.state;
+        let is_staff = state.user(victim()).is_some_and(|user| user.role != Role::User);
+        let mut tokens = Vec::from_iter(state.tokens_of(victim()).map(|it| {
+            let issuer = it.issuer.filter(|_| is_staff);
+            (it.kind.code_kind(), it.standing.into_str(), is_own(it.id), issuer)
+        }));
         tokens.sort();
         (self.has.has_password, tokens)
     }

@@ -11,6 +11,8 @@
 //! - An intruder with the admin role tries to become a super admin (`admin`).
 //! - Staff stay within their scopes, protected admins stay protected, and a role ends with its group (`staff`).
 //!
+//! Each seed also has a site of its own for a scoped admin or a helpdesk, who acts while time passes (`insider`).
+//!
 //! The extended test also fails if a kind of client, credential, remembered login or event never occurs (`coverage`).
 //!
 //! `QUORATE_SEEDS=10000` searches longer, and `QUORATE_VIOLATIONS=20` continues after the first violation. The report
@@ -23,6 +25,7 @@ pub mod dice;
 mod doors;
 mod equipment;
 mod events;
+mod insider;
 mod isolation;
 mod logins;
 mod promises;
@@ -90,6 +93,9 @@ fn search(seeds: u64) -> Coverage {
 }
 
 fn experiment(site: &mut Site, seed: u64) -> Result<(), String> {
+    let empty = site.clone();
+    insider::check(site, seed)?;
+    *site = empty;
     site.generate(seed);
     promises::check_first_door(site)?;
     if seed.is_multiple_of(7) {

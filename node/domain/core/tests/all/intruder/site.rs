@@ -211,7 +211,7 @@ impl Site {
         self.dice.pick(&APPLICATIONS)
     }
 
-    fn layout_mut(&mut self) -> &mut Layout {
+    pub fn layout_mut(&mut self) -> &mut Layout {
         Rc::make_mut(&mut self.layout)
     }
 
