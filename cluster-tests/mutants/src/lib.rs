@@ -77,6 +77,13 @@ pub enum Mutant {
     RoleOutlivesGroup,
     LowerRoleAddsItsScopes,
     TemporaryCodeSurvivesPromotion,
+    SpareCodeNeedsNoPassword,
+    ScopedCredentialOpensRole,
+    ScopedStaffTakeShortName,
+    ScopedStaffAssertAnyAddress,
+    RenameEndsRefusal,
+    DeletionLiftsRestrictions,
+    RestoreLiftsRestrictions,
 }
 
 impl Mutant {
@@ -127,7 +134,7 @@ impl Mutant {
     pub const STANDSTILLS: [Mutant; 1] = [Mutant::AsksOnlyRememberedVoters];
 
     /// The mutants that the intruder in the tests of the core has to find.
-    pub const WEAK_WAYS: [Mutant; 24] = [
+    pub const WEAK_WAYS: [Mutant; 31] = [
         Mutant::TrustWaivesAnyCode,
         Mutant::PortalIgnoresPolicy,
         Mutant::GeneralRuleReplaces,
@@ -152,6 +159,13 @@ impl Mutant {
         Mutant::RoleOutlivesGroup,
         Mutant::LowerRoleAddsItsScopes,
         Mutant::TemporaryCodeSurvivesPromotion,
+        Mutant::SpareCodeNeedsNoPassword,
+        Mutant::ScopedCredentialOpensRole,
+        Mutant::ScopedStaffTakeShortName,
+        Mutant::ScopedStaffAssertAnyAddress,
+        Mutant::RenameEndsRefusal,
+        Mutant::DeletionLiftsRestrictions,
+        Mutant::RestoreLiftsRestrictions,
     ];
 
     /// The name, as on the command line.
@@ -244,6 +258,17 @@ impl Mutant {
             Mutant::RoleOutlivesGroup => "a user keeps a role after leaving the last mapped group",
             Mutant::LowerRoleAddsItsScopes => "an admin by one group also gets the scopes of a helpdesk group",
             Mutant::TemporaryCodeSurvivesPromotion => "a temporary code still works after a group gives a role",
+            Mutant::SpareCodeNeedsNoPassword => "a spare code alone opens a portal that asks only for a passkey",
+            Mutant::ScopedCredentialOpensRole => {
+                "a token or a password from a scoped admin opens its user's later role"
+            }
+            Mutant::ScopedStaffTakeShortName => {
+                "a scoped admin gives a local user the short name of a directory's user"
+            }
+            Mutant::ScopedStaffAssertAnyAddress => "a scoped admin declares any email address verified",
+            Mutant::RenameEndsRefusal => "a rule stops refusing a group that is renamed",
+            Mutant::DeletionLiftsRestrictions => "a directory's user returns from a deletion without restrictions",
+            Mutant::RestoreLiftsRestrictions => "a restore forgets the restrictions of a user whom the backup lacks",
             Mutant::AdminChoosesUpstream => "a super admin's input goes to an upstream that an admin has chosen",
         }
     }
