@@ -68,7 +68,8 @@ messages! {
          these users an authenticator app, a hardware token or a passkey.";
     tightening_unknown_account_state() =
         "Logins without a password check will stop for users whose account state Active Directory hides. Test the \
-         directory to see which permission is missing.";
+         directory to see which permission is missing. The global catalog (ports 3268 and 3269) usually hides the \
+         state of all users, so use port 636 or 389 instead.";
     tightening_directory_account() =
         "Certificates will obey the locks, logon hours and SIDs of directory accounts, and all logins will obey Samba \
          and Kerberos flags that disable an account. Token refreshes and logins without a password will stop after a \

@@ -151,11 +151,7 @@ impl Walk<'_> {
         })?;
         let begun = Instant::now();
         let stream = transport::connect(&addresses, self.deadline).await;
-        let is_catalog = active_directory::CATALOG_PORTS.contains(&endpoint.at.port);
-        let stream = self.noted(Step::Connect, begun, stream, |_| match is_catalog {
-            true => (Outcome::Warning, msg::port_is_global_catalog(endpoint.at.port)),
-            false => (Outcome::Passed, msg::port_is_open(endpoint.at.port)),
-        })?;
+        let stream = self.noted(Step::Connect, begun, stream, |_| open_port(endpoint.at.port))?;
         let begun = Instant::now();
         let (tls, request) = self.directory.endpoints.tls().watched();
         let opened = transport::protect(stream, &endpoint.at, &tls, self.deadline).await;
@@ -476,4 +472,22 @@ fn advice(failure: &Failure) -> Message {
         _ => return failure.message(),
     };
     msg::with_advice(failure.message(), what_to_do)
+}
+
+fn open_port(port: u16) -> (Outcome, Message) {
+    match active_directory::CATALOG_PORTS.contains(&port) {
+        true => (Outcome::Warning, msg::port_is_global_catalog(port)),
+        false => (Outcome::Passed, msg::port_is_open(port)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_ports_of_the_global_catalog_get_a_warning() {
+        let warns = [389, 636, 3268, 3269].map(|port| matches!(open_port(port).0, Outcome::Warning));
+        assert_eq!(warns, [false, false, true, true]);
+    }
 }
