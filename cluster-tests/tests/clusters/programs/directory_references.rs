@@ -1,9 +1,10 @@
 //! Groups and bases that are renamed, swapped and recreated in OpenLDAP, while the configuration names them.
 
 use anyhow::{Context, Result, ensure};
+use cluster_tests::cluster::audit_of;
 use cluster_tests::{Cluster, radclient, with_cluster};
 use quorate_directories::{PASSWORD, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
-use serde_json::json;
+use serde_json::{Value, json};
 
 #[test]
 fn rules_follow_their_groups_and_a_recreated_one_is_reported_and_confirmed() {
@@ -25,24 +26,79 @@ fn rules_follow_their_groups_and_a_recreated_one_is_reported_and_confirmed() {
         node.wait_for_log(r#"rule="reference_changed" phase="begun" subject="rule keep-out""#)?;
 
         rename(&slapd, "ou=groups", "ou=teams")?;
-        sync()?;
         ensure!(accepted(cluster)? == [2, 3], "after the base has moved");
 
         slapd.modify(&format!("dn: cn=allowed,ou=teams,{SUFFIX}\nchangetype: delete\n"))?;
         add_group(&slapd, "cn=allowed,ou=teams", &[1, 3])?;
         ensure!(accepted(cluster)?.is_empty());
         sync()?;
-        let listed = node.cli_json("directory references")?;
-        let first = &listed["references"][0];
-        ensure!(
-            first["object"] == "rule allow" && first["status"] == "replaced",
-            "{listed}"
-        );
-        let digest = first["digest"].as_str().context("no digest")?;
-        node.cli(&format!("directory references --confirm {digest}"))?;
+        let file = node.home.join("exported.toml");
+        std::fs::write(&file, node.cli("config export")?.replace("\"plain\"", "\"simple\""))?;
+        node.cli(&format!("config apply {} --yes", file.display()))?;
+        ensure!(!audit_of(&cluster.api()?, "kind=apply_configuration")?.is_empty());
+        confirm(cluster, "rule allow", "replaced")?;
         ensure!(accepted(cluster)? == [3]);
         Ok(())
     });
+}
+
+#[test]
+fn groups_count_outside_their_base_and_a_refusal_without_members_is_reported() {
+    with_cluster(1, |cluster| {
+        let (slapd, node) = (connect(cluster)?, &cluster.nodes[0]);
+        for name in ["out", "in"] {
+            slapd.modify(&format!(
+                "dn: cn={name},ou=groups,{SUFFIX}\nchangetype: modrdn\nnewrdn: cn={name}\ndeleteoldrdn: 1\n\
+                 newsuperior: ou=people,{SUFFIX}\n"
+            ))?;
+        }
+        ensure!(accepted(cluster)? == [2, 3], "before the synchronisation");
+        node.cli("directory sync office")?;
+        ensure!(accepted(cluster)? == [2, 3]);
+        let audit = Value::from(audit_of(&cluster.api()?, "kind=reference_changed")?).to_string();
+        ensure!(audit.contains("cn=out,ou=people"), "{audit}");
+
+        slapd.modify(&format!(
+            "dn: cn=out,ou=people,{SUFFIX}\nchangetype: modify\nreplace: member\nmember: {SERVICE}\n"
+        ))?;
+        node.cli("directory sync office")?;
+        confirm(cluster, "rule keep-out", "emptied")?;
+        node.cli("directory sync office")?;
+        ensure!(!node.cli_json("directory references")?.to_string().contains("emptied"));
+        Ok(())
+    });
+}
+
+#[test]
+fn a_group_in_a_filter_is_followed_at_once_and_its_successor_adds_no_user() {
+    with_cluster(1, |cluster| {
+        let (slapd, api) = (connect(cluster)?, cluster.api()?);
+        let filter = format!("(memberOf=cn=other,ou=groups,{SUFFIX})");
+        api.patch(
+            "/api/v1/directories/office",
+            &json!({"settings_patch": {"member_filter": filter}}),
+        )?;
+        cluster.nodes[0].cli("directory sync office")?;
+        rename(&slapd, "cn=other,ou=groups", "cn=staff")?;
+        ensure!(accepted(cluster)? == [2], "after the rename");
+
+        slapd.modify(&format!("dn: cn=staff,ou=groups,{SUFFIX}\nchangetype: delete\n"))?;
+        add_group(&slapd, "cn=staff,ou=groups", &[2, 3])?;
+        ensure!(accepted(cluster)? == [2], "before the confirmation");
+        confirm(cluster, "directory office", "replaced")?;
+        ensure!(accepted(cluster)? == [2, 3]);
+        Ok(())
+    });
+}
+
+/// Confirms the most urgent finding, which must be this one.
+fn confirm(cluster: &Cluster, object: &str, status: &str) -> Result<()> {
+    let node = &cluster.nodes[0];
+    let listed = node.cli_json("directory references")?;
+    let first = &listed["references"][0];
+    ensure!(first["object"] == object && first["status"] == status, "{listed}");
+    let digest = first["digest"].as_str().context("no digest")?;
+    node.cli(&format!("directory references --confirm {digest}")).map(drop)
 }
 
 /// The rules come after the synchronisation, so saving them has to bind them.

@@ -24,7 +24,7 @@ pub struct DirectoryReference {
     pub name: String,
     /// The ID of the directory.
     pub directory: String,
-    /// `replaced`, `gone`, `changed`, `missing`, `no_unique_id`, or `moved`, which needs no action.
+    /// `replaced`, `gone`, `changed`, `emptied`, `missing`, `no_unique_id`, or `moved`, which needs no action.
     pub status: String,
     /// What has happened, in English.
     pub said: String,

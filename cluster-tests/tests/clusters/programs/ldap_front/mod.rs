@@ -260,6 +260,30 @@ fn service_account_names(cluster: &Cluster, front: &Front, slapd: &Slapd) -> Res
     exempting.bind(0, &accounts[0], PASSWORD).map(drop)
 }
 
+#[test]
+fn an_exemption_stays_with_its_renamed_entry() {
+    with_cluster(1, |cluster| {
+        let front = Front::open(cluster, 0)?;
+        let ((authority, slapd), api) = (Slapd::with_authority()?, cluster.api()?);
+        slapd.add_people("p", 1)?;
+        crate::programs::directory::create(&api, "office", "example.org", &authority, &[&slapd])?;
+        let ldap = json!({"directory": "office", "exempt_dns": [dn("p1")]});
+        api.post(
+            "/api/v1/clients",
+            &json!({"name": "wiki", "networks": ["127.0.0.0/29"], "application": users::APPLICATION, "ldap": ldap}),
+        )?;
+        slapd.modify(&format!(
+            "dn: {}\nchangetype: modrdn\nnewrdn: uid=robot\ndeleteoldrdn: 1\n",
+            dn("p1")
+        ))?;
+        slapd.add_people("p", 1)?;
+        front.bind(49, &dn("p1"), PASSWORD)?;
+        api.post("/api/v1/directories/office/sync", &json!({}))?;
+        front.bind(0, &dn("robot"), PASSWORD)?;
+        front.bind(49, &dn("p1"), PASSWORD).map(drop)
+    });
+}
+
 fn service_accounts(cluster: &Cluster, front: &Front, second: &Front) -> Result<()> {
     let (api, account) = (cluster.api()?, dn("p6"));
     api.patch("/api/v1/clients/other", &json!({"ldap": {"exempt_dns": [account]}}))?;

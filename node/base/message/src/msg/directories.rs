@@ -51,6 +51,7 @@ messages! {
     reference_name_taken(entry) = "the entry is now {entry}, and an unconfirmed entry has its previous name";
     reference_moved(entry) = "the entry is now {entry}, and still counts";
     reference_not_found() = "the entry does not exist, cannot be read, or is outside the base or the filter";
+    reference_emptied(entries) = "{entries} no longer has members, or the service account cannot read them";
     reference_without_id() = "the entry has no readable unique ID, so a rename cannot be followed";
     reference_matches_more(entries) = "the name now matches {entries}";
     reference_matches_less(entries) = "the name no longer matches {entries}";

@@ -57,6 +57,8 @@ pub struct OpenedDirectory {
     mschap_support: MsChapSupport,
     /// The last synchronisation that the cache of groups is known to be newer than.
     synced_ms: AtomicU64,
+    /// The revision of the state that its followed groups come from.
+    followed_at: Mutex<Option<Revision>>,
 }
 
 impl OpenedDirectory {
@@ -111,6 +113,17 @@ impl LdapDirectories {
     /// # Errors
     /// Why the settings cannot be used.
     pub fn adapter(&self, directory: &Directory) -> Result<Adapter, String> {
+        let adapter = self.open(directory)?;
+        if adapter.reads_groups {
+            let (mut followed_at, state) = (adapter.followed_at.lock(), self.replica.state());
+            if followed_at.replace(state.revision()) != Some(state.revision()) {
+                adapter.follow_groups(state.followed_groups(directory.id).map(str::to_owned).collect());
+            }
+        }
+        Ok(adapter)
+    }
+
+    fn open(&self, directory: &Directory) -> Result<Adapter, String> {
         if let Some((revision, adapter)) = self.adapters.lock().get(&directory.id)
             && *revision == directory.revision
         {
@@ -146,6 +159,7 @@ impl LdapDirectories {
             max_age: read.max_age,
             mschap_support: read.mschap_support,
             synced_ms: AtomicU64::new(0),
+            followed_at: Mutex::default(),
         });
         if is_draft {
             return Ok(made);

@@ -17,8 +17,14 @@ const POLL_INTERVAL: Duration = Duration::from_secs(10);
 /// How often to check, in between, whether group settings have changed. An administrator is waiting for the result.
 const GROUPS_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// How often the configured names are looked up. A base or a service account that has moved does not work until then.
+/// How often the configured names are looked up. An exempt service account that has moved does not work until then.
 const NAMES_INTERVAL: Duration = Duration::from_secs(60);
+
+/// Thousands of names keep a directory busy for seconds. The next lookup waits this many times as long as one took.
+const NAMES_FACTOR: u32 = 100;
+
+/// The longest such wait, because a lookup is also slow during an outage.
+const NAMES_INTERVAL_MAX: Duration = Duration::from_secs(600);
 
 /// How long the default schedule waits after a change of the settings, so that an operator can test and preview first.
 const PREVIEW_TIME: Duration = Duration::from_secs(300);
@@ -51,8 +57,9 @@ pub async fn synchronise(is_leader: impl Fn() -> bool, administrator: Arc<Admini
             continue;
         }
         if names_due <= Instant::now() {
+            let began = Instant::now();
             administrator.directories.follow_names().await;
-            names_due = Instant::now() + NAMES_INTERVAL;
+            names_due = Instant::now() + (NAMES_FACTOR * began.elapsed()).clamp(NAMES_INTERVAL, NAMES_INTERVAL_MAX);
         }
         let state = administrator.state();
         if !are_groups_folded && state.level() >= Level::THIRD {

@@ -16,7 +16,7 @@ use std::{collections::HashSet, sync::Arc};
 use quorate_address::dn::{self, Dn};
 use tokio::time::Instant;
 
-use super::{Directory, SearchSettings, find::Hit, referral::Location};
+use super::{Directory, SearchSettings, find::Hit, followed_groups::FollowedGroups, referral::Location};
 use crate::{
     active_directory,
     attempt::Attempt,
@@ -166,6 +166,7 @@ pub(super) struct Walk<'a> {
     /// Where the groups that count are; `None` if they are on another server.
     base: Option<String>,
     filter: &'a str,
+    followed: Option<FollowedGroups>,
     /// In Active Directory, the domain through whose groups nesting leads.
     domain: Option<String>,
     kind: Kind,
@@ -181,6 +182,7 @@ impl<'a> Walk<'a> {
             settings,
             base: Some(base.to_owned()),
             filter: &settings.filter,
+            followed: FollowedGroups::of(directory),
             domain: dn::domain(base),
             kind: directory.kind,
             met: HashSet::new(),
@@ -273,6 +275,7 @@ impl<'a> Walk<'a> {
             settings: self.settings,
             base: Some(partition),
             filter: ANY_ENTRY,
+            followed: None,
             domain: None,
             kind: self.kind,
             met: HashSet::new(),
@@ -366,7 +369,8 @@ impl<'a> Walk<'a> {
         let each = members
             .iter()
             .map(|member| filter::equals(&self.settings.member_attribute, member.as_bytes()));
-        let mut terms = vec![self.filter.to_owned(), filter::any(each)];
+        let has_member = filter::any(each);
+        let mut terms = vec![self.filter.to_owned(), has_member.clone()];
         let dn_attribute = dn_attribute(self.kind);
         let (mut new, mut returned) = (Vec::new(), HashSet::new());
         loop {
@@ -384,9 +388,17 @@ impl<'a> Walk<'a> {
             let is_stuck = returned.len() == before && (found.is_cut || before > 0);
             self.is_cut |= is_stuck || (found.is_cut && returned.len() >= GROUPS_MAX);
             if !found.is_cut || is_stuck || returned.len() >= GROUPS_MAX {
-                return Ok(new);
+                break;
             }
         }
+        if let Some(followed) = &self.followed {
+            let groups = Box::pin(followed.matching(&has_member, connection, attempt)).await?;
+            for group in groups {
+                let name = group.dn.clone();
+                new.extend(self.keep(group).then_some(name));
+            }
+        }
+        Ok(new)
     }
 
     /// The name of a group that was not found before.

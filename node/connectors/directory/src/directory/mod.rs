@@ -6,6 +6,7 @@ mod computers;
 mod contact;
 mod find;
 mod find_by_id;
+mod followed_groups;
 mod group_search;
 mod groups;
 mod identify;
@@ -20,7 +21,7 @@ mod referral;
 mod relay;
 mod unreadable;
 
-use std::sync::Arc;
+use std::{collections::HashSet, sync::Arc};
 
 pub(crate) use self::{
     authenticate::check,
@@ -35,6 +36,7 @@ pub use self::{
     passwords::{ChangeError, PasswordRefused, PasswordSet},
     people::People,
 };
+use parking_lot::Mutex;
 use quorate_message::{FieldError, Message, msg};
 use quorate_outbound::{Account, Identity, Leaf};
 
@@ -72,6 +74,8 @@ pub(crate) struct SearchSettings {
     pub(crate) attributes: Attributes,
     pub(crate) login_attributes: Vec<String>,
     pub(crate) groups: Option<Groups>,
+    /// See [`Directory::follow_groups`].
+    followed_groups: Mutex<Arc<HashSet<String>>>,
     pub(crate) referrals: bool,
 }
 
@@ -177,6 +181,7 @@ impl Directory {
             attributes: settings.attributes,
             login_attributes: settings.login_attributes,
             groups: settings.groups,
+            followed_groups: Mutex::default(),
             referrals: settings.referrals,
         };
         Ok(Self {

@@ -7,22 +7,24 @@ use tokio::time::Instant;
 
 use super::{
     Directory, Unavailable,
+    followed_groups::FollowedGroups,
     groups::{ATTRIBUTES, NAMING_CONTEXTS, of_entry},
 };
 use crate::{
     attempt::Attempt,
-    connection::{Connection, Entry, Query},
+    connection::{Connection, Entry, Found, Query},
     failure::Failure,
     filter,
     limits::{GROUPS_MAX, GROUPS_PER_SEARCH},
     person::Group,
 };
 
-/// The result codes invalidDNSyntax and insufficientAccessRights (RFC 4511 §4.1.9).
-const NOT_VISIBLE: [u32; 2] = [34, 50];
+/// The result codes invalidDNSyntax, insufficientAccessRights and unwillingToPerform (RFC 4511 §4.1.9).
+const NOT_VISIBLE: [u32; 3] = [34, 50, 53];
 
 impl Directory {
     /// The groups with one of these names, distinguished names or unique IDs, within the base and the filter.
+    /// Followed groups are also found outside them, by ID.
     ///
     /// # Errors
     /// [`Unavailable`].
@@ -41,6 +43,14 @@ impl Directory {
                 Box::pin(self.search_groups(attempt, &term, GROUPS_MAX))
             });
             all.extend(found.await?.groups);
+        }
+        if let Some(followed) = FollowedGroups::of(&self.settings) {
+            for term in missing(ids, &all) {
+                let found = self
+                    .endpoints
+                    .run_unrated(deadline, |attempt| Box::pin(locate_followed(attempt, &followed, &term)));
+                all.extend(found.await?);
+            }
         }
         Ok(all)
     }
@@ -61,6 +71,11 @@ impl Directory {
     }
 }
 
+async fn locate_followed(attempt: Attempt, followed: &FollowedGroups, term: &str) -> Result<Vec<Group>, Failure> {
+    let mut connection = attempt.service().await?;
+    followed.matching(term, &mut connection, &attempt).await
+}
+
 async fn locate(attempt: Attempt, names: &[String], ids: &[String]) -> Result<Vec<Group>, Failure> {
     let (mut connection, mut all) = (attempt.service().await?, Vec::new());
     for name in names {
@@ -79,11 +94,20 @@ async fn locate(attempt: Attempt, names: &[String], ids: &[String]) -> Result<Ve
 }
 
 async fn search(connection: &mut Connection, attempt: &Attempt, query: Query<'_>) -> Result<Vec<Group>, Failure> {
+    let found = search_visible(connection, attempt, query).await?;
+    Ok(found.entries.iter().map(of_entry).collect())
+}
+
+/// Finds nothing where the service account may not search.
+pub(super) async fn search_visible(
+    connection: &mut Connection,
+    attempt: &Attempt,
+    query: Query<'_>,
+) -> Result<Found, Failure> {
     match connection.search(query, attempt.soon()).await {
-        Ok(found) => Ok(found.entries.iter().map(of_entry).collect()),
-        Err(Failure::NoBase { .. } | Failure::Referred(_)) => Ok(Vec::new()),
-        Err(Failure::Refused { answer, .. }) if NOT_VISIBLE.contains(&answer.code) => Ok(Vec::new()),
-        Err(failure) => Err(failure),
+        Err(Failure::NoBase { .. } | Failure::Referred(_)) => Ok(Found::default()),
+        Err(Failure::Refused { answer, .. }) if NOT_VISIBLE.contains(&answer.code) => Ok(Found::default()),
+        other => other,
     }
 }
 

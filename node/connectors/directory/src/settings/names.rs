@@ -6,7 +6,8 @@ use super::Settings;
 use crate::filter;
 
 impl Settings {
-    /// Passes each of them to `replacement`, and uses the name that it returns instead.
+    /// Passes each of them to `replacement`, and uses the name that it returns instead. The root of a domain is
+    /// left out, because it cannot move, and is new only if the whole directory was rebuilt.
     pub fn replace_names(&mut self, mut replacement: impl FnMut(&str) -> Option<String>) {
         let (base, filter) = self
             .groups
@@ -14,7 +15,8 @@ impl Settings {
             .map(|it| (it.base.as_mut(), &mut it.filter))
             .unzip();
         for base in [Some(&mut self.base), base.flatten()].into_iter().flatten() {
-            if let Some(moved) = replacement(base) {
+            let is_root = dn::domain(base).is_some_and(|root| dn::is_same(&root, base));
+            if !is_root && let Some(moved) = replacement(base) {
                 *base = moved;
             }
         }

@@ -152,7 +152,10 @@ impl Authenticator {
                 self.read_by_id(state, directory, user, if_gone, deadline).await
             }
             Err(DirectoryRefused::Unavailable(_)) if user.is_active() && state.level() >= Level::FOURTH => {
-                Err(Silence::Directory)
+                match self.have_searches_moved(directory, deadline).await {
+                    true => Err(Silence::Restless),
+                    false => Err(Silence::Directory),
+                }
             }
             Err(DirectoryRefused::Unavailable(_) | DirectoryRefused::Down(_)) if is_too_old => Err(Silence::Directory),
             Err(DirectoryRefused::Unavailable(_) | DirectoryRefused::Down(_)) => Ok(Reading {
@@ -186,6 +189,9 @@ impl Authenticator {
                 Ok(reading)
             }
             Err(DirectoryRefused::Wrong | DirectoryRefused::NotFound | DirectoryRefused::Account(_)) => {
+                if user.is_active() {
+                    self.check_search_names(directory, deadline).await?;
+                }
                 self.store_leaver(directory, user, deadline).await?;
                 Ok(Reading::ruling_out(if_gone))
             }
@@ -241,7 +247,10 @@ impl Authenticator {
             self.note_read(directory, user.id, suspended);
             return Ok(Ok(()));
         }
-        Box::pin(NameBinder::new(&self.deps).bind_for_login(&sync.origin, deadline)).await;
+        if sync.origin.active && !sync.user(state).is_some_and(|user| user.is_active()) {
+            self.check_search_names(directory, deadline).await?;
+        }
+        Box::pin(NameBinder::new(&self.deps).bind_for_login(&sync.origin, &self.name_lookup, deadline)).await;
         let name = sync.name.clone();
         let update = |person: Person| sync_person(state, &self.deps.keys, &*self.deps.entropy, directory, person);
         let renames = Box::pin(Renames::read(

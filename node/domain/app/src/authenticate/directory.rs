@@ -79,6 +79,12 @@ impl Authenticator {
             }
             Some(_) => return Ok(check.fail(Failure::NoNtHash)),
         };
+        let user = check.user().and_then(|user| state.user(user));
+        let is_missing = matches!(asked, Err(DirectoryRefused::NotFound)) && user.is_some_and(|it| it.is_active());
+        let may_have_moved = is_missing || matches!(asked, Err(DirectoryRefused::Unavailable(_)));
+        if may_have_moved && self.have_searches_moved(directory, deadline).await {
+            return Err(Interrupted::StateChanged);
+        }
         let is_refused = matches!(asked, Err(DirectoryRefused::NotFound | DirectoryRefused::Account(_)));
         if is_refused || matches!(asked, Ok(_) | Err(DirectoryRefused::Wrong)) {
             let mut checks = login.checks.lock();
@@ -127,7 +133,6 @@ impl Authenticator {
             );
             return wrong(check);
         };
-        let user = check.user().and_then(|user| state.user(user));
         if let Some(user) = user.filter(|user| sync.changes_nothing(state, user)) {
             self.note_read(directory, user.id, None);
             return match is_due {
@@ -135,7 +140,11 @@ impl Authenticator {
                 false => self.accept_if_current(state, login, directory, check, set_ms).await,
             };
         }
-        if let Err(failure) = self.store(state, directory, sync, None, login.deadline).await? {
+        let stored = match self.store(state, directory, sync, None, login.deadline).await {
+            Err(Silence::Restless) => return Err(Interrupted::StateChanged),
+            stored => stored?,
+        };
+        if let Err(failure) = stored {
             login.checks.lock().is_account_refused = true;
             return Ok(check.answer_of_directory(DirectoryVerdict::Refuses(failure)));
         }

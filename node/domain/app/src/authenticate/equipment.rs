@@ -142,9 +142,12 @@ impl Authenticator {
         if account.is_locked {
             return Ok(Err(Reason::LockedInDirectory));
         }
-        let Ok(read) = sync_person(&state, &self.deps.keys, &*self.deps.entropy, directory, account) else {
+        let is_open = account.active && !account.is_closed_by_service;
+        let Ok(mut read) = sync_person(&state, &self.deps.keys, &*self.deps.entropy, directory, account) else {
             return Ok(Err(Reason::UnknownComputer));
         };
+        // Computers are not stored, so all of them would wait for the confirmation of a recreated name.
+        read.origin.active |= is_open;
         if read.origin.active && read.origin.is_state_unknown {
             return Err(Silence::Directory);
         }

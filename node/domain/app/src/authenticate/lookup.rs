@@ -39,7 +39,7 @@ impl Authenticator {
     pub(super) async fn look_up(&self, login: &mut Login) -> Result<(), Silence> {
         let typed = login.request.user.clone();
         match self.look_up_once(login).await {
-            // The user who had the name has been renamed, so the name now means someone else or no one.
+            // The user or a base has been renamed, so the name may now mean someone else or no one.
             Err(Silence::Restless) => {
                 login.request.user = typed;
                 self.look_up_once(login).await

@@ -76,6 +76,7 @@ mod reply;
 mod request;
 mod response;
 mod saved_codes;
+mod search_names;
 mod stand_in;
 mod state_text;
 mod step_ups;
@@ -153,6 +154,8 @@ pub struct Authenticator {
     reject_times: RejectTimes,
     relayed: Mutex<RelayedLogins>,
     last_reads: Mutex<LastReads>,
+    /// Held during a lookup of configured names that other logins can do without.
+    name_lookup: tokio::sync::Mutex<()>,
     /// Random for each process, so that no one can choose names that share a lane of the hash queue.
     lanes: RandomState,
     pub(crate) courier: Courier,
@@ -179,6 +182,7 @@ impl Authenticator {
             relayed: Mutex::default(),
             lanes: RandomState::new(),
             last_reads: Mutex::default(),
+            name_lookup: tokio::sync::Mutex::default(),
             remembered: Mutex::default(),
             waiting: phone::Waiting::default(),
             unfinished: Mutex::default(),

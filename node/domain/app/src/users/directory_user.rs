@@ -46,7 +46,8 @@ pub(crate) fn sync_person(
     let password = is_fourth.then(|| password_stamp(stored, &person));
     let is_state_unknown = person.is_state_unknown && state.level().has(LevelRule::UnknownAccountState);
     let stays_closed = is_state_unknown && stored.is_some_and(|it| !it.active);
-    let is_closed = stays_closed || (person.is_closed_by_service && is_fourth);
+    let awaits_confirmation = has_recreated_name(directory) && !stored.is_some_and(|it| it.active);
+    let is_closed = stays_closed || awaits_confirmation || (person.is_closed_by_service && is_fourth);
     Ok(SyncPerson {
         id: UserId(random_id(entropy)),
         name,
@@ -71,6 +72,12 @@ pub(crate) fn sync_person(
         },
         addresses: addresses.collect(),
     })
+}
+
+/// Whether a base, or an entry in a filter, is an unconfirmed successor. It keeps the current users, and adds none.
+fn has_recreated_name(directory: &Directory) -> bool {
+    let names = directory.search_names.iter().flatten();
+    names.flat_map(|it| it.bindings()).any(|it| it.is_recreated())
 }
 
 /// What the directory has said about the user before.

@@ -187,6 +187,10 @@ impl Sessions {
         if let Some(user) = stored.filter(|user| sync.changes_nothing(&state, user)) {
             return Ok(Some(user.clone()));
         }
+        if sync.origin.active && !stored.is_some_and(|user| user.is_active()) {
+            let checked = self.authenticator.check_search_names(directory, deadline).await;
+            checked.map_err(|_| ResetUnsent::NoDirectory)?;
+        }
         let command = directory_command(deps, directory, vec![Change::SyncPerson(sync)]);
         let state = self.commit(&command).await.map_err(|refused| match refused {
             // The directory has answered, but its entry cannot become a user.

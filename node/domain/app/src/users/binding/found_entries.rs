@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-use quorate_core::references::{Binding, BoundEntry, EntryPresence, EntryTie};
+use quorate_core::references::{Binding, BoundEntry, EntryMembers, EntryPresence, EntryTie};
 use quorate_core::{DirectoryId, Fingerprint, Group, State};
 use quorate_credentials::fold_text;
 
@@ -33,6 +33,7 @@ impl FoundEntries {
                 listed_group(state.level(), &it.name, &it.dn, &it.unique_id),
                 &it.dn,
                 &it.unique_id,
+                EntryMembers::Unseen,
             );
         }
         found
@@ -43,12 +44,12 @@ impl FoundEntries {
         let users = state.people_of(self.directory).filter(|user| user.is_active());
         let groups: HashSet<&Group> = users.flat_map(|user| &user.origin).flat_map(|it| &it.groups).collect();
         for group in BTreeSet::from_iter(groups) {
-            self.add(group.clone(), group, "");
+            self.add(group.clone(), group, "", EntryMembers::Seen);
         }
     }
 
     /// The binding of a name after this lookup.
-    pub(super) fn binding(&self, wanted: &Group, previous: Option<&Binding>) -> Binding {
+    pub(super) fn binding(&self, wanted: &Group, previous: Option<&Binding>, is_refusal: bool) -> Binding {
         let dn = wanted.entry_in(self.directory);
         let keys = previous
             .into_iter()
@@ -61,7 +62,7 @@ impl FoundEntries {
                 .filter_map(|name| self.by_name.get(&fold_text(name)))
                 .flatten(),
         );
-        let found = Vec::from_iter(places.into_iter().map(|place| {
+        let mut found = Vec::from_iter(places.into_iter().map(|place| {
             let (group, entry) = &self.all[*place];
             let presence = match wanted.names(group, Some(self.directory)) {
                 true => EntryPresence::Named,
@@ -69,25 +70,42 @@ impl FoundEntries {
             };
             BoundEntry {
                 presence,
+                members: if is_refusal {
+                    entry.members
+                } else {
+                    EntryMembers::Unseen
+                },
                 ..entry.clone()
             }
         }));
         let binding = previous
             .cloned()
             .unwrap_or_else(|| Binding::new(self.directory, dn.is_some()));
+        // Stored users do not vouch for a group that the search has stopped finding.
+        let was_listed = |it: &BoundEntry| {
+            binding
+                .entries
+                .iter()
+                .any(|own| own.id == it.id && !own.unique_id.is_empty())
+        };
+        found.retain(|it| !it.unique_id.is_empty() || !was_listed(it));
         binding.updated(&found, previous.is_none())
     }
 
     /// The first entry with an ID or in a place counts. A later one shows only that the first was renamed.
-    fn add(&mut self, group: Group, name: &str, unique_id: &str) {
+    fn add(&mut self, group: Group, name: &str, unique_id: &str, members: EntryMembers) {
         let entry = BoundEntry {
             id: group.id(),
             unique_id: unique_id.into(),
             name: name.into(),
             dn: group.entry_in(self.directory),
+            members,
             ..BoundEntry::default()
         };
         let known = entry.keys().find_map(|key| self.by_key.get(&key).copied());
+        if let Some(place) = known.filter(|place| self.all[*place].1.is(entry.id, entry.dn)) {
+            self.all[place].1.members = members;
+        }
         match known {
             Some(place) if self.all[place].1.dn != entry.dn => self.all[place].1.tie = EntryTie::Unrelated,
             None if entry.dn.is_some() => {

@@ -1,6 +1,6 @@
 //! Looks up the configured names in a directory, and stores which entries they have (ADR 80).
 //!
-//! A lookup that fails changes nothing, and does not fail its caller: the names keep their entries until the next one.
+//! A lookup that fails changes nothing: the names keep their entries until the next one.
 
 mod found_entries;
 
@@ -11,6 +11,7 @@ use quorate_core::audit::Object;
 use quorate_core::command::{BindNames, Rebinding};
 use quorate_core::references::{Binding, EntryName, NameKind};
 use quorate_core::{Command, Directory, DirectoryId, Group, LevelRule, NodeId, Origin, RuleAction, State};
+use tokio::sync::Mutex;
 use tokio::time::Instant;
 
 use self::found_entries::FoundEntries;
@@ -73,10 +74,13 @@ impl NameBinder {
     }
 
     /// Looks up the names in rules that restrict a user because of a group which they do not know yet. Call this before
-    /// the user is stored: the stored groups tell a renamed group from a new one.
-    pub(crate) async fn bind_for_login(&self, origin: &Origin, deadline: Instant) {
+    /// the user is stored: the stored groups tell a renamed group from a new one. That reads all users, so only
+    /// the login that gets the `turn` does it.
+    pub(crate) async fn bind_for_login(&self, origin: &Origin, turn: &Mutex<()>, deadline: Instant) {
         let rules = rules_with_strangers(&self.replica.state(), origin);
-        if !rules.is_empty() {
+        if !rules.is_empty()
+            && let Ok(_turn) = turn.try_lock()
+        {
             let deadline = deadline.min(Instant::now() + limits::OPTIONAL_LOOKUP);
             let is_concerned = |it: &Wanted| rules.contains(&it.object);
             self.bind(origin.directory, NameKind::Group, &is_concerned, deadline)
@@ -84,16 +88,23 @@ impl NameBinder {
         }
     }
 
-    async fn bind(&self, id: DirectoryId, kind: NameKind, selection: Selection<'_>, deadline: Instant) {
+    /// Looks up the bound names in a directory's bases and filters. Returns false if that fails.
+    pub(crate) async fn bind_searches(&self, directory: DirectoryId, deadline: Instant) -> bool {
+        let is_own = |it: &Wanted| it.object == Object::Directory(directory) && it.previous.is_some();
+        self.bind(directory, NameKind::Entry, &is_own, deadline).await
+    }
+
+    /// Returns false if the directory or the cluster fails.
+    async fn bind(&self, id: DirectoryId, kind: NameKind, selection: Selection<'_>, deadline: Instant) -> bool {
         let state = self.replica.state();
         let can_store = state.level().has(LevelRule::BoundNames) && state.isolation().is_none();
         let Some(directory) = state.directory(id).filter(|it| it.enabled && can_store) else {
-            return;
+            return true;
         };
         let mut wanted = self.wanted(&state, directory, kind);
         wanted.retain(|it| (it.applies || it.previous.is_some()) && selection(it));
         if wanted.is_empty() {
-            return;
+            return true;
         }
         let Some(listed) = self
             .directories
@@ -101,7 +112,7 @@ impl NameBinder {
             .await
         else {
             tracing::info!(directory = %directory.name, "cannot look up the configured names in a directory");
-            return;
+            return false;
         };
         let read = Arc::clone(&state);
         let batches = crate::run_blocking(move || {
@@ -109,7 +120,7 @@ impl NameBinder {
             if kind == NameKind::Group {
                 found.add_stored(&read);
             }
-            let changed = wanted.into_iter().filter_map(|it| it.rebinding(kind, &found));
+            let changed = wanted.into_iter().filter_map(|it| it.rebinding(&read, kind, &found));
             batches_by_size(changed, Rebinding::encoded_len)
         });
         for names in batches.await.unwrap_or_default() {
@@ -120,9 +131,10 @@ impl NameBinder {
             });
             if self.commit(&command, deadline).await.is_none() {
                 tracing::warn!(directory = %directory.name, "cannot store the entries of configured names");
-                return;
+                return false;
             }
         }
+        true
     }
 
     async fn commit(&self, command: &Command, deadline: Instant) -> Option<()> {
@@ -144,8 +156,11 @@ impl NameBinder {
 
 impl Wanted {
     /// `None` if nothing has changed.
-    fn rebinding(self, kind: NameKind, found: &FoundEntries) -> Option<Rebinding> {
-        let binding = self.applies.then(|| found.binding(&self.name, self.previous.as_ref()));
+    fn rebinding(self, state: &State, kind: NameKind, found: &FoundEntries) -> Option<Rebinding> {
+        let is_refusal = state.is_refusal(self.object);
+        let binding = self
+            .applies
+            .then(|| found.binding(&self.name, self.previous.as_ref(), is_refusal));
         // The service account need not be able to read a base or another service account.
         let binding = binding.filter(|it| kind == NameKind::Group || !it.entries.is_empty());
         (binding != self.previous).then(|| Rebinding {

@@ -11,7 +11,7 @@ use std::{
 use minicbor::{Decode, Encode};
 
 use crate::{
-    audit::{ChangeEntry, ChangeKind, Object},
+    audit::{ChangeEntry, ChangeKind, Object, evolve_and_compare},
     commands::decide::Decided,
     stored::{
         configured::{ConfiguredRecord, Directory, DirectoryId},
@@ -52,16 +52,15 @@ pub struct Rebinding {
 impl BindNames {
     pub(crate) fn decide(&self, state: &State) -> Result<Decided, Refusal> {
         let directory = state.directory(self.directory).ok_or(Refusal::NotFound)?;
-        let (mut records, mut audited) = (BTreeMap::<Object, ConfiguredRecord>::new(), BTreeSet::new());
+        let (mut records, mut rebound) = (BTreeMap::<Object, ConfiguredRecord>::new(), BTreeSet::new());
         for one in &self.names {
             let changed = records.get(&one.object).cloned();
             if let Some(mut record) = changed.or_else(|| ConfiguredRecord::find(one.object, state))
                 && one.apply(state, self.directory, &mut record)
             {
                 records.insert(one.object, record);
-                // Roles are reviewed only after a change that has an audit record.
-                if one.previous.is_some() || matches!(one.object, Object::RoleMapping(_)) {
-                    audited.insert(one.object);
+                if one.previous.is_some() {
+                    rebound.insert(one.object);
                 }
             }
         }
@@ -70,14 +69,20 @@ impl BindNames {
         }
         let (revision, actor) = (state.next_revision(), Actor::Directory { id: self.directory });
         let mut events = vec![Event::Admin(AdminEvent::RevisionSpent(revision))];
+        let mut draft = state.clone();
         for (object, record) in records {
             let name = record.as_any().object_name();
-            let entry = ChangeEntry::new(actor, self.node, ChangeKind::ReferenceChanged, object, name);
-            events.push(Event::Saved(match moves_searches(directory, &record) {
+            let mut entry = ChangeEntry::new(actor, self.node, ChangeKind::ReferenceChanged, object, name);
+            let saved = [Event::Saved(match moves_searches(directory, &record) {
                 true => record.revised(revision),
                 false => record,
-            }));
-            events.extend(audited.contains(&object).then(|| Event::recorded(entry)));
+            })];
+            entry.differences = evolve_and_compare(&mut draft, object, &saved);
+            events.extend(saved);
+            // Roles are reviewed only after a change that has an audit record.
+            if matches!(object, Object::RoleMapping(_)) || (rebound.contains(&object) && entry.differences.is_some()) {
+                events.push(Event::recorded(entry));
+            }
         }
         Ok(Decided::done(revision, events))
     }

@@ -10,7 +10,7 @@ use strum::IntoEnumIterator;
 use crate::{
     audit::{Object, Value},
     stored::{
-        configured::{Configured, ReplyTexts, Settings, configured_object},
+        configured::{Configured, ConfiguredRecord, ReplyTexts, Settings, configured_object},
         records::*,
         state::State,
     },
@@ -66,7 +66,13 @@ impl Values {
         match object {
             Object::User(id) => self.user(state, state.user(id)?),
             Object::Token(id) => self.token(state, state.token(id)?),
-            configured_object!() => state.record(object)?.audit_values(state, self),
+            configured_object!() => {
+                state.record(object)?.audit_values(state, self);
+                let entries = ConfiguredRecord::find(object, state)?.into_entries();
+                if !entries.is_empty() {
+                    self.put("directory_entries", text(entries.join("; ")));
+                }
+            }
             Object::Policy => {
                 self.policy(state.policy());
                 self.console(state, state.console());

@@ -1,5 +1,7 @@
 //! Which entries of one directory a configured name has matched, and how a new lookup changes that (ADR 80).
 
+use std::fmt;
+
 use minicbor::{Decode, Encode};
 
 use crate::{
@@ -46,6 +48,22 @@ pub struct BoundEntry {
     /// The user who comes from the entry.
     #[n(6)]
     pub user: Option<UserId>,
+    #[n(7)]
+    pub members: EntryMembers,
+}
+
+/// Whether active users are in a refused group. A group whose members are hidden looks like an empty one.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
+#[cbor(index_only)]
+pub enum EntryMembers {
+    /// None since the name was saved or confirmed, or the name is not in a refusal.
+    #[default]
+    #[n(0)]
+    Unseen,
+    #[n(1)]
+    Seen,
+    #[n(2)]
+    Lost,
 }
 
 /// Where the last lookup found an entry.
@@ -107,6 +125,11 @@ impl Binding {
         moved.map(|it| &*it.name)
     }
 
+    /// Whether the chosen entry is gone, and an unconfirmed one has taken its place.
+    pub fn is_recreated(&self) -> bool {
+        self.chosen().is_some_and(BoundEntry::is_gone) && !self.entries.iter().all(BoundEntry::is_gone)
+    }
+
     /// The binding after a lookup. `found` has at least the entries with the name, with the ID of a known entry, or in
     /// its place. Those that were known under another name are [`EntryTie::Unrelated`].
     #[must_use]
@@ -148,6 +171,11 @@ impl Binding {
         }
         let entries = kept.into_iter().map(|it| BoundEntry {
             tie: EntryTie::Confirmed,
+            members: if it.is_emptied() {
+                EntryMembers::Unseen
+            } else {
+                it.members
+            },
             ..it.clone()
         });
         Some(Binding {
@@ -181,6 +209,10 @@ impl BoundEntry {
         self.presence == EntryPresence::Gone
     }
 
+    pub(crate) fn is_emptied(&self) -> bool {
+        self.members == EntryMembers::Lost && !self.is_gone()
+    }
+
     /// What indexes find it by.
     pub fn keys(&self) -> impl Iterator<Item = Fingerprint> + use<> {
         self.id.map(EntryId::key).into_iter().chain(self.dn)
@@ -194,12 +226,30 @@ impl BoundEntry {
     fn update(&mut self, seen: Option<&BoundEntry>) {
         self.presence = seen.map_or(EntryPresence::Gone, |it| it.presence);
         let Some(seen) = seen else { return };
+        self.members = match (self.members, seen.members) {
+            (EntryMembers::Seen | EntryMembers::Lost, EntryMembers::Unseen) => EntryMembers::Lost,
+            (_, members) => members,
+        };
         if !seen.unique_id.is_empty() {
             (self.unique_id, self.name) = (seen.unique_id.clone(), seen.name.clone());
         } else if self.dn != seen.dn {
             self.name = seen.name.clone();
         }
         (self.id, self.dn) = (self.id.or(seen.id), seen.dn);
+    }
+}
+
+/// For the audit. The text is hashed into its chain, so another wording needs a new level.
+impl fmt::Display for BoundEntry {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.name)?;
+        let notes = [
+            (!self.unique_id.is_empty()).then_some(&*self.unique_id),
+            (self.tie != EntryTie::Confirmed).then_some("[unconfirmed]"),
+            self.is_gone().then_some("[gone]"),
+            self.is_emptied().then_some("[emptied]"),
+        ];
+        notes.into_iter().flatten().try_for_each(|note| write!(f, " {note}"))
     }
 }
 

@@ -65,7 +65,7 @@ pub use self::{
     approval::{Approval, ApprovalStage, Approver, Position, WaitingLogin},
     attribute::{Attribute, AttributeKind},
     authority::{Authorities, AuthorityAct, AuthorityStage, Endorsement, NextAuthority, PreviousAuthority},
-    binding::{Binding, BoundEntry, EntryId, EntryPresence, EntryTie},
+    binding::{Binding, BoundEntry, EntryId, EntryMembers, EntryPresence, EntryTie},
     client_kind::ClientKind,
     cluster::{Cluster, Node, Replacement, RestartTurn},
     code_kind::{CodeKind, CodeKinds},

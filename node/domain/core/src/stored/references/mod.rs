@@ -4,13 +4,12 @@ mod places;
 
 use quorate_message::{Message, msg};
 
-pub use crate::stored::records::{Binding, BoundEntry, EntryId, EntryName, EntryPresence, EntryTie, NameKind};
+pub use crate::stored::records::{
+    Binding, BoundEntry, EntryId, EntryMembers, EntryName, EntryPresence, EntryTie, NameKind,
+};
 use crate::{
     audit::Object,
-    stored::{
-        configured::{ConfiguredKind, RuleAction},
-        state::State,
-    },
+    stored::{configured::ConfiguredKind, state::State},
     values::{codec, digest::digest_16, ids::Fingerprint},
 };
 
@@ -37,6 +36,8 @@ pub enum Status {
     Gone,
     /// The name matches other entries than before.
     Changed,
+    /// A refused group has lost all of its members, or hides them.
+    Emptied,
     /// No directory has ever had the distinguished name.
     Missing,
     NoUniqueId,
@@ -72,7 +73,7 @@ pub fn findings(state: &State) -> Vec<Finding<'_>> {
 impl Status {
     /// Whether access may differ from what the administrator has configured.
     pub fn changes_meaning(self) -> bool {
-        matches!(self, Self::Replaced | Self::Gone | Self::Changed)
+        matches!(self, Self::Replaced | Self::Gone | Self::Changed | Self::Emptied)
     }
 
     fn of(name: &EntryName, binding: &Binding) -> Option<Self> {
@@ -88,6 +89,7 @@ impl Status {
             Some(chosen) if chosen.is_gone() => Self::Gone,
             _ if others().next().is_some() => Self::Changed,
             None if !binding.entries.iter().all(is_named) => Self::Changed,
+            _ if binding.entries.iter().any(BoundEntry::is_emptied) => Self::Emptied,
             None if binding.is_exact && name.bindings().iter().all(|it| it.entries.is_empty()) => Self::Missing,
             _ if binding.lacks_ids => Self::NoUniqueId,
             Some(chosen) if !is_named(chosen) => Self::Moved,
@@ -104,7 +106,7 @@ impl Finding<'_> {
     }
 
     pub fn can_be_confirmed(&self) -> bool {
-        matches!(self.status, Status::Replaced | Status::Changed)
+        matches!(self.status, Status::Replaced | Status::Changed | Status::Emptied)
     }
 
     /// The kind and the name of the object, such as `rule keep-out`.
@@ -121,12 +123,11 @@ impl Finding<'_> {
                 .map_or_else(String::new, |it| listed(&it, |_| true))
         };
         let change = match self.status {
-            Status::Replaced if self.binding.chosen().is_some_and(BoundEntry::is_gone) => {
-                msg::reference_recreated(successor())
-            }
+            Status::Replaced if self.binding.is_recreated() => msg::reference_recreated(successor()),
             Status::Replaced => msg::reference_name_taken(place),
             Status::Gone | Status::Missing => msg::reference_not_found(),
             Status::Changed => self.changed_matches(state),
+            Status::Emptied => msg::reference_emptied(listed(self.binding, BoundEntry::is_emptied)),
             Status::NoUniqueId => msg::reference_without_id(),
             Status::Moved => msg::reference_moved(place),
         };
@@ -142,10 +143,9 @@ impl Finding<'_> {
         let removed = listed(binding, |it| {
             it.presence != EntryPresence::Named && Some(it) != binding.chosen()
         });
-        let is_refusal = |id| state.rule(id).is_some_and(|it| it.then == RuleAction::Refuse);
         let loss = match self.object {
             _ if removed.is_empty() => return msg::reference_matches_more(added),
-            Object::Rule(id) if is_refusal(id) => msg::reference_still_refuses(removed),
+            object if state.is_refusal(object) => msg::reference_still_refuses(removed),
             _ => msg::reference_matches_less(removed),
         };
         match added.is_empty() {

@@ -6,9 +6,9 @@ use std::{collections::BTreeSet, iter::repeat, sync::Arc};
 use crate::{
     audit::Object,
     stored::{
-        configured::ConfiguredRecord,
+        configured::{ConfiguredRecord, DirectoryId, RuleAction},
         event::Event,
-        records::{EntryName, Group, NameKind},
+        records::{EntryName, EntryTie, Group, NameKind},
         state::State,
     },
     values::level::LevelRule,
@@ -75,6 +75,23 @@ impl State {
         groups.chain(users).chain(entries)
     }
 
+    /// The unique IDs of the groups that count wherever they move: those of distinguished names and of refusals.
+    pub fn followed_groups(&self, directory: DirectoryId) -> impl Iterator<Item = &str> {
+        let bindings = self.group_uses().filter_map(move |(object, group)| {
+            let binding = group.name().binding(directory)?;
+            (binding.is_exact || self.is_refusal(object)).then_some(binding)
+        });
+        let entries = bindings.flat_map(|it| &it.entries);
+        entries
+            .filter(|it| it.tie != EntryTie::Unrelated && !it.unique_id.is_empty())
+            .map(|it| &*it.unique_id)
+    }
+
+    /// Whether the object is a rule that refuses logins.
+    pub fn is_refusal(&self, object: Object) -> bool {
+        matches!(object, Object::Rule(id) if self.rule(id).is_some_and(|it| it.then == RuleAction::Refuse))
+    }
+
     /// Stores a record. Its qualified names are marked, because [`Group::means`] does not know the level.
     pub(crate) fn save_tracked(&mut self, mut record: ConfiguredRecord) {
         if self.level().has(LevelRule::BoundNames) {
@@ -124,6 +141,13 @@ impl ConfiguredRecord {
                 change(name);
             }
         }
+    }
+
+    /// The entries of all its names, as the audit shows them.
+    pub(crate) fn into_entries(mut self) -> Vec<String> {
+        let names = self.names_mut();
+        let entries = names.iter().flat_map(|it| it.1.bindings()).flat_map(|it| &it.entries);
+        entries.map(ToString::to_string).collect()
     }
 
     fn names_mut(&mut self) -> Vec<(NameKind, &mut EntryName)> {

@@ -70,7 +70,7 @@ fn rebinding(directory: DirectoryId, object: Object, wanted: &Group, words: &Wor
             true => EntryTie::Unrelated,
             false => EntryTie::Unconfirmed,
         },
-        user: None,
+        ..BoundEntry::default()
     });
     let previous = wanted.name().binding(directory).cloned();
     let empty = Binding::new(directory, wanted.entry_in(directory).is_some());

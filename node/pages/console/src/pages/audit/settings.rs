@@ -91,6 +91,7 @@ fn known(label: &str) -> Option<Text> {
         "captcha" => t("CAPTCHA"),
         "ca_pem" => t("Trusted CAs"),
         "client" => t("Client"),
+        "directory_entries" => t("Directory entries"),
         "connection" => t("Connection"),
         "default_language" => t("Default language"),
         "denied" => t("Not allowed"),
