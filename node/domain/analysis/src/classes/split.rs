@@ -7,12 +7,12 @@ use std::{
 };
 
 use quorate_core::{
-    ClientId, ClientKind, DirectoryId, Group, Rule, RuleAction, State, User,
+    ClientId, ClientKind, DirectoryId, Group, Rule, RuleAction, State, User, Wave,
     plan::{is_named_like, memberships},
     references::EntryName,
 };
 
-use super::rules_of;
+use super::{applications_of, rules_of};
 use crate::classes::Class;
 
 /// Where the logins of a report come from.
@@ -70,6 +70,9 @@ impl Splitter {
         {
             self.0.insert(vec![members.condition((&groups[..], None, false), true)]);
         }
+        for id in BTreeSet::from_iter(applications_of(state, client)) {
+            self.add_waves(members, state.application(id).map_or(&[][..], |it| it.waves()));
+        }
         let (kind, mut rules) = (state.kind_of(client), Vec::from_iter(rules_of(state, id)));
         self.add_rules(members, &rules, places);
         // There, a rule without a client only adds to the first of the client's own.
@@ -80,6 +83,23 @@ impl Splitter {
         // Staff prove at a portal what they would prove at the console.
         if kind == ClientKind::Portal {
             self.add(members, ClientId::CONSOLE, places);
+        }
+    }
+
+    /// Only the earliest wave that a user is in matters, and the earliest that the user may be in.
+    fn add_waves<'a>(&mut self, members: &Members<'a>, waves: &'a [Wave]) {
+        if waves.is_empty() {
+            return;
+        }
+        let mut waves = Vec::from_iter(waves);
+        waves.sort_by_key(|wave| wave.until_ms);
+        for is_possible in [false, true] {
+            let groups = waves.iter().copied().map(|wave| std::slice::from_ref(&wave.group));
+            self.0.insert(
+                groups
+                    .map(|group| members.condition((group, None, is_possible), true))
+                    .collect(),
+            );
         }
     }
 

@@ -11,6 +11,8 @@ pub(super) struct UserProfile<'a> {
     role: Role,
     directory: Option<DirectoryId>,
     flags: [bool; 15],
+    /// Whether the user's own enrolment deadline can be later than an application's.
+    is_extended: bool,
     /// Whether the password and the listed address open the user's role.
     confirmed: [bool; 2],
     tokens: Vec<TokenProfile<'a>>,
@@ -34,7 +36,8 @@ impl<'a> UserProfile<'a> {
         let (origin, policy) = (user.origin.as_ref(), state.policy());
         let tokens = tokens(state, user, now_ms);
         let is_invited = tokens.iter().any(|token| token.kind == CodeKind::Registration);
-        let enrol_by_ms = user.local.as_ref().and_then(|local| local.enrol_by_ms);
+        let local = user.local.as_deref();
+        let enrol_by_ms = local.and_then(|local| local.enrol_by_ms);
         UserProfile {
             role: user.role,
             directory: origin.map(|origin| origin.directory),
@@ -55,6 +58,7 @@ impl<'a> UserProfile<'a> {
                 enrol_by_ms.is_some_and(|by_ms| by_ms <= now_ms),
                 user.mapped_role.is_some(),
             ],
+            is_extended: enrol_by_ms.is_some() && local.is_some_and(|local| local.enrol_by_extends),
             confirmed: [user.password_origin(), user.address_origin()].map(|it| it.opens(user, policy)),
             tokens,
             alone: origin.and_then(|origin| origin.groups_known_until).map(|_| user.id),

@@ -187,7 +187,7 @@ impl Fix {
                     .chain(codes.into_iter().flatten().map(Factor::Code))
                     .collect();
             }),
-            Fix::Migration(id) => edit(state, id, |it| it.passthru_until_ms = None),
+            Fix::Migration(id) => edit(state, id, |it| it.end_grace_period()),
             Fix::Trust(id) => edit(state, id, |it| it.refuses_trust = true),
             Fix::TrustedNetworks(id) => edit(state, id, |it| it.entrance.trusted = Box::default()),
             Fix::RememberedStations(id) => edit_radius(state, id, |it| it.remembers_stations = false),

@@ -114,6 +114,9 @@ pub enum LevelRule {
     SpareCodes,
     /// Credentials record their origin, and open no higher role until they are confirmed.
     CredentialOrigins,
+    /// Groups have their own enrolment deadlines, a user's deadline can be extended, a spent temporary code does not
+    /// end a grace period, and users who are turned away after it are recorded.
+    Rollouts,
     /// HTTP proxies can have a user name and a password.
     ProxyAccounts,
     /// Alert webhooks can have a proxy.
@@ -152,6 +155,7 @@ impl LevelRule {
             Self::RenewalAfterFactors => Level::FIFTH,
             Self::SpareCodes => Level::FIFTH,
             Self::CredentialOrigins => Level::FIFTH,
+            Self::Rollouts => Level::FIFTH,
             Self::ProxyAccounts => Level::FIFTH,
             Self::WebhookProxy => Level::FIFTH,
             Self::UnlockInIsolation => Level::FIFTH,

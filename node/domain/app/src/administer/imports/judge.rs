@@ -218,6 +218,7 @@ impl Imports {
             attributes: None,
             groups: check_own_groups(&self.submitter.state(), &mut errors, &user.groups),
             enrol_by_ms: None,
+            enrol_by_extends: false,
             manager: None,
             language: check_own_language(&mut errors, &user.language),
         };

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use quorate_core::federation::UserAttributes;
-use quorate_core::{Group, Local, ScopeLimit, State, User, UserId, UserName, limits as core_limits};
+use quorate_core::{Group, LevelRule, Local, ScopeLimit, State, User, UserId, UserName, limits as core_limits};
 use quorate_message::msg;
 
 use crate::administer::fields::FieldErrors;
@@ -55,10 +55,16 @@ impl LocalAttributes {
         // Staff with scopes see no manager who is outside them, so their empty field does not mean to remove one.
         let is_hidden = state.filter().is_some() && kept.manager.is_some_and(|id| state.user(id).is_none());
         let manager = self.manager.filter(|new| new.is_some() || !is_hidden);
+        // Forms send every field, and an unchanged date from an earlier level must not become an extension.
+        let enrol_by_extends = match self.enrol_by_ms.filter(|new| *new != kept.enrol_by_ms) {
+            Some(new) => new.is_some() && state.level().has(LevelRule::Rollouts),
+            None => kept.enrol_by_extends,
+        };
         Some(Local {
             attributes,
             groups,
             enrol_by_ms: self.enrol_by_ms.unwrap_or(kept.enrol_by_ms),
+            enrol_by_extends,
             manager: manager.unwrap_or(kept.manager),
             language,
         })

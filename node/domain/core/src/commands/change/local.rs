@@ -16,7 +16,7 @@ use crate::{
     },
     values::{
         ids::{Revision, UserId},
-        level::Level,
+        level::{Level, LevelRule},
         outcome::{Field, Refusal},
         require::require,
     },
@@ -37,6 +37,9 @@ pub struct SetLocal {
 
 impl Decide for SetLocal {
     fn required_level(&self) -> Level {
+        if self.local.enrol_by_extends {
+            return LevelRule::Rollouts.level();
+        }
         if self.local.attributes.is_some() {
             return Level::THIRD;
         }

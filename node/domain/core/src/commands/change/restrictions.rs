@@ -93,6 +93,10 @@ impl State {
         let is_tested = |group: &Group| {
             self.rules().any(|rule| names_local(&rule.when.groups, group))
                 || self.reply_rules().any(|rule| names_local(&rule.when.groups, group))
+                || self
+                    .applications()
+                    .flat_map(|it| it.waves())
+                    .any(|wave| wave.group.means(group, None))
         };
         let mut user = user.clone();
         if let Some(local) = user.local.as_deref_mut() {

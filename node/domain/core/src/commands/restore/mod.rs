@@ -239,11 +239,12 @@ fn forget_recent_activity(state: &mut State) {
 
 /// See the top of this file. Returns the affected applications.
 fn end_password_only_access(state: &mut State) -> Vec<ApplicationId> {
+    end_extensions(state);
     let now_ms = state.stamp().ms;
     let does = |application: &&Arc<Application>| {
         application.enrolment == Enrolment::ByPassword
             || (!application.asks_for_code() && serves_portal(state, application.id))
-            || application.passthru_until_ms.is_some_and(|until_ms| until_ms > now_ms)
+            || application.last_deadline().is_some_and(|it| !it.has_passed(now_ms))
     };
     let found: Vec<_> = state.applications().filter(does).map(Arc::clone).collect();
     let revision = state.next_revision();
@@ -263,7 +264,7 @@ fn end_password_only_access(state: &mut State) -> Vec<ApplicationId> {
         if application.enrols_by_password() {
             narrowed.settings.enrolment = Enrolment::ByRegistrationCode;
         }
-        narrowed.settings.passthru_until_ms = None;
+        narrowed.settings.end_grace_period();
         narrowed.revision = revision;
         state.put_record(Arc::new(narrowed));
     }
@@ -271,6 +272,15 @@ fn end_password_only_access(state: &mut State) -> Vec<ApplicationId> {
         state.spend(revision);
     }
     found.iter().map(|application| application.id).collect()
+}
+
+/// An extension would outlast the dates of its application.
+fn end_extensions(state: &mut State) {
+    let users = state.users_after(None);
+    let extended = users.filter(|user| user.local.as_ref().is_some_and(|it| it.enrol_by_extends));
+    for id in Vec::from_iter(extended.map(|user| user.id)) {
+        state.with_user(id, |user| user.local.get_or_insert_default().enrol_by_extends = false);
+    }
 }
 
 /// Whether it is the application of a portal, or of a rule for one.

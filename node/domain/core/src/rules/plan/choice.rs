@@ -12,7 +12,7 @@ use crate::{
     plan::{LoginContext, Mismatch, matching},
     stored::{
         configured::{Application, ApplicationSettings, Enrolment, Factor, Rule, RuleAction, RuleId},
-        records::{ClientKind, CodeKind, CodeKinds, PasskeyPolicy},
+        records::{ClientKind, CodeKind, CodeKinds, Deadline, PasskeyPolicy, Rollout, User},
         state::State,
     },
     values::level::Level,
@@ -56,13 +56,13 @@ pub(super) fn choose<'a>(
         true => {
             let own = rules.filter(|rule| rule.when.client.is_some()).find(matches);
             let base = application_of(own)?;
-            let application = tightened(base, application_of(first)?);
+            let application = tightened(base, application_of(first)?, context.user);
             (own.or(first), application, Some(base.clone()))
         }
     };
     for other in &unconfirmed {
         base = base.or_else(|| Some(application.clone()));
-        application = tightened(&application, application_of(Some(other))?);
+        application = tightened(&application, application_of(Some(other))?, context.user);
     }
     Some(Choice {
         rule: rule.cloned(),
@@ -73,8 +73,8 @@ pub(super) fn choose<'a>(
 }
 
 /// `base`, with what `other` asks for in addition. An approval is looked up by the application's ID later, so the
-/// result has the identity of the application that its approval comes from.
-fn tightened(base: &Arc<Application>, other: &Arc<Application>) -> Arc<Application> {
+/// result has the identity of the application that its approval comes from. Its grace period is that of `user`.
+fn tightened(base: &Arc<Application>, other: &Arc<Application>, user: Option<&User>) -> Arc<Application> {
     if base.id == other.id {
         return base.clone();
     }
@@ -88,11 +88,19 @@ fn tightened(base: &Arc<Application>, other: &Arc<Application>) -> Arc<Applicati
         true => other.enrolment,
         false => base.enrolment,
     };
-    let passthru = [base, other].into_iter().filter(|it| it.asks_for_code());
+    let with_codes = [base, other].into_iter().filter(|it| it.asks_for_code());
+    let deadline = with_codes.map(|it| it.deadline_by_groups(user?)).min().flatten();
+    let undated = || {
+        Box::new(Rollout {
+            others_wait: true,
+            ..Rollout::default()
+        })
+    };
     Arc::new(Application {
         settings: ApplicationSettings {
             factors: tightened_factors(base, other),
-            passthru_until_ms: passthru.map(|it| it.passthru_until_ms).min().flatten(),
+            passthru_until_ms: deadline.and_then(Deadline::at_ms),
+            rollout: (deadline == Some(Deadline::Undated)).then(undated),
             enrolment,
             own: base.own,
             risk: base.risk.clone(),

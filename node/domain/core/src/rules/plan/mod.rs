@@ -22,6 +22,7 @@
 mod account;
 mod choice;
 mod context;
+mod deadline;
 mod guards;
 mod invited;
 mod link;
@@ -40,6 +41,7 @@ use std::sync::Arc;
 pub(crate) use self::{account::SPARE, guards::has_fitting_sid};
 pub use self::{
     context::LoginContext,
+    deadline::{GracePlanner, deadline_ms},
     invited::{is_invited_again, needs_first_token},
     link::can_be_asked,
     matching::{Mismatch, is_named_like},
@@ -52,7 +54,9 @@ use crate::{
     risk::RiskAction,
     stored::{
         configured::{Application, Client, Factor, OwnRules, RiskPolicySettings, Rule, RuleAction, RuleId, UpstreamId},
-        records::{ClientKind, CodeKind, CodeKinds, PasskeyPolicy, Policy, SsoUse, Standing, TokenKind, User},
+        records::{
+            ClientKind, CodeKind, CodeKinds, Deadline, PasskeyPolicy, Policy, SsoUse, Standing, TokenKind, User,
+        },
         state::State,
     },
     values::{
@@ -84,6 +88,8 @@ pub struct Plan {
     pub typed_before: usize,
     /// The application's factors that are waived, and why.
     pub waived: Vec<(Factor, Waiver)>,
+    /// When the user's grace period ends, or has ended; none if the user has a token, or no grace period here.
+    pub deadline: Option<Deadline>,
     /// Whether the user enrols a first token in this login. Its code then takes the place of the one that the
     /// application asks for.
     pub enrols: bool,
@@ -398,6 +404,7 @@ fn guarded_plan<'a>(
         application,
         typed_before: 0,
         waived: Vec::new(),
+        deadline: None,
         mails_links: false,
         enrols: false,
         is_open_to_guesses: false,

@@ -3,7 +3,10 @@
 
 use crate::{
     gate::Remembered,
-    plan::{LoginContext, Plan, Refused, Waiver, has_never_enrolled, has_passkey, is_newcomer, needs_first_token},
+    plan::{
+        LoginContext, Plan, Refused, Waiver, deadline::must_use_temporary_code, has_never_enrolled, has_passkey,
+        is_newcomer, needs_first_token,
+    },
     stored::{
         configured::{Enrolment, Factor},
         records::{ClientKind, CodeKind, CodeKinds, FactorKind, Proof, Role, TokenKind, Trusted, is_multi_factor},
@@ -124,15 +127,11 @@ impl Plan {
     }
 
     fn migrate(&mut self, state: &State, context: &LoginContext<'_>) {
-        let Some((user, until_ms)) = context.user.zip(self.application.passthru_until_ms) else {
+        self.deadline = self.find_deadline(state, context);
+        let Some((user, deadline)) = context.user.zip(self.deadline) else {
             return;
         };
-        let own_ms = user.local.as_ref().and_then(|local| local.enrol_by_ms);
-        let lasts = context.now_ms < until_ms.min(own_ms.unwrap_or(until_ms));
-        let can_ask_passkey = self.kind == ClientKind::Console || self.may_ask_passkey();
-        let has_factor = !has_never_enrolled(state, user) || (can_ask_passkey && has_passkey(state, user));
-        let has_token_upstream = context.client.radius().migration_upstream.is_some();
-        if lasts && (self.asks_for_password() || self.may_ask_nothing) && !has_factor && !has_token_upstream {
+        if !deadline.has_passed(context.now_ms) && !must_use_temporary_code(state, user, context.now_ms) {
             self.waive(FactorKind::Code, Waiver::Migration);
         }
     }

@@ -11,7 +11,7 @@ use crate::{
             ApplicationRisk, Behavior, ClientId, ConfiguredKind, Places, Record, Reference, ReplyKind, Settings,
         },
         permissions::Permission,
-        records::{Approval, CodeKind, CodeKinds, Group, PasskeyPolicy, Policy},
+        records::{Approval, CodeKind, CodeKinds, Deadline, Group, PasskeyPolicy, Policy, Rollout, Wave},
         state::State,
         violation::{Place, Violations},
     },
@@ -182,6 +182,9 @@ pub struct ApplicationSettings {
     /// Whether portals reject recovery and temporary codes that the factors do not list.
     #[cbor(n(10), skip_if = "crate::values::codec::is_false")]
     pub refuses_spare_codes: bool,
+    /// Other dates than `passthru_until_ms` for some users; none instead of the default.
+    #[n(11)]
+    pub rollout: Option<Box<Rollout>>,
 }
 
 impl Settings for ApplicationSettings {
@@ -197,6 +200,7 @@ impl Settings for ApplicationSettings {
         let takes_link = self.factors.iter().any(|factor| factor.takes(CodeKind::Link));
         let approvers = self.approval.iter().flat_map(|approval| &approval.group);
         match self.takes_passkey() || self.takes_qr() || takes_link || self.approval.is_some() {
+            _ if self.rollout.is_some() => LevelRule::Rollouts.level(),
             _ if self.refuses_spare_codes => LevelRule::SpareCodes.level(),
             _ if self.takes_passkey_after_code() || self.passkeys.is_some() => Level::FOURTH,
             _ if self.refuses_trust || self.risk.is_some() => Level::THIRD,
@@ -212,10 +216,13 @@ impl Settings for ApplicationSettings {
         self.risk.iter().for_each(|risk| risk.check(self, state, &mut found));
         // Users who are let through without a token still have to prove a password.
         let has_both = self.asks_for_password() && self.factors.len() > 1;
-        if self.passthru_until_ms.is_some() && !has_both {
+        if self.has_grace_period() && !has_both {
             let hint = msg::set_only_with_password_and_code();
             found.add(Field::PassthruUntil, msg::cannot_be_combined_with_factors(), hint);
         }
+        let waves = || Field::PassthruUntil.named("waves");
+        found.count(waves(), self.waves().len(), limits::ROLLOUT_WAVES);
+        self.waves().iter().for_each(|wave| found.text(waves(), &wave.group));
         if !self.enrolment.fits(&self.factors) {
             let hint = msg::use_valid_enrolment();
             found.add(Field::Enrolment, msg::cannot_be_combined_with_factors(), hint);
@@ -248,6 +255,7 @@ impl Behavior for ApplicationId {
             name,
             factors,
             passthru_until_ms,
+            rollout,
             enrolment,
             own,
             replies,
@@ -265,6 +273,18 @@ impl Behavior for ApplicationId {
         risk.iter()
             .for_each(|risk| risk.audit_values(application, state, values));
         values.put("passthru_until_ms", passthru_until_ms.and_then(time));
+        if let Some(Rollout {
+            waves,
+            others_wait,
+            sends_emails,
+        }) = rollout.as_deref()
+        {
+            for wave in waves {
+                values.put(format!("waves.{}", wave.group), time(wave.until_ms));
+            }
+            values.put("others_wait", flag(*others_wait));
+            values.put("rollout_emails", flag(*sends_emails));
+        }
         let enrolment = match enrolment {
             Enrolment::Off => "off",
             Enrolment::ByPassword => "password",
@@ -299,6 +319,35 @@ impl ApplicationSettings {
     /// Whether it asks for a password.
     pub fn asks_for_password(&self) -> bool {
         self.factors.contains(&Factor::Password)
+    }
+
+    /// The groups that have their own enrolment deadline.
+    pub fn waves(&self) -> &[Wave] {
+        self.rollout.as_ref().map_or(&[][..], |rollout| &rollout.waves[..])
+    }
+
+    /// The enrolment deadline of users in no wave; none if they have no grace period.
+    pub fn others_deadline(&self) -> Option<Deadline> {
+        let waits = self.rollout.as_ref().is_some_and(|rollout| rollout.others_wait);
+        self.passthru_until_ms
+            .map(Deadline::At)
+            .or(waits.then_some(Deadline::Undated))
+    }
+
+    /// The last of its enrolment deadlines, without extensions.
+    pub fn last_deadline(&self) -> Option<Deadline> {
+        let of_waves = self.waves().iter().map(|wave| Deadline::At(wave.until_ms));
+        of_waves.chain(self.others_deadline()).max()
+    }
+
+    /// Whether any user has a grace period, or has had one.
+    pub fn has_grace_period(&self) -> bool {
+        self.last_deadline().is_some()
+    }
+
+    /// Removes all enrolment deadlines, so that every user needs a token.
+    pub fn end_grace_period(&mut self) {
+        (self.passthru_until_ms, self.rollout) = (None, None);
     }
 
     /// Whether a passkey alone is a way in.

@@ -47,6 +47,7 @@ mod restrictions;
 mod retention;
 mod return_url;
 mod role;
+mod rollout;
 mod sent;
 mod session;
 mod sso;
@@ -102,6 +103,7 @@ pub use self::{
     restrictions::{KeptRestrictions, Restrictions},
     retention::Retention,
     role::{MappedRole, Mfa, Role, RoleRule, Trust, is_multi_factor},
+    rollout::{Deadline, Rollout, Wave},
     sent::{Channel, Dispatch, Report, SentCode, StartedLogin},
     session::{SessionOffer, SessionRecord, SpentForm},
     sso::{SharedProof, SsoClaim, SsoSession, SsoUse},

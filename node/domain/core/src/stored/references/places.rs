@@ -31,6 +31,9 @@ impl State {
         let approvers = self
             .applications()
             .filter_map(|it| Some((Object::Application(it.id), it.approval.as_ref()?.group.as_ref()?)));
+        let waves = self
+            .applications()
+            .flat_map(|it| repeat(Object::Application(it.id)).zip(it.waves().iter().map(|wave| &wave.group)));
         let replies = self
             .reply_rules()
             .flat_map(|it| repeat(Object::ReplyRule(it.id)).zip(&it.when.groups));
@@ -49,6 +52,7 @@ impl State {
             .chain(clients)
             .chain(mapped)
             .chain(approvers)
+            .chain(waves)
             .chain(replies)
             .chain(invited)
             .chain(roles)
@@ -186,8 +190,10 @@ impl ConfiguredRecord {
                 );
             }
             Self::Application(it) => {
-                let approval = Arc::make_mut(it).settings.approval.as_mut();
-                groups.extend(approval.and_then(|it| it.group.as_mut()));
+                let application = &mut Arc::make_mut(it).settings;
+                groups.extend(application.approval.as_mut().and_then(|it| it.group.as_mut()));
+                let waves = application.rollout.iter_mut().flat_map(|it| it.waves.iter_mut());
+                groups.extend(waves.map(|wave| &mut wave.group));
             }
             Self::ReplyRule(it) => groups.extend(Arc::make_mut(it).settings.when.groups.iter_mut()),
             Self::Scope(it) => groups.extend(Arc::make_mut(it).settings.groups.iter_mut()),

@@ -46,6 +46,13 @@ pub const BOUND_ENTRIES: usize = 64;
 /// the rule refuses is not renamed.
 pub const RENAMED_USERS: usize = 1_000;
 
+/// Groups with their own enrolment deadline in one application. Each is tested at a login without a token.
+pub const ROLLOUT_WAVES: usize = 32;
+
+/// How far a user's enrolment deadline can be after the application's, in days. An extension must neither become an
+/// exemption, nor reopen an application whose roll-out ended long ago.
+pub const EXTENSION_DAYS: u64 = 90;
+
 /// Local groups of one user.
 pub const GROUPS_PER_USER: usize = 256;
 

@@ -106,6 +106,7 @@ impl Dice<'_> {
                 local: Local {
                     groups: self.groups(),
                     enrol_by_ms: self.soon(),
+                    enrol_by_extends: false,
                     manager: None,
                     attributes: None,
                     language: self.pick(&["", "de", "DE"]).into(),

@@ -319,6 +319,7 @@ pub fn changes() -> Vec<Change> {
             local: Local {
                 groups: vec!["admins".into(), "staff".into()].into(),
                 enrol_by_ms: Some(1_760_011_200_000),
+                enrol_by_extends: false,
                 manager: None,
                 attributes: None,
                 language: "de".into(),

@@ -90,6 +90,22 @@ fn directory(words: &Words, name: Box<str>) -> DirectorySettings {
     }
 }
 
+/// `waves=pilot:60s,sales:3600s others=wait`
+fn rollout(world: &World, words: &Words) -> Option<Box<quorate_core::Rollout>> {
+    let listed = words.or("waves", "");
+    let waves = listed.split(',').filter_map(|wave| wave.split_once(':'));
+    let waves = waves.map(|(group, lasts)| quorate_core::Wave {
+        group: group.into(),
+        until_ms: world.now_ms + duration_ms(lasts),
+    });
+    let rollout = quorate_core::Rollout {
+        waves: waves.collect(),
+        others_wait: words.key("others") == Some("wait"),
+        sends_emails: false,
+    };
+    (rollout != quorate_core::Rollout::default()).then(|| Box::new(rollout))
+}
+
 /// `factors=password,code passthru=3600s enrol=password` or `enrol=code`;
 /// `failures=2 lock=60s window=0 ahead=5 challenge=60s asks=Text` are the application's own values.
 fn application(world: &World, words: &Words, name: Box<str>) -> ApplicationSettings {
@@ -101,6 +117,7 @@ fn application(world: &World, words: &Words, name: Box<str>) -> ApplicationSetti
         passkeys: super::passkeys::policy(words),
         refuses_trust: words.key("trust") == Some("no"),
         refuses_spare_codes: words.key("spare") == Some("no"),
+        rollout: rollout(world, words),
         passthru_until_ms: words.key("passthru").map(|lasts| world.now_ms + duration_ms(lasts)),
         enrolment: match words.key("enrol") {
             None => Enrolment::Off,

@@ -67,6 +67,7 @@ pub fn local(world: &World, words: &Words, user: UserId, expected: Option<Revisi
         local: Local {
             groups: words.list("groups", |name| name.into()),
             enrol_by_ms: words.key("enrol").map(|lasts| world.now_ms + duration_ms(lasts)),
+            enrol_by_extends: words.key("extends") == Some("yes"),
             language: words.or("language", "").into(),
             manager: words.key("manager").map(|name| UserId(id(name))),
             attributes: UserAttributes::new(words.key("given-name").map(|name| ("given_name", name))),

@@ -219,6 +219,7 @@ impl ScopeGuard {
             manager,
             attributes,
             enrol_by_ms: _,
+            enrol_by_extends: _,
             language: _,
         } = after;
         let [old, new] = [&before.groups, groups].map(|groups| BTreeSet::from_iter(groups.iter()));

@@ -1,0 +1,139 @@
+//! Until when a user without a token needs only the password (ADR 83).
+//!
+//! The planner works the date out, and keeps it in [`Plan::deadline`]. Pages, emails and reports read it from a plan,
+//! so none of them can name a date that logins do not follow.
+
+use std::{slice, sync::Arc};
+
+use crate::{
+    limits, method,
+    plan::{LoginContext, Plan, Waiver, anywhere, has_never_enrolled, has_passkey, needs_first_token, plan, plan_by},
+    stored::{
+        configured::{Application, Client, Rule},
+        records::{ClientKind, CodeKind, Deadline, Role, User, is_in_any, may_be_in_any},
+        state::State,
+    },
+    values::level::LevelRule,
+};
+
+/// The date to tell a user: the next deadline at any client, or else the last that has passed. None for a user who has
+/// enrolled, or has no date. This plans a login at every client, so reports about many users classify them first.
+pub fn deadline_ms(state: &State, user: &User, now_ms: u64) -> Option<u64> {
+    if !needs_first_token(state, user) || !state.applications().any(|it| it.has_grace_period()) {
+        return None;
+    }
+    let planner = GracePlanner::new(state, now_ms);
+    let plans = state.clients().flat_map(|client| planner.plans(client, user));
+    let dates = plans.filter_map(|plan| plan.deadline?.at_ms());
+    dates.min_by_key(|at_ms| (*at_ms <= now_ms, at_ms.abs_diff(now_ms)))
+}
+
+/// Plans logins that have not happened, to find their deadlines.
+pub struct GracePlanner<'a> {
+    state: &'a State,
+    now_ms: u64,
+    /// The rules as they apply wherever one allows the login; none if no rule depends on the place.
+    elsewhere: Option<Vec<Arc<Rule>>>,
+}
+
+impl<'a> GracePlanner<'a> {
+    pub fn new(state: &'a State, now_ms: u64) -> Self {
+        let rules = Vec::from_iter(state.rules().map(anywhere));
+        let elsewhere = state.rules().ne(&rules).then_some(rules);
+        GracePlanner {
+            state,
+            now_ms,
+            elsewhere,
+        }
+    }
+
+    /// The user's plans at a client whose application has a grace period: from an unknown place, and from where rules
+    /// allow the login. Empty if the user is not meant to log in there. Portals and resets have no grace period.
+    pub fn plans(&self, client: &Client, user: &User) -> Vec<Plan> {
+        let state = self.state;
+        let is_open = match state.kind_of(client) {
+            ClientKind::Console => user.role != Role::User,
+            kind => !kind.controls_accounts(),
+        };
+        if !(is_open && client.enabled && user.enabled && user.is_active()) {
+            return Vec::new();
+        }
+        let context = LoginContext::of_user(client, user, self.now_ms);
+        let elsewhere = self
+            .elsewhere
+            .as_ref()
+            .and_then(|rules| plan_by(state, rules, &context));
+        let counts = |plan: &Plan| plan.application.has_grace_period() && plan.check_without_factors(Ok(())).is_ok();
+        plan(state, &context)
+            .into_iter()
+            .chain(elsewhere)
+            .filter(counts)
+            .collect()
+    }
+}
+
+impl Plan {
+    /// The date until which this login needs no code; none if no grace period waives one, or it has no date yet.
+    pub fn grace_ends_ms(&self) -> Option<u64> {
+        let is_waived = self.waived.iter().any(|(_, why)| *why == Waiver::Migration);
+        self.deadline?.at_ms().filter(|_| is_waived)
+    }
+
+    /// See [`Plan::deadline`]. Runs before any code is waived.
+    pub(super) fn find_deadline(&self, state: &State, context: &LoginContext<'_>) -> Option<Deadline> {
+        let user = context.user.filter(|_| self.application.has_grace_period())?;
+        let can_ask_passkey = self.kind == ClientKind::Console || self.may_ask_passkey();
+        let has_factor = !needs_first_token(state, user) || (can_ask_passkey && has_passkey(state, user));
+        let has_token_upstream = context.client.radius().migration_upstream.is_some();
+        if has_factor || has_token_upstream || !(self.asks_for_password() || self.may_ask_nothing) {
+            return None;
+        }
+        let usual = self.application.deadline_by_groups(user)?;
+        let Some((own_ms, extends)) = user
+            .local
+            .as_ref()
+            .and_then(|it| Some((it.enrol_by_ms?, it.enrol_by_extends)))
+        else {
+            return Some(usual);
+        };
+        // Only a super admin may weaken the console, but any admin may set a user's date.
+        let latest = match usual {
+            Deadline::At(at_ms) if extends && !self.kind.guards_staff() => {
+                Deadline::At(at_ms.saturating_add(limits::EXTENSION_DAYS * limits::DAY_MS))
+            }
+            _ => usual,
+        };
+        Some(latest.min(Deadline::At(own_ms)))
+    }
+}
+
+/// Whether a user who has no other token is asked for a temporary code, even during a grace period.
+pub(super) fn must_use_temporary_code(state: &State, user: &User, now_ms: u64) -> bool {
+    if !state.level().has(LevelRule::Rollouts) {
+        return !has_never_enrolled(state, user);
+    }
+    let ready = method::ready(state.tokens_of(user.id), now_ms);
+    ready.iter().any(|token| token.kind.code_kind() == CodeKind::Temporary)
+}
+
+impl Application {
+    /// The earliest date among the user's waves, or else that of everyone else. A wave that the user only may be in
+    /// can shorten the grace period, but neither lengthen it nor give one.
+    pub(super) fn deadline_by_groups(&self, user: &User) -> Option<Deadline> {
+        let own = self
+            .waves()
+            .iter()
+            .filter(|it| is_in_any(user, slice::from_ref(&it.group)));
+        let certain = own
+            .map(|it| Deadline::At(it.until_ms))
+            .min()
+            .or(self.others_deadline())?;
+        let known_until = user.origin.as_ref().and_then(|origin| origin.groups_known_until);
+        let is_unknown = known_until.is_some_and(|known_until| self.revision > known_until);
+        let possible = self
+            .waves()
+            .iter()
+            .filter(|it| is_unknown || may_be_in_any(user, [&it.group]));
+        Some(possible.map(|it| Deadline::At(it.until_ms)).fold(certain, Ord::min))
+    }
+}
