@@ -17,6 +17,11 @@ fn invited_reminded_enrolled() {
     play_on_three_nodes(invited);
 }
 
+#[test]
+fn a_new_local_user_chooses_a_password() {
+    super::play(new_account);
+}
+
 const DEAD: &str = "This link no longer works";
 
 fn give_password(portal: &Portal, password: &str, expected: &str) -> Result<()> {
@@ -69,6 +74,24 @@ fn from_a_login(portal: &mut Portal) -> Result<()> {
     portal.look("welcome-used")?;
     portal.click("Sign in")?;
     portal.see("User name")
+}
+
+fn new_account(portal: &mut Portal) -> Result<()> {
+    let (user, address) = ("cora.lind", "cora.lind@example.org");
+    portal.quorate(&["user", "create", user, "--email", address])?;
+    let link = portal.inbox.next(address)?.link()?;
+    portal.open(&link)?;
+    portal.look("welcome-password")?;
+    portal.fill("New password", "short")?;
+    portal.click("Continue")?;
+    portal.see("Choose your password")?;
+    portal.fill("New password", PASSWORD)?;
+    portal.click("Continue")?;
+    portal.see("Set up an authenticator app")?;
+    ensure!(!portal.get(&link)?.body.contains("Choose your password"));
+    let code = enrol_app(portal)?;
+    ensure!(log_in(portal, user, &[PASSWORD, &code])?.is_accept());
+    Ok(())
 }
 
 /// Of somebody with a role, whom the portal admits only with the code of an invitation.

@@ -120,6 +120,7 @@ fn user(number: u64) -> [Change; 2] {
         password: Some(Sealed::from(vec![3; 100])),
         must_change_password: false,
         foreign_password: false,
+        chooses_password: None,
     };
     let token = CreateToken {
         id: TokenId(spread(number)),

@@ -26,6 +26,9 @@ pub struct User {
     pub disabled_in_directory: bool,
     /// Whether the user has a local password.
     pub has_password: bool,
+    /// Whether the user has yet to choose a password at an emailed invitation.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub chooses_password: bool,
     /// Whether the local password is still verified by the hash of another product. That hash is replaced after the
     /// first login with the correct password.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -148,6 +151,12 @@ pub struct CreateUser {
     pub display_name: String,
     /// Without it the user has no local password, and cannot log in where one is required.
     pub password: Option<Confidential>,
+    /// The address for invitations. It is stored as an unverified `email` token.
+    pub email: Option<String>,
+    /// Whether the user chooses the password at an emailed invitation, which you then send with
+    /// `/users/{user}/enrolment-link`. Needs `email` and cluster level 5, and excludes `password`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub chooses_password: bool,
     /// Local groups. Staff with scopes must name one that their scopes list.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub groups: Vec<String>,

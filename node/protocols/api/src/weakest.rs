@@ -138,6 +138,8 @@ pub enum WayAction {
     Enrol,
     /// Resets the password.
     Reset,
+    /// Chooses a new user's first password with an emailed invitation.
+    ChoosePassword,
     /// Gives the user a temporary code, as the helpdesk.
     GiveTemporaryCode,
     /// Gives the user a registration code as the helpdesk, or waits until an administrator emails one.

@@ -74,10 +74,8 @@ pub async fn user_without_token(api: &Api, plan: &Plan, name: &str, display_name
         name: name.to_owned(),
         display_name: display_name.to_owned(),
         password: Some(Confidential::from(plan.password.as_str())),
-        groups: Vec::new(),
         role,
-        scopes: None,
-        must_change_password: false,
+        ..CreateUser::default()
     };
     make(api, endpoints::CREATE_USER, &user).await
 }

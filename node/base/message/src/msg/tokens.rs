@@ -44,6 +44,8 @@ messages! {
     link_needs_portal() =
         "an administrator must first set up a portal where this user can enrol with a password and an invitation";
     link_needs_password() = "an administrator must first set a password for this user";
+    link_needs_email() = "an administrator must first make sure that email reaches this user, or set a password";
+    is_chosen_by_user() = "is chosen by the user";
     link_needs_account() = "an administrator must first enable the account";
     link_needs_loss() = "this user already has a token, so report that token lost first";
     link_needs_upgrade() = "an administrator must first finish the upgrade of the cluster";

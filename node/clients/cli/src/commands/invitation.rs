@@ -9,7 +9,7 @@ use crate::{
     api::{Api, Connection},
     exit::Done,
     listing::Listing,
-    output::{Table, facts, or_dash, remark, shown_or},
+    output::{Table, facts, or_dash, quoted, remark, shown_or},
 };
 
 /// Invite users without a token to enrol, send reminders, and list open invitations
@@ -114,6 +114,20 @@ impl InvitationCommand {
         }
         ended
     }
+}
+
+/// Invites a user who was just created, and chooses a password at the link.
+pub(super) async fn send_first(api: &Api, user: &str) -> Done {
+    let request = SendEnrolmentLink::default();
+    let sent = api.tell(endpoints::SEND_ENROLMENT_LINK, &[user], &request).await;
+    remark(match &sent {
+        Ok(sent) => format!("The invitation was sent to {}.", sent.mailed_to),
+        Err(_) => format!(
+            "The user was created, but not invited. To try again: quorate invitation link {}",
+            quoted(user)
+        ),
+    });
+    sent.map(drop)
 }
 
 async fn in_rounds(api: &Api, mut invite: Invite, rows: &mut Vec<Invited>) -> Done {

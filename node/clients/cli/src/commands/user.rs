@@ -40,6 +40,7 @@ Specify a user by name or by ID (u-…).
 
 Examples:
   quorate user create alice --display-name \"Alice Example\"
+  quorate user create carol --email carol@example.org
   pwgen 16 1 | quorate user create bob --password-stdin
   quorate user disable alice       # takes effect on all nodes immediately
   quorate user unlock alice        # after too many wrong codes
@@ -67,12 +68,15 @@ enum Action {
     },
     /// Show a user
     Show { user: String },
-    /// Create a user. Prompts for the password
+    /// Create a user. Prompts for the password, unless you give an email address
     #[command(alias = "add")]
     Create {
         name: String,
         #[arg(long, default_value = "", hide_default_value = true)]
         display_name: String,
+        /// Address for invitations. Without a password option, the user is invited now, and chooses a password
+        #[arg(long, value_name = "ADDRESS")]
+        email: Option<String>,
         /// Add the user to this local group; repeat for more
         #[arg(long)]
         group: Vec<String>,
@@ -346,20 +350,26 @@ impl UserCommand {
             Action::Create {
                 name,
                 display_name,
+                email,
                 group,
                 role,
                 scope,
                 password,
                 must_change_password,
             } => {
-                let password = match password.given()? {
+                let password = password.given()?;
+                let chooses_password = password.is_none() && email.is_some();
+                let password = match password {
                     Some(given) => given,
+                    None if chooses_password => None,
                     None => Some(ask_password(&api).await?),
                 };
                 let create = CreateUser {
                     name,
                     display_name,
                     password,
+                    email,
+                    chooses_password,
                     groups: group,
                     role: role.map(Into::into),
                     scopes: given(scope).map(filled),
@@ -368,6 +378,9 @@ impl UserCommand {
                 let created = api.tell(endpoints::CREATE_USER, &[], &create).await?;
                 context.format.show(&created, |user| text(user) + &next_step(user));
                 warn_of_unprotected_admin(&api, &created).await;
+                if chooses_password {
+                    super::invitation::send_first(&api, &created.name).await?;
+                }
                 return Ok(());
             }
             Action::Set(change) => match change.perform(&api).await? {
@@ -470,6 +483,9 @@ impl Password {
 
 /// How a new user gets a second factor.
 fn next_step(user: &User) -> String {
+    if user.chooses_password {
+        return String::new();
+    }
     let name = quoted(&user.name);
     format!(
         "\n\nNext, give the user a second factor:\n  \
@@ -517,6 +533,9 @@ fn state_text(user: &User) -> String {
 }
 
 fn password_text(user: &User) -> String {
+    if user.chooses_password {
+        return "not yet; the user chooses it at the invitation".to_owned();
+    }
     let Some(changed_ms) = user.password_changed_ms else {
         return yes_no(false);
     };

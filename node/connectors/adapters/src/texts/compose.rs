@@ -7,7 +7,9 @@ use quorate_delivery::{Layout, Logo, Rendered, SAMPLE, Texts, Values};
 use quorate_message::utc;
 
 use super::labels::Labels;
-use super::{WrittenText, account_notices, built_in_for, codes, mails, new_places, placeholders, template};
+use super::{
+    WrittenText, account_notices, built_in_for, codes, invitations, mails, new_places, placeholders, template,
+};
 use crate::gateways::{delivery_channel, listed};
 
 const SAMPLE_LINK: &str = "https://portal.example.com/example";
@@ -68,6 +70,12 @@ pub fn render(wording: &CustomTemplates, message: &Message) -> Result<(Rendered,
 fn templates(purpose: TextPurpose, wording: &CustomTemplates, message: &Message) -> Vec<WrittenText> {
     let mut templates = match (&message.occasion, message.channel) {
         (SendReason::Requested, Channel::Email) => mails(purpose, codes::REQUESTED),
+        (
+            SendReason::Invitation {
+                chooses_password: true, ..
+            },
+            _,
+        ) => mails(purpose, invitations::NEW_ACCOUNT),
         (_, channel) => built_in_for(purpose, channel),
     };
     let custom = wording
@@ -202,6 +210,7 @@ fn sample(purpose: TextPurpose, channel: Channel, language: &str) -> Message {
         }),
         TextPurpose::Invitation | TextPurpose::InvitationCode => SendReason::Invitation {
             is_link: purpose == TextPurpose::Invitation,
+            chooses_password: false,
             is_reminder: false,
             display_name: SAMPLE.display_name.to_owned(),
         },

@@ -76,6 +76,52 @@ pub const WITH_CODE: [(&str, &str, &str); 6] = [
     ),
 ];
 
+/// For a user who chooses a password at the link.
+pub const NEW_ACCOUNT: [(&str, &str, &str); 6] = [
+    (
+        "en",
+        "Set up your account",
+        "Hello {display_name},\n\nThe account {user} was created for you. \
+         Open this link to choose a password and set up your second factor:\n\n{code}\n\n\
+         The link is valid for one week. Do not share it with anyone.\n",
+    ),
+    (
+        "de",
+        "Richten Sie Ihr Konto ein",
+        "Guten Tag {display_name},\n\ndas Konto {user} wurde für Sie angelegt. \
+         Wählen Sie hier ein Passwort und richten Sie Ihren zweiten Faktor ein:\n\n{code}\n\n\
+         Der Link gilt eine Woche lang. Geben Sie ihn nicht weiter.\n",
+    ),
+    (
+        "tr",
+        "Hesabınızı ayarlayın",
+        "Merhaba {display_name},\n\n{user} hesabı sizin için oluşturuldu. \
+         Parola seçmek ve ikinci faktörünüzü ayarlamak için bu bağlantıyı açın:\n\n{code}\n\n\
+         Bağlantı bir hafta boyunca geçerlidir. Kimseyle paylaşmayın.\n",
+    ),
+    (
+        "fr",
+        "Configurez votre compte",
+        "Bonjour {display_name},\n\nle compte {user} a été créé pour vous. \
+         Ouvrez ce lien pour choisir un mot de passe et configurer votre second facteur :\n\n{code}\n\n\
+         Le lien est valable pendant une semaine. Ne le partagez pas.\n",
+    ),
+    (
+        "es",
+        "Configure su cuenta",
+        "Hola {display_name}:\n\nse ha creado la cuenta {user} para usted. \
+         Abra este enlace para elegir una contraseña y configurar su segundo factor:\n\n{code}\n\n\
+         El enlace es válido durante una semana. No lo comparta.\n",
+    ),
+    (
+        "it",
+        "Configuri il suo account",
+        "Buongiorno {display_name},\n\nl'account {user} è stato creato per lei. \
+         Apra questo link per scegliere una password e configurare il secondo fattore:\n\n{code}\n\n\
+         Il link vale per una settimana. Non lo comunichi a nessuno.\n",
+    ),
+];
+
 /// The text where `{code}` is a link to a portal.
 const WITH_LINK: [&str; 6] = [
     "Hello {display_name},\n\n\

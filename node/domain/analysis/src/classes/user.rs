@@ -3,12 +3,14 @@
 use std::sync::Arc;
 
 use quorate_core::{
-    Channel, CodeKind, DirectoryId, Role, State, Token, TokenKind, User, UserId, method, plan::is_invited_again,
+    Channel, CodeKind, DirectoryId, Role, State, Token, TokenKind, User, UserId, method,
+    plan::{is_invited_again, may_choose_password},
 };
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct UserProfile<'a> {
     role: Role,
+    may_choose_password: bool,
     directory: Option<DirectoryId>,
     flags: [bool; 15],
     /// Whether the user's own enrolment deadline can be later than an application's.
@@ -40,6 +42,7 @@ impl<'a> UserProfile<'a> {
         let enrol_by_ms = local.and_then(|local| local.enrol_by_ms);
         UserProfile {
             role: user.role,
+            may_choose_password: may_choose_password(state, user),
             directory: origin.map(|origin| origin.directory),
             flags: [
                 user.enabled,

@@ -100,6 +100,9 @@ impl Chains<'_> {
         if let Some(invited) = at.invited(user, intruder.now_ms) {
             self.add(invited);
         }
+        if let Some(next) = at.with_first_password(user, intruder.now_ms) {
+            self.add(next);
+        }
         self.try_helpdesk(at, user);
         Some(())
     }

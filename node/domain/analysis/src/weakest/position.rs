@@ -4,7 +4,9 @@ use std::{net::Ipv4Addr, sync::Arc};
 
 use quorate_core::{
     Actor, ApiToken, ApiTokenId, Change, Channel, CodeKind, DraftState, Issuer, Revision, Role, Sealed, Standing,
-    State, Token, TokenId, TokenKind, Used, User, UserId, change::CreateToken, plan::needs_first_token,
+    State, Token, TokenId, TokenKind, Used, User, UserId,
+    change::CreateToken,
+    plan::{gives_first_password, needs_first_token},
 };
 
 use crate::weakest::{Action, Capabilities, Capability, Fix, Step, attempts::Entry, login::Gains, staff::Limit};
@@ -88,6 +90,29 @@ impl Position {
             place: None,
             fix: None,
         });
+        Some(next)
+    }
+
+    /// The position after the reader of an open invitation has chosen the user's first password.
+    pub fn with_first_password(&self, user: &User, now_ms: u64) -> Option<Position> {
+        let gives_it = |token: &&Arc<Token>| gives_first_password(&self.state, user, token.id, now_ms);
+        let invitation = self.state.tokens_of(user.id).find(gives_it)?;
+        let mut changed = User {
+            password: Some(Sealed::default()),
+            password_changed_ms: now_ms,
+            ..user.clone()
+        };
+        changed.chooses_password = None;
+        changed.set_password_origin(invitation.origin());
+        let step = Step {
+            action: Action::ChoosePassword,
+            network: None,
+            place: None,
+            fix: None,
+        };
+        let mut next = self.after(step, Capabilities::from_iter([Capability::Mailbox]));
+        next.gains.has_password = true;
+        next.state.put_user(Arc::new(changed));
         Some(next)
     }
 

@@ -115,6 +115,8 @@ async fn every_bad_field_is_reported_and_nothing_is_proposed() {
             material: Material::Seed(Zeroizing::new(vec![0; 3])),
             ..TokenSpec::default()
         }),
+        email: None,
+        chooses_password: false,
         access: AccessChange::default(),
         groups: Vec::new(),
     };

@@ -240,6 +240,8 @@ pub enum SendReason {
     Invitation {
         /// The code is at the end of a link to a portal.
         is_link: bool,
+        /// The user chooses a password at that link.
+        chooses_password: bool,
         /// It replaces one that was not used.
         is_reminder: bool,
         /// The user's display name; may be empty.

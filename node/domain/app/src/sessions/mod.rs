@@ -11,6 +11,7 @@ mod admission;
 mod answer_tests;
 mod answers;
 mod captcha;
+mod first_password;
 mod forms;
 mod jwt;
 mod kept_pages;

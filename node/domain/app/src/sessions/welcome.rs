@@ -3,6 +3,8 @@
 //! A link only says who is expected: the portal still asks for its factors. It is signed rather than sealed, because
 //! users have to type it from a VPN client's dialog. It works until its user has a factor; below level 4, the sign-in
 //! that it leads to uses it up.
+//!
+//! Caveat: the link of a new local user's invitation can also set the first password. Only the mailbox may get it.
 
 use std::sync::Arc;
 
@@ -29,6 +31,8 @@ pub(crate) struct WelcomeLink {
 /// A link that is valid.
 pub struct Welcome {
     pub user: Arc<User>,
+    /// The invitation, if it lets the user choose a password.
+    pub first_password: Option<TokenId>,
     ticket: Fingerprint,
     expires_ms: u64,
 }
@@ -83,8 +87,14 @@ impl WelcomeLink {
         Fingerprint(keys.digest_proof(key, b"link to a portal", self.user.0, rest.as_flattened()))
     }
 
-    /// Previous keys count too, so that a rotation voids no invitations.
-    fn signed_ticket(self, signature: &[u8], state: &State, keys: &KeyRing, now_ms: u64) -> Option<Fingerprint> {
+    /// Also returns the invitation. Previous keys count too, so that a rotation voids no invitations.
+    fn signed_ticket(
+        self,
+        signature: &[u8],
+        state: &State,
+        keys: &KeyRing,
+        now_ms: u64,
+    ) -> Option<(Fingerprint, TokenId)> {
         let invitations = state
             .tokens_of(self.user)
             .filter(|token| token.kind == TokenKind::Registration && token.active_at(now_ms))
@@ -95,8 +105,8 @@ impl WelcomeLink {
                 ..self
             })
             .chain([self]);
-        let mut tickets = links.flat_map(|link| keys.ids().map(move |key| link.ticket(keys, key)));
-        tickets.find(|ticket| constant_time_eq(&ticket.0[..SIGNATURE_BYTES], signature))
+        let mut tickets = links.flat_map(|link| keys.ids().map(move |key| (link.ticket(keys, key), link.invitation)));
+        tickets.find(|(ticket, _)| constant_time_eq(&ticket.0[..SIGNATURE_BYTES], signature))
     }
 }
 
@@ -113,12 +123,13 @@ impl Sessions {
         }
         let state = self.confirmed_state().await.map_err(|_| WelcomeRefused::NoQuorum)?;
         let ticket = link.signed_ticket(&signature, &state, &self.deps.keys, now_ms);
-        let ticket = ticket.filter(|ticket| !state.is_ticket_spent(*ticket));
+        let ticket = ticket.filter(|(ticket, _)| !state.is_ticket_spent(*ticket));
         let user = state
             .user(link.user)
             .filter(|user| plan::needs_first_token(&state, user) || plan::is_invited_again(&state, user));
-        let (ticket, user) = ticket.zip(user.cloned()).ok_or(WelcomeRefused::Invalid)?;
+        let ((ticket, invitation), user) = ticket.zip(user.cloned()).ok_or(WelcomeRefused::Invalid)?;
         Ok(Welcome {
+            first_password: plan::gives_first_password(&state, &user, invitation, now_ms).then_some(invitation),
             user,
             ticket,
             expires_ms,

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use crate::{
     change::{AskStage, Change, DirectoryWrite},
-    command::{Command, ResetPassword, ResetStep},
+    command::{Command, OwnPassword, ResetPassword, ResetStep},
     stored::{
         configured::ClientId,
         event::{Event, UserEvent},
@@ -55,6 +55,13 @@ pub(crate) fn record_command(state: &State, command: &Command, events: &mut [Eve
             }
             (Event::User(UserEvent::UserSaved(user)), Command::ResetPassword(step)) => {
                 record_reset(state, step, Arc::make_mut(user));
+            }
+            (Event::User(UserEvent::UserSaved(user)), Command::ChangeOwnPassword(change)) => {
+                if let OwnPassword::First { invitation, .. } = change.what
+                    && let Some(invitation) = state.token(invitation)
+                {
+                    Arc::make_mut(user).set_password_origin(invitation.origin());
+                }
             }
             _ => {}
         }

@@ -112,6 +112,8 @@ pub enum LevelRule {
     /// At a portal, spare codes that the application does not list count only after the password, and can be turned
     /// off. A portal that asks only for a passkey accepts invitations.
     SpareCodes,
+    /// A new local user can choose the first password with an emailed invitation.
+    FirstPassword,
     /// Credentials record their origin, and open no higher role until they are confirmed.
     CredentialOrigins,
     /// Groups have their own enrolment deadlines, a user's deadline can be extended, a spent temporary code does not
@@ -154,6 +156,7 @@ impl LevelRule {
             Self::UnknownAccountState => Level::FIFTH,
             Self::RenewalAfterFactors => Level::FIFTH,
             Self::SpareCodes => Level::FIFTH,
+            Self::FirstPassword => Level::FIFTH,
             Self::CredentialOrigins => Level::FIFTH,
             Self::Rollouts => Level::FIFTH,
             Self::ProxyAccounts => Level::FIFTH,

@@ -8,6 +8,7 @@ mod classes;
 mod clock;
 mod devices;
 mod eviction;
+mod first_password;
 mod frozen;
 mod golden;
 mod intruder;

@@ -30,3 +30,15 @@ async fn only_those_who_are_meant_are_invited() {
     assert_eq!(awaited["items"].as_array().unwrap().len(), 1);
     assert_eq!(awaited["items"][0]["user"], "alice");
 }
+
+#[tokio::test]
+async fn a_user_who_chooses_a_password_is_invited_only_by_email() {
+    let node = Node::upgraded().await;
+    let mut new = json!({"name": "cora", "chooses_password": true});
+    let refused = node.root("POST", "users", new.clone()).await;
+    assert_eq!(refused.problem().errors[0].field, "email");
+    new["email"] = json!("cora@example.org");
+    assert_eq!(node.post("users", new).await["chooses_password"], true);
+    let tried = node.post("invitations", json!({"users": ["cora"]})).await;
+    assert_eq!(tried, json!({"items": [{"user": "cora", "result": "not_mailable"}]}));
+}

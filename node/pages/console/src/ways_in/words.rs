@@ -42,6 +42,7 @@ pub(crate) fn step(step: &WayStep) -> Text {
         WayAction::LogIn => t("Log in to {name}"),
         WayAction::Enrol => t("Enrol a factor at {name}"),
         WayAction::Reset => t("Reset the password at {name}"),
+        WayAction::ChoosePassword => t("Choose the first password"),
         WayAction::GiveTemporaryCode => t("Issue a temporary code"),
         WayAction::Invite if step.fix.is_none() => t("Wait for an emailed invitation"),
         WayAction::Invite => t("Issue an invitation"),

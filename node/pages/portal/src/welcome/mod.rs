@@ -1,5 +1,7 @@
 //! Where the link of an invitation or a login leads: the portal's sign-in for one user, and then the enrolment.
 
+mod first_password;
+
 use std::{ops::ControlFlow, sync::Arc};
 
 use quorate_app::WelcomeRefused;
@@ -18,6 +20,11 @@ async fn welcome(services: Arc<Services>, browser: Browser) -> Response {
         Ok(welcome) => welcome,
         Err(refused) => return without_link(&services, &browser, refused).await,
     };
+    if welcome.first_password.is_some()
+        && let ControlFlow::Break(page) = first_password::choose(&services, &browser, &welcome).await
+    {
+        return page;
+    }
     let door = SignInContext {
         lead: Some(t("Welcome! Sign in to set up your second factor.")),
         user: Some(welcome.user.name.to_string()),

@@ -93,6 +93,14 @@ impl BulkActions {
         if let Some(email) = email
             && !matches!(self.submitter.courier.clone().invite(email).await, Report::Sent { .. })
         {
+            // The actor must not get a link that sets the password.
+            if route.chooses_password() {
+                return Err(AdminError::field(
+                    "user",
+                    msg::cannot_get_link(),
+                    msg::link_needs_email(),
+                ));
+            }
             outcome = RowOutcome::MailUnconfirmed;
         }
         Ok(SentLink {
@@ -123,6 +131,7 @@ fn route<'a>(state: &'a State, user: &'a User, replaced: &'a [Arc<Token>], now_m
         [_, ..] if state.level() < Level::THIRD => Err(msg::link_needs_upgrade()),
         _ if !route.has_password() => Err(msg::link_needs_password()),
         _ if !route.has_destination() => Err(msg::link_needs_portal()),
+        _ if route.outcome() == RowOutcome::NotMailable => Err(msg::link_needs_email()),
         _ => Ok(route),
     }
 }

@@ -74,6 +74,7 @@ impl<'a> Registration<'a> {
             address: address.into(),
             occasion: SendReason::Invitation {
                 is_link: link.is_some(),
+                chooses_password: route.chooses_password(),
                 is_reminder,
                 display_name: user.display_name.to_string(),
             },

@@ -70,6 +70,13 @@ impl<'a> Route<'a> {
 
     /// How the invitation would reach the user. A code can be handed over before there is a place to use it.
     pub(super) fn outcome(&self) -> RowOutcome {
+        match self.delivery() {
+            outcome if outcome.is_handed_over() && self.chooses_password() => RowOutcome::NotMailable,
+            outcome => outcome,
+        }
+    }
+
+    fn delivery(&self) -> RowOutcome {
         let asks_for_password = || self.portal.is_some() || self.applications().any(|it| it.asks_for_password());
         if self.mailbox().is_none() {
             let is_listed = self.user.origin.as_ref().is_some_and(|origin| !origin.mail.is_empty());
@@ -95,11 +102,17 @@ impl<'a> Route<'a> {
     }
 
     pub(super) fn has_password(&self) -> bool {
-        self.user.password.is_some() || self.user.origin.is_some()
+        self.user.password.is_some() || self.user.origin.is_some() || self.chooses_password()
+    }
+
+    /// Whether the link also sets the first password. Only an emailed link to a portal can.
+    pub(super) fn chooses_password(&self) -> bool {
+        self.lost.is_empty() && plan::may_choose_password(self.state, self.user)
     }
 
     pub(super) fn has_destination(&self) -> bool {
-        self.portal.is_some() || (self.lost.is_empty() && self.applications().next().is_some())
+        self.portal.is_some()
+            || (self.lost.is_empty() && !self.chooses_password() && self.applications().next().is_some())
     }
 
     /// The tokens that the invitation replaces already count as blocked.

@@ -246,6 +246,7 @@ impl Imports {
             password: verifier.map(|verifier| self.submitter.seal(Field::UserPassword, id.0, &verifier.encode())),
             must_change_password: false,
             foreign_password,
+            chooses_password: None,
         })];
         if local != Local::default() {
             changes.push(Change::SetLocal(SetLocal {

@@ -6,7 +6,9 @@ use quorate_core::change::{
     AllowEnrolment, ChangeUser, CreateUser, DeleteUser, DisableUser, EnableUser, LiftRestrictions,
     RequirePasswordChange, SetLocal, SetPassword, UnlockUser,
 };
-use quorate_core::{Actor, Change, Local, Revision, Sealed, State, TokenId, User, UserId, UserName};
+use quorate_core::{
+    Actor, Change, Channel, Local, Revision, Sealed, State, TokenId, TokenKind, User, UserId, UserName,
+};
 use quorate_credentials::{broken_rules, fold_name, in_normal_form};
 use quorate_message::msg;
 use quorate_seal::Field;
@@ -16,9 +18,10 @@ use zeroize::Zeroizing;
 use super::Users;
 use super::local_attributes::{LocalAttributes, check_own_groups, check_scope};
 use crate::administer::fields::FieldErrors;
-use crate::administer::{AccessChange, AdminError, Enrolment, TokenSpec};
+use crate::administer::{AccessChange, AdminError, Enrolment, Material, TokenSpec};
 use crate::limits;
 use crate::ports::Contact;
+use crate::users::address;
 use crate::users::hash_queue::HashLane;
 use crate::users::names::{user_by_own_name, user_named};
 use crate::users::passwords::{History, add_broken, nt_hash_to_keep};
@@ -31,6 +34,10 @@ pub struct NewUser {
     pub display_name: String,
     /// Without a password, no local password is accepted.
     pub password: Option<Zeroizing<String>>,
+    /// Where invitations are sent. It becomes an unverified email token.
+    pub email: Option<String>,
+    /// Whether the user chooses the password at an emailed invitation.
+    pub chooses_password: bool,
     /// Whether the password has to be changed at the first login.
     pub must_change_password: bool,
     /// The names of local groups.
@@ -38,6 +45,28 @@ pub struct NewUser {
     pub token: Option<TokenSpec>,
     /// The role, and exceptions from the policy for it.
     pub access: AccessChange,
+}
+
+impl NewUser {
+    /// The token for the email address, if there is one.
+    fn mailbox(&self, errors: &mut FieldErrors) -> Option<TokenSpec> {
+        let channel = Channel::Email;
+        if self.chooses_password && self.password.is_some() {
+            errors.add("password", msg::is_chosen_by_user(), msg::omit_field());
+        }
+        let normal = self
+            .email
+            .as_deref()
+            .and_then(|typed| address::normal(channel, typed, ""));
+        if normal.is_none() && (self.email.is_some() || self.chooses_password) {
+            errors.add("email", msg::is_missing_or_malformed(), address::form(channel));
+        }
+        Some(TokenSpec {
+            kind: TokenKind::Sent { channel },
+            material: Material::Address(Zeroizing::new(normal?)),
+            ..TokenSpec::default()
+        })
+    }
 }
 
 /// Changes to a user; `None` leaves a setting unchanged.
@@ -88,6 +117,7 @@ impl Users {
                 errors.require(!new.must_change_password, "must_change_password", problem, hint);
             }
         }
+        let mailbox = new.mailbox(&mut errors);
         if let Some(token) = &mut new.token {
             self.tokens.complete_token(None, token);
             let mut of_token = FieldErrors::default();
@@ -113,6 +143,7 @@ impl Users {
             password,
             must_change_password: new.must_change_password,
             foreign_password: false,
+            chooses_password: new.chooses_password.then_some(true),
         })];
         if !groups.is_empty() {
             changes.push(Change::SetLocal(SetLocal {
@@ -130,6 +161,7 @@ impl Users {
             new.access.mfa = new.access.mfa.or(default_mfa);
             changes.push(new.access.of(id, None));
         }
+        changes.extend(mailbox.map(|spec| Change::CreateToken(self.tokens.draft_token(id, None, spec).0)));
         let enrolment = token.map(|(create, enrolment)| {
             changes.push(Change::CreateToken(create));
             enrolment

@@ -14,7 +14,7 @@ use crate::{
     },
     values::{
         ids::{Revision, Sealed, UserId},
-        level::Level,
+        level::{Level, LevelRule},
         outcome::{Field, Refusal},
         require::{is_sealed, require, require_free},
     },
@@ -41,6 +41,9 @@ pub struct CreateUser {
     /// Whether the verifier was made from another product's password hash.
     #[n(5)]
     pub foreign_password: bool,
+    /// See [`User::awaits_password`]; none instead of false. No later change can turn this on.
+    #[n(6)]
+    pub chooses_password: Option<bool>,
 }
 
 /// Changes the name or display name of a user.
@@ -175,16 +178,25 @@ impl Decide for CreateUser {
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         check_names(state, self.id, &self.name, &self.display_name)?;
         require(self.password.as_ref().is_none_or(is_sealed), Field::Password)?;
+        let may_choose = |chooses: bool| chooses && self.password.is_none();
+        require(self.chooses_password.is_none_or(may_choose), Field::Password)?;
         // ID 0 stands for no user in remembered verdicts.
         Refusal::IdTaken.unless(self.id != UserId(0) && state.user(self.id).is_none())?;
         let (name, display_name) = (self.name.clone(), self.display_name.clone());
-        Ok(saved(User {
+        let mut user = User {
             password: self.password.clone(),
             must_change_password: self.must_change_password && self.password.is_some(),
             foreign_password: self.foreign_password && self.password.is_some(),
             mfa: state.policy().default_mfa(Role::User),
             ..User::new(self.id, name, display_name, revision, state.stamp().ms)
-        }))
+        };
+        user.chooses_password = self.chooses_password;
+        Ok(saved(user))
+    }
+
+    fn required_level(&self) -> Level {
+        self.chooses_password
+            .map_or(Level::FIRST, |_| LevelRule::FirstPassword.level())
     }
 }
 

@@ -1,4 +1,5 @@
 //! Changes a password on behalf of the user, who has proven the previous one; or counts a wrong previous password.
+//! For a first password, an invitation takes the place of the previous one.
 //! Issued by the node that received the request.
 //!
 //! Wrong passwords delay their source, as they do in a login. The source here is only an address, because there is no
@@ -14,13 +15,14 @@ use crate::{
     command::Actor,
     commands::decide::Decided,
     limits,
+    plan::gives_first_password,
     stored::{
         event::{AdminEvent, Event, LoginEvent},
         records::User,
         state::{Delay, SourceDigest, State},
     },
     values::{
-        ids::{Fingerprint, NodeId, Revision, Sealed, UserId},
+        ids::{Fingerprint, NodeId, Revision, Sealed, TokenId, UserId},
         outcome::{Field, Refusal},
         require::is_sealed,
     },
@@ -60,6 +62,15 @@ pub enum OwnPassword {
     /// The user's directory checks and changes the password; this is the stage of that request.
     #[n(2)]
     InDirectory(#[n(0)] AskStage),
+    /// There is none yet, and the node has verified the link of an invitation.
+    #[n(3)]
+    First {
+        #[n(0)]
+        invitation: TokenId,
+        /// The sealed verifier of the new password.
+        #[n(1)]
+        password: Sealed,
+    },
 }
 
 impl ChangeOwnPassword {
@@ -76,17 +87,21 @@ impl ChangeOwnPassword {
             (Some(_) | None, _) => {}
         }
         Refusal::Stale.unless(user.password_revision == self.password_revision)?;
-        if !user.enabled || (user.origin.is_none() && user.password.is_none()) {
-            return Err(Refusal::NotAllowed);
-        }
+        let is_entitled = match self.what {
+            OwnPassword::First { invitation, .. } => gives_first_password(state, user, invitation, now_ms),
+            _ => user.enabled && (user.origin.is_some() || user.password.is_some()),
+        };
+        Refusal::NotAllowed.unless(is_entitled)?;
         if state.own_password_delayed(user.id, self.source, now_ms) {
             return Err(Refusal::PasswordDelayed);
         }
         Refusal::LimitReached.unless(state.memory().has_room(state.level()))?;
         match &self.what {
             OwnPassword::Wrong => Ok(self.count(state, user, now_ms)),
-            OwnPassword::Here(password) if is_sealed(password) => set_own(state, user, by, password.clone(), now_ms),
-            OwnPassword::Here(_) => Err(Refusal::Invalid(Field::Password)),
+            OwnPassword::Here(password) | OwnPassword::First { password, .. } if is_sealed(password) => {
+                set_own(state, user, by, password.clone(), now_ms)
+            }
+            OwnPassword::Here(_) | OwnPassword::First { .. } => Err(Refusal::Invalid(Field::Password)),
             OwnPassword::InDirectory(_) if !may_be_asked_for(state, user) => Err(Refusal::NotAllowed),
             OwnPassword::InDirectory(_) => record_only(state, user, by, ChangeKind::OrderDirectoryPassword, None),
         }

@@ -408,6 +408,10 @@ impl Command {
             Command::GrantAccess(grant) => grant.required_level(),
             Command::Federate(federate) => federate.required_level(),
             Command::EnrolToken(enrol) => enrol.proven.judged.required_level(),
+            Command::ChangeOwnPassword(ChangeOwnPassword {
+                what: OwnPassword::First { .. },
+                ..
+            }) => LevelRule::FirstPassword.level(),
             Command::RenewPassword(renew) => renew.required_level(),
             Command::AnswerQuestion(answer) => answer.required_level(),
             Command::SetWakeUp(_) => Level::SECOND,

@@ -42,7 +42,7 @@ impl Command {
             // A new password ends its user's sessions.
             Command::NotePasswordChange(note) => note.voids_proofs,
             Command::ChangeOwnPassword(change) => match change.what {
-                OwnPassword::Here(_) | OwnPassword::InDirectory(_) => true,
+                OwnPassword::Here(_) | OwnPassword::First { .. } | OwnPassword::InDirectory(_) => true,
                 OwnPassword::Wrong => false,
             },
             Command::RenewPassword(renew) => match renew.what {

@@ -104,7 +104,9 @@ impl Withdrawal {
     fn apply(self, state: &mut State, object: Object, revision: Revision) -> Option<(CredentialKind, Box<str>)> {
         match object {
             Object::User(id) => {
-                let user = state.user(id).filter(|user| user.password.is_some())?;
+                let user = state
+                    .user(id)
+                    .filter(|user| user.password.is_some() || user.awaits_password())?;
                 let user = user.with_password(None, state.policy(), revision, state.stamp().ms);
                 let name = user.name.to_string().into();
                 evolve(state, &Event::user_saved(user));

@@ -23,6 +23,7 @@ mod account;
 mod choice;
 mod context;
 mod deadline;
+mod first_password;
 mod guards;
 mod invited;
 mod link;
@@ -42,6 +43,7 @@ pub(crate) use self::{account::SPARE, guards::has_fitting_sid};
 pub use self::{
     context::LoginContext,
     deadline::{GracePlanner, deadline_ms},
+    first_password::{gives_first_password, may_choose_password},
     invited::{is_invited_again, needs_first_token},
     link::can_be_asked,
     matching::{Mismatch, is_named_like},

@@ -115,6 +115,7 @@ impl Values {
         self.put("trust", labels([user.trust.into_str()]));
         self.put("password", user.password.as_ref().and_then(secret));
         self.put("must_change_password", flag(user.must_change_password));
+        self.put("chooses_password", user.chooses_password.and_then(flag));
         self.put("pin", user.pin.as_ref().and_then(|pin| secret(&pin.verifier)));
         self.put("locked_until_ms", user.locked_until_ms.and_then(time));
         if let Some(trip) = state.risk().history(user.id).and_then(|it| it.trip.as_ref()) {

@@ -126,6 +126,8 @@ pub struct RareUserFields {
     /// The channel that alone was enough to reset the password. The user's own changes keep it, because they prove only
     /// the password. A reset with a factor clears it, and so does an administrator who sets the password.
     pub password_reset_by: Option<Channel>,
+    /// See [`User::awaits_password`]; none instead of false.
+    pub chooses_password: Option<bool>,
     /// Wrong codes and denied pushes in LDAP binds without a password; none if there are none to count.
     pub ldap_guesses: Option<Box<Guesses>>,
     /// Since when a new user of a directory waits for an automatic invitation, in ms since 1970. Any invitation or
@@ -183,6 +185,7 @@ with_rare_fields! {
         33: mapped_role,
         35: password_details,
         36: address_confirmed_for,
+        37: chooses_password,
     }
 }
 
@@ -296,6 +299,11 @@ impl User {
         self.origin.is_none() && self.password.is_some() && (self.must_change_password || is_past)
     }
 
+    /// Whether the user was created to choose a password at an invitation, and none was set or removed since.
+    pub fn awaits_password(&self) -> bool {
+        self.chooses_password.is_some() && self.origin.is_none()
+    }
+
     /// A copy to edit, with a new revision.
     pub(crate) fn revised(&self, revision: Revision) -> User {
         User {
@@ -335,6 +343,7 @@ impl User {
             ..self.revised(revision)
         };
         user.former_passwords = previous.take(policy.passwords.former_kept()).cloned().collect();
+        user.chooses_password = None;
         user
     }
 

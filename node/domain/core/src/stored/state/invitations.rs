@@ -69,6 +69,10 @@ impl State {
 
     /// The codes count as used. The invitation stays, so that its next reminder takes a new code to the new address.
     fn void_mailed_codes(&mut self, user: UserId) {
+        // Such a link works without its code, so a reminder would make it valid again.
+        if self.user(user).is_some_and(|user| user.awaits_password()) {
+            return self.expire_registration_codes(user);
+        }
         let mailed = self
             .tokens_of(user)
             .filter(|token| token.invitation_channel() == Some(Channel::Email));

@@ -86,6 +86,7 @@ impl Intruder {
                 break;
             }
             open.extend(at.resets().into_iter().chain(at.invitation()).chain(at.helpdesk()));
+            open.extend(at.first_password());
         }
         reached
     }
@@ -171,8 +172,8 @@ impl Intruder {
         let is_invited = state
             .tokens_of(victim())
             .any(|it| it.kind.code_kind() == CodeKind::Registration);
-        let is_due =
-            self.layout.is_in_directory() && !is_invited && plan::needs_first_token(state, state.user(victim())?);
+        let has_address = self.layout.is_in_directory() || state.user(victim())?.awaits_password();
+        let is_due = has_address && !is_invited && plan::needs_first_token(state, state.user(victim())?);
         if !is_due || !self.things.contains(Capability::Mailbox) {
             return None;
         }
@@ -183,6 +184,15 @@ impl Intruder {
             .push(Held::new("letter", CodeKind::Registration, Some(Capability::Mailbox)));
         self.layout.seen.add(Case::EmailedInvitation);
         next.world.answer(line).starts_with("done").then_some(next)
+    }
+
+    /// Tries the emailed invitation on any victim.
+    fn first_password(&self) -> Option<Intruder> {
+        let has_letter = self.has.tokens.iter().any(|held| held.id().0 == id("letter"));
+        let mut next = has_letter.then(|| self.clone())?;
+        next.has.has_password = true;
+        let said = next.world.answer("own victim new=pw invitation=letter");
+        said.starts_with("done").then_some(next)
     }
 
     fn helpdesk(&self) -> Vec<Intruder> {

@@ -103,6 +103,11 @@ fn experiment(site: &mut Site, seed: u64) -> Result<(), String> {
         staff::check(site)?;
         *site = start;
     }
+    if seed.is_multiple_of(9) && !site.layout.is_in_directory() {
+        let start = site.clone();
+        compare_new_account(site)?;
+        *site = start;
+    }
     match site.dice.roll(10) {
         0..2 => compare(site),
         2..4 => promises::check(site),
@@ -136,9 +141,24 @@ fn compare(site: &mut Site) -> Result<(), String> {
     if things.contains(Capability::TrustedBrowser) {
         site.trust_browsers();
     }
+    reaches_what_is_listed(site, &ways, things)
+}
+
+/// The same for the mailbox of a victim who has yet to choose a password.
+fn compare_new_account(site: &mut Site) -> Result<(), String> {
+    site.run("admin delete-user victim");
+    site.run("admin create-user victim chooses=yes ; set-local victim groups=staff manager=boss");
+    site.run("admin create-token address user=victim kind=email verified=no");
+    site.tokens.clear();
+    let ways = weakest(&site.world.state, Some(site::victim()), site.world.now_ms).ways;
+    ways.iter().for_each(|way| site.layout.seen.way(way));
+    reaches_what_is_listed(site, &ways, Capabilities::from_iter([Capability::Mailbox]))
+}
+
+fn reaches_what_is_listed(site: &Site, ways: &[Way], things: Capabilities) -> Result<(), String> {
     let reached = Intruder::new(site, things).search().clients;
     for door in &site.layout.doors {
-        let (is_listed, is_reached) = (is_listed(&ways, door, things), reached.contains(door.name));
+        let (is_listed, is_reached) = (is_listed(ways, door, things), reached.contains(door.name));
         if is_reached != is_listed && (is_reached || door.is_searched_fully()) {
             let (things, name) = (Vec::from_iter(things.iter()), door.name);
             return Err(match is_reached {

@@ -23,6 +23,7 @@ impl Dice<'_> {
                 password: self.maybe(Self::sealed),
                 must_change_password: self.roll(8) == 0,
                 foreign_password: self.roll(4) == 0,
+                chooses_password: None,
             }),
             1 => Change::ChangeUser(ChangeUser {
                 user,

@@ -47,6 +47,7 @@ pub fn objects() -> Vec<Change> {
             password,
             must_change_password: false,
             foreign_password: id == 0,
+            chooses_password: None,
         }));
         let kind = [TokenKind::DEFAULT, FOB, SHEET][id as usize - 1];
         changes.push(Change::CreateToken(token(TokenId(id), UserId(id), kind)));

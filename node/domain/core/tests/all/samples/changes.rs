@@ -26,6 +26,7 @@ pub fn changes() -> Vec<Change> {
             password: password.clone(),
             must_change_password: true,
             foreign_password: true,
+            chooses_password: None,
         }),
         Change::ChangeUser(ChangeUser {
             user,

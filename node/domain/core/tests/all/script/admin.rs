@@ -243,6 +243,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             password,
             must_change_password: words.has("must-change"),
             foreign_password: words.has("foreign"),
+            chooses_password: words.has("chooses").then_some(true),
         }),
         "change-user" => Change::ChangeUser(ChangeUser {
             user,

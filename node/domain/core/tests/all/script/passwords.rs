@@ -88,7 +88,13 @@ impl World {
             source: words.or("from", "192.0.2.7").parse().unwrap(),
             node: NodeId(1),
             what: match (words.key("new"), words.key("in-directory")) {
-                (Some(password), _) => OwnPassword::Here(sealed(password)),
+                (Some(password), _) => match words.key("invitation") {
+                    Some(name) => OwnPassword::First {
+                        invitation: quorate_core::TokenId(id(name)),
+                        password: sealed(password),
+                    },
+                    None => OwnPassword::Here(sealed(password)),
+                },
                 (None, Some("ordered")) => OwnPassword::InDirectory(AskStage::Ordered),
                 (None, Some("done")) => OwnPassword::InDirectory(AskStage::Done),
                 (None, Some("refused")) => OwnPassword::InDirectory(AskStage::Refused),

@@ -136,6 +136,7 @@ fn known(label: &str) -> Option<Text> {
         "min_chars" => t("Minimum length"),
         "mobile" => t("Mobile number"),
         "password_set_ms" => t("Password set"),
+        "chooses_password" => t("Chooses a password at the invitation"),
         "must_change_password" => t("Must change password"),
         "name" => t("Name"),
         "places" => t("Locations"),

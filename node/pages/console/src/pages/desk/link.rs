@@ -25,6 +25,7 @@ pub(super) fn job(visit: &Visit, user: &User) -> Job {
         Ok(outcome) if outcome.is_handed_over() => {
             t("The link cannot be emailed, so you get a short code to read out.")
         }
+        Ok(_) if user.awaits_password() => t("The user gets an email with a link, and chooses a password there."),
         Ok(_) => t("The user gets an email with a link, and also needs their password."),
         Err(remedy) => t("No link can be sent: {remedy}.").with("remedy", Text::Message(remedy.clone())),
     };
@@ -83,8 +84,8 @@ pub(super) async fn send(visit: Visit) -> Outcome {
 
 /// Where the link was sent, or what to give to the user instead.
 pub(crate) fn link_result(sent: &EnrolmentLink) -> Html {
-    let validity = t("It works with the user’s password until the user has enrolled, or until {time}.")
-        .with("time", Text::Time(sent.expires_ms));
+    let validity =
+        t("It works until the user has enrolled, or until {time}.").with("time", Text::Time(sent.expires_ms));
     let Some(code) = &sent.code else {
         let sentence = t("The invitation was sent to {address}.").with("address", &sent.mailed_to);
         return Notice::good(sentence).part(validity).html();

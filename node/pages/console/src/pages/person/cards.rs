@@ -107,6 +107,10 @@ pub(super) fn account(visit: &Visit, user: &User) -> Card {
         .with(t("Enrolment deadline"), deadline_ms.map(Text::Time))
         .with(t("Groups"), (!groups.is_empty()).then(|| Text::list(groups)))
         .optional(t("New address usable from"), waits_until_ms.map(Text::Time))
+        .optional(
+            t("Chooses a password at the invitation"),
+            user.awaits_password().then_some(true),
+        )
         .optional(t("Has had a factor"), user.had_factor.then_some(true));
     Card::new(t("Account")).part(facts)
 }

@@ -171,6 +171,7 @@ impl ScopeGuard {
             machine_guesses: _,
             guesses_by_machine: _,
             password_reset_by: _,
+            chooses_password: _,
             ldap_guesses: _,
             uninvited_since_ms: _,
         } = &**user;
