@@ -61,6 +61,14 @@ impl CertificateStore {
         *self.source.read() == Source::Files || self.for_name(name).is_some()
     }
 
+    /// Whether this node has the certificate with this SHA-256 fingerprint, and it is valid for the name.
+    pub fn serves(&self, name: &str, fingerprint: &[u8; 32]) -> bool {
+        let is_it = |pair: &Pair| pair.leaf.fingerprint == *fingerprint && pair.covers(name);
+        let usual = self.usual.read().clone();
+        let (ordered, fixed) = (self.ordered.read(), self.fixed.read());
+        ordered.values().chain(&*fixed).chain([&usual]).any(is_it)
+    }
+
     /// The issuer of the main certificate, and whether ACME works.
     pub fn report(&self, settings: &Settings) -> Connection {
         let ordered = self.ordered.read().get(&None).cloned();

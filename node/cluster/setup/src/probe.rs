@@ -7,10 +7,15 @@ use tokio::time::{Instant, timeout};
 
 use crate::limits;
 
+/// Whether this node serves the certificate with this fingerprint for this name.
+type Serves = dyn Fn(&str, &[u8; 32]) -> bool + Send + Sync;
+
 /// Opens a TLS connection, and looks at the certificate.
 pub struct TlsProber {
     /// In hexadecimal, as in the name of the cluster's CA.
     pub cluster_id: String,
+    /// Recognises a certificate from a company's CA, which this machine may not trust.
+    pub serves: Box<Serves>,
 }
 
 #[async_trait]
@@ -37,6 +42,9 @@ impl Prober for TlsProber {
             Ok(Ok(stream)) => Probe::Trusted(Leaf::of_server(&stream).map(|leaf| leaf.issuer).unwrap_or_default()),
             // The name gets into the certificate only when it is saved, so the issuer has to tell.
             Ok(Err(TlsError::Certificate(refused))) if refused.leaf.issuer.contains(&self.cluster_id) => {
+                Probe::ThisCluster
+            }
+            Ok(Err(TlsError::Certificate(refused))) if (self.serves)(host, &refused.leaf.fingerprint) => {
                 Probe::ThisCluster
             }
             Ok(Err(error)) => Probe::Untrusted(error.to_string()),

@@ -211,7 +211,7 @@ impl Node {
         let ldap = ldap::serve(config, &parts, keys.clone(), &tls, &metrics).await?;
         let setup = setup::resume(config, &stack, keys, &mut background);
         let web = web(config, &parts, &stack, &metrics, nodes.clone())?;
-        let console = Arc::new(console(&parts, &stack, &web, nodes, setup));
+        let console = Arc::new(console(&parts, &stack, &web, &tls, nodes, setup));
         let web = web.with_pages(console.router(), quorate_manual::router()).with_portals(
             quorate_portal::router(&console.services, &console.nodes),
             quorate_portal::sealed_router(&console.services, &console.nodes),

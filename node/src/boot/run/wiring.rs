@@ -228,9 +228,11 @@ pub(super) fn console(
     parts: &UseCases,
     stack: &Stack,
     web: &Web,
+    tls: &Tls,
     nodes: Arc<Nodes>,
     setup: Option<Arc<dyn Machine>>,
 ) -> Console {
+    let certificates = tls.store.clone();
     Console {
         services: Arc::new(quorate_ui::Services {
             recaptcha: Arc::new(SiteVerify::new(parts.key_ring.clone())),
@@ -250,6 +252,7 @@ pub(super) fn console(
         setup,
         prober: Arc::new(quorate_setup::TlsProber {
             cluster_id: data_encoding::HEXLOWER.encode(&stack.data_dir.identity().cluster_id),
+            serves: Box::new(move |name, fingerprint| certificates.serves(name, fingerprint)),
         }),
         imports: crate::boot::imports::connect(stack),
         node: parts.node,
