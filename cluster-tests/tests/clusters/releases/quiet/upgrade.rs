@@ -100,7 +100,7 @@ fn upgrade_under_load(release: Release) {
                     let why = refused(cluster, 0)?;
                     why.must_have(["n3 does not answer"]).map(|()| why)
                 })?;
-                ensure!(why.contains("start it, or remove it"), "{why}");
+                ensure!(why.contains("remove it"), "{why}");
                 cluster.restart(2)?;
                 wait::for_command("the upgrade to be finalized", limits::READY, || {
                     cluster.nodes[0].quorate(&["upgrade", "finalize"])

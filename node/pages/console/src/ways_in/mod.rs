@@ -30,7 +30,7 @@ pub(crate) fn preview(visit: &Visit, found: &WaysIn) -> Html {
 /// What to say after a change that has weakened these ways in.
 pub(crate) fn weakened(found: &WaysIn) -> Text {
     let Some(way) = found.ways.first() else {
-        return left_out(found.unexamined_users);
+        return t("The change was saved, but the check for weaker ways to log in did not finish.");
     };
     t("This change opened a weaker way into {client}. An attacker needs only: {things}.")
         .with("client", &way.client)

@@ -34,7 +34,8 @@ impl fmt::Display for UpgradeBlockers {
         let outdated = self.outdated.iter();
         let outdated = outdated.map(|(name, version)| format!("{name} still runs version {version}: upgrade it"));
         let silent = self.silent.iter();
-        let silent = silent.map(|name| format!("{name} does not answer: start it, or remove it from the cluster"));
+        let silent = silent
+            .map(|name| format!("{name} does not answer: start or reconnect it, and remove it only if it is lost"));
         let replicas = self.silent_replicas.iter().map(|name| {
             format!("the replica {name} does not answer: start it, or continue with `quorate upgrade finalize --force`")
         });

@@ -74,7 +74,9 @@ impl Keys {
     fn next_key(&self, holders: &[&Holder]) -> Result<KeyRing, String> {
         let (mut newest, mut read_only) = (0, None);
         for Holder { name, holding, .. } in holders.iter().filter(|it| !it.is_absent_replica()) {
-            let holding = holding.ok_or_else(|| format!("{name} does not answer; start it, or remove it"))?;
+            let holding = holding.ok_or_else(|| {
+                format!("{name} does not answer; start or reconnect it, and remove it only if it is lost")
+            })?;
             if holding.is_sealed {
                 return Err(format!("{name} is sealed; unseal it, or remove it"));
             }

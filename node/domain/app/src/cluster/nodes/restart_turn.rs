@@ -89,7 +89,9 @@ impl Nodes {
         for member in status.members.into_iter().filter(|member| matters(member)) {
             let health: Option<Result<(), String>> =
                 self.ask(member.id, NodeRequest::Health(status.applied), deadline).await;
-            let health = health.unwrap_or_else(|| Err("does not answer; start it, or remove it".to_owned()));
+            let health = health.unwrap_or_else(|| {
+                Err("does not answer; start or reconnect it, and remove it only if it is lost".to_owned())
+            });
             health.map_err(|trouble| TurnError::Unhealthy {
                 node: member.name,
                 trouble,

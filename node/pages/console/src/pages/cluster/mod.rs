@@ -183,7 +183,9 @@ fn upgrade_card(visit: &Visit, survey: &Survey, upgrade: &UpgradeStatus) -> Card
                 let sentence = t("{node} still runs version {version}: upgrade it");
                 sentence.with("node", node).with("version", version)
             });
-            let silent = |node| t("{node} does not answer: start it, or remove it from the cluster").with("node", node);
+            let silent = |node| {
+                t("{node} does not answer: start or reconnect it, and remove it only if it is lost").with("node", node)
+            };
             let replica = |node| t("The replica {node} does not answer").with("node", node);
             let reasons = outdated.chain(holdouts.silent.iter().map(silent));
             let reasons = reasons.chain(holdouts.silent_replicas.iter().map(replica));

@@ -3,7 +3,7 @@
 mod fields;
 mod remedies;
 
-use quorate_api::Gateway;
+use quorate_api::{FieldProblem, Gateway};
 use quorate_core::ConfiguredKind;
 use quorate_message::Message;
 use quorate_ui::trouble;
@@ -87,8 +87,20 @@ async fn overview(visit: &Visit, gateway: &Gateway) -> Result<Html, Refused> {
     let test = Card::new(t("Test")).lead(t("Sends a test message, without a code, through every server."));
     let test = test.part(test_form(visit, gateway));
     let test = test.only_if(visit.may(GATEWAYS.permission()));
-    let warning = |warning| Notice::warning(trouble::about(t("Warning"), warning));
     Ok(Html::all(gateway.warnings.iter().map(warning)).and(health.html().and(test).within("columns")))
+}
+
+/// A problem continues a sentence that starts with the name of its field.
+fn warning(problem: &FieldProblem) -> Notice {
+    let label = match problem.field.rsplit('.').next() {
+        Some("tls") => t("Encryption"),
+        Some("kind") => t("Kind"),
+        Some("url") => "URL".text(),
+        Some("token_url") => t("Token endpoint URL"),
+        Some("retry_unknown") => t("Retry even if the message may have been delivered"),
+        _ => problem.field.text(),
+    };
+    Notice::warning(trouble::about(label, problem))
 }
 
 fn test_form(visit: &Visit, gateway: &Gateway) -> Form {

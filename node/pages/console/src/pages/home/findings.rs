@@ -84,7 +84,7 @@ pub(super) fn of(visit: &Visit, survey: &Survey, failure_spike: Option<Finding>)
     found.sort_by_key(|finding| Reverse(finding.tone));
     let works = t("Logins work at all sites");
     let first = match found.is_empty() {
-        true => Finding::new(Tone::Good, works, words::margin(survey), "/cluster"),
+        true => Finding::new(Tone::Good, works, margin(visit, survey), "/cluster"),
         false => found.remove(0),
     };
     found.extend(of_other_services);
@@ -92,6 +92,18 @@ pub(super) fn of(visit: &Visit, survey: &Survey, failure_spike: Option<Finding>)
     let unprotected = crate::pages::policy::unprotected_admins(visit).filter(|_| visit.may(Permission::ManagePolicy));
     found.extend(unprotected.map(|(what, remedy)| Finding::new(Tone::Warning, what, remedy, "/policy")));
     (first, found)
+}
+
+/// A device that was set up before the cluster grew may know only one node, and no node can tell.
+fn margin(visit: &Visit, survey: &Survey) -> Text {
+    let has_devices = visit.state().clients().any(|it| it.enabled && !it.secrets.is_empty());
+    let mut sentences = vec![words::margin(survey)];
+    if has_devices && words::spare_nodes(survey) > Some(0) {
+        sentences.push(t(
+            "Make sure that every RADIUS device has the addresses of several nodes, or of a load balancer.",
+        ));
+    }
+    Text::Joined(sentences, " ")
 }
 
 /// A warning if one thing alone is enough to log in somewhere, or a note if that is not known.
