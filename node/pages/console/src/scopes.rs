@@ -23,6 +23,20 @@ pub(crate) fn role_of(state: &State, user: &User) -> Text {
     role(user.role, scopes.map(|it| state.scope_names(it)).as_ref())
 }
 
+/// For a visitor with scopes: why some users are not shown.
+pub(crate) fn own_limit(visit: &Visit) -> Html {
+    let user = &visit.session.user;
+    let sentence = t("Your role is {role}. You see only the users in your scopes.");
+    Notice::new(Tone::Neutral, sentence.with("role", role_of(&visit.state(), user)))
+        .only_if(visit.state().filter().is_some())
+}
+
+/// Whether the visitor's scopes, if any, allow a name for a new local user.
+pub(crate) fn allow_new_users(visit: &Visit) -> bool {
+    let state = visit.state();
+    state.filter().is_none_or(|filter| filter.allows_some_name(&state))
+}
+
 /// The field `scopes`, if there are scopes and the visitor may assign them. Pass what it reads to [`complete`].
 pub(crate) fn field(visit: &Visit) -> Option<Field> {
     let state = visit.state();

@@ -48,9 +48,16 @@ async fn show(visit: Visit) -> Outcome {
     let page = Page::new(t("Home")).action(shortcuts(&visit));
     let disowned = super::login::disowned(&visit, None).await;
     if !visit.may(Permission::ReadCluster) || !visit.may(Permission::ReadWholeAudit) {
-        let (people, _) = people(&visit).await?;
+        let (people, invite) = people(&visit).await?;
         let page = page.part(Html::of(Headline::of_search())).part(disowned);
-        return visit.show(page.part(people.within("home-tiles")));
+        let mut page = page
+            .part(crate::scopes::own_limit(&visit))
+            .part(people.within("home-tiles"))
+            .part(Html::all(invite.map(|link| link.within("row"))));
+        if visit.may(Permission::ManageUsers) && visit.may(Permission::ReadAudit) {
+            page = page.part(last_events(&visit).await.unwrap_or_else(unreadable));
+        }
+        return visit.show(page);
     }
     let (survey, people, logins, failure_spike, events, ways_in) = tokio::join!(
         visit.survey(),

@@ -175,10 +175,15 @@ pub(super) async fn show_with(visit: &Visit, list: List, notice: Option<Notice>)
     let mut page = Page::new(list.title());
     if visit.may(list.permission()) {
         let invite = people::invitation(&sheet.query.understood).filter(|_| list == List::People && sheet.total > 0);
+        let can_add = list != List::People || crate::scopes::allow_new_users(visit);
         page = page
             .action(Html::all(invite))
             .action(Link::new(t("Import"), "/imports").class("button"))
-            .action(Link::new(add, list.below("new")).class("button primary"));
+            .action(
+                Link::new(add, list.below("new"))
+                    .class("button primary")
+                    .only_if(can_add),
+            );
     }
     let page = page
         .part(Html::all(notice.into_iter().chain(sheet.notice)))

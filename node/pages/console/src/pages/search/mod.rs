@@ -53,7 +53,8 @@ async fn show(visit: Visit) -> Outcome {
     let in_manual = Link::new(t("Search the manual"), in_manual).class("button small");
     let mut page = Page::new(t("Results for “{text}”").with("text", text)).action(in_manual);
     if found.people.is_empty() && found.tokens.is_empty() && others.iter().all(Option::is_none) {
-        return visit.show(page.part(Notice::new(Tone::Neutral, t("No results found.")).part(advice)));
+        let none = Notice::new(Tone::Neutral, t("No results found.")).part(advice);
+        return visit.show(page.part(none).part(crate::scopes::own_limit(&visit)));
     }
     let meant = meant(&found);
     if let Some(user) = meant {

@@ -29,6 +29,11 @@ impl ScopeFilter {
         limits.iter().find(|(holds, _)| !holds).map_or(Ok(()), |it| Err(it.1))
     }
 
+    /// Whether the scopes allow any name for a local user.
+    pub fn allows_some_name(&self, state: &State) -> bool {
+        self.may_name_in(state, "") || self.domains().iter().any(|domain| self.may_name_in(state, domain))
+    }
+
     /// Whether the actor may write this email address to a directory. The node checks it: the log never sees it.
     pub fn may_write_address(&self, state: &State, address: &str) -> bool {
         let is_own = |domain: &str| {
