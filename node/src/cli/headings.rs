@@ -13,6 +13,7 @@ pub const HEADINGS: [(&str, &[&str]); 10] = [
         "Users and tokens",
         &[
             "user",
+            "group",
             "token",
             "invitation",
             "import",

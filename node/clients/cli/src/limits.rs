@@ -52,3 +52,6 @@ pub const ADDRESS_REFRESH_TIMEOUT: Duration = quorate_core::limits::ADDRESS_FETC
 
 /// A node takes up to a minute to plan a configuration, and then examines its effect on users or applies it.
 pub const CONFIGURATION_TIMEOUT: Duration = Duration::from_secs(120);
+
+/// The names that are compared with a mistyped one: a single page, so that the error is not delayed.
+pub const GUESSED_NAMES: usize = 1_000;

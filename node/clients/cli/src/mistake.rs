@@ -70,8 +70,9 @@ pub fn did_you_mean(written: &str, names: &[&str]) -> String {
     }
 }
 
-/// Levenshtein distance in characters.
+/// Levenshtein distance in characters, ignoring case.
 fn edit_distance(a: &str, b: &str) -> usize {
+    let (a, b) = (a.to_lowercase(), b.to_lowercase());
     let b: Vec<char> = b.chars().collect();
     let mut row: Vec<usize> = (0..=b.len()).collect();
     for (i, ca) in a.chars().enumerate() {

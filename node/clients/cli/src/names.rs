@@ -1,10 +1,14 @@
-//! Names in place of the IDs with which the API refers to other objects.
+//! Names in place of the IDs with which the API refers to other objects, and in place of mistyped names.
 
 use std::collections::BTreeMap;
 
-use quorate_api::{Application, Client, ClusterStatus, ConfiguredObject, GeoProfile, Portal, SyslogProfile, endpoints};
+use quorate_api::{
+    Application, Client, ClusterStatus, ConfiguredObject, Endpoint, GeoProfile, Nothing, Page, Portal, SyslogProfile,
+    endpoints,
+};
+use serde::de::DeserializeOwned;
 
-use crate::{api::Api, output::Format};
+use crate::{api::Api, limits, mistake::did_you_mean, output::Format};
 
 /// Prepares references for printing: text shows names, and JSON keeps the IDs.
 pub async fn for_output(api: &Api, references: Vec<&mut String>) {
@@ -44,6 +48,19 @@ async fn name_of(api: &Api, id: &str) -> Option<String> {
 
 async fn object<K: ConfiguredObject>(api: &Api, id: &str) -> Option<String> {
     Some(api.ask(K::SHOW, &[id]).await.ok()?.name().to_owned())
+}
+
+/// `did you mean "x"?`, if the list lacks the typed name and has a similar one.
+pub async fn guess<T: DeserializeOwned>(
+    api: &Api,
+    list: Endpoint<Nothing, Page<T>>,
+    typed: &str,
+    name: fn(&T) -> &str,
+) -> Option<String> {
+    let (all, _) = api.list_by(list, &[], limits::GUESSED_NAMES, |page| page).await.ok()?;
+    let names = Vec::from_iter(all.iter().map(name));
+    let guess = did_you_mean(typed, &names);
+    (!guess.is_empty() && !names.contains(&typed)).then(|| guess.trim_end().to_owned())
 }
 
 /// The names of the cluster's nodes.

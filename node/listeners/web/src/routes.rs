@@ -37,8 +37,8 @@ use crate::admin::configured::{
 };
 use crate::admin::{
     address_data, api_tokens, audit, authority, backups, cluster, cluster_settings, configuration, console, devices,
-    directories, drain, exports, helpdesk, imports, invitations, isolation, join_tokens, kept_restrictions, keys,
-    logins, machine_tokens, machines, own_tokens, pending, plans, policy, radius_sessions, ratings, restart_turn,
+    directories, drain, exports, groups, helpdesk, imports, invitations, isolation, join_tokens, kept_restrictions,
+    keys, logins, machine_tokens, machines, own_tokens, pending, plans, policy, radius_sessions, ratings, restart_turn,
     risk_what_if, roles, sessions, statistics, texts, tokens, upgrade, users, vitals, weakest,
 };
 use crate::call::{self, Answer, Call, Handler, OpenCall};
@@ -134,6 +134,7 @@ fn administrators() -> Table {
         .at(ReadUsers, SHOW_USER, users::show)
         .at(ManageUsers, CHANGE_USER, users::change)
         .at(ManageUsers, DELETE_USER, users::delete)
+        .at(ReadUsers, LIST_GROUPS, groups::list)
         .at(ReadConfiguration, LIST_KEPT_RESTRICTIONS, kept_restrictions::list)
         .at(OverridePolicy, LIFT_RESTRICTIONS, kept_restrictions::lift)
         .at(ManageUsers, SET_PASSWORD, users::set_password)

@@ -66,6 +66,8 @@ endpoints! {
         "changeUser" "Users" "Change a user".conditional().query::<LockoutQuery>();
     DELETE_USER: Nothing => Nothing = Delete "/users/{user}"
         "deleteUser" "Users" "Delete a user and the user's tokens".success(204).conditional();
+    LIST_GROUPS: Nothing => Page<Group> = Get "/groups"
+        "listGroups" "Users" "List groups by name".query::<PageQuery>();
     LIST_KEPT_RESTRICTIONS: Nothing => Page<KeptRestrictions> = Get "/kept-restrictions"
         "listKeptRestrictions" "Users" "List the restrictions of deleted directory users".query::<PageQuery>();
     LIFT_RESTRICTIONS: Nothing => Nothing = Delete "/kept-restrictions/{user}"

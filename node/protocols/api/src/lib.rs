@@ -48,6 +48,7 @@ pub mod endpoints;
 pub mod exports;
 pub mod federation;
 pub mod gateways;
+pub mod groups;
 pub mod health;
 pub mod helpdesk;
 pub mod imports;
@@ -139,6 +140,7 @@ pub use endpoint::{Endpoint, Method, Nothing};
 pub use exports::{ExportTokens, ExportUsers, ExportedToken, ExportedTokens, ExportedUser, ExportedUsers};
 pub use federation::{AttributePreview, AttributeRule, EntraSettings, OidcSettings, SamlSettings};
 pub use gateways::{Gateway, GatewayHealth, GatewaySettings, GatewayStanding, GatewayState, TestGateway};
+pub use groups::Group;
 pub use health::{Check, Readiness};
 pub use helpdesk::{AskedCaller, CallerOutcome, Identification, IdentifyCaller, ReplaceTokens};
 pub use imports::{

@@ -81,9 +81,12 @@ pub struct User {
     pub trust: TrustRule,
     /// Whether the user may trust devices, according to `trust` and the policy.
     pub may_trust: bool,
-    /// The groups maintained in Quorate. Groups from a directory also count, but are not shown.
+    /// The groups maintained in Quorate. Those in `directory_groups` also count.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub groups: Vec<String>,
+    /// The groups that were last read from the user's directory.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub directory_groups: Vec<String>,
     /// Until this time, in milliseconds since 1970, the user can log in without a token to applications that permit it.
     pub enrol_by_ms: Option<u64>,
     /// The language for messages to the user: from the directory if it has one, else the one set in Quorate. Absent if
@@ -137,6 +140,8 @@ pub struct UserQuery {
     /// `true`: only staff with a password or token that is `unconfirmed` or `unreviewed`; `false`: only the others.
     /// A page may then have fewer than `limit` items and still a `next`.
     pub unconfirmed: Option<bool>,
+    /// Only the members of this group. A page may then have fewer than `limit` items and still a `next`.
+    pub group: Option<String>,
 }
 
 /// A user to create.

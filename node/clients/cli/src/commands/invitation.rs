@@ -85,7 +85,7 @@ impl InvitationCommand {
         };
         let invite = Invite {
             users: recipients.users,
-            group: recipients.group,
+            group: recipients.group.clone(),
             everybody: recipients.everybody,
             remind,
             dry_run: recipients.dry_run,
@@ -96,6 +96,9 @@ impl InvitationCommand {
         // Codes are shown only once, so also if a later round has failed.
         if ended.is_ok() || !rows.is_empty() {
             context.format.show(&rows, |rows| results(rows));
+        }
+        if let Some(group) = recipients.group.filter(|_| ended.is_ok() && rows.is_empty()) {
+            super::group::warn_if_empty(&api, &group).await;
         }
         if rows.iter().any(|row| row.result == "had_factor") {
             remark(

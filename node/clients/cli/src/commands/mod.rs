@@ -13,6 +13,7 @@ mod credentials;
 mod device;
 mod drain;
 mod export;
+mod group;
 mod import;
 mod invitation;
 pub(crate) mod isolation;
@@ -59,6 +60,7 @@ pub enum Command {
     RestartTurn(restart_turn::RestartTurnCommand),
     Upgrade(upgrade::UpgradeCommand),
     User(user::UserCommand),
+    Group(group::GroupCommand),
     Token(token::TokenCommand),
     Invitation(invitation::InvitationCommand),
     Import(import::ImportCommand),
@@ -106,6 +108,7 @@ impl Command {
             Self::RestartTurn(it) => it.perform(context).await,
             Self::Upgrade(it) => it.perform(context).await,
             Self::User(it) => it.perform(context).await,
+            Self::Group(it) => it.perform(context).await,
             Self::Token(it) => it.perform(context).await,
             Self::Invitation(it) => it.perform(context).await,
             Self::Import(it) => it.perform(context).await,

@@ -59,6 +59,9 @@ enum Action {
     List {
         #[command(flatten)]
         listing: Listing,
+        /// Only the members of this group
+        #[arg(long)]
+        group: Option<String>,
         /// Only users without a usable token, including those whose tokens are all lost, disabled or unverified
         #[arg(long)]
         without_token: bool,
@@ -291,6 +294,7 @@ impl UserCommand {
             Action::SignOut { user, session } => return session::end(&api, context, &user, session).await,
             Action::List {
                 listing,
+                group,
                 without_token,
                 unconfirmed,
             } => {
@@ -299,8 +303,10 @@ impl UserCommand {
                     after: page.after,
                     without_token: without_token.then_some(true),
                     unconfirmed: unconfirmed.then_some(true),
+                    group: group.clone(),
                 };
                 let none = match without_token {
+                    _ if group.is_some() => "No matches. To check the group's name: quorate group list",
                     true => "Every user has a usable token.",
                     false => "No users yet. Create one: quorate user create NAME",
                 };
@@ -583,6 +589,7 @@ fn text(user: &User) -> String {
             },
         ),
         ("groups in Quorate", or_dash(&user.groups.join(", "))),
+        ("directory groups", or_dash(&user.directory_groups.join(", "))),
         ("language", or_dash(&user.language)),
         (
             "attributes",

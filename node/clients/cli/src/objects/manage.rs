@@ -12,7 +12,7 @@ use crate::{
     api::{Api, Connection},
     commands::pending::Within,
     confirm::Confirm,
-    exit::{Done, Failure},
+    exit::{Done, Exit, Failure},
     listing::Listing,
     lockouts::LockoutOptions,
     names,
@@ -132,12 +132,38 @@ impl<K: Kind> Manage<K> {
             context,
             shared: self.shared,
         };
-        match self.action {
+        let typed = self.action.object().map(str::to_owned);
+        match (self.action.perform(&session).await, typed) {
+            (Err(mut failure), Some(typed)) if failure.exit == Exit::NotFound => {
+                failure
+                    .advice
+                    .extend(names::guess(&session.api()?, K::LIST, &typed, K::name).await);
+                Err(failure)
+            }
+            (done, _) => done,
+        }
+    }
+}
+
+impl<K: Kind> Action<K> {
+    /// The existing object that it names.
+    fn object(&self) -> Option<&str> {
+        match self {
+            Action::Show(which) | Action::Delete { which, .. } | Action::Disable(which) | Action::Enable(which) => {
+                Some(&which.object)
+            }
+            Action::Set(set) => Some(&set.object),
+            Action::List { .. } | Action::Create { .. } | Action::Extra(_) => None,
+        }
+    }
+
+    async fn perform(self, session: &Session<'_>) -> Done {
+        match self {
             Action::List { listing, search } => session.list::<K>(&listing, search).await,
             Action::Show(which) => session.show::<K>(&mut session.read::<K>(&which.object).await?).await,
             Action::Create { name, options } => session.create::<K>(&options.request(Some(name))?).await,
-            Action::Set(set) => Update::<K>::apply(set.options, &session, &set.object, set.name).await,
-            Action::Extra(extra) => extra.perform(&session).await,
+            Action::Set(set) => Update::<K>::apply(set.options, session, &set.object, set.name).await,
+            Action::Extra(extra) => extra.perform(session).await,
             Action::Delete { which, confirm } => session.delete::<K>(&which.object, &confirm).await,
             Action::Disable(which) => session.switch(K::DISABLE, &which.object).await,
             Action::Enable(which) => session.switch(K::ENABLE, &which.object).await,

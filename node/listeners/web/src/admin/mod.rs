@@ -16,6 +16,7 @@ pub(crate) mod devices;
 pub(crate) mod directories;
 pub(crate) mod drain;
 pub(crate) mod exports;
+pub(crate) mod groups;
 pub(crate) mod helpdesk;
 pub(crate) mod imports;
 pub(crate) mod invitations;

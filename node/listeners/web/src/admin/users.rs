@@ -24,14 +24,17 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<User>> {
         after,
         without_token,
         unconfirmed,
+        group,
     } = call.query()?;
     let query = PageQuery { limit, after };
     let after = paging::after_user(query.after.as_deref())?;
     let state = call.site.replica.state();
-    if without_token.is_some() || unconfirmed.is_some() {
+    if without_token.is_some() || unconfirmed.is_some() || group.is_some() {
+        let group = group.map(|typed| quorate_app::read_group(&state, &typed));
         let now_ms = call.site.clock.now_ms();
         let is_wanted = |user: &quorate_core::User| {
             without_token.is_none_or(|wanted| wanted == (usable_tokens(&state, user, now_ms) == 0))
+                && (group.is_none() || quorate_core::plan::is_in_any(user, group.as_slice()))
                 && unconfirmed.is_none_or(|wanted| wanted == state.has_credentials_to_review(user))
         };
         return filtered(&call.site, call.actor, &state, after.as_ref(), &query, is_wanted);
@@ -254,6 +257,7 @@ fn shape(site: &Site, actor: Actor, user: &Arc<quorate_core::User>) -> User {
         trust: TrustRule::from_internal(user.trust),
         may_trust: user.may_trust(policy),
         groups: strings(user.local.iter().flat_map(|local| local.groups.iter())),
+        directory_groups: strings(user.origin.iter().flat_map(|origin| origin.groups.iter())),
         enrol_by_ms: user.local.as_ref().and_then(|local| local.enrol_by_ms),
         attributes: match sees_attributes(&state, actor, user) {
             true => local_attributes(user),

@@ -11,6 +11,7 @@ mod configured;
 mod devices;
 mod directories;
 mod enrolment;
+mod groups;
 mod imports;
 mod invitations;
 mod isolation;

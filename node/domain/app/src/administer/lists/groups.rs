@@ -20,6 +20,8 @@ pub struct GroupFilter {
     pub text: String,
     /// Names to list even if they have no members, such as those that a directory has found.
     pub further: Vec<String>,
+    /// Only the names that follow this one.
+    pub after: Option<String>,
 }
 
 /// A row of the list.
@@ -59,7 +61,9 @@ impl GroupFilter {
         };
         let names = self.names(&members, uses.keys().copied());
         let needle = Needle::new(&self.text);
-        let matches = names.iter().filter(|(_, spellings)| needle.is_in(spellings.shown));
+        let after = self.after.as_deref().map(fold_text);
+        let rest = names.iter().filter(|(key, _)| Some(*key) > after.as_ref());
+        let matches = rest.filter(|(_, spellings)| needle.is_in(spellings.shown));
         let (total, page, rows) = window.cut(matches, |one, other| one.0.cmp(other.0));
         let row = |(_, Spellings { shown, held }): (&String, &Spellings<'_>)| {
             let wanted = group_with_keys(state, shown);

@@ -49,6 +49,7 @@ async fn show(visit: Visit) -> Outcome {
     let filter = GroupFilter {
         text: typed(&visit).to_owned(),
         further: found.names,
+        after: None,
     };
     let page = visit.query.get("page").parse().unwrap_or(1_usize).saturating_sub(1);
     let listings = &visit.services.administrator.listings;
