@@ -27,7 +27,7 @@ use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 use quorate_cli::{
     Context, block_on, booleans,
     exit::{self, Done, Exit, Failure},
-    lists,
+    fields, lists,
     output::{self, Format},
 };
 
@@ -109,7 +109,8 @@ struct Completions {
 
 /// Parses the command line and runs the command.
 pub fn main() -> ExitCode {
-    let cli = parse(&Vec::from_iter(std::env::args_os())).unwrap_or_else(|error| error.exit());
+    let words = Vec::from_iter(std::env::args_os());
+    let cli = parse(&words).unwrap_or_else(|error| error.exit());
     let context = Context {
         config_file: cli.config,
         format: if cli.json { Format::Json } else { Format::Text },
@@ -117,7 +118,7 @@ pub fn main() -> ExitCode {
     };
     match perform(cli.command, &context) {
         Ok(()) => ExitCode::SUCCESS,
-        Err(failure) => failure.report(),
+        Err(failure) => fields::as_options(failure, &words).report(),
     }
 }
 

@@ -64,6 +64,8 @@ pub struct Failure {
     pub exit: Exit,
     /// One sentence, without a full stop.
     pub message: String,
+    /// The invalid fields of a request, each with its problem.
+    pub fields: Vec<(String, String)>,
     /// What to do about it, one sentence each.
     pub advice: Vec<String>,
     /// Whether it was refused because an object of that name already exists.
@@ -78,6 +80,7 @@ impl Failure {
         Failure {
             exit,
             message: message.into(),
+            fields: Vec::new(),
             advice: Vec::new(),
             conflict: false,
         }
@@ -131,7 +134,8 @@ impl<T, E: fmt::Display> OrFail<T> for Result<T, E> {
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.message)?;
-        for advice in &self.advice {
+        let fields = self.fields.iter().map(|(field, problem)| format!("{field}: {problem}"));
+        for advice in fields.chain(self.advice.iter().cloned()) {
             write!(f, "\n  {}", advice.replace('\n', "\n  "))?;
         }
         Ok(())

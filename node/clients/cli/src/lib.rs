@@ -15,6 +15,7 @@ pub mod configuration;
 pub mod confirm;
 pub mod durations;
 pub mod exit;
+pub mod fields;
 pub mod limits;
 mod listing;
 pub mod lists;

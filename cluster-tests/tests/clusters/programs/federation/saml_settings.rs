@@ -173,7 +173,7 @@ fn uploaded_metadata(site: &Site<'_>) -> Result<()> {
     refused(
         site.node,
         &["client", "change", "rival", "--audience", "urn:hr"],
-        "saml.audience: is already taken",
+        "--audience: is already taken",
     )?;
     let without_role = site.file("idp.xml", &site.browser().get("/saml/metadata")?.body)?;
     refused(

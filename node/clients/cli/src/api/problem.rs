@@ -41,7 +41,9 @@ fn from_problem(problem: &Problem) -> Failure {
             "" => String::new(),
             hint => format!(" ({hint})"),
         };
-        failure = failure.advise(format!("{}: {}{hint}", wrong.field, wrong.problem));
+        failure
+            .fields
+            .push((wrong.field.clone(), format!("{}{hint}", wrong.problem)));
     }
     for lockout in problem.lockouts.iter().flat_map(|found| found.first.iter().take(10)) {
         failure = failure.advise(format!("{} would lose access to {}", lockout.user, lockout.application));
