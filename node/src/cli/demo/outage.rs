@@ -3,14 +3,14 @@
 //! A node is cut off while a file in its directory exists. The running demo looks for the file at every datagram, so a
 //! command has taken effect when it returns.
 
-use std::{collections::HashMap, fs, io, net::SocketAddr, path::PathBuf, sync::Arc};
+use std::{collections::HashMap, fs, io, net::SocketAddr, os::unix::net::UnixStream, path::PathBuf, sync::Arc};
 
 use clap::{Args, Subcommand};
 use quorate_api::{Client, ClientSettings, ConfiguredObject, IsolationSettings};
 use quorate_cli::{
     api::Api,
     exit::{Done, Failure, OrFail},
-    output::{Format, json, say},
+    output::{Format, json, remark, say},
 };
 use serde::Serialize;
 
@@ -85,7 +85,22 @@ fn cut(home: &Home, index: usize) -> Done {
         let failure = Failure::refused("the nodes of this demo are connected directly, so none can be cut off");
         return Err(failure.advise("start the demo with --round-trip 20ms, or without --json"));
     }
-    fs::write(marker(home, index), "").or_fail("cannot cut off the node")
+    fs::write(marker(home, index), "").or_fail("cannot cut off the node")?;
+    warn_without_quorum(home, &home.plan()?);
+    Ok(())
+}
+
+fn warn_without_quorum(home: &Home, plan: &Plan) {
+    let is_missing = |index: &usize| marker(home, *index).exists() || UnixStream::connect(home.socket(*index)).is_err();
+    let missing = (0..plan.nodes.len()).filter(is_missing);
+    let names = Vec::from_iter(missing.map(|index| plan.nodes[index].name.as_str()));
+    if names.len() * 2 >= plan.nodes.len() {
+        let names = names.join(", ");
+        remark(format!(
+            "warning: the cluster has no quorum now, because these nodes are stopped or cut off: {names}"
+        ));
+        remark("  Logins stop, except in isolation, until you start or reconnect them.");
+    }
 }
 
 fn reconnect(home: &Home, index: usize) -> Done {
