@@ -14,7 +14,7 @@ fn enrol_an_app_in_five_steps() {
 }
 
 #[test]
-fn a_new_phone_in_five_steps() {
+fn a_new_phone_in_six_steps() {
     play_on_three_nodes(new_phone);
 }
 
@@ -60,34 +60,35 @@ fn new_phone(portal: &mut Portal) -> Result<()> {
     };
     portal.authenticator()?;
     let mut user = portal.person("joris.bak")?;
+    let give_password = || {
+        portal.fill("User name", "joris.bak")?;
+        portal.fill("Password", PASSWORD)
+    };
     portal.open("/")?;
+    portal.lacks("old phone")?;
     portal.click("I have a new phone")?;
     portal.see("Sign in with your old phone")?;
     portal.lacks("The sign-in failed")?;
-
-    portal.open("/")?;
-    portal.fill("User name", &user.name)?;
-    portal.fill("Password", PASSWORD)?;
-    portal.click("I have a new phone")?;
-    portal.see("Enter your code")?;
-    ensure!(!is_signed_in(portal)?, "the password alone was enough");
-
-    portal.open("/")?;
-    portal.fill("User name", &user.name)?;
-    portal.fill("Password", PASSWORD)?;
-    portal.fill("Six digits from your old phone", &user.wrong_code(0))?;
+    give_password()?;
+    // The form of release 0.4 had this field.
+    let add_field = "document.getElementById('sign-in').append(Object.assign(document.createElement('input'),
+        {type: 'hidden', name: 'early_code', value: arguments[0]}))";
+    portal.script(add_field, json!([user.wrong_code(0)]))?;
+    portal.click("Sign in")?;
     portal.see("The code was not accepted")?;
     ensure!(!is_signed_in(portal)?, "a wrong code was enough");
 
     portal.open("/")?;
     portal.look("new-phone")?;
     portal.steps();
-    portal.fill("User name", &user.name)?;
-    portal.fill("Password", PASSWORD)?;
-    portal.fill("Six digits from your old phone", &user.code())?;
+    give_password()?;
+    portal.click("I have a new phone")?;
+    portal.see("Enter your code")?;
+    ensure!(!is_signed_in(portal)?, "the password alone was enough");
+    portal.fill("Code", &user.code())?;
     portal.see("keeps working until you finish")?;
     let old = moves()?;
-    portal.took(5)?;
+    portal.took(6)?;
 
     portal.click("Add a passkey")?;
     portal.see("The passkey was saved")?;

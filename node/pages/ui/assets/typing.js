@@ -39,5 +39,5 @@ document.addEventListener("input", ({ target: field }) => {
   const isComplete = new RegExp(`^ *(\\d *){${field.dataset.digits ?? 6}}$`).test(field.value);
   // An open section asks for a second code.
   if (!isComplete || field.form?.querySelector("details[open]")) return;
-  field.form?.requestSubmit(document.getElementById(field.dataset.submitter ?? ""));
+  field.form?.requestSubmit();
 });

@@ -173,9 +173,8 @@ impl User {
                 self.new_phone = Some(key);
                 code
             }
-            ("Six digits from your old phone", _) if self.job == Job::NewPhone => self.code(site, &OLD_PHONE),
             ("Code" | "Code from your authenticator app", _) if !self.job.is_enrolment() => self.code(site, &OLD_PHONE),
-            ("Password" | "Next code" | "Six digits from your old phone", _) => String::new(),
+            ("Password" | "Next code", _) => String::new(),
             _ => bail!("the user has nothing to enter as {label:?}"),
         })
     }

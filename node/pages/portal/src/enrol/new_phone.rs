@@ -3,7 +3,7 @@
 use std::ops::ControlFlow::{Break, Continue};
 use std::sync::Arc;
 
-use quorate_core::{CodeKind, Pins, State, TokenId, TokenKind};
+use quorate_core::{CodeKind, TokenId, TokenKind};
 use quorate_ui::prelude::*;
 use quorate_ui::protect;
 use quorate_ui::routes::resume_at;
@@ -13,24 +13,16 @@ use super::{add_app, owner};
 
 pub(super) const PATH: &str = "/new-phone";
 
-/// Submits the form of a sign-in here.
+/// A link that takes the name and the password along, if the user has entered them already.
 #[derive(Template)]
 #[template(path = "enrol/new_phone.html")]
-struct Button {
-    /// Whether a field for the old phone's code submits the form too, which saves a step.
-    takes_code: bool,
-}
+struct NewPhoneLink;
 
 /// Only for the portal's own sign-in, and not if that carries a form which would be lost.
-pub(crate) fn button(state: &State, browser: &Browser) -> Option<Html> {
+pub(crate) fn link(browser: &Browser) -> Option<Html> {
     let portal = browser.portal.as_ref()?;
     let is_plain = matches!(browser.path(), "/sign-in" | "/sign-out") && !browser.form.has("held_at");
-    let application = state.application(state.client(portal.client)?.application)?;
-    // With a PIN in front, a code has more than six digits.
-    let takes_code =
-        portal.offers(CodeKind::Totp) && application.asks_for_password() && state.policy().pins != Pins::Required;
-    (is_plain && (portal.offers(CodeKind::Totp) || portal.offers(CodeKind::Push)))
-        .then(|| Html::of(Button { takes_code }))
+    (is_plain && (portal.offers(CodeKind::Totp) || portal.offers(CodeKind::Push))).then(|| Html::of(NewPhoneLink))
 }
 
 pub(super) async fn serve(services: Arc<Services>, browser: Browser) -> Response {

@@ -30,7 +30,7 @@ impl Frame for PortalFrame {
     }
 
     fn sign_in_links(&self, state: &State, browser: &Browser) -> Html {
-        Html::all(reset::link(state, browser)).and(Html::all(new_phone::button(state, browser)))
+        Html::all(reset::link(state, browser)).and(Html::all(new_phone::link(browser)))
     }
 
     fn sentence(&self, refused: &Refused) -> Option<Text> {

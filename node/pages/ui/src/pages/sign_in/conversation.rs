@@ -15,8 +15,9 @@ use crate::pages::passkeys;
 use crate::prelude::*;
 use crate::{captcha, kept, protect};
 
-/// An optional field of the first form, which answers the challenge for a code that follows the password.
-pub const EARLY_CODE: &str = "early_code";
+/// An optional field of the first form, which answers the challenge for a code that follows the password. No page
+/// has it any more, but scripts written for release 0.4 may send it.
+const EARLY_CODE: &str = "early_code";
 
 /// Where a conversation is held.
 #[derive(Clone)]

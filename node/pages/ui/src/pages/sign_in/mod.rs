@@ -17,7 +17,7 @@ use std::{ops::ControlFlow, sync::Arc};
 use quorate_app::{Session, SessionRefused, SignIn};
 use quorate_core::{ClientId, SessionId, User};
 
-pub use self::conversation::{EARLY_CODE, SignInContext, SignedIn, aside, converse, enter, first, retry, typed};
+pub use self::conversation::{SignInContext, SignedIn, aside, converse, enter, first, retry, typed};
 use self::onward::Onward;
 pub use self::{view::challenge, words::unanswered};
 use crate::pages::trouble;
