@@ -26,6 +26,9 @@ messages! {
     tightening_renewal_after_factors() =
         "Where a directory allows password changes, an expired password will be changed after the other factors. \
          Users who have a factor will be able to change it only in a login that asks for one.";
+    tightening_required_mfa_enrols() =
+        "During a grace period, users who require MFA and have no token will be asked to enrol, instead of being \
+         rejected.";
     tightening_spare_codes() =
         "At a portal, recovery and temporary codes that its application does not list will count only after the \
          password. A portal that requires a passkey will accept invitations.";

@@ -31,6 +31,8 @@ pub enum Tightening {
     RenewalAfterFactors,
     /// At a portal, spare codes that the application does not list count only after the password.
     SpareCodes,
+    /// A grace period no longer keeps users who require MFA from enrolling during a login.
+    RequiredMfaEnrols,
     /// An approval allows one answer to a client, and earlier approvals do not say who gave them.
     SingleApproval,
     /// The outer name of an EAP login must not be another user's.
@@ -107,6 +109,7 @@ impl Tightening {
             Self::BindingDemands => LevelRule::BindingDemands.level(),
             Self::UnknownAccountState => LevelRule::UnknownAccountState.level(),
             Self::RenewalAfterFactors => LevelRule::RenewalAfterFactors.level(),
+            Self::RequiredMfaEnrols => LevelRule::RequiredMfaEnrols.level(),
             Self::SpareCodes => LevelRule::SpareCodes.level(),
             Self::CredentialOrigins => LevelRule::CredentialOrigins.level(),
             Self::QualifiedGroups | Self::BoundNames => LevelRule::BoundNames.level(),
@@ -134,6 +137,7 @@ impl Tightening {
             Self::MigrationEnrolment => msg::tightening_migration_enrolment(),
             Self::StepUpByClient => msg::tightening_step_up_by_client(),
             Self::RenewalAfterFactors => msg::tightening_renewal_after_factors(),
+            Self::RequiredMfaEnrols => msg::tightening_required_mfa_enrols(),
             Self::SpareCodes => msg::tightening_spare_codes(),
             Self::SingleApproval => msg::tightening_single_approval(),
             Self::OuterName => msg::tightening_outer_name(),
@@ -264,6 +268,14 @@ impl Tightening {
                     && applications(state, client).any(|it| it.asks_for_password())
             })
             .with_users(state, |user| user.origin.is_some() && !is_newcomer(state, user)),
+            Self::RequiredMfaEnrols => {
+                let is_changed =
+                    |it: &Application| it.enrolment != Enrolment::Off && it.passthru_until_ms > Some(state.stamp().ms);
+                Affected::clients(state, |client| applications(state, client).any(is_changed))
+                    .only_users(state, |user| {
+                        user.needs_mfa(state.policy()) && has_never_enrolled(state, user)
+                    })
+            }
             Self::SpareCodes => {
                 let is_changed = |it: &Application| {
                     it.is_for_passkeys(self.level())

@@ -112,6 +112,8 @@ pub enum LevelRule {
     /// At a portal, spare codes that the application does not list count only after the password, and can be turned
     /// off. A portal that asks only for a passkey accepts invitations.
     SpareCodes,
+    /// A user who requires MFA has no grace period, and so can enrol. It used to waive the code, and reject the user.
+    RequiredMfaEnrols,
     /// A new local user can choose the first password with an emailed invitation.
     FirstPassword,
     /// Credentials record their origin, and open no higher role until they are confirmed.
@@ -156,6 +158,7 @@ impl LevelRule {
             Self::UnknownAccountState => Level::FIFTH,
             Self::RenewalAfterFactors => Level::FIFTH,
             Self::SpareCodes => Level::FIFTH,
+            Self::RequiredMfaEnrols => Level::FIFTH,
             Self::FirstPassword => Level::FIFTH,
             Self::CredentialOrigins => Level::FIFTH,
             Self::Rollouts => Level::FIFTH,

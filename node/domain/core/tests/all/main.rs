@@ -19,6 +19,7 @@ mod limits;
 mod lockout;
 mod login;
 mod matrix;
+mod newcomers;
 mod origins;
 mod own_passkeys;
 mod pending;

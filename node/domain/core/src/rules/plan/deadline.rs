@@ -82,6 +82,9 @@ impl Plan {
     /// See [`Plan::deadline`]. Runs before any code is waived.
     pub(super) fn find_deadline(&self, state: &State, context: &LoginContext<'_>) -> Option<Deadline> {
         let user = context.user.filter(|_| self.application.has_grace_period())?;
+        if state.level().has(LevelRule::RequiredMfaEnrols) && user.needs_mfa(state.policy()) {
+            return None;
+        }
         let can_ask_passkey = self.kind == ClientKind::Console || self.may_ask_passkey();
         let has_factor = !needs_first_token(state, user) || (can_ask_passkey && has_passkey(state, user));
         let has_token_upstream = context.client.radius().migration_upstream.is_some();
