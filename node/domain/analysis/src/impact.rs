@@ -93,6 +93,7 @@ fn is_same_for_logins(before: &Policy, after: &Policy) -> bool {
         issuer: before.issuer.clone(),
         default_country: before.default_country,
         reminders: before.reminders,
+        invites_at_sign_in: before.invites_at_sign_in,
         mutes_notices: before.mutes_notices,
         mutes_alerts: before.mutes_alerts,
         ..after.clone()

@@ -56,6 +56,9 @@ pub struct Policy {
     /// Whether users get an email about a password reset, and about a new, replaced or removed factor.
     #[serde(default)]
     pub notify_users: bool,
+    /// Whether a user who needs an invitation gets one by email, after entering the password on a sign-in page.
+    #[serde(default)]
+    pub invite_at_sign_in: bool,
     /// Whether admins and super admins get important alerts by email.
     #[serde(default)]
     pub alert_administrators: bool,
@@ -125,6 +128,8 @@ pub struct ChangePolicy {
     pub advance_code_ms: Option<u64>,
     /// Whether users get an email about a password reset, and about a new, replaced or removed factor.
     pub notify_users: Option<bool>,
+    /// Whether a user who needs an invitation gets one by email, after entering the password on a sign-in page.
+    pub invite_at_sign_in: Option<bool>,
     /// Whether admins and super admins get important alerts by email. Default: true.
     pub alert_administrators: Option<bool>,
     /// How many reminders follow an emailed invitation, from 0 to 5.

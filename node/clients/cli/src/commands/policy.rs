@@ -112,6 +112,9 @@ struct PolicyChange {
     /// Whether users may enrol their first token with only a password. If false, they always need an invitation
     #[arg(long)]
     password_enrolment: Option<bool>,
+    /// Email an invitation to users who need one, after they enter their password on a sign-in page
+    #[arg(long)]
+    invite_at_sign_in: Option<bool>,
     /// Whether only super admins may change other admins' passwords, tokens and roles, and give the admin role
     #[arg(long)]
     protect_admins: Option<bool>,
@@ -157,6 +160,7 @@ impl PolicyChange {
             passwords: self.passwords.change(),
             issuer: self.issuer,
             password_enrolment: self.password_enrolment,
+            invite_at_sign_in: self.invite_at_sign_in,
             protect_admins: self.protect_admins,
             address_wait_ms: seconds_to_ms(self.address_wait_s),
             default_country: self.default_country,
@@ -281,6 +285,7 @@ fn text(policy: &Policy) -> String {
         ("time to answer a challenge", duration(policy.challenge_ms)),
         ("issuer in authenticator apps", policy.issuer.clone()),
         ("names of the local domain", local_domains),
+        ("invite at sign-in", yes_no(policy.invite_at_sign_in)),
         ("enrolment by password alone", password_enrolment.to_owned()),
         ("admins protected from admins", protection.to_owned()),
         ("wait for changed addresses", shown_or(address_wait, "none")),

@@ -9,6 +9,7 @@
 //! - It assumes that messages are delivered, that approvers can be reached, and that a passkey works at every host.
 //!   Locks and delays end by themselves, so it ignores them.
 //! - It assumes that an administrator emails an invitation to every user who has a mailbox and no token.
+//!   That includes the invitations which a sign-in sends.
 //! - It assumes that the intruder is rated Safe, and can come from any place that a rule names, through a VPN or proxy.
 //! - It assumes that anyone can forge a remembered station, and that a migration upstream asks for a token.
 //! - It assumes that the intruder can cut off, or wait for the isolation of, any node that a client names.

@@ -114,6 +114,8 @@ pub enum LevelRule {
     SpareCodes,
     /// A user who requires MFA has no grace period, and so can enrol. It used to waive the code, and reject the user.
     RequiredMfaEnrols,
+    /// The policy can have invitations emailed to users who sign in without one.
+    InvitationAtSignIn,
     /// A new local user can choose the first password with an emailed invitation.
     FirstPassword,
     /// Credentials record their origin, and open no higher role until they are confirmed.
@@ -159,6 +161,7 @@ impl LevelRule {
             Self::RenewalAfterFactors => Level::FIFTH,
             Self::SpareCodes => Level::FIFTH,
             Self::RequiredMfaEnrols => Level::FIFTH,
+            Self::InvitationAtSignIn => Level::FIFTH,
             Self::FirstPassword => Level::FIFTH,
             Self::CredentialOrigins => Level::FIFTH,
             Self::Rollouts => Level::FIFTH,

@@ -37,6 +37,7 @@ fn read(asked: ChangePolicy, Draft { settings, errors }: &mut Draft<quorate_core
     set(&mut settings.pins, asked.pins.map(Pins::internal));
     set(&mut settings.keeps_nt_hashes, asked.keep_nt_hashes);
     set_or_remove(&mut settings.issuer, asked.issuer);
+    set(&mut settings.invites_at_sign_in, asked.invite_at_sign_in);
     settings.password_enrolment = asked.password_enrolment.or(settings.password_enrolment);
     settings.protects_admins = asked.protect_admins.or(settings.protects_admins);
     let wait_ms = asked.address_wait_ms.or(settings.address_wait_ms);
@@ -111,6 +112,7 @@ pub fn shape(policy: &quorate_core::Policy) -> Policy {
         default_country: policy.default_country.map(|code| code.to_string()),
         keep_nt_hashes: policy.keeps_nt_hashes,
         advance_code_ms: policy.advance_code_ms,
+        invite_at_sign_in: policy.invites_at_sign_in,
         notify_users: !policy.mutes_notices,
         alert_administrators: !policy.mutes_alerts,
         reminders: policy.reminders.unwrap_or_default().count,

@@ -24,6 +24,7 @@ async fn new_settings_need_the_level_and_survive_changes_that_omit_them() {
     let vpn = "applications/vpn";
     let settings = [
         (POLICY, "password_enrolment", json!(false), json!({"lock_ms": 60_000})),
+        (POLICY, "invite_at_sign_in", json!(true), json!({"lock_ms": 75_000})),
         (POLICY, "address_wait_ms", json!(60_000), json!({"lock_ms": 90_000})),
         (POLICY, "default_country", json!("49"), json!({"lock_ms": 120_000})),
         (vpn, "refuses_spare_codes", json!(true), json!({"enrolment": "off"})),

@@ -1,6 +1,7 @@
 use std::sync::Arc;
 
-use quorate_core::{Directory, DirectorySettings};
+use quorate_core::change::SetPolicy;
+use quorate_core::{Change, Directory, DirectorySettings};
 
 use super::RowOutcome;
 use super::tests::with_gateway;
@@ -71,5 +72,27 @@ async fn many_new_users_are_invited_in_rounds() {
     for count in [limits::REMINDERS_PER_ROUND, 1, 0] {
         let pause = world.admin.bulk.send_due().await.unwrap();
         assert_eq!((world.letters.take().await.len(), pause.is_some()), (count, count > 0));
+    }
+}
+
+#[tokio::test]
+async fn a_sign_in_sends_one_invitation_at_a_time_if_the_policy_allows_it() {
+    let world = with_gateway().await;
+    let office = office(&world).await;
+    hire(&world, "olga");
+    synchronise(&world, &office).await;
+    let (bulk, state) = (&world.admin.bulk, || world.admin.state());
+    let olga = crate::user_named(&state(), "olga@example.org").unwrap().id;
+    assert!(!bulk.invite_at_sign_in(olga).await);
+    world.replica.commit_change(Change::SetPolicy(SetPolicy {
+        invites_at_sign_in: true,
+        ..SetPolicy::to(state().policy(), None)
+    }));
+    for _week in 0..2 {
+        let (one, other) = tokio::join!(bulk.invite_at_sign_in(olga), bulk.invite_at_sign_in(olga));
+        assert_ne!(one, other);
+        assert_eq!(world.letters.take().await.len(), 1);
+        assert_eq!(state().tokens_of(olga).count(), 1);
+        world.clock.advance_ms(8 * 86_400_000);
     }
 }

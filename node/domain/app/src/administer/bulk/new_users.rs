@@ -1,4 +1,4 @@
-//! Automatic invitations of a directory's new users.
+//! Automatic invitations of a directory's new users, and of users who sign in without one.
 //!
 //! The replicated state says who is waiting, so any leader continues where another has stopped. A user whom no email
 //! can reach gets no code, because no one would hand it over, and keeps waiting.
@@ -10,7 +10,7 @@ use std::sync::Arc;
 use quorate_core::change::InviteNewUser;
 use quorate_core::{Actor, Change, DirectoryId, Report, State, TokenId, User, UserId};
 
-use super::registration::Registration;
+use super::registration::{self, Registration};
 use super::route::Route;
 use super::schedule::THIS_NODE;
 use super::{BulkActions, RowOutcome, invite};
@@ -53,11 +53,33 @@ impl BulkActions {
         let Some(user) = state.user(user).filter(|user| is_due(&state, user, now_ms)) else {
             return Ok(None);
         };
+        self.send_automatically(&state, user, now_ms).await
+    }
+
+    /// Emails an invitation if the policy allows it. The caller has verified the user's password. Returns whether a
+    /// message gateway has confirmed the email.
+    pub async fn invite_at_sign_in(&self, user: UserId) -> bool {
+        let (state, now_ms) = (self.submitter.state(), self.submitter.clock.now_ms());
+        let is_allowed = |user: &&Arc<User>| {
+            state.invites_at_sign_in(user, now_ms) && invite::judge(&state, user, now_ms) == RowOutcome::Mailed
+        };
+        let Some(user) = state.user(user).filter(is_allowed) else {
+            return false;
+        };
+        let sent = self.send_automatically(&state, user, now_ms).await;
+        if let Err(error) = &sent {
+            tracing::warn!(%error, user = %user.name, "a user who signed in could not be invited");
+        }
+        matches!(sent, Ok(Some(Report::Sent { .. })))
+    }
+
+    async fn send_automatically(&self, state: &State, user: &User, now_ms: u64) -> Result<Option<Report>, AdminError> {
         let registration = Registration::random(&self.submitter, TokenId(self.submitter.random_id()));
-        let email = registration.email(&Route::of(&state, user, &[], now_ms), false)?;
+        let email = registration.email(&Route::of(state, user, &[], now_ms), false)?;
         let code = registration.create(user.id, Some(&email));
-        self.record_and_send(Change::InviteNewUser(InviteNewUser { code }), email)
-            .await
+        let mut changes = vec![Change::InviteNewUser(InviteNewUser { code })];
+        changes.extend(registration::delete_previous(state, user.id));
+        self.record_and_send(changes, email).await
     }
 }
 

@@ -53,7 +53,7 @@ impl BulkActions {
             secret: self.secret_with(token, &registration.code)?,
             expires_ms: registration.expires_ms,
         });
-        self.record_and_send(change, email).await
+        self.record_and_send(vec![change], email).await
     }
 
     /// The verifiers of this code and, unless one was used, of the token's earlier codes.

@@ -82,13 +82,14 @@ impl BulkActions {
         Ok((!due.is_empty()).then_some(limits::REMINDER_PAUSE))
     }
 
-    /// Sends the email if the log accepts the change, which it does for only one of two leaders.
-    pub(super) async fn record_and_send(&self, change: Change, email: Message) -> Result<Option<Report>, AdminError> {
+    /// Sends the email if the log accepts the changes, which it does for only one of two leaders.
+    pub(super) async fn record_and_send(
+        &self,
+        changes: Vec<Change>,
+        email: Message,
+    ) -> Result<Option<Report>, AdminError> {
         let patience = limits::ADMINISTRATION_DEADLINE;
-        let refused = self
-            .submitter
-            .propose_changes(THIS_NODE, vec![change], patience)
-            .await?;
+        let refused = self.submitter.propose_changes(THIS_NODE, changes, patience).await?;
         Ok(match refused {
             Some(_) => None,
             None => Some(self.submitter.courier.clone().invite(email).await),

@@ -1,4 +1,5 @@
-//! The automatic invitation of a directory's new user. The email is sent only by the node whose change is accepted.
+//! The automatic invitation of a directory's new user, or of a user who signs in without one. The email is sent only by
+//! the node whose change is accepted.
 
 use minicbor::{Decode, Encode};
 
@@ -37,7 +38,7 @@ impl Decide for InviteNewUser {
         let user = state.user(self.code.user).ok_or(Refusal::NotFound)?;
         let is_emailed = self.code.kind == TokenKind::Registration && self.code.verified && !self.code.hint.is_empty();
         require(is_emailed, Field::Hint)?;
-        Refusal::Conflict.unless(state.awaits_invitation(user))?;
+        Refusal::Conflict.unless(state.awaits_invitation(user) || state.invites_at_sign_in(user, state.stamp().ms))?;
         self.code.decide(state, revision)
     }
 

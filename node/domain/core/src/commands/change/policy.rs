@@ -11,7 +11,11 @@ use crate::{
         records::{LocalDomains, PasswordRules, Pins, Policy, Reminders},
         state::State,
     },
-    values::{ids::Revision, level::Level, outcome::Refusal},
+    values::{
+        ids::Revision,
+        level::{Level, LevelRule},
+        outcome::Refusal,
+    },
 };
 
 /// Changes the policy; see [`crate::Policy`].
@@ -59,6 +63,9 @@ pub struct SetPolicy {
     /// See [`Policy::password_enrolment`].
     #[n(13)]
     pub password_enrolment: Option<bool>,
+    /// See [`Policy::invites_at_sign_in`].
+    #[cbor(n(25), skip_if = "crate::values::codec::is_false")]
+    pub invites_at_sign_in: bool,
     /// See [`Policy::address_wait_ms`].
     #[n(14)]
     pub address_wait_ms: Option<u64>,
@@ -103,6 +110,7 @@ impl SetPolicy {
             issuer: policy.issuer.clone(),
             local_domains: policy.local_domains.clone(),
             password_enrolment: policy.password_enrolment,
+            invites_at_sign_in: policy.invites_at_sign_in,
             address_wait_ms: policy.address_wait_ms,
             default_country: policy.default_country,
             keeps_nt_hashes: policy.keeps_nt_hashes,
@@ -138,6 +146,7 @@ impl Decide for SetPolicy {
             issuer: self.issuer.clone(),
             local_domains: self.local_domains.clone(),
             password_enrolment: self.password_enrolment,
+            invites_at_sign_in: self.invites_at_sign_in,
             address_wait_ms: self.address_wait_ms,
             default_country: self.default_country,
             keeps_nt_hashes: self.keeps_nt_hashes,
@@ -153,6 +162,7 @@ impl Decide for SetPolicy {
 
     fn required_level(&self) -> Level {
         match self.issuer.is_none() && self.local_domains.is_empty() {
+            _ if self.invites_at_sign_in => LevelRule::InvitationAtSignIn.level(),
             _ if self.protects_admins.is_some() => Level::FOURTH,
             _ if self.password_enrolment.is_some() || self.address_wait_ms.is_some() => Level::THIRD,
             _ if self.default_country.is_some() || self.keeps_nt_hashes => Level::THIRD,

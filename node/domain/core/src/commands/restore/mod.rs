@@ -9,7 +9,7 @@
 //!
 //! A user who enrolled a first token after the backup has none again. So that no one can take such a user's place with
 //! only the password, applications no longer let users without a token through, and first tokens require a registration
-//! code, at portals too. Nor does a mailbox alone reset a password any more.
+//! code, at portals too. Nor does a mailbox alone reset a password any more, or a sign-in send an invitation.
 //!
 //! The new cluster has a new ID, so that remains of the previous one can neither talk to it nor be mistaken for it. The
 //! founder decides whether it keeps the CA. The numbers of the previous nodes are removed and never reused. The audit
@@ -146,6 +146,7 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &LaterAudi
     let waiting = state.widest_totp_window();
     let taken_back = take_back_all(&mut state, founding.node);
     forget_recent_activity(&mut state);
+    end_invitations_at_sign_in(&mut state);
     let mut narrowed = end_password_only_access(&mut state);
     narrowed.extend(end_resets_without_factor(&mut state));
     let window = match since.may_widen() {
@@ -280,6 +281,15 @@ fn end_extensions(state: &mut State) {
     let extended = users.filter(|user| user.local.as_ref().is_some_and(|it| it.enrol_by_extends));
     for id in Vec::from_iter(extended.map(|user| user.id)) {
         state.with_user(id, |user| user.local.get_or_insert_default().enrol_by_extends = false);
+    }
+}
+
+fn end_invitations_at_sign_in(state: &mut State) {
+    if state.policy().invites_at_sign_in {
+        let (mut policy, revision) = (state.policy().clone(), state.next_revision());
+        (policy.invites_at_sign_in, policy.revision) = (false, revision);
+        state.put_policy(policy);
+        state.spend(revision);
     }
 }
 

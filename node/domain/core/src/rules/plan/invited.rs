@@ -9,7 +9,7 @@ use crate::{
     plan::{Plan, has_passkey, is_newcomer},
     stored::{
         configured::{ApplicationSettings, Enrolment},
-        records::{CodeKinds, Invitation, Role, Standing, Token, TokenKind, User},
+        records::{Channel, CodeKinds, Invitation, Role, Standing, Token, TokenKind, User},
         state::State,
     },
     values::level::Level,
@@ -56,6 +56,25 @@ impl State {
     pub fn lets_password_enrol(&self) -> bool {
         let is_migrating = self.level() >= Level::FOURTH && self.has_migration_upstream();
         self.policy().password_enrolment != Some(false) && !is_migrating
+    }
+
+    /// Whether the right password on a sign-in page gets this user an invitation by email. The previous one must have
+    /// run its full time: that limits the emails, and keeps a password from undoing a withdrawal.
+    pub fn invites_at_sign_in(&self, user: &User, now_ms: u64) -> bool {
+        let has_run_out = |token: &Arc<Token>| {
+            token.standing == Standing::Enabled && token.expired_at(now_ms) && !self.has_ended_permanently(token)
+        };
+        let is_mailbox = |token: &Arc<Token>| token.kind.channel() == Some(Channel::Email) && !token.is_awaited();
+        let mut invitations = self.tokens_of(user.id).filter(|it| it.kind == TokenKind::Registration);
+        self.policy().invites_at_sign_in
+            && user.role == Role::User
+            && is_newcomer(self, user)
+            && !user.awaits_password()
+            && invitations.all(has_run_out)
+            && (user.listed_address(Channel::Email, now_ms).is_some() || self.tokens_of(user.id).any(is_mailbox))
+            && !user.may_know_password(Channel::Email)
+            && self.can_email(user)
+            && !self.has_migration_upstream()
     }
 
     pub(crate) fn has_migration_upstream(&self) -> bool {

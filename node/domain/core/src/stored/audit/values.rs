@@ -206,6 +206,7 @@ impl Values {
             issuer,
             local_domains,
             password_enrolment,
+            invites_at_sign_in,
             address_wait_ms,
             default_country,
             keeps_nt_hashes,
@@ -226,6 +227,7 @@ impl Values {
         self.put("pin", labels([pins.into_str()]));
         self.put("issuer", list(issuer));
         self.put("local_domains", list(local_domains.iter()));
+        self.put("invite_at_sign_in", flag(true).filter(|_| *invites_at_sign_in));
         self.put("password_enrolment", password_enrolment.and_then(flag));
         self.put("protect_admins", protects_admins.and_then(flag));
         self.put("address_wait_ms", address_wait_ms.and_then(duration));

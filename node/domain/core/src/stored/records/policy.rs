@@ -61,6 +61,9 @@ pub struct Policy {
     /// application decides; none means that no one has made the choice, and administrators are warned.
     #[n(14)]
     pub password_enrolment: Option<bool>,
+    /// Whether a user who needs an invitation gets one by email, after entering the password on a sign-in page.
+    #[cbor(n(26), skip_if = "crate::values::codec::is_false")]
+    pub invites_at_sign_in: bool,
     /// How long a phone number or email address that has changed in a directory is not used, in ms; none for no wait.
     #[n(15)]
     pub address_wait_ms: Option<u64>,
@@ -192,6 +195,7 @@ impl Default for Policy {
             issuer: None,
             local_domains: LocalDomains::default(),
             password_enrolment: None,
+            invites_at_sign_in: false,
             address_wait_ms: None,
             default_country: None,
             keeps_nt_hashes: false,

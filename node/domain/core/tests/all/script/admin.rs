@@ -374,6 +374,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             pins: words.or("pins", "if_set").parse::<Pins>().unwrap(),
             passwords: passwords::rules(words),
             local_domains: words.list::<Box<str>>("local", |name| name.into()).into(),
+            invites_at_sign_in: words.has("invites"),
             password_enrolment: words.key("password-enrols").map(|word| word == "yes"),
             protects_admins: words.key("protect-admins").map(|word| word == "yes"),
             address_wait_ms: words.key("address-wait").map(duration_ms),

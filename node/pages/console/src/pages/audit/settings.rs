@@ -179,6 +179,7 @@ fn known(label: &str) -> Option<Text> {
         "sends_per_user" => t("Daily messages per user"),
         "advance_code_ms" => t("Lifetime of codes sent in advance"),
         "alert_administrators" => t("Emails to administrators"),
+        "invite_at_sign_in" => t("Email an invitation to users who sign in without one"),
         "notify_users" => t("Email users about password resets and changed factors"),
         "helpdesk_contact" => t("Helpdesk contact"),
         "sent_code_ms" => t("Lifetime of sent codes"),

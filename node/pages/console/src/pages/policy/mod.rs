@@ -166,6 +166,13 @@ pub(super) fn fields(policy: &Policy) -> Vec<Field> {
     ];
     let factors = vec![
         password_enrolment_field(policy.password_enrolment.is_none()),
+        Field::switch(
+            "invite_at_sign_in",
+            t("Email an invitation to users who sign in without one"),
+        )
+        .hint(t(
+            "Leave this off if the password also opens the mailbox, or lets users change their email address.",
+        )),
         Field::number("reminders", t("Reminders per invitation")).hint(t("0 means never.")),
         Field::number("reminder_days", t("Days between reminders")),
         Field::duration("address_wait_ms", t("Waiting period for changed addresses"))

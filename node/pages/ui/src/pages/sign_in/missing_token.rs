@@ -7,6 +7,16 @@ use quorate_core::{Client, ClientId, CodeKind, CodeKinds, Portal, State, Token, 
 
 use crate::prelude::*;
 
+/// Emails an invitation, if the policy allows it. Any site can link to a sign-in, so only a form sends one.
+pub(super) async fn invite(services: &Services, browser: &Browser, missing: MissingToken) -> Option<Notice> {
+    let is_sent = browser.is_post && services.administrator.bulk.invite_at_sign_in(missing.user).await;
+    is_sent.then(|| {
+        Notice::good(t(
+            "We have emailed you an invitation. Follow it to set up your second factor.",
+        ))
+    })
+}
+
 /// The reason, and what to do.
 pub(super) fn notice(services: &Services, client: ClientId, missing: MissingToken) -> Notice {
     if missing.kinds == CodeKinds::REGISTRATION {
