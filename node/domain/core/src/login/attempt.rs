@@ -36,7 +36,7 @@ pub(super) struct Attempt {
     pub policy: Policy,
     pub account: Option<Account>,
     /// Where the user can get a first token.
-    pub portal: Option<Arc<crate::Portal>>,
+    pub signpost: Option<super::welcome::Signpost>,
     /// The directory that checks the password, if the cluster does not. For an unknown user, the directory of the
     /// name's domain.
     pub directory: Option<Arc<Directory>>,
@@ -178,9 +178,9 @@ impl Attempt {
         let begun = request.begun.or_else(begun_before);
         let meant = request.user.as_ref().filter(|_| level >= Level::SECOND);
         let mut attempt = Attempt {
-            portal: account
+            signpost: account
                 .as_ref()
-                .and_then(|account| super::welcome::portal(state, &plan, account)),
+                .and_then(|account| super::welcome::signpost(state, &plan, account, now_ms)),
             user_name: match meant {
                 Some(name) => Conversation::name_digest(name.to_string().as_bytes()),
                 None => Conversation::name_digest(&request.user_name),

@@ -22,7 +22,8 @@ pub enum ChallengeKind {
     /// A registration code.
     #[n(2)]
     RegistrationCode,
-    /// A code of a token that the user first has to enrol, behind this link.
+    /// A code of a token that the user first has to enrol, behind this link. The link is empty if only the helpdesk
+    /// can help; pages get a reject instead of such a challenge.
     #[n(21)]
     Portal(#[n(0)] Box<str>),
     /// Nothing: any answer waits for the approvers.

@@ -549,7 +549,9 @@ impl SealState {
     /// If the challenge names a portal, replaces its address by a link for this user.
     #[must_use]
     pub fn with_link(mut self, link: impl FnOnce(&str, UserId) -> String) -> Self {
-        if let ChallengeKind::Portal(url) = &mut self.prompt.asks {
+        if let ChallengeKind::Portal(url) = &mut self.prompt.asks
+            && !url.is_empty()
+        {
             let link = link(url, self.conversation.user);
             self.prompt.text = self.prompt.text.replacen(&**url, &link, 1).into();
             *url = link.into();

@@ -45,3 +45,37 @@ fn a_user_who_requires_mfa_enrols_during_a_grace_period() {
         assert_eq!(is_announced, level == Level::FOURTH);
     }
 }
+
+#[test]
+fn a_prompt_has_a_link_only_if_the_portal_would_let_the_user_enrol() {
+    let mut world = site(
+        Level::CURRENT,
+        &[
+            "admin create-application invited enrol=code ; create-gateway mail channels=email",
+            "admin create-client door application=invited secrets=none networks=none ; create-portal door client=door",
+            "admin create-token inbox kind=email user=ann verified=no",
+        ],
+    );
+    let (link, helpdesk) = ("Set it up at https://door", "Ask your helpdesk for an invitation");
+    expect(&mut world, "login vpn ann pw", helpdesk);
+    change(
+        &mut world,
+        &["admin create-token letter user=ann kind=registration lasts=3600s"],
+    );
+    expect(&mut world, "login vpn ann pw", link);
+    world.run_line("wait 3601s");
+    expect(&mut world, "login vpn ann pw", helpdesk);
+    change(&mut world, &["admin set-policy invites=yes"]);
+    expect(&mut world, "login vpn ann pw", link);
+    for line in [
+        "admin set-access ann role=helpdesk",
+        "admin end-sessions ann",
+        "admin disable-token letter",
+    ] {
+        let mut world = world.clone();
+        change(&mut world, &[line]);
+        expect(&mut world, "login vpn ann pw", helpdesk);
+        let invite = "admin invite-new-user again user=ann kind=registration lasts=3600s hint=x@x";
+        expect(&mut world, invite, "refused");
+    }
+}

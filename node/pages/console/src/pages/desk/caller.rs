@@ -49,7 +49,7 @@ pub(super) fn job(visit: &Visit, user: &User) -> Job {
         note: match (has_codes, buttons.is_empty()) {
             (true, _) => t("Ask for a code, never for the password or PIN."),
             (false, false) => t("The caller approves a request on their phone."),
-            (false, true) => t("This user has no token that can identify a caller."),
+            (false, true) => t("This user has no token to check. Call back on a known number, or meet the user."),
         },
         controls: code_field(visit, user.id, false)
             .only_if(has_codes)

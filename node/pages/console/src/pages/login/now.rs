@@ -194,7 +194,9 @@ fn no_factor(visit: &Visit, user: &User) -> Finding {
         .filter(|it| it.kind.is_device() && !it.is_awaited());
     let remedy = match devices.any(|token| token.standing.waits_for_code()) {
         true => t("Open the user’s new token and verify it with its current code."),
-        false => t("Identify the caller, then send an enrolment link or issue a temporary code."),
+        false => {
+            t("Send an enrolment link by email. Before you hand over a link or a code, call back on a known number.")
+        }
     };
     Finding::new(
         Tone::Warning,
