@@ -60,6 +60,9 @@ pub fn by_email(stage: &Stage, machines: &Cluster, mailbox: &Server) -> Result<(
     stage.lacks("Continue setup")?;
     stage.lacks("Setup checklist")?;
 
+    email(mailbox, |it| {
+        it.text.contains("Wi-Fi:") && it.text.contains("nurse1@example.org,123456")
+    })?;
     wifi.connect(node, NURSE, PASSWORD)?.must_be_rejected()?;
     let identity = format!("{NURSE},{}", app.code());
     wifi.connect(&machines.nodes[1], &identity, PASSWORD)?.must_succeed()?;
@@ -102,7 +105,9 @@ fn follow_recommendations(user: &Browser, link: &str) -> Result<App> {
     user.open(link)?;
     user.fill("Password", PASSWORD)?;
     user.click("Continue")?;
+    user.see("For Wi-Fi, we recommend approval on your phone")?;
     let app = add_app(user)?;
+    user.see("nurse1@example.org,123456")?;
     user.click("Add a passkey")?;
     user.see("The passkey was saved")?;
     Ok(app)
@@ -125,7 +130,8 @@ fn reset_password(user: &Browser, portal: &str, mailbox: &Server, code: &str) ->
     user.click("Forgot your password?")?;
     user.see("Enter your PIN")?;
     // The email is in the user's own language. Unlike the invitation, it has no link.
-    let pin = email(mailbox, |it| it.link().is_err() && it.code().is_ok())?.code()?;
+    let has_pin = |it: &Message| it.link().is_err() && it.code().is_ok() && !it.text.contains("Wi-Fi:");
+    let pin = email(mailbox, has_pin)?.code()?;
     user.fill("PIN", &pin)?;
     user.fill("New password", NEW_PASSWORD)?;
     user.fill("Code from your authenticator app", code)?;

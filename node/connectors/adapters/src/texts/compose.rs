@@ -8,7 +8,8 @@ use quorate_message::utc;
 
 use super::labels::Labels;
 use super::{
-    WrittenText, account_notices, built_in_for, codes, invitations, mails, new_places, placeholders, template,
+    WrittenText, account_notices, built_in_for, codes, instructions, invitations, mails, new_places, placeholders,
+    template,
 };
 use crate::gateways::{delivery_channel, listed};
 
@@ -167,7 +168,18 @@ fn fill_in(texts: &Texts, message: &Message) -> Result<Rendered, String> {
         let subject = format!("{} {}", Labels::of(language).reminder, rendered.subject);
         rendered.subject = subject[..subject.floor_char_boundary(quorate_delivery::limits::SUBJECT_BYTES)].to_owned();
     }
+    if let Some(postscript) = postscript(&message.occasion, language) {
+        rendered.text = [rendered.text.trim_end(), "\n\n", &postscript, "\n"].concat().into();
+    }
     Ok(rendered)
+}
+
+/// What only some users are told. It follows the template, so that custom templates need no placeholder for it.
+fn postscript(occasion: &SendReason, language: &str) -> Option<String> {
+    match occasion {
+        SendReason::AccountChanged(change) => instructions::paragraphs(&change.instructions, language),
+        _ => None,
+    }
 }
 
 fn minute(at_ms: u64) -> String {
@@ -218,6 +230,7 @@ fn sample(purpose: TextPurpose, channel: Channel, language: &str) -> Message {
         _ => SendReason::AccountChanged(AccountChange {
             purpose,
             kinds: vec![CodeKind::Passkey],
+            instructions: Vec::new(),
             at_ms: SAMPLE_MS,
         }),
     };

@@ -4,6 +4,7 @@ mod account_notices;
 mod address_notices;
 mod codes;
 mod compose;
+mod instructions;
 mod invitations;
 mod labels;
 mod links;

@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use quorate_core::login::Instruction;
 use quorate_core::risk::{Country, Site, UserAgent};
 use quorate_core::{
     Appearance, Channel, CodeId, CodeKind, Domain, Gateway, GatewayId, Level, MessageText, Report, State, TextPurpose,
@@ -256,6 +257,8 @@ pub struct AccountChange {
     pub purpose: TextPurpose,
     /// The kinds of the new factors, or otherwise of the removed ones.
     pub kinds: Vec<CodeKind>,
+    /// How to log in with a first token; empty for other changes.
+    pub instructions: Vec<Instruction>,
     pub at_ms: u64,
 }
 

@@ -54,6 +54,7 @@ mod conversation;
 mod early;
 mod enrolling;
 mod factor;
+mod instructions;
 mod machine;
 mod network;
 mod passkey;
@@ -75,6 +76,7 @@ pub use self::{
     conversation::{Conversation, OpenedState},
     enrolling::{EnrolToken, MakeKey},
     factor::Proven,
+    instructions::{ClientLabel, CodeEntry, Instruction, instructions, labelled_clients},
     passkey::PasskeyAnswer,
     phone::{AwaitPhone, ShowNumber},
     qr::{QR_WORD, Qr, QrOffer},

@@ -1,11 +1,12 @@
 //! What users without a token are asked and told.
 
 use quorate_core::{
-    Level,
+    CodeKind, CodeKinds, Level, UserId,
+    login::{self, ClientLabel, CodeEntry},
     tightening::{self, Affected, Tightening},
 };
 
-use crate::script::World;
+use crate::script::{World, words::id};
 
 fn site(level: Level, lines: &[&str]) -> World {
     let mut world = World::at(level);
@@ -78,4 +79,37 @@ fn a_prompt_has_a_link_only_if_the_portal_would_let_the_user_enrol() {
         let invite = "admin invite-new-user again user=ann kind=registration lasts=3600s hint=x@x";
         expect(&mut world, invite, "refused");
     }
+}
+
+#[test]
+fn instructions_cover_clients_without_prompts_and_name_no_switch() {
+    let mut world = site(
+        Level::CURRENT,
+        &[
+            "admin change-application app factors=password,totp|push",
+            "admin create-client wlc device=wireless methods=ttls_pap networks=10.0.0.0/24",
+            "admin create-client core device=switch modes=one at=+ networks=10.0.1.0/24",
+            "admin create-client closed modes=one networks=10.0.2.0/24 ; create-rule no client=closed then=refuse",
+        ],
+    );
+    for n in 0..4 {
+        let line = format!("admin create-client edge{n} device=other modes=one at=+ networks=10.1.{n}.0/24");
+        change(&mut world, &[&line]);
+    }
+    let told = |kind| {
+        let ann = world.state.user(UserId(id("ann"))).unwrap();
+        let mut all = login::instructions(&world.state, ann, CodeKinds::of(&[kind]), world.now_ms);
+        all.sort_by_key(|it| it.client != ClientLabel::Wifi);
+        Vec::from_iter(all.into_iter().map(|it| (it.client, it.entry)))
+    };
+    let with_app = [
+        (ClientLabel::Wifi, CodeEntry::AfterName("ann,123456".into())),
+        (
+            ClientLabel::NetworkDevices,
+            CodeEntry::WithPassword("********+123456".into()),
+        ),
+    ];
+    assert_eq!(told(CodeKind::Totp), with_app);
+    assert_eq!(told(CodeKind::Push), [(ClientLabel::Wifi, CodeEntry::Push)]);
+    assert!(told(CodeKind::Hotp).is_empty());
 }

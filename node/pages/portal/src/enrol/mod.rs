@@ -5,6 +5,7 @@
 
 mod address;
 mod app;
+pub(super) mod instructions;
 pub(super) mod methods;
 mod needs;
 pub(super) mod new_phone;
@@ -183,7 +184,10 @@ fn step(visit: &Visit, id: TokenId, checked: Option<FirstCode>) -> Outcome {
             let passkey = offers_passkey
                 .then(|| methods::passkey(visit, &owner, &Needs::of(visit, &owner)))
                 .flatten();
+            let push =
+                (offers_passkey && token.kind != TokenKind::Push).then(|| instructions::push_offer(visit, &owner));
             page.under(t("Choose another method"), ENROL)
+                .part(Html::all(push.flatten()))
                 .part(Html::all(passkey).within("enrol-ways"))
         }
     })
@@ -302,6 +306,7 @@ fn registered(visit: &Visit, owner: &Owner<'_>, token: &Token) -> Outcome {
             .with("disowned", 1)
             .with("replaces", token.id)
     });
+    let page = page.part(Html::all(instructions::card(visit, owner)));
     let page = page.part(Html::all(next)).part(Html::all(needs.referral()));
     visit.show(page.part(leave).part(Html::all(stranger)))
 }

@@ -1,20 +1,23 @@
 //! Which of the user's apps still lack a sign-in method, and which method to add for them.
 
 use std::cmp::Reverse;
+use std::collections::BTreeMap;
 
 use quorate_analysis::readiness;
 use quorate_core::command::Owner;
+use quorate_core::login::{self, ClientLabel};
 use quorate_core::{ClientId, CodeKind};
 use quorate_ui::prelude::*;
 use quorate_ui::{limits, words};
 
-use super::{ENROL, address, methods, passkey_button};
+use super::{ENROL, address, instructions, methods, passkey_button};
 
 pub(crate) struct Needs(Vec<App>);
 
 /// A client that the user is meant to use, and has no token for.
 struct App {
-    name: Text,
+    client: ClientId,
+    label: ClientLabel,
     /// The kinds that this portal offers, and of which one would do.
     kinds: Vec<CodeKind>,
 }
@@ -23,16 +26,19 @@ impl Needs {
     pub(crate) fn of(visit: &Visit, owner: &Owner<'_>) -> Self {
         let (state, offered) = (visit.state(), methods::offered(visit, owner));
         let host = visit.portal.as_ref().map_or("", |portal| portal.host());
+        let labels = BTreeMap::from_iter(
+            login::labelled_clients(&state)
+                .into_iter()
+                .map(|(client, label)| (client.id, label)),
+        );
         let app = |missing: readiness::MissingCode| {
             let client = state.client(missing.client)?;
             let serves = |kind: &CodeKind| {
                 missing.kinds.contains(*kind) && (*kind != CodeKind::Passkey || state.is_passkey_host(host, client))
             };
             Some(App {
-                name: match client.id {
-                    ClientId::CONSOLE => t("Quorate console"),
-                    _ => client.name.text(),
-                },
+                client: client.id,
+                label: labels.get(&client.id)?.clone(),
                 kinds: offered.iter().copied().filter(serves).collect(),
             })
         };
@@ -44,7 +50,9 @@ impl Needs {
     pub(super) fn best(&self) -> Option<CodeKind> {
         let served = |kind: &CodeKind| self.0.iter().filter(|app| app.kinds.contains(kind)).count();
         let helpful = methods::KINDS.into_iter().filter(|kind| served(kind) > 0);
-        helpful.min_by_key(|kind| Reverse(served(kind)))
+        // Devices save the password for Wi-Fi, and do not ask for a code.
+        let has_wifi = self.0.iter().any(|app| app.label == ClientLabel::Wifi);
+        helpful.min_by_key(|kind| Reverse((served(kind), has_wifi && *kind == CodeKind::Push)))
     }
 
     /// The apps that a token of this kind would serve.
@@ -91,7 +99,16 @@ impl Needs {
     }
 
     fn names(&self, is_wanted: impl Fn(&App) -> bool) -> Option<Text> {
-        let names = Vec::from_iter(self.0.iter().filter(|app| is_wanted(app)).map(|app| app.name.clone()));
+        let mut apps = Vec::<&App>::new();
+        for app in self.0.iter().filter(|app| is_wanted(app)) {
+            if apps.iter().all(|it| it.label != app.label) {
+                apps.push(app);
+            }
+        }
+        let names = Vec::from_iter(apps.iter().map(|app| match app.client {
+            ClientId::CONSOLE => t("Quorate console"),
+            _ => instructions::name(&app.label),
+        }));
         (!names.is_empty()).then(|| words::shortened(names, limits::APPS_NAMED))
     }
 }

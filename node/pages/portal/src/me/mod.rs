@@ -52,6 +52,7 @@ async fn show(visit: Visit) -> Outcome {
         .part(Html::all(missing))
         .part(Html::all(apps.map(|tiles| Card::new(t("My apps")).part(tiles))))
         .part(factors::card(&visit, &owner, &tokens).await?)
+        .part(Html::all(enrol::instructions::card(&visit, &owner)))
         .part(Html::all(recovery::second_way(&visit, &owner)))
         .part(Html::all(sessions::card(&visit)))
         .part(Html::all(browsers(&visit)))

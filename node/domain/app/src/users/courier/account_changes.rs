@@ -7,9 +7,10 @@
 use std::collections::BTreeMap;
 
 use quorate_core::audit::{ChangeKind, Object};
+use quorate_core::login::{self, Instruction};
 use quorate_core::{
     Actor, AdminEvent, Change, Channel, CodeKind, Command, Event, Level, Stamp, Standing, State, TextPurpose, Token,
-    TokenId, TokenKind, User, UserEvent, UserId,
+    TokenId, TokenKind, User, UserEvent, UserId, plan,
 };
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -53,6 +54,7 @@ impl Courier {
             let Some(user) = state.user(user).filter(|user| state.can_email(user)) else {
                 continue;
             };
+            let instructions = changes.instructions(&state, user, at_ms);
             for address in self.mailboxes(&state, user, &changes.added) {
                 let notice = |change| {
                     self.notice_to(
@@ -62,7 +64,7 @@ impl Courier {
                         SendReason::AccountChanged(change),
                     )
                 };
-                notices.extend(changes.summaries(at_ms).map(notice));
+                notices.extend(changes.summaries(&instructions, at_ms).map(notice));
             }
         }
         notices
@@ -85,7 +87,14 @@ impl Courier {
 }
 
 impl Changes<'_> {
-    fn summaries(&self, at_ms: u64) -> impl Iterator<Item = AccountChange> {
+    fn instructions(&self, state: &State, user: &User, now_ms: u64) -> Vec<Instruction> {
+        match !self.added.is_empty() && plan::needs_first_token(state, user) {
+            true => login::instructions(state, user, kinds(&self.added).into_iter().collect(), now_ms),
+            false => Vec::new(),
+        }
+    }
+
+    fn summaries(&self, instructions: &[Instruction], at_ms: u64) -> impl Iterator<Item = AccountChange> {
         let factors = match (&self.added[..], &self.removed[..]) {
             ([], []) => None,
             (added, []) => Some((TextPurpose::FactorAdded, kinds(added))),
@@ -98,7 +107,12 @@ impl Changes<'_> {
         factors
             .into_iter()
             .chain(password)
-            .map(move |(purpose, kinds)| AccountChange { purpose, kinds, at_ms })
+            .map(move |(purpose, kinds)| AccountChange {
+                purpose,
+                kinds,
+                instructions: instructions.to_vec(),
+                at_ms,
+            })
     }
 }
 

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use minicbor::{Decode, Encode};
 use quorate_core::command::{Notice, SettleNotice, WithNotices};
+use quorate_core::login::Instruction;
 use quorate_core::{Channel, CodeId, Command, Domain, Level, Report, State, TextPurpose, limits as core_limits};
 use quorate_message::msg;
 use quorate_pacing::Backoff;
@@ -38,6 +39,9 @@ struct Content {
     at_ms: u64,
     #[n(6)]
     domain: Domain,
+    /// Earlier releases have none.
+    #[cbor(n(7), default)]
+    instructions: Vec<Instruction>,
 }
 
 /// For each notice that this node could not send: when it tries again, and the pause before that.
@@ -112,6 +116,7 @@ impl Courier {
             purpose: change.purpose,
             kinds: change.kinds.iter().map(|kind| kind.into_str().to_owned()).collect(),
             at_ms: change.at_ms,
+            instructions: change.instructions.clone(),
             domain: message.domain,
         };
         let plain = Zeroizing::new(minicbor::to_vec(content).ok()?);
@@ -141,6 +146,7 @@ impl Courier {
                 purpose: content.purpose,
                 kinds: content.kinds.iter().filter_map(|kind| kind.parse().ok()).collect(),
                 at_ms: content.at_ms,
+                instructions: content.instructions,
             }),
             application: String::new(),
             client: String::new(),

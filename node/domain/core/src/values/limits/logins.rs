@@ -60,5 +60,11 @@ pub const KEPT_BYTES: usize = 112;
 /// Bytes of a challenge's text: one Reply-Message (RFC 2865, section 5.18).
 pub const PROMPT_BYTES: usize = 253;
 
+/// RADIUS clients of one device type that users are told by name. More are a fleet, whose names mean nothing to users.
+pub const DEVICES_NAMED: usize = 3;
+
+/// Clients for which a user is told how to log in: about one screen of a phone.
+pub const INSTRUCTIONS: usize = 6;
+
 /// Bytes of a portal's address that leave room in a challenge for its sentence and the rest of a link.
 pub const PROMPT_URL_BYTES: usize = 130;
