@@ -20,6 +20,35 @@ fn a_keypad_and_recovery_codes() {
     play(keypad);
 }
 
+#[test]
+fn a_sign_in_names_the_deadline_and_leads_to_an_invitation() {
+    play_on_three_nodes(straggler);
+}
+
+fn straggler(portal: &mut Portal) -> Result<()> {
+    let (name, address, api) = ("sven.late", "sven.late@example.org", portal.api()?);
+    let grace = json!({"factors": [["password"], ["totp"]], "passthru_until_ms": 4_118_000_000_000u64});
+    let wiki = Wiki::behind(Proxy::Nginx, portal, "notes", grace)?;
+    portal.newcomer(name)?;
+    api.add_token(name, &json!({"kind": "email", "address": address}))?;
+    let policy = json!({"password_enrolment": false, "invite_at_sign_in": true});
+    api.patch("/api/v1/policy?allow_lockout=100", &policy)?;
+    portal.cluster.converged()?;
+    portal.open(&wiki.url)?;
+    enter(portal, name, PASSWORD)?;
+    portal.see("Set up your second factor by")?;
+    portal.see("2100")?;
+    portal.look("needs-deadline")?;
+    portal.click("Set it up now")?;
+    enter(portal, name, PASSWORD)?;
+    portal.see("We have emailed you an invitation")?;
+    let invitation = portal.inbox.next(address)?;
+    ensure!(invitation.text.contains("2100-06-30"), "{invitation:?}");
+    portal.open(&invitation.link()?)?;
+    answer(portal, "Password", PASSWORD)?;
+    portal.see("Set up an authenticator app")
+}
+
 fn only_a_passkey(portal: &mut Portal) -> Result<()> {
     let name = "nora.falk";
     let wiki = Wiki::behind(

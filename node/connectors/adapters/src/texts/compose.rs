@@ -177,6 +177,9 @@ fn fill_in(texts: &Texts, message: &Message) -> Result<Rendered, String> {
 /// What only some users are told. It follows the template, so that custom templates need no placeholder for it.
 fn postscript(occasion: &SendReason, language: &str) -> Option<String> {
     match occasion {
+        SendReason::Invitation { deadline_ms, .. } => {
+            deadline_ms.map(|at_ms| Labels::of(language).deadline.replace("{time}", &minute(at_ms)))
+        }
         SendReason::AccountChanged(change) => instructions::paragraphs(&change.instructions, language),
         _ => None,
     }
@@ -225,6 +228,7 @@ fn sample(purpose: TextPurpose, channel: Channel, language: &str) -> Message {
             chooses_password: false,
             is_reminder: false,
             display_name: SAMPLE.display_name.to_owned(),
+            deadline_ms: None,
         },
         // This occasion can name any purpose, and has a value for every other placeholder.
         _ => SendReason::AccountChanged(AccountChange {
@@ -255,6 +259,19 @@ fn sample(purpose: TextPurpose, channel: Channel, language: &str) -> Message {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_deadline_follows_the_unchanged_text_of_an_invitation() {
+        let text = |message: &Message| render(&CustomTemplates::default(), message).unwrap().0.text;
+        let mut message = sample(TextPurpose::Invitation, Channel::Email, "de");
+        let undated = text(&message);
+        if let SendReason::Invitation { deadline_ms, .. } = &mut message.occasion {
+            *deadline_ms = Some(SAMPLE_MS);
+        }
+        let dated = text(&message);
+        let added = dated.strip_prefix(undated.as_str()).unwrap();
+        assert!(added.contains("bis 2030-01-31 12:00 UTC"), "{added}");
+    }
 
     #[test]
     fn an_invitation_greets_by_display_name_if_there_is_one() {

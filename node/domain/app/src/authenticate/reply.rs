@@ -9,9 +9,10 @@
 
 use std::sync::Arc;
 
-use quorate_core::plan::{LoginContext, plan};
+use quorate_core::plan::{LoginContext, needs_first_token, plan};
 use quorate_core::reply::{Login, Reply, ReplyKind, reply, text_for_strangers};
-use quorate_core::{Attribute, Client, State, User, UserId, UserName};
+use quorate_core::{Attribute, Client, State, User, UserId, UserName, limits as core_limits};
+use quorate_message::utc;
 use tokio::time::Instant;
 
 use super::{AccessRequest, Answer, Authenticator, Decision};
@@ -64,7 +65,15 @@ impl Authenticator {
     pub(super) fn with_reply(&self, answer: Answer, asked: &Asked) -> Answer {
         let state = self.deps.state();
         let reply = match &answer.decision {
-            Decision::Accept(admission) => self.accept(&state, asked, admission.grantee().user),
+            Decision::Accept(admission) => {
+                let user = admission.grantee().user;
+                let mut reply = self.accept(&state, asked, user);
+                // A device may parse an operator's own text, so nothing is added to that.
+                if reply.message.is_none() && asked.client.is_radius() {
+                    reply.message = user.and_then(|user| self.deadline_text(&state, asked, user));
+                }
+                reply
+            }
             Decision::Reject(_) => {
                 let own = text_for_strangers(&state, &asked.client, ReplyKind::Reject);
                 Reply::saying(own.or_else(|| answer.reply.message.clone()))
@@ -85,6 +94,21 @@ impl Authenticator {
             ..self.context_of(state, asked, &asked.client, user.map(|user| &**user))
         };
         self.attributes(state, &context, reply)
+    }
+
+    /// Until when the password is enough at this client, and where to enrol.
+    fn deadline_text(&self, state: &State, asked: &Asked, user: UserId) -> Option<Box<str>> {
+        let user: &User = state.user(user).filter(|user| needs_first_token(state, user))?;
+        let context = self.context_of(state, asked, &asked.client, Some(user));
+        let ends_ms = plan(state, &context)?.grace_ends_ms()?;
+        let date = format!("You need a second factor from {:.16} UTC.", utc(ends_ms));
+        let text = match state.enrolment_portal(user, context.now_ms) {
+            Some(portal) if portal.url.len() <= core_limits::PROMPT_URL_BYTES => {
+                format!("{date} Set it up at {}", portal.url)
+            }
+            _ => state.referral(user, &date),
+        };
+        Some(text.into())
     }
 
     pub(super) fn context_of<'a>(

@@ -247,6 +247,8 @@ pub enum SendReason {
         is_reminder: bool,
         /// The user's display name; may be empty.
         display_name: String,
+        /// When the user's grace period ends; none if it has no date, or is over.
+        deadline_ms: Option<u64>,
     },
 }
 

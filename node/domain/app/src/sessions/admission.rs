@@ -85,6 +85,15 @@ impl Sessions {
             )
     }
 
+    /// Until when the password is enough for a sign-in like this session's; none unless a grace period has a date.
+    #[must_use]
+    pub fn grace_ends_ms(&self, session: &Session) -> Option<u64> {
+        let state = self.deps.state();
+        let record = state.session(session.user.id, session.id)?;
+        let read = |context: &LoginContext<'_>| plan::plan(&state, context)?.grace_ends_ms();
+        self.with_context(&state, record, record.source, read).ok()?
+    }
+
     /// Since when the factors of a new sign-in must have been proven, by the request and by the client's maximum age.
     #[must_use]
     pub fn not_before_ms(&self, client: &Client, demands: Demands) -> u64 {

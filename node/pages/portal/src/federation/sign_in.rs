@@ -79,7 +79,8 @@ pub(super) async fn page(mut call: Call<'_>) -> Handled {
             sign_in::enter(&signed_in, &browser.address)
         }
         Continue(mut signed_in) => {
-            let answered = answer(&mut call, &request, &client, &signed_in.session, signed_in.news.take()).await;
+            let news = signed_in.take_news();
+            let answered = answer(&mut call, &request, &client, &signed_in.session, news).await;
             // The session has started even if the answer fails, and the browser must be able to end it.
             let mut response = answered.unwrap_or_else(|rejection| rejected(browser, rejection));
             signed_in.remember(&mut response);
@@ -146,13 +147,13 @@ async fn answer(
     request: &SignInRequest,
     client: &Client,
     session: &Session,
-    news: Option<String>,
+    news: Option<Notice>,
 ) -> Handled {
     let browser = call.browser;
     let result = match request.device() {
         Some(waiting) => device::confirm(call, request, waiting, client, session).await,
         None => {
-            let notice = news.filter(|_| !request.is_passive).map(Notice::warning);
+            let notice = news.filter(|_| !request.is_passive);
             call.provider
                 .answer(call.exchange, call.portal, request, session)
                 .await

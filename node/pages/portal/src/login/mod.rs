@@ -185,7 +185,8 @@ async fn admit(services: &Services, browser: &Browser, site: &Site, shared: Opti
             ControlFlow::Break(page) => return page,
         },
     };
-    let mut response = answer(services, browser, site, &signed_in.session, signed_in.news.take());
+    let news = signed_in.take_news();
+    let mut response = answer(services, browser, site, &signed_in.session, news);
     signed_in.remember(&mut response);
     response
 }
@@ -214,7 +215,7 @@ fn encoded_len(value: &str) -> usize {
     form_urlencoded::byte_serialize(value.as_bytes()).map(str::len).sum()
 }
 
-fn answer(services: &Services, browser: &Browser, site: &Site, session: &Session, news: Option<String>) -> Response {
+fn answer(services: &Services, browser: &Browser, site: &Site, session: &Session, news: Option<Notice>) -> Response {
     let wanted = LoginPageRequest {
         recipient: site.recipient(),
         issuer: &site.portal,
@@ -228,7 +229,7 @@ fn answer(services: &Services, browser: &Browser, site: &Site, session: &Session
     // News, such as that the clock of a phone is off, needs time to be read. The link then fetches a new answer.
     if let Some(news) = news {
         let onward = Link::new(t("Continue"), browser.address.as_str()).class("button primary");
-        return browser.show(page.part(Notice::warning(news)).part(onward));
+        return browser.show(page.part(news).part(onward));
     }
     let query = Values::default().with("answer", answer);
     let url = query.with("state", browser.query.get("state")).at(&site.return_url);

@@ -2,7 +2,7 @@
 
 use quorate_core::change::{CreateToken, DeleteToken};
 use quorate_core::method::{self, TEMPORARY_DIGITS};
-use quorate_core::{Change, Channel, CodeId, Domain, State, TokenId, TokenKind, UserId};
+use quorate_core::{Change, Channel, CodeId, Domain, State, TokenId, TokenKind, UserId, plan};
 use quorate_seal::Field;
 use zeroize::Zeroizing;
 
@@ -77,6 +77,7 @@ impl<'a> Registration<'a> {
                 chooses_password: route.chooses_password(),
                 is_reminder,
                 display_name: user.display_name.to_string(),
+                deadline_ms: plan::deadline_ms(route.state, user, route.now_ms).filter(|at_ms| route.now_ms < *at_ms),
             },
             code: link.unwrap_or_else(|| self.code.clone()),
             lifetime_ms: REGISTRATION_MS,

@@ -116,3 +116,37 @@ async fn a_reject_says_the_same_to_everyone_and_carries_nothing() {
         assert_eq!(answer.reply, expected, "{name}");
     }
 }
+
+#[tokio::test]
+async fn an_accept_names_the_deadline_unless_the_operator_has_a_text() {
+    let gateway = Gateway::current(INTERACTIVE).await;
+    let (world, id) = (&gateway.world, gateway.client.application);
+    let mut settings = world.admin.state().application(id).unwrap().settings.clone();
+    settings.passthru_until_ms = Some(4_102_444_800_000);
+    world.admin.configured.change(ROOT, id, None, settings).await.unwrap();
+    world.add_user(crate::testing::user_with_password("bob", None)).await;
+    let message = async || {
+        gateway
+            .login("bob", crate::testing::PASSWORD)
+            .await
+            .reply
+            .message
+            .unwrap()
+    };
+    let date = "You need a second factor from 2100-01-01 00:00 UTC.";
+    assert_eq!(
+        &*message().await,
+        format!("{date} Ask your helpdesk for an invitation.")
+    );
+    world.add_portal("door", None).await;
+    assert_eq!(
+        &*message().await,
+        format!("{date} Set it up at https://door.example.org")
+    );
+    assert_eq!(gateway.login("bob", "wrong").await.reply.message, None);
+
+    let mut rule = setting(filter("staff"));
+    rule.messages.accept = Some("group=staff".into());
+    world.admin.configured.create::<ReplyRuleId>(ROOT, rule).await.unwrap();
+    assert_eq!(&*message().await, "group=staff");
+}

@@ -10,7 +10,7 @@ use quorate_core::login::{ChallengeKind, QR_WORD};
 use zeroize::Zeroizing;
 
 use super::fields::Fields;
-use super::{missing_token, show, view, waiting, without_cookies, words};
+use super::{deadline, missing_token, show, view, waiting, without_cookies, words};
 use crate::pages::passkeys;
 use crate::prelude::*;
 use crate::{captcha, kept, protect};
@@ -86,6 +86,8 @@ pub struct SignedIn {
     device_cookie: Option<Zeroizing<String>>,
     /// For the next page, in the reader's language.
     pub news: Option<String>,
+    /// The portal that the news asks the user to enrol at.
+    enrol_at: Option<String>,
 }
 
 impl From<Session> for SignedIn {
@@ -97,11 +99,21 @@ impl From<Session> for SignedIn {
             sso_cookie: None,
             device_cookie: None,
             news: None,
+            enrol_at: None,
         }
     }
 }
 
 impl SignedIn {
+    /// The news, for a page that shows it before the browser leaves for an app.
+    pub fn take_news(&mut self) -> Option<Notice> {
+        let link = self
+            .enrol_at
+            .take()
+            .map(|url| Link::new(t("Set it up now"), url).class("button"));
+        Some(link.into_iter().fold(Notice::warning(self.news.take()?), Notice::part))
+    }
+
     /// Gives the browser its cookies. That of another user's trust stays, unless this user's replaces it.
     pub fn remember(&self, response: &mut Response) {
         protect::set_session(response, &self.session);
@@ -327,14 +339,16 @@ async fn judge(
     }
     Break(match (step, asked) {
         (SignInStep::Done(done), _) => {
-            let news = words::news(services, browser, &done).map(|news| news.read_by(&browser.reader));
+            let (date, enrol_at) = deadline::news(services, browser, &done.session).unzip();
+            let news = date.or_else(|| words::news(services, browser, &done));
             return Continue(SignedIn {
                 session: done.session,
                 is_new: true,
                 trusted: done.trusted,
                 sso_cookie: done.sso_cookie,
                 device_cookie,
-                news,
+                news: news.map(|news| news.read_by(&browser.reader)),
+                enrol_at: enrol_at.flatten(),
             });
         }
         (SignInStep::Asks(asked), _) | (SignInStep::Unanswered(Silence::Phone), Some(asked)) => ask(&asked, None),

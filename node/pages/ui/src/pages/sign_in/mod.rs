@@ -4,6 +4,7 @@
 //! something is entered. Forms without a session have no token; `protect` keeps other sites from sending them.
 
 pub mod conversation;
+mod deadline;
 mod fields;
 mod missing_token;
 mod onward;
