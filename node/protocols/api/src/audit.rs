@@ -198,6 +198,12 @@ pub struct AuditStatus {
     pub index_bytes: u64,
     pub signed: Vec<SignedHead>,
     pub retention: Retention,
+    /// The time of the oldest retained record, in milliseconds since 1970. Absent if this node cannot read it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub oldest_ms: Option<u64>,
+    /// Whether that record has outlived the maximum age by more than a day. Only full segments are deleted.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub exceeds_max_age: bool,
 }
 
 /// How much of the audit is retained. Only whole segments of 8,192 records are deleted, the oldest first.

@@ -18,6 +18,7 @@ pub const APPLICATION_KEY: Check = Check(
     "application key",
     Help::at("docs/guide/operate/keys.md#where-a-node-keeps-it"),
 );
+pub const AUDIT_AGE: Check = Check("audit", Help::at("docs/guide/operate/audit.md#retention"));
 pub const AUDIT_GROWTH: Check = Check(
     "audit",
     Help::at("docs/guide/operate/runbooks/full-disk.md#advance-warning"),

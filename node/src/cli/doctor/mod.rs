@@ -16,6 +16,7 @@ mod other_node;
 mod plain_keys;
 mod progress;
 mod references;
+mod retention;
 mod services;
 mod settings;
 mod tls_profiles;
@@ -93,6 +94,7 @@ pub async fn examine(config: &Config) -> Vec<Finding> {
             findings.push(weakest::check(&api).await);
             findings.extend(admins::check(&api).await);
             findings.extend(references::check(&api).await);
+            findings.extend(retention::check(&api).await);
             findings.extend(addresses::check(&api).await);
             findings.extend(tls_profiles::check(&api).await);
         }

@@ -190,6 +190,14 @@ impl AuditReader {
         self.archive.standing(self.replica.state().audit())
     }
 
+    /// The time of the oldest record that is kept, in ms since 1970; none if this node cannot read it.
+    pub async fn oldest_ms(&self) -> Option<u64> {
+        let first = self.replica.state().audit().checkpoint().segment;
+        let segment = self.segment(first).await.ok()??;
+        let oldest = AuditRecord::from_bytes(segment.records().first()?).ok()?;
+        Some(oldest.at_ms)
+    }
+
     /// Lists records.
     ///
     /// # Errors

@@ -358,3 +358,18 @@ async fn the_leader_prunes_by_the_rule_and_the_rest_verifies_from_a_signed_check
     let pruned = of_kind("audit_pruned");
     assert_eq!(all(&reader, newest(pruned)).await.len(), 1);
 }
+
+#[tokio::test]
+async fn a_record_of_the_open_segment_can_exceed_the_maximum_age() {
+    use quorate_core::limits::DAY_MS;
+
+    let world = world_of(3);
+    let oldest_ms = world.audit_reader(Arc::default()).oldest_ms().await.unwrap();
+    assert_eq!(oldest_ms, world.admin.state().stamp().ms - 40);
+    let retention = quorate_core::Retention {
+        max_age_ms: Some(7 * DAY_MS),
+        ..Default::default()
+    };
+    let after = |days: u64| retention.is_exceeded_by(oldest_ms, oldest_ms + days * DAY_MS);
+    assert_eq!([8, 9].map(after), [false, true]);
+}

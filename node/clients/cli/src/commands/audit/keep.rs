@@ -2,6 +2,7 @@
 
 use clap::Args;
 use quorate_api::{AuditStatus, Retention, SetRetention, endpoints};
+use quorate_message::{counted, utc};
 
 use super::verify::signatures;
 use crate::{
@@ -11,13 +12,14 @@ use crate::{
     exit::Done,
     limits::DAY_MS,
     names::Nodes,
-    output::{Format, facts, remark},
+    output::{Format, facts, now_ms, remark},
 };
 
 pub async fn status(api: &Api, format: Format) -> Done {
     let status = api.ask(endpoints::AUDIT_STATUS, &[]).await?;
     let nodes = Nodes::for_output(api).await;
     format.show(&status, |status| text(status, &nodes));
+    warn_of_old_records(&status);
     Ok(())
 }
 
@@ -28,9 +30,28 @@ fn text(status: &AuditStatus, nodes: &Nodes) -> String {
         ("segments", segments(status)),
         ("index", index(status)),
         ("retained", kept(&status.retention)),
+        ("oldest record", oldest(status)),
         ("head", status.head.clone()),
     ]);
     format!("{facts}\n\n{}", signatures(&status.signed, status.first_seq))
+}
+
+fn oldest(status: &AuditStatus) -> String {
+    let Some(at_ms) = status.oldest_ms else {
+        return "unknown".to_owned();
+    };
+    let age = counted(now_ms().saturating_sub(at_ms) / DAY_MS, "day");
+    format!("{} UTC, {age} old", utc(at_ms))
+}
+
+fn warn_of_old_records(status: &AuditStatus) {
+    if status.exceeds_max_age {
+        remark(format!(
+            "warning: the oldest record ({}) exceeds the maximum age; records are deleted only when a full segment of \
+             8,192 has reached that age",
+            oldest(status)
+        ));
+    }
 }
 
 fn extent(status: &AuditStatus) -> String {
@@ -114,6 +135,9 @@ impl Retain {
             }
         };
         format.show(&retention, |retention| format!("Retained: {}", kept(retention)));
+        if let Ok(status) = api.ask(endpoints::AUDIT_STATUS, &[]).await {
+            warn_of_old_records(&status);
+        }
         Ok(())
     }
 }

@@ -1,6 +1,6 @@
 use minicbor::{Decode, Encode};
 
-use crate::values::ids::Revision;
+use crate::{limits, values::ids::Revision};
 
 /// How much of the audit is kept; by default, everything. Whole segments are dropped, the oldest first, and never the
 /// open one.
@@ -15,4 +15,13 @@ pub struct Retention {
     /// Set by every change.
     #[n(2)]
     pub revision: Revision,
+}
+
+impl Retention {
+    /// Whether a record of this time has outlived the maximum age by more than a day, because its segment is not due.
+    pub fn is_exceeded_by(&self, record_ms: u64, now_ms: u64) -> bool {
+        let age_ms = now_ms.saturating_sub(record_ms);
+        self.max_age_ms
+            .is_some_and(|max_ms| age_ms > max_ms.saturating_add(limits::DAY_MS))
+    }
 }

@@ -13,6 +13,7 @@ use crate::failure::Failure;
 use crate::freshness;
 
 pub(crate) async fn status(call: Call<Nothing>) -> Answer<AuditStatus> {
+    let (oldest_ms, now_ms) = (call.site.audit.oldest_ms().await, call.site.clock.now_ms());
     let standing = call.site.audit.standing();
     let (audit, archive) = (standing.state.audit(), standing.archive);
     Ok(Reply::plain(AuditStatus {
@@ -28,6 +29,8 @@ pub(crate) async fn status(call: Call<Nothing>) -> Answer<AuditStatus> {
         index_bytes: archive.index_bytes,
         signed: standing.signed.iter().map(signed_head).collect(),
         retention: retention(standing.state.retention()),
+        oldest_ms,
+        exceeds_max_age: oldest_ms.is_some_and(|at_ms| standing.state.retention().is_exceeded_by(at_ms, now_ms)),
     }))
 }
 

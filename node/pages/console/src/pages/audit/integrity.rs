@@ -66,8 +66,14 @@ async fn page(visit: &Visit, verification: Form, retention: Form) -> Outcome {
         .under(t("Audit log"), "/audit")
         .lead(lead)
         .part(gap().only_if(status.missing > 0))
+        .part(old_records().only_if(status.exceeds_max_age))
         .part(chain(visit, &status));
     visit.show(page.part(verify.html().and(export).within("columns")).part(retain))
+}
+
+fn old_records() -> Notice {
+    let text = t("Some records exceed the maximum age. They are deleted only in full segments of {n} records.");
+    Notice::warning(text.with("n", quorate_core::limits::RECORDS_PER_SEGMENT))
 }
 
 fn chain(visit: &Visit, status: &AuditStatus) -> Html {
@@ -87,8 +93,13 @@ fn chain(visit: &Visit, status: &AuditStatus) -> Html {
         true => Badge(Tone::Warning, t("Building: {n}%").with("n", percent)),
         false => Badge(Tone::Good, t("Up to date")),
     };
+    let age_days = status
+        .oldest_ms
+        .map(|at_ms| visit.reader.now_ms.saturating_sub(at_ms) / DAY_MS);
     let facts = Facts::default()
         .with(t("Records kept"), status.records - status.first_seq)
+        .optional(t("Oldest record"), status.oldest_ms.map(Text::Time))
+        .optional(t("Age in days"), age_days)
         .with(t("Signatures"), signed)
         .with(t("Search index"), index)
         .with(t("Node"), node(status.node));
