@@ -22,6 +22,11 @@ fn a_new_local_user_chooses_a_password() {
     super::play(new_account);
 }
 
+#[test]
+fn a_contractor_in_one_form() {
+    super::play(contractor);
+}
+
 const DEAD: &str = "This link no longer works";
 
 fn give_password(portal: &Portal, password: &str, expected: &str) -> Result<()> {
@@ -91,6 +96,31 @@ fn new_account(portal: &mut Portal) -> Result<()> {
     ensure!(!portal.get(&link)?.body.contains("Choose your password"));
     let code = enrol_app(portal)?;
     ensure!(log_in(portal, user, &[PASSWORD, &code])?.is_accept());
+    Ok(())
+}
+
+fn contractor(portal: &mut Portal) -> Result<()> {
+    let (user, address) = ("con.berg", "con.berg@example.org");
+    portal.as_phone_at(&portal.origin_of(0))?;
+    portal.open_as("admin", "/people/new")?;
+    portal.steps();
+    portal.fill("User name", user)?;
+    portal.fill("Email address", address)?;
+    portal.fill("End date", "2099-06-15T18:00")?;
+    portal.click("Create")?;
+    portal.see("an invitation was sent")?;
+    portal.took(4)?;
+    portal.inbox.next(address)?.link()?;
+    ensure!(portal.quorate(&["user", "show", user])?.contains("until 2099-06-1"));
+
+    portal.quorate(&["user", "set", user, "--ends", "3d"])?;
+    ensure!(portal.quorate(&["user", "list", "--ending"])?.contains(user));
+    portal.open("/people?state=ending")?;
+    portal.click(user)?;
+    portal.see("This account ends on")?;
+    portal.inspect("account-ending")?;
+    portal.cluster.wait_for_log(r#"rule="accounts_ending" phase="begun""#)?;
+    portal.inbox.email(address, "Your account ends soon")?;
     Ok(())
 }
 

@@ -93,6 +93,16 @@ pub fn duration(ms: u64) -> String {
     }
 }
 
+/// The state of a user or an API token that may have an end.
+pub fn enabled_until(is_enabled: bool, ends_ms: Option<u64>) -> String {
+    let (state, utc) = (enabled(is_enabled), quorate_message::utc);
+    match ends_ms {
+        Some(ends_ms) if ends_ms <= now_ms() => format!("ended {} UTC", utc(ends_ms)),
+        Some(ends_ms) if is_enabled => format!("{state} until {} UTC", utc(ends_ms)),
+        _ => state,
+    }
+}
+
 /// The wall clock, in milliseconds since 1970.
 pub fn now_ms() -> u64 {
     let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);

@@ -25,6 +25,11 @@ pub fn coming_ms(text: &str) -> Done<u64> {
     future_ms.map_or_else(|| parse_date(text, advice), Ok)
 }
 
+/// Parses the end date of something new. None if it has none.
+pub fn end_ms(text: Option<&str>) -> Done<Option<u64>> {
+    Ok(text.map(coming_ms).transpose()?.filter(|at_ms| *at_ms > 0))
+}
+
 fn parse_date(text: &str, advice: &str) -> Done<u64> {
     date_ms(text).ok_or_else(|| Failure::refused(format!("\"{text}\" is not a valid time")).advise(advice))
 }

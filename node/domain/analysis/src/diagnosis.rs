@@ -132,6 +132,10 @@ impl Evidence<'_> {
 
     fn account_block(&self) -> Option<Reason> {
         let blocks = [
+            (
+                self.state.has_account_ended(self.user, self.now_ms),
+                Reason::AccountEnded,
+            ),
             (!self.user.enabled, Reason::UserDisabled),
             (!self.user.is_active(), Reason::DisabledInDirectory),
             (self.user.locked_at(self.now_ms), Reason::Locked),
@@ -192,7 +196,8 @@ impl Evidence<'_> {
             (
                 Verdict::Reject(
                     Locked | UserDisabled | ClientDisabled | ApplicationDisabled | NotValidYet | NoPin | NetworkBlocked
-                    | RefusedByRule | NotInGroups | DomainNotAllowed | MfaRequired | NoConsoleRole | NoToken,
+                    | RefusedByRule | NotInGroups | DomainNotAllowed | MfaRequired | NoConsoleRole | NoToken
+                    | AccountEnded,
                 ),
                 None,
             ) => Diagnosis::Resolved,

@@ -79,6 +79,10 @@ impl Assessor<'_> {
         let user = context.user;
         let of_account = [
             (user.is_none(), Reason::UnknownUser),
+            (
+                user.is_some_and(|user| self.state.has_account_ended(user, context.now_ms)),
+                Reason::AccountEnded,
+            ),
             (user.is_some_and(|user| !user.enabled), Reason::UserDisabled),
             (user.is_some_and(|user| !user.is_active()), Reason::DisabledInDirectory),
             (

@@ -96,6 +96,8 @@ fn is_same_for_logins(before: &Policy, after: &Policy) -> bool {
         invites_at_sign_in: before.invites_at_sign_in,
         mutes_notices: before.mutes_notices,
         mutes_alerts: before.mutes_alerts,
+        idle_limit_ms: before.idle_limit_ms,
+        idle_since_ms: before.idle_since_ms,
         ..after.clone()
     };
     without_them == *before

@@ -95,8 +95,8 @@ pub use self::{
         },
         records::{Deadline, Rollout, Wave},
         state::{
-            CredentialRef, CredentialStatus, DamagedImage, DecodedRow, Identifier, ListedCredential, ScopeFilter,
-            SealedPlace, State, StateBuilder, TimeJump,
+            CredentialRef, CredentialStatus, DamagedImage, DecodedRow, EndStep, Identifier, ListedCredential,
+            ScopeFilter, SealedPlace, State, StateBuilder, TimeJump,
         },
         violation::Violations,
     },

@@ -31,7 +31,7 @@ pub(crate) fn page_under(user: &User, title: Text) -> Page {
 
 pub(crate) fn badges(visit: &Visit, user: &User) -> Vec<Badge> {
     let role = (user.role != Role::User).then(|| Badge(Tone::Neutral, words::role(user.role)));
-    let state = words::person_state(user, visit.reader.now_ms);
+    let state = words::person_state(&visit.state(), user, visit.reader.now_ms);
     state.into_iter().chain(role).collect()
 }
 

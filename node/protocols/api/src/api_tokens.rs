@@ -14,6 +14,9 @@ pub struct ApiToken {
     /// What the token is used for.
     pub name: String,
     pub enabled: bool,
+    /// When the token stops working, in milliseconds since 1970.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ends_ms: Option<u64>,
     /// What requests with this token may do.
     pub role: Role,
     /// The names of the scopes that limit the role. Absent if there is no limit; empty if it covers no one.
@@ -38,6 +41,8 @@ pub struct CreateApiToken {
     pub name: String,
     /// What requests with this token may do; at most your own role.
     pub role: Option<Role>,
+    /// When the token stops working, in milliseconds since 1970. Default and maximum: your own end date, if any.
+    pub ends_ms: Option<u64>,
     /// Limits the role to the users in these scopes, given by ID or name. An empty list covers no one. Only a super
     /// admin can set this, and a super admin cannot have scopes.
     pub scopes: Option<Vec<String>>,

@@ -28,6 +28,8 @@ pub struct KeptRestrictions {
     pub unconfirmed_password: bool,
     /// The enrolment deadline.
     pub enrol_by_ms: Option<u64>,
+    /// The end date.
+    pub ends_ms: Option<u64>,
     pub locked_until_ms: Option<u64>,
     /// The end of the waiting period of a changed address.
     pub address_wait_until_ms: Option<u64>,

@@ -45,6 +45,8 @@ pub struct Policy {
     /// How long a phone number or email address that has changed in a directory is not used, in milliseconds. Absent
     /// if it is used at once.
     pub address_wait_ms: Option<u64>,
+    /// Users who have not logged in for this many milliseconds are disabled. Absent if there is no limit.
+    pub idle_limit_ms: Option<u64>,
     /// The country code for phone numbers that are entered without one, such as `49`. Absent if they are rejected.
     pub default_country: Option<String>,
     /// Whether setting a local password also stores its NT hash, which MS-CHAPv2 needs.
@@ -117,6 +119,8 @@ pub struct ChangePolicy {
     /// How long a phone number or email address that has changed in a directory is not used, in milliseconds: one
     /// second to 30 days, or 0 for no waiting period.
     pub address_wait_ms: Option<u64>,
+    /// Disables users who have not logged in for this many milliseconds: one day to ten years, or 0 for no limit.
+    pub idle_limit_ms: Option<u64>,
     /// The country code for phone numbers that are entered without one, such as `49` or `+49`; empty for none. For a
     /// directory's users, the directory's own `default_country` comes first.
     pub default_country: Option<String>,

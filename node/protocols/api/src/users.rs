@@ -24,6 +24,11 @@ pub struct User {
     /// whatever `enabled` says.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub disabled_in_directory: bool,
+    /// The end date, in milliseconds since 1970.
+    pub ends_ms: Option<u64>,
+    /// From when logins are rejected, in milliseconds since 1970: the end date or, if that is earlier, the announced
+    /// end of an idle account. Absent for the last super admin, whose account never ends.
+    pub access_ends_ms: Option<u64>,
     /// Whether the user has a local password.
     pub has_password: bool,
     /// Whether the user has yet to choose a password at an emailed invitation.
@@ -140,6 +145,9 @@ pub struct UserQuery {
     /// `true`: only staff with a password or token that is `unconfirmed` or `unreviewed`; `false`: only the others.
     /// A page may then have fewer than `limit` items and still a `next`.
     pub unconfirmed: Option<bool>,
+    /// `true`: only users whose accounts end within seven days; `false`: only the others. A page may then have fewer
+    /// than `limit` items and still a `next`.
+    pub ending: Option<bool>,
     /// Only the members of this group. A page may then have fewer than `limit` items and still a `next`.
     pub group: Option<String>,
 }
@@ -167,6 +175,8 @@ pub struct CreateUser {
     pub groups: Vec<String>,
     /// At most your own role. Default: `user`.
     pub role: Option<Role>,
+    /// When the account ends, in milliseconds since 1970. Default: never.
+    pub ends_ms: Option<u64>,
     /// Limits the role to the users in these scopes, given by ID or name. An empty list covers no one. Only a super
     /// admin can set this, and a super admin cannot have scopes.
     pub scopes: Option<Vec<String>>,
@@ -184,6 +194,8 @@ pub struct CreateUser {
 pub struct ChangeUser {
     pub name: Option<String>,
     pub display_name: Option<String>,
+    /// When the account ends, in milliseconds since 1970, or 0 for never. This does not enable a disabled user.
+    pub ends_ms: Option<u64>,
     /// Whether the local password must be changed at the next login.
     pub must_change_password: Option<bool>,
     /// Replaces all groups maintained in Quorate; an empty list removes them. Directory users can have such groups,

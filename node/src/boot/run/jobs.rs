@@ -77,6 +77,7 @@ pub(super) fn start(
     background.spawn(Job::Sessions, parts.identity_provider.clone().run());
     background.spawn(Job::Emails, parts.administrator.bulk.clone().send_on_schedule());
     background.spawn(Job::Emails, parts.administrator.users.clone().send_notices());
+    background.spawn(Job::Sessions, parts.administrator.users.clone().end_accounts());
     background.spawn(Job::Accounting, parts.accounting.clone().run());
     background.spawn(Job::Sessions, parts.radius_accounting.clone().send_disconnects());
     let time = TimeKeeper::new(replica.clone(), parts.audit.clone(), clock, node, limits::TIME_PATIENCE);

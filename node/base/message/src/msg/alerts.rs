@@ -16,6 +16,10 @@ messages! {
     alert_backup_old(time) = "no backup since {time}";
     alert_clock_fenced(offset) =
         "this node's clock is {offset} ms off the cluster's time, so the node is not verifying one-time codes";
+    alert_accounts_ending(date, names) = "These accounts end on {date} (UTC): {names}.";
+    alert_accounts_ending_unwarned(date, names, unwarned) =
+        "These accounts end on {date} (UTC): {names}. These users cannot be warned by email: {unwarned}.";
+    alert_api_token_ending(name, time) = "The API token {name} stops working at {time} UTC.";
     alert_clock_jumped(before, after) =
         "the cluster's time jumped from {before} to {after}, so deletion by age is paused for a day; check the clocks";
     alert_lockouts(count, seconds, user) = "{count} or more lockouts within {seconds} s; last user: {user}";

@@ -26,6 +26,8 @@ messages! {
     scope_excludes_stock() = "only an admin without scopes can add, change or delete unassigned tokens";
     admin_is_protected() =
         "The policy allows only a super admin to change another admin's account or to give the admin role.";
+    outlasts_own_end() =
+        "You cannot extend an account, give a role or create an API token beyond your own end date.";
     last_super_admin() = "This is the last super admin. Create another super admin first.";
     would_lock_out_one_user() = "The change would lock out 1 user who can log in now.";
     would_lock_out_users(count) = "The change would lock out {count} users who can log in now.";

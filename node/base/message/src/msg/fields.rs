@@ -19,6 +19,7 @@ messages! {
     is_not_supported() = "is not supported";
     is_not_hexadecimal() = "is not hexadecimal";
     is_not_base32() = "is not valid Base32";
+    choose_later_end_date() = "set a later end date, or remove it";
     is_in_the_past() = "is in the past";
     is_invalid_because(reason: Message) = "is invalid: {reason}";
     is_longer_than(max) = "is longer than {max} bytes";

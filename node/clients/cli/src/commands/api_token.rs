@@ -13,7 +13,8 @@ use crate::{
     names,
     objects::scope::scoped_role,
     options::{filled, given},
-    output::{Table, enabled, facts},
+    output::{Table, enabled_until, facts},
+    times,
 };
 
 /// Manage API tokens, the credentials of scripts and API clients
@@ -58,6 +59,9 @@ enum Action {
         /// Restrict the API token to reading /metrics
         #[arg(long, conflicts_with_all = ["role", "client"])]
         metrics: bool,
+        /// End the API token at this time: a duration such as 90d, or a date in UTC
+        #[arg(long, value_name = "WHEN")]
+        ends: Option<String>,
     },
     /// Delete an API token. It stops working immediately
     Delete {
@@ -91,11 +95,13 @@ impl ApiTokenCommand {
                 scope,
                 client,
                 metrics,
+                ends,
             } => {
                 let create = CreateApiToken {
                     name,
                     role: role.map(Into::into),
                     scopes: given(scope).map(filled),
+                    ends_ms: times::end_ms(ends.as_deref())?,
                     client,
                     metrics,
                 };
@@ -123,7 +129,7 @@ fn table(tokens: &[ApiToken]) -> String {
         .column("API TOKEN", |token| &token.name)
         .column("ID", |token| &token.id)
         .column("ROLE", may)
-        .column("STATE", |token| enabled(token.enabled))
+        .column("STATE", |token| enabled_until(token.enabled, token.ends_ms))
         .render("No API tokens yet. Create one: quorate api-token create NAME --role ROLE")
 }
 
@@ -141,7 +147,7 @@ fn text(token: &ApiToken) -> String {
         ("API token", token.name.clone()),
         ("id", token.id.clone()),
         ("role", may(token)),
-        ("state", enabled(token.enabled)),
+        ("state", enabled_until(token.enabled, token.ends_ms)),
         ("revision", token.revision.to_string()),
     ])
 }

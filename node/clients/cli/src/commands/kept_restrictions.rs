@@ -35,6 +35,7 @@ fn summary(kept: &KeptRestrictions) -> String {
         flag(kept.unconfirmed_password, "unconfirmed password"),
         flag(kept.scoped, "scopes"),
         time(kept.enrol_by_ms, "enrol by"),
+        time(kept.ends_ms, "ends"),
         time(kept.locked_until_ms, "locked until"),
         time(kept.address_wait_until_ms, "address usable from"),
         kept.password_reset_by

@@ -122,6 +122,9 @@ struct PolicyChange {
     /// delay
     #[arg(long = "address-wait", alias = "address-wait-s", duration = Span::<u32>::of(Seconds))]
     address_wait_s: Option<u32>,
+    /// Disable users who have not logged in for this long (at least 1d); 0 for no limit
+    #[arg(long = "idle-limit", duration = Span::<u64>::ms(Some(Days)))]
+    idle_limit_ms: Option<u64>,
     /// Country code for phone numbers that are entered without one, such as 49; "" for none
     #[arg(long, value_name = "CODE")]
     default_country: Option<String>,
@@ -163,6 +166,7 @@ impl PolicyChange {
             invite_at_sign_in: self.invite_at_sign_in,
             protect_admins: self.protect_admins,
             address_wait_ms: seconds_to_ms(self.address_wait_s),
+            idle_limit_ms: self.idle_limit_ms,
             default_country: self.default_country,
             keep_nt_hashes: self.keep_nt_hashes,
             reminders: self.reminders,
@@ -266,6 +270,9 @@ fn text(policy: &Policy) -> String {
         Some(false) => "no",
     };
     let address_wait = policy.address_wait_ms.map(duration);
+    let idle_limit = policy
+        .idle_limit_ms
+        .map(|ms| counted(ms / crate::limits::DAY_MS, "day"));
     let country = policy.default_country.as_ref();
     let mut lines = vec![
         ("wrong codes before a lock", policy.max_code_failures.to_string()),
@@ -289,6 +296,7 @@ fn text(policy: &Policy) -> String {
         ("enrolment by password alone", password_enrolment.to_owned()),
         ("admins protected from admins", protection.to_owned()),
         ("wait for changed addresses", shown_or(address_wait, "none")),
+        ("idle limit", shown_or(idle_limit, "none")),
         ("reminders per invitation", policy.reminders.to_string()),
         ("days between reminders", policy.reminder_days.to_string()),
         ("default country code", shown_or(country, "none")),

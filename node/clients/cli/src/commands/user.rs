@@ -5,6 +5,7 @@ use quorate_api::{
     ChangeOwnPassword, ChangeUser, Confidential, CreateUser, IsolatedLocks, PageQuery, SetPassword, SetPin, User,
     UserQuery, endpoints,
 };
+use quorate_message::utc;
 use zeroize::Zeroizing;
 
 use crate::{
@@ -25,7 +26,7 @@ use crate::{
     lockouts::LockoutOptions,
     objects::scope::scoped_role,
     options::{filled, given},
-    output::{Table, duration, enabled, facts, now_ms, or_dash, quoted, yes_no},
+    output::{Table, duration, enabled_until, facts, now_ms, or_dash, quoted, yes_no},
     terminal, times,
 };
 
@@ -68,6 +69,9 @@ enum Action {
         /// List the credentials of staff who have one that is unconfirmed or of unknown origin
         #[arg(long, conflicts_with = "without_token")]
         unconfirmed: bool,
+        /// Only users whose accounts end within seven days
+        #[arg(long)]
+        ending: bool,
     },
     /// Show a user
     Show { user: String },
@@ -89,6 +93,9 @@ enum Action {
         /// Limit the role to the users in this scope; repeat for more
         #[arg(long, value_name = "SCOPE")]
         scope: Vec<String>,
+        /// End the account at this time: a duration such as 90d, or a date in UTC
+        #[arg(long, value_name = "WHEN")]
+        ends: Option<String>,
         #[command(flatten)]
         password: Password,
         /// Require a new password at the first login
@@ -233,6 +240,9 @@ struct UserChange {
     name: Option<String>,
     #[arg(long)]
     display_name: Option<String>,
+    /// End the account at this time: a duration such as 90d, a date in UTC, or never
+    #[arg(long, value_name = "WHEN")]
+    ends: Option<String>,
     /// Replace the user's groups in Quorate; repeat for more, "" for none. Groups from a directory are not affected
     #[arg(long)]
     group: Vec<String>,
@@ -297,15 +307,18 @@ impl UserCommand {
                 group,
                 without_token,
                 unconfirmed,
+                ending,
             } => {
                 let query = |page: PageQuery| UserQuery {
                     limit: page.limit,
                     after: page.after,
                     without_token: without_token.then_some(true),
                     unconfirmed: unconfirmed.then_some(true),
+                    ending: ending.then_some(true),
                     group: group.clone(),
                 };
                 let none = match without_token {
+                    _ if ending => "No such account ends within seven days.",
                     _ if group.is_some() => "No matches. To check the group's name: quorate group list",
                     true => "Every user has a usable token.",
                     false => "No users yet. Create one: quorate user create NAME",
@@ -360,6 +373,7 @@ impl UserCommand {
                 group,
                 role,
                 scope,
+                ends,
                 password,
                 must_change_password,
             } => {
@@ -379,6 +393,7 @@ impl UserCommand {
                     groups: group,
                     role: role.map(Into::into),
                     scopes: given(scope).map(filled),
+                    ends_ms: times::end_ms(ends.as_deref())?,
                     must_change_password: must_change_password.unwrap_or_default(),
                 };
                 let created = api.tell(endpoints::CREATE_USER, &[], &create).await?;
@@ -410,6 +425,7 @@ impl UserChange {
         let change = ChangeUser {
             name: self.name,
             display_name: self.display_name,
+            ends_ms: self.ends.as_deref().map(times::coming_ms).transpose()?,
             groups: given(self.group).map(filled),
             // A new password sets the flag itself.
             must_change_password: self.must_change_password.filter(|_| !sets_password),
@@ -532,7 +548,7 @@ fn locked(until_ms: Option<u64>) -> String {
 
 fn state_text(user: &User) -> String {
     match (user.enabled, user.disabled_in_directory) {
-        (_, false) => enabled(user.enabled),
+        (_, false) => enabled_until(user.enabled, user.access_ends_ms),
         (true, true) => "disabled in the directory".to_owned(),
         (false, true) => "disabled in Quorate and in the directory".to_owned(),
     }
@@ -604,6 +620,12 @@ fn text(user: &User) -> String {
         ),
         ("manager", or_dash(user.manager.as_deref().unwrap_or_default())),
     ];
+    if let Some(ends_ms) = user.ends_ms {
+        let note = user
+            .access_ends_ms
+            .map_or("; does not apply to the last super admin", |_| "");
+        lines.push(("end date", format!("{} UTC{note}", utc(ends_ms))));
+    }
     let remaining = |until_ms: u64| format!("for another {}", duration(until_ms.saturating_sub(now_ms())));
     let waits = [
         ("passwordless locked", locks.passwordless_locked_until_ms),

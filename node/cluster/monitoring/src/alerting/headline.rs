@@ -100,6 +100,11 @@ fn lines(rule: RuleKind, subject: &str) -> [&'static str; 3] {
             "The last backup is still too old",
             "Resolved: The last backup was too old",
         ],
+        RuleKind::AccountsEnding => [
+            "Accounts or API tokens end soon",
+            "Reminder: Accounts or API tokens end soon",
+            "Accounts or API tokens have ended or were extended",
+        ],
         RuleKind::ClockJumped => [
             "The cluster's time has jumped",
             "Deletion by age is still paused after a time jump",

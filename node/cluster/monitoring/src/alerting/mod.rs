@@ -10,6 +10,7 @@
 //! Caveats: rules about backups cover only scheduled backups, not those requested by an administrator. Alerts that wait
 //! for a webhook are kept in memory and are lost when the node stops.
 
+mod account_ends;
 mod board;
 mod expiries;
 mod headline;
@@ -92,6 +93,8 @@ pub fn start(settings: FileSettings<'_>, deps: Deps, background: &mut Background
         crate::destination::keep_names(deps.process.destinations.clone()),
     );
     let now_ms = SystemClock.now_ms();
+    let (current, ending) = watch::channel(Vec::new());
+    background.spawn(Job::Monitoring, account_ends::keep(deps.process.clone(), current));
     let (current, expiries) = watch::channel(Fact::Expiries(Default::default()));
     background.spawn(Job::Monitoring, expiries::keep(deps.process.clone(), current));
     let mut watch = Watch {
@@ -106,6 +109,7 @@ pub fn start(settings: FileSettings<'_>, deps: Deps, background: &mut Background
         outside: Vec::new(),
         next: 0,
         first_own: 0,
+        ending,
         backup_seen_ms: None,
         expiries,
         references: references::References::default(),
@@ -140,6 +144,7 @@ struct Watch {
     looks_at_audit: bool,
     /// End of the last backup that the rules have seen, in ms since 1970.
     backup_seen_ms: Option<u64>,
+    ending: watch::Receiver<account_ends::Subjects>,
     expiries: watch::Receiver<Fact>,
     references: references::References,
     tightenings: upgrade::Tightenings,
@@ -205,6 +210,7 @@ impl Watch {
         let has_jumped = !self.deps.process.replica.state().time_jumps().is_empty();
         let on_demand = [
             (RuleKind::NodeConflict, has_conflicts),
+            (RuleKind::AccountsEnding, !self.ending.borrow().is_empty()),
             (RuleKind::ClockJumped, has_jumped),
             (RuleKind::ReferenceChanged, !self.references.is_empty()),
             (RuleKind::StricterUpgrade, !self.tightenings.is_empty()),
@@ -310,6 +316,8 @@ impl Watch {
         let now_ms = self.look_at_clock();
         let status = self.deps.raft.status();
         self.machine.observe(now_ms, &self.expiries.borrow());
+        let (rule, subjects) = (RuleKind::AccountsEnding, self.ending.borrow().clone());
+        self.machine.observe(now_ms, &Fact::Subjects { rule, subjects });
         let outside = self.outside_facts();
         let seen = self.deps.process.replica.status();
         let quorum = match !seen.can_commit() && self.deps.process.isolator.is_serving() {

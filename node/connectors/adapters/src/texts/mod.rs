@@ -1,5 +1,6 @@
 //! The texts of messages: the built-in ones in several languages, and those that operators set.
 
+mod account_ends;
 mod account_notices;
 mod address_notices;
 mod codes;
@@ -48,6 +49,8 @@ fn built_in_for(purpose: TextPurpose, channel: Channel) -> Vec<WrittenText> {
         ResetCode => resets::BUILT_IN,
         AddressChanged => address_notices::BUILT_IN,
         NewPlace => return written(purpose, channel, new_places::templates(channel)),
+        AccountEnding => return mails(purpose, account_ends::AT_DATE),
+        AccountIdle => return mails(purpose, account_ends::IDLE),
         LoginLink => return mails(purpose, links::OWN),
         Approval => return mails(purpose, links::APPROVAL),
         Invitation => return mails(purpose, invitations::with_link()),
@@ -89,7 +92,7 @@ fn placeholders(purpose: TextPurpose) -> &'static [&'static str] {
         LoginLink | Approval => &["code", "user", "application", "client", "minutes"],
         AdvanceCode => &["code", "user", "time"],
         Invitation | InvitationCode => &["code", "user", "display_name"],
-        PasswordReset => &["user", "time"],
+        AccountEnding | AccountIdle | PasswordReset => &["user", "time"],
         FactorAdded | FactorReplaced | FactorRemoved => &["user", "time", "method"],
         AddressChanged => &["user"],
         NewPlace => &["user", "client", "details"],

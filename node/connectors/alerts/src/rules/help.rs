@@ -25,6 +25,7 @@ impl RuleKind {
             Self::ReplicaDown => Help::at("docs/guide/install/replicas.md#a-replica-is-down"),
             Self::JobFailing => Help::at("docs/guide/operate/monitoring.md#background-jobs"),
             Self::BackupFailed | Self::BackupOld => Help::at("docs/guide/operate/backup.md#failed-or-overdue-backups"),
+            Self::AccountsEnding => Help::at("docs/guide/users/end-dates.md#warnings"),
             Self::ClockJumped => Help::at("docs/guide/operate/runbooks/wrong-clock.md#if-the-time-has-jumped"),
             Self::ClockFenced => Help::at("docs/guide/operate/runbooks/wrong-clock.md"),
             Self::DiskFilling => Help::at("docs/guide/operate/runbooks/full-disk.md#advance-warning"),

@@ -70,6 +70,8 @@ pub enum RuleKind {
     ClockFenced,
     /// The cluster's time has jumped, so deletion by age is paused.
     ClockJumped,
+    /// Accounts or API tokens will soon reach their end date or the idle limit.
+    AccountsEnding,
     /// The audit will fill the node's disk soon.
     DiskFilling,
     /// The node's disk is full.
@@ -121,6 +123,7 @@ impl RuleKind {
             self,
             RuleKind::Lockouts
                 | RuleKind::FailureRate
+                | RuleKind::AccountsEnding
                 | RuleKind::LoginDisowned
                 | RuleKind::HighRiskLogin
                 | RuleKind::PasswordSpraying
@@ -132,6 +135,7 @@ impl RuleKind {
     pub fn is_important(self) -> bool {
         self.urgency() == Urgency::Critical
             || self == RuleKind::ClockJumped
+            || self == RuleKind::AccountsEnding
             || self == RuleKind::StricterUpgrade
             || self == RuleKind::ReferenceChanged
             || RuleKind::OF_ISOLATION.contains(&self)
@@ -168,6 +172,7 @@ impl RuleKind {
             | RuleKind::LoginDisowned
             | RuleKind::HighRiskLogin
             | RuleKind::ClockJumped
+            | RuleKind::AccountsEnding
             | RuleKind::StricterUpgrade
             | RuleKind::ReferenceChanged
             | RuleKind::NodeIsolated
@@ -205,6 +210,7 @@ impl RuleKind {
             | RuleKind::NodeConflict
             | RuleKind::HighRiskLogin
             | RuleKind::ClockJumped
+            | RuleKind::AccountsEnding
             | RuleKind::StricterUpgrade
             | RuleKind::ReferenceChanged
             | RuleKind::IsolationEnding

@@ -45,7 +45,7 @@ impl<'a> UserProfile<'a> {
             may_choose_password: may_choose_password(state, user),
             directory: origin.map(|origin| origin.directory),
             flags: [
-                user.enabled,
+                user.enabled && !state.has_account_ended(user, now_ms),
                 user.is_active(),
                 user.needs_mfa(policy),
                 user.may_trust(policy),

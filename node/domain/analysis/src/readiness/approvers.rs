@@ -69,6 +69,10 @@ impl<'a> Approvers<'a> {
     }
 
     fn can_approve(&self, user: &User) -> bool {
-        user.enabled && user.is_active() && can_be_asked(&self.state, user, self.state.stamp().ms)
+        let now_ms = self.state.stamp().ms;
+        user.enabled
+            && user.is_active()
+            && !self.state.has_account_ended(user, now_ms)
+            && can_be_asked(&self.state, user, now_ms)
     }
 }

@@ -130,7 +130,10 @@ impl<'a> Assessor<'a> {
     }
 
     fn of_plan(&self, context: &LoginContext<'_>, plan: Option<Plan>, checks: Checks) -> Readiness {
-        let Some((plan, user)) = plan.zip(context.user) else {
+        let user = context
+            .user
+            .filter(|user| !self.state.has_account_ended(user, context.now_ms));
+        let Some((plan, user)) = plan.zip(user) else {
             return Readiness::Excluded(Exclusion::Account);
         };
         let unserved = || (!self.is_served(context.client, &plan, user)).then_some(Exclusion::Restriction);

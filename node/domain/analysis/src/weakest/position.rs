@@ -163,6 +163,7 @@ impl Position {
             role,
             client: None,
             metrics: false,
+            ends_ms: None,
             scopes: scopes.map(Box::from),
         });
         let actor = Actor::ApiToken {

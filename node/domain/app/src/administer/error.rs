@@ -213,6 +213,7 @@ impl From<Refusal> for AdminError {
             | Refusal::RoleIsMapped
             | Refusal::NotOverdue
             | Refusal::ProtectedAdmin
+            | Refusal::OutlastsActor
             | Refusal::SendLimit => AdminError::Refused(refusal),
         }
     }

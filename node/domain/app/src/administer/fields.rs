@@ -41,6 +41,13 @@ impl<S: Settings> Draft<S> {
 pub struct FieldErrors(Vec<FieldError>);
 
 impl FieldErrors {
+    /// Checks the end date of a user or an API token.
+    pub(crate) fn check_end_date(&mut self, ends_ms: Option<u64>, now_ms: u64) {
+        if ends_ms.is_some_and(|ends_ms| ends_ms <= now_ms) {
+            self.add("ends_ms", msg::is_in_the_past(), msg::choose_later_end_date());
+        }
+    }
+
     /// Adds an error.
     pub fn add(&mut self, field: impl Into<String>, problem: Message, hint: impl Into<Option<Message>>) {
         self.0.push(FieldError::new(field, problem, hint));

@@ -19,7 +19,7 @@ pub(super) fn named(name: &str) -> NewUser {
 pub(super) async fn script(world: &World, role: Role) -> Actor {
     let access = &world.admin.access;
     let issued = access
-        .create_api_token(ROOT, "script".into(), role, None)
+        .create_api_token(ROOT, "script".into(), role, None, None)
         .await
         .unwrap();
     access.authenticate_bearer(&issued.text, [192, 0, 2, 1].into()).unwrap()

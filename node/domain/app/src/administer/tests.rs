@@ -105,6 +105,7 @@ async fn every_bad_field_is_reported_and_nothing_is_proposed() {
         display_name: " x".to_owned(),
         password: Some(secret("")),
         must_change_password: false,
+        ends_ms: None,
         token: Some(TokenSpec {
             name: "t".repeat(300),
             kind: TokenKind::Totp {
@@ -252,7 +253,7 @@ async fn a_bearer_token_is_valid_only_as_a_whole() {
     let world = World::founded();
     let access = &world.admin.access;
     let issued = access
-        .create_api_token(ROOT, "ci".to_owned(), Role::Admin, None)
+        .create_api_token(ROOT, "ci".to_owned(), Role::Admin, None, None)
         .await
         .unwrap();
     let actor = access.authenticate_bearer(&issued.text, ADDRESS).unwrap();

@@ -33,7 +33,10 @@ impl Shop {
             ..client("shop", "192.0.2.1", application)
         };
         let client = world.add_api_client(spec).await;
-        let issued = world.admin.access.create_client_token(ROOT, "shop".into(), client.id);
+        let issued = world
+            .admin
+            .access
+            .create_client_token(ROOT, "shop".into(), client.id, None);
         let issued = issued.await.unwrap();
         world.add_user(user_with_password("alice", Some(SEED))).await;
         Self {

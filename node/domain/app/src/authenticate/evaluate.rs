@@ -504,6 +504,7 @@ pub(super) fn refused(refusal: Refusal) -> Silence {
         | Refusal::Missing(_)
         | Refusal::AboveRole
         | Refusal::ProtectedAdmin
+        | Refusal::OutlastsActor
         | Refusal::BeyondScope(_)
         | Refusal::LastSuperAdmin
         | Refusal::PasswordDelayed

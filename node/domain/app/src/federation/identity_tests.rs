@@ -111,7 +111,7 @@ impl Office {
         let scope = admin.configured.create::<ScopeId>(ROOT, settings).await.unwrap().id;
         let issued = admin
             .access
-            .create_api_token(ROOT, "ops".into(), Role::Admin, Some([scope].into()));
+            .create_api_token(ROOT, "ops".into(), Role::Admin, Some([scope].into()), None);
         let token = issued.await.unwrap().token;
         Actor::ApiToken {
             id: token.id,

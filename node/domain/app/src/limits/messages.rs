@@ -66,6 +66,15 @@ pub const TURN_MARGIN: Duration = Duration::from_secs(10);
 /// synchronisations each have a queue of this size. A larger change is a migration, whose notices only cost money.
 pub const NOTICES_WAITING: usize = 500;
 
+/// How often all users are searched for accounts that end. The gate refuses them on time in any case.
+pub const ACCOUNT_END_POLL: Duration = Duration::from_secs(10);
+
+/// No more idle users are warned while this many notices wait, so that each warning leaves within about an hour.
+pub const IDLE_WARNINGS_WAITING: usize = 1_000;
+
+/// Users whom one alert about ending accounts names. The list of users has the rest.
+pub const ENDING_USERS_NAMED: usize = 10;
+
 /// The pause after each notice. Providers commonly accept one message per second, and login codes need their share.
 pub const NOTICE_PAUSE: Duration = Duration::from_secs(3);
 

@@ -225,7 +225,7 @@ pub enum SendReason {
     Advance {
         until_ms: u64,
     },
-    /// There is no code: the message tells the user about a changed password or factor.
+    /// There is no code: the message tells the user about a changed password or factor, or the end of the account.
     AccountChanged(AccountChange),
     /// The code is a link that confirms the user's own login.
     Link,

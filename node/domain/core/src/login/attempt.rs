@@ -56,6 +56,7 @@ pub(super) struct Attempt {
     user_name: [u8; 16],
     epochs: u32,
     pub password_delayed: bool,
+    has_account_ended: bool,
     /// Why an isolated node refuses the login.
     isolation_bars: Option<Failure>,
     /// Whether this is an isolated node that accepts no TOTP code at this client.
@@ -189,6 +190,7 @@ impl Attempt {
             policy: plan.own.over(state.policy()),
             cluster: state.challenge_scope()?,
             epochs: state.epochs(client.id, user).unwrap_or(0),
+            has_account_ended: (account.as_ref()).is_some_and(|it| state.has_account_ended(&it.user, now_ms)),
             isolation_bars: (account.as_ref()).and_then(|it| state.isolation_bars(client.id, &it.user, &plan, now_ms)),
             refuses_totp: state.refuses_totp(&client),
             challenge_text: text_for_strangers(state, &client, ReplyKind::Challenge),
@@ -416,6 +418,8 @@ impl Attempt {
             Some(Failure::ClientDisabled)
         } else if !self.plan.application.enabled {
             Some(Failure::ApplicationDisabled)
+        } else if self.has_account_ended {
+            Some(Failure::AccountEnded)
         } else if !user.enabled {
             Some(Failure::UserDisabled)
         } else if !user.is_active() || self.lacks_directory(user) {

@@ -89,6 +89,8 @@ pub enum LevelRule {
     PermanentRevocation,
     /// The restrictions of a directory's user outlast the user's deletion.
     KeptRestrictions,
+    /// Users and API tokens can have an end date, and the policy can have an idle limit.
+    AccountEnds,
     /// Join tokens and machine tokens record when they were issued.
     TokenIssueTime,
     /// A local user's new name does not take a value from a user who already has it.
@@ -149,6 +151,7 @@ impl LevelRule {
             Self::TurnBackShortensQuietPhones => Level::FIFTH,
             Self::PermanentRevocation => Level::FIFTH,
             Self::KeptRestrictions => Level::FIFTH,
+            Self::AccountEnds => Level::FIFTH,
             Self::TokenIssueTime => Level::FIFTH,
             Self::NamesKeepOrder => Level::FIFTH,
             Self::ScopedIdentities => Level::FIFTH,

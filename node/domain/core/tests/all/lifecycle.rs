@@ -89,6 +89,28 @@ fn every_trigger_has_the_stated_effect_on_every_kind_of_remembered_login() {
 }
 
 #[test]
+fn no_remembered_login_outlasts_an_end_date() {
+    for kind in RememberedKind::iter() {
+        let (script, mut world) = with_remembered(kind);
+        script.run(&mut world, ["admin set-end-date alice ends=1ms"].into_iter());
+        world.run_line("jump 1ms");
+        assert!(!script.works_in(&world), "{kind:?}");
+        script.run(&mut world, ["admin set-end-date alice"].into_iter());
+        assert!(!script.works_in(&world), "{kind:?} has returned");
+    }
+}
+
+#[test]
+fn a_refresh_counts_as_use() {
+    let (script, mut world) = with_remembered(RememberedKind::OfflineGrant);
+    script.run(
+        &mut world,
+        ["admin set-policy idle=90d"].into_iter().chain(script.marked("? ")),
+    );
+    assert!(world.state.users_by_id().any(|user| user.idle_since_ms.is_some()));
+}
+
+#[test]
 fn what_is_stored_is_listed_and_can_be_ended_alone() {
     use RememberedKind::{Challenge, Grant, OfflineCredential, Pass, RepeatedAccept, RepeatedBind};
     // A challenge for a code travels with its login. Passes and grants are listed as their session.

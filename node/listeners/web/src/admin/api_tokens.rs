@@ -34,19 +34,21 @@ pub(crate) async fn create(call: Call<CreateApiToken>) -> Answer<CreatedApiToken
             let hint = msg::remove_scopes_or_change_role();
             return Err(Failure::field("scopes", msg::needs_staff_role(), hint));
         }
-        (None, None) if asked.metrics => access.create_metrics_token(call.actor, name).await?,
+        (None, None) if asked.metrics => access.create_metrics_token(call.actor, name, asked.ends_ms).await?,
         _ if asked.metrics => {
             let wrong = msg::conflicts_with_role_and_client();
             return Err(Failure::field("metrics", wrong, msg::set_only_one()));
         }
         (Some(role), None) => {
             access
-                .create_api_token(call.actor, name, role.internal(), limit)
+                .create_api_token(call.actor, name, role.internal(), limit, asked.ends_ms)
                 .await?
         }
         (None, Some(client)) => {
             let client = administrator.configured.find::<ClientId>(&client)?.id;
-            access.create_client_token(call.actor, name, client).await?
+            access
+                .create_client_token(call.actor, name, client, asked.ends_ms)
+                .await?
         }
         (None, None) | (Some(_), Some(_)) => {
             let wrong = msg::needs_role_or_client();
@@ -86,6 +88,7 @@ fn shape(state: &State, token: &Arc<quorate_core::ApiToken>) -> ApiToken {
         id: token.id.to_string(),
         name: token.name.to_string(),
         enabled: token.enabled,
+        ends_ms: token.ends_ms,
         role: Role::from_internal(token.role),
         scopes: scopes::shown(state, token.scopes.as_deref()),
         client: token.client.map(|client| client.to_string()),

@@ -129,6 +129,7 @@ fn label(fate: RowOutcome) -> &'static str {
         | RowOutcome::Own
         | RowOutcome::Unverified
         | RowOutcome::NoDevice
+        | RowOutcome::Ended
         | RowOutcome::Lost => "skipped",
     }
 }

@@ -39,6 +39,7 @@ fn shape(kept: &quorate_core::KeptRestrictions) -> KeptRestrictions {
         scoped: restrictions.scopes.is_some(),
         groups: restrictions.groups.iter().map(ToString::to_string).collect(),
         enrol_by_ms: restrictions.enrol_by_ms,
+        ends_ms: restrictions.ends_ms,
         locked_until_ms: restrictions.locked_until_ms,
         address_wait_until_ms: restrictions.address_wait_until_ms,
         password_reset_by: restrictions.password_reset_by.map(|it| it.into_str().to_owned()),

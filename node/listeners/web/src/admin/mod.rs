@@ -107,6 +107,9 @@ impl From<AdminError> for Failure {
             }
             AdminError::LevelTooLow => Failure::conflict(msg::level_too_low()),
             AdminError::Waits(id) => Failure::conflict(msg::change_pending(id)),
+            AdminError::Refused(quorate_core::Refusal::OutlastsActor) => {
+                Failure::new(ProblemKind::Forbidden).detail(msg::outlasts_own_end())
+            }
             AdminError::Refused(quorate_core::Refusal::ProtectedAdmin) => {
                 Failure::new(ProblemKind::Forbidden).detail(msg::admin_is_protected())
             }

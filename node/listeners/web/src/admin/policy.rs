@@ -42,6 +42,7 @@ fn read(asked: ChangePolicy, Draft { settings, errors }: &mut Draft<quorate_core
     settings.protects_admins = asked.protect_admins.or(settings.protects_admins);
     let wait_ms = asked.address_wait_ms.or(settings.address_wait_ms);
     settings.address_wait_ms = wait_ms.filter(|wait_ms| *wait_ms > 0);
+    settings.idle_limit_ms = asked.idle_limit_ms.or(settings.idle_limit_ms).filter(|ms| *ms > 0);
     let mut reminders = settings.reminders.unwrap_or_default();
     set(&mut reminders.count, asked.reminders);
     set(&mut reminders.interval_days, asked.reminder_days);
@@ -109,6 +110,7 @@ pub fn shape(policy: &quorate_core::Policy) -> Policy {
         protect_admins: policy.protects_admins,
         has_unprotected_admins: false,
         address_wait_ms: policy.address_wait_ms,
+        idle_limit_ms: policy.idle_limit_ms,
         default_country: policy.default_country.map(|code| code.to_string()),
         keep_nt_hashes: policy.keeps_nt_hashes,
         advance_code_ms: policy.advance_code_ms,

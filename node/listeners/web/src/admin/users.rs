@@ -24,18 +24,20 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<User>> {
         after,
         without_token,
         unconfirmed,
+        ending,
         group,
     } = call.query()?;
     let query = PageQuery { limit, after };
     let after = paging::after_user(query.after.as_deref())?;
     let state = call.site.replica.state();
-    if without_token.is_some() || unconfirmed.is_some() || group.is_some() {
+    if without_token.is_some() || unconfirmed.is_some() || ending.is_some() || group.is_some() {
         let group = group.map(|typed| quorate_app::read_group(&state, &typed));
         let now_ms = call.site.clock.now_ms();
         let is_wanted = |user: &quorate_core::User| {
             without_token.is_none_or(|wanted| wanted == (usable_tokens(&state, user, now_ms) == 0))
                 && (group.is_none() || quorate_core::plan::is_in_any(user, group.as_slice()))
                 && unconfirmed.is_none_or(|wanted| wanted == state.has_credentials_to_review(user))
+                && ending.is_none_or(|wanted| wanted == state.upcoming_end_ms(user, now_ms).is_some())
         };
         return filtered(&call.site, call.actor, &state, after.as_ref(), &query, is_wanted);
     }
@@ -88,6 +90,7 @@ pub(crate) async fn create(call: Call<CreateUser>) -> Answer<User> {
         chooses_password: asked.chooses_password,
         must_change_password: asked.must_change_password,
         groups: asked.groups,
+        ends_ms: asked.ends_ms,
         token: None,
         access: AccessChange {
             role: asked.role.map(Role::internal),
@@ -112,6 +115,7 @@ pub(crate) async fn change(call: Call<ChangeUser>) -> Answer<Previewed<User>> {
     let change = UserChange {
         name: call.body.name,
         display_name: call.body.display_name,
+        ends_ms: call.body.ends_ms.map(|at_ms| (at_ms > 0).then_some(at_ms)),
         must_change_password: call.body.must_change_password,
         groups: call.body.groups,
         enrol_by_ms: call.body.enrol_by_ms.map(|at_ms| (at_ms > 0).then_some(at_ms)),
@@ -231,6 +235,8 @@ fn shape(site: &Site, actor: Actor, user: &Arc<quorate_core::User>) -> User {
         display_name: user.display_name.to_string(),
         enabled: user.enabled,
         disabled_in_directory: !user.is_active(),
+        ends_ms: user.ends_ms,
+        access_ends_ms: state.account_ends_ms(user),
         has_password: user.password.is_some(),
         chooses_password: user.awaits_password(),
         foreign_password: user.foreign_password,

@@ -166,8 +166,9 @@ pub fn person(user: &User) -> Text {
 }
 
 /// What keeps a person from logging in, if anything.
-pub fn person_state(user: &User, now_ms: u64) -> Option<Badge> {
+pub fn person_state(state: &State, user: &User, now_ms: u64) -> Option<Badge> {
     match (user.enabled, user.is_active()) {
+        _ if state.has_account_ended(user, now_ms) => Some(Badge(Tone::Bad, t("Account ended"))),
         (false, _) => Some(Badge(Tone::Bad, t("Disabled"))),
         (true, false) => Some(Badge(Tone::Bad, t("Disabled in the directory"))),
         (true, true) if user.locked_at(now_ms) => Some(Badge(Tone::Warning, t("Locked"))),

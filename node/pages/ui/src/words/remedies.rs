@@ -28,6 +28,7 @@ pub(super) fn remedy(reason: Reason) -> Text {
         ClockOff => t("Set the phone to automatic time, or have the token resynchronised."),
         NoToken | SendLimit | NotValidYet => t("Identify the caller, then issue a temporary code."),
         Locked | PasswordDelayed => t("Identify the caller, then unlock the account."),
+        AccountEnded => t("If the user still needs access, change any end date, then enable the account."),
         UserDisabled | ClientDisabled | ApplicationDisabled => {
             t("Check the audit log to see why it was disabled before you enable it.")
         }
@@ -137,7 +138,7 @@ pub(super) fn who(reason: Reason) -> Text {
         | CertificateExpired | CertificateRevoked | CertificateUnnamed | RevocationUnknown | TlsProfileUnusable
         | EapLost | UpstreamUnusable | NoNtHash | AmbiguousName => t("An administrator"),
         CertificateUnsupported | DomainNotAllowed | UnknownComputer | MacNotListed => t("An administrator"),
-        UnconfirmedCredential => t("An administrator"),
+        AccountEnded | UnconfirmedCredential => t("An administrator"),
         OuterNameMismatch | CodeRepeated | NotInIsolation | FactorNotInIsolation => t("The user"),
         RejectedByUpstream | PasswordUnchecked | NoPushToken | UpstreamUntrusted | SidMismatch | SameChannel => {
             t("An administrator")

@@ -29,12 +29,21 @@ pub struct IssuedApiToken {
 /// Why a bearer token is rejected. Only for the log: the caller is not told.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum BearerRefused {
-    /// The text is not a bearer token of this cluster, or the token is disabled.
+    /// The text is not a bearer token of this cluster, or the token is disabled or has ended.
     #[error("the bearer token is not valid")]
     Unknown,
     /// The token is valid, but the request does not come from its client's networks.
     #[error("the bearer token belongs to client {0}, whose networks do not include the caller's address")]
     Elsewhere(ClientId),
+}
+
+/// What a new token may do; see [`ApiToken`].
+#[derive(Default)]
+struct Rights {
+    role: Role,
+    scopes: Option<Box<[ScopeId]>>,
+    client: Option<ClientId>,
+    metrics: bool,
 }
 
 impl Access {
@@ -48,8 +57,14 @@ impl Access {
         name: String,
         role: Role,
         scopes: Option<Box<[ScopeId]>>,
+        ends_ms: Option<u64>,
     ) -> Result<IssuedApiToken, AdminError> {
-        self.issue_api_token(actor, name, role, scopes, None, false).await
+        let rights = Rights {
+            role,
+            scopes,
+            ..Rights::default()
+        };
+        self.issue_api_token(actor, name, rights, ends_ms).await
     }
 
     /// Issues a bearer token for an API client. It may only ask for logins to be verified.
@@ -61,30 +76,48 @@ impl Access {
         actor: Actor,
         name: String,
         client: ClientId,
+        ends_ms: Option<u64>,
     ) -> Result<IssuedApiToken, AdminError> {
-        self.issue_api_token(actor, name, Role::User, None, Some(client), false)
-            .await
+        let rights = Rights {
+            client: Some(client),
+            ..Rights::default()
+        };
+        self.issue_api_token(actor, name, rights, ends_ms).await
     }
 
     /// Issues a bearer token that may only read the metrics.
     ///
     /// # Errors
     /// [`AdminError`].
-    pub async fn create_metrics_token(&self, actor: Actor, name: String) -> Result<IssuedApiToken, AdminError> {
-        self.issue_api_token(actor, name, Role::User, None, None, true).await
+    pub async fn create_metrics_token(
+        &self,
+        actor: Actor,
+        name: String,
+        ends_ms: Option<u64>,
+    ) -> Result<IssuedApiToken, AdminError> {
+        let rights = Rights {
+            metrics: true,
+            ..Rights::default()
+        };
+        self.issue_api_token(actor, name, rights, ends_ms).await
     }
 
+    /// Without an end date, the token gets that of the actor.
     async fn issue_api_token(
         &self,
         actor: Actor,
         name: String,
-        role: Role,
-        scopes: Option<Box<[ScopeId]>>,
-        client: Option<ClientId>,
-        metrics: bool,
+        Rights {
+            role,
+            scopes,
+            client,
+            metrics,
+        }: Rights,
+        ends_ms: Option<u64>,
     ) -> Result<IssuedApiToken, AdminError> {
         let mut errors = FieldErrors::default();
         errors.check_label("name", &name, false);
+        errors.check_end_date(ends_ms, self.submitter.clock.now_ms());
         let state = self.submitter.state();
         if client.is_some_and(|client| !state.client_kind(client).is_some_and(ClientKind::takes_api_tokens)) {
             errors.add("client", msg::is_not_an_api_client(), msg::choose_api_client());
@@ -101,6 +134,7 @@ impl Access {
             client,
             metrics,
             scopes,
+            ends_ms: ends_ms.or(actor.ends_ms(&state)),
         };
         errors.add_violations(create.check_scopes(&state));
         errors.finish()?;
@@ -148,7 +182,9 @@ impl Access {
 
     fn token_of<'a>(&self, state: &'a State, text: &str) -> Option<&'a Arc<ApiToken>> {
         let (id, secret) = secret_text::parse(PREFIX, text)?;
-        let token = state.api_token(ApiTokenId(id)).filter(|token| token.enabled)?;
+        let token = state
+            .api_token(ApiTokenId(id))
+            .filter(|token| token.works_at(self.submitter.clock.now_ms()))?;
         let verifier = self.submitter.open(Field::ApiTokenVerifier, id, &token.verifier).ok()?;
         constant_time_eq(&Sha256::digest(&*secret), &verifier).then_some(token)
     }

@@ -130,6 +130,9 @@ pub enum RowOutcome {
     /// The policy leaves other admins to super admins.
     #[n(610)]
     ProtectedAdmin,
+    /// The user's end date has passed.
+    #[n(840)]
+    Ended,
 }
 
 impl RowOutcome {
@@ -257,7 +260,8 @@ impl UserAction {
                         .is_some()
             }
             UserAction::RevokeDevices => state.devices_of(user.id).next().is_some(),
-            UserAction::Enable => !user.enabled,
+            UserAction::Enable if user.ends_ms.is_some_and(|ends_ms| ends_ms <= now_ms) => return RowOutcome::Ended,
+            UserAction::Enable => !user.enabled || state.has_account_ended(user, now_ms),
             UserAction::Disable => user.enabled,
             UserAction::Delete => true,
         })

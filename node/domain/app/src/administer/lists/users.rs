@@ -31,6 +31,8 @@ pub enum UserState {
     Locked,
     /// Here or in the directory.
     Disabled,
+    /// Only as a filter: active or locked users whose accounts end soon.
+    Ending,
 }
 
 /// Whether someone has a token to log in with.
@@ -100,7 +102,7 @@ impl UserFilter {
     ) -> Listed<Arc<User>> {
         let key = |user: &User| match window.order {
             UserOrder::Name => 0,
-            UserOrder::State => UserState::of(user, now_ms) as u64,
+            UserOrder::State => UserState::of(state, user, now_ms) as u64,
             UserOrder::Factors => {
                 factors_of(state, user, now_ms).count() as u64 + u64::from(has_passkey(state, user, now_ms))
             }
@@ -128,23 +130,25 @@ impl UserFilter {
             .as_deref()
             .map(|typed| crate::users::groups::group_with_keys(state, typed));
         state.users_by_id().filter(move |user| {
-            self.fits_account(user, now_ms)
+            self.fits_account(state, user, now_ms)
                 && (group.is_none() || plan::is_in_any(user, group.as_slice()))
                 && needle.is_in_user(user)
                 && self.fits_tokens(state, user, now_ms)
         })
     }
 
-    fn fits_account(&self, user: &User, now_ms: u64) -> bool {
+    fn fits_account(&self, state: &State, user: &User, now_ms: u64) -> bool {
         let has_role = |roles| match roles {
             Roles::Only(role) => user.role == role,
             Roles::Privileged => user.role != Role::User,
         };
         let is_from = |directory| user.origin.as_ref().map(|origin| origin.directory) == directory;
 
-        self.state.is_none_or(|wanted| UserState::of(user, now_ms) == wanted)
-            && self.roles.is_none_or(has_role)
-            && self.directory.is_none_or(is_from)
+        let has_state = |wanted| match wanted {
+            UserState::Ending => state.upcoming_end_ms(user, now_ms).is_some(),
+            _ => UserState::of(state, user, now_ms) == wanted,
+        };
+        self.state.is_none_or(has_state) && self.roles.is_none_or(has_role) && self.directory.is_none_or(is_from)
     }
 
     fn fits_tokens(&self, state: &State, user: &User, now_ms: u64) -> bool {
@@ -168,8 +172,8 @@ impl UserFilter {
 
 impl UserState {
     #[must_use]
-    pub fn of(user: &User, now_ms: u64) -> Self {
-        if !user.enabled || !user.is_active() {
+    pub fn of(state: &State, user: &User, now_ms: u64) -> Self {
+        if !user.enabled || !user.is_active() || state.has_account_ended(user, now_ms) {
             UserState::Disabled
         } else if user.locked_at(now_ms) {
             UserState::Locked

@@ -108,7 +108,7 @@ async fn a_change_is_undone_even_if_its_author_is_locked_out() {
     let (world, rule) = world().await;
     let access = &world.admin.access;
     let issued = access
-        .create_api_token(ROOT, "script".to_owned(), Role::Admin, None)
+        .create_api_token(ROOT, "script".to_owned(), Role::Admin, None, None)
         .await
         .unwrap();
     let actor = Actor::ApiToken {

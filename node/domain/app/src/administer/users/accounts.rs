@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use quorate_core::change::{
     AllowEnrolment, ChangeUser, CreateUser, DeleteUser, DisableUser, EnableUser, LiftRestrictions,
-    RequirePasswordChange, SetLocal, SetPassword, UnlockUser,
+    RequirePasswordChange, SetEndDate, SetLocal, SetPassword, UnlockUser,
 };
 use quorate_core::{
     Actor, Change, Channel, Local, Revision, Sealed, State, TokenId, TokenKind, User, UserId, UserName,
@@ -43,6 +43,8 @@ pub struct NewUser {
     /// The names of local groups.
     pub groups: Vec<String>,
     pub token: Option<TokenSpec>,
+    /// The end date, in ms since 1970.
+    pub ends_ms: Option<u64>,
     /// The role, and exceptions from the policy for it.
     pub access: AccessChange,
 }
@@ -88,6 +90,8 @@ pub struct UserChange {
     pub manager: Option<String>,
     /// Replaces the local attributes with these names. An empty list removes one.
     pub attributes: std::collections::BTreeMap<String, Vec<String>>,
+    /// The end date, in ms since 1970; `Some(None)` removes it.
+    pub ends_ms: Option<Option<u64>>,
     /// Contact details to write to the user's directory.
     pub contact: Contact,
 }
@@ -105,6 +109,7 @@ impl Users {
     ) -> Result<(Arc<User>, Option<Enrolment>), AdminError> {
         let mut errors = FieldErrors::default();
         let name = self.check_user_name(&mut errors, "name", &new.name);
+        errors.check_end_date(new.ends_ms, self.submitter.clock.now_ms());
         errors.check_label("display_name", &new.display_name, true);
         match &new.password {
             // If the name is invalid, the password is checked without a name.
@@ -155,6 +160,13 @@ impl Users {
                 },
             }));
         }
+        if new.ends_ms.is_some() {
+            changes.push(Change::SetEndDate(SetEndDate {
+                user: id,
+                expected: None,
+                ends_ms: new.ends_ms,
+            }));
+        }
         if new.access != AccessChange::default() {
             // Otherwise the default of the role `user`, with which every user is created, could remain.
             let default_mfa = new.access.role.map(|role| state.policy().default_mfa(role));
@@ -196,6 +208,7 @@ impl Users {
             let hint = msg::set_local_password_first();
             errors.add("must_change_password", msg::requires_local_password(), hint);
         }
+        errors.check_end_date(change.ends_ms.flatten(), self.submitter.clock.now_ms());
         let is_renamed = change.name.is_some() || *display_name != *former.display_name;
         let manager = change.manager.map(|typed| {
             let found = self.find_user(&typed).ok().map(|manager| manager.id);
@@ -226,6 +239,14 @@ impl Users {
                 user,
                 expected: expected.take(),
                 required,
+            }));
+        }
+        if let Some(ends_ms) = change.ends_ms {
+            let expected = expected.take();
+            changes.push(Change::SetEndDate(SetEndDate {
+                user,
+                expected,
+                ends_ms,
             }));
         }
         if is_renamed || (local.is_none() && changes.is_empty() && contact.is_none()) {
@@ -309,6 +330,9 @@ impl Users {
         user: UserId,
         expected: Option<Revision>,
     ) -> Result<Arc<User>, AdminError> {
+        let mut errors = FieldErrors::default();
+        errors.check_end_date(self.submitter.read_user(user)?.ends_ms, self.submitter.clock.now_ms());
+        errors.finish()?;
         let change = Change::EnableUser(EnableUser { user, expected });
         self.change_one_user(actor, user, change).await
     }

@@ -2,6 +2,7 @@
 
 mod accounts;
 mod devices;
+mod ends;
 mod in_directory;
 #[cfg(test)]
 mod in_directory_tests;

@@ -31,7 +31,7 @@ pub enum Job {
     RevocationLists,
     SamlMetadata,
     AddressData,
-    /// Sends logouts and disconnects, and ends abandoned EAP conversations.
+    /// Sends logouts and disconnects, and ends accounts and abandoned EAP conversations.
     Sessions,
     Accounting,
     /// Sends invitations, reminders and notices.

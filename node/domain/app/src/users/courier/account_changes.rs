@@ -72,7 +72,7 @@ impl Courier {
 
     /// The user's email addresses before and after the change. Unlike an invitation, a notice also goes to the
     /// directory's address if a token with another address is blocked.
-    fn mailboxes(&self, state: &State, user: &User, added: &[&Token]) -> Vec<Zeroizing<String>> {
+    pub(super) fn mailboxes(&self, state: &State, user: &User, added: &[&Token]) -> Vec<Zeroizing<String>> {
         let tokens = mailbox::tokens(state, user, self.deps.now_ms()).map(|token| &**token);
         let mut all = self.addresses_of(state, user, Channel::Email);
         all.extend(

@@ -6,6 +6,7 @@
 //! way, a user who gets no message asks again.
 
 mod account_changes;
+mod account_ends;
 mod advance;
 pub(crate) mod links;
 mod new_places;

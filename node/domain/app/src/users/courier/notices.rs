@@ -47,8 +47,11 @@ impl Courier {
     ) -> Result<Proposed, ProposeError> {
         let mut notices = self.notices_for(command);
         let mut noticed = None;
+        let mut of_account = self.end_warnings(command);
         if self.watches(command) {
-            let of_account = Box::pin(self.account_notices(command, deadline)).await;
+            of_account.extend(Box::pin(self.account_notices(command, deadline)).await);
+        }
+        if !of_account.is_empty() {
             noticed = self.with_notices(command, &of_account).map(Box::new);
             if noticed.is_none() {
                 notices.extend(of_account);
@@ -166,7 +169,7 @@ impl Courier {
 pub(super) fn log_unsent(notice: &Message, why: &str) {
     let subject = match notice.occasion {
         SendReason::NewPlace(_) => "a login from a new place",
-        SendReason::AccountChanged(_) => "a changed password or factor",
+        SendReason::AccountChanged(_) => "a change to the account",
         _ => "a changed address",
     };
     tracing::warn!(

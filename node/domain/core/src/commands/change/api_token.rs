@@ -16,7 +16,7 @@ use crate::{
     },
     values::{
         ids::{ApiTokenId, Revision, Sealed},
-        level::Level,
+        level::{Level, LevelRule},
         outcome::{Field, Refusal},
         require::{is_sealed, require, require_free},
     },
@@ -46,6 +46,9 @@ pub struct CreateApiToken {
     /// The scopes that limit its role, sorted; none for no limit.
     #[n(6)]
     pub scopes: Option<Box<[ScopeId]>>,
+    /// See [`ApiToken::ends_ms`].
+    #[n(7)]
+    pub ends_ms: Option<u64>,
 }
 
 impl CreateApiToken {
@@ -74,6 +77,7 @@ impl Decide for CreateApiToken {
 
     fn required_level(&self) -> Level {
         match (&self.scopes, self.metrics) {
+            _ if self.ends_ms.is_some() => LevelRule::AccountEnds.level(),
             (Some(_), _) => Level::FOURTH,
             (None, true) => Level::SECOND,
             (None, false) => Level::FIRST,
@@ -92,6 +96,10 @@ impl Decide for CreateApiToken {
             require(self.role == Role::User && self.client.is_none(), Field::Client)?;
         }
         self.check_scopes(state).refuse()?;
+        if let Some(ends_ms) = self.ends_ms {
+            require(state.stamp().ms < ends_ms, Field::Expiry)?;
+            Refusal::LastSuperAdmin.unless(self.role != Role::SuperAdmin || state.super_admin_count() > 0)?;
+        }
         Refusal::IdTaken.unless(state.api_token(self.id).is_none())?;
         Refusal::LimitReached.unless(state.api_tokens().count() < limits::HAND_MADE)?;
         let token = ApiToken {
@@ -104,6 +112,7 @@ impl Decide for CreateApiToken {
             client: self.client,
             metrics: self.metrics,
             scopes: self.scopes.clone(),
+            ends_ms: self.ends_ms,
         };
         let event = AdminEvent::ApiTokenSaved(token);
         Ok(Effect::admin(Object::ApiToken(self.id), &self.name, event))

@@ -6,6 +6,7 @@
 //! five changes (`configured.rs`).
 
 mod access;
+mod account_end;
 mod api_token;
 mod appearance;
 mod ask_directory;
@@ -39,6 +40,7 @@ use minicbor::{Decode, Encode};
 pub(crate) use self::token::{check_kind, check_resync};
 pub use self::{
     access::{AssignedScopes, ConfirmCredentials, SetRoleRule, SetUserAccess},
+    account_end::{AdvanceEnd, SetEndDate},
     api_token::{CreateApiToken, DeleteApiToken},
     appearance::SetAppearance,
     ask_directory::{AskDirectory, AskStage, DirectoryWrite},
@@ -133,6 +135,12 @@ with_changes!(with_dispatch, {
         /// Undoes a disable.
         #[n(4)]
         EnableUser(#[n(0)] EnableUser),
+        /// Sets or removes a user's end date.
+        #[n(840)]
+        SetEndDate(#[n(0)] SetEndDate),
+        /// Announces the end of an account, or disables it.
+        #[n(841)]
+        AdvanceEnd(#[n(0)] AdvanceEnd),
         /// Ends a lock of the second factor and all password delays.
         #[n(5)]
         UnlockUser(#[n(0)] UnlockUser),

@@ -90,6 +90,9 @@ pub struct SetPolicy {
     /// See [`Policy::protects_admins`].
     #[n(21)]
     pub protects_admins: Option<bool>,
+    /// See [`Policy::idle_limit_ms`].
+    #[n(26)]
+    pub idle_limit_ms: Option<u64>,
 }
 
 impl SetPolicy {
@@ -119,6 +122,7 @@ impl SetPolicy {
             mutes_alerts: policy.mutes_alerts,
             reminders: policy.reminders,
             protects_admins: policy.protects_admins,
+            idle_limit_ms: policy.idle_limit_ms,
         }
     }
 }
@@ -130,6 +134,7 @@ impl Decide for SetPolicy {
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         expect(state.policy().revision, self.expected)?;
+        let idle_since_ms = state.policy().idle_since_ms.unwrap_or(state.stamp().ms);
         let policy = Policy {
             max_code_failures: self.max_code_failures,
             lock_ms: self.lock_ms,
@@ -155,6 +160,8 @@ impl Decide for SetPolicy {
             mutes_alerts: self.mutes_alerts,
             reminders: self.reminders,
             protects_admins: self.protects_admins,
+            idle_limit_ms: self.idle_limit_ms,
+            idle_since_ms: self.idle_limit_ms.and(Some(idle_since_ms)),
         };
         policy.check(state).refuse()?;
         Ok(Effect::admin(Object::Policy, "policy", AdminEvent::PolicySet(policy)))
@@ -162,6 +169,7 @@ impl Decide for SetPolicy {
 
     fn required_level(&self) -> Level {
         match self.issuer.is_none() && self.local_domains.is_empty() {
+            _ if self.idle_limit_ms.is_some() => LevelRule::AccountEnds.level(),
             _ if self.invites_at_sign_in => LevelRule::InvitationAtSignIn.level(),
             _ if self.protects_admins.is_some() => Level::FOURTH,
             _ if self.password_enrolment.is_some() || self.address_wait_ms.is_some() => Level::THIRD,

@@ -124,6 +124,7 @@ impl State {
         let groups = local.into_iter().flat_map(|local| local.groups.iter());
         Restrictions {
             is_disabled: !user.enabled,
+            ends_ms: user.ends_ms,
             needs_mfa: own_mfa == Mfa::Required || (loses_role && user.needs_mfa(policy)),
             denies_trust: user.trust == Trust::Denied || (loses_role && !user.may_trust(policy)),
             had_factor: !is_newcomer(self, user),

@@ -4,7 +4,7 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     audit::ChangeKind,
-    change::{Decide, Effect, Terms, expect},
+    change::{Decide, Effect, Terms, account_end::overdue_sign_out, expect},
     limits, names,
     stored::{
         event::{Event, UserEvent},
@@ -268,8 +268,13 @@ impl Decide for EnableUser {
 
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         let mut user = revised_user(state, self.user, self.expected, revision)?;
+        let (sign_out, now_ms) = (overdue_sign_out(state, &user), state.stamp().ms);
+        require(user.ends_ms.is_none_or(|ends_ms| now_ms < ends_ms), Field::Expiry)?;
         user.enabled = true;
-        Ok(saved(user))
+        if state.policy().idle_limit_ms.is_some() {
+            user.restart_idle_period(now_ms);
+        }
+        Ok(saved(user).with(sign_out))
     }
 }
 

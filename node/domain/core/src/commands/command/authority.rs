@@ -65,7 +65,9 @@ impl Actor {
             Actor::Root { .. } => Some(Role::SuperAdmin),
             Actor::ApiToken { id, revision, .. } => state
                 .api_token(*id)
-                .filter(|token| token.enabled && token.revision == *revision && token.client.is_none())
+                .filter(|token| {
+                    token.works_at(state.stamp().ms) && token.revision == *revision && token.client.is_none()
+                })
                 .map(|token| token.role),
             Actor::Agent { id, revision, .. } => {
                 state
@@ -106,7 +108,7 @@ impl Actor {
             Actor::ApiToken { id, revision, source } => (
                 state
                     .api_token(id)
-                    .filter(|it| it.enabled && it.revision == revision)?
+                    .filter(|it| it.works_at(state.stamp().ms) && it.revision == revision)?
                     .client,
                 source,
             ),
@@ -267,6 +269,7 @@ impl Actor {
                     }
                     _ => {}
                 }
+                self.respect_own_end(state, change)?;
                 self.reach(state, terms.role)
             }
             Actor::Directory { id } => Refusal::NotAllowed.unless(directory_of(state, change) == Some(*id)),

@@ -87,6 +87,7 @@ impl ChangeOwnPassword {
             (Some(_) | None, _) => {}
         }
         Refusal::Stale.unless(user.password_revision == self.password_revision)?;
+        Refusal::NotAllowed.unless(!state.has_account_ended(user, now_ms))?;
         let is_entitled = match self.what {
             OwnPassword::First { invitation, .. } => gives_first_password(state, user, invitation, now_ms),
             _ => user.enabled && (user.origin.is_some() || user.password.is_some()),

@@ -145,6 +145,7 @@ impl LaterUser {
             "mfa" => self.mfa = value.parse().ok(),
             "trust" => self.trust = value.parse().ok(),
             "enabled" => restrictions.is_disabled = value == "false",
+            "ends_ms" => restrictions.ends_ms = value.parse().ok(),
             "had_factor" => restrictions.had_factor = value == "true",
             "groups" => restrictions.groups = value.split_terminator(", ").map(Group::from).collect(),
             "enrol_by_ms" => restrictions.enrol_by_ms = value.parse().ok(),

@@ -231,6 +231,7 @@ fn review_roles(state: &mut State, node: NodeId) {
 fn forget_recent_activity(state: &mut State) {
     state.forget_requests();
     state.forget_devices();
+    state.restart_all_idle_periods();
     state.fleet_mut().tokens.clear();
     let remembered = state.users_after(None).filter(|user| user.remembered.is_some());
     for user in remembered.map(Arc::clone).collect::<Vec<_>>() {

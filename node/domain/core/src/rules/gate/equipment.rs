@@ -26,7 +26,7 @@ pub(super) fn check_computer(state: &State, context: &LoginContext<'_>) -> Resul
     let has_certificate = context.network.is_some_and(|it| it.certificate.is_some());
     require(has_certificate, Reason::CertificateUntrusted)?;
     require(has_fitting_sid(state, context, computer), Reason::SidMismatch)?;
-    check_account(computer)?;
+    check_account(state, computer, context.now_ms)?;
     check_rules(state, context)
 }
 

@@ -37,7 +37,7 @@ impl IsolatedAccess<'_> {
         let client = state.client(self.client).filter(|it| it.enabled);
         let client = client.ok_or(Reason::ClientDisabled)?;
         let user = state.user(self.user).ok_or(Reason::UnknownUser)?;
-        check_account(user)?;
+        check_account(state, user, now_ms)?;
         let Some(login) = self.login else {
             return self.check_session(state, user, now_ms);
         };

@@ -60,7 +60,7 @@ impl Login<'_> {
         let (user, plan) = (self.user, self.plan);
         require(self.client.enabled, Reason::ClientDisabled)?;
         require(plan.application.enabled, Reason::ApplicationDisabled)?;
-        check_account(user)?;
+        check_account(state, user, now_ms)?;
         require(!self.lacks_directory(state), Reason::DisabledInDirectory)?;
         plan.refused.map_or(Ok(()), |refused| Err(refused.reason()))?;
         require(!(plan.asks_for_code() && plan.is_locked(user, now_ms)), Reason::Locked)?;

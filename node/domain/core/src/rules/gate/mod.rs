@@ -141,7 +141,10 @@ pub fn admit(state: &State, basis: Basis<'_>, now_ms: u64) -> Result<Admission, 
                 Basis::ExemptBind(_) => state.check_isolated_account(context.client.id, context.user, now_ms)?,
                 _ => state.check_isolation(context.client.id, context.user, now_ms)?,
             }
-            context.user.map_or(Ok(()), check_account).map(|()| fresh)
+            context
+                .user
+                .map_or(Ok(()), |user| check_account(state, user, now_ms))
+                .map(|()| fresh)
         }
     }
 }
@@ -150,7 +153,8 @@ fn require(condition: bool, otherwise: Reason) -> Result<(), Reason> {
     condition.then_some(()).ok_or(otherwise)
 }
 
-fn check_account(user: &User) -> Result<(), Reason> {
+fn check_account(state: &State, user: &User, now_ms: u64) -> Result<(), Reason> {
+    require(!state.has_account_ended(user, now_ms), Reason::AccountEnded)?;
     require(user.enabled, Reason::UserDisabled)?;
     require(user.is_active(), Reason::DisabledInDirectory)
 }
@@ -176,7 +180,8 @@ fn admit_remembered(
     let until_ms = remembered.ends_ms(state).filter(|ends_ms| now_ms < *ends_ms);
     let until_ms = until_ms.ok_or(Reason::Voided)?;
     let user = state.user(remembered.user()).ok_or(Reason::UnknownUser)?;
-    check_account(user)?;
+    check_account(state, user, now_ms)?;
+    let until_ms = until_ms.min(state.account_ends_ms(user).unwrap_or(u64::MAX));
     let (client, proof) = (remembered.client(), remembered.proof(state, now_ms));
     state.check_isolation(client.unwrap_or_default(), Some(user), now_ms)?;
     let grantee = Basis::Remembered(remembered, requester).grantee();

@@ -67,6 +67,16 @@ with_change_kinds!({
         CallerIdentified,
         #[n(221)]
         AllowEnrolment,
+        #[n(840)]
+        SetEndDate,
+        #[n(841)]
+        AnnounceEndDate,
+        #[n(842)]
+        AnnounceIdleEnd,
+        #[n(843)]
+        DisableEndedUser,
+        #[n(844)]
+        DisableIdleUser,
         #[n(810)]
         ConfirmCredentials,
         /// An invitation was renewed for a scheduled reminder.

@@ -86,6 +86,7 @@ impl Values {
                 let role = token.role.into_str();
                 self.put("role", labels([if token.metrics { "metrics" } else { role }]));
                 self.scopes(state, token.scopes.as_deref());
+                self.put("ends_ms", token.ends_ms.and_then(time));
                 self.put("client", list(token.client.map(|id| name_or_id(state, id))));
             }
             Object::Machine(id) => self.put("revoked", flag(state.machine(id)?.revoked)),
@@ -108,6 +109,8 @@ impl Values {
         self.put("name", text(&user.name));
         self.put("display_name", text(&user.display_name));
         self.put("enabled", flag(user.enabled));
+        self.put("ends_ms", user.ends_ms.and_then(time));
+        self.put("idle_ends_ms", user.announced_idle_end_ms.and_then(time));
         self.put("role", labels([user.role.into_str()]));
         self.scopes(state, user.scopes.as_deref());
         self.put("role_mappings", list(state.role_sources(user)));
@@ -215,6 +218,8 @@ impl Values {
             mutes_alerts,
             reminders,
             protects_admins,
+            idle_limit_ms,
+            idle_since_ms: _,
         } = policy;
         self.put("max_code_failures", number(*max_code_failures));
         self.put("lock_ms", duration(*lock_ms));
@@ -230,6 +235,7 @@ impl Values {
         self.put("invite_at_sign_in", flag(true).filter(|_| *invites_at_sign_in));
         self.put("password_enrolment", password_enrolment.and_then(flag));
         self.put("protect_admins", protects_admins.and_then(flag));
+        self.put("idle_limit_ms", idle_limit_ms.and_then(duration));
         self.put("address_wait_ms", address_wait_ms.and_then(duration));
         self.put("default_country", default_country.and_then(number));
         self.put("reminders", reminders.and_then(|it| number(it.count)));

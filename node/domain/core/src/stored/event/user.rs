@@ -72,11 +72,18 @@ impl UserEvent {
                 for trigger in triggers.into_iter().flatten() {
                     state.revoke(user.id, trigger);
                 }
+                // An earlier event of the same command may have started a period that this record does not have.
+                let is_behind = state
+                    .user(user.id)
+                    .is_some_and(|it| it.idle_since_ms > user.idle_since_ms);
                 let could_connect = state.may_connect(user.id);
                 state.review_listed_address(user);
                 state.put_user(user.clone());
                 if could_connect && !state.may_connect(user.id) {
                     state.disconnect_user(user.id);
+                }
+                if is_behind || (!could_connect && state.may_connect(user.id)) {
+                    state.restart_idle_period(user.id);
                 }
             }
             Self::UserDeleted(user) => state.drop_user(*user),

@@ -36,12 +36,19 @@ pub struct ApiToken {
     /// The scopes that limit its role, sorted; none for no limit.
     #[n(8)]
     pub scopes: Option<Box<[crate::ScopeId]>>,
+    /// From when it grants nothing, in ms since 1970. It cannot be changed.
+    #[n(9)]
+    pub ends_ms: Option<u64>,
 }
 
 impl ApiToken {
-    /// Whether its bearer is a super admin.
+    pub fn works_at(&self, now_ms: u64) -> bool {
+        self.enabled && self.ends_ms.is_none_or(|ends_ms| now_ms < ends_ms)
+    }
+
+    /// Whether its bearer is a super admin, and will remain one.
     pub(crate) fn is_active_super_admin(&self) -> bool {
-        self.enabled && self.role == Role::SuperAdmin
+        self.enabled && self.role == Role::SuperAdmin && self.ends_ms.is_none()
     }
 }
 

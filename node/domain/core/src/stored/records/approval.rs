@@ -65,7 +65,11 @@ impl Approval {
 
     /// Whether this user may approve that user's logins now.
     pub(crate) fn admits(&self, state: &State, approver: &User, user: &User, now_ms: u64) -> bool {
-        self.names(state, approver, user) && approver.enabled && approver.is_active() && !approver.locked_at(now_ms)
+        self.names(state, approver, user)
+            && approver.enabled
+            && approver.is_active()
+            && !approver.locked_at(now_ms)
+            && !state.has_account_ended(approver, now_ms)
     }
 
     /// The same, whatever the state of the approver's account.

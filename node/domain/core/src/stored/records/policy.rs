@@ -89,6 +89,12 @@ pub struct Policy {
     /// choice: admins may, and administrators are warned.
     #[n(22)]
     pub protects_admins: Option<bool>,
+    /// How long a user can go without a login before the account is disabled, in ms; none for no limit.
+    #[n(27)]
+    pub idle_limit_ms: Option<u64>,
+    /// Since when last uses are known, in ms since 1970: the time when the limit was turned on, or of a restore.
+    #[n(28)]
+    pub idle_since_ms: Option<u64>,
 }
 
 impl Policy {
@@ -119,6 +125,10 @@ impl Policy {
         if let Some(lifetime_ms) = self.advance_code_ms {
             let place = Field::Settings.named("advance_code_ms");
             found.within(place, lifetime_ms, limits::ADVANCE_CODE_MS, msg::use_range);
+        }
+        if let Some(limit_ms) = self.idle_limit_ms {
+            let place = Field::Settings.named("idle_limit_ms");
+            found.within(place, limit_ms, limits::IDLE_LIMIT_MS, msg::use_range);
         }
         if let Some(code) = self.default_country {
             let place = Field::Settings.named("default_country");
@@ -204,6 +214,8 @@ impl Default for Policy {
             mutes_alerts: false,
             reminders: None,
             protects_admins: None,
+            idle_limit_ms: None,
+            idle_since_ms: None,
         }
     }
 }

@@ -62,6 +62,9 @@ pub struct Restrictions {
     /// Whether lesser staff or a reset may have chosen the directory's password. It then opens no role.
     #[n(10)]
     pub unconfirmed_password: bool,
+    /// The end date, in ms since 1970.
+    #[n(11)]
+    pub ends_ms: Option<u64>,
 }
 
 impl Restrictions {
@@ -72,6 +75,7 @@ impl Restrictions {
     /// Adds them to those that the user has.
     pub(crate) fn impose(&self, user: &mut User, now_ms: u64) {
         user.enabled &= !self.is_disabled;
+        user.ends_ms = user.ends_ms.into_iter().chain(self.ends_ms).min();
         if self.needs_mfa {
             user.set_own_mfa(Mfa::Required);
         }

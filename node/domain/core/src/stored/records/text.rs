@@ -2,7 +2,10 @@ use minicbor::{Decode, Encode};
 
 use crate::{
     stored::records::Channel,
-    values::{ids::Revision, level::Level},
+    values::{
+        ids::Revision,
+        level::{Level, LevelRule},
+    },
 };
 
 /// A text that an operator has set for messages in one language and channel. It replaces the built-in one.
@@ -68,6 +71,12 @@ pub enum TextPurpose {
     /// The notice of a removed or disabled factor.
     #[n(10)]
     FactorRemoved,
+    /// The warning before an end date.
+    #[n(840)]
+    AccountEnding,
+    /// The warning before the idle limit.
+    #[n(841)]
+    AccountIdle,
     /// The notice to an address that a directory has changed.
     #[n(11)]
     AddressChanged,
@@ -109,7 +118,11 @@ impl TextPurpose {
     }
 
     pub(crate) fn required_level(self) -> Level {
-        if self.is_login() { Level::FIRST } else { Level::THIRD }
+        match self {
+            TextPurpose::Login => Level::FIRST,
+            TextPurpose::AccountEnding | TextPurpose::AccountIdle => LevelRule::AccountEnds.level(),
+            _ => Level::THIRD,
+        }
     }
 }
 

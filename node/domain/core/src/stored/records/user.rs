@@ -140,6 +140,14 @@ pub struct RareUserFields {
     pub mapped_role: Option<Box<super::MappedRole>>,
     /// See [`User::password_origin`].
     pub password_details: Option<Box<super::OriginDetails>>,
+    /// The end date, in ms since 1970. [`crate::State::account_ends_ms`] says what applies.
+    pub ends_ms: Option<u64>,
+    /// The last end date that was announced to the user.
+    pub announced_end_ms: Option<u64>,
+    /// A time on the day when the user last logged in or was enabled. It advances only while there is an idle limit.
+    pub idle_since_ms: Option<u64>,
+    /// When the account ends unless the user logs in, as announced to the user, in ms since 1970.
+    pub announced_idle_end_ms: Option<u64>,
     /// See [`User::address_origin`].
     pub address_confirmed_for: Option<Box<super::StaffRank>>,
 }
@@ -186,6 +194,10 @@ with_rare_fields! {
         35: password_details,
         36: address_confirmed_for,
         37: chooses_password,
+        38: ends_ms,
+        39: announced_end_ms,
+        40: idle_since_ms,
+        41: announced_idle_end_ms,
     }
 }
 
@@ -310,6 +322,11 @@ impl User {
             revision,
             ..self.clone()
         }
+    }
+
+    pub(crate) fn restart_idle_period(&mut self, now_ms: u64) {
+        self.idle_since_ms = Some(now_ms);
+        self.announced_idle_end_ms = None;
     }
 
     /// Starts a new epoch, which voids remembered accepts, open questions and trusted browsers.

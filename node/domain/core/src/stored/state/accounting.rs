@@ -126,7 +126,10 @@ impl State {
         }
         // The user may have been disabled between the login and its first report.
         let is_barred = session.facts.user.is_some_and(|it| !self.may_connect(it)) || self.is_withdrawn(&session);
-        let is_unwanted = session.disconnect.is_none() && is_barred;
+        // An account that has ended is not disabled during an isolation, or for a day after a jump of the clocks.
+        let user = session.facts.user.and_then(|id| self.user(id));
+        let has_ended = user.is_some_and(|user| self.has_account_ended(user, self.stamp.ms));
+        let is_unwanted = session.disconnect.is_none() && (is_barred || has_ended);
         self.accounting_mut().put(id, session);
         if is_unwanted {
             self.request_disconnect(id);

@@ -84,6 +84,7 @@ impl State {
     }
 
     pub(crate) fn append_isolated(&mut self, entry: Entry, isolated: Option<Isolated>) {
+        self.note_account_use(&entry);
         match &mut self.forked {
             Some(forked) => Arc::make_mut(forked).unjournaled.push(entry),
             None => self.audit.append(self.stamp, entry, isolated),

@@ -6,6 +6,7 @@
 //! Tables of objects hold `Arc`s, so a write copies pointers along its path and not users. Indexes (names, networks)
 //! are derived, not stored in the image, and maintained by the few functions that put and drop objects.
 
+mod account_ends;
 mod accounting;
 mod advance_codes;
 mod approvals;
@@ -54,6 +55,7 @@ use std::{net::IpAddr, ops::Bound, sync::Arc};
 
 use imbl::{OrdMap, OrdSet};
 
+pub use self::account_ends::EndStep;
 pub use self::credentials::{CredentialRef, CredentialStatus, ListedCredential};
 pub use self::identifiers::Identifier;
 pub use self::image::{DamagedImage, DecodedRow, StateBuilder};

@@ -98,6 +98,7 @@ impl State {
         self.turn_strains(turn);
         self.memory.turn_back(turn);
         self.turn_users(turn);
+        self.turn_back_account_ends();
         self.turn_tokens(turn, leap);
         self.turn_devices(turn);
         self.turn_back_allowances();

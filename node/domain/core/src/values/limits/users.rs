@@ -1,6 +1,6 @@
 //! Limits of users, their groups, and directories.
 
-use super::HOUR_MS;
+use super::{DAY_MS, HOUR_MS};
 
 /// Saved views of one administrator: more would not fit above a list.
 pub const VIEWS_PER_USER: usize = 20;
@@ -11,6 +11,12 @@ pub const VIEW_QUERY_BYTES: usize = 1_024;
 /// Changes that a user makes to the own account in a day (UTC). Several times what setting up every token takes, and
 /// too few to flood the audit.
 pub const OWN_CHANGES_PER_DAY: u32 = 200;
+
+/// The warning before an account or API token ends: a week includes every weekday on which someone may work.
+pub const END_NOTICE_MS: u64 = 7 * DAY_MS;
+
+/// The idle limit. Uses are stored by the day, and no standard allows more than a few years.
+pub const IDLE_LIMIT_MS: std::ops::RangeInclusive<u64> = DAY_MS..=3_650 * DAY_MS;
 
 /// Directories: one per domain, administered by hand.
 pub const DIRECTORIES: usize = 64;

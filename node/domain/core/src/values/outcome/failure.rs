@@ -218,6 +218,9 @@ pub enum Failure {
     /// The password is not confirmed for the user's role.
     #[n(810)]
     UnconfirmedCredential,
+    /// The account has reached its end date or the idle limit.
+    #[n(840)]
+    AccountEnded,
     /// The client is passcode-only, and the method hides the password from its device.
     #[n(422)]
     PasswordUnchecked,
@@ -260,6 +263,7 @@ impl Failure {
             Failure::MalformedCode => Reason::MalformedCode,
             Failure::NoToken => Reason::NoToken,
             Failure::UserDisabled => Reason::UserDisabled,
+            Failure::AccountEnded => Reason::AccountEnded,
             Failure::ClientDisabled => Reason::ClientDisabled,
             Failure::ApplicationDisabled => Reason::ApplicationDisabled,
             Failure::Locked => Reason::Locked,
@@ -351,6 +355,7 @@ impl Failure {
             Failure::LinkDenied | Failure::LinkUnopened | Failure::NoConsoleRole | Failure::PhoneQuiet => Level::SECOND,
             Failure::SameChannel => Level::FOURTH,
             Failure::UnconfirmedCredential => LevelRule::CredentialOrigins.level(),
+            Failure::AccountEnded => LevelRule::AccountEnds.level(),
             Failure::NotInIsolation | Failure::FactorNotInIsolation => Level::FOURTH,
             Failure::PasskeyInvalid | Failure::PasskeyNotAccepted => Level::SECOND,
             Failure::ChapUsed | Failure::MsChapUsed | Failure::EapUsed | Failure::NoPassword => Level::SECOND,

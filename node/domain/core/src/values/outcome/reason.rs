@@ -278,6 +278,9 @@ pub enum Reason {
     #[error("the password or the token is not confirmed for the user's role")]
     #[n(810)]
     UnconfirmedCredential,
+    #[error("the account has reached its end date or the idle limit")]
+    #[n(840)]
+    AccountEnded,
     #[error("the client is passcode-only, but its device cannot check a password inside PEAP or EAP-TTLS")]
     #[n(422)]
     PasswordUnchecked,

@@ -88,6 +88,9 @@ pub enum Refusal {
     /// The policy leaves other admins, and the admin role, to super admins.
     #[n(61)]
     ProtectedAdmin,
+    /// The change would give access beyond the actor's own end date.
+    #[n(840)]
+    OutlastsActor,
 }
 
 impl Refusal {
@@ -129,6 +132,7 @@ impl Refusal {
             }
             Refusal::AboveRole => Message::verbatim("its role is above that of the requester"),
             Refusal::ProtectedAdmin => msg::admin_is_protected(),
+            Refusal::OutlastsActor => msg::outlasts_own_end(),
             Refusal::BeyondScope(limit) => limit.message(),
             Refusal::LastSuperAdmin => Message::verbatim("it is the last super admin"),
             Refusal::PasswordDelayed => Message::verbatim("there were too many wrong passwords: wait a while"),

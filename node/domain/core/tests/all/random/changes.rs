@@ -127,6 +127,7 @@ impl Dice<'_> {
                         role: self.variant::<Role>(),
                         client: self.maybe(|dice| ClientId(dice.roll(3))),
                         metrics: false,
+                        ends_ms: None,
                         scopes: None,
                     })
                 }

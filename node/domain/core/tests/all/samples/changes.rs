@@ -124,6 +124,7 @@ pub fn changes() -> Vec<Change> {
             role: Role::Helpdesk,
             client: Some(ClientId(3)),
             metrics: false,
+            ends_ms: None,
             scopes: None,
         }),
         Change::DeleteApiToken(DeleteApiToken {
@@ -204,6 +205,15 @@ pub fn changes() -> Vec<Change> {
         }),
         Change::ConfirmCredentials(ConfirmCredentials { user, expected }),
         Change::AllowEnrolment(AllowEnrolment { user, expected }),
+        Change::SetEndDate(SetEndDate {
+            user,
+            expected,
+            ends_ms: Some(9_000),
+        }),
+        Change::AdvanceEnd(AdvanceEnd {
+            user,
+            step: EndStep::AnnounceIdle(9_000),
+        }),
         Change::IdentifyCaller(IdentifyCaller {
             user,
             proof: Some(CodeProof {

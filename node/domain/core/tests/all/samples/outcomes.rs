@@ -38,6 +38,7 @@ pub fn outcomes() -> Vec<Outcome> {
         Refusal::ChangeLimit,
         Refusal::RoleIsMapped,
         Refusal::ProtectedAdmin,
+        Refusal::OutlastsActor,
         Refusal::BeyondScope(quorate_core::ScopeLimit::Group),
     ];
     let mut outcomes = vec![

@@ -235,6 +235,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
     let display_name: Box<str> = words.or("display", "").into();
     let renamed: Box<str> = words.or("name", name).into();
     let user_name = || UserName::new(&words.or("domain", ""), &renamed);
+    let ends_ms = || words.key("ends").map(|left| world.now_ms + duration_ms(left));
     match verb {
         "create-user" => Change::CreateUser(CreateUser {
             id: user,
@@ -278,6 +279,19 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
         }),
         "disable-user" => Change::DisableUser(DisableUser { user, expected }),
         "enable-user" => Change::EnableUser(EnableUser { user, expected }),
+        "set-end-date" => Change::SetEndDate(SetEndDate {
+            user,
+            expected,
+            ends_ms: ends_ms(),
+        }),
+        "advance-end" => {
+            let due = world
+                .state
+                .user(user)
+                .and_then(|it| world.state.due_end_step(it, world.now_ms));
+            let step = due.unwrap_or(quorate_core::EndStep::DisableAtDate);
+            Change::AdvanceEnd(AdvanceEnd { user, step })
+        }
         "unlock-user" => Change::UnlockUser(UnlockUser { user, expected }),
         "allow-enrolment" => Change::AllowEnrolment(AllowEnrolment { user, expected }),
         "delete-user" => Change::DeleteUser(DeleteUser { user, expected }),
@@ -378,6 +392,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             password_enrolment: words.key("password-enrols").map(|word| word == "yes"),
             protects_admins: words.key("protect-admins").map(|word| word == "yes"),
             address_wait_ms: words.key("address-wait").map(duration_ms),
+            idle_limit_ms: words.key("idle").map(duration_ms),
             default_country: words.parsed("country"),
             keeps_nt_hashes: words.has("nt-hashes"),
             advance_code_ms: words.key("advance").map(duration_ms),
@@ -395,6 +410,7 @@ pub(super) fn change(world: &World, words: &Words) -> Change {
             role: roles::role(words).unwrap_or(Role::Admin),
             client: words.key("client").map(|name| ClientId(id(name))),
             metrics: words.has("metrics"),
+            ends_ms: ends_ms(),
             scopes: super::scopes::held(words),
         }),
         "delete-api-token" => Change::DeleteApiToken(DeleteApiToken {

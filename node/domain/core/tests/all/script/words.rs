@@ -34,6 +34,9 @@ pub fn sealed(text: &str) -> Sealed {
 
 /// `90s` or `1500ms`.
 pub fn duration_ms(text: &str) -> u64 {
+    if let Some(days) = text.strip_suffix('d') {
+        return days.parse::<u64>().unwrap() * quorate_core::limits::DAY_MS;
+    }
     match text.strip_suffix("ms") {
         Some(ms) => ms.parse().unwrap(),
         None => text.strip_suffix('s').unwrap().parse::<u64>().unwrap() * 1_000,

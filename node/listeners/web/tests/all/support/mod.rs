@@ -296,7 +296,7 @@ impl Node {
     pub async fn bearer_of(&self, role: quorate_core::Role) -> Confidential {
         let (access, name) = (&self.administrator.access, format!("test {}", role.into_str()));
         let issued = access
-            .create_api_token(Actor::Root { uid: 0 }, name, role, None)
+            .create_api_token(Actor::Root { uid: 0 }, name, role, None, None)
             .await
             .unwrap();
         Confidential::new(issued.text.as_str())

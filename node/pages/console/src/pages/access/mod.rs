@@ -72,9 +72,13 @@ fn api_tokens(visit: &Visit, tokens: &[ApiToken]) -> Card {
         let question = t("Revoke {name}? Anything that uses it will stop working immediately.");
         let revoke = Action::new(t("Revoke"), "/access/revoke").with("id", &token.id);
         let revoke = revoke.confirmed(question.with("name", &token.name));
-        cells![&token.name, rights, revoke.class("small danger")]
+        let end = match token.ends_ms {
+            Some(ends_ms) if ends_ms <= visit.reader.now_ms => Badge(Tone::Bad, t("Expired")).html(),
+            ends_ms => ends_ms.map_or("–".text(), Text::Time).html(),
+        };
+        cells![&token.name, rights, end, revoke.class("small danger")]
     });
-    let mut columns = vec![t("Name"), t("Permissions")];
+    let mut columns = vec![t("Name"), t("Permissions"), t("End date")];
     columns.extend(may.then_some(t("Actions")));
     let create = Link::new(t("Create an API token"), NEW_TOKEN).class("button small");
     let card = Card::new(t("API tokens")).action(create.only_if(may));
@@ -152,6 +156,7 @@ fn token_form(visit: &Visit) -> Form {
     let mut fields = vec![
         Field::line("name", t("Name")).required(),
         Field::choice("role", t("Permissions"), rights),
+        Field::moment("ends_ms", t("End date")).hint(t("Optional. It cannot be changed later.")),
     ];
     fields.extend(scopes::field(visit));
     Form::new(visit, NEW_TOKEN, t("Create"), fields)

@@ -48,6 +48,7 @@ pub(crate) fn condition(label: &str) -> Text {
         "backup_failed" => t("A backup failed"),
         "job_failing" => t("A background job is failing"),
         "backup_old" => t("The last backup is too old"),
+        "accounts_ending" => t("Accounts or API tokens end soon"),
         "clock_jumped" => t("The cluster’s time has jumped"),
         "clock_fenced" => t("A node’s clock is wrong"),
         "disk_filling" => t("The audit log is filling a disk"),

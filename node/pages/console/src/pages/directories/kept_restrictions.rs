@@ -48,6 +48,7 @@ fn facts(kept: &KeptRestrictions) -> Facts {
         .optional(t("Groups"), (!kept.groups.is_empty()).then(|| Text::list(&kept.groups)))
         .optional(t("Password"), kept.unconfirmed_password.then(|| t("Unconfirmed")))
         .optional(t("Enrolment deadline"), kept.enrol_by_ms.map(Text::Time))
+        .optional(t("End date"), kept.ends_ms.map(Text::Time))
         .optional(t("Locked until"), kept.locked_until_ms.map(Text::Time))
         .optional(t("New address usable from"), kept.address_wait_until_ms.map(Text::Time))
         .optional(

@@ -93,6 +93,7 @@ pub(crate) fn fate(action: BulkAction, fate: RowOutcome, is_result: bool) -> Bad
         RowOutcome::NoRoom => skipped(t("too many tokens")),
         RowOutcome::Changed => skipped(t("changed since the preview")),
         RowOutcome::Gone => skipped(t("no longer exists")),
+        RowOutcome::Ended => skipped(t("the end date has passed")),
         RowOutcome::Lost => skipped(t("reported lost")),
     }
 }

@@ -53,6 +53,7 @@ fn filter(state: &State, query: &mut Query) -> UserFilter {
     let states = [
         ("active", t("Active"), UserState::Active),
         ("locked", t("Locked"), UserState::Locked),
+        ("ending", t("Ends soon"), UserState::Ending),
         ("disabled", t("Disabled"), UserState::Disabled),
     ];
     let factors = [
@@ -89,7 +90,7 @@ fn row(state: &State, ListedUser { user, last_login }: &ListedUser, now_ms: u64)
         cells: vec![
             Cell::Link(user.name.text(), format!("/people/{}", user.id)),
             Cell::Plain(user.display_name.text()),
-            Cell::Badge(words::person_state(user, now_ms).unwrap_or(Badge(Tone::Good, t("Active")))),
+            Cell::Badge(status(state, user, now_ms)),
             factors(state, user, now_ms),
             Cell::Plain(crate::scopes::role_of(state, user)),
             Cell::Plain(directory.map_or(t("Local"), |directory| directory.name.text())),
@@ -102,6 +103,13 @@ fn row(state: &State, ListedUser { user, last_login }: &ListedUser, now_ms: u64)
             }),
         ],
     }
+}
+
+fn status(state: &State, user: &User, now_ms: u64) -> Badge {
+    words::person_state(state, user, now_ms).unwrap_or_else(|| match state.upcoming_end_ms(user, now_ms) {
+        Some(ends_ms) => Badge(Tone::Warning, t("Ends on {date}").with("date", Text::Date(ends_ms))),
+        None => Badge(Tone::Good, t("Active")),
+    })
 }
 
 fn factors(state: &State, user: &User, now_ms: u64) -> Cell {

@@ -139,7 +139,7 @@ fn blocked(reason: Reason) -> Finding {
     let sentence = match reason {
         Reason::Locked => t("The account is locked after too many wrong codes."),
         Reason::UserDisabled => t("The account is disabled in Quorate."),
-        Reason::DisabledInDirectory => usual.sentence,
+        Reason::AccountEnded | Reason::DisabledInDirectory => usual.sentence,
         _ => t("The next login will be rejected: {reason}").with("reason", usual.name),
     };
     Finding::new(Tone::Bad, sentence, usual.remedy, usual.who)

@@ -104,6 +104,7 @@ fn present_remedy(visit: &Visit, story: &LoginStory, reason: Reason) -> Option<(
     let has_passed = match reason {
         Reason::Locked => !is_locked,
         Reason::UserDisabled => user.enabled,
+        Reason::AccountEnded => user.enabled && !state.has_account_ended(user, visit.reader.now_ms),
         Reason::HighRisk => is_cleared(visit, story),
         _ => false,
     };

@@ -106,6 +106,7 @@ pub(super) fn account(visit: &Visit, user: &User) -> Card {
         .with(t("Manager"), manager)
         .with(t("Enrolment deadline"), deadline_ms.map(Text::Time))
         .with(t("Groups"), (!groups.is_empty()).then(|| Text::list(groups)))
+        .optional(t("End date"), user.ends_ms.map(Text::Time))
         .optional(t("New address usable from"), waits_until_ms.map(Text::Time))
         .optional(
             t("Chooses a password at the invitation"),

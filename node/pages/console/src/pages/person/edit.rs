@@ -125,6 +125,10 @@ fn changed(mut typed: Value, current: &Account) -> Option<Value> {
     );
     let (fields, shown) = (typed.as_object_mut()?, json!(current));
     fields.retain(|name, value| shown[name] != *value);
+    // Removing an end date needs cluster level 5, even if there is none.
+    if current.user.ends_ms.is_none() && fields.get("ends_ms") == Some(&json!(0)) {
+        fields.remove("ends_ms");
+    }
     if let Some(rows) = fields.remove(ATTRIBUTE_ROWS) {
         fields.insert("attributes".to_owned(), attributes(&rows, current));
     }
@@ -205,6 +209,7 @@ fn details(visit: &Visit, user: &User) -> Vec<Field> {
         Field::choice("language", t("Message language"), languages::with_templates(visit))
             .or_none(t("Default language"))
             .if_empty(""),
+        super::end::field().if_empty(0),
         Field::line("manager", t("Manager")).if_empty("").hint(t(
             "Enter a user name, or leave empty to use the manager from the directory.",
         )),

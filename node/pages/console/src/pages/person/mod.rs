@@ -3,6 +3,7 @@
 mod cards;
 pub(super) mod credentials;
 mod edit;
+mod end;
 mod new;
 
 use quorate_core::{Role, User};
@@ -40,6 +41,7 @@ async fn show(visit: Visit) -> Outcome {
         .lead(details(&visit, &user))
         .action(actions(&visit, &user))
         .part(disowned)
+        .part(Html::all(end::notice(&visit, &user)))
         .part(Html::all(blocked_enrolment(&visit, &user)))
         .part(desk)
         .part(Html::all(credentials::card(&visit, &user)))
@@ -65,7 +67,7 @@ fn actions(visit: &Visit, user: &User) -> Html {
         audit.only_if(visit.may(Permission::ReadAudit)),
         edit.only_if(may(Permission::ManageUsers)),
         disable.only_if(user.enabled && may(Permission::DisableUsers)),
-        enable.only_if(!user.enabled && may(Permission::ManageUsers)),
+        enable.only_if(end::can_enable(visit, user) && may(Permission::ManageUsers)),
     ])
 }
 

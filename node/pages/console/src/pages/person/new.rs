@@ -64,6 +64,7 @@ async fn form(visit: &Visit) -> Form {
         )),
         crate::users::password_rules(&visit.state(), None),
         groups::several("groups", t("Groups")),
+        super::end::field(),
     ];
     fields.extend(
         visit

@@ -184,9 +184,13 @@ pub(super) fn fields(policy: &Policy) -> Vec<Field> {
             .example("49")
             .if_empty(""),
     ];
+    let idle_limit = Field::duration("idle_limit_ms", t("Idle limit")).if_empty(0).hint(t(
+        "Users who have not logged in for this long are warned, and then disabled.",
+    ));
     let sections = vec![
         Field::group(t("New factors"), factors),
         Field::group(t("Codes"), codes),
+        Field::group(t("Unused accounts"), vec![idle_limit]),
         Field::group(t("Administrators"), vec![protection_field(policy)]),
         Field::folded(t("Sent codes"), sent),
         Field::folded(t("Local passwords"), passwords),

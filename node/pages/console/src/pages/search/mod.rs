@@ -81,7 +81,7 @@ async fn people(visit: &Visit, found: &Findings, is_first_shown: bool) -> Result
     }
     let mut rows = Vec::new();
     for (user, now) in listed.iter().zip(Now::of(visit, &listed).await?) {
-        let state = Html::all(words::person_state(user, visit.reader.now_ms));
+        let state = Html::all(words::person_state(&visit.state(), user, visit.reader.now_ms));
         let name = users::link(user).html().and(state).within("row");
         rows.push([name.and(users::details(visit, user).within("muted")), now.in_brief()]);
     }

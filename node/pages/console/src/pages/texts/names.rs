@@ -43,6 +43,8 @@ impl TemplateName {
             TextPurpose::PasswordReset => t("Notice: password reset"),
             TextPurpose::FactorAdded => t("Notice: factor added"),
             TextPurpose::FactorReplaced => t("Notice: factor replaced"),
+            TextPurpose::AccountEnding => t("Notice: account ends soon"),
+            TextPurpose::AccountIdle => t("Notice: account is unused"),
             TextPurpose::FactorRemoved => t("Notice: factor removed"),
             TextPurpose::AddressChanged => t("Notice: address changed"),
             TextPurpose::NewPlace => t("Notice: login from a new place"),
