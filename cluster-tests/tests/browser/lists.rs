@@ -12,6 +12,11 @@ fn an_export_equals_the_list() {
 }
 
 #[test]
+fn a_table_is_exported_with_all_its_pages() {
+    play(table_export);
+}
+
+#[test]
 fn last_logins_except_those_of_higher_roles() {
     play(last_logins);
 }
@@ -99,12 +104,29 @@ fn export(stage: &mut Stage) -> Result<()> {
     stage.see("filters by “closed”")?;
     ensure!(stage.texts("#count")? == ["0 users"]);
     stage.open_as("auditor", "/people")?;
-    stage.lacks("Export as CSV")?;
+    ensure!(download(stage, "Export as CSV")?.contains("teller000056"));
     stage.lacks("Preview for")?;
-    for path in ["/people/export", "/people/bulk", "/tokens/job"] {
+    for path in ["/people/bulk", "/tokens/job"] {
         let token = hidden(stage, "form_token")?;
         ensure!(stage.post(path, &[("form_token", &token)])?.status == 403);
     }
+    Ok(())
+}
+
+fn table_export(stage: &mut Stage) -> Result<()> {
+    let api = stage.api()?;
+    for user in 0..6 {
+        let groups = Vec::from_iter((0..10).map(|group| format!("ward-{user}{group}")));
+        api.post("/api/v1/users", &json!({"name": format!("porter{user}")}))?;
+        api.patch(&format!("/api/v1/users/porter{user}"), &json!({"groups": groups}))?;
+    }
+    stage.open_as("helpdesk", "/groups?q=ward-&page=2")?;
+    let file = stage.get(&stage.href("Export as CSV")?)?.body;
+    let lines = Vec::from_iter(file.trim().lines());
+    ensure!(
+        lines.len() == 61 && lines[1] == r#""ward-00","1 user","Local""#,
+        "{file}"
+    );
     Ok(())
 }
 

@@ -21,6 +21,7 @@ mod admin;
 mod agents;
 mod call;
 mod failure;
+pub mod files;
 mod freshness;
 mod guard;
 mod health;

@@ -117,6 +117,15 @@ impl<Req, Res: DeserializeOwned> Call<'_, Req, Res> {
 }
 
 impl<Req, Item: DeserializeOwned> Call<'_, Req, Page<Item>> {
+    /// One page, or the whole list for an export.
+    pub(crate) async fn page(self) -> Result<Page<Item>, Refused> {
+        if !self.untyped.visit.is_some_and(|visit| visit.is_export()) {
+            return self.call().await;
+        }
+        let items = self.query("after", "").all().await?;
+        Ok(Page { items, next: None })
+    }
+
     /// The items of all pages, for lists that the cluster keeps short.
     pub(crate) async fn all(self) -> Result<Vec<Item>, Refused> {
         let (mut call, mut items) = (self.query("limit", PAGE_MAX), Vec::new());

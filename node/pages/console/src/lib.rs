@@ -14,7 +14,6 @@
 #![forbid(unsafe_code)]
 
 mod api;
-mod csv;
 mod federation;
 mod frame;
 mod groups;
@@ -38,7 +37,7 @@ use std::sync::Arc;
 use axum::Router;
 use quorate_app::nodes::Nodes;
 use quorate_core::NodeId;
-use quorate_ui::Services;
+use quorate_ui::{Services, csv};
 use quorate_web::InProcessApi;
 
 pub use crate::pages::gateways::{Preset, PresetField};

@@ -65,6 +65,9 @@ pub(crate) const LAST_LOGINS: usize = 6;
 /// Logins on a page of a person's history: about two screens.
 pub(crate) const LOGINS_PER_PAGE: usize = 25;
 
+/// Logins in the export of that history: about a year's. The export of the audit log has no limit.
+pub(crate) const EXPORTED_LOGINS: usize = 2_000;
+
 /// Rows on a page of clients, rules and the like.
 pub(crate) const OBJECTS_PER_PAGE: usize = 50;
 

@@ -18,6 +18,7 @@ mod assets;
 pub mod browser;
 mod bundle;
 pub mod captcha;
+pub mod csv;
 pub mod form;
 pub mod geography;
 pub mod handover;

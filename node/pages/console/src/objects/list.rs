@@ -77,7 +77,7 @@ pub(super) async fn show<K: ConfiguredObject>(kind: &Kind<K>, visit: Visit) -> O
 fn respond(kind: &dyn AnyKind, visit: &Visit, columns: Vec<Text>, all: Vec<Row>) -> Outcome {
     let (path, titles, is_empty) = (kind.path(), kind.titles(), all.is_empty());
     let rows = matching(visit, all);
-    if visit.query.has("csv") {
+    if visit.is_export() {
         let mut file = csv::begin(&columns, &visit.reader);
         rows.iter().for_each(|row| csv::line(&mut file, row.plain(visit)));
         return Ok(csv::download(&path[1..], file));
@@ -104,7 +104,13 @@ fn respond(kind: &dyn AnyKind, visit: &Visit, columns: Vec<Text>, all: Vec<Row>)
     };
     let add = Link::new(&titles.add, format!("{path}/{NEW}")).class("button primary");
     let add = add.only_if(may_add);
-    visit.show(Page::new(&titles.list).lead(&titles.lead).action(add).part(list))
+    visit.show(
+        Page::new(&titles.list)
+            .without_table_exports()
+            .lead(&titles.lead)
+            .action(add)
+            .part(list),
+    )
 }
 
 fn matching(visit: &Visit, mut rows: Vec<Row>) -> Vec<Row> {

@@ -13,7 +13,7 @@ use quorate_core::State;
 pub use self::page::Page;
 use crate::assets::Asset;
 use crate::kept::KeptPage;
-use crate::parts::{FormToken, Icon};
+use crate::parts::{Exports, FormToken, Icon};
 use crate::prelude::*;
 use crate::text::Reader;
 use crate::{limits, protect};
@@ -64,7 +64,12 @@ fn respond(mut page: Page, browser: &Browser, visit: Option<&Visit>) -> Response
     let carried = |name| browser.cookie(name).filter(|_| !browser.is_live());
     let read = |name| String::from_utf8(BASE64URL_NOPAD.decode(carried(name)?.as_bytes()).ok()?).ok();
     let (status, allowed) = (page.status, std::mem::take(&mut page.allowed));
-    let context = Context::new(browser, visit);
+    let mut context = Context::new(browser, visit);
+    if visit.is_none() || page.hides_exports || page.follows_action {
+        context.exports = None;
+    } else if let Some(file) = Exports::find(browser, &page.parts) {
+        return file;
+    }
     let is_kept = (browser.is_post || page.follows_action) && browser.has_history();
     let kept = is_kept.then(|| KeptPage::of(&page, &context, browser, visit));
     let warning = visit.and_then(|visit| visit.warning.get().cloned().or_else(|| read(WARNING)));
@@ -116,7 +121,9 @@ impl Visit {
 
     /// A part of a page, for htmx to put in.
     pub fn fragment(&self, part: impl IntoHtml) -> Outcome {
-        Ok(Context::new(self, Some(self)).respond(StatusCode::OK, &part.html()))
+        let part = part.html();
+        let file = Exports::find(self, std::slice::from_ref(&part));
+        Ok(file.unwrap_or_else(|| Context::new(self, Some(self)).respond(StatusCode::OK, &part)))
     }
 
     /// After a change: goes to a page, which says what was done.
@@ -143,6 +150,7 @@ fn carry_in(response: &mut Response, cookie: &str, sentence: &str) {
 pub(crate) struct Context {
     pub(crate) reader: Reader,
     pub(crate) form_token: String,
+    pub(crate) exports: Option<Exports>,
 }
 
 impl Context {
@@ -155,6 +163,16 @@ impl Context {
         Self {
             reader: browser.reader.clone(),
             form_token,
+            exports: Exports::of(browser),
+        }
+    }
+
+    /// For markup that no browser gets.
+    pub(crate) fn for_text(reader: Reader) -> Self {
+        Self {
+            reader,
+            form_token: String::new(),
+            exports: None,
         }
     }
 

@@ -23,6 +23,7 @@ pub struct Page {
     pub(crate) status: StatusCode,
     /// Whether a reload must not repeat its request, even though that was no form.
     pub(crate) follows_action: bool,
+    pub(crate) hides_exports: bool,
 }
 
 #[derive(Template)]
@@ -101,6 +102,12 @@ impl Page {
     /// For a page that can appear at any address.
     pub fn help(mut self, help: Help) -> Self {
         self.help = Some(help);
+        self
+    }
+
+    /// For a page that has its own export, or whose tables are excerpts of other lists.
+    pub fn without_table_exports(mut self) -> Self {
+        self.hides_exports = true;
         self
     }
 

@@ -80,8 +80,8 @@ impl Card {
 #[derive(Template)]
 #[template(path = "parts/table.html")]
 pub struct Table {
-    columns: Vec<Text>,
-    rows: Vec<Vec<Html>>,
+    pub(super) columns: Vec<Text>,
+    pub(super) rows: Vec<Vec<Html>>,
     empty: Text,
 }
 

@@ -3,6 +3,7 @@
 mod blocks;
 mod breakable;
 mod chart;
+mod export;
 mod inline;
 
 use std::{fmt, sync::Arc};
@@ -12,6 +13,7 @@ use askama::{FastWritable, Template, filters::HtmlSafe};
 pub use self::blocks::{Card, Facts, Notice, QrCode, Shown, Table};
 pub use self::breakable::Breakable;
 pub use self::chart::{Chart, Column};
+pub(crate) use self::export::Exports;
 pub use self::inline::{Action, Badge, FormToken, HiddenFields, Icon, Link, Tone};
 use crate::form::Form;
 use crate::text::{Text, ToText};

@@ -43,7 +43,7 @@ async fn show(visit: Visit) -> Outcome {
 fn administrators(visit: &Visit) -> Card {
     let state = visit.state();
     let people = state.users_after(None).filter(|user| user.role != Role::User);
-    let rows = people.take(limits::OBJECTS_PER_PAGE).map(|user| {
+    let rows = people.take(visit.rows(limits::OBJECTS_PER_PAGE)).map(|user| {
         let name = Link::new(&user.name, format!("/people/{}", user.id));
         cells![name, scopes::role_of(&state, user), user.needs_mfa(state.policy())]
     });

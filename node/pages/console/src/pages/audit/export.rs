@@ -13,14 +13,12 @@ use quorate_core::State;
 use quorate_core::audit::{AuditRecord, Difference, Entry, Value};
 use quorate_core::limits::RECORDS_PER_SEGMENT;
 use quorate_ui::{protect, routes};
+use quorate_web::files::{TAR_END, tar_member};
 use tokio::sync::mpsc::{Sender, channel};
 
 use super::{events::Event, filters::Filters, newest, settings};
 use crate::prelude::*;
 use crate::{csv, limits};
-
-/// Headers and contents of a tar file fill whole blocks of this size.
-const BLOCK_BYTES: usize = 512;
 
 pub(super) async fn list(visit: Visit) -> Outcome {
     let filter = Filters::of(&visit).read(&visit)?;
@@ -113,27 +111,16 @@ async fn write_archive(visit: Visit, heads: AuditHeads, to: Download) -> Result<
     for number in heads.first_seq / RECORDS_PER_SEGMENT..heads.now.records.div_ceil(RECORDS_PER_SEGMENT) {
         let segment = visit.api(AUDIT_SEGMENT).at(&number.to_string()).call().await?;
         let content = BASE64.decode(segment.content.as_bytes()).map_err(Refused::internal)?;
-        to.send(member(&format!("audit/segments/{number:020}.segment"), now_s, &content))
-            .await?;
+        to.send(tar_member(
+            &format!("audit/segments/{number:020}.segment"),
+            now_s,
+            &content,
+        ))
+        .await?;
     }
     let heads = serde_json::to_vec_pretty(&heads).map_err(Refused::internal)?;
-    to.send(member("audit/heads.json", now_s, &heads)).await?;
-    to.send(vec![0; 2 * BLOCK_BYTES]).await
-}
-
-/// A file in the ustar format of POSIX.
-fn member(name: &str, changed_s: u64, content: &[u8]) -> Vec<u8> {
-    let (mode, owner, size, link) = (0o600, 0, content.len(), "");
-    let header = |checksum: &str| {
-        let numbers = format!("{mode:07o}\0{owner:07o}\0{owner:07o}\0{size:011o}\0{changed_s:011o}\0");
-        format!("{name:\0<100}{numbers}{checksum:8}0{link:\0<100}ustar\x0000").into_bytes()
-    };
-    let checksum: u32 = header("").into_iter().map(u32::from).sum();
-    let mut bytes = header(&format!("{checksum:06o}\0"));
-    bytes.resize(BLOCK_BYTES, 0);
-    bytes.extend(content);
-    bytes.resize(bytes.len().next_multiple_of(BLOCK_BYTES), 0);
-    bytes
+    to.send(tar_member("audit/heads.json", now_s, &heads)).await?;
+    to.send(TAR_END).await
 }
 
 /// A file on its way. One piece waits at most, so a slow browser slows the reading down.

@@ -37,7 +37,7 @@ pub(super) async fn card(visit: &Visit, directory: &Directory) -> Result<Option<
         let name = Link::new(user.name.to_string(), format!("/people/{}", user.id));
         cells![name, obstacle(outcome)]
     };
-    let listed = blocked.iter().take(limits::UNINVITED_USERS);
+    let listed = blocked.iter().take(visit.rows(limits::UNINVITED_USERS));
     let table = Table::new(
         [t("User"), t("Reason")],
         listed.map(|(user, outcome)| row(user, *outcome)),

@@ -11,7 +11,7 @@ pub(super) async fn list(visit: Visit) -> Outcome {
     if let Some(after) = visit.query.filled("after") {
         call = call.query("after", after);
     }
-    let found = call.call().await?;
+    let found = call.page().await?;
     let row = |kept: &KeptRestrictions| {
         let lift = Action::new(t("Remove"), format!("{PATH}/lift"))
             .with("user", &kept.id)

@@ -54,7 +54,7 @@ async fn show(visit: Visit) -> Outcome {
     let page = visit.query.get("page").parse().unwrap_or(1_usize).saturating_sub(1);
     let listings = &visit.services.administrator.listings;
     let listed = listings
-        .list_groups(visit.actor(), filter, page, limits::LIST_ROWS)
+        .list_groups(visit.actor(), filter, page, visit.rows(limits::LIST_ROWS))
         .await?;
     let advice = match typed(&visit) {
         "" => t("No groups yet. Add a group to a user’s account, or connect a directory."),

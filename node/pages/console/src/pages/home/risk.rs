@@ -65,7 +65,7 @@ fn spraying(visit: &Visit) -> Html {
         return Html::default();
     }
     addresses.sort_by_key(|it| (Reverse(it.names), it.site));
-    let rows = addresses.iter().take(limits::SPRAYING_ADDRESSES);
+    let rows = addresses.iter().take(visit.rows(limits::SPRAYING_ADDRESSES));
     let rows = rows.map(|it| cells![it.site.to_string(), u64::from(it.names)]);
     let card = Card::new(t("Password spraying"))
         .lead(t(

@@ -40,6 +40,7 @@ pub(super) fn page(visit: &Visit, snapshot: Option<Snapshot>, from: usize) -> Pa
         })),
     });
     Page::new(title)
+        .without_table_exports()
         .under(t("Import"), "/imports")
         .part(body.within("stack import"))
 }

@@ -28,7 +28,7 @@ pub(super) fn routes(routes: Routes) -> Routes {
         let (export, set_view) = (move |visit| export(visit, list), move |visit| views::set(visit, list));
         routes
             .page(list.path(), Permission::ReadUsers, move |visit| show(visit, list))
-            .ask(&list.below("export"), Permission::ExportUsers, export)
+            .ask(&list.below("export"), Permission::ReadUsers, export)
             .change(&list.below("views"), Permission::ReadUsers, set_view)
     })
 }
@@ -104,7 +104,6 @@ struct Shape {
     page: usize,
     /// The bulk actions that the visitor may take.
     actions: Vec<(&'static str, Text)>,
-    may_export: bool,
     known_groups: Vec<String>,
     /// The rows that were selected in a form that was not carried out.
     selected: Vec<u64>,
@@ -196,7 +195,6 @@ pub(super) async fn show_with(visit: &Visit, list: List, notice: Option<Notice>)
         total: sheet.total,
         page: sheet.page,
         actions: actions.map(offers::name).collect(),
-        may_export: visit.may(Permission::ExportUsers),
         known_groups,
         selected: selected(visit),
     })))
@@ -215,7 +213,7 @@ async fn export(visit: Visit, list: List) -> Outcome {
     download(&visit, list.name(), columns, sheet.rows.map(texts)).await
 }
 
-/// Sends rows as a file, and records in the audit log which users they name.
+/// Sends rows as a file. For an admin, the audit log records which users they name.
 pub(super) async fn download(
     visit: &Visit,
     name: &str,

@@ -119,10 +119,26 @@ fn address(seq: u64, whose: Option<UserId>) -> String {
 
 async fn list(visit: Visit) -> Outcome {
     let user = users::of_path(&visit)?;
+    if visit.is_export() {
+        return export(&visit, user.id).await;
+    }
     let before = visit.query.get("before").parse().ok();
     let logins = recent(&visit, user.id, before, limits::LOGINS_PER_PAGE).await?;
-    let page = users::page_under(&user, t("Logins"));
+    let page = users::page_under(&user, t("Logins")).action(visit.export_button());
     visit.show(page.part(history(&visit, user.id, &logins).within("card")))
+}
+
+async fn export(visit: &Visit, user: UserId) -> Outcome {
+    let logins = recent(visit, user, None, limits::EXPORTED_LOGINS).await?;
+    let row = |story: &LoginStory| {
+        let told = Told::of(visit, story);
+        cells![Text::Time(story.at_ms), told.sentence, told.place]
+    };
+    let is_partial = logins.before.is_some() || logins.unavailable > 0;
+    let note = is_partial.then(|| cells!["", t("The audit log may have more logins."), ""]);
+    let rows = logins.stories.iter().map(row).chain(note);
+    let table = Table::new([t("Time"), t("Result"), t("Details")], rows);
+    table.download("logins", &visit.reader).map_err(Refused::internal)
 }
 
 pub(crate) async fn recent(

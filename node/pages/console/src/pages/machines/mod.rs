@@ -31,7 +31,7 @@ async fn list(visit: Visit) -> Outcome {
     for name in ["client", "contains", "enforced", "after"] {
         call = call.query(name, query.get(name));
     }
-    let found = call.call().await?;
+    let found = call.page().await?;
     let mut columns = vec![t("Name"), t("Client"), t("Version"), t("Last contact"), t("Status")];
     columns.extend(visit.may(Permission::ManageClients).then_some(t("Actions")));
     let link = |after| Link::new(t("Next"), query.with("after", after).at(PATH)).class("button small");

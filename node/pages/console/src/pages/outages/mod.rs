@@ -63,7 +63,9 @@ async fn show(visit: Visit) -> Outcome {
         }
     };
     let lead = t("See who could not log in if a site, directory or message gateway failed. Nothing is turned off.");
-    let page = Page::new(t("Simulate an outage")).under(t("Cluster"), "/cluster");
+    let page = Page::new(t("Simulate an outage"))
+        .without_table_exports()
+        .under(t("Cluster"), "/cluster");
     let choices = Html::all(choices.into_iter().map(Html::of)).within("outage-choices");
     visit.show(page.lead(lead).part(choices).part(result))
 }

@@ -60,7 +60,7 @@ async fn page(visit: &Visit, query: &Values) -> Result<(Vec<RadiusSession>, Html
     for name in ["user", "client", "contains", "include_ended", "after"] {
         call = call.query(name, query.get(name));
     }
-    let page = call.call().await?;
+    let page = call.page().await?;
     let link = |after| Link::new(t("Next"), query.with("after", after).at(PATH)).class("button small");
     Ok((page.items, Html::all(page.next.map(link))))
 }

@@ -161,9 +161,10 @@ async fn list_users(visit: Visit, clients: &'static Kind<Client>) -> Outcome {
         users_of_address(&visit).await?,
         visit.state(),
     );
-    let last_page = all.len().div_ceil(limits::OBJECTS_PER_PAGE).max(1);
+    let per_page = visit.rows(limits::OBJECTS_PER_PAGE);
+    let last_page = all.len().div_ceil(per_page).max(1);
     let page = visit.query.get("page").parse().unwrap_or(1).clamp(1, last_page);
-    let shown = all.chunks(limits::OBJECTS_PER_PAGE).nth(page - 1).unwrap_or_default();
+    let shown = all.chunks(per_page).nth(page - 1).unwrap_or_default();
     let rows = shown.iter().filter_map(|id| state.user(*id));
     let rows = rows.map(|user| cells![users::link(user), users::details(&visit, user)]);
     let turn = |label, page: usize| {

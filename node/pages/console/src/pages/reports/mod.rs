@@ -44,7 +44,9 @@ async fn show(visit: Visit) -> Outcome {
         report(&visit, privileged, List::People, "role=privileged&sort=-role"),
     )?;
     let exports = Link::new(t("Export for another system"), "/reports/exports").class("button");
-    let page = Page::new(t("Reports")).action(exports.only_if(visit.may(Permission::ExportUsers)));
+    let page = Page::new(t("Reports"))
+        .without_table_exports()
+        .action(exports.only_if(visit.may(Permission::ExportUsers)));
     let page = match visit.may(Permission::ReadWholeAudit) {
         true => page.part(active::card(&visit).await?),
         false => page,
@@ -76,6 +78,6 @@ async fn report(visit: &Visit, card: Card, list: List, query: &str) -> Result<Ca
     let export = Action::new(t("Export as CSV"), query.at(&list.below("export"))).class("small");
     Ok(card
         .action(Link::new(t("Show all"), query.at(list.path())).class("button small"))
-        .action(export.only_if(visit.may(Permission::ExportUsers)))
+        .action(export)
         .part(sheet.table()))
 }

@@ -51,7 +51,9 @@ async fn show(visit: Visit) -> Outcome {
         .with("q", text)
         .at(&format!("{}/search", manual::ROOT));
     let in_manual = Link::new(t("Search the manual"), in_manual).class("button small");
-    let mut page = Page::new(t("Results for “{text}”").with("text", text)).action(in_manual);
+    let mut page = Page::new(t("Results for “{text}”").with("text", text))
+        .action(in_manual)
+        .without_table_exports();
     if found.people.is_empty() && found.tokens.is_empty() && others.iter().all(Option::is_none) {
         let none = Notice::new(Tone::Neutral, t("No results found.")).part(advice);
         return visit.show(page.part(none).part(crate::scopes::own_limit(&visit)));

@@ -107,6 +107,7 @@ pub(super) async fn choose(visit: Visit) -> Outcome {
         .iter()
         .map(|(name, address)| cells![Link::new(name, Form::address_of_field(address, field))]);
     let page = Page::new(&label.text)
+        .without_table_exports()
         .under(&titles.list, kind.path())
         .lead(t("Each entry has its own value. Choose one to see the setting."))
         .action(Html::all(add));

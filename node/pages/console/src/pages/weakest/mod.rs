@@ -23,10 +23,10 @@ struct Filters {
 }
 
 async fn show(visit: Visit) -> Outcome {
+    if visit.is_export() {
+        return export(&visit).await;
+    }
     let offset: u64 = visit.query.get("offset").parse().unwrap_or(0);
-    let call = visit.api(LIST_WEAKEST_WAYS).query("limit", limits::WAYS_PER_PAGE);
-    let filters = ["client", "role", "user", "extended"].into_iter();
-    let call = filters.fold(call, |call, name| call.query(name, visit.query.get(name)));
     let lead = t("The minimum that an attacker needs to log in to each client, and the settings that prevent it.");
     let filters = Html::of(Filters {
         query: visit.query.clone(),
@@ -34,15 +34,47 @@ async fn show(visit: Visit) -> Outcome {
         names_users: visit.may(Permission::ReadUsers),
     });
     let page = Page::new(t("Weakest ways in")).lead(lead).part(filters);
-    let found = match call.query("offset", offset).call().await {
+    let found = match find(&visit, offset, limits::WAYS_PER_PAGE).await {
         Err(refused) if refused.kind == ProblemKind::NotFound => {
             return visit.show(page.part(Notice::warning(t("No client or user has this name."))));
         }
         found => found?,
     };
     let page = page.part(summary(&found)).part(unexamined(&found));
+    let page = page.without_table_exports().action(visit.export_button());
     let cards = cards(&visit, &found.ways);
     visit.show(page.part(cards).part(pager(&visit, &found, offset)))
+}
+
+async fn find(visit: &Visit, offset: u64, limit: u64) -> Result<WaysIn, Refused> {
+    let mut call = visit.api(LIST_WEAKEST_WAYS).query("limit", limit);
+    for name in ["client", "role", "user", "extended"] {
+        call = call.query(name, visit.query.get(name));
+    }
+    call.query("offset", offset).call().await
+}
+
+async fn export(visit: &Visit) -> Outcome {
+    let mut rows = Vec::new();
+    loop {
+        let found = find(visit, rows.len() as u64, quorate_api::limits::PAGE_MAX.into()).await?;
+        for way in &found.ways {
+            rows.push(cells![
+                &way.client,
+                chain(way),
+                words::role(way),
+                users(visit, way),
+                fixes(way)
+            ]);
+        }
+        if found.ways.is_empty() || rows.len() as u64 >= found.total {
+            let table = Table::new(
+                [t("Client"), t("Way in"), t("Role"), t("Users"), t("How to fix it")],
+                rows,
+            );
+            return table.download("weakest", &visit.reader).map_err(Refused::internal);
+        }
+    }
 }
 
 fn summary(found: &WaysIn) -> Html {
