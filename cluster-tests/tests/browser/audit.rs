@@ -89,6 +89,11 @@ fn filters_and_export(stage: &mut Stage) -> Result<()> {
     assert_eq!(listed.len(), 53);
     assert_eq!(exported, listed);
     assert!(file.contains("<b>51 → <b>52"), "{file}");
+    let columns = r#""Record","Time","Event","Target","Source","Address","Node","Details","User","User ID""#;
+    assert!(
+        file.contains(columns) && file.contains(r#"52","often.renamed","u-"#),
+        "{file}"
+    );
     stage.set_cookie("__Host-zone", "Asia/Kolkata")?;
     let in_india = stage.get(&export)?.body;
     let times = Vec::from_iter(in_india.lines().skip(1).filter_map(|line| line.split('"').nth(3)));

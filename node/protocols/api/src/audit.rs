@@ -103,6 +103,8 @@ pub struct AuditQuery {
     pub limit: Option<u32>,
     /// Only records of this user, by ID or name. The name need not belong to an existing user.
     pub user: Option<String>,
+    /// Only what this user, API token, OAuth client or directory did, by name or ID. Root is `uid 0`.
+    pub actor: Option<String>,
     /// Only records of this client, by name, or by ID if it no longer exists.
     pub client: Option<String>,
     /// Only logins with this result.
@@ -114,7 +116,7 @@ pub struct AuditQuery {
     pub method: Option<String>,
     /// Only logins with this risk level: `safe`, `low`, `moderate` or `high`.
     pub risk: Option<String>,
-    /// Only records of this kind.
+    /// Only records of this kind, or of a class such as `configuration` or `invitation`.
     pub kind: Option<String>,
     /// Only records that were made in isolation, or with `false` only the others.
     pub isolated: Option<bool>,

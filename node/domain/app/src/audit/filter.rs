@@ -4,15 +4,14 @@ use quorate_core::audit::{AuditRecord, ChangeEntry, Entry, LoginEntry, Object};
 use quorate_core::command::Maintain;
 use quorate_core::isolation::IsolationId;
 use quorate_core::risk::RiskLevel;
-use quorate_core::{ClientId, NodeId, UserId, UserName, Verdict};
+use quorate_core::{ClientId, NodeId, State, UserId, UserName, Verdict};
 use quorate_credentials::fold_name;
 
 use super::RiskClass;
+use super::actor::actor_labels;
+use super::class::class_of;
 use super::keys::Key;
 use crate::users::names::fold_received_name;
-
-/// As a filter's kind: every change to something that decides about the logins of many users.
-pub const CONFIGURATION: &str = "configuration";
 
 /// All criteria that are set must match. The default matches every record.
 #[derive(Debug, Clone, Default)]
@@ -23,6 +22,8 @@ pub struct AuditFilter {
     pub user_name: Option<UserName>,
     /// The user whom `user_name` leads to now, and that user's own name. Their records match as well.
     pub named_user: Option<(UserId, UserName)>,
+    /// What one of these actors did. Each is an ID, or a name in lower case.
+    pub actors: Vec<String>,
     /// Logins through this client, and changes to it.
     pub client: Option<ClientId>,
     /// Only logins with this result.
@@ -80,10 +81,15 @@ impl AuditFilter {
             names.extend([Key::Name(own).hash(), Key::User(*id).hash()]);
         }
         names.dedup();
-        match names.is_empty() {
-            true => Vec::from_iter((!shared.is_empty()).then_some(shared)),
-            false => names.into_iter().map(|name| [&[name], &shared[..]].concat()).collect(),
+        let actors = Vec::from_iter(self.actors.iter().map(|actor| Key::Actor(actor).hash()));
+        let mut sets = vec![shared];
+        for choices in [names, actors].iter().filter(|choices| !choices.is_empty()) {
+            for set in std::mem::take(&mut sets) {
+                sets.extend(choices.iter().map(|key| [&[*key], &set[..]].concat()));
+            }
         }
+        sets.retain(|set| !set.is_empty());
+        sets
     }
 
     /// Whether a record is worth decoding. One of a user contains the user's ID, in eight bytes unless it is small.
@@ -104,6 +110,7 @@ impl AuditFilter {
         self.since_ms.is_none_or(|since_ms| record.at_ms >= since_ms)
             && self.until_ms.is_none_or(|until_ms| record.at_ms < until_ms)
             && self.kind.as_deref().is_none_or(is_of_kind)
+            && self.matches_actor(entry)
             && self.node.is_none_or(|wanted| node == wanted)
             && self.isolated.is_none_or(|wanted| record.isolated.is_some() == wanted)
             && (self.isolation.is_none() || isolation_of(record) == self.isolation)
@@ -114,6 +121,10 @@ impl AuditFilter {
             && (self.risk.is_none() || risk_of(entry) == self.risk)
             && (self.result.is_none() || result_of(entry) == self.result)
             && (self.reason.is_none() || reason_of(entry) == self.reason.as_deref())
+    }
+
+    pub(super) fn matches_actor(&self, entry: &Entry) -> bool {
+        self.actors.is_empty() || actor_labels(entry).any(|label| self.actors.contains(&label))
     }
 
     fn is_about(&self, name: &UserName, user: Option<UserId>, entry: &Entry) -> bool {
@@ -138,17 +149,12 @@ pub(super) fn name_of(entry: &Entry) -> Option<UserName> {
     fold_name(owner.unwrap_or(&change.name)).ok()
 }
 
-/// The wider kind that a record is also found by.
-pub(super) fn class_of(entry: &Entry) -> Option<&'static str> {
-    let change = change_of(entry).filter(|change| {
-        !matches!(
-            change.actor,
-            quorate_core::Actor::Visitor { .. } | quorate_core::Actor::Nas { .. }
-        )
-    })?;
-    let is_configuration =
-        change.object.configured().is_some() || matches!(change.object, Object::Policy | Object::Texts);
-    is_configuration.then_some(CONFIGURATION)
+/// The user whom a record is about, by their current name, whatever was typed. A deleted user has the recorded name.
+#[must_use]
+pub fn audited_user(state: &State, entry: &Entry) -> Option<(UserId, String)> {
+    let id = subjects_of(entry).2?;
+    let name = state.user(id).map(|user| user.name.clone()).or_else(|| name_of(entry));
+    Some((id, name.map_or_else(|| id.to_string(), |name| name.to_string())))
 }
 
 pub(super) fn isolation_of(record: &AuditRecord) -> Option<IsolationId> {

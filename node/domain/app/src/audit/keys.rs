@@ -10,15 +10,18 @@ use quorate_core::risk::RiskLevel;
 use quorate_core::{ClientId, NodeId, UserId, UserName};
 
 use super::RiskClass;
-use super::filter::{class_of, isolation_of, method_of, name_of, reason_of, risk_of, subjects_of};
+use super::actor::actor_labels;
+use super::class::class_of;
+use super::filter::{isolation_of, method_of, name_of, reason_of, risk_of, subjects_of};
 
 /// Increase this when the keys of a record change: indexes of another version are rebuilt.
-pub const INDEX_VERSION: u32 = 5;
+pub const INDEX_VERSION: u32 = 6;
 
 /// Something to find records by.
 pub(super) enum Key<'a> {
     User(UserId),
     Name(&'a UserName),
+    Actor(&'a str),
     Client(ClientId),
     Kind(&'a str),
     Reason(&'a str),
@@ -51,6 +54,7 @@ pub fn index_keys(record: &AuditRecord) -> impl Iterator<Item = u64> + use<> {
         .into_iter()
         .flatten()
         .chain(of_risk)
+        .chain(actor_labels(entry).map(|label| Key::Actor(&label).hash()))
 }
 
 impl Key<'_> {
@@ -58,6 +62,7 @@ impl Key<'_> {
         match self {
             Key::User(user) => hash(&[b"user", &user.0.to_be_bytes()]),
             Key::Name(name) => hash(&[b"name", &name.digest()]),
+            Key::Actor(label) => hash(&[b"actor", label.as_bytes()]),
             Key::Client(client) => hash(&[b"client", &client.0.to_be_bytes()]),
             Key::Kind(kind) => hash(&[b"kind", kind.as_bytes()]),
             Key::Reason(reason) => hash(&[b"reason", reason.as_bytes()]),

@@ -7,6 +7,8 @@
 //!
 //! Caveat: every call works on one snapshot of the state and reads nothing that this node has not applied.
 
+mod actor;
+mod class;
 mod failure_spike;
 mod filter;
 mod growth;
@@ -35,8 +37,10 @@ use quorate_core::limits::RECORDS_PER_SEGMENT;
 use quorate_core::{NodeId, State};
 use tokio::time::{Instant, timeout_at};
 
+pub use self::actor::{actor_id, actor_of};
+pub use self::class::{CONFIGURATION, INVITATION, class_of};
 pub use self::failure_spike::FailureSpike;
-pub use self::filter::{AuditFilter, CONFIGURATION, LoginResult};
+pub use self::filter::{AuditFilter, LoginResult, audited_user};
 pub use self::growth::AuditGrowth;
 pub use self::keeper::AuditKeeper;
 pub use self::keys::{INDEX_VERSION, index_keys};

@@ -255,7 +255,9 @@ impl Search<'_> {
     fn take(&self, record: AuditRecord, found: &mut AuditPage) -> bool {
         self.pass_range(&(record.seq..record.seq + 1), found);
         if self.filter.matches(&record) {
-            found.records.extend(self.walk.show(record));
+            // A search must not reveal an actor whom scopes hide.
+            let shown = self.walk.show(record).filter(|it| self.filter.matches_actor(&it.entry));
+            found.records.extend(shown);
         }
         found.records.len() < self.limit
     }

@@ -120,6 +120,8 @@ pub enum LevelRule {
     InvitationAtSignIn,
     /// A new local user can choose the first password with an emailed invitation.
     FirstPassword,
+    /// When an enrolment deletes an invitation, the audit record has the kind of the token.
+    AuditedInvitations,
     /// Credentials record their origin, and open no higher role until they are confirmed.
     CredentialOrigins,
     /// Groups have their own enrolment deadlines, a user's deadline can be extended, a spent temporary code does not
@@ -166,6 +168,7 @@ impl LevelRule {
             Self::RequiredMfaEnrols => Level::FIFTH,
             Self::InvitationAtSignIn => Level::FIFTH,
             Self::FirstPassword => Level::FIFTH,
+            Self::AuditedInvitations => Level::FIFTH,
             Self::CredentialOrigins => Level::FIFTH,
             Self::Rollouts => Level::FIFTH,
             Self::ProxyAccounts => Level::FIFTH,

@@ -80,6 +80,7 @@ pub(crate) fn filter(state: &State, query: &AuditQuery) -> Result<AuditFilter, F
     let risk = query.risk.as_deref().map(str::parse).transpose();
     let isolation = query.isolation.as_deref().map(str::parse).transpose();
     let mut filter = AuditFilter {
+        actors: query.actor.iter().flat_map(|text| actors(state, text)).collect(),
         client: query.client.as_deref().map(|text| client(state, text)).transpose()?,
         result: query.result.map(LoginResult::internal),
         reason: query.reason.clone(),
@@ -103,6 +104,18 @@ pub(crate) fn filter(state: &State, query: &AuditQuery) -> Result<AuditFilter, F
         }
     }
     Ok(filter)
+}
+
+/// The text itself, and the IDs of those who have this name now: not every record has its actor's name.
+fn actors(state: &State, text: &str) -> Vec<String> {
+    let token = state.api_tokens().find(|token| &*token.name == text);
+    let labels = [
+        Some(text.to_lowercase()),
+        quorate_app::user_named(state, text).map(|user| user.id.to_string()),
+        token.map(|token| token.id.to_string()),
+        state.oauth_client_by_name(text).map(|agent| agent.id.to_string()),
+    ];
+    labels.into_iter().flatten().collect()
 }
 
 /// A client by name, or by ID even if it no longer exists.

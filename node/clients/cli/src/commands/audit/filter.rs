@@ -11,6 +11,9 @@ pub struct Filter {
     /// Only records about this user, by name or ID. The user does not have to exist
     #[arg(long)]
     user: Option<String>,
+    /// Only what this user, API token, OAuth client or directory did, by name or ID. Root is "uid 0"
+    #[arg(long)]
+    actor: Option<String>,
     /// Only records about this client, by name. For a deleted client, use its ID
     #[arg(long)]
     client: Option<String>,
@@ -79,6 +82,7 @@ impl Filter {
         let time = |text: Option<String>| text.map(|text| time_ms(&text, now_ms)).transpose();
         Ok(AuditQuery {
             user: self.user,
+            actor: self.actor,
             client: self.client,
             result: self.result.map(|word| match word {
                 ResultWord::Accepted => LoginResult::Accepted,

@@ -17,7 +17,7 @@ pub struct TokenFilter {
     pub kind: Option<CodeKind>,
     pub state: Option<TokenState>,
     pub in_stock: Option<bool>,
-    /// It was in no accepted login for this long. Never stock or recovery codes, which are meant to lie unused.
+    /// It was in no accepted login for this long. Never stock, recovery codes or invitations.
     pub unused_ms: Option<u64>,
     /// See [`has_short_key`].
     pub only_short_keys: bool,
@@ -118,7 +118,8 @@ impl TokenFilter {
     }
 
     fn fits(&self, token: &Token, used_ms: Option<u64>, now_ms: u64) -> bool {
-        let is_spare = is_in_stock(token) || token.kind.code_kind() == CodeKind::Recovery;
+        let is_spare =
+            is_in_stock(token) || matches!(token.kind.code_kind(), CodeKind::Recovery | CodeKind::Registration);
         self.kind.is_none_or(|kind| token.kind.code_kind() == kind)
             && self.state.is_none_or(|wanted| TokenState::of(token, now_ms) == wanted)
             && self.in_stock.is_none_or(|wanted| is_in_stock(token) == wanted)

@@ -165,7 +165,10 @@ impl UserFilter {
                 FactorState::Invited | FactorState::PasskeyOnly => found == wanted,
             }
         };
-        let has_kind = |kind| factors_of(state, user, now_ms).any(|token| token.kind.code_kind() == kind);
+        let has_kind = |kind| match kind {
+            CodeKind::Passkey => has_passkey(state, user, now_ms),
+            _ => factors_of(state, user, now_ms).any(|token| token.kind.code_kind() == kind),
+        };
         self.factor.is_none_or(stands) && self.kind.is_none_or(has_kind)
     }
 }

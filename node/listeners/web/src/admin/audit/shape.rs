@@ -331,17 +331,15 @@ impl Builder<'_> {
     fn by<'a>(&mut self, actor: impl Into<Option<&'a Actor>>) -> &mut Self {
         let actor = actor.into().filter(|actor| **actor != quorate_app::HIDDEN_ACTOR);
         let Some(actor) = actor else { return self };
-        let (name, source) = match actor {
-            Actor::Root { uid } => (format!("uid {uid}"), None),
-            Actor::Directory { id } => (id.to_string(), None),
-            Actor::Nas { client, source } => (client.to_string(), Some(source)),
-            Actor::Visitor { source } => ("visitor".to_owned(), Some(source)),
-            Actor::Owner { user } => (user.to_string(), None),
-            Actor::Session { user, source, .. } => (user.to_string(), Some(source)),
-            Actor::Agent { id, source, .. } => (id.to_string(), Some(source)),
-            Actor::ApiToken { id, source, .. } => (id.to_string(), Some(source)),
+        let source = match actor {
+            Actor::Root { .. } | Actor::Directory { .. } | Actor::Owner { .. } => None,
+            Actor::Nas { source, .. }
+            | Actor::Visitor { source }
+            | Actor::Session { source, .. }
+            | Actor::Agent { source, .. }
+            | Actor::ApiToken { source, .. } => Some(source),
         };
-        self.record.actor = Some(name);
+        self.record.actor = Some(quorate_app::actor_id(*actor));
         self.record.actor_name = actor.name(self.state);
         self.record.source = source.map(ToString::to_string);
         self

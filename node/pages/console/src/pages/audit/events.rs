@@ -3,7 +3,7 @@
 use askama::filters::HtmlSafe;
 use quorate_core::audit::{AuditRecord, ChangeEntry, Difference, Entry, IsolationAct, MachineAct, Object, ReportKind};
 use quorate_core::command::AuthorityAct;
-use quorate_core::{Actor, ClientId, KeyAct, NodeId, PhoneAnswer, Report, State, UserId, Verdict};
+use quorate_core::{Actor, ClientId, KeyAct, Method, NodeId, PhoneAnswer, Report, State, UserId, Verdict};
 use quorate_ui::words;
 
 use super::{kinds, settings};
@@ -44,6 +44,9 @@ pub(super) struct Event {
     /// Who made a change, or the client of a login, or else the node.
     pub(super) origin: Text,
     pub(super) source: Option<String>,
+    pub(super) client: Option<String>,
+    /// As the filter by actor takes it.
+    pub(super) actor: Option<String>,
     pub(super) node: Text,
 }
 
@@ -69,6 +72,8 @@ impl Event {
             note: (!notes.is_empty()).then_some(Text::Joined(notes, " · ")),
             rating,
             subject: subject(state, entry).or(told.user.map(Text::Plain)),
+            client: told.client,
+            actor: told.actor_name.clone().or(told.actor),
             origin: origin(state, entry, told.actor_name).unwrap_or_else(|| node.clone()),
             source: told.source,
             node,
@@ -182,7 +187,12 @@ fn note(visit: &Visit, state: &State, entry: &Entry) -> Option<Text> {
             };
             let method = login.facts.network.as_ref().map(|it| it.method.title().text());
             let machine = quorate_web::machine_of_login(state, login).map(|(name, _)| name.text());
-            Text::Joined([outcome].into_iter().chain(method).chain(machine).collect(), " · ")
+            let is_password_only = login.verdict == Verdict::Accept && login.facts.method == Method::PasswordOnly;
+            let why = is_password_only.then(|| login.waiver.map_or(t("No code required here"), words::waiver));
+            Text::Joined(
+                [outcome].into_iter().chain(method).chain(machine).chain(why).collect(),
+                " · ",
+            )
         }
         Entry::Changed(change) => {
             let is_short = |all: &&[Difference]| all.len() <= limits::AUDIT_SETTINGS_NAMED;

@@ -12,7 +12,7 @@ use quorate_app::AuditFilter;
 use quorate_core::State;
 use quorate_core::audit::{AuditRecord, Difference, Entry, Value};
 use quorate_core::limits::RECORDS_PER_SEGMENT;
-use quorate_ui::{protect, routes};
+use quorate_ui::{protect, routes, words};
 use quorate_web::files::{TAR_END, tar_member};
 use tokio::sync::mpsc::{Sender, channel};
 
@@ -49,6 +49,12 @@ async fn write_list(visit: Visit, filter: AuditFilter, mut left: Range<u64>, to:
         t("Address"),
         t("Node"),
         t("Details"),
+        // Scripts rely on the places of released columns, so new ones go last.
+        t("User"),
+        t("User ID"),
+        t("Client"),
+        t("Actor"),
+        t("Waived factor"),
     ];
     let mut lines = csv::begin(columns, &visit.reader);
     loop {
@@ -70,7 +76,7 @@ async fn write_list(visit: Visit, filter: AuditFilter, mut left: Range<u64>, to:
     }
 }
 
-fn cells(visit: &Visit, state: &State, record: &AuditRecord) -> [String; 8] {
+fn cells(visit: &Visit, state: &State, record: &AuditRecord) -> [String; 13] {
     let (event, reader) = (Event::of(visit, state, record), &visit.reader);
     let read = |text: Text| text.read_by(reader);
     let value = |value: &Option<Value>| read(value.as_ref().map(settings::value).text());
@@ -89,6 +95,11 @@ fn cells(visit: &Visit, state: &State, record: &AuditRecord) -> [String; 8] {
             read(Text::Joined(parts.collect(), " · "))
         }
     };
+    let (user_id, user) = quorate_app::audited_user(state, &record.entry).unzip();
+    let waiver = match &record.entry {
+        Entry::Login(login) => login.waiver.map(words::waiver),
+        _ => None,
+    };
     [
         record.seq.to_string(),
         reader.format(record.at_ms, "%Y-%m-%dT%H:%M:%S%.3f%:z"),
@@ -98,6 +109,11 @@ fn cells(visit: &Visit, state: &State, record: &AuditRecord) -> [String; 8] {
         event.source.unwrap_or_default(),
         read(event.node),
         details,
+        user.unwrap_or_default(),
+        user_id.map(|id| id.to_string()).unwrap_or_default(),
+        event.client.unwrap_or_default(),
+        event.actor.unwrap_or_default(),
+        waiver.map(read).unwrap_or_default(),
     ]
 }
 

@@ -44,8 +44,14 @@ impl Filters {
         let reasons = Reason::iter().map(|reason| (reason.into_str(), words::reason(reason).name));
         let methods = Method::iter().map(|method| (method.into_str(), words::method(method)));
         filters.add(visit, "user", t("User"), Input::Typed("text"));
+        filters.add(visit, "actor", t("Actor"), Input::Typed("text"));
         filters.choice(visit, "client", t("Client"), clients);
-        filters.choice(visit, "kind", t("Event"), kinds::all(visit.menu));
+        filters.choice(
+            visit,
+            "kind",
+            t("Event"),
+            kinds::offered(visit.menu, visit.query.get("kind")),
+        );
         filters.choice(visit, "result", t("Result"), results);
         filters.choice(visit, "reason", t("Reason"), reasons);
         filters.choice(visit, "method", t("Method"), methods);

@@ -1,12 +1,42 @@
 //! What each kind of record is called.
 
-use quorate_app::RiskClass;
+use quorate_app::{CONFIGURATION, INVITATION, RiskClass, class_of};
 use quorate_core::audit::{ChangeKind, Entry, FederationAct};
 use strum::IntoEnumIterator;
 
 use crate::frame::menu::Menu;
 use crate::prelude::*;
 use crate::{federation, objects};
+
+/// The classes of records that the filter offers.
+static CLASSES: &[(&str, Text)] = &[
+    (CONFIGURATION, t("Any configuration change")),
+    (INVITATION, t("Invitations")),
+    ("user", t("Users")),
+    ("token", t("Tokens")),
+    ("password_reset", t("Password reset")),
+    ("message", t("Messages")),
+    ("federation", t("Single sign-on")),
+    ("relayed", t("Service accounts, devices and proxied logins")),
+    ("machine", t("Machines")),
+    ("cluster", t("Cluster")),
+];
+
+/// The single kinds that it offers. A record's page leads to the others.
+const COMMON: [&str; 12] = [
+    "login_accepted",
+    "login_rejected",
+    "create_user",
+    "change_user",
+    "disable_user",
+    "unlock_user",
+    "delete_user",
+    "set_password",
+    "set_user_access",
+    "enrol_token",
+    "lose_token",
+    "create_api_token",
+];
 
 /// Records that are not changes, by their labels.
 static OTHERS: &[(&str, Text)] = &[
@@ -88,7 +118,11 @@ static OTHERS: &[(&str, Text)] = &[
 
 pub(super) fn of(menu: &'static Menu, entry: &Entry) -> Text {
     match entry {
-        Entry::Changed(change) => change_words(menu, change.kind),
+        Entry::Changed(change) => match (class_of(entry), change.kind) {
+            (Some(INVITATION), ChangeKind::CreateToken) => t("Invitation created"),
+            (Some(INVITATION), ChangeKind::DeleteToken) => t("Invitation closed"),
+            (_, kind) => change_words(menu, kind),
+        },
         Entry::Federation(entry) => federation::title(entry.act),
         _ => {
             let known = OTHERS.iter().find(|(label, _)| *label == entry.label());
@@ -97,10 +131,9 @@ pub(super) fn of(menu: &'static Menu, entry: &Entry) -> Text {
     }
 }
 
-/// Everything that the filter by kind knows.
-pub(super) fn all(menu: &'static Menu) -> impl Iterator<Item = (&'static str, Text)> {
+/// The choices of the filter by kind, including the one that is chosen.
+pub(super) fn offered(menu: &'static Menu, chosen: &str) -> Vec<(&'static str, Text)> {
     let changes = ChangeKind::iter().map(move |kind| (kind.into_str(), change_words(menu, kind)));
-    let configuration = (quorate_app::CONFIGURATION, t("Any configuration change"));
     let rated = [
         (RiskClass::RATED, t("Logins by risk")),
         (RiskClass::STEPPED_UP, t("Accepted after a step-up")),
@@ -112,8 +145,10 @@ pub(super) fn all(menu: &'static Menu) -> impl Iterator<Item = (&'static str, Te
         .cloned()
         .chain(federated)
         .chain(changes)
-        .chain([configuration])
+        .filter(|(label, _)| *label == chosen || COMMON.contains(label))
+        .chain(CLASSES.iter().cloned())
         .chain(rated)
+        .collect()
 }
 
 /// The changes of configured objects have their titles in the declaration of their kind.

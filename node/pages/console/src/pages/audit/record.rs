@@ -55,7 +55,9 @@ pub(super) async fn show(visit: Visit) -> Outcome {
         .optional(t("Address"), event.source)
         .optional(t("Details"), event.note.filter(|_| differences.is_none()))
         .optional(t("Risk rating"), event.rating.map(|it| it.in_full()));
+    let similar = Values::default().with("kind", record.entry.label()).at("/audit");
     let page = Page::new(event.title)
+        .action(Link::new(t("Show similar events"), similar).class("button"))
         .under(t("Audit log"), "/audit")
         .lead(t("Record {n}, {time}").with("n", seq).with("time", event.time));
     visit.show(page.part(facts.within("card")).part(Html::all(differences)))

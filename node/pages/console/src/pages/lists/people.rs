@@ -63,7 +63,7 @@ fn filter(state: &State, query: &mut Query) -> UserFilter {
         ("passkey", t("Passkey only"), FactorState::PasskeyOnly),
         ("some", t("At least one"), FactorState::Present),
     ];
-    let hidden = [CodeKind::Registration, CodeKind::Passkey, CodeKind::Qr, CodeKind::Link];
+    let hidden = [CodeKind::Registration, CodeKind::Qr, CodeKind::Link];
     let kinds = CodeKind::iter().filter(|kind| !hidden.contains(kind));
     let roles = Role::iter().map(|role| (role.into_str(), words::role(role), Roles::Only(role)));
     let roles = roles.chain([("privileged", t("Privileged users"), Roles::Privileged)]);

@@ -1,6 +1,6 @@
 //! The sections of a person's page.
 
-use quorate_core::{User, plan::groups_of};
+use quorate_core::{User, gate::RememberedKind, plan::groups_of};
 use quorate_ui::words;
 
 use crate::pages::{login, sessions, token};
@@ -64,12 +64,9 @@ pub(super) async fn devices(visit: &Visit, user: &User) -> Result<Card, Refused>
 
 /// None if the user has no session, or if the visitor may not see where the user signs in.
 pub(super) fn sessions(visit: &Visit, user: &User) -> Option<Card> {
-    let all = visit
-        .services
-        .administrator
-        .users
-        .sessions(visit.actor(), user.id)
-        .ok()?;
+    let users = &visit.services.administrator.users;
+    let mut all = users.sessions(visit.actor(), user.id).ok()?;
+    all.retain(|session| session.kind != RememberedKind::RegistrationCode);
     let end = |label, session: String| {
         let button = Action::new(label, format!("/people/{}/end-sessions", user.id))
             .with("session", session)

@@ -9,7 +9,7 @@ use minicbor::{Decode, Encode};
 
 use super::owner::Owner;
 use crate::{
-    audit::{ChangeKind, Object},
+    audit::{ChangeKind, Difference, Object, Value},
     change::{ChangeToken, DeleteToken, ResyncToken, check_kind, check_resync},
     gate::Trigger,
     limits,
@@ -23,6 +23,7 @@ use crate::{
     },
     values::{
         ids::{Fingerprint, Sealed, TokenId},
+        level::LevelRule,
         outcome::{Field, Refusal},
         require::{is_sealed, require},
     },
@@ -275,7 +276,17 @@ impl Owner<'_> {
     }
 
     fn recorded(&self, kind: ChangeKind, token: &Token) -> Event {
-        Event::recorded(self.entry(kind, Object::Token(token.id), &token.name))
+        let mut entry = self.entry(kind, Object::Token(token.id), &token.name);
+        let ends_invitation = kind == ChangeKind::DeleteToken && token.kind == TokenKind::Registration;
+        if ends_invitation && self.state.level().has(LevelRule::AuditedInvitations) {
+            let difference = Difference {
+                setting: "kind".into(),
+                old: Some(Value::Labels(CodeKind::Registration.into_str().into())),
+                new: None,
+            };
+            entry.differences = Some([difference].into());
+        }
+        Event::recorded(entry)
     }
 
     fn check_new(&self, token: &Token) -> Result<(), Refusal> {
