@@ -9,7 +9,7 @@ use super::population::{CLIENT, OF_DIRECTORY};
 const ROUTES: &str = include_str!("../../../node/pages/console/routes.txt");
 
 /// Pages about users, with searches, filters and orders. Admins with scopes visit these too.
-pub const ABOUT_USERS: [&str; 36] = [
+pub const ABOUT_USERS: [&str; 37] = [
     "/",
     "/search?q=u000001",
     "/search?q=example",
@@ -17,6 +17,7 @@ pub const ABOUT_USERS: [&str; 36] = [
     "/people/{id}",
     "/audit",
     "/audit?user=u000001",
+    "/audit?actor=u000001",
     "/audit?result=accepted",
     "/reports",
     "/people",

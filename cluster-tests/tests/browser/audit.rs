@@ -42,6 +42,25 @@ fn verifies_and_so_does_its_download() {
     play(verification);
 }
 
+#[test]
+fn an_auditor_gets_last_quarters_evidence_from_one_form() {
+    play(evidence);
+}
+
+fn evidence(stage: &mut Stage) -> Result<()> {
+    stage.sign_in("auditor")?;
+    stage.steps();
+    stage.menu("Reports", "Evidence for auditors")?;
+    stage.took(1)?;
+    let file = crate::lists::download(stage, "Download the evidence")?;
+    let period = format!("Period: from {} 00:00:00", stage.value("First day")?);
+    assert!(
+        file.contains(&period) && file.contains("The hash chain is intact"),
+        "{file}"
+    );
+    stage.inspect("evidence")
+}
+
 fn on_a_phone(stage: &mut Stage) -> Result<()> {
     stage.sign_in("auditor")?;
     stage.as_phone_at(&stage.origin_of(0))?;

@@ -66,7 +66,7 @@ pub fn download(stage: &Stage, label: &str) -> Result<String> {
     let fields = Vec::from_iter(fields.iter().map(|(name, value)| (&**name, &**value)));
     let response = stage.post(&address, &fields)?;
     ensure!(
-        response.status == 200 && !response.body.contains("<html"),
+        response.status == 200 && response.header("content-disposition").is_some(),
         "no file: {}",
         response.body
     );

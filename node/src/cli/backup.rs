@@ -133,7 +133,7 @@ fn create(context: &Context, at: &Connection, path: &Path) -> Done {
     }
     let cannot = |error| Failure::system(format_args!("cannot write {}", path.display()), error);
     let mut file = NewFile::create(path).map_err(cannot)?;
-    if let Err(failure) = super::block_on(api.fetch(endpoints::TAKE_BACKUP, &[], &mut file)) {
+    if let Err(failure) = super::block_on(api.fetch(endpoints::TAKE_BACKUP, &[], &(), &mut file)) {
         stopped::write_backup(context, &stopped::read(context, at, failure)?, &mut file)?;
     }
     file.finish().map_err(cannot)
@@ -181,7 +181,7 @@ async fn download(api: &Api, address: &str) -> Done<Option<Vec<u8>>> {
         return Ok(None);
     };
     let mut bytes = Vec::new();
-    api.fetch(endpoints::DOWNLOAD_BACKUP, &[name], &mut bytes).await?;
+    api.fetch(endpoints::DOWNLOAD_BACKUP, &[name], &(), &mut bytes).await?;
     Ok(Some(bytes))
 }
 

@@ -47,6 +47,11 @@ impl Stage {
 }
 
 #[test]
+fn the_chapter_on_evidence_works_as_it_is_written() {
+    with_cluster(1, |cluster| perform(cluster, "operate/evidence", &Stage::default()));
+}
+
+#[test]
 fn the_chapter_on_installing_works_as_it_is_written() {
     with_cluster(1, |cluster| {
         // The next code, because `token verify` has used the current one.

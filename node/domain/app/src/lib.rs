@@ -38,9 +38,9 @@ pub use administer::*;
 pub use audit::signals::describe_signal;
 pub use audit::statistics::{Dimension, LoginGroup, LoginQuery, StatisticsError, count_logins};
 pub use audit::{
-    AuditCount, AuditError, AuditFilter, AuditGrowth, AuditKeeper, AuditPage, AuditQuery, AuditReader, CONFIGURATION,
-    CurrentHead, FailureSpike, HIDDEN_ACTOR, INDEX_VERSION, INVITATION, LocalAuditStatus, LoginResult, RiskClass,
-    RiskCounts, SignedHead, VerifiedAudit, actor_id, actor_of, audited_user, class_of, index_keys,
+    AuditCount, AuditError, AuditFilter, AuditGap, AuditGrowth, AuditKeeper, AuditPage, AuditQuery, AuditReader,
+    CONFIGURATION, CurrentHead, FailureSpike, HIDDEN_ACTOR, INDEX_VERSION, INVITATION, LocalAuditStatus, LoginResult,
+    RiskClass, RiskCounts, SignedHead, VerifiedAudit, actor_id, actor_of, audited_user, class_of, index_keys,
 };
 pub use authenticate::*;
 pub use clients::accounting::Accounting;

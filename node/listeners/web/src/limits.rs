@@ -94,6 +94,19 @@ pub const ANONYMOUS_LINES_PER_SECOND: u32 = 1;
 /// does not bind a host name for years.
 pub(crate) const STRICT_TRANSPORT_S: u32 = 180 * 86_400;
 
+/// Exports of evidence at the same time. Each occupies a thread, and keeps the state as it was at the start.
+pub(crate) const EVIDENCE_EXPORTS: usize = 2;
+
+/// After this time, such an export reads no more records, so that it ends within [`LIFETIME`] and can say so.
+pub(crate) const EVIDENCE: Duration = Duration::from_secs(600);
+
+/// Size at which one of its lists continues in another file, in bytes: about 100,000 rows, which any spreadsheet opens.
+/// Three such files are filled at a time.
+pub(crate) const EVIDENCE_FILE_BYTES: usize = 16 << 20;
+
+/// Rows of each list on its page: about one printed sheet.
+pub(crate) const EVIDENCE_ROWS: usize = 50;
+
 /// Backups that can be sent at the same time. Each occupies a thread, and keeps the state as it was at the start.
 pub(crate) const BACKUPS: usize = 2;
 

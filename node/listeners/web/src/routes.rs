@@ -37,9 +37,9 @@ use crate::admin::configured::{
 };
 use crate::admin::{
     address_data, api_tokens, audit, authority, backups, cluster, cluster_settings, configuration, console, devices,
-    directories, drain, exports, groups, helpdesk, imports, invitations, isolation, join_tokens, kept_restrictions,
-    keys, logins, machine_tokens, machines, own_tokens, pending, plans, policy, radius_sessions, ratings, restart_turn,
-    risk_what_if, roles, sessions, statistics, texts, tokens, upgrade, users, vitals, weakest,
+    directories, drain, evidence, exports, groups, helpdesk, imports, invitations, isolation, join_tokens,
+    kept_restrictions, keys, logins, machine_tokens, machines, own_tokens, pending, plans, policy, radius_sessions,
+    ratings, restart_turn, risk_what_if, roles, sessions, statistics, texts, tokens, upgrade, users, vitals, weakest,
 };
 use crate::call::{self, Answer, Call, Handler, OpenCall};
 use crate::failure::Failure;
@@ -297,6 +297,7 @@ fn administrators() -> Table {
         .at(ManageCluster, UNSEAL, keys::unseal)
         .at(ReadAudit, LIST_AUDIT, audit::list)
         .at(ReadAudit, LIST_JOURNAL, audit::journal)
+        .at(ReadAudit, EXPORT_EVIDENCE, evidence::export)
         .at(ReadWholeAudit, VERIFY_AUDIT, audit::verify)
         .at(ReadWholeAudit, AUDIT_STATUS, audit::status)
         .at(ManageAudit, SET_RETENTION, audit::set_retention)

@@ -83,6 +83,7 @@ pub(crate) struct Parts {
     deps: Deps,
     pub(crate) agents: Agents,
     pub(crate) backup_turns: Arc<Semaphore>,
+    pub(crate) evidence_turns: Arc<Semaphore>,
     pub(crate) counts: Counts,
     pub(crate) readiness: ReadinessCache,
     pub(crate) strangers: UnauthorizedLimiter,
@@ -99,6 +100,7 @@ impl Site {
         let parts = Arc::new(Parts {
             agents: Agents::new(deps.authenticator.clone()),
             backup_turns: Arc::new(Semaphore::new(limits::BACKUPS)),
+            evidence_turns: Arc::new(Semaphore::new(limits::EVIDENCE_EXPORTS)),
             counts: Counts::register(&deps.registry)?,
             readiness: ReadinessCache::default(),
             strangers: UnauthorizedLimiter::default(),

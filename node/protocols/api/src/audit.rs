@@ -132,6 +132,18 @@ pub struct AuditQuery {
     pub wait_s: Option<u64>,
 }
 
+/// The period of the evidence.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(test, into_params(parameter_in = Query))]
+pub struct EvidenceQuery {
+    /// The start of the period, in milliseconds since 1970.
+    pub since_ms: u64,
+    /// The first moment after the period, in milliseconds since 1970.
+    pub until_ms: u64,
+}
+
 /// What to compare the chain with.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::IntoParams))]

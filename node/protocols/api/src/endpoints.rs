@@ -446,6 +446,9 @@ endpoints! {
         "auditHeads" "Audit" "Get the current head and all signed ones, to store them elsewhere";
     AUDIT_SEGMENT: Nothing => AuditSegment = Get "/audit/segments/{segment}"
         "auditSegment" "Audit" "Export one audit segment, which is identical on every node";
+    EXPORT_EVIDENCE: Nothing => Binary = Get "/audit/evidence"
+        "exportEvidence" "Audit" "Export the evidence for a period, as a tar file with a printable page and CSV files"
+        .query::<EvidenceQuery>().binary();
     VERIFY_AUDIT: Nothing => AuditVerification = Get "/audit/verify"
         "verifyAudit" "Audit" "Verify the whole audit chain and its signatures".query::<VerifyQuery>();
 

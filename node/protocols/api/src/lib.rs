@@ -108,8 +108,8 @@ pub use api_tokens::{ApiToken, CreateApiToken, CreatedApiToken};
 pub use applications::{Application, ApplicationSettings, Approval, Enrolment, Factor, OwnRules, ReplyTexts, Way};
 pub use attestation_sources::{AttestationSource, AttestationSourceSettings};
 pub use audit::{
-    AuditHeads, AuditPage, AuditQuery, AuditRecord, AuditSegment, AuditStatus, AuditVerification, HeadSignature,
-    IndexProgress, LoginResult, Retention, SetRetention, SignedHead, VerifyQuery,
+    AuditHeads, AuditPage, AuditQuery, AuditRecord, AuditSegment, AuditStatus, AuditVerification, EvidenceQuery,
+    HeadSignature, IndexProgress, LoginResult, Retention, SetRetention, SignedHead, VerifyQuery,
 };
 pub use authority::{AuthorityStatus, CertifiedNode, CertifyNode, FinishAuthority, NodeCertificate};
 pub use backups::{BackupStatus, Binary};

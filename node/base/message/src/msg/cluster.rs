@@ -22,6 +22,7 @@ messages! {
     acme_needs_host_name() = "ACME needs a host name, such as mfa.example.org";
     backups_turned_off() = "Backups are turned off on this node.";
     s3_access_key_rejected() = "the access key ID or its secret is wrong; check the backup schedule";
+    evidence_in_progress() = "Other exports of evidence are in progress.";
     backups_in_progress() = "Other backups are in progress.";
     restart_program_missing() = "its executable no longer exists";
     restart_configuration_invalid() = "its configuration file is invalid; run `quorate config check` on that node";

@@ -295,9 +295,11 @@ impl Api {
         &self,
         endpoint: Endpoint<Nothing, Binary>,
         names: &[&str],
+        query: &impl Serialize,
         to: &mut (dyn Write + Send),
     ) -> Done {
-        let request = self.request(endpoint.method, &endpoint.path_with(names), None)?;
+        let path = endpoint.path_with(names) + &query_string(query);
+        let request = self.request(endpoint.method, &path, None)?;
         let answer = self.send(request, async |response| write_answer(response, to).await);
         successful(answer.await?).map(drop)
     }

@@ -209,6 +209,37 @@ async fn without_an_index_a_search_stops_at_its_deadline_and_is_continued() {
     assert_eq!(all(&reader, again).await, [0]);
 }
 
+/// The numbers of the records in a period, and its gaps.
+fn period(reader: &AuditReader, period_ms: Range<u64>, patience_s: u64) -> (Vec<u64>, Vec<AuditGap>) {
+    let (mut seen, deadline) = (Vec::new(), Instant::now() + Duration::from_secs(patience_s));
+    let gaps = reader.read_period(&period_ms, deadline, &mut |record| {
+        seen.push(record.seq);
+        std::ops::ControlFlow::Continue(())
+    });
+    (seen, gaps.unwrap())
+}
+
+#[tokio::test]
+async fn a_period_is_read_whole_or_names_its_gaps() {
+    let total = RECORDS_PER_SEGMENT + 10;
+    let world = world_of(total);
+    let shelf = TestArchive::of(&world.replica);
+    let reader = world.audit_reader(shelf.clone());
+    let end_ms = world.replica.leader().stamp().ms;
+    let start_ms = end_ms - 20 * 20;
+    let whole = Vec::from_iter(total - 21..total - 1);
+    assert_eq!(period(&reader, start_ms..end_ms, 600), (whole, Vec::new()));
+    assert!(
+        period(&reader, start_ms..end_ms, 0)
+            .1
+            .contains(&AuditGap::StoppedAt(start_ms))
+    );
+    shelf.segments.lock().remove(&0);
+    let (seen, gaps) = period(&reader, start_ms..end_ms, 600);
+    assert_eq!(seen, Vec::from_iter(RECORDS_PER_SEGMENT..total - 1));
+    assert!(gaps.contains(&AuditGap::Unreadable(RECORDS_PER_SEGMENT)));
+}
+
 #[tokio::test]
 async fn missing_records_are_reported() {
     let world = world_of(2 * RECORDS_PER_SEGMENT + 5);
@@ -351,6 +382,7 @@ async fn the_leader_prunes_by_the_rule_and_the_rest_verifies_from_a_signed_check
 
     let verified = reader.verify(None).await.unwrap();
     assert_eq!(verified.chain.first_seq, first);
+    assert!(matches!(period(&reader, 0..1, 600).1[..], [AuditGap::DeletedBefore(_)]));
     let signed = Vec::from_iter(verified.signed.iter().map(|it| (it.records, it.good)));
     assert_eq!(signed, [(first, true), (3 * RECORDS_PER_SEGMENT, true)]);
     let seen = all(&reader, newest(AuditFilter::default())).await;

@@ -28,6 +28,15 @@ impl Walk {
         }
     }
 
+    /// The same audit without the reader's scopes.
+    pub(super) fn unfiltered(&self) -> Self {
+        Self {
+            chain: self.chain.clone(),
+            archive: Arc::clone(&self.archive),
+            filtered: None,
+        }
+    }
+
     pub(super) fn is_filtered(&self) -> bool {
         self.filtered.is_some()
     }

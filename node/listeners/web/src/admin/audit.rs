@@ -11,7 +11,7 @@ use quorate_api::{
     VerifyQuery, limits as contract,
 };
 use quorate_app::{AuditError, AuditFilter, Order};
-use quorate_core::{ClientId, State};
+use quorate_core::{ClientId, State, audit::Head};
 use quorate_message::msg;
 use tokio::time::Instant;
 
@@ -191,10 +191,14 @@ pub(super) fn extent(site: &Site) -> AuditExtent {
 pub(crate) async fn verify(call: Call<Nothing>) -> Answer<AuditVerification> {
     let query: VerifyQuery = call.query()?;
     let expected = query.expected_head.as_deref().map(head).transpose()?;
-    let standing = call.site.audit.standing();
+    Ok(Reply::plain(verification(&call.site, expected).await?))
+}
+
+pub(super) async fn verification(site: &Site, expected: Option<Head>) -> Result<AuditVerification, Failure> {
+    let standing = site.audit.standing();
     let audit = standing.state.audit();
     let (own, first_seq) = (audit.head(), audit.checkpoint().first_seq());
-    let (head, records, signed, problem) = match call.site.audit.verify(expected).await {
+    let (head, records, signed, problem) = match site.audit.verify(expected).await {
         Ok(verified) => {
             let bad = verified.signed.iter().find(|signed| !signed.good);
             let problem = bad.map(|quorate_app::SignedHead { node, records, .. }| {
@@ -211,17 +215,17 @@ pub(crate) async fn verify(call: Call<Nothing>) -> Answer<AuditVerification> {
         }
         Err(error) => return Err(error.into()),
     };
-    Ok(Reply::plain(AuditVerification {
+    Ok(AuditVerification {
         ok: problem.is_none(),
         first_seq,
         records,
         head: data_encoding::HEXLOWER.encode(&head),
         signed: signed.iter().map(keep::signed_head).collect(),
         problem,
-    }))
+    })
 }
 
-fn head(text: &str) -> Result<quorate_core::audit::Head, Failure> {
+fn head(text: &str) -> Result<Head, Failure> {
     let bytes = data_encoding::HEXLOWER_PERMISSIVE.decode(text.as_bytes()).ok();
     let head = bytes.and_then(|bytes| bytes.try_into().ok());
     let hint = msg::use_hexadecimal_digits(64);

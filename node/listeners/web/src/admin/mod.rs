@@ -15,6 +15,7 @@ mod device_problems;
 pub(crate) mod devices;
 pub(crate) mod directories;
 pub(crate) mod drain;
+pub(crate) mod evidence;
 pub(crate) mod exports;
 pub(crate) mod groups;
 pub(crate) mod helpdesk;

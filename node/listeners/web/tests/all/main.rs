@@ -11,6 +11,7 @@ mod configured;
 mod devices;
 mod directories;
 mod enrolment;
+mod evidence;
 mod groups;
 mod imports;
 mod invitations;

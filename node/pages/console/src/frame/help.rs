@@ -65,6 +65,7 @@ static PAGES: &[(&str, Help)] = &[
     ("/radius-sessions", Help::at("docs/guide/connect/accounting.md#list-sessions")),
     ("/reply-rules", Help::at("docs/guide/connect/replies.md")),
     ("/reports", Help::at("docs/guide/operate/statistics.md#active-users")),
+    ("/reports/evidence", Help::at("docs/guide/operate/evidence.md")),
     ("/reports/exports", Help::at("docs/guide/users/import.md#export")),
     ("/reset-profiles", Help::at("docs/guide/users/password-reset.md")),
     ("/risk-policies", Help::at("docs/guide/users/risk.md")),

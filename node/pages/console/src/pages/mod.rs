@@ -89,6 +89,7 @@ static MENU: &Menu = &[
     ]),
     Section(t("Reports"), "chart", &[
         Entry::Page(t("Reports"), "/reports", ReadAudit),
+        Entry::Page(t("Evidence for auditors"), "/reports/evidence", ReadAudit),
         Entry::Page(t("Weakest ways in"), "/weakest", ReadConfiguration),
     ]),
     Section(t("Clients"), "server", &[

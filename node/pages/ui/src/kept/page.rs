@@ -134,6 +134,7 @@ impl KeptPage {
             help: None,
             allowed: Vec::new(),
             follows_action: false,
+            hides_exports: true,
         }
     }
 

@@ -1,5 +1,6 @@
 //! `quorate audit`: searches, verifies and exports the audit log.
 
+mod evidence;
 pub mod export;
 mod filter;
 pub(super) mod journal;
@@ -11,7 +12,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 
-use self::{filter::Filter, keep::Retain, verify::Verify};
+use self::{evidence::Evidence, filter::Filter, keep::Retain, verify::Verify};
 use crate::{Context, api::Connection, exit::Done, limits};
 
 /// Search, verify and export the audit log, the tamper-evident record of all logins and changes
@@ -29,6 +30,7 @@ Examples:
   quorate audit retention --max-age 365d --gib 50
   quorate audit verify                     # prints the head; store it elsewhere
   quorate audit verify --expected-head 9f…
+  quorate audit evidence --since 2026-07-01 --until 2026-10-01 --output q3.tar
   quorate audit export /mnt/audit/2026-11
   quorate audit verify --dir /mnt/audit/2026-11 --ca ca.pem \\
       --earlier /mnt/audit/2026-10/heads.json")]
@@ -75,6 +77,7 @@ enum Action {
     Status,
     Retention(Retain),
     Verify(Verify),
+    Evidence(Evidence),
     /// Export the audit log and its signatures to a directory, for an auditor. Segments that the directory already has
     /// are not downloaded again
     ///
@@ -93,6 +96,10 @@ impl AuditCommand {
             Action::Verify(verify) => {
                 let api = self.at.api(context)?.with_timeout(limits::VERIFY_TIMEOUT);
                 verify.online(&api, format).await
+            }
+            Action::Evidence(evidence) => {
+                let api = self.at.api(context)?.with_timeout(limits::VERIFY_TIMEOUT);
+                evidence.perform(&api).await
             }
             Action::List {
                 filter,

@@ -54,7 +54,7 @@ async fn page(visit: &Visit, verification: Form, retention: Form) -> Outcome {
     ];
     let lead = t("An export can be verified without a node. Store the heads where no node can write.");
     let commands = "tar xf audit.tar\nquorate audit verify --dir audit \\\n  --ca ca.pem";
-    let export = Card::new(t("Evidence for auditors"))
+    let export = Card::new(t("Export"))
         .lead(lead)
         .part(Shown::new(t("To verify an export"), commands))
         .part(Html::all(downloads.map(|link| link.class("button"))).within("row"));

@@ -1,17 +1,18 @@
 //! Reports: the lists that auditors ask for, each with its number, its share and its first rows.
 
 mod active;
+mod evidence;
 
 use crate::limits;
 use crate::pages::lists::{Extent, List};
 use crate::prelude::*;
 
 pub(super) fn routes(routes: Routes) -> Routes {
-    routes.page("/reports", Permission::ReadAudit, show).page(
-        active::EXPORT,
-        Permission::ReadWholeAudit,
-        active::export,
-    )
+    routes
+        .page("/reports", Permission::ReadAudit, show)
+        .page(evidence::PATH, Permission::ReadAudit, evidence::show)
+        .ask(evidence::PATH, Permission::ReadAudit, evidence::download)
+        .page(active::EXPORT, Permission::ReadWholeAudit, active::export)
 }
 
 #[derive(Template)]

@@ -1,0 +1,143 @@
+//! The files of the evidence on their way to the client. Adding one blocks until the client has taken the last.
+
+use std::io;
+
+use axum::body::Bytes;
+use tokio::sync::mpsc::Sender;
+
+use crate::files::{CSV_START, TAR_END, csv_line, tar_member};
+use crate::limits;
+
+pub(super) struct Archive {
+    to: Sender<io::Result<Bytes>>,
+    folder: String,
+    now_ms: u64,
+}
+
+/// A list that is being written. A long one continues in `NAME-2.csv` and so on.
+pub(super) struct Sheet<'a> {
+    archive: &'a Archive,
+    name: &'static str,
+    csv: String,
+    section: Section,
+}
+
+/// What the page says about a list.
+#[derive(Default)]
+pub(super) struct Section {
+    pub(super) title: &'static str,
+    pub(super) lead: &'static str,
+    pub(super) columns: Vec<&'static str>,
+    pub(super) first_rows: Vec<Vec<String>>,
+    pub(super) rows: usize,
+    pub(super) files: Vec<String>,
+}
+
+impl Archive {
+    pub(super) fn new(to: Sender<io::Result<Bytes>>, folder: String, now_ms: u64) -> Self {
+        Self { to, folder, now_ms }
+    }
+
+    pub(super) fn sheet(&self, name: &'static str, columns: &[&'static str]) -> Sheet<'_> {
+        Sheet {
+            archive: self,
+            name,
+            csv: heading(columns),
+            section: Section {
+                columns: columns.to_vec(),
+                ..Section::default()
+            },
+        }
+    }
+
+    pub(super) fn add(&self, name: &str, content: &str) {
+        let member = tar_member(
+            &format!("{}/{name}", self.folder),
+            self.now_ms / 1_000,
+            content.as_bytes(),
+        );
+        self.send(Ok(member.into()));
+    }
+
+    /// Whether the client has left.
+    pub(super) fn is_abandoned(&self) -> bool {
+        self.to.is_closed()
+    }
+
+    /// Completes the download, or aborts it.
+    pub(super) fn end(&self, written: io::Result<()>) {
+        if let Err(error) = &written {
+            tracing::warn!(%error, "an export of evidence was aborted");
+        }
+        self.send(written.map(|()| Bytes::from_static(TAR_END)));
+    }
+
+    fn send(&self, piece: io::Result<Bytes>) {
+        // It fails only if the client has left.
+        let _ = self.to.blocking_send(piece);
+    }
+}
+
+impl Sheet<'_> {
+    pub(super) fn push(&mut self, row: impl IntoIterator<Item = impl ToString>) {
+        if self.csv.len() >= limits::EVIDENCE_FILE_BYTES {
+            self.send();
+        }
+        let row = Vec::from_iter(row.into_iter().map(|cell| cell.to_string()));
+        csv_line(&mut self.csv, &row);
+        self.section.rows += 1;
+        if self.section.rows <= limits::EVIDENCE_ROWS {
+            self.section.first_rows.push(row);
+        }
+    }
+
+    pub(super) fn finish(mut self, title: &'static str, lead: &'static str) -> Section {
+        self.send();
+        Section {
+            title,
+            lead,
+            ..self.section
+        }
+    }
+
+    fn send(&mut self) {
+        let file = match self.section.files.len() {
+            0 => format!("{}.csv", self.name),
+            earlier => format!("{}-{}.csv", self.name, earlier + 1),
+        };
+        self.archive.add(&file, &self.csv);
+        self.csv = heading(&self.section.columns);
+        self.section.files.push(file);
+    }
+}
+
+impl Section {
+    /// For a list that the page summarises in another section.
+    pub(super) fn only_in_files(mut self) -> Self {
+        self.first_rows.clear();
+        self
+    }
+}
+
+fn heading(columns: &[&str]) -> String {
+    let mut csv = CSV_START.to_owned();
+    csv_line(&mut csv, columns);
+    csv
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_full_file_is_sent_and_the_list_continues_in_another() {
+        let (to, mut from) = tokio::sync::mpsc::channel(2);
+        let archive = Archive::new(to, "evidence".to_owned(), 0);
+        let mut sheet = archive.sheet("logins", &["User"]);
+        sheet.csv += &"x".repeat(limits::EVIDENCE_FILE_BYTES);
+        sheet.push(["gina"]);
+        assert!(from.try_recv().unwrap().unwrap().starts_with(b"evidence/logins.csv\0"));
+        assert_eq!(sheet.csv, "\u{feff}\"User\"\r\n\"gina\"\r\n");
+        assert_eq!(sheet.finish("", "").files, ["logins.csv", "logins-2.csv"]);
+    }
+}
