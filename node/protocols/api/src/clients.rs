@@ -108,6 +108,9 @@ pub struct Client {
     pub warnings: Vec<CodedMessage>,
     /// A note, such as where the device is.
     pub note: Option<String>,
+    /// What rules and reply rules can name instead of the client itself.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub labels: Vec<String>,
     pub enabled: bool,
     pub revision: u64,
     /// Why the device cannot log anyone in as it is set, by its logins of the last 24 hours. Only in the answer to a
@@ -254,6 +257,9 @@ pub struct ClientSettings {
     pub ca_pem: Option<String>,
     /// A note, such as where the device is. An empty value removes it.
     pub note: Option<String>,
+    /// Labels for rules and reply rules, such as `switches` or `site:berlin`. Replaces the whole list.
+    #[serde(deserialize_with = "crate::lists::entries")]
+    pub labels: Option<Vec<String>>,
 }
 
 /// A client. If its shared secret was generated, it is shown **only in this response**.

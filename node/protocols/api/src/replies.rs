@@ -48,6 +48,11 @@ pub struct ReplyConditions {
     /// The login comes through one of these clients: IDs or names in requests, IDs in responses.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub clients: Vec<String>,
+    /// The client has at least one of these labels. If a change has other conditions and omits this one, the rule keeps
+    /// its labels; send `[]` to remove them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "crate::lists::entries")]
+    pub client_labels: Option<Vec<String>>,
     /// One of these applications applies to the login: IDs or names in requests, IDs in responses.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub applications: Vec<String>,
@@ -91,7 +96,7 @@ pub struct ReplyRuleSettings {
     pub name: Option<String>,
     /// Default: after the last rule; for a rule with `when.user`, before all others.
     pub position: Option<u32>,
-    /// The conditions, which are replaced as a whole. Default: the rule matches every login.
+    /// The conditions, which are replaced as a whole, except for `client_labels`. Default: the rule matches every login.
     pub when: Option<ReplyConditions>,
     /// The attributes, which are replaced as a whole.
     pub attributes: Option<Vec<ReplyAttribute>>,

@@ -48,6 +48,10 @@ pub struct Rule {
 pub struct RuleConditions {
     /// The client: ID or name in requests, ID in responses.
     pub client: Option<String>,
+    /// The client has at least one of these labels. If a change has other conditions and omits this one, the rule keeps
+    /// its labels; send `[]` to remove them.
+    #[serde(deserialize_with = "crate::lists::entries")]
+    pub client_labels: Option<Vec<String>>,
     /// The user is in at least one of these groups, from the directory or from Quorate.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub groups: Vec<String>,
@@ -80,7 +84,8 @@ pub struct RuleSettings {
     pub name: Option<String>,
     /// Default: after the last rule.
     pub position: Option<u32>,
-    /// The conditions, which are replaced as a whole, except for `places`. Default: the rule matches every login.
+    /// The conditions, which are replaced as a whole, except for `places` and `client_labels`. Default: the rule
+    /// matches every login.
     pub when: Option<RuleConditions>,
     /// ID or name of the application for matching logins, which are then not refused.
     pub application: Option<String>,

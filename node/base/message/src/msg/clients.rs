@@ -21,6 +21,7 @@ messages! {
     use_ordered_range() = "a range needs two addresses of the same IP version, the lower one first";
     use_ip_address() = "use an IPv4 or IPv6 address";
     use_networks(min, max) = "use {min} to {max} addresses or ranges, such as 192.0.2.0/24";
+    use_client_label(max) = "use up to {max} characters: a to z and digits, with - _ . or : between words";
     list_each_network_once() = "list each network once";
     has_ambiguous_character() = "contains a character that devices encode in different ways";
     use_printable_ascii() = "use printable ASCII characters only";

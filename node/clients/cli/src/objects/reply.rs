@@ -10,7 +10,7 @@ use crate::{
     api::Api,
     exit::Done,
     names,
-    options::{given, replace_list, replace_value},
+    options::{filled, given, replace_list, replace_value},
     output::{Format, Table, enabled, facts, joined_or},
 };
 
@@ -130,11 +130,12 @@ async fn replace(session: &Session<'_>, change: Change<ReplyRule, ReplyUpdate>) 
     session.change::<ReplyRule>(&change.object, &request).await.map(drop)
 }
 
-/// The conditions that a rule loses if it gets only those that are `named`.
+/// The conditions that a rule loses if it gets only those that are `named`. The API keeps its labels.
 fn unnamed(when: ReplyConditions, named: &ReplyConditions) -> ReplyConditions {
     let unless = |list: Vec<String>, named: &[String]| if named.is_empty() { list } else { Vec::new() };
     ReplyConditions {
         clients: unless(when.clients, &named.clients),
+        client_labels: None,
         applications: unless(when.applications, &named.applications),
         groups: unless(when.groups, &named.groups),
         user: when.user.filter(|_| named.user.is_none()),
@@ -152,7 +153,7 @@ fn is_named(attribute: &ReplyAttribute, named: &[ReplyAttribute]) -> bool {
 #[derive(Debug, Args)]
 pub struct ReplyUpdate {
     /// Remove all conditions, so that the rule matches every login
-    #[arg(long, conflicts_with_all = ["client", "application", "group", "user"])]
+    #[arg(long, conflicts_with_all = ["client", "client_label", "application", "group", "user"])]
     always: bool,
     #[command(flatten)]
     settings: Settings,
@@ -166,6 +167,7 @@ impl Update<ReplyRule> for ReplyUpdate {
         if let Some(named) = request.when.take_if(|_| keeps_conditions) {
             let mut when = current.when.clone();
             replace_list(&mut when.clients, named.clients);
+            when.client_labels = named.client_labels.or(when.client_labels);
             replace_list(&mut when.applications, named.applications);
             replace_list(&mut when.groups, named.groups);
             replace_value(&mut when.user, named.user);
@@ -207,6 +209,9 @@ pub struct Settings {
     /// Match logins through this client; repeat for more
     #[arg(long)]
     client: Vec<String>,
+    /// Match logins through clients with this label; repeat for more ("" for any)
+    #[arg(long, value_name = "LABEL")]
+    client_label: Option<Vec<String>>,
     /// Match logins that use this application; repeat for more
     #[arg(long)]
     application: Vec<String>,
@@ -241,6 +246,7 @@ impl Options<ReplyRuleSettings> for Settings {
     fn request(self, name: Option<String>) -> Done<ReplyRuleSettings> {
         let when = ReplyConditions {
             clients: self.client,
+            client_labels: self.client_label.map(filled),
             applications: self.application,
             groups: self.group,
             user: self.user,
@@ -325,6 +331,7 @@ fn conditions(when: &ReplyConditions) -> Vec<String> {
         }
     };
     list("client", &when.clients);
+    list("client label", when.client_labels.as_deref().unwrap_or_default());
     list("application", &when.applications);
     list("in group", &when.groups);
     list("user", when.user.as_slice());

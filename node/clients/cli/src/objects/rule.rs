@@ -77,7 +77,7 @@ impl Kind for Rule {
 #[derive(Debug, Args)]
 pub struct RuleUpdate {
     /// Remove all conditions, so that the rule matches every login
-    #[arg(long, conflicts_with_all = ["client", "group", "user", "network", "place", "attribute"])]
+    #[arg(long, conflicts_with_all = ["client", "client_label", "group", "user", "network", "place", "attribute"])]
     always: bool,
     #[command(flatten)]
     settings: Settings,
@@ -112,6 +112,7 @@ fn merged(mut when: RuleConditions, named: RuleConditions) -> RuleConditions {
     replace_value(&mut when.user, named.user);
     replace_list(&mut when.groups, named.groups);
     replace_list(&mut when.networks, named.networks);
+    when.client_labels = named.client_labels.or(when.client_labels);
     when.places = named.places.or(when.places);
     for (name, value) in named.attributes {
         when.attributes.retain(|other, _| !other.eq_ignore_ascii_case(&name));
@@ -122,7 +123,7 @@ fn merged(mut when: RuleConditions, named: RuleConditions) -> RuleConditions {
 
 #[derive(Debug, Subcommand)]
 pub enum RuleExtras {
-    /// Change a rule. If you give a condition, all others except places are removed
+    /// Change a rule. If you give a condition, all others except places and labels are removed
     #[command(hide = true)]
     Change(Change<Rule, RuleUpdate>),
 }
@@ -143,7 +144,7 @@ impl Extras for RuleExtras {
     }
 }
 
-/// The conditions that a rule loses if it gets only those that are `named`. The API keeps its places.
+/// The conditions that a rule loses if it gets only those that are `named`. The API keeps its places and labels.
 fn unnamed(mut when: RuleConditions, named: &RuleConditions) -> RuleConditions {
     let is_named = |name: &str| named.attributes.keys().any(|other| other.eq_ignore_ascii_case(name));
     when.attributes.retain(|name, _| !is_named(name));
@@ -161,6 +162,7 @@ fn unnamed(mut when: RuleConditions, named: &RuleConditions) -> RuleConditions {
             Vec::new()
         },
         places: None,
+        client_labels: None,
         attributes: when.attributes,
     }
 }
@@ -173,6 +175,9 @@ pub struct Settings {
     /// Match logins through this RADIUS client
     #[arg(long)]
     client: Option<String>,
+    /// Match logins through clients with this label; repeat for more ("" for any)
+    #[arg(long, value_name = "LABEL")]
+    client_label: Option<Vec<String>>,
     /// Match users in one of these groups; repeat for more
     #[arg(long)]
     group: Vec<String>,
@@ -203,6 +208,7 @@ impl Options<RuleSettings> for Settings {
     fn request(self, name: Option<String>) -> Done<RuleSettings> {
         let when = RuleConditions {
             client: self.client,
+            client_labels: self.client_label.map(filled),
             groups: self.group,
             user: self.user,
             networks: self.network,
@@ -222,6 +228,9 @@ impl Options<RuleSettings> for Settings {
 fn conditions(when: &RuleConditions) -> Vec<String> {
     let mut parts = Vec::new();
     parts.extend(when.client.iter().map(|client| format!("client {client}")));
+    if let Some(labels) = &when.client_labels {
+        parts.push(format!("client label {}", labels.join(" or ")));
+    }
     parts.extend(when.user.iter().map(|pattern| format!("user {pattern}")));
     if !when.groups.is_empty() {
         parts.push(format!("in group {}", when.groups.join(" or ")));

@@ -6,7 +6,7 @@ use std::{
 };
 
 use quorate_core::{
-    ApplicationId, Client, ClientId, ClientKind, Domain, Group, PortalId, RadiusMethod, Rule, RuleAction, State,
+    ApplicationId, Client, ClientId, ClientKind, Domain, Group, PortalId, RadiusMethod, RuleAction, RuleId, State,
     TlsProfileId, UpstreamId, isolation::IsolationLevel,
 };
 
@@ -39,15 +39,9 @@ pub(crate) fn alike<'c, K: Ord>(
     groups.into_values().collect()
 }
 
-/// The rules that can match a login at this client, in their order.
-pub(crate) fn rules_of(state: &State, client: ClientId) -> impl Iterator<Item = &Rule> {
-    let rules = state.rules().map(Arc::as_ref);
-    rules.filter(move |rule| rule.enabled && rule.when.client.is_none_or(|id| id == client))
-}
-
 /// The applications that a login at this client can get.
 pub(crate) fn applications_of(state: &State, client: &Client) -> impl Iterator<Item = ApplicationId> {
-    let of_rules = rules_of(state, client.id).filter_map(|rule| match rule.then {
+    let of_rules = state.rules_at(client).filter_map(|rule| match rule.then {
         RuleAction::Application(id) => Some(id),
         RuleAction::Refuse => None,
     });
@@ -71,12 +65,15 @@ struct ClientProfile {
     upstreams: [Option<UpstreamId>; 2],
     /// The client itself, if a rule refers to it, it can waive every factor, or it is one of Quorate's own.
     named: Option<ClientId>,
+    /// The rules that apply because of its labels.
+    rules_by_label: Vec<RuleId>,
 }
 
 impl ClientProfile {
     fn of(state: &State, client: &Client, has_rules: bool) -> Self {
         let (kind, modes, options) = (state.kind_of(client), client.modes, client.radius());
         let is_named = kind.controls_accounts() || client.allows_logon_without_code() || has_rules;
+        let by_label = state.rules_at(client).filter(|it| !it.when.client_labels.is_empty());
         ClientProfile {
             application: client.application,
             kind,
@@ -92,6 +89,7 @@ impl ClientProfile {
             tls_profiles: [options.eap_profile, options.radsec.as_ref().map(|peer| peer.profile)],
             upstreams: [options.password_upstream, options.migration_upstream],
             named: is_named.then_some(client.id),
+            rules_by_label: by_label.map(|rule| rule.id).collect(),
         }
     }
 }

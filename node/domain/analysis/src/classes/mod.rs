@@ -14,7 +14,7 @@ use quorate_core::{ClientId, State, User};
 
 use self::split::Members;
 pub(crate) use self::{
-    client::{alike, applications_of, rules_of},
+    client::{alike, applications_of},
     split::{Places, Splitter},
 };
 use crate::classes::user::UserProfile;

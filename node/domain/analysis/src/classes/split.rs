@@ -12,7 +12,7 @@ use quorate_core::{
     references::EntryName,
 };
 
-use super::{applications_of, rules_of};
+use super::applications_of;
 use crate::classes::Class;
 
 /// Where the logins of a report come from.
@@ -73,7 +73,7 @@ impl Splitter {
         for id in BTreeSet::from_iter(applications_of(state, client)) {
             self.add_waves(members, state.application(id).map_or(&[][..], |it| it.waves()));
         }
-        let (kind, mut rules) = (state.kind_of(client), Vec::from_iter(rules_of(state, id)));
+        let (kind, mut rules) = (state.kind_of(client), Vec::from_iter(state.rules_at(client)));
         self.add_rules(members, &rules, places);
         // There, a rule without a client only adds to the first of the client's own.
         if kind.controls_accounts() {

@@ -14,7 +14,7 @@ use quorate_core::{
 };
 
 use crate::{
-    classes::{alike, applications_of, rules_of},
+    classes::{alike, applications_of},
     weakest::{Action, Fix, Step},
 };
 
@@ -84,7 +84,7 @@ pub(super) fn gives_credentials(state: &State, client: &Client) -> bool {
 
 /// One approach for each combination of networks, places and attributes that the client or a rule tells apart.
 fn approaches(state: &State, client: &Client, kind: ClientKind) -> Vec<Approach> {
-    let rules = Vec::from_iter(rules_of(state, client.id));
+    let rules = Vec::from_iter(state.rules_at(client));
     // The portals through which a browser gets there; none if it needs no portal.
     let portals: Option<Vec<&Arc<Portal>>> = match kind {
         ClientKind::Radius | ClientKind::Ldap | ClientKind::Api | ClientKind::Machine | ClientKind::Console => None,

@@ -198,9 +198,7 @@ impl Tightening {
                 affected
             }
             Self::BoundNames => Affected::clients(state, |client| {
-                let rules = state
-                    .rules()
-                    .filter(|it| it.enabled && it.when.client.is_none_or(|id| id == client.id));
+                let rules = state.rules_at(client);
                 let mut groups = rules.flat_map(|it| &it.when.groups).chain(client.named_groups());
                 groups.any(|it| it.entry().is_some())
                     || client.ldap.as_ref().is_some_and(|it| !it.exempt_dns.is_empty())
@@ -330,9 +328,7 @@ impl Tightening {
             Self::AdfsWithoutCode => Affected::clients(state, |it| it.allows_logon_without_code()),
             Self::BindingDemands => Affected::clients(state, is_told_strength),
             Self::OfflineRules => Affected::clients(state, |client| {
-                let mut rules = state.rules().filter(|rule| rule.enabled);
-                client.machines.is_some_and(|it| it.allows_offline())
-                    && rules.any(|rule| rule.when.client.is_none_or(|id| id == client.id))
+                client.machines.is_some_and(|it| it.allows_offline()) && state.rules_at(client).next().is_some()
             }),
         }
     }
@@ -419,9 +415,7 @@ fn all_codes(application: &Application) -> Vec<CodeKinds> {
 
 /// The applications that a login at this client can get.
 fn applications<'a>(state: &'a State, client: &'a Client) -> impl Iterator<Item = &'a Application> {
-    let rules = state
-        .rules()
-        .filter(|rule| rule.enabled && rule.when.client.is_none_or(|id| id == client.id));
+    let rules = state.rules_at(client);
     let chosen = rules.filter_map(|rule| match rule.then {
         RuleAction::Application(id) => Some(id),
         RuleAction::Refuse => None,

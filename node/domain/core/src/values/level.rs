@@ -118,6 +118,8 @@ pub enum LevelRule {
     RequiredMfaEnrols,
     /// The policy can have invitations emailed to users who sign in without one.
     InvitationAtSignIn,
+    /// Clients have labels, which rules and reply rules can name.
+    ClientLabels,
     /// A new local user can choose the first password with an emailed invitation.
     FirstPassword,
     /// When an enrolment deletes an invitation, the audit record has the kind of the token.
@@ -167,6 +169,7 @@ impl LevelRule {
             Self::SpareCodes => Level::FIFTH,
             Self::RequiredMfaEnrols => Level::FIFTH,
             Self::InvitationAtSignIn => Level::FIFTH,
+            Self::ClientLabels => Level::FIFTH,
             Self::FirstPassword => Level::FIFTH,
             Self::AuditedInvitations => Level::FIFTH,
             Self::CredentialOrigins => Level::FIFTH,

@@ -361,6 +361,7 @@ pub fn text(client: &Client) -> Option<String> {
             "trusted networks",
             or_dash(&super::trusted_text(&client.trusted_networks)),
         ),
+        ("labels", or_dash(&client.labels.join(", "))),
     ];
     general.extend(super::isolation::facts(client));
     let secrets = client.oidc.as_ref().map(|_| client.secrets.to_string());

@@ -85,6 +85,7 @@ impl Kind for Client {
             .column("NETWORKS", |it| joined_or(&it.networks, "anywhere"))
             .column("MODES", |it| modes_text(it.modes))
             .column("DEVICE", |it| or_dash(&it.device_type))
+            .column("LABELS", |it| or_dash(&it.labels.join(", ")))
     }
 
     fn text(&self) -> String {
@@ -265,6 +266,9 @@ pub struct Settings {
     /// Note for administrators, such as the location of the device; "" removes it
     #[arg(long, value_name = "TEXT")]
     note: Option<String>,
+    /// Label that rules can name, such as switches; repeat for more, "" for none
+    #[arg(long)]
+    label: Vec<String>,
     #[command(flatten, next_help_heading = "Isolation")]
     isolation: Option<isolation::IsolationOptions>,
     #[command(flatten, next_help_heading = "RADIUS")]
@@ -301,6 +305,7 @@ impl Options<ClientSettings> for Settings {
             single_sign_on: self.single_sign_on,
             max_age_ms: self.max_age_s.map(|age_s| u64::from(age_s) * 1_000),
             note: self.note,
+            labels: given(self.label).map(filled),
             isolation: self.isolation.map(isolation::IsolationOptions::request),
             radius: self.radius.map(network::RadiusOptions::request),
             ldap: self.ldap.map(network::LdapOptions::request),
@@ -432,6 +437,7 @@ fn facts_of(client: &Client) -> String {
     ]);
     lines.extend(isolation::facts(client));
     lines.extend([
+        ("labels", or_dash(&client.labels.join(", "))),
         ("note", or_dash(client.note.as_deref().unwrap_or_default())),
         ("revision", client.revision.to_string()),
     ]);

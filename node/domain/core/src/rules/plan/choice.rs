@@ -2,7 +2,8 @@
 //!
 //! The first matching rule decides, with one exception. A rule that names no client is usually written for a VPN
 //! ("from the office, the password is enough"), but it also matches portals, resets and the console. There it can only
-//! add to what the login would be asked for without it.
+//! add to what the login would be asked for without it. That includes a rule that names only labels, which any admin
+//! can write.
 //!
 //! A rule whose group was recreated can likewise only add, until an administrator confirms the new group.
 

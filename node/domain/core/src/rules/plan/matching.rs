@@ -35,7 +35,8 @@ pub enum Mismatch {
 /// node.
 pub(super) fn mismatch(rule: &Rule, context: &LoginContext<'_>, level: Level) -> Option<Mismatch> {
     let When {
-        client,
+        client: _,
+        client_labels: _,
         groups,
         user,
         networks,
@@ -45,7 +46,7 @@ pub(super) fn mismatch(rule: &Rule, context: &LoginContext<'_>, level: Level) ->
     if !rule.enabled {
         return Some(Mismatch::Disabled);
     }
-    if client.is_some_and(|client| client != context.client.id) {
+    if !rule.when.covers(context.client) {
         return Some(Mismatch::Client);
     }
     let is_refusal = rule.then == RuleAction::Refuse;

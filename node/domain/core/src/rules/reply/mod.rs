@@ -149,7 +149,7 @@ pub fn reply_by<'r>(rules: impl IntoIterator<Item = &'r Arc<ReplyRule>>, login: 
 pub fn matches(rule: &ReplyRule, login: &Login<'_>) -> bool {
     let when = &rule.when;
     rule.enabled
-        && (when.clients.is_empty() || when.clients.contains(&login.client.id))
+        && when.covers(login.client)
         && (when.applications.is_empty() || when.applications.contains(&login.application.id))
         && when.user.is_none_or(|id| login.user.is_some_and(|user| user.id == id))
         && (when.groups.is_empty() || login.user.is_some_and(|user| is_in_any(user, &when.groups)))

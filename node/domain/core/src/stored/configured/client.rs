@@ -15,8 +15,8 @@ use crate::{
     machine::MachineOptions,
     stored::{
         configured::{
-            Application, ApplicationId, Behavior, ConfiguredKind, DirectoryId, Factor, LdapOptions, Places, PortalId,
-            RadiusOptions, Record, Reference, Referrers, Secrets, Settings, TlsProfileId,
+            Application, ApplicationId, Behavior, ClientLabels, ConfiguredKind, DirectoryId, Factor, LdapOptions,
+            Places, PortalId, RadiusOptions, Record, Reference, Referrers, Secrets, Settings, TlsProfileId,
         },
         permissions::Permission,
         proxy::HttpProxy,
@@ -166,6 +166,9 @@ pub struct ClientSettings {
     /// Set if some nodes may serve it without a quorum.
     #[n(21)]
     pub isolation: Option<Box<IsolationOptions>>,
+    /// What rules can name instead of the client itself.
+    #[cbor(n(22), skip_if = "ClientLabels::is_empty")]
+    pub labels: ClientLabels,
 }
 
 impl Default for ClientSettings {
@@ -197,6 +200,7 @@ impl Default for ClientSettings {
             machines: None,
             max_age_ms: None,
             isolation: None,
+            labels: ClientLabels::default(),
         }
     }
 }
@@ -230,6 +234,7 @@ impl Settings for ClientSettings {
             true => Level::SECOND,
         };
         let level = level.max(self.federation.as_ref().map_or(Level::FIRST, |it| it.required_level()));
+        let level = level.max(self.labels.required_level());
         level.max(Group::required_level(&self.entrance.required_groups))
     }
 
@@ -238,6 +243,7 @@ impl Settings for ClientSettings {
         found.name::<ClientId>(&self.name);
         found.label(Field::DeviceType, &self.device_type);
         found.label(Field::Note, self.note.as_deref().unwrap_or_default());
+        self.labels.check("labels", &mut found);
         if let Some(nas_identifier) = &self.nas_identifier {
             found.text(Field::NasIdentifier, nas_identifier);
             if !self.is_radius() {
@@ -346,6 +352,7 @@ impl Behavior for ClientId {
             machines,
             max_age_ms,
             isolation,
+            labels,
         } = &client.settings;
         values.put("name", text(name));
         values.put("enabled", flag(client.enabled));
@@ -378,6 +385,7 @@ impl Behavior for ClientId {
             PasscodeSplit::Length(length) => values.put("code_length", number(length)),
         }
         values.put("note", list(note));
+        values.put("labels", list(labels.iter()));
         values.put("portal", portal.and_then(|id| text(&state.portal(id)?.name)));
         // Earlier levels have no such value, and their audit records must keep their bytes.
         values.put("single_sign_on", flag(true).filter(|_| *single_sign_on));

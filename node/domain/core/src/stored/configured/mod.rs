@@ -19,6 +19,7 @@ mod application;
 mod attestation_source;
 mod captcha;
 mod client;
+mod client_labels;
 mod directory;
 mod gateway;
 mod geo_profile;
@@ -50,6 +51,7 @@ pub use self::{
     behavior::{Configured, Referrers, WithSecrets},
     captcha::*,
     client::*,
+    client_labels::*,
     directory::*,
     gateway::*,
     geo_profile::*,

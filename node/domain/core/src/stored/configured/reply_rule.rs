@@ -10,8 +10,8 @@ use crate::{
     limits, reply,
     stored::{
         configured::{
-            ApplicationId, Behavior, ClientId, Configured, ConfiguredKind, Rank, Record, Reference, Registered,
-            ReplyTexts, Secrets, Settings,
+            ApplicationId, Behavior, Client, ClientId, ClientLabels, Configured, ConfiguredKind, Rank, Record,
+            Reference, Registered, ReplyTexts, Secrets, Settings,
         },
         permissions::Permission,
         records::Group,
@@ -71,6 +71,9 @@ pub struct ReplyWhen {
     /// This user. The rule is deleted with the user.
     #[n(3)]
     pub user: Option<UserId>,
+    /// Logins through clients that have any of these labels.
+    #[cbor(n(4), skip_if = "ClientLabels::is_empty")]
+    pub client_labels: ClientLabels,
 }
 
 /// An attribute, as it was typed. Only the part that answers logins knows names and placeholders ([`crate::reply`]), so
@@ -114,6 +117,7 @@ impl Settings for ReplyRuleSettings {
 
     fn required_level(&self) -> Level {
         let level = self.secrets().next().map_or(Level::SECOND, |_| Level::THIRD);
+        let level = level.max(self.when.client_labels.required_level());
         level.max(Group::required_level(&self.when.groups))
     }
 
@@ -171,6 +175,7 @@ impl Behavior for ReplyRuleId {
             applications,
             groups,
             user,
+            client_labels,
         } = when;
         values.put("name", text(name));
         values.put("enabled", flag(rule.enabled));
@@ -178,6 +183,7 @@ impl Behavior for ReplyRuleId {
         values.put("client", list(clients.iter().map(|id| name_or_id(state, *id))));
         let applications = applications.iter().map(|id| name_or_id(state, *id));
         values.put("application", list(applications));
+        values.put("client_labels", list(client_labels.iter()));
         values.put("groups", list(groups));
         values.put("user", list(user.map(|id| user_name(state, id))));
         let assignments = attributes.iter().map(|attribute| {
@@ -230,6 +236,11 @@ impl ReplyRuleSettings {
 }
 
 impl ReplyWhen {
+    /// Whether the conditions on the client hold.
+    pub fn covers(&self, client: &Client) -> bool {
+        (self.clients.is_empty() || self.clients.contains(&client.id)) && self.client_labels.select(&client.labels)
+    }
+
     fn check(&self, state: &State) -> Violations {
         let mut found = Violations::default();
         let most = limits::NAMED_PER_REPLY_RULE;
@@ -249,6 +260,7 @@ impl ReplyWhen {
             let field = Field::Application.named("applications");
             found.add(field, msg::has_unknown_entry(), msg::use_application_ids_or_names());
         }
+        self.client_labels.check("client_labels", &mut found);
         found.groups(Field::Groups, &self.groups);
         if self.user.is_some_and(|user| state.user(user).is_none()) {
             found.add(Field::Owner, msg::does_not_exist(), msg::use_user_id_or_name());

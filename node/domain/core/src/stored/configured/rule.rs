@@ -8,7 +8,10 @@ use crate::{
     limits,
     risk::PlaceTest,
     stored::{
-        configured::{ApplicationId, Behavior, ClientId, ConfiguredKind, Places, Rank, Record, Reference, Settings},
+        configured::{
+            ApplicationId, Behavior, Client, ClientId, ClientLabels, ConfiguredKind, Places, Rank, Record, Reference,
+            Settings,
+        },
         permissions::Permission,
         records::{AttributeKind, Cidr, EntryName, Group},
         state::State,
@@ -65,10 +68,11 @@ impl Settings for RuleSettings {
     }
 
     fn required_level(&self) -> Level {
-        match self.when.places.is_empty() {
+        let level = match self.when.places.is_empty() {
             true => Group::required_level(&self.when.groups),
             false => Level::THIRD,
-        }
+        };
+        level.max(self.when.client_labels.required_level())
     }
 
     fn check(&self, state: &State) -> Violations {
@@ -112,11 +116,13 @@ impl Behavior for RuleId {
             networks,
             attributes,
             places,
+            client_labels,
         } = when;
         values.put("name", text(name));
         values.put("enabled", flag(rule.enabled));
         values.put("position", number(*position));
         values.put("client", list(client.map(|id| name_or_id(state, id))));
+        values.put("client_labels", list(client_labels.iter()));
         values.put("groups", list(groups));
         values.put("user", list(user));
         values.put("networks", list(networks));
@@ -129,6 +135,14 @@ impl Behavior for RuleId {
             RuleAction::Application(id) => values.put("application", text(name_or_id(state, id))),
             RuleAction::Refuse => values.put("refuse", flag(true)),
         }
+    }
+}
+
+impl State {
+    /// The enabled rules that can match a login at this client, in their order.
+    pub fn rules_at<'a>(&'a self, client: &Client) -> impl Iterator<Item = &'a Rule> {
+        let rules = self.rules().map(|rule| &**rule);
+        rules.filter(move |rule| rule.enabled && rule.when.covers(client))
     }
 }
 
@@ -154,14 +168,23 @@ pub struct When {
     /// Users whose own address is in any of these countries, regions or autonomous systems.
     #[cbor(n(5), skip_if = "<[PlaceTest]>::is_empty")]
     pub places: Box<[PlaceTest]>,
+    /// Logins through clients that have any of these labels.
+    #[cbor(n(6), skip_if = "ClientLabels::is_empty")]
+    pub client_labels: ClientLabels,
 }
 
 impl When {
+    /// Whether the conditions on the client hold.
+    pub(crate) fn covers(&self, client: &Client) -> bool {
+        self.client.is_none_or(|id| id == client.id) && self.client_labels.select(&client.labels)
+    }
+
     fn check(&self, state: &State) -> Violations {
         let mut found = Violations::default();
         if self.client.is_some_and(|client| state.client(client).is_none()) {
             found.add(Field::Client, msg::does_not_exist(), msg::use_client_id_or_name());
         }
+        self.client_labels.check("client_labels", &mut found);
         found.groups(Field::Groups, &self.groups);
         if let Some(pattern) = &self.user {
             found.text(Field::UserPattern, pattern);

@@ -27,6 +27,12 @@ pub const EXEMPT_DN_BYTES: usize = 1_024;
 /// Networks of one client.
 pub const NETWORKS_PER_CLIENT: usize = 256;
 
+/// Labels of one client or rule. Each login compares those of its client with those of every rule.
+pub const CLIENT_LABELS: usize = 16;
+
+/// Bytes of such a label, which has to fit into a list on a phone.
+pub const CLIENT_LABEL_BYTES: usize = 32;
+
 /// Clients that may share one network and differ by NAS-Identifier or secret; each costs a signature check per packet.
 pub const CLIENTS_PER_NETWORK: usize = 64;
 

@@ -169,6 +169,7 @@ impl Dice<'_> {
                 networks: self.some_networks(),
                 attributes: attributes.into(),
                 places: Box::default(),
+                client_labels: Default::default(),
             },
             then: match self.roll(4) {
                 0 => RuleAction::Refuse,

@@ -416,6 +416,7 @@ fn rule_settings() -> RuleSettings {
         name: "administrators".into(),
         position: 10,
         when: When {
+            client_labels: Default::default(),
             client: Some(ClientId(3)),
             groups: vec!["admins".into()].into(),
             user: Some("adm-*".into()),
@@ -436,6 +437,7 @@ fn reply_rule_settings() -> ReplyRuleSettings {
         name: "staff".into(),
         position: 10,
         when: ReplyWhen {
+            client_labels: Default::default(),
             clients: vec![ClientId(3)].into(),
             applications: vec![ApplicationId(4)].into(),
             groups: vec!["staff".into()].into(),
@@ -497,6 +499,7 @@ fn settings() -> ClientSettings {
         note: None,
         return_urls: None,
         single_sign_on: false,
+        labels: Default::default(),
         federation: None,
         radius: None,
         ldap: None,

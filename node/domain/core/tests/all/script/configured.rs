@@ -227,6 +227,7 @@ fn client(words: &Words, name: Box<str>) -> ClientSettings {
         note: words.key("note").map(Into::into),
         portal: words.key("portal").map(|name| PortalId(id(name))),
         single_sign_on: words.has("sso"),
+        labels: quorate_core::ClientLabels::new(words.list("labels", str::to_owned)),
         federation: federation::settings(words),
         radius: radius(words),
         ldap: ldap(words),

@@ -18,6 +18,7 @@ pub fn settings(words: &Words, name: &str) -> ReplyRuleSettings {
         name: words.or("name", name).into(),
         position: words.number("position", 10) as u32,
         when: ReplyWhen {
+            client_labels: quorate_core::ClientLabels::new(words.list("labels", str::to_owned)),
             clients: words.list("clients", |name| ClientId(id(name))),
             applications: words.list("applications", |name| ApplicationId(id(name))),
             groups: words.list("groups", |name| name.into()),

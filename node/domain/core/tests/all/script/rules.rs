@@ -23,6 +23,7 @@ pub fn settings(words: &Words, name: Box<str>) -> RuleSettings {
         name,
         position: words.number("position", 10) as u32,
         when: When {
+            client_labels: quorate_core::ClientLabels::new(words.list("labels", str::to_owned)),
             client: words.key("client").map(|name| ClientId(id(name))),
             groups: words.list("groups", super::role_mappings::group),
             user: words.key("user").map(Into::into),

@@ -189,6 +189,12 @@ impl Declared for api::ReplyRule {
     fn omitted(_: &Value) -> Omitted {
         Omitted::kept(&[]).whole(&["when"])
     }
+
+    fn write(job: &Job<'_>, mut entry: Value) -> Written {
+        // Unlike the other conditions, a request that leaves them out keeps them.
+        tree::set_if_absent(&mut entry, "when.client_labels", json!([]));
+        save::<Self>(job, &entry)
+    }
 }
 
 impl Declared for api::ResetProfile {
@@ -230,6 +236,7 @@ impl Declared for api::Rule {
     fn write(job: &Job<'_>, mut entry: Value) -> Written {
         // Unlike the other conditions, a request that leaves them out keeps them.
         tree::set_if_absent(&mut entry, "when.places", json!([]));
+        tree::set_if_absent(&mut entry, "when.client_labels", json!([]));
         save::<Self>(job, &entry)
     }
 }

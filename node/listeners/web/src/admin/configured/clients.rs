@@ -6,7 +6,9 @@ use quorate_api::{
     Client, ClientSettings, CodedMessage, Confidential, Modes, RotateSecret, ShownClient, TrustedNetwork, Waives,
 };
 use quorate_app::{Credentials, Draft, Edit, FieldErrors, SecretChange};
-use quorate_core::{ApplicationId, ClientId, DirectoryId, Domain, Level, PasscodeSplit, PortalId, State, Trusted};
+use quorate_core::{
+    ApplicationId, ClientId, ClientLabels, DirectoryId, Domain, Level, PasscodeSplit, PortalId, State, Trusted,
+};
 use quorate_message::msg;
 
 use super::read::{groups, referenced, set, set_or_remove, shown_text};
@@ -118,6 +120,7 @@ impl Served for Client {
             machines: client.machines.map(client_options::shape_machines),
             device_setup: None,
             note: client.note.as_deref().map(str::to_owned),
+            labels: strings(client.labels.iter()),
             enabled: client.enabled,
             revision: client.revision.0,
             oidc: client.oidc().map(|oidc| oidc::shape(&state, oidc)),
@@ -198,6 +201,7 @@ fn read_settings(site: &Site, asked: ClientSettings, draft: &mut Draft<quorate_c
     let cut = cut(errors, asked.separator.as_deref(), asked.code_length);
     set(&mut settings.cut, cut);
     set_or_remove(&mut settings.note, asked.note);
+    set(&mut settings.labels, asked.labels.map(ClientLabels::new));
     if let Some(urls) = asked.return_urls {
         settings.return_urls =
             (!urls.is_empty()).then(|| urls.iter().map(|url| quorate_address::url::page(url).into()).collect());

@@ -6,7 +6,7 @@ use quorate_api::{
 };
 use quorate_app::Edit;
 use quorate_core::reply::{Reply as Carried, dictionary};
-use quorate_core::{ReplyRuleId, ReplyWhen, State, UserId};
+use quorate_core::{ClientLabels, ReplyRuleId, ReplyWhen, State, UserId};
 
 use super::applications::{read_replies, shape_replies};
 use super::read::{groups, referenced, set};
@@ -35,7 +35,8 @@ impl Served for ReplyRule {
         let settings = &mut edit.draft.settings;
         set(&mut settings.name, asked.name);
         set(&mut settings.position, asked.position);
-        set(&mut settings.when, asked.when.map(|when| conditions(site, when)));
+        let when = asked.when.map(|when| conditions(site, when, &settings.when));
+        set(&mut settings.when, when);
         let attributes = asked
             .attributes
             .map(|all| all.into_iter().map(attribute).collect::<Vec<_>>());
@@ -61,6 +62,7 @@ impl Served for ReplyRule {
             enabled: rule.enabled,
             when: ReplyConditions {
                 clients: strings(when.clients.iter()),
+                client_labels: (!when.client_labels.is_empty()).then(|| strings(when.client_labels.iter())),
                 applications: strings(when.applications.iter()),
                 groups: strings(when.groups.iter()),
                 user: when.user.map(|user| user.to_string()),
@@ -111,9 +113,16 @@ pub(crate) fn explained(carried: &Carried) -> ExplainedReply {
 }
 
 /// Whatever does not exist becomes an ID that no object has, and is reported together with all other invalid fields.
-fn conditions(site: &Site, asked: ReplyConditions) -> ReplyWhen {
+fn conditions(site: &Site, asked: ReplyConditions, previous: &ReplyWhen) -> ReplyWhen {
     let users = &site.administrator.users;
+    let client_labels = match &asked.client_labels {
+        Some(texts) => ClientLabels::new(texts),
+        None if asked == ReplyConditions::default() => ClientLabels::default(),
+        // A script that predates labels must not extend the rule to all clients.
+        None => previous.client_labels.clone(),
+    };
     ReplyWhen {
+        client_labels,
         clients: asked.clients.iter().map(|text| referenced(site, text)).collect(),
         applications: asked.applications.iter().map(|text| referenced(site, text)).collect(),
         groups: groups(site, &asked.groups),

@@ -3,7 +3,7 @@
 use quorate_api::{Rule, RuleConditions, RuleSettings};
 use quorate_app::{Draft, Edit, FieldErrors, Geography};
 use quorate_core::risk::PlaceTest;
-use quorate_core::{ApplicationId, AttributeTest, RuleAction, RuleId, State, When};
+use quorate_core::{ApplicationId, AttributeTest, ClientLabels, RuleAction, RuleId, State, When};
 use quorate_message::{Message, msg};
 
 use super::read::{groups, referenced, set};
@@ -37,6 +37,7 @@ impl Served for Rule {
             enabled: rule.enabled,
             when: RuleConditions {
                 client: when.client.map(|client| client.to_string()),
+                client_labels: (!when.client_labels.is_empty()).then(|| strings(when.client_labels.iter())),
                 groups: strings(when.groups.iter()),
                 user: when.user.as_deref().map(str::to_owned),
                 networks: strings(when.networks.iter()),
@@ -76,6 +77,12 @@ fn conditions(site: &Site, errors: &mut FieldErrors, asked: RuleConditions, prev
         // A script that predates places must not turn a rule for one country into a rule for all.
         None => previous.places.clone(),
     };
+    let client_labels = match &asked.client_labels {
+        Some(texts) => ClientLabels::new(texts),
+        None if asked == RuleConditions::default() => ClientLabels::default(),
+        // A script that predates labels must not extend the rule to all clients.
+        None => previous.client_labels.clone(),
+    };
     let tests = asked.attributes.into_iter().filter_map(|(name, value)| {
         let kind = errors.read_attribute(&format!("when.attributes.{name}"), &name)?;
         let value = value.into();
@@ -89,6 +96,7 @@ fn conditions(site: &Site, errors: &mut FieldErrors, asked: RuleConditions, prev
         networks: errors.read_networks("when.networks", &asked.networks),
         attributes,
         places,
+        client_labels,
     }
 }
 

@@ -142,6 +142,7 @@ fn known(label: &str) -> Option<Text> {
         "chooses_password" => t("Chooses a password at the invitation"),
         "must_change_password" => t("Must change password"),
         "name" => t("Name"),
+        "client_labels" => t("Client labels"),
         "places" => t("Locations"),
         "risk_factor" => t("Step-up factor"),
         "observe" => t("Observe only"),

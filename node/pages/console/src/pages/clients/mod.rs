@@ -102,23 +102,24 @@ fn fields_of_protocol(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
         Field::line("name", t("Name")).required(),
         Field::line("note", t("Note")).if_empty(""),
     );
+    let labels = labels_field();
     let application = application::field(visit, client);
     let networks = Field::list("networks", t("Addresses")).example("192.0.2.1").hint(t(
         "The source of the client’s requests. One address or network per line.",
     ));
     if protocol == Some("ldap") {
-        fields.extend([name, networks, note, application]);
+        fields.extend([name, networks, note, application, labels]);
         return [fields, ldap::fields(visit), vec![entrance()]].concat();
     }
     if protocol == Some("machines") {
         let networks = networks.hint(t(
             "One address or network per line. Leave empty to allow machines anywhere.",
         ));
-        fields.extend([name.example("laptops"), networks, note, application]);
+        fields.extend([name.example("laptops"), networks, note, application, labels]);
         return [fields, machines::fields(), vec![entrance()]].concat();
     }
     if let Some(protocol) = protocol {
-        fields.extend([name, login_page::portal(visit).required(), note, application]);
+        fields.extend([name, login_page::portal(visit).required(), note, application, labels]);
         return [fields, protocols::fields(visit, protocol, client), vec![entrance()]].concat();
     }
     let may_use_radius = client.is_none_or(|client| !client.api);
@@ -127,7 +128,7 @@ fn fields_of_protocol(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
         true => radius::preset(is_blank),
         false => device_type(),
     };
-    fields.extend([device, note, application]);
+    fields.extend([device, note, application, labels]);
     if client.is_none() {
         fields.push(secret_field());
         fields.push(Field::switch("api", t("Uses the API instead of RADIUS")));
@@ -145,6 +146,10 @@ fn fields_of_protocol(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
 fn addresses(client: &Client) -> Text {
     let networks = client.networks.iter();
     Text::list(networks.map(|it| it.trim_end_matches(if it.contains(':') { "/128" } else { "/32" })))
+}
+
+fn labels_field() -> Field {
+    Field::entries("labels", t("Labels")).hint(t("One label per line. A rule can apply to all clients with a label."))
 }
 
 fn device_type() -> Field {

@@ -41,6 +41,7 @@ pub(super) static REPLY_RULES: Kind<ReplyRule> = Kind {
 fn conditions(visit: &Visit, ReplyRule { when, .. }: &ReplyRule) -> Text {
     let conditions = [
         (t("Clients"), when.clients.as_slice()),
+        (t("Client labels"), when.client_labels.as_deref().unwrap_or_default()),
         (t("Applications"), &when.applications),
         (t("Groups"), &when.groups),
         (t("Name"), when.user.as_slice()),
@@ -68,6 +69,7 @@ fn fields(visit: &Visit, rule: Option<&ReplyRule>) -> Vec<Field> {
         )
         .initially(when.clients.clone())
         .hint(t("Any one match is enough.")),
+        rules::labels_field(),
         rules::groups_field(),
         Field::line("user", t("User"))
             .initially(when.user.as_deref().map(name))
@@ -103,7 +105,12 @@ fn fields(visit: &Visit, rule: Option<&ReplyRule>) -> Vec<Field> {
 pub(crate) async fn of_client(visit: &Visit, client: &Client) -> Result<Card, Refused> {
     let mut rules = visit.api(ReplyRule::LIST).all().await?;
     rules.retain(|rule| rule.enabled && rule.when.user.is_none());
-    rules.retain(|rule| rule.when.clients.is_empty() || rule.when.clients.contains(&client.id));
+    let state = visit.state();
+    let stored = state.client_by_name(&client.name);
+    rules.retain(|rule| {
+        let pair = state.reply_rule_by_name(&rule.name).zip(stored);
+        pair.is_some_and(|(rule, client)| rule.when.covers(client))
+    });
     let link = |rule: &ReplyRule| Link::new(&rule.name, format!("/reply-rules/{}", rule.id));
     let rows = rules.iter().map(|rule| cells![link(rule), attributes(rule)]);
     let table = Table::new([t("Name"), t("RADIUS attributes")], rows).or(t("No reply rules apply to this client."));

@@ -61,6 +61,7 @@ fn warnings(rule: Option<&Rule>, request: &Value) -> Vec<Notice> {
 fn conditions(visit: &Visit, Rule { when, .. }: &Rule) -> Text {
     let own = [
         (t("Client"), when.client.as_slice()),
+        (t("Client labels"), when.client_labels.as_deref().unwrap_or_default()),
         (t("Groups"), &when.groups),
         (t("Name"), when.user.as_slice()),
         (t("Networks"), &when.networks),
@@ -91,6 +92,10 @@ pub(crate) fn position_field() -> Field {
         .not_copied()
 }
 
+pub(crate) fn labels_field() -> Field {
+    Field::entries("when.client_labels", t("Client labels")).hint(t("Any one match is enough."))
+}
+
 pub(crate) fn groups_field() -> Field {
     groups::several("when.groups", t("Groups")).hint(t("Any one match is enough."))
 }
@@ -105,6 +110,7 @@ fn fields(visit: &Visit, rule: Option<&Rule>) -> Vec<Field> {
         Field::choice("when.client", t("Client"), clients).or_none(t("Any client")),
         Field::line("when.user", t("User name pattern")).example("adm-*"),
         groups_field(),
+        labels_field(),
         Field::list("when.networks", t("Networks")).hint(t("Compared with the user’s own IP address.")),
         Field::list("when.places", t("Locations")).hint(t(
             "Countries (DE), regions (US-CA) or AS numbers (AS3320). An unknown location never matches.",

@@ -179,14 +179,13 @@ fn further_fields(services: &Services, door: &SignInContext) -> Vec<(&'static st
 /// Whether anyone could sign in here with a passkey alone.
 fn may_take_passkey(services: &Services, browser: &Browser, door: &SignInContext) -> bool {
     let state = services.administrator.state();
-    let rules = state
-        .rules()
-        .filter(|rule| rule.when.client.is_none_or(|client| client == door.client));
+    let client = state.client(door.client);
+    let rules = client.into_iter().flat_map(|client| state.rules_at(client));
     let chosen = rules.filter_map(|rule| match rule.then {
         RuleAction::Application(application) => Some(application),
         RuleAction::Refuse => None,
     });
-    let own = state.client(door.client).map(|client| client.application);
+    let own = client.map(|client| client.application);
     let mut applications = chosen.chain(own).filter_map(|id| state.application(id));
     door.client == browser.client() || applications.any(|one| one.takes_passkey())
 }
