@@ -10,6 +10,7 @@ use aes::Aes128;
 use cbc::cipher::{BlockModeDecrypt, BlockModeEncrypt, KeyIvInit, block_padding::Pkcs7};
 use data_encoding::BASE64URL;
 use hmac::{Hmac, KeyInit, Mac};
+use quorate_import::clients::ClientFile;
 use quorate_import::formats::{
     Format, Import, ImportedPassword, ImportedToken, ImportedUser, Options, TokenKind, UserName, detect, dry_run,
     oath_csv, read,
@@ -51,6 +52,7 @@ pub fn run(input: &[u8]) -> bool {
     }
     let file = if key == EXPORT_KEY { &encrypt(file) } else { file };
     let options = options(key, format, charset);
+    drop(ClientFile::read(file, options.charset));
     let import = read(file, &options);
     assert_eq!(
         import.as_ref().map(|import| &import.report),

@@ -22,6 +22,7 @@ mod key;
 mod lists;
 mod machines;
 mod manual;
+mod many_devices;
 mod operations;
 mod overviews;
 mod passkey_policy;

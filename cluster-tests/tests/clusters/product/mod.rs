@@ -6,6 +6,7 @@ pub mod backup;
 pub mod backup_schedule;
 pub mod bad_input;
 mod branch_lines;
+mod client_import;
 pub mod cluster_settings;
 mod configuration;
 pub mod cut_off;

@@ -365,6 +365,11 @@ fn the_chapter_on_the_api_works_as_it_is_written() {
 }
 
 #[test]
+fn the_chapter_on_many_devices_works_as_it_is_written() {
+    with_cluster(1, |cluster| perform(cluster, "connect/many-devices", &Stage::default()));
+}
+
+#[test]
 fn the_chapter_on_imports_works_as_it_is_written() {
     let fixture = |name: &str| {
         let folder = repository("node/clients/import/tests/fixtures");

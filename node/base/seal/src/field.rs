@@ -121,6 +121,8 @@ fields! {
         SignIn = 45,
         /// A page that a browser keeps for Back and reload; the record is the client of its console or portal.
         KeptPage = 185,
+        /// A change that waits in a form for its confirmation; the record is the administrator.
+        Draft = 186,
         /// The QR code of a login.
         QrOffer = 90,
         /// The secrets with which a supplicant's TLS session is resumed.

@@ -50,6 +50,9 @@ pub const ADDRESS_REFRESH_POLL: Duration = Duration::from_millis(250);
 /// How long it waits for them: the slowest download that a node accepts, and the slowest copy.
 pub const ADDRESS_REFRESH_TIMEOUT: Duration = quorate_core::limits::ADDRESS_FETCH_DEADLINE.saturating_mul(2);
 
+/// Similar changes that a plan shows in full, and clients that a warning names. More would bury the differences.
+pub const PLAN_DETAILS: usize = 10;
+
 /// A node takes up to a minute to plan a configuration, and then examines its effect on users or applies it.
 pub const CONFIGURATION_TIMEOUT: Duration = Duration::from_secs(120);
 

@@ -9,9 +9,12 @@
 //! [`formats`] reads and writes the files, and is pure. Everything else goes through the API of one node, the
 //! [`Destination`]. Nothing is written before [`Plan::apply`] has sent all rows. What exists already stays unchanged,
 //! so an import that has stopped can be repeated.
+//!
+//! [`clients`] reads RADIUS clients, with the same readers for text and tables.
 
 #![forbid(unsafe_code)]
 
+pub mod clients;
 mod destination;
 pub mod exported;
 pub mod formats;

@@ -6,6 +6,9 @@ use std::time::Duration;
 /// Bytes of a file. A million users with a token each are about 200 MB of CSV.
 pub const INPUT_BYTES: usize = 256 << 20;
 
+/// Size of a file of clients, in bytes: a full batch with long comments.
+pub const CLIENT_FILE_BYTES: usize = 2 << 20;
+
 /// Rows that are read and reported. One cluster is designed for a million users, and nobody would read a longer report.
 pub const ROWS: usize = 1_000_000;
 

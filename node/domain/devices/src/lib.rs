@@ -29,6 +29,8 @@ pub struct Preset {
     pub title: &'static str,
     /// The client's device type.
     pub device_type: &'static str,
+    /// Whether its logins manage the device itself, so that they should be limited to a group.
+    pub is_for_administrators: bool,
     /// How the device transmits the factors.
     pub modes: Modes,
     /// The methods to allow, in order of preference.

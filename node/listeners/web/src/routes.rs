@@ -204,6 +204,8 @@ fn administrators() -> Table {
         .at(ReadConfiguration, EXPORT_CONFIGURATION, configuration::export)
         .at(ManageApplications, PLAN_CONFIGURATION, configuration::plan)
         .at(ManageApplications, APPLY_CONFIGURATION, configuration::apply)
+.at(ManageClients, PLAN_CLIENT_BATCH, configuration::plan_batch)
+.at(ManageClients, APPLY_CLIENT_BATCH, configuration::apply_batch)
         .at(ReadConfiguration, SHOW_POLICY, policy::show)
         .at(ManagePolicy, CHANGE_POLICY, policy::change)
         .at(ReadConfiguration, LIST_WEAKEST_WAYS, weakest::list)

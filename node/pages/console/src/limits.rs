@@ -68,6 +68,12 @@ pub(crate) const LOGINS_PER_PAGE: usize = 25;
 /// Logins in the export of that history: about a year's. The export of the audit log has no limit.
 pub(crate) const EXPORTED_LOGINS: usize = 2_000;
 
+/// Bytes of a sealed batch of clients, about 600 of them. It has to fit into an ordinary form, also during a step-up.
+pub(crate) const CLIENT_BATCH_BYTES: usize = 220 * 1024;
+
+/// Clients that a warning names. The rest are only counted.
+pub(crate) const CLIENTS_IN_WARNING: usize = 10;
+
 /// Rows on a page of clients, rules and the like.
 pub(crate) const OBJECTS_PER_PAGE: usize = 50;
 

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
-use crate::{Confidential, FieldProblem, Lockouts, PendingChange};
+use crate::{CodedMessage, Confidential, FieldProblem, Lockouts, PendingChange};
 
 /// The configuration by section. A section is an object, such as `policy`, or a list of named objects, such as `client`.
 /// Their fields are those of the requests that change them. `{"stored": true}` stands for a secret that the cluster has.
@@ -62,6 +62,18 @@ pub struct ConfigurationPlan {
     /// users, because scripts stop if it does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lockout_warning: Option<Lockouts>,
+    /// What is valid, but may not be intended.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<PlanWarning>,
+}
+
+/// A warning about some clients of a plan.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct PlanWarning {
+    pub message: CodedMessage,
+    /// Their names.
+    pub clients: Vec<String>,
 }
 
 /// An object or a group of settings in a configuration.

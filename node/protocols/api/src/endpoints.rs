@@ -303,6 +303,10 @@ endpoints! {
         "planConfiguration" "Configuration" "Check a configuration, and show what applying it would change";
     APPLY_CONFIGURATION: ApplyConfiguration => AppliedConfiguration = Post "/configuration/apply"
         "applyConfiguration" "Configuration" "Apply a configuration, all or nothing".query::<ConfirmQuery>();
+    PLAN_CLIENT_BATCH: ClientBatch => ConfigurationPlan = Post "/client-batches/plan"
+        "planClientBatch" "Configuration" "Show what creating or changing many clients would do";
+    APPLY_CLIENT_BATCH: ApplyClientBatch => AppliedConfiguration = Post "/client-batches/apply"
+        "applyClientBatch" "Configuration" "Create or change many clients, all or nothing".query::<ConfirmQuery>();
 
     SHOW_POLICY: Nothing => Policy = Get "/policy"
         "showPolicy" "Policy" "Show the policy";

@@ -32,6 +32,7 @@ pub mod audit;
 pub mod authority;
 pub mod backups;
 pub mod captchas;
+pub mod client_batches;
 pub mod client_options;
 pub mod clients;
 pub mod cluster;
@@ -114,6 +115,7 @@ pub use audit::{
 pub use authority::{AuthorityStatus, CertifiedNode, CertifyNode, FinishAuthority, NodeCertificate};
 pub use backups::{BackupStatus, Binary};
 pub use captchas::{Captcha, CaptchaSettings};
+pub use client_batches::{ApplyClientBatch, ClientBatch};
 pub use client_options::{
     DevicePreset, DeviceSetup, LdapSettings, RadiusSettings, ServerIdentity, SetupField, SetupStep,
 };

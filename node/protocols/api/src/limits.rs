@@ -11,6 +11,9 @@ pub const PAGE_MAX: u32 = 1_000;
 /// JSON, so a full request fits into [`BODY_MAX_BYTES`], and its two log entries into the request's deadline.
 pub const IMPORT_MAX: usize = 500;
 
+/// Maximum number of clients in a batch, which has to fit into one log entry.
+pub const CLIENT_BATCH_MAX: usize = 1_000;
+
 /// Maximum size of a request body, in bytes: a full import with room to spare.
 pub const BODY_MAX_BYTES: usize = 1024 * 1024;
 

@@ -96,7 +96,8 @@ pub struct ReplyRuleSettings {
     pub name: Option<String>,
     /// Default: after the last rule; for a rule with `when.user`, before all others.
     pub position: Option<u32>,
-    /// The conditions, which are replaced as a whole, except for `client_labels`. Default: the rule matches every login.
+    /// The conditions, which are replaced as a whole, except for `client_labels`. Default: the rule matches every
+    /// login.
     pub when: Option<ReplyConditions>,
     /// The attributes, which are replaced as a whole.
     pub attributes: Option<Vec<ReplyAttribute>>,

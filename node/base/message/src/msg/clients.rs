@@ -22,6 +22,13 @@ messages! {
     use_ip_address() = "use an IPv4 or IPv6 address";
     use_networks(min, max) = "use {min} to {max} addresses or ranges, such as 192.0.2.0/24";
     use_client_label(max) = "use up to {max} characters: a to z and digits, with - _ . or : between words";
+    preset_needs_group(preset) =
+        "The preset {preset} is for administrators, but no group is required. Every user can log in to the device \
+         unless a rule rejects them.";
+    own_client_unchanged() = "The clients of the console, portals and password resets are left unchanged.";
+    existing_client_unchanged() = "Clients that already exist are left unchanged.";
+    secret_will_be_generated() = "Clients without a secret get a generated one, which is shown only once.";
+    client_shares_address() = "Another client has the same address. Check that this is intended.";
     list_each_network_once() = "list each network once";
     has_ambiguous_character() = "contains a character that devices encode in different ways";
     use_printable_ascii() = "use printable ASCII characters only";

@@ -40,6 +40,15 @@ messages! {
     row_user_with_hash(scheme) = "user, password hash {scheme}";
     listed(first: Message, second: Message) = "{first}, {second}";
     row_exists() = "already exists and is left unchanged";
+    file_has_no_clients() = "the file has no clients; use a clients.conf, or a table with the columns name and address";
+    disabled_client_skipped() = "the client is disabled and was skipped";
+    include_not_followed() = "$INCLUDE is not followed; import the included files separately";
+    setting_not_imported(setting) = "{setting} is not imported";
+    braces_do_not_match() = "a section is not closed, or is closed twice";
+    expected_setting_or_section() =
+        "expected name = value, or a section; put quotes around a value with spaces or commas";
+    has_unknown_variable() = "refers to a variable that is not set at the top of this file";
+    has_ambiguous_backslash() = "has a backslash in quotes, which is ambiguous; write the exact value without quotes";
     row_is_machine() = "a machine account";
     row_is_not_a_user() = "not a user, according to its objectClass";
     row_is_not_a_user_or_group() = "neither a user nor a group, according to its objectClass";

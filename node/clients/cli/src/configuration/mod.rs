@@ -1,7 +1,7 @@
 //! `quorate config export` and `quorate config apply`: the cluster's configuration as a TOML file.
 
 mod file;
-mod plan;
+pub(crate) mod plan;
 mod references;
 mod variables;
 mod write;
@@ -12,17 +12,14 @@ use clap::Args;
 use quorate_api::FieldProblem;
 use quorate_api::configuration::{AppliedConfiguration, ApplyConfiguration, ConfigurationPlan, PlanConfiguration};
 use quorate_api::endpoints;
-use quorate_message::counted;
-use serde_json::json;
 
 use self::file::File;
 use crate::api::{Api, Connection};
 use crate::commands::pending::Within;
-use crate::confirm::confirm;
-use crate::exit::{Done, Failure};
+use crate::exit::Done;
 use crate::lockouts::LockoutOptions;
-use crate::output::{Format, json, remark, say};
-use crate::{Context, limits, mistake, terminal};
+use crate::output::Format;
+use crate::{Context, limits, mistake};
 
 /// Print the cluster's whole configuration as TOML, with references in place of secrets
 #[derive(Debug, Args)]
@@ -77,21 +74,12 @@ impl Apply {
         let file = File::read(&self.file)?;
         let api = self.at.api(context)?.with_timeout(limits::CONFIGURATION_TIMEOUT);
         let plan = self.make_plan(&api, &file, context.format).await?;
-        match context.format {
-            Format::Text => say(plan::text(&plan)),
-            Format::Json if terminal::is_interactive() && !self.yes => remark(plan::text(&plan)),
-            Format::Json => {}
-        }
+        plan::show(&plan, context.format, self.yes, "The cluster already matches the file.");
         let applied = match self.lockouts.is_preview() || plan.changes.is_empty() {
             true => None,
             false => Some(self.apply(api, file, &plan).await?),
         };
-        match (context.format, &applied) {
-            (Format::Json, _) => say(json(&json!({"ok": true, "plan": plan, "applied": applied}))),
-            (Format::Text, Some(applied)) => say(plan::result(&plan, applied)),
-            (Format::Text, None) if plan.changes.is_empty() => {}
-            (Format::Text, None) => remark("This was a preview. Nothing was changed."),
-        }
+        plan::show_result(&plan, applied.as_ref(), context.format);
         Ok(())
     }
 
@@ -132,15 +120,7 @@ impl Apply {
             plan: self.plan.as_ref().unwrap_or(&plan.id).clone(),
             allow_lockout: self.lockouts.query().allow_lockout,
         };
-        let locked_out = plan.effect.as_ref().map_or(0, |effect| effect.would_lock_out);
-        if locked_out > 0 && !request.allow_lockout {
-            let message = format!(
-                "the plan would lock out {}; nothing was changed",
-                counted(locked_out, "user")
-            );
-            return Err(Failure::refused(message).advise("--allow-lockout applies it anyway"));
-        }
-        confirm(self.yes, "Apply this plan?")?;
+        plan::approve(plan, request.allow_lockout, self.yes)?;
         self.within
             .over(api)
             .tell_and_announce(endpoints::APPLY_CONFIGURATION, &[], &request)

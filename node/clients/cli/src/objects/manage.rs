@@ -184,6 +184,15 @@ impl Session<'_> {
         Ok(within.over(at.api(self.context)?).previewing(lockouts.is_preview()))
     }
 
+    /// The API for making a plan, which changes nothing and so ignores `--preview` and `--confirm-within`.
+    pub fn planning_api(&self) -> Done<Api> {
+        self.shared.at.api(self.context)
+    }
+
+    pub fn lockouts(&self) -> &LockoutOptions {
+        &self.shared.lockouts
+    }
+
     /// Reads an object by its name or ID.
     pub async fn read<K: Kind>(&self, object: &str) -> Done<K> {
         self.api()?.ask(K::SHOW, &[object]).await

@@ -43,6 +43,16 @@ pub(crate) enum Column {
     Period,
     Counter,
     Algorithm,
+    ClientName,
+    Address,
+    SharedSecret,
+    Application,
+    Preset,
+    Labels,
+    RequiredGroups,
+    NasIdentifier,
+    MessageAuthenticator,
+    Note,
 }
 
 /// The names of each column. The first is used in written files and in reports. The others are in lower case, without
@@ -149,11 +159,46 @@ const NAMES: [(Column, &str, &str); 28] = [
     (Column::Algorithm, "algorithm", "hashlib hashalgorithm otpalgorithm"),
 ];
 
+/// The same for a table of clients, including the names in FreeRADIUS's table `nas`.
+const CLIENT_NAMES: [(Column, &str, &str); 11] = [
+    (
+        Column::ClientName,
+        "name",
+        "shortname clientname friendlyname hostname devicename client device switch gerät nom nombre nome",
+    ),
+    (
+        Column::Address,
+        "address",
+        "addresses networks network ip ipaddr ipaddress managementip nasname adresse ipadresse adresseip",
+    ),
+    (
+        Column::SharedSecret,
+        "secret",
+        "sharedsecret radiussecret radiuskey sharedkey",
+    ),
+    (Column::Application, "application", ""),
+    (Column::Preset, "preset", ""),
+    (Column::Labels, "labels", "label tags tag"),
+    (Column::RequiredGroups, "required_groups", "requiredgroup"),
+    (Column::NasIdentifier, "nas_identifier", "nasid"),
+    (Column::MessageAuthenticator, "require_message_authenticator", ""),
+    (
+        Column::Note,
+        "note",
+        "notes description comment location beschreibung standort",
+    ),
+    (Column::Enabled, "enabled", "active"),
+];
+
+/// Finds the column that a header cell stands for, and the rank of that name.
+type Vocabulary = fn(&[u8]) -> Option<(Column, usize)>;
+
 impl Column {
     /// The name used in written files and in reports.
     pub(crate) fn name(self) -> &'static str {
         NAMES
             .iter()
+            .chain(&CLIENT_NAMES)
             .find(|(column, ..)| *column == self)
             .map_or("column", |(_, name, _)| name)
     }
@@ -164,7 +209,7 @@ impl Column {
     }
 
     /// The same with the rank of this name: the best is 0.
-    fn ranked(cell: &[u8]) -> Option<(Column, usize)> {
+    pub(crate) fn ranked(cell: &[u8]) -> Option<(Column, usize)> {
         static RANKS: LazyLock<BTreeMap<String, (Column, usize)>> = LazyLock::new(|| {
             let mut ranks = BTreeMap::new();
             for (column, name, others) in NAMES {
@@ -179,9 +224,18 @@ impl Column {
         RANKS.get(&plain(&String::from_utf8_lossy(cell))).copied()
     }
 
-    /// Whether it describes a person. Directories export several names and addresses, of which the best is enough.
+    /// The same in a table of clients.
+    pub(crate) fn of_clients(cell: &[u8]) -> Option<(Column, usize)> {
+        let cell = plain(&String::from_utf8_lossy(cell));
+        CLIENT_NAMES.into_iter().find_map(|(column, name, others)| {
+            let mut names = [name].into_iter().chain(others.split_whitespace());
+            Some((column, names.position(|name| plain(name) == cell)?))
+        })
+    }
+
+    /// Whether it describes a person or a device. Exports have several such names, of which the best is enough.
     fn may_repeat(self) -> bool {
-        self < Column::Password
+        self < Column::Password || matches!(self, Column::ClientName | Column::Note)
     }
 }
 
@@ -214,13 +268,14 @@ impl Header {
     /// nothing is taken, if there is none.
     pub(crate) fn find(
         records: &mut Records,
+        vocabulary: Vocabulary,
         is_header: impl Fn(&Record) -> bool,
     ) -> Result<Option<Header>, ImportError> {
         let mut ahead = records.clone();
         for above in 0..limits::TITLE_ROWS {
             let Some(Ok(record)) = ahead.next() else { break };
             if is_header(&record) {
-                let mut header = Header::parse(&record)?;
+                let mut header = Header::parse(&record, vocabulary)?;
                 match above {
                     0 => {}
                     1 => header.unused.insert(0, msg::row_above_header_ignored()),
@@ -238,7 +293,7 @@ impl Header {
     }
 
     /// Reads the header from its record.
-    fn parse(record: &Record) -> Result<Self, ImportError> {
+    fn parse(record: &Record, vocabulary: Vocabulary) -> Result<Self, ImportError> {
         let is_blank = |cell: &[u8]| cell.trim_ascii().is_empty();
         let last = record.fields.iter().rposition(|cell| !is_blank(cell));
         let mut header = Header {
@@ -249,7 +304,7 @@ impl Header {
         };
         let mut spare = Vec::new();
         for (index, cell) in record.fields.iter().enumerate().filter(|(_, cell)| !is_blank(cell)) {
-            match Column::ranked(cell) {
+            match vocabulary(cell) {
                 Some((column, rank)) => spare.extend(header.add(Cell { column, rank, index }, record.place.line)?),
                 None => header
                     .unused
@@ -420,7 +475,7 @@ mod tests {
     /// The cells that hold the login name and the display name, from 1.
     fn names(header: &str) -> (Option<usize>, Option<usize>) {
         let record = Records::of(header.as_bytes()).next().unwrap().ok().unwrap();
-        let header = Header::parse(&record).unwrap();
+        let header = Header::parse(&record, Column::ranked).unwrap();
         let place = |column| header.index(column).map(|index| index + 1);
         (place(Column::Name), place(Column::DisplayName))
     }
@@ -444,6 +499,6 @@ mod tests {
     fn two_columns_for_one_secret_are_refused() {
         let record = Records::of(b"name,seed,secret").next().unwrap().ok().unwrap();
         let twice = ImportError::document(1, msg::header_has_duplicate_column(2, 3, "token_secret"));
-        assert_eq!(Header::parse(&record).err(), Some(twice));
+        assert_eq!(Header::parse(&record, Column::ranked).err(), Some(twice));
     }
 }

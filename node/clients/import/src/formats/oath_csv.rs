@@ -29,7 +29,7 @@ pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError>
     if records.clone().next().is_none() {
         return Err(ImportError::Unreadable(msg::file_is_empty()));
     }
-    let header = Header::find(&mut records, is_header)?;
+    let header = Header::find(&mut records, Column::ranked, is_header)?;
     intake.notes(header.iter().flat_map(|header| header.unused.clone()));
     let order = match &header {
         Some(_) => Order::Oath,

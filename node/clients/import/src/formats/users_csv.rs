@@ -31,7 +31,7 @@ pub(crate) const SECRETS: [(Column, SecretAlphabet); 4] = [
 
 pub(crate) fn read(input: &[u8], intake: &mut Intake) -> Result<(), ImportError> {
     let mut records = Records::of(input);
-    let header = match Header::find(&mut records, is_header)? {
+    let header = match Header::find(&mut records, Column::ranked, is_header)? {
         Some(header) if header.has(Column::Name) => header,
         _ => {
             return Err(match Records::of(input).next() {

@@ -1,6 +1,7 @@
 //! The readers and writers as a caller sees them.
 
 mod accounts;
+mod clients;
 mod figures;
 mod fixtures;
 mod forms;

@@ -7,6 +7,7 @@ pub(super) const ARUBA: Preset = Preset {
     id: "aruba",
     title: "Aruba Instant",
     device_type: "wireless",
+    is_for_administrators: false,
     modes: ONE_OR_TWO_STEP,
     methods: WIFI,
     retry_timeout_ms: 10_000,

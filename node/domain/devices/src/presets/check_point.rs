@@ -7,6 +7,7 @@ pub(super) const CHECK_POINT: Preset = Preset {
     id: "check-point",
     title: "Check Point Remote Access VPN",
     device_type: "vpn",
+    is_for_administrators: false,
     modes: ONE_OR_TWO_STEP,
     methods: PAP,
     retry_timeout_ms: 5_000,

@@ -7,6 +7,7 @@ pub(super) const CITRIX_NETSCALER: Preset = Preset {
     id: "citrix-netscaler",
     title: "Citrix NetScaler Gateway",
     device_type: "vpn",
+    is_for_administrators: false,
     modes: ONE_OR_TWO_STEP,
     methods: PAP,
     retry_timeout_ms: 5_000,

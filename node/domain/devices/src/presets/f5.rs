@@ -7,6 +7,7 @@ pub(super) const F5_BIG_IP: Preset = Preset {
     id: "f5-big-ip",
     title: "F5 BIG-IP APM",
     device_type: "vpn",
+    is_for_administrators: false,
     modes: ONE_OR_TWO_STEP,
     methods: PAP,
     retry_timeout_ms: 5_000,

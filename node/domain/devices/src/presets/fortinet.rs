@@ -7,6 +7,7 @@ pub(super) const FORTIGATE: Preset = Preset {
     id: "fortigate",
     title: "Fortinet FortiGate",
     device_type: "firewall",
+    is_for_administrators: false,
     modes: ONE_OR_TWO_STEP,
     methods: PAP,
     retry_timeout_ms: 10_000,

@@ -7,6 +7,7 @@ pub(super) const JUNIPER: Preset = Preset {
     id: "juniper",
     title: "Juniper Junos",
     device_type: "router",
+    is_for_administrators: true,
     modes: ONE_OR_TWO_STEP,
     methods: PAP,
     retry_timeout_ms: 5_000,

@@ -7,6 +7,7 @@ pub(super) const RD_GATEWAY: Preset = Preset {
     id: "rd-gateway",
     title: "Microsoft RD Gateway through NPS",
     device_type: "vpn",
+    is_for_administrators: false,
     modes: PASSCODE_ONLY,
     methods: PAP,
     retry_timeout_ms: 30_000,

@@ -7,6 +7,7 @@ pub(super) const OPENVPN: Preset = Preset {
     id: "openvpn",
     title: "OpenVPN with the RADIUS plugin",
     device_type: "vpn",
+    is_for_administrators: false,
     modes: ONE_STEP,
     methods: PAP,
     retry_timeout_ms: 5_000,

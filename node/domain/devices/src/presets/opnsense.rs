@@ -7,6 +7,7 @@ pub(super) const OPNSENSE: Preset = Preset {
     id: "opnsense",
     title: "OPNsense",
     device_type: "firewall",
+    is_for_administrators: false,
     modes: ONE_STEP,
     methods: PAP,
     retry_timeout_ms: 10_000,

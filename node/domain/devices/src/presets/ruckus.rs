@@ -7,6 +7,7 @@ pub(super) const RUCKUS: Preset = Preset {
     id: "ruckus",
     title: "Ruckus SmartZone",
     device_type: "wireless",
+    is_for_administrators: false,
     modes: ONE_OR_TWO_STEP,
     methods: WIFI,
     retry_timeout_ms: 10_000,

@@ -7,6 +7,7 @@ pub(super) const SOPHOS: Preset = Preset {
     id: "sophos",
     title: "Sophos Firewall",
     device_type: "firewall",
+    is_for_administrators: false,
     modes: ONE_STEP,
     methods: PAP,
     retry_timeout_ms: 30_000,

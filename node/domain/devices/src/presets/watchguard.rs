@@ -7,6 +7,7 @@ pub(super) const WATCHGUARD: Preset = Preset {
     id: "watchguard",
     title: "WatchGuard Firebox",
     device_type: "firewall",
+    is_for_administrators: false,
     modes: ONE_OR_TWO_STEP,
     methods: PAP,
     retry_timeout_ms: 5_000,

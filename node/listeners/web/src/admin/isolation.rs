@@ -22,7 +22,7 @@ use crate::site::Site;
 
 /// The operations whose responses always report the nodes that have not heard of them. That makes them wait while a
 /// client allows isolation, so operations that only grant access are not listed.
-const WITHDRAW_ACCESS: [&str; 21] = [
+const WITHDRAW_ACCESS: [&str; 22] = [
     DISABLE_USER.id,
     DELETE_USER.id,
     CHANGE_ACCESS.id,
@@ -43,6 +43,7 @@ const WITHDRAW_ACCESS: [&str; 21] = [
     Client::DISABLE.id,
     Client::DELETE.id,
     APPLY_CONFIGURATION.id,
+    APPLY_CLIENT_BATCH.id,
     REMOVE_NODE.id,
 ];
 

@@ -6,6 +6,7 @@ mod access;
 mod agents;
 mod attestation;
 mod captchas;
+mod client_batches;
 mod client_options;
 mod configured;
 mod devices;

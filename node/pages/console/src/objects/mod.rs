@@ -75,7 +75,17 @@ pub(crate) struct Hooks<K: ConfiguredObject> {
     /// Tests the connection before the form is saved.
     pub(crate) connection: Option<draft::ConnectionTest<K>>,
     pub(crate) readiness: Option<Readiness>,
+    pub(crate) bulk: Option<Bulk<K>>,
 }
+
+/// For a kind that has hundreds of objects. It adds the routes `import` and `bulk` below its list.
+pub(crate) struct Bulk<K> {
+    pub(crate) labels: fn(&K) -> &[String],
+    pub(crate) actions: BulkActions,
+}
+
+/// The key and the title of each action.
+pub(crate) type BulkActions = &'static [(&'static str, Text)];
 
 /// Says who can log in, for a kind of object at which users log in.
 pub(crate) struct Readiness {
@@ -121,6 +131,7 @@ impl<K: ConfiguredObject<Created = K>> Hooks<K> {
         impact: None,
         connection: None,
         readiness: None,
+        bulk: None,
     };
 }
 

@@ -1,5 +1,6 @@
 //! `quorate client`: RADIUS devices, programs that use the API, and web applications.
 
+mod batch;
 mod device;
 mod federation;
 mod isolation;
@@ -52,6 +53,8 @@ Examples:
   quorate client set wifi --isolation-nodes izmir-1    # also without a quorum
   quorate client set gate-1 --separator ,              # password,492039
   quorate client rotate-secret gate-1 --keep-current   # old secret stays valid
+  quorate client import switches.csv --application network --dry-run
+  quorate client bulk --with-label switches --required-group admins
   quorate client disable gate-1";
 
 impl Kind for Client {
@@ -137,6 +140,10 @@ pub enum ClientExtras {
     Attributes { client: String, user: String },
     /// List the presets for network devices
     Presets,
+    /// Create RADIUS clients from a CSV file or FreeRADIUS's clients.conf, all or none
+    Import(Box<batch::Import>),
+    /// Change, disable or delete many clients, all or none
+    Bulk(Box<batch::Bulk>),
 }
 
 impl Extras for ClientExtras {
@@ -149,6 +156,8 @@ impl Extras for ClientExtras {
             } => (client, keep_current, secret_stdin),
             Self::Attributes { client, user } => return federation::preview(session, &client, &user).await,
             Self::Presets => return device::presets(session).await,
+            Self::Import(import) => return import.perform(session).await,
+            Self::Bulk(bulk) => return bulk.perform(session).await,
         };
         let secret = terminal::secret_if(secret_stdin, "shared secret")?;
         let rotate = RotateSecret { secret, keep_current };

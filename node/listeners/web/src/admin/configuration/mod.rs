@@ -4,6 +4,7 @@
 //! copy of the state. The plan is the difference between the configuration before and after that.
 
 mod appearance;
+mod batch;
 mod clients;
 mod defaults;
 mod entry;
@@ -20,13 +21,13 @@ mod tree;
 use quorate_api::configuration::{
     AppliedConfiguration, ApplyConfiguration, Configuration, ConfigurationPlan, PlanConfiguration,
 };
-use quorate_api::{ConfirmQuery, Nothing};
+use quorate_api::{ApplyClientBatch, ClientBatch, ConfirmQuery, Nothing};
 use quorate_app::AdminError;
 use quorate_core::{Actor, Level};
 use quorate_message::msg;
 use serde_json::Value;
 
-use self::plan::Plan;
+use self::plan::{Asked, Plan};
 use self::sections::SECTIONS;
 use super::{lockouts, pending, weakest};
 use crate::call::{Answer, Call, Reply};
@@ -39,13 +40,21 @@ pub(crate) async fn export(call: Call<Nothing>) -> Answer<Configuration> {
 }
 
 pub(crate) async fn plan(call: Call<PlanConfiguration>) -> Answer<ConfigurationPlan> {
-    let Plan { mut shown, stage, .. } = make_plan(&call.site, call.actor, call.body).await?;
+    show_plan(&call.site, call.actor, Asked::Document(call.body)).await
+}
+
+pub(crate) async fn plan_batch(call: Call<ClientBatch>) -> Answer<ConfigurationPlan> {
+    show_plan(&call.site, call.actor, Asked::Batch(Box::new(call.body))).await
+}
+
+async fn show_plan(site: &Site, actor: Actor, asked: Asked) -> Answer<ConfigurationPlan> {
+    let Plan { mut shown, stage, .. } = make_plan(site, actor, asked).await?;
     if let Some(effect) = &mut shown.effect {
         let (state, limit) = (stage.administrator.state(), quorate_api::limits::PAGE_DEFAULT as usize);
         effect.weakened = stage
             .weakened()
             .await
-            .map(|ways| weakest::shape(&state, call.actor, &ways, 0, limit));
+            .map(|ways| weakest::shape(&state, actor, &ways, 0, limit));
     }
     Ok(Reply::plain(shown))
 }
@@ -58,7 +67,38 @@ pub(crate) async fn apply(call: Call<ApplyConfiguration>) -> Answer<AppliedConfi
         plan: reviewed,
         allow_lockout,
     } = call.body;
-    let plan = make_plan(&call.site, call.actor, PlanConfiguration { configuration, prune }).await?;
+    let asked = Asked::Document(PlanConfiguration { configuration, prune });
+    apply_plan(
+        &call.site,
+        call.actor,
+        asked,
+        &reviewed,
+        allow_lockout,
+        confirm_within_ms,
+    )
+    .await
+}
+
+pub(crate) async fn apply_batch(call: Call<ApplyClientBatch>) -> Answer<AppliedConfiguration> {
+    let ConfirmQuery { confirm_within_ms } = call.query()?;
+    let ApplyClientBatch {
+        batch,
+        plan,
+        allow_lockout,
+    } = call.body;
+    let asked = Asked::Batch(Box::new(batch));
+    apply_plan(&call.site, call.actor, asked, &plan, allow_lockout, confirm_within_ms).await
+}
+
+async fn apply_plan(
+    site: &Site,
+    actor: Actor,
+    asked: Asked,
+    reviewed: &str,
+    allow_lockout: bool,
+    confirm_within_ms: Option<u64>,
+) -> Answer<AppliedConfiguration> {
+    let plan = make_plan(site, actor, asked).await?;
     if !plan.shown.mistakes.is_empty() {
         return Err(Failure::invalid(plan.shown.mistakes));
     }
@@ -69,12 +109,12 @@ pub(crate) async fn apply(call: Call<ApplyConfiguration>) -> Answer<AppliedConfi
         return Ok(Reply::plain(AppliedConfiguration::default()));
     }
     if plan.lockouts.stops_scripts && !allow_lockout {
-        return Err(lockouts::refusal(&call.site, plan.lockouts));
+        return Err(lockouts::refusal(site, plan.lockouts));
     }
-    let warning = lockouts::header(&call.site.replica.state(), &plan.lockouts).filter(|_| !allow_lockout);
-    let id = plan.stage.commit(call.actor, confirm_within_ms).await?;
-    call.site.administrator.directories.bind_new_names().await;
-    let state = call.site.replica.state();
+    let warning = lockouts::header(&site.replica.state(), &plan.lockouts).filter(|_| !allow_lockout);
+    let id = plan.stage.commit(actor, confirm_within_ms).await?;
+    site.administrator.directories.bind_new_names().await;
+    let state = site.replica.state();
     Ok(Reply::plain(AppliedConfiguration {
         secrets: plan.generated,
         pending: id.and_then(|id| state.pending_change(id)).map(|it| pending::shape(it)),
@@ -82,7 +122,7 @@ pub(crate) async fn apply(call: Call<ApplyConfiguration>) -> Answer<AppliedConfi
     .locked_out(warning))
 }
 
-async fn make_plan(site: &Site, actor: Actor, asked: PlanConfiguration) -> Result<Plan, Failure> {
+async fn make_plan(site: &Site, actor: Actor, asked: Asked) -> Result<Plan, Failure> {
     if site.replica.state().level() < Level::THIRD {
         return Err(AdminError::LevelTooLow.into());
     }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use data_encoding::HEXLOWER;
 use quorate_analysis::lockout::Lockouts;
+use quorate_api::ClientBatch;
 use quorate_api::configuration::{
     ConfigurationPlan, GeneratedSecret, PlanConfiguration, PlannedAction, PlannedChange, PlannedSetting, stored_secret,
 };
@@ -15,10 +16,17 @@ use serde_json::{Map, Value, json};
 use super::entry::label;
 use super::planner::Planner;
 use super::sections::{SECTIONS, Section};
-use super::tree;
+use super::{batch, tree};
+use crate::admin::configured::device_setup;
 use crate::admin::lockouts;
 use crate::failure::Failure;
 use crate::site::Site;
+
+/// What a plan is made from.
+pub(super) enum Asked {
+    Document(PlanConfiguration),
+    Batch(Box<ClientBatch>),
+}
 
 pub(super) struct Plan {
     pub shown: ConfigurationPlan,
@@ -28,11 +36,16 @@ pub(super) struct Plan {
 }
 
 impl Plan {
-    pub(super) fn make(site: &Site, actor: Actor, asked: PlanConfiguration) -> Result<Self, Failure> {
+    pub(super) fn make(site: &Site, actor: Actor, asked: Asked) -> Result<Self, Failure> {
         let state = site.replica.state();
         let mut planner = Planner::new(site, site.administrator.stage(state.clone()), actor);
+        let is_document = matches!(asked, Asked::Document(_));
+        let mistakes = match asked {
+            Asked::Document(document) => planner.run(document)?,
+            Asked::Batch(asked) => batch::stage(&mut planner, actor, &asked)?,
+        };
         let mut shown = ConfigurationPlan {
-            mistakes: planner.run(asked)?,
+            mistakes,
             ..Default::default()
         };
         let mut lockouts = Lockouts::default();
@@ -43,11 +56,15 @@ impl Plan {
                 )));
             }
             shown.changes = changes(&site.at(state.clone()), &planner)?;
-            shown.unlisted = planner
-                .unlisted()
-                .iter()
-                .map(|(section, name)| label(*section, name))
-                .collect();
+            warn_about_clients(&mut planner, &shown.changes);
+            shown.warnings = std::mem::take(&mut planner.warnings);
+            if is_document {
+                shown.unlisted = planner
+                    .unlisted()
+                    .iter()
+                    .map(|(section, name)| label(*section, name))
+                    .collect();
+            }
             if !shown.changes.is_empty() {
                 lockouts = planner.stage.lockouts(actor);
                 shown.effect = Some(lockouts::shape(&state, &lockouts));
@@ -63,6 +80,17 @@ impl Plan {
             lockouts,
             generated: planner.generated,
         })
+    }
+}
+
+fn warn_about_clients(planner: &mut Planner, changes: &[PlannedChange]) {
+    let state = planner.site.replica.state();
+    let changed = changes.iter().filter(|it| it.entry.section == batch::CLIENTS.key());
+    let clients = changed.filter_map(|it| state.client_by_name(&it.entry.name));
+    for client in clients.filter(|it| it.enabled && it.is_radius()) {
+        for warning in device_setup::warnings(&planner.site, &client.settings) {
+            planner.warn(&client.name, &warning);
+        }
     }
 }
 

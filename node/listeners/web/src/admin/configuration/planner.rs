@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::time::Instant;
 
-use quorate_api::configuration::{Configuration, ConfigurationEntry, GeneratedSecret, PlanConfiguration};
-use quorate_api::{FieldProblem, ProblemKind};
+use quorate_api::configuration::{Configuration, ConfigurationEntry, GeneratedSecret, PlanConfiguration, PlanWarning};
+use quorate_api::{CodedMessage, FieldProblem, ProblemKind};
 use quorate_app::Stage;
 use quorate_core::Actor;
 use quorate_message::{Message, msg};
@@ -24,6 +24,7 @@ pub(super) struct Planner {
     pub generated: Vec<GeneratedSecret>,
     /// The paths of the stored secrets that are replaced.
     pub replaced: Vec<(ConfigurationEntry, String)>,
+    pub warnings: Vec<PlanWarning>,
     actor: Actor,
     /// The sections and names in the document.
     listed: BTreeSet<(&'static str, String)>,
@@ -39,6 +40,7 @@ impl Planner {
             stage,
             generated: Vec::new(),
             replaced: Vec::new(),
+            warnings: Vec::new(),
             actor,
             listed: BTreeSet::new(),
             deadline: Instant::now() + limits::PLANNING,
@@ -81,6 +83,20 @@ impl Planner {
             true => cut_off(mistakes.into_iter()),
             false => mistakes,
         })
+    }
+
+    /// Clients with the same warning are listed together.
+    pub(super) fn warn(&mut self, client: &str, warning: &Message) {
+        let Some(message) = CodedMessage::of(warning) else {
+            return;
+        };
+        match self.warnings.iter_mut().find(|it| it.message == message) {
+            Some(same) => same.clients.push(client.to_owned()),
+            None => self.warnings.push(PlanWarning {
+                message,
+                clients: vec![client.to_owned()],
+            }),
+        }
     }
 
     /// What pruning would delete now.
@@ -245,7 +261,7 @@ fn resolve_secrets(entry: &mut Entry, asked: &mut Value, current: Option<&Value>
 }
 
 /// The mistakes that a failure stands for. A failure that editing the document cannot fix ends the plan.
-fn errors_of(mut failure: Failure, entry: &ConfigurationEntry) -> Result<Vec<FieldProblem>, Failure> {
+pub(super) fn errors_of(mut failure: Failure, entry: &ConfigurationEntry) -> Result<Vec<FieldProblem>, Failure> {
     let problem = &mut failure.problem;
     let detail = problem
         .detail_message

@@ -142,7 +142,7 @@ impl Served for Client {
 
     fn with_advice(mut self, site: &Site, client: &quorate_core::ClientSettings) -> Self {
         if client.is_radius() {
-            let warnings = site.administrator.configured.client_warnings(client);
+            let warnings = device_setup::warnings(site, client);
             self.warnings.extend(warnings.iter().filter_map(CodedMessage::of));
             self.device_setup = Some(device_setup::of(site, client));
         }

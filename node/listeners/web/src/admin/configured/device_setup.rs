@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use quorate_api::{DevicePreset, DeviceSetup, Nothing, Page, ServerIdentity, SetupField, SetupStep};
 use quorate_core::{ClientSettings, State, TlsProfileId};
 use quorate_devices::{MessageAuthenticator, PRESETS, Preset, Step, Values};
+use quorate_message::{Message, msg};
 use quorate_outbound::host_and_port;
 
 use super::clients::shown_modes;
@@ -17,6 +18,15 @@ pub(crate) async fn presets(call: Call<Nothing>) -> Answer<Page<DevicePreset>> {
     Ok(Reply::plain(paging::cut_after(all, &call.query()?, |preset| {
         &preset.id
     })?))
+}
+
+/// The warnings about a RADIUS client, the most serious first.
+pub(crate) fn warnings(site: &Site, client: &ClientSettings) -> Vec<Message> {
+    let preset = client.radius().preset.as_deref().and_then(quorate_devices::preset);
+    let open = preset.filter(|it| it.is_for_administrators && client.entrance.required_groups.is_empty());
+    let mut warnings = Vec::from_iter(open.map(|it| msg::preset_needs_group(it.title)));
+    warnings.extend(site.administrator.configured.client_warnings(client));
+    warnings
 }
 
 pub(super) fn of(site: &Site, client: &ClientSettings) -> DeviceSetup {

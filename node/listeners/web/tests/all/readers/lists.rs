@@ -66,6 +66,7 @@ async fn every_field_reads_every_form() {
         split::<api::ChangeHttps>(none, "names", WORDS),
         split::<api::ChangeSites>(none, "preferred", WORDS),
         split::<api::ChangeWebPush>(none, "services", WORDS),
+        split::<api::ClientBatch>(none, "add_labels remove_labels", WORDS),
         split::<api::ClientSettings>(none, "labels", WORDS),
         split::<api::ClientSettings>(none, "return_urls", URLS),
         split::<api::CreateMachineToken>(&json!({"client": ""}), "servers", WORDS),

@@ -59,6 +59,17 @@ pub(super) fn field(visit: &Visit, client: Option<&Client>) -> Field {
         .class("wide")
 }
 
+/// The choice for many devices, which creates no application. None is preselected unless one asks for two factors.
+pub(super) fn existing(visit: &Visit) -> Field {
+    let state = visit.state();
+    let options = offered(&state)
+        .into_iter()
+        .map(|it| (it.id, option(it.name.text(), it)));
+    let suitable = Usage::Device.suitable(&state).map(|id| id.to_string());
+    let field = Field::choice("application", t("Application"), options);
+    field.or_none("–".text()).initially(suitable).class("wide")
+}
+
 /// Replaces the option [`NEW`] with the settings of the application.
 pub(super) fn complete(visit: &Visit, request: &mut Value) {
     if request["application"] != NEW {

@@ -1,5 +1,7 @@
 //! The live test: the last request of a client at any node, whether it was evaluated, rejected or dropped.
 
+use std::net::IpAddr;
+
 use axum::http::StatusCode;
 use axum::response::IntoResponse;
 use quorate_api::{AuditRecord, Client};
@@ -29,6 +31,23 @@ pub(super) async fn card(visit: &Visit, client: &Client, since_ms: u64) -> Resul
     let logins = Link::new(t("View all logins"), logins).class("button small");
     let live = look(visit, client, since_ms).await?;
     Ok(Card::new(t("Live test")).action(logins).part(Html::of(live)))
+}
+
+/// The last request from this address that matched no client, for the search.
+pub(crate) async fn unknown_sender(visit: &Visit, text: &str) -> Option<Card> {
+    let address: IpAddr = text.parse().ok()?;
+    // This fails for those who may not see the nodes.
+    let survey = visit.survey().await.ok()?;
+    let (node, drop) = survey
+        .reports()
+        .flat_map(|(member, report)| report.drops.iter().map(|drop| (&member.name, drop)))
+        .filter(|(_, drop)| drop.source == address && drop.cause == DropCause::UnknownClient)
+        .max_by_key(|(_, drop)| drop.at_ms)?;
+    let notice = Notice::warning(t("A request arrived, but it does not match any client."));
+    let form = Values::default().with("address", address).at("/clients/new");
+    let add = Link::new(t("Add a client"), form).class("button small");
+    let card = Card::new(t("Unknown device")).action(add.only_if(visit.may(Permission::ManageClients)));
+    Some(card.part(notice.part(origin(node, drop))))
 }
 
 pub(super) async fn update(visit: Visit) -> Outcome {
@@ -187,7 +206,11 @@ fn dropped(node: &str, drop: &Dropped) -> Notice {
             t("Check the cluster status."),
         ),
     };
+    Notice::bad(what).part(remedy).part(origin(node, drop))
+}
+
+fn origin(node: &str, drop: &Dropped) -> Html {
     let facts = t("From {address} to {node}, {time}").with("address", drop.source);
     let facts = facts.with("node", node).with("time", Text::Time(drop.at_ms));
-    Notice::bad(what).part(remedy).part(facts.within("muted small"))
+    facts.within("muted small")
 }

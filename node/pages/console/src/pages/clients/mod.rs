@@ -1,8 +1,11 @@
 //! Clients: their settings, their secret, and what they send.
 
 mod application;
+mod batch;
+mod bulk;
 mod device;
 mod federation;
+mod import;
 mod isolation;
 mod ldap;
 mod live;
@@ -15,10 +18,12 @@ mod wifi;
 
 use quorate_api::{Client, ShownClient};
 use quorate_core::{ClientSettings, ConfiguredKind};
+use quorate_import::limits::CLIENT_FILE_BYTES;
 use serde_json::Value;
 
+pub(super) use self::live::unknown_sender;
 use crate::groups;
-use crate::objects::{Hooks, Kind, Titles, change, duplicate, names};
+use crate::objects::{Bulk, Hooks, Kind, Titles, change, duplicate, names};
 use crate::pages::reply_rules;
 use crate::prelude::*;
 
@@ -54,11 +59,15 @@ pub(super) static CLIENTS: Kind<Client> = Kind {
         impact: None,
         connection: None,
         readiness: Some(super::readiness::OF_CLIENTS),
+        bulk: Some(Bulk::<Client> {
+            labels: |client| client.labels.as_slice(),
+            actions: &bulk::ACTIONS,
+        }),
     },
 };
 
 async fn question(visit: &Visit, client: Option<&Client>, request: serde_json::Value) -> Result<Option<Html>, Refused> {
-    let question = application::question(visit, client, &request);
+    let question = application::question(visit, client, &request).or_else(|| radius::question(client, &request));
     Ok(match request["new_portal"]["url"].as_str() {
         Some(url) if question.is_none() => crate::portal_address::question(visit, url).await,
         _ => question,
@@ -67,6 +76,15 @@ async fn question(visit: &Visit, client: Option<&Client>, request: serde_json::V
 
 fn routes(routes: Routes) -> Routes {
     routes
+        .page(import::PATH, Permission::ManageClients, import::show)
+        .ask_large(
+            import::PATH,
+            Permission::ManageClients,
+            CLIENT_FILE_BYTES,
+            import::check,
+        )
+        .ask(bulk::PATH, Permission::ManageClients, bulk::preview)
+        .dangerous(batch::APPLY, Permission::ManageClients, batch::apply)
         .page("/clients/{id}/live", Permission::ReadWholeAudit, live::update)
         .page("/clients/{id}/attributes", Permission::ExportUsers, federation::preview)
         .dangerous("/clients/{id}/secret", Permission::ManageClients, rotate)
@@ -107,33 +125,38 @@ fn fields_of_protocol(visit: &Visit, client: Option<&Client>) -> Vec<Field> {
     let networks = Field::list("networks", t("Addresses")).example("192.0.2.1").hint(t(
         "The source of the client’s requests. One address or network per line.",
     ));
+    let restrictions = vec![entrance(Some(required_groups()))];
     if protocol == Some("ldap") {
         fields.extend([name, networks, note, application, labels]);
-        return [fields, ldap::fields(visit), vec![entrance()]].concat();
+        return [fields, ldap::fields(visit), restrictions].concat();
     }
     if protocol == Some("machines") {
         let networks = networks.hint(t(
             "One address or network per line. Leave empty to allow machines anywhere.",
         ));
         fields.extend([name.example("laptops"), networks, note, application, labels]);
-        return [fields, machines::fields(), vec![entrance()]].concat();
+        return [fields, machines::fields(), restrictions].concat();
     }
     if let Some(protocol) = protocol {
         fields.extend([name, login_page::portal(visit).required(), note, application, labels]);
-        return [fields, protocols::fields(visit, protocol, client), vec![entrance()]].concat();
+        return [fields, protocols::fields(visit, protocol, client), restrictions].concat();
     }
     let may_use_radius = client.is_none_or(|client| !client.api);
+    let networks = match visit.query.filled("address").filter(|_| is_blank) {
+        Some(address) => networks.initially(vec![address]).without_default(),
+        None => networks,
+    };
     fields.extend([name.example("office-firewall"), networks]);
     let device = match may_use_radius {
         true => radius::preset(is_blank),
         false => device_type(),
     };
-    fields.extend([device, note, application, labels]);
+    fields.extend([device, note, application, required_groups(), labels]);
     if client.is_none() {
         fields.push(secret_field());
         fields.push(Field::switch("api", t("Uses the API instead of RADIUS")));
     }
-    fields.extend([entrance(), modes(&usual)]);
+    fields.extend([entrance(None), modes(&usual)]);
     match may_use_radius {
         true => fields.extend(radius::sections(visit, client)),
         false => fields.push(Field::folded(t("Timeouts"), retries())),
@@ -186,14 +209,18 @@ fn retries() -> Vec<Field> {
     ]
 }
 
-fn entrance() -> Field {
+fn required_groups() -> Field {
+    groups::several("required_groups", t("Required groups")).hint(t("Any one match is enough."))
+}
+
+/// The form of a device shows the required groups outside this section, because some presets ask for them.
+fn entrance(groups: Option<Field>) -> Field {
     let factors = [("code", t("Code")), ("password", t("Password"))];
     let trusted = vec![
         Field::line("network", t("Network")).example("10.0.0.0/8"),
         Field::choice("waives", t("Not required"), factors),
     ];
-    let fields = vec![
-        groups::several("required_groups", t("Required groups")).hint(t("Any one match is enough.")),
+    let fields = [
         Field::line("default_domain", t("Default domain"))
             .if_empty("")
             .hint(t("For names that are typed without a domain.")),
@@ -202,7 +229,10 @@ fn entrance() -> Field {
         Field::list("blocked_networks", t("Blocked networks")).hint(t("Compared with the user’s own IP address.")),
         Field::rows("trusted_networks", t("Trusted networks"), trusted),
     ];
-    Field::folded(t("User and network restrictions"), fields)
+    Field::folded(
+        t("User and network restrictions"),
+        groups.into_iter().chain(fields).collect(),
+    )
 }
 
 async fn overview(visit: &Visit, client: &Client) -> Result<Html, Refused> {

@@ -6,10 +6,12 @@
 use quorate_api::Client;
 use quorate_core::{ClientSettings, RadiusMethod, RadiusOptions};
 use quorate_devices::PRESETS;
+use quorate_message::msg;
 use serde_json::{Value, json};
 use strum::IntoEnumIterator;
 
 use super::wifi;
+use crate::objects::review;
 use crate::prelude::*;
 
 pub(super) fn preset(is_blank: bool) -> Field {
@@ -28,6 +30,18 @@ pub(super) fn preset(is_blank: bool) -> Field {
         .or_none("–".text())
         .if_empty("")
         .hint(hint)
+}
+
+/// Asks for a group before a device's administration is opened to every user.
+pub(super) fn question(client: Option<&Client>, request: &Value) -> Option<Html> {
+    let preset = quorate_devices::preset(request["radius"]["preset"].as_str()?)?;
+    let warning = msg::preset_needs_group(preset.title);
+    let is_known = client.is_some_and(|it| it.warnings.iter().any(|it| Some(it.code.as_str()) == warning.code()));
+    if !preset.is_for_administrators || is_known || request["required_groups"][0].is_string() {
+        return None;
+    }
+    let advice = t("Choose the administrators’ group under “Required groups”.");
+    review::question(vec![Notice::warning(warning).part(advice)])
 }
 
 /// A form sends every field, and explicit values win over a preset. So a new client's untouched fields are left out.
@@ -155,11 +169,15 @@ fn transport() -> Vec<Field> {
             .if_empty(0)
             .hint(t("Usually 3799. Lets Quorate end the sessions of a disabled user.")),
         super::device_type(),
-        Field::switch("require_message_authenticator", t("Require Message-Authenticator"))
-            .initially(ClientSettings::default().require_message_authenticator)
-            .hint(t("Without this, replies can be forged (CVE-2024-3596).")),
+        message_authenticator(),
     ];
     [super::retries(), fields].concat()
+}
+
+pub(super) fn message_authenticator() -> Field {
+    Field::switch("require_message_authenticator", t("Require Message-Authenticator"))
+        .initially(ClientSettings::default().require_message_authenticator)
+        .hint(t("Without this, replies can be forged (CVE-2024-3596)."))
 }
 
 fn radsec(visit: &Visit) -> Vec<Field> {

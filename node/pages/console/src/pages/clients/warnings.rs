@@ -56,6 +56,7 @@ fn fix(visit: &Visit, client: &Client, warning: &CodedMessage) -> Option<Link> {
         "chap_needs_upstream" | "method_is_weak" | "response_needs_otp" => {
             (t("Change the allowed methods"), own, "radius.methods")
         }
+        "preset_needs_group" => (t("Set the required groups"), own, "required_groups"),
         "push_needs_longer_timeout" => (t("Change the timeout"), own, "retry_timeout_ms"),
         "tunnel_hides_password" => (t("Change how users enter their factors"), own, "modes.passcode_only"),
         "isolation_node_unknown" | "isolation_node_is_witness" => (t("Change the nodes"), own, "isolation.nodes"),

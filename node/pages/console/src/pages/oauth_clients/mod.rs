@@ -38,6 +38,7 @@ pub(super) static OAUTH_CLIENTS: Kind<OauthClient> = Kind {
         impact: None,
         connection: None,
         readiness: None,
+        bulk: None,
         question: |_, _, _| Box::pin(async { Ok(None) }),
     },
 };

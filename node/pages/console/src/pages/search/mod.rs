@@ -42,7 +42,10 @@ async fn show(visit: Visit) -> Outcome {
         administrator.listings.list_groups(visit.actor(), filter, 0, FINDINGS),
     );
     let (found, listed) = (found?, listed?);
+    let has_client = found.objects.iter().any(|it| matches!(it, Object::Client(_)));
+    let sender = super::clients::unknown_sender(&visit, text).await;
     let others = [
+        sender.filter(|_| !has_client),
         (listed.total > 0).then(|| groups(&visit, &listed, text)),
         (found.objects_count > 0).then(|| configuration(&visit, &found)),
         settings::card(&visit, text),
