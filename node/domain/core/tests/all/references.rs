@@ -26,7 +26,7 @@ fn plan(world: &mut World, login: &str) -> String {
 /// Whether a member of this group is refused.
 fn refuses(world: &mut World, client: &str, group: &str) -> bool {
     world.run_line(&format!("sync hq ann groups={group}"));
-    plan(world, &format!("{client} ann@corp")).contains("refused")
+    plan(world, &format!("{client} ann")).contains("refused")
 }
 
 fn statuses(world: &World) -> Vec<&'static str> {
@@ -42,7 +42,7 @@ fn a_required_group_keeps_its_entry_until_another_is_confirmed() {
     assert!(refuses(world, "gate", "it/a:2"));
     assert!(!refuses(world, "gate", "it/a"), "without an ID, the name decides");
 
-    world.run_lines(&["look-up hq found=it/a:2", "admin configure-client gate required=it/a"]);
+    world.run_lines(&["look-up hq found=it/a:2", "admin change-client gate required=it/a"]);
     assert_eq!(statuses(world), ["replaced"]);
     assert!(refuses(world, "gate", "it/a:2") && refuses(world, "gate", "it/a"));
     world.run_line("admin confirm-reference gate");
@@ -75,7 +75,7 @@ fn an_unconfirmed_group_adds_factors_and_removes_none() {
         "sync hq ann groups=it/a:2",
     ];
     let world = &mut world_at(Level::CURRENT, &lines);
-    for login in ["vpn ann@corp", "gate ann@corp"] {
+    for login in ["vpn ann", "gate ann"] {
         let plan = plan(world, login);
         assert!(
             plan.contains("no rule") && !plan.contains("asks for password\n"),
@@ -92,11 +92,11 @@ fn a_renamed_user_stays_refused_until_that_is_confirmed() {
         "sync hq thea uid=cleo",
     ];
     let world = &mut world_at(Level::CURRENT, &lines);
-    assert!(plan(world, "vpn thea@corp").contains("refused"));
+    assert!(plan(world, "vpn cleo").contains("refused"));
     world.run_lines(&["admin delete-user cleo", "sync hq thea uid=cleo"]);
-    assert!(plan(world, "vpn thea@corp").contains("refused"));
+    assert!(plan(world, "vpn thea").contains("refused"));
     world.run_line("admin confirm-reference out");
-    assert!(!plan(world, "vpn thea@corp").contains("refused"));
+    assert!(!plan(world, "vpn thea").contains("refused"));
 }
 
 #[test]
