@@ -171,3 +171,18 @@ fn a_restore_does_not_uncover_the_mapped_role_of_a_new_user() {
     let ida = user(&world, "again");
     assert_eq!((ida.role, ida.enabled), (Role::Admin, false));
 }
+
+#[test]
+fn a_restore_keeps_mfa_that_was_required_during_a_mapped_role() {
+    let mut world = site(Level::CURRENT);
+    let lines = [
+        "admin create-role-mapping desk role=admin",
+        "sync hq ida groups=it/desk",
+        "back-up",
+        "admin set-access ida mfa=required",
+    ];
+    run(&mut world, &lines);
+    world.run_lines(&["restore audit=yes", "sync hq ida"]);
+    let ida = user(&world, "ida");
+    assert_eq!((ida.role, ida.mfa), (Role::User, Mfa::Required));
+}

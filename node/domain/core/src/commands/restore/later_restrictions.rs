@@ -143,6 +143,7 @@ impl LaterUser {
             "role" => self.role = value.parse().unwrap_or_default(),
             "scopes" => self.has_scopes = !value.is_empty(),
             "mfa" => self.mfa = value.parse().ok(),
+            "own_mfa_required" if value == "true" => self.mfa = Some(Mfa::Required),
             "trust" => self.trust = value.parse().ok(),
             "enabled" => restrictions.is_disabled = value == "false",
             "had_factor" => restrictions.had_factor = value == "true",

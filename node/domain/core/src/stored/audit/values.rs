@@ -14,7 +14,10 @@ use crate::{
         records::*,
         state::State,
     },
-    values::ids::{Sealed, UserId},
+    values::{
+        ids::{Sealed, UserId},
+        level::LevelRule,
+    },
 };
 
 /// The setting for the ID of a user's entry in the directory.
@@ -112,6 +115,11 @@ impl Values {
         self.scopes(state, user.scopes.as_deref());
         self.put("role_mappings", list(state.role_sources(user)));
         self.put("mfa", labels([user.mfa.into_str()]));
+        // A mapped role may require MFA by itself, so `mfa` does not show that the requirement will outlast the role.
+        let is_own = user.mapped_role.as_ref().is_some_and(|it| it.own_mfa == Mfa::Required);
+        if is_own && state.level().has(LevelRule::KeptRestrictions) {
+            self.put("own_mfa_required", flag(true));
+        }
         self.put("trust", labels([user.trust.into_str()]));
         self.put("password", user.password.as_ref().and_then(secret));
         self.put("must_change_password", flag(user.must_change_password));

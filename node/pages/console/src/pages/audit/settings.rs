@@ -131,6 +131,7 @@ fn known(label: &str) -> Option<Text> {
         "max_code_failures" => t("Wrong codes before lockout"),
         "may_trust" | "trust" => t("Can trust a browser"),
         "mfa" | "mfa_required" => t("Requires two factors"),
+        "own_mfa_required" => t("Always requires two factors"),
         "mfa_by_default" => t("Require two factors for new users"),
         "passphrase_chars" => t("Passphrase length"),
         "min_chars" => t("Minimum length"),
