@@ -26,6 +26,9 @@ pub struct KeptRestrictions {
     /// Whether the password has to be confirmed before it opens a role.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub unconfirmed_password: bool,
+    /// The user's names that rules refuse. These rules also refuse the user under a new name.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub refused_names: Vec<String>,
     /// The enrolment deadline.
     pub enrol_by_ms: Option<u64>,
     pub locked_until_ms: Option<u64>,

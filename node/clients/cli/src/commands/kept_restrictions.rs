@@ -33,6 +33,7 @@ fn summary(kept: &KeptRestrictions) -> String {
         flag(kept.trust_denied, "no trusted browsers"),
         flag(kept.had_factor, "had a factor"),
         flag(kept.unconfirmed_password, "unconfirmed password"),
+        flag(!kept.refused_names.is_empty(), "refused by name"),
         flag(kept.scoped, "scopes"),
         time(kept.enrol_by_ms, "enrol by"),
         time(kept.locked_until_ms, "locked until"),

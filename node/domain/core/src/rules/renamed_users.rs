@@ -2,7 +2,7 @@
 //!
 //! This happens in the log entry that renames the user, so no login finds the new name without the note.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{
     limits,
@@ -20,28 +20,39 @@ use crate::{
 pub(crate) fn review(state: &State, events: &[Event]) -> Vec<Event> {
     let mut users = BTreeMap::new();
     for event in events {
-        if let Event::User(UserEvent::UserSaved(user)) = event
-            && let Some(stored) = state.user(user.id).filter(|it| it.origin.is_some())
+        if let Event::User(UserEvent::UserSaved(user)) = event {
+            users.insert(user.id, &**user);
+        }
+    }
+    let mut changes = Vec::new();
+    for user in users.into_values() {
+        if let Some(stored) = state.user(user.id).filter(|it| it.origin.is_some())
+            && (stored.name != user.name || stored.is_active() != user.is_active())
         {
-            users.insert(user.id, (stored, user));
+            changes.push((User::clone(stored), user));
         }
+        changes.extend(under_other_names(state, user, &[]).into_iter().map(|it| (it, user)));
     }
-    users.retain(|_, (stored, user)| stored.name != user.name || stored.is_active() != user.is_active());
-    if users.is_empty() || !state.level().has(LevelRule::BoundNames) {
-        return Vec::new();
-    }
-    let updated = state.rules().filter_map(|rule| {
-        let mut pattern = rule.when.user.clone()?;
-        for (stored, user) in users.values() {
-            note(&mut pattern, stored, user, rule.then == RuleAction::Refuse);
-        }
-        (rule.when.user.as_ref() != Some(&pattern)).then(|| {
-            let mut rule = Rule::clone(rule);
-            rule.settings.when.user = Some(pattern);
-            RuleId::saved(rule)
-        })
-    });
-    updated.collect()
+    updated_rules(state, &changes)
+}
+
+/// The same for a user in a backup, who has had these refused names since.
+pub(crate) fn review_restored(state: &State, user: &User, names: &[UserName]) -> Vec<Event> {
+    let others = under_other_names(state, user, names);
+    updated_rules(state, &Vec::from_iter(others.into_iter().map(|it| (it, user))))
+}
+
+/// Those of a user's names that rules refuse, at most one for each rule.
+pub(crate) fn refused_names(state: &State, names: &[UserName]) -> Box<[UserName]> {
+    let refused = refused_patterns(state).filter_map(|pattern| names.iter().find(|name| is_named_like(name, pattern)));
+    BTreeSet::from_iter(refused).into_iter().cloned().collect()
+}
+
+/// Like [`may_rename`], for a user who was renamed while without a record.
+pub(crate) fn may_return(state: &State, user: &User) -> bool {
+    under_other_names(state, user, &[])
+        .iter()
+        .all(|previous| may_rename(state, previous, &user.name))
 }
 
 /// False if the new name would end a refusal, because the rule cannot remember another user.
@@ -53,8 +64,41 @@ pub(crate) fn may_rename(state: &State, user: &User, name: &UserName) -> bool {
     let escapes = |pattern: &EntryName| {
         pattern.bindings().iter().any(is_full) && is_named_like(&user.name, pattern) && !is_named_like(name, pattern)
     };
+    user.name == *name || !refused_patterns(state).any(escapes)
+}
+
+fn refused_patterns(state: &State) -> impl Iterator<Item = &EntryName> {
     let refusals = state.rules().filter(|rule| rule.then == RuleAction::Refuse);
-    user.name == *name || !refusals.filter_map(|rule| rule.when.user.as_ref()).any(escapes)
+    refusals.filter_map(|rule| rule.when.user.as_ref())
+}
+
+/// The user under each of these names, and under each name that is kept for the user's entry.
+fn under_other_names(state: &State, user: &User, names: &[UserName]) -> Vec<User> {
+    let kept = state
+        .kept_for(user)
+        .into_iter()
+        .flat_map(|it| it.restrictions.refused_names.iter());
+    let others = kept.chain(names).filter(|name| **name != user.name).cloned();
+    others.map(|name| User { name, ..user.clone() }).collect()
+}
+
+/// `changes` has each user before and after a change.
+fn updated_rules(state: &State, changes: &[(User, &User)]) -> Vec<Event> {
+    if changes.is_empty() || !state.level().has(LevelRule::BoundNames) {
+        return Vec::new();
+    }
+    let updated = state.rules().filter_map(|rule| {
+        let mut pattern = rule.when.user.clone()?;
+        for (stored, user) in changes {
+            note(&mut pattern, stored, user, rule.then == RuleAction::Refuse);
+        }
+        (rule.when.user.as_ref() != Some(&pattern)).then(|| {
+            let mut rule = Rule::clone(rule);
+            rule.settings.when.user = Some(pattern);
+            RuleId::saved(rule)
+        })
+    });
+    updated.collect()
 }
 
 fn note(pattern: &mut EntryName, stored: &User, user: &User, is_refusal: bool) {

@@ -100,6 +100,26 @@ fn a_renamed_user_stays_refused_until_that_is_confirmed() {
 }
 
 #[test]
+fn a_user_who_is_renamed_while_without_a_record_stays_refused() {
+    let (create, rename, restore) = ("sync hq cleo", "sync hq dora uid=cleo", "restore audit=yes");
+    let cases: [&[&str]; 4] = [
+        &[create, "admin delete-user cleo"],
+        &["back-up", create, restore],
+        &["back-up", create, "admin delete-user cleo", rename, restore],
+        &["sync hq thea uid=cleo", "back-up", create, rename, restore],
+    ];
+    for lines in cases {
+        let world = &mut world_at(Level::CURRENT, &["admin create-rule out user=cl* then=refuse"]);
+        world.run_lines(lines);
+        world.state = State::from_rows(world.state.rows()).unwrap();
+        world.run_line("sync hq thea uid=cleo");
+        assert!(plan(world, "vpn thea").contains("rule out:"), "{lines:?}");
+        world.run_line("admin confirm-reference out");
+        assert!(plan(world, "vpn thea").contains("no rule"), "{lines:?}");
+    }
+}
+
+#[test]
 fn a_role_moves_with_the_confirmation() {
     let lines = [
         "admin create-role-mapping desk role=helpdesk",

@@ -38,6 +38,7 @@ fn shape(kept: &quorate_core::KeptRestrictions) -> KeptRestrictions {
         unconfirmed_password: restrictions.unconfirmed_password,
         scoped: restrictions.scopes.is_some(),
         groups: restrictions.groups.iter().map(ToString::to_string).collect(),
+        refused_names: restrictions.refused_names.iter().map(ToString::to_string).collect(),
         enrol_by_ms: restrictions.enrol_by_ms,
         locked_until_ms: restrictions.locked_until_ms,
         address_wait_until_ms: restrictions.address_wait_until_ms,

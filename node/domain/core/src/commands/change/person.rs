@@ -14,7 +14,7 @@ use crate::{
     },
     limits, names,
     plan::is_newcomer,
-    rules::renamed_users::may_rename,
+    rules::renamed_users::{may_rename, may_return},
     stored::{
         configured::{Origin, PasswordStamp},
         event::{Event, UserEvent},
@@ -180,6 +180,7 @@ impl SyncPerson {
         if state.invites_new_users_of(self.origin.directory) {
             user.uninvited_since_ms = Some(state.stamp().ms);
         }
+        Refusal::LimitReached.unless(may_return(state, &user))?;
         let resumed = state.resume_restrictions(&mut user);
         Ok(self.with_addresses(state, user, None)?.with(resumed))
     }

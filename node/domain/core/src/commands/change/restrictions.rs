@@ -7,6 +7,7 @@ use crate::{
     change::{Decide, Effect, Terms},
     limits,
     plan::is_newcomer,
+    rules::renamed_users::refused_names,
     stored::{
         configured::RuleAction,
         event::{Event, UserEvent},
@@ -129,6 +130,7 @@ impl State {
             address_wait_until_ms: user.address_wait_at(now_ms),
             password_reset_by: user.password_reset_by,
             unconfirmed_password: user.password_issuer.is_some_and(|it| it != Issuer::SuperAdmin),
+            refused_names: refused_names(self, std::slice::from_ref(&user.name)),
             scopes: user.own_scopes().map(Box::from),
         }
     }

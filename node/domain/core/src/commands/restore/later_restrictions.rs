@@ -12,9 +12,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::{
     audit::{ChangeEntry, ChangeKind, Entry, Object, Value, evolve_and_compare},
     restore::later_credentials::difference,
+    rules::renamed_users::{refused_names, review_restored},
     stored::{
         event::Event,
-        records::{Actor, Group, KeptRestrictions, Mfa, Restrictions, Role, Trust, User},
+        records::{Actor, Group, KeptRestrictions, Mfa, Restrictions, Role, Trust, User, UserName},
         state::State,
     },
     values::{
@@ -33,6 +34,8 @@ pub(super) struct LaterRestrictions {
 #[derive(Debug, Clone, Default)]
 struct LaterUser {
     name: Box<str>,
+    /// All names that a directory has given the user since the backup.
+    names: Vec<UserName>,
     entry: Option<Fingerprint>,
     /// Whether a directory has read the user, and no one has lifted what was kept after a deletion.
     is_awaited: bool,
@@ -53,11 +56,15 @@ impl LaterRestrictions {
         // A deletion unsets every value, and a mapping sets its values again by itself.
         if !matches!(change.kind, ChangeKind::DeleteUser | ChangeKind::MapRole) {
             let previous = change.directory_entry.and_then(|entry| self.holders.insert(entry, id));
-            // The record of a creation has the other restrictions that were taken over, but not this one.
-            let previous = previous.and_then(|previous| self.users.get(&previous));
-            let is_unconfirmed = previous.is_some_and(|it| it.is_awaited && it.restrictions.unconfirmed_password);
+            // The record of a creation has the other restrictions that were taken over, but not these.
+            let previous = previous
+                .and_then(|previous| self.users.get(&previous))
+                .filter(|it| it.is_awaited);
+            let names = previous.map(|it| it.names.clone());
+            let is_unconfirmed = previous.is_some_and(|it| it.restrictions.unconfirmed_password);
             let user = self.users.entry(id).or_default();
             user.restrictions.unconfirmed_password |= is_unconfirmed;
+            names.into_iter().flatten().for_each(|name| user.add_name(name));
             user.take(change);
         }
     }
@@ -91,7 +98,10 @@ impl LaterRestrictions {
             let mut user = User::clone(stored);
             // The user may have been deleted and created again under another ID.
             let mut events = state.resume_restrictions(&mut user);
-            if let Some(later) = self.users.get(&user.id) {
+            let later = self.users.get(&user.id);
+            let names = later.map(|it| refused_names(state, &it.names)).unwrap_or_default();
+            events.extend(review_restored(state, &user, &names));
+            if let Some(later) = later {
                 later.impose(state, &mut user);
             }
             if user != **stored || !events.is_empty() {
@@ -115,6 +125,8 @@ impl LaterUser {
         match change.kind {
             ChangeKind::SyncPerson => {
                 self.is_awaited = true;
+                let (name, domain) = change.name.rsplit_once('@').unwrap_or((&*change.name, ""));
+                self.add_name(UserName::new(domain, name));
                 // The record of a creation leaves out what is switched off.
                 let is_created = difference(change, "name").is_some_and(|it| it.old.is_none());
                 self.restrictions.is_disabled |= is_created && difference(change, "enabled").is_none();
@@ -132,6 +144,12 @@ impl LaterUser {
         for changed in change.differences.iter().flatten() {
             let value = changed.new.as_ref().map(Value::to_string).unwrap_or_default();
             self.set(&changed.setting, &value);
+        }
+    }
+
+    fn add_name(&mut self, name: UserName) {
+        if !self.names.contains(&name) {
+            self.names.push(name);
         }
     }
 
@@ -185,6 +203,7 @@ impl LaterUser {
     fn kept(&self, state: &State, user: UserId, has_enrolled: bool) -> Option<KeptRestrictions> {
         let mut restrictions = self.restrictions(state);
         restrictions.had_factor |= has_enrolled;
+        restrictions.refused_names = refused_names(state, &self.names);
         // The audit has only the names of scopes, so a super admin has to assign them again.
         restrictions.scopes = self.has_scopes.then(Box::default);
         // The role is lost, and may have hidden a higher one that the user's groups give.

@@ -6,7 +6,7 @@ use crate::{
     limits,
     stored::{
         configured::ScopeId,
-        records::{Channel, CredentialOrigin, Group, Issuer, Mfa, Role, Trust, User},
+        records::{Channel, CredentialOrigin, Group, Issuer, Mfa, Role, Trust, User, UserName},
     },
     values::ids::{Fingerprint, UserId},
 };
@@ -62,6 +62,9 @@ pub struct Restrictions {
     /// Whether lesser staff or a reset may have chosen the directory's password. It then opens no role.
     #[n(10)]
     pub unconfirmed_password: bool,
+    /// The user's names that rules refuse. These rules take note of a user who returns under another name.
+    #[n(11)]
+    pub refused_names: Box<[UserName]>,
 }
 
 impl Restrictions {

@@ -46,6 +46,10 @@ fn facts(kept: &KeptRestrictions) -> Facts {
         .optional(t("Has had a factor"), kept.had_factor.then_some(true))
         .optional(t("Role limited by scopes"), kept.scoped.then_some(true))
         .optional(t("Groups"), (!kept.groups.is_empty()).then(|| Text::list(&kept.groups)))
+        .optional(
+            t("Refused names"),
+            (!kept.refused_names.is_empty()).then(|| Text::list(&kept.refused_names)),
+        )
         .optional(t("Password"), kept.unconfirmed_password.then(|| t("Unconfirmed")))
         .optional(t("Enrolment deadline"), kept.enrol_by_ms.map(Text::Time))
         .optional(t("Locked until"), kept.locked_until_ms.map(Text::Time))
