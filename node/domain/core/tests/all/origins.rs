@@ -268,6 +268,18 @@ fn a_password_from_lesser_staff_stays_unconfirmed_after_a_restore_or_a_deletion(
 }
 
 #[test]
+fn a_token_that_lesser_staff_found_stays_unconfirmed_after_a_restore() {
+    for (actor, opens) in [("admin by=local", false), ("admin", true)] {
+        let found = format!("{actor} lose-token app ; enable-token app");
+        let mut world = site(&["admin create-token app user=hal", "back-up", &found]);
+        world.run_line("restore audit=yes");
+        run(&mut world, &[PROMOTE]);
+        let origin = world.token("app").unwrap().origin();
+        assert_eq!(origin.opens(hal(&world), world.state.policy()), opens, "{actor}");
+    }
+}
+
+#[test]
 fn a_restore_follows_an_unconfirmed_password_through_a_deletion() {
     let mut world = site(&[
         "back-up",

@@ -11,6 +11,7 @@ use crate::{
     change::{Change, DeleteApiToken, DisableToken, DisableUser, LoseToken, RevokeMachine},
     command::Command,
     restore::{
+        found_tokens::FoundTokens,
         later_access::{LaterAccess, disable_promoted},
         later_credentials::{LaterCredentials, RemovedCredential},
         later_factors::LaterFactors,
@@ -43,6 +44,7 @@ pub struct LaterAudit {
     access: LaterAccess,
     credentials: LaterCredentials,
     factors: LaterFactors,
+    pub(super) found_tokens: FoundTokens,
     restrictions: LaterRestrictions,
     risk: LaterRisk,
     resynced: BTreeSet<TokenId>,
@@ -87,6 +89,7 @@ impl LaterAudit {
         self.credentials.take(&record.entry);
         self.factors.take(&record.entry);
         self.restrictions.take(&record.entry);
+        self.found_tokens.take(&record.entry);
         self.risk.take(record);
         let Entry::Changed(change) = &record.entry else { return };
         if let (ChangeKind::ResyncToken, Object::Token(token)) = (change.kind, change.object) {

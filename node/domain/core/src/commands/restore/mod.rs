@@ -29,6 +29,7 @@
 //! - Other changes, such as those of PINs and shared secrets, are only listed.
 //! - A static code is always the same, so no used code of it needs to be refused.
 
+mod found_tokens;
 mod later_access;
 mod later_audit;
 mod later_credentials;
@@ -160,6 +161,7 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &LaterAudi
     let lowered = since.lower_access(&mut state, &in_backup, founding.node);
     let removed = since.remove_credentials(&mut state);
     let enrolled = since.mark_enrolled(&mut state);
+    since.found_tokens.lower_origins(&mut state);
     since.update_risk(&mut state);
     Ok(Restored {
         lost: since.lost(&state),
