@@ -51,9 +51,6 @@ messages! {
     tightening_codes_as_mfa() =
         "Several codes without a password will no longer be reported as MFA. If a client requires MFA, require the \
          password too.";
-    tightening_adfs_without_code() =
-        "Sign-ins through the AD FS adapter will always need a code. Exempt users in AD FS instead. Windows logons do \
-         not change.";
     tightening_binding_demands() =
         "A sign-in will be refused if it does not match the user or authentication context that the client's \
          request demands. If a SAML client has its own name for MFA, set that as its MFA context.";

@@ -49,8 +49,6 @@ pub enum Tightening {
     StaticCodeAsMfa,
     /// Several codes without a password are not stated as MFA.
     CodesAsMfa,
-    /// No code is waived at AD FS. Only the requests show which machines are farms.
-    AdfsWithoutCode,
     /// A request's contexts and subject must be met. Only the requests show which clients have any.
     BindingDemands,
     /// Rules and applications withdraw offline credentials.
@@ -103,7 +101,7 @@ impl Tightening {
             Self::ScopedStaff => LevelRule::ScopedIdentities.level(),
             Self::ClientTokenNetworks => LevelRule::ClientTokenNetworks.level(),
             Self::StaticCodeAsMfa => LevelRule::MfaByKinds.level(),
-            Self::CodesAsMfa | Self::AdfsWithoutCode => LevelRule::MfaByKinds.level(),
+            Self::CodesAsMfa => LevelRule::MfaByKinds.level(),
             Self::BindingDemands => LevelRule::BindingDemands.level(),
             Self::UnknownAccountState => LevelRule::UnknownAccountState.level(),
             Self::RenewalAfterFactors => LevelRule::RenewalAfterFactors.level(),
@@ -144,7 +142,6 @@ impl Tightening {
             Self::ClientTokenNetworks => msg::tightening_client_token_networks(),
             Self::StaticCodeAsMfa => msg::tightening_static_code_as_mfa(),
             Self::CodesAsMfa => msg::tightening_codes_as_mfa(),
-            Self::AdfsWithoutCode => msg::tightening_adfs_without_code(),
             Self::BindingDemands => msg::tightening_binding_demands(),
             Self::OfflineRules => msg::tightening_offline_rules(),
             Self::QualifiedGroups => msg::tightening_qualified_groups(),
@@ -315,7 +312,6 @@ impl Tightening {
                     |it: &Application| all_codes(it).len() > 1 && (may_waive || !it.asks_for_password());
                 is_told_strength(client) && applications(state, client).any(has_only_codes)
             }),
-            Self::AdfsWithoutCode => Affected::clients(state, |it| it.allows_logon_without_code()),
             Self::BindingDemands => Affected::clients(state, is_told_strength),
             Self::OfflineRules => Affected::clients(state, |client| {
                 let mut rules = state.rules().filter(|rule| rule.enabled);

@@ -99,7 +99,7 @@ pub enum LevelRule {
     IndependentApprovers,
     /// A client's networks and blocked networks apply to the grant `client_credentials`.
     ClientTokenNetworks,
-    /// Tokens, assertions and AD FS state MFA only for two different kinds of factor.
+    /// Tokens and assertions state MFA only for two different kinds of factor. AD FS needs more than a static code.
     MfaByKinds,
     /// A SAML or OpenID Connect request is refused unless the login meets all that it demands.
     BindingDemands,

@@ -357,14 +357,13 @@ fn the_upgrade_names_where_mfa_is_no_longer_stated() {
         "admin create-application fixed factors=password,static ; create-application pair factors=totp,totp",
         &format!("admin create-client wiki {pages} portal=home protocol=oidc application=fixed"),
         &format!("admin create-client shop {pages} portal=home protocol=oidc application=pair"),
-        &format!("admin create-client farm {PAGES} machines=0 without-code=yes application=fixed"),
+        &format!("admin create-client farm {PAGES} machines=0 application=fixed"),
         "admin create-user ann password=pw ; create-user bob password=pw ; create-token pad kind=static user=bob",
     ]);
     let pending = tightening::pending(&world.state, &Default::default);
     let affected = |wanted| &pending.iter().find(|(it, _)| *it == wanted).unwrap().1;
     let with_static = BTreeSet::from_iter(affected(Tightening::StaticCodeAsMfa).clients.iter().map(|it| &**it));
     assert_eq!(with_static, BTreeSet::from(["farm", "wiki"]));
-    assert_eq!(affected(Tightening::AdfsWithoutCode).clients, ["farm".into()]);
     assert_eq!(affected(Tightening::StaticCodeAsMfa).users, [UserName::new("", "bob")]);
     assert_eq!(affected(Tightening::CodesAsMfa).clients, ["shop".into()]);
     assert_eq!(affected(Tightening::BindingDemands).clients.len(), 2);

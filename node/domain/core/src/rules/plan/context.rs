@@ -129,7 +129,7 @@ impl<'a> LoginContext<'a> {
         self.client.checks_password() && !self.hides_password_from_client(level)
     }
 
-    /// Whether only two kinds of factor may be accepted, because AD FS reports every accept as MFA.
+    /// Whether a static code is not enough, because AD FS reports every accept as MFA.
     pub(crate) fn is_reported_as_mfa(&self, level: Level) -> bool {
         let is_adfs = |it: &Attribute| {
             it.kind == AttributeKind::NasPortId && it.value.eq_ignore_ascii_case(ADFS_LOGON.as_bytes())

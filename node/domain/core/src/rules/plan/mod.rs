@@ -401,7 +401,7 @@ fn guarded_plan<'a>(
         mails_links: false,
         enrols: false,
         is_open_to_guesses: false,
-        may_ask_nothing: context.client.allows_logon_without_code() && !context.is_reported_as_mfa(state.level()),
+        may_ask_nothing: context.client.allows_logon_without_code(),
         machine: state.machine_of(context.client.id, context.nas_identifier),
         device: None,
         sso: None,

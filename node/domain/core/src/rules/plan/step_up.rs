@@ -53,6 +53,7 @@ impl Plan {
         if self.kind == ClientKind::ExternalMfa {
             plan.ask_as_external_mfa();
         }
+        plan.ask_for_possession(state, context);
         if plan.asks_for_password() && !self.asks_for_password() {
             // The user does not expect the password, and starts with the codes.
             plan.typed_before = self.code_count();

@@ -29,9 +29,7 @@ impl Plan {
             }
             ClientKind::Machine => {
                 let is_multi_factor = self.waive_as_configured(state, context);
-                if context.is_reported_as_mfa(state.level()) {
-                    self.ask_for_possession();
-                }
+                self.ask_for_possession(state, context);
                 (is_multi_factor, false)
             }
             ClientKind::Console => {
@@ -80,8 +78,12 @@ impl Plan {
         }
     }
 
-    /// One of the codes must not be static, because that is the same kind of factor as the password.
-    fn ask_for_possession(&mut self) {
+    /// At AD FS, one of the codes must not be static, because that is the same kind of factor as the password. An
+    /// administrator can still waive all of them.
+    pub(super) fn ask_for_possession(&mut self, state: &State, context: &LoginContext<'_>) {
+        if !context.is_reported_as_mfa(state.level()) || !self.asks_for_code() {
+            return;
+        }
         let known = CodeKinds::of(&[CodeKind::Static]);
         let codes = self.factors.iter_mut().filter_map(|factor| match factor {
             Factor::Code(kinds) if *kinds != known => Some(kinds),

@@ -176,18 +176,18 @@ async fn an_allowance_ends_with_its_token_and_its_grant_does_not_name_the_token(
 }
 
 #[tokio::test]
-async fn ad_fs_gets_an_accept_only_for_two_kinds_of_factor_from_level_5() {
+async fn ad_fs_accepts_a_waiver_but_no_static_code_from_level_5() {
     let code = code(0);
-    for (factors, typed, is_mfa) in [
+    for (factors, typed, is_enough) in [
         (json!([["password"], ["totp", "static"]]), code.as_str(), true),
         (json!([["password"], ["totp", "static"]]), "314159", false),
         (json!([["password"], ["static"]]), "314159", false),
-        (json!([["password"]]), "", false),
+        (json!([["password"]]), "", true),
     ] {
         for (level, kind, is_accepted) in [
             (Level::FOURTH, "adfs", true),
             (Level::FIFTH, "logon", true),
-            (Level::FIFTH, "adfs", is_mfa),
+            (Level::FIFTH, "adfs", is_enough),
         ] {
             let (node, token) = laptops_at(Node::at(level).await).await;
             node.post("users/alice/tokens", json!({"kind": "static", "code": "314159"}))
