@@ -110,6 +110,26 @@ fn scoped_staff_take_over_no_member_of_an_approving_group() {
     assert_eq!(asked.err(), own.map(Refusal::BeyondScope));
 }
 
+#[test]
+fn scoped_staff_manage_the_approvers_of_an_application_that_is_reserved_for_others() {
+    let duty = "create-application safe approvers=duty ; set-local nils groups=north,duty";
+    let own = Some(ScopeLimit::OwnApprover);
+    for (uses, limit) in [
+        ("create-client vault application=safe required=dba", None),
+        ("create-rule r groups=dba then=safe", None),
+        ("create-rule r groups=north then=safe", own),
+        ("create-rule r groups=dba then=safe ; set-local ada groups=dba", own),
+        (
+            "create-rule r groups=dba then=safe ; create-client vault application=safe",
+            own,
+        ),
+    ] {
+        let setting = format!("{duty} ; {uses}");
+        check(&setting, "create-token mine kind=email user=nils", limit);
+        check(&setting, "set-local ida groups=north,duty manager=boss", limit);
+    }
+}
+
 /// Once ada is in his scope, nils can sign in as her.
 #[test]
 fn a_scoped_admin_chooses_no_approver_through_a_colleague() {

@@ -1,14 +1,15 @@
 //! Staff must not choose who approves their own logins.
 //!
-//! Every application counts, also one that the actor cannot use today, because a planted token would outlast that.
-//! Caveat: a token that the actor gave to a user who became an approver later still approves.
+//! An application counts unless it is reserved for groups that the actor cannot join.
+//! Caveat: a token that the actor gave to a user who became the actor's approver later still approves.
 
 use super::ScopeGuard;
 use crate::{
     command::Actor,
     stored::{
+        configured::{ApplicationId, RuleAction},
         permissions::Permission,
-        records::{Approval, Role, User, is_in_any},
+        records::{Approval, Group, Role, User, is_in_any, may_be_in_any},
         state::State,
     },
     values::{
@@ -52,12 +53,10 @@ impl Actor {
         let Some((own, target)) = own.zip(state.user(user)) else {
             return Ok(());
         };
-        let approves = approvals(state).any(|approval| {
-            let state = state.unfiltered();
-            let mut staff = state.administrators();
-            staff.any(|it| can_act_as(&state, it, own) && approval.names(&state, target, it))
-        });
-        ScopeLimit::OwnApprover.unless(!approves)
+        let state = state.unfiltered();
+        ScopeLimit::OwnApprover.unless(!needs_approval(&state, own, |it, staff| {
+            it.names(&state, target, staff)
+        }))
     }
 
     /// The actor's account, if these rules apply. API tokens and agents have no logins to approve.
@@ -72,11 +71,12 @@ impl Actor {
 }
 
 impl ScopeGuard {
-    /// Refuses to add another user to a group that approves logins.
+    /// Refuses to add another user to a group that approves the actor's logins.
     pub(super) fn protect_approving_groups(&self, draft: &State, before: &User, after: &User) -> Result<(), Refusal> {
         let joins = |it: &Approval| is_in_any(after, it.group.as_slice()) && !is_in_any(before, it.group.as_slice());
-        let is_other = self.actor.account(draft).is_some_and(|own| own.id != after.id);
-        ScopeLimit::OwnApprover.unless(!(is_other && approvals(draft).any(joins)))
+        let own = self.actor.account(draft).filter(|own| own.id != after.id);
+        let approves = own.is_some_and(|own| needs_approval(&draft.unfiltered(), own, |it, _| joins(it)));
+        ScopeLimit::OwnApprover.unless(!approves)
     }
 }
 
@@ -89,8 +89,36 @@ fn can_act_as(state: &State, user: &User, account: &User) -> bool {
             && state.may_manage(user.role, user.scopes.as_deref(), account))
 }
 
-fn approvals(state: &State) -> impl Iterator<Item = &Approval> {
-    state
+/// Whether anyone who can act as this account may need such an approval.
+fn needs_approval(state: &State, account: &User, is_such: impl Fn(&Approval, &User) -> bool) -> bool {
+    let mut approvals = state
         .applications()
-        .filter_map(|application| application.approval.as_ref())
+        .filter_map(|it| Some((it.id, it.approval.as_ref()?)));
+    approvals.any(|(id, approval)| {
+        let mut staff = state.administrators();
+        staff.any(|it| is_such(approval, it) && can_act_as(state, it, account) && !is_for_others(state, id, it))
+    })
+}
+
+/// Whether the application is in use, but only for groups that the user is not in and that no scope lists. Disabled
+/// clients and rules count, because they may be enabled again.
+fn is_for_others(state: &State, application: ApplicationId, user: &User) -> bool {
+    let is_listed = |wanted: &Group| {
+        state
+            .scopes()
+            .flat_map(|it| &it.groups)
+            .any(|it| wanted.means(it, None))
+    };
+    let excludes =
+        |groups: &[Group]| !(groups.is_empty() || may_be_in_any(user, groups) || groups.iter().any(is_listed));
+    let clients = state.clients().filter(|it| it.application == application);
+    let mut uses = Vec::from_iter(clients.map(|it| excludes(&it.entrance.required_groups)));
+    for rule in state
+        .rules()
+        .filter(|it| it.then == RuleAction::Application(application))
+    {
+        let client = rule.when.client.and_then(|id| state.client(id));
+        uses.push(excludes(&rule.when.groups) || client.is_some_and(|it| excludes(&it.entrance.required_groups)));
+    }
+    !uses.is_empty() && !uses.contains(&false)
 }
