@@ -474,3 +474,20 @@ fn the_upgrade_names_super_admins_clients_of_directories_and_reminded_users() {
         [UserName::new("", "eva")]
     );
 }
+
+#[test]
+fn a_static_code_is_no_step_up_at_ad_fs() {
+    for (kind, is_accepted) in [("logon", true), ("adfs", false)] {
+        let mut world = site(&[
+            "admin create-risk-policy staff ; create-application rated factors=password risk=staff extra=totp|static",
+            "admin create-client farm PAGES machines=0 without-code=yes application=rated",
+            "admin create-user bob ; create-token app user=bob ; create-token pad kind=static user=bob",
+        ]);
+        let facts = format!("rated=low with=NAS-Port-Id:{kind}");
+        let mut said = world.answer(&format!("login farm bob {{pad}} {facts} save=asked"));
+        if said.contains("Access-Challenge") {
+            said = world.answer(&format!("login farm bob {{pad}} {facts} state=asked"));
+        }
+        assert_eq!(said.contains("Access-Accept"), is_accepted, "{kind}: {said}");
+    }
+}
