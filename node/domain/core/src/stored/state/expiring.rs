@@ -66,8 +66,18 @@ impl<K: Digits, V: Clone> Expiring<K, V> {
     /// Removes the rows with such values. Reads the whole table.
     pub fn remove_where(&mut self, is_removed: impl Fn(&V) -> bool) {
         let found = self.rows.iter().filter(|(_, row)| is_removed(&row.value));
-        for key in Vec::from_iter(found.map(|(key, _)| *key)) {
-            self.remove(&key);
+        self.remove_sorted(&Vec::from_iter(found.map(|(key, _)| *key)));
+    }
+
+    /// Removes the rows with these keys, which are in ascending order.
+    pub fn remove_sorted(&mut self, keys: &[K]) {
+        if keys.len() <= self.len() / 2 {
+            return keys.iter().for_each(|key| self.remove(key));
+        }
+        // Copying the few that stay is less work.
+        let previous = std::mem::take(self);
+        for (key, row) in previous.rows.iter().filter(|(key, _)| keys.binary_search(key).is_err()) {
+            self.insert(*key, row.value.clone(), row.expires_ms);
         }
     }
 

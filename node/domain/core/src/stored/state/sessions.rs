@@ -105,9 +105,15 @@ impl State {
 
     /// Ends a session with the grants that depend on it, and queues the logout message for its client.
     pub(crate) fn end_session(&mut self, user: UserId, id: SessionId) {
-        self.queue_logout(user, id);
-        self.memory.sessions.remove(&(user, id));
-        self.end_grants(user, |grant| grant.session == id && !grant.is_offline());
+        self.end_sorted_sessions(&[(user, id)]);
+    }
+
+    fn end_sorted_sessions(&mut self, keys: &[(UserId, SessionId)]) {
+        for &(user, id) in keys {
+            self.queue_logout(user, id);
+            self.end_grants(user, |grant| grant.session == id && !grant.is_offline());
+        }
+        self.memory.sessions.remove_sorted(keys);
     }
 
     /// Ends the sessions of a user, and offers of one: all, or those that rest on a token.
@@ -153,9 +159,8 @@ impl State {
         if self.level() >= Level::THIRD {
             let state = self.clone();
             let sessions = state.memory.sessions.rows().iter().map(|(_, row)| &row.value);
-            sessions
-                .filter(|it| ends(&state, it.user, it.client))
-                .for_each(|it| self.end_session(it.user, it.id));
+            let ended = sessions.filter(|it| ends(&state, it.user, it.client));
+            self.end_sorted_sessions(&Vec::from_iter(ended.map(|it| (it.user, it.id))));
             self.memory.grants.remove_where(|it| ends(&state, it.user, it.client));
             self.memory
                 .session_offers

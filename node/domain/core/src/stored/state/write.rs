@@ -159,10 +159,12 @@ impl State {
     /// Updates the indexes that `load_users` does not build at once.
     fn index_user(&mut self, former: Option<&User>, user: &User) {
         self.index_other_names(former, Some(user));
-        if let Some(key) = former.and_then(User::person_key) {
-            self.people.remove(&key);
+        let (previous, key) = (former.and_then(User::person_key), user.person_key());
+        if let Some(previous) = previous.filter(|it| Some(it) != key.as_ref()) {
+            self.people.remove(&previous);
         }
-        if let Some(key) = user.person_key() {
+        // A write copies a path of the table, even if it changes nothing.
+        if let Some(key) = key.filter(|key| self.people.get(key) != Some(&user.id)) {
             self.people.insert(key, user.id);
         }
         match user.is_active_super_admin() {
