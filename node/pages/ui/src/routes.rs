@@ -4,7 +4,7 @@
 //! |---|---|---|---|---|
 //! | none: [`Routes::open`] | GET, POST | | | |
 //! | `Shows` | GET | yes | | |
-//! | `ChallengeKind` | POST | yes | valid | |
+//! | `Asks` | POST | yes | valid | |
 //! | `Changes` | POST | yes | used up | |
 //! | `IsDangerous` | POST | yes | used up | yes |
 //! | `Reveals` | POST | yes | valid | yes |

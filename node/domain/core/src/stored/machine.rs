@@ -111,13 +111,6 @@ pub struct MachineToken {
     pub issued_ms: Option<u64>,
 }
 
-impl MachineToken {
-    /// Whether it can enrol another machine.
-    pub fn is_usable_at(&self, now_ms: u64) -> bool {
-        self.uses_left > 0 && now_ms < self.expires_ms
-    }
-}
-
 /// A Windows machine or an AD FS farm.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Machine {
