@@ -21,7 +21,10 @@ mod slapd;
 pub use authority::{Authority, Certified};
 pub use ports::free_port;
 pub use process::{Server, run};
-pub use samba::{ADMINISTRATOR, ADMINISTRATOR_PASSWORD, DOMAIN, DOMAIN_DN, Samba, account, computer, security_group};
+pub use samba::{
+    ADMINISTRATOR, ADMINISTRATOR_PASSWORD, DOMAIN, DOMAIN_DN, Samba, account, computer, security_group,
+    unicode_password,
+};
 pub use slapd::{
     PASSWORD, PASSWORD_ADMINISTRATOR, ROOT, ROOT_PASSWORD, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd, person,
 };

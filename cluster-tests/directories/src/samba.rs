@@ -176,7 +176,7 @@ impl Samba {
 
     /// Resets the password of a user in CN=Users, as the domain's administrator.
     pub fn set_password(&self, name: &str, password: &str) -> Result<()> {
-        let (dn, value) = (format!("CN={name},CN=Users,{DOMAIN_DN}"), unicode(password));
+        let (dn, value) = (format!("CN={name},CN=Users,{DOMAIN_DN}"), unicode_password(password));
         self.modify(&format!(
             "dn: {dn}\nchangetype: modify\nreplace: unicodePwd\nunicodePwd:: {value}\n"
         ))
@@ -269,7 +269,7 @@ pub fn account(name: &str, password: &str, more: &str) -> String {
     format!(
         "dn: CN={name},CN=Users,{DOMAIN_DN}\nobjectClass: user\ncn: {name}\nsAMAccountName: {name}\n\
          userPrincipalName: {name}@{DOMAIN}\nunicodePwd:: {}\n{more}{}\n",
-        unicode(password),
+        unicode_password(password),
         if more.contains("userAccountControl") {
             ""
         } else {
@@ -283,7 +283,7 @@ pub fn computer(name: &str, password: &str) -> String {
     format!(
         "dn: CN={name},CN=Computers,{DOMAIN_DN}\nobjectClass: computer\nsAMAccountName: {name}$\n\
          userAccountControl: 4096\nunicodePwd:: {}\n\n",
-        unicode(password),
+        unicode_password(password),
     )
 }
 
@@ -297,7 +297,7 @@ pub fn security_group(name: &str, members: &[&str]) -> String {
 }
 
 /// A password as Active Directory expects it in LDIF: quoted, UTF-16, base64.
-fn unicode(password: &str) -> String {
+pub fn unicode_password(password: &str) -> String {
     let quoted = format!("\"{password}\"");
     let bytes: Vec<u8> = quoted.encode_utf16().flat_map(u16::to_le_bytes).collect();
     BASE64.encode(&bytes)

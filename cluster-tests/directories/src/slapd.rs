@@ -102,8 +102,18 @@ impl Slapd {
 
     /// Restarts it with these further global settings.
     pub fn reconfigure(&mut self, global: &str) -> Result<()> {
+        self.restart_with(global, "database ")
+    }
+
+    /// Restarts it so that only [`ROOT`] can read `what`, which is written as in slapd.access(5).
+    pub fn hide(&mut self, what: &str) -> Result<()> {
+        self.restart_with(&format!("access to {what} by * none"), "access to *")
+    }
+
+    /// Restarts it with these settings, before the first line that starts with `next`.
+    fn restart_with(&mut self, lines: &str, next: &str) -> Result<()> {
         let text = fs::read_to_string(self.file("slapd.conf"))?;
-        let text = text.replacen("\ndatabase ", &format!("\n{global}\ndatabase "), 1);
+        let text = text.replacen(&format!("\n{next}"), &format!("\n{lines}\n{next}"), 1);
         fs::write(self.file("slapd.conf"), text)?;
         self.kill();
         self.start_again()

@@ -1,4 +1,4 @@
-//! Groups and bases that are renamed, swapped and recreated in OpenLDAP, while the configuration names them.
+//! Bound names with configuration files, bases and filters. `directory_administrator` covers ordinary renames.
 
 use anyhow::{Context, Result, ensure};
 use cluster_tests::cluster::audit_of;
@@ -7,31 +7,12 @@ use quorate_directories::{PASSWORD, SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd};
 use serde_json::{Value, json};
 
 #[test]
-fn rules_follow_their_groups_and_a_recreated_one_is_reported_and_confirmed() {
+fn applying_a_configuration_does_not_confirm_a_recreated_group() {
     with_cluster(1, |cluster| {
         let (slapd, node) = (connect(cluster)?, &cluster.nodes[0]);
-        let sync = || node.cli("directory sync office");
-        ensure!(accepted(cluster)? == [2, 3]);
-
-        for (from, to) in [
-            ("out", "spare"),
-            ("other", "out"),
-            ("spare", "other"),
-            ("in", "allowed"),
-        ] {
-            rename(&slapd, &format!("cn={from},ou=groups"), &format!("cn={to}"))?;
-        }
-        ensure!(accepted(cluster)? == [2, 3], "before the synchronisation");
-        ensure!(sync()?.contains("rule keep-out"));
-        node.wait_for_log(r#"rule="reference_changed" phase="begun" subject="rule keep-out""#)?;
-
-        rename(&slapd, "ou=groups", "ou=teams")?;
-        ensure!(accepted(cluster)? == [2, 3], "after the base has moved");
-
-        slapd.modify(&format!("dn: cn=allowed,ou=teams,{SUFFIX}\nchangetype: delete\n"))?;
-        add_group(&slapd, "cn=allowed,ou=teams", &[1, 3])?;
-        ensure!(accepted(cluster)?.is_empty());
-        sync()?;
+        slapd.modify(&format!("dn: cn=in,ou=groups,{SUFFIX}\nchangetype: delete\n"))?;
+        add_group(&slapd, "cn=in,ou=groups", &[1, 3])?;
+        ensure!(node.cli("directory sync office")?.contains("rule allow"));
         let file = node.home.join("exported.toml");
         std::fs::write(&file, node.cli("config export")?.replace("\"plain\"", "\"simple\""))?;
         node.cli(&format!("config apply {} --yes", file.display()))?;

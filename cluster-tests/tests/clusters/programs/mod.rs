@@ -10,6 +10,7 @@ pub mod certificates;
 mod certificates_expired;
 mod devices;
 pub mod directory;
+mod directory_administrator;
 mod directory_certificate;
 mod directory_forest;
 mod directory_references;

@@ -2,7 +2,7 @@
 
 mod bad_input;
 mod cut_off;
-mod directory_hardened;
+mod directory_administrator;
 pub mod directory_mschap;
 mod directory_previous_password;
 mod doctor;

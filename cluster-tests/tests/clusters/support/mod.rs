@@ -1,4 +1,5 @@
 //! What the tests of several folders share.
 
+pub mod directory_administrator;
 pub mod log_files;
 pub mod runbook;
