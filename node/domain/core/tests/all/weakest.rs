@@ -357,14 +357,13 @@ fn the_upgrade_names_where_mfa_is_no_longer_stated() {
         "admin create-application fixed factors=password,static ; create-application pair factors=totp,totp",
         &format!("admin create-client wiki {pages} portal=home protocol=oidc application=fixed"),
         &format!("admin create-client shop {pages} portal=home protocol=oidc application=pair"),
-        &format!("admin create-client farm {PAGES} machines=0 without-code=yes application=fixed"),
+        &format!("admin create-client farm {PAGES} machines=0 application=fixed"),
         "admin create-user ann password=pw ; create-user bob password=pw ; create-token pad kind=static user=bob",
     ]);
     let pending = tightening::pending(&world.state, &Default::default);
     let affected = |wanted| &pending.iter().find(|(it, _)| *it == wanted).unwrap().1;
     let with_static = BTreeSet::from_iter(affected(Tightening::StaticCodeAsMfa).clients.iter().map(|it| &**it));
     assert_eq!(with_static, BTreeSet::from(["farm", "wiki"]));
-    assert_eq!(affected(Tightening::AdfsWithoutCode).clients, ["farm".into()]);
     assert_eq!(affected(Tightening::StaticCodeAsMfa).users, [UserName::new("", "bob")]);
     assert_eq!(affected(Tightening::CodesAsMfa).clients, ["shop".into()]);
     assert_eq!(affected(Tightening::BindingDemands).clients.len(), 2);
@@ -474,4 +473,21 @@ fn the_upgrade_names_super_admins_clients_of_directories_and_reminded_users() {
         affected(Tightening::EarlierInvitations).users,
         [UserName::new("", "eva")]
     );
+}
+
+#[test]
+fn a_static_code_is_no_step_up_at_ad_fs() {
+    for (kind, is_accepted) in [("logon", true), ("adfs", false)] {
+        let mut world = site(&[
+            "admin create-risk-policy staff ; create-application rated factors=password risk=staff extra=totp|static",
+            "admin create-client farm PAGES machines=0 without-code=yes application=rated",
+            "admin create-user bob ; create-token app user=bob ; create-token pad kind=static user=bob",
+        ]);
+        let facts = format!("rated=low with=NAS-Port-Id:{kind}");
+        let mut said = world.answer(&format!("login farm bob {{pad}} {facts} save=asked"));
+        if said.contains("Access-Challenge") {
+            said = world.answer(&format!("login farm bob {{pad}} {facts} state=asked"));
+        }
+        assert_eq!(said.contains("Access-Accept"), is_accepted, "{kind}: {said}");
+    }
 }
