@@ -111,6 +111,9 @@ fn teams_of(user: usize) -> [usize; TEAMS_PER_USER] {
 
 fn create_clients_and_rules(api: &Api, size: &Size) -> Result<()> {
     api.add_application(RULE_APPLICATION, &["code", "password"])?;
+    let waves = [0, 1].map(|number| json!({"group": team(number), "until_ms": 4_000_000_000_000_u64}));
+    let rollout = json!({"waves": waves, "others_wait": true});
+    api.patch(&format!("/api/v1/applications/{RULE_APPLICATION}"), &rollout)?;
     for number in 0..size.clients {
         let address = Ipv4Addr::new(127, 99, (number / 256) as u8, number as u8);
         users::create_client(api, &format!("client-{number}"), address.into(), SECRET, false)?;

@@ -9,7 +9,7 @@ use super::population::{CLIENT, OF_DIRECTORY};
 const ROUTES: &str = include_str!("../../../node/pages/console/routes.txt");
 
 /// Pages about users, with searches, filters and orders. Admins with scopes visit these too.
-pub const ABOUT_USERS: [&str; 37] = [
+pub const ABOUT_USERS: [&str; 39] = [
     "/",
     "/search?q=u000001",
     "/search?q=example",
@@ -34,6 +34,8 @@ pub const ABOUT_USERS: [&str; 37] = [
     "/people?sort=-role",
     "/people?sort=-login",
     "/people/invite",
+    "/rollout",
+    "/rollout?show=unreachable",
     "/groups",
     "/groups?q=team-1",
     "/tokens",

@@ -55,11 +55,12 @@ fn members_and_uses(stage: &mut Stage) -> Result<()> {
         [
             "Crew-Deck",
             "3 users",
+            "3",
             "Local, ship",
             "Clients gangway Reply rules deck-vlan",
         ],
-        ["crew-galley", "1 user", "Local", "–"],
-        ["crew-typo", "0 users", "–", "Clients gangway"],
+        ["crew-galley", "1 user", "1", "Local", "–"],
+        ["crew-typo", "0 users", "0", "–", "Clients gangway"],
     ];
     let cells = stage.texts("td")?;
     ensure!(cells == rows.concat(), "{cells:?}");
@@ -76,9 +77,9 @@ fn members_and_uses(stage: &mut Stage) -> Result<()> {
 
     stage.open_as("helpdesk", "/groups?q=crew-")?;
     let cells = stage.texts("td")?;
-    ensure!(cells == [&rows[0][..3], &rows[1][..3]].concat(), "{cells:?}");
+    ensure!(cells == [&rows[0][..4], &rows[1][..4]].concat(), "{cells:?}");
     stage.open("/search?q=galley")?;
-    ensure!(stage.texts("td")? == rows[1][..3]);
+    ensure!(stage.texts("td")? == rows[1][..4]);
     api.ask("DELETE", "/api/v1/clients/gangway", None)?;
     stage.cluster.nodes[0].quorate(&["reply", "delete", "deck-vlan"])?;
     api.ask("POST", "/api/v1/directories/ship/disable", None).map(drop)

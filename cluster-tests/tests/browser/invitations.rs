@@ -1,7 +1,9 @@
 //! Inviting everybody who has no factor, with a real mail server.
 
+use std::process::Command;
+
 use anyhow::{Context, Result, ensure};
-use cluster_tests::{users, wire::Reply};
+use cluster_tests::{limits, users, wait, wire::Reply};
 use quorate_directories::{SERVICE, SERVICE_PASSWORD, SUFFIX, Slapd, person};
 use quorate_gateways::{Server, mail_server};
 use serde_json::json;
@@ -17,6 +19,11 @@ fn everybody_in_two_steps() {
 #[test]
 fn none_is_sent_that_cannot_work() {
     play_on_three_nodes(|stage| with_mail(stage, &[], nowhere));
+}
+
+#[test]
+fn a_rollout_from_one_page() {
+    play(|stage| with_mail(stage, &[], rollout));
 }
 
 #[test]
@@ -90,6 +97,56 @@ fn invite_from_the_dashboard(stage: &Stage) -> Result<()> {
     stage.see("Finished")?;
     ensure!(stage.steps() == 2);
     Ok(())
+}
+
+fn rollout(stage: &Stage, server: &Server) -> Result<()> {
+    let (api, node) = (stage.api()?, &stage.cluster.nodes[0]);
+    api.add_application("remote", &["password"])?;
+    let client = json!({"name": "remote", "networks": ["192.0.2.83"], "application": "remote"});
+    api.post("/api/v1/clients", &client)?;
+    for (name, address) in [("pia.lund", Some("pia@example.org")), ("olaf.berg", None)] {
+        newcomer(stage, name, address)?;
+        api.patch(&format!("/api/v1/users/{name}"), &json!({"groups": ["pilot"]}))?;
+    }
+    newcomer(stage, "lena.holm", Some("lena@example.org"))?;
+    let date = Command::new("date").args(["-d", "4 days", "+%FT12:00"]).output()?;
+
+    stage.sign_in("admin")?;
+    stage.menu("Users", "Roll-out")?;
+    stage.choose("Application", "remote")?;
+    stage.fill("Group", "pilot")?;
+    stage.fill("Enrolment deadline", String::from_utf8(date.stdout)?.trim())?;
+    stage.click("Set the deadline")?;
+    stage.see("0 of 2 enrolled")?;
+    stage.took(5)?;
+    stage.see("No date yet")?;
+    node.wait_for_log(r#"rule="enrolment_deadline" phase="begun""#)?;
+    wait::until_true("the automatic invitation", limits::READY, || {
+        Ok(api.get("/api/v1/rollout/users")?.to_string().contains("warned_ms"))
+    })?;
+
+    stage.open("/")?;
+    stage.see("unreachable by email")?;
+    stage.menu("Users", "Roll-out")?;
+    stage.click("Due within a week")?;
+    stage.see("no email address")?;
+    stage.lacks("lena.holm")?;
+    stage.inspect("rollout")?;
+    stage.click("Send reminders")?;
+    stage.click("Remind:")?;
+    stage.see("Finished")?;
+    stage.took(4)?;
+    let recipients = Vec::from_iter(server.recorded().into_iter().map(|mail| mail["to"][0].clone()));
+    ensure!(
+        recipients.iter().filter(|to| **to == "pia@example.org").count() == 2,
+        "{recipients:?}"
+    );
+    ensure!(!recipients.contains(&json!("lena@example.org")));
+
+    stage.open("/rollout?show=week")?;
+    stage.click_in("olaf.berg", "Extend by a week")?;
+    stage.see("The deadline was extended")?;
+    stage.lacks("olaf.berg")
 }
 
 fn everybody(stage: &Stage, server: &Server) -> Result<()> {

@@ -16,6 +16,7 @@ pub const HEADINGS: [(&str, &[&str]); 10] = [
             "group",
             "token",
             "invitation",
+            "rollout",
             "import",
             "directory",
             "scope",

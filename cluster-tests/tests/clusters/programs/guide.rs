@@ -214,6 +214,18 @@ fn the_chapters_on_invitations_and_captchas_work_as_they_are_written() {
 }
 
 #[test]
+fn the_chapter_on_rollouts_works_as_it_is_written() {
+    with_cluster(1, |cluster| {
+        cluster.api()?.post("/api/v1/users", &json!({"name": "bob"}))?;
+        perform(
+            cluster,
+            "users/rollout",
+            &Stage::after(&["application create remote --factor password"]),
+        )
+    });
+}
+
+#[test]
 fn the_chapter_on_the_command_line_works_as_it_is_written() {
     with_cluster(1, |cluster| {
         perform(cluster, "../reference/command-line", &Stage::default())

@@ -9,6 +9,8 @@
 //! [`weakest`] asks the same planner what an intruder would need. [`what_if`] and [`risk_replay`] ask it what draft
 //! rules and risk policies would have done to past logins.
 //!
+//! [`rollout`] asks it for the enrolment deadline of every user.
+//!
 //! A report about all users evaluates one user of each class (`classes`), and a preview evaluates only what its change
 //! can affect (`impact`). The crate is pure: the time and what only a node's key reveals are arguments.
 
@@ -22,5 +24,6 @@ pub mod limits;
 pub mod lockout;
 pub mod readiness;
 pub mod risk_replay;
+pub mod rollout;
 pub mod weakest;
 pub mod what_if;

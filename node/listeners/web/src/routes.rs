@@ -39,7 +39,8 @@ use crate::admin::{
     address_data, api_tokens, audit, authority, backups, cluster, cluster_settings, configuration, console, devices,
     directories, drain, evidence, exports, groups, helpdesk, imports, invitations, isolation, join_tokens,
     kept_restrictions, keys, logins, machine_tokens, machines, own_tokens, pending, plans, policy, radius_sessions,
-    ratings, restart_turn, risk_what_if, roles, sessions, statistics, texts, tokens, upgrade, users, vitals, weakest,
+    ratings, restart_turn, risk_what_if, roles, rollout, sessions, statistics, texts, tokens, upgrade, users, vitals,
+    weakest,
 };
 use crate::call::{self, Answer, Call, Handler, OpenCall};
 use crate::failure::Failure;
@@ -221,6 +222,8 @@ fn administrators() -> Table {
         .at(ReadConfiguration, LOOK_UP_ADDRESS, address_data::look_up)
         .at(ReadConfiguration, TEST_GEO_PROFILE, geo_profiles::test)
         .at(ReadUsers, LIST_INVITATIONS, invitations::list)
+        .at(ReadUsers, SHOW_ROLLOUT, rollout::show)
+        .at(ReadUsers, LIST_ROLLOUT_USERS, rollout::list_users)
         .at(ManageUsers, INVITE, invitations::invite)
         .at(ReplaceTokens, SEND_ENROLMENT_LINK, invitations::send_link)
         .at(ReadConfiguration, LIST_REPLY_ATTRIBUTES, replies::attributes)

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use quorate_app::RowOutcome;
 use quorate_core::{Role, User, UserId};
 use quorate_ui::words;
 
@@ -48,4 +49,17 @@ pub(crate) fn details(visit: &Visit, user: &User) -> Text {
 pub(crate) fn password_rules(state: &quorate_core::State, user: Option<&User>) -> Field {
     let list = quorate_ui::password_rules::list(&state.policy().passwords, user.map(|user| &*user.name.name));
     Field::part(list.only_if(user.is_none_or(|user| user.origin.is_none())))
+}
+
+/// Why an invitation cannot be emailed.
+pub(crate) fn why_unreachable(outcome: RowOutcome) -> Text {
+    match outcome {
+        RowOutcome::NoAddress => t("no email address"),
+        RowOutcome::AddressWaiting => t("the new address is in its waiting period"),
+        RowOutcome::ResetByEmail => t("the password was reset by email alone"),
+        RowOutcome::NoGateway => t("no message gateway for email"),
+        RowOutcome::NowhereToEnrol => t("no portal lets this user enrol"),
+        RowOutcome::MailUnconfirmed => t("no message gateway confirmed the email"),
+        _ => t("cannot be invited by email"),
+    }
 }

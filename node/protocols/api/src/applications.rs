@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::Wave;
 use crate::configured::configured;
 
 configured!(Application {
@@ -30,6 +31,15 @@ pub struct Application {
     /// Until this time, in milliseconds since 1970, users who never had an active token can log in with only their
     /// password.
     pub passthru_until_ms: Option<u64>,
+    /// The groups that have their own date in place of `passthru_until_ms`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub waves: Vec<Wave>,
+    /// Whether users in no wave need only their password for as long as `passthru_until_ms` is absent.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub others_wait: bool,
+    /// Whether users with a date are invited and reminded automatically.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub rollout_emails: bool,
     pub enrolment: Enrolment,
     /// Whether codes are required even in a trusted browser.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -194,8 +204,15 @@ pub struct ApplicationSettings {
     /// One to three factors: codes, optionally with one password before or after them.
     pub factors: Option<Vec<Factor>>,
     /// Until this time, in milliseconds since 1970, users who never had an active token can log in with only their
-    /// password. 0: never, which is the default.
+    /// password. 0: never, which is the default. That also resets `waves`, `others_wait` and `rollout_emails`, unless
+    /// they are in the request.
     pub passthru_until_ms: Option<u64>,
+    /// The groups that have their own date in place of `passthru_until_ms`. A user in several has the earliest date.
+    pub waves: Option<Vec<Wave>>,
+    /// Whether users in no wave need only their password for as long as they have no date. Default: `false`.
+    pub others_wait: Option<bool>,
+    /// Whether users with a date are invited and reminded automatically. Default: `false`.
+    pub rollout_emails: Option<bool>,
     /// Default: `off`.
     pub enrolment: Option<Enrolment>,
     /// Whether codes are required even in a trusted browser. Default: `false`.

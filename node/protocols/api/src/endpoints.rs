@@ -241,6 +241,10 @@ endpoints! {
 
     LIST_INVITATIONS: Nothing => Page<Invitation> = Get "/invitations"
         "listInvitations" "Users" "List invited users with no factor or only passkeys".query::<PageQuery>();
+    SHOW_ROLLOUT: Nothing => RolloutProgress = Get "/rollout"
+        "showRollout" "Users" "Show how many users of each group with an enrolment deadline have enrolled";
+    LIST_ROLLOUT_USERS: Nothing => Page<RolloutUser> = Get "/rollout/users"
+        "listRolloutUsers" "Users" "List the users who still have to enrol, by ID".query::<RolloutQuery>();
     SEND_ENROLMENT_LINK: SendEnrolmentLink => EnrolmentLink = Post "/users/{user}/enrolment-link"
         "sendEnrolmentLink" "Users" "Send a link with which a user enrols a first token, or replaces a lost one"
         .conditional();

@@ -94,6 +94,8 @@ pub struct User {
     pub directory_groups: Vec<String>,
     /// Until this time, in milliseconds since 1970, the user can log in without a token to applications that permit it.
     pub enrol_by_ms: Option<u64>,
+    /// The next enrolment deadline that applies to the user, or else the last that has passed. Absent in lists.
+    pub deadline_ms: Option<u64>,
     /// The language for messages to the user: from the directory if it has one, else the one set in Quorate. Absent if
     /// neither is set.
     #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -202,7 +204,7 @@ pub struct ChangeUser {
     /// too.
     pub groups: Option<Vec<String>>,
     /// Until this time, in milliseconds since 1970, the user can log in without a token to applications that permit it.
-    /// 0: as long as the application permits it.
+    /// From level 5, it can be up to 90 days after the application's date. 0: as long as the application permits it.
     pub enrol_by_ms: Option<u64>,
     /// The language for messages to the user, such as `de` or `pt-BR`, if the directory has none. An empty value
     /// removes it.

@@ -65,6 +65,7 @@ pub fn counts_only_the_inside(site: &Site<'_>, browser: &mut Browser) -> Result<
             "/people",
             "/tokens",
             "/groups",
+            "/rollout",
             "/reports",
             "/audit",
             "/radius-sessions",

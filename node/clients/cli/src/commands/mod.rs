@@ -31,6 +31,7 @@ mod radius_session;
 mod rating;
 mod restart_turn;
 pub(crate) mod role;
+mod rollout;
 mod session;
 mod settings;
 mod statistics;
@@ -63,6 +64,7 @@ pub enum Command {
     Group(group::GroupCommand),
     Token(token::TokenCommand),
     Invitation(invitation::InvitationCommand),
+    Rollout(rollout::RolloutCommand),
     Import(import::ImportCommand),
     #[command(flatten)]
     Object(ObjectCommand),
@@ -111,6 +113,7 @@ impl Command {
             Self::Group(it) => it.perform(context).await,
             Self::Token(it) => it.perform(context).await,
             Self::Invitation(it) => it.perform(context).await,
+            Self::Rollout(it) => it.perform(context).await,
             Self::Import(it) => it.perform(context).await,
             Self::Object(it) => it.perform(context).await,
             Self::Text(it) => it.perform(context).await,

@@ -247,7 +247,7 @@ struct UserChange {
     #[arg(long)]
     group: Vec<String>,
     /// Allow the user to log in without a token until this time, in applications that permit it: a duration such as
-    /// 30d, a date in UTC, or never
+    /// 30d, a date in UTC, or never. It extends an application's date by at most 90 days
     #[arg(long, value_name = "WHEN")]
     enrol_by: Option<String>,
     /// Manager who approves the user's logins; overrides the manager from a directory; "" for none
@@ -620,6 +620,10 @@ fn text(user: &User) -> String {
         ),
         ("manager", or_dash(user.manager.as_deref().unwrap_or_default())),
     ];
+    lines.extend(
+        user.deadline_ms
+            .map(|at_ms| ("enrolment deadline", format!("{} UTC", utc(at_ms)))),
+    );
     if let Some(ends_ms) = user.ends_ms {
         let note = user
             .access_ends_ms

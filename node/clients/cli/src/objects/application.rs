@@ -3,16 +3,16 @@
 use clap::{Args, ValueEnum};
 use quorate_api::{
     Application, ApplicationSettings, Approval, AttestationSource, ConfiguredObject, Enrolment, Factor, OwnRules,
-    ReplyTexts, Way,
+    ReplyTexts, Wave, Way,
 };
-use quorate_message::counted;
+use quorate_message::{counted, utc};
 
 use super::{Help, Kind, NoExtras, Options};
 use crate::{
     api::Api,
     commands::policy,
     durations::{DurationArg, Span, Unit::Seconds},
-    exit::Done,
+    exit::{Done, Failure},
     options::{self, given, seconds_to_ms},
     output::{Table, duration, enabled, facts, joined_or, now_ms, remark, shown_or, yes_no},
     times,
@@ -23,6 +23,7 @@ Examples:
   quorate application create vpn --factor password --factor code
   quorate application set vpn --factor totp+yubikey
   quorate application set vpn --enrol registration-code
+  quorate application set vpn --wave pilot=14d --others-wait --rollout-emails
   quorate application set payroll --refuses-trust
   quorate application set payroll --device-bound-passkeys
   quorate application set wiki --risk-policy standard --risk-factor code
@@ -57,6 +58,11 @@ impl Kind for Application {
         let usual = |text: &Option<String>| shown_or(text.as_ref(), "default");
         let approval = self.approval.as_ref().map(approval_text);
         let risk_factors = Vec::from_iter(self.risk_factors.iter().map(factor_text));
+        let waves = Vec::from_iter(
+            self.waves
+                .iter()
+                .map(|it| format!("{} until {}", it.group, utc(it.until_ms))),
+        );
         facts(&[
             ("application", self.name.clone()),
             ("id", self.id.clone()),
@@ -65,7 +71,9 @@ impl Kind for Application {
             ("risk policy", shown_or(self.risk_policy.as_ref(), "none")),
             ("risk factors", joined_or(&risk_factors, "none")),
             ("approval", shown_or(approval, "not needed")),
-            ("login without a token", until(self.passthru_until_ms)),
+            ("login without a token", until(self.passthru_until_ms, self.others_wait)),
+            ("waves", joined_or(&waves, "none")),
+            ("roll-out emails", yes_no(self.rollout_emails)),
             ("first token", enrolment_text(self.enrolment).to_owned()),
             ("refuses trusted browsers", yes_no(self.refuses_trust)),
             ("refuses spare codes", yes_no(self.refuses_spare_codes)),
@@ -86,6 +94,9 @@ impl Kind for Application {
     }
 
     async fn advise(&self, api: &Api, sent: &ApplicationSettings, _is_new: bool) {
+        if sent.waves.as_ref().is_some_and(|it| !it.is_empty()) && !self.rollout_emails {
+            remark("note: users get no automatic invitations or reminders; turn them on with --rollout-emails");
+        }
         if sent.enrolment == Some(Enrolment::Password) {
             policy::warn_of_password_enrolment(api).await;
         }
@@ -158,6 +169,15 @@ pub struct Settings {
     /// 90d, a date in UTC, or never
     #[arg(long, value_name = "WHEN")]
     passthru_until: Option<String>,
+    /// Give a group its own date in place of --passthru-until; repeat for more ("" for none). Replaces all waves
+    #[arg(long, value_name = "GROUP=WHEN")]
+    wave: Option<Vec<String>>,
+    /// Whether users in no wave need only their password for as long as --passthru-until is not set
+    #[arg(long)]
+    others_wait: Option<bool>,
+    /// Whether users with a date are invited, and reminded a week and a day before it
+    #[arg(long)]
+    rollout_emails: Option<bool>,
     /// Whether users who never had an active token can enrol one during a login
     #[arg(long, value_enum)]
     enrol: Option<Enrol>,
@@ -232,6 +252,9 @@ impl Options<ApplicationSettings> for Settings {
             name,
             factors: given(factors.collect()),
             passthru_until_ms: self.passthru_until.as_deref().map(times::coming_ms).transpose()?,
+            waves: self.wave.map(waves).transpose()?,
+            others_wait: self.others_wait,
+            rollout_emails: self.rollout_emails,
             enrolment: self.enrol.map(Enrol::of),
             refuses_trust: self.refuses_trust,
             refuses_spare_codes: self.refuses_spare_codes,
@@ -255,6 +278,20 @@ impl Options<ApplicationSettings> for Settings {
             ..ApplicationSettings::default()
         })
     }
+}
+
+fn waves(typed: Vec<String>) -> Done<Vec<Wave>> {
+    let wave = |typed: String| -> Done<Wave> {
+        // A distinguished name contains equals signs too.
+        let (group, when) = typed.rsplit_once('=').ok_or_else(|| {
+            Failure::refused(format!("\"{typed}\" has no date")).advise("write a wave as GROUP=WHEN, such as pilot=14d")
+        })?;
+        Ok(Wave {
+            group: group.to_owned(),
+            until_ms: times::coming_ms(when)?,
+        })
+    };
+    options::filled(typed).into_iter().map(wave).collect()
 }
 
 /// Whether users can enrol their first token during a login.
@@ -331,8 +368,9 @@ pub fn factor_text(factor: &Factor) -> String {
 }
 
 /// How much longer something is allowed, in words.
-fn until(at_ms: Option<u64>) -> String {
+fn until(at_ms: Option<u64>, is_undated: bool) -> String {
     match at_ms {
+        None if is_undated => "allowed until a date is set".to_owned(),
         None => "not allowed".to_owned(),
         Some(at_ms) if at_ms <= now_ms() => "no longer allowed".to_owned(),
         Some(at_ms) => format!("allowed for another {}", duration(at_ms - now_ms())),

@@ -156,6 +156,11 @@ fn lines(rule: RuleKind, subject: &str) -> [&'static str; 3] {
             "The address data of {name} is still missing or out of date",
             "Resolved: The address data of {name} was missing or out of date",
         ],
+        RuleKind::EnrolmentDeadline => [
+            "Users have not enrolled for {name}",
+            "Users have still not enrolled for {name}",
+            "The alert about the enrolment deadline of {name} has ended",
+        ],
         RuleKind::NodeConflict => [
             "Node {name} was cloned or conflicts with the leader",
             "Node {name} still has a clone or conflicts with the leader",

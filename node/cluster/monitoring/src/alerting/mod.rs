@@ -12,6 +12,7 @@
 
 mod account_ends;
 mod board;
+mod deadlines;
 mod expiries;
 mod headline;
 mod isolation;
@@ -95,6 +96,11 @@ pub fn start(settings: FileSettings<'_>, deps: Deps, background: &mut Background
     let now_ms = SystemClock.now_ms();
     let (current, ending) = watch::channel(Vec::new());
     background.spawn(Job::Monitoring, account_ends::keep(deps.process.clone(), current));
+    let (current, deadlines) = watch::channel(Vec::new());
+    background.spawn(
+        Job::Monitoring,
+        deadlines::keep(deps.process.clone(), deps.raft.clone(), current),
+    );
     let (current, expiries) = watch::channel(Fact::Expiries(Default::default()));
     background.spawn(Job::Monitoring, expiries::keep(deps.process.clone(), current));
     let mut watch = Watch {
@@ -111,6 +117,7 @@ pub fn start(settings: FileSettings<'_>, deps: Deps, background: &mut Background
         first_own: 0,
         ending,
         backup_seen_ms: None,
+        deadlines,
         expiries,
         references: references::References::default(),
         tightenings: upgrade::Tightenings::default(),
@@ -145,6 +152,7 @@ struct Watch {
     /// End of the last backup that the rules have seen, in ms since 1970.
     backup_seen_ms: Option<u64>,
     ending: watch::Receiver<account_ends::Subjects>,
+    deadlines: watch::Receiver<deadlines::Subjects>,
     expiries: watch::Receiver<Fact>,
     references: references::References,
     tightenings: upgrade::Tightenings,
@@ -209,6 +217,7 @@ impl Watch {
         self.references.refresh(&self.deps.process.replica.state());
         let has_jumped = !self.deps.process.replica.state().time_jumps().is_empty();
         let on_demand = [
+            (RuleKind::EnrolmentDeadline, !self.deadlines.borrow().is_empty()),
             (RuleKind::NodeConflict, has_conflicts),
             (RuleKind::AccountsEnding, !self.ending.borrow().is_empty()),
             (RuleKind::ClockJumped, has_jumped),
@@ -317,6 +326,8 @@ impl Watch {
         let status = self.deps.raft.status();
         self.machine.observe(now_ms, &self.expiries.borrow());
         let (rule, subjects) = (RuleKind::AccountsEnding, self.ending.borrow().clone());
+        self.machine.observe(now_ms, &Fact::Subjects { rule, subjects });
+        let (rule, subjects) = (RuleKind::EnrolmentDeadline, self.deadlines.borrow().clone());
         self.machine.observe(now_ms, &Fact::Subjects { rule, subjects });
         let outside = self.outside_facts();
         let seen = self.deps.process.replica.status();

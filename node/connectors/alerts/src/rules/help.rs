@@ -36,6 +36,7 @@ impl RuleKind {
             Self::HighRiskLogin => Help::at("docs/guide/operate/alerts.md#a-login-was-rated-high"),
             Self::PasswordSpraying => Help::at("docs/guide/operate/alerts.md#password-spraying"),
             Self::AddressSourceStale => Help::at("docs/guide/operate/address-data.md#refreshes-and-failures"),
+            Self::EnrolmentDeadline => Help::at("docs/guide/users/rollout.md#before-a-deadline"),
             Self::NodeConflict => Help::at("docs/guide/operate/runbooks/reverted-or-cloned.md"),
             Self::NodeIsolated | Self::MemberIsolated => Help::at("docs/guide/operate/alerts.md#a-node-is-isolated"),
             Self::IsolationEnding => Help::at("docs/guide/operate/alerts.md#an-isolation-is-ending"),

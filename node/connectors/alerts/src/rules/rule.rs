@@ -90,6 +90,8 @@ pub enum RuleKind {
     AddressSourceStale,
     /// A copy of a node has called, or a node's history conflicts with the leader's.
     NodeConflict,
+    /// Users who have not enrolled will be locked out within a week, or have just been.
+    EnrolmentDeadline,
     /// The next cluster level will reject logins that work today, or ask for more.
     StricterUpgrade,
     /// A name in the configuration no longer matches the same entries of a directory.
@@ -125,6 +127,7 @@ impl RuleKind {
                 | RuleKind::FailureRate
                 | RuleKind::AccountsEnding
                 | RuleKind::LoginDisowned
+                | RuleKind::EnrolmentDeadline
                 | RuleKind::HighRiskLogin
                 | RuleKind::PasswordSpraying
         )
@@ -134,6 +137,7 @@ impl RuleKind {
     #[must_use]
     pub fn is_important(self) -> bool {
         self.urgency() == Urgency::Critical
+            || self == RuleKind::EnrolmentDeadline
             || self == RuleKind::ClockJumped
             || self == RuleKind::AccountsEnding
             || self == RuleKind::StricterUpgrade
@@ -170,6 +174,7 @@ impl RuleKind {
             | RuleKind::DiskFilling
             | RuleKind::AddressSourceStale
             | RuleKind::LoginDisowned
+            | RuleKind::EnrolmentDeadline
             | RuleKind::HighRiskLogin
             | RuleKind::ClockJumped
             | RuleKind::AccountsEnding
@@ -208,6 +213,7 @@ impl RuleKind {
             | RuleKind::DirectoryUnreadable
             | RuleKind::FormerNode
             | RuleKind::NodeConflict
+            | RuleKind::EnrolmentDeadline
             | RuleKind::HighRiskLogin
             | RuleKind::ClockJumped
             | RuleKind::AccountsEnding

@@ -40,6 +40,8 @@ fn of_change(change: &ChangeEntry) -> Option<&'static str> {
 fn is_invitation(change: &ChangeEntry) -> bool {
     let kinds = change.differences.iter().flatten().filter(|it| &*it.setting == "kind");
     let mut kinds = kinds.flat_map(|it| it.old.iter().chain(&it.new));
-    matches!(change.kind, ChangeKind::SendReminder | ChangeKind::InviteNewUser)
-        || kinds.any(|kind| matches!(kind, Value::Labels(label) if &**label == CodeKind::Registration.into_str()))
+    matches!(
+        change.kind,
+        ChangeKind::SendReminder | ChangeKind::WarnOfDeadline | ChangeKind::InviteNewUser
+    ) || kinds.any(|kind| matches!(kind, Value::Labels(label) if &**label == CodeKind::Registration.into_str()))
 }

@@ -315,6 +315,9 @@ impl Authenticator {
         if known_as(&now) != known_as(state) || now.is_spent(conversation) != state.is_spent(conversation) {
             return Err(Interrupted::StateChanged);
         }
+        if let Some(user) = self.overdue_user(state, login, seal.conversation()) {
+            Box::pin(self.note_missed_deadline(login, user)).await;
+        }
         let binding = StateBinding {
             cluster: state.cluster().ok_or(Silence::Refused)?.id,
             client: login.request.client.0,

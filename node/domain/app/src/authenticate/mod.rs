@@ -53,6 +53,7 @@ mod lookup;
 #[cfg(test)]
 mod lookup_tests;
 mod memory;
+mod missed_deadline;
 mod name_code;
 #[cfg(test)]
 mod network_tests;

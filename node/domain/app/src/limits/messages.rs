@@ -18,6 +18,12 @@ pub const NEW_USER_POLL: Duration = Duration::from_secs(5);
 /// some of them.
 pub const REMINDERS_PER_ROUND: usize = 20;
 
+/// How long before an enrolment deadline its alert starts, in ms: time enough to call those who get no email.
+pub const DEADLINE_ALERT_BEFORE_MS: u64 = 7 * 86_400_000;
+
+/// How long after the deadline the alert lasts, in ms: over a weekend.
+pub const DEADLINE_ALERT_AFTER_MS: u64 = 3 * 86_400_000;
+
 /// Consecutive failed reminders that suggest an outage, rather than a wrong address.
 pub const REMINDER_FAILURES: usize = 3;
 

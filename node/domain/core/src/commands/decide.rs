@@ -152,6 +152,7 @@ fn dispatch(state: &State, stamp: Stamp, now_ms: u64, command: &Command) -> Resu
         Command::RecordAccounting(record) => record.decide(state),
         Command::EnrolMachine(enrol) => enrol.decide(state, now_ms),
         Command::CheckInMachine(check_in) => check_in.decide(state, now_ms),
+        Command::NoteDeadline(note) => note.decide(state, now_ms),
         Command::BindNames(bind) => bind.decide(state),
         Command::NoteSync(note) => note.decide(state, now_ms),
     }

@@ -4,7 +4,7 @@
 //! The link is in a challenge, after the right password. The conversation continues as after any challenge for a code:
 //! a code of the new token completes it, and any other answer is the reject that would have come at once.
 //!
-//! Caveat: like every challenge, it leaves no record until it is answered.
+//! Caveat: like every challenge, it leaves no record until it is answered, except after an enrolment deadline.
 
 use std::sync::Arc;
 
@@ -22,6 +22,7 @@ use crate::{
         records::{ClientKind, CodeKind, CodeKinds, TokenKind, User},
         state::State,
     },
+    values::level::LevelRule,
 };
 
 impl State {
@@ -95,12 +96,18 @@ pub(super) struct Signpost {
 
 /// None if the user needs none, or the login cannot show it.
 pub(super) fn signpost(state: &State, plan: &Plan, account: &Account, now_ms: u64) -> Option<Signpost> {
-    // A page can ask for a passkey.
+    let ignores_spent_codes = state.level().has(LevelRule::Rollouts);
     let lacks_factor = || {
-        plan::has_never_enrolled(state, &account.user)
-            && (plan::is_newcomer(state, &account.user) || !plan.kind.has_sessions())
+        let is_new = match ignores_spent_codes {
+            true => plan::needs_first_token(state, &account.user),
+            false => plan::has_never_enrolled(state, &account.user),
+        };
+        // A page can ask for a passkey.
+        let has_passkey = state.tokens_of(account.user.id).any(|it| it.kind == TokenKind::Passkey);
+        is_new && !(has_passkey && plan.kind.has_sessions())
     };
-    let is_needed = account.tokens.iter().all(|token| token.kind == TokenKind::Registration)
+    let mut tokens = account.tokens.iter();
+    let is_needed = tokens.all(|token| token.kind == TokenKind::Registration || method::is_used_up(token))
         && lacks_factor()
         && plan.has_prompts
         && plan.kind != ClientKind::Portal;

@@ -35,6 +35,7 @@ mod renewal;
 mod replies;
 mod restore;
 mod restore_access;
+mod rollout;
 mod samples;
 mod scopes;
 mod script;

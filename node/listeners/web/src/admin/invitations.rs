@@ -102,7 +102,7 @@ fn shape(state: &State, user: &User, now_ms: u64) -> Invitation {
     }
 }
 
-fn label(fate: RowOutcome) -> &'static str {
+pub(super) fn label(fate: RowOutcome) -> &'static str {
     match fate {
         RowOutcome::Mailed => "mailed",
         RowOutcome::MailUnconfirmed => "mail_unconfirmed",

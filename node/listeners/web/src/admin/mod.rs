@@ -44,6 +44,7 @@ pub(crate) mod relink;
 pub(crate) mod restart_turn;
 pub(crate) mod risk_what_if;
 pub(crate) mod roles;
+pub(crate) mod rollout;
 pub(crate) mod sessions;
 pub(crate) mod statistics;
 pub(crate) mod texts;

@@ -222,7 +222,11 @@ pub(crate) async fn confirm_credentials(call: Call<Nothing>) -> Answer<User> {
 }
 
 pub(super) fn reply(site: &Site, actor: Actor, user: &Arc<quorate_core::User>) -> Reply<User> {
-    Reply::revised(shape(site, actor, user), user.revision.0)
+    let shown = User {
+        deadline_ms: quorate_core::plan::deadline_ms(&site.replica.state(), user, site.clock.now_ms()),
+        ..shape(site, actor, user)
+    };
+    Reply::revised(shown, user.revision.0)
 }
 
 fn shape(site: &Site, actor: Actor, user: &Arc<quorate_core::User>) -> User {
@@ -264,6 +268,7 @@ fn shape(site: &Site, actor: Actor, user: &Arc<quorate_core::User>) -> User {
         may_trust: user.may_trust(policy),
         groups: strings(user.local.iter().flat_map(|local| local.groups.iter())),
         directory_groups: strings(user.origin.iter().flat_map(|origin| origin.groups.iter())),
+        deadline_ms: None,
         enrol_by_ms: user.local.as_ref().and_then(|local| local.enrol_by_ms),
         attributes: match sees_attributes(&state, actor, user) {
             true => local_attributes(user),

@@ -42,3 +42,26 @@ async fn a_user_who_chooses_a_password_is_invited_only_by_email() {
     let tried = node.post("invitations", json!({"users": ["cora"]})).await;
     assert_eq!(tried, json!({"items": [{"user": "cora", "result": "not_mailable"}]}));
 }
+
+#[tokio::test]
+async fn a_rollout_lists_who_is_missing_until_it_is_ended() {
+    let (node, at_ms) = (Node::upgraded().await, crate::support::NOW_MS + 86_400_000);
+    let waves = json!([{"group": "pilot", "until_ms": at_ms}]);
+    let vpn = json!({"name": "vpn", "factors": [["password"], ["code"]], "waves": waves, "others_wait": true});
+    assert_eq!(node.post("applications", vpn).await["waves"], waves);
+    let client = json!({"name": "gateway", "networks": ["192.0.2.0/24"], "application": "vpn"});
+    node.post("clients", client).await;
+    for name in ["alice", "bob"] {
+        node.post("users", json!({"name": name})).await;
+    }
+    node.patch("users/alice", json!({"groups": ["pilot"]})).await;
+    let others = json!({"application": "vpn", "enrolled": 0, "missing": 1});
+    assert_eq!(node.get("rollout").await["groups"][1], others);
+    let due = format!("rollout/users?until_ms={at_ms}&unreachable=true");
+    assert_eq!(node.get(&due).await["items"][0]["user"], "alice");
+
+    node.patch("users/alice", json!({"enrol_by_ms": at_ms + 1})).await;
+    assert_eq!(node.get(&due).await["items"], json!([]));
+    node.patch("applications/vpn", json!({"passthru_until_ms": 0})).await;
+    assert_eq!(node.get("rollout").await["groups"], json!([]));
+}

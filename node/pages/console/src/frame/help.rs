@@ -73,6 +73,7 @@ static PAGES: &[(&str, Help)] = &[
     ("/reset-profiles", Help::at("docs/guide/users/password-reset.md")),
     ("/risk-policies", Help::at("docs/guide/users/risk.md")),
     ("/role-mappings", Help::at("docs/guide/operate/role-mappings.md")),
+    ("/rollout", Help::at("docs/guide/users/rollout.md")),
     ("/rules", Help::at("docs/guide/users/rules.md")),
     ("/scopes", Help::at("docs/guide/operate/scopes.md")),
     ("/search", Help::at("docs/guide/operate/console.md#search")),

@@ -45,6 +45,7 @@ mod reports;
 mod reset_profiles;
 mod risk_policies;
 mod role_mappings;
+mod rollout;
 mod rules;
 mod scopes;
 mod search;
@@ -81,6 +82,7 @@ static MENU: &Menu = &[
         Entry::Page(t("Users"), "/people", ReadUsers),
         Entry::Page(t("Groups"), "/groups", ReadUsers),
         Entry::Page(t("Tokens"), "/tokens", ReadUsers),
+        Entry::Page(t("Roll-out"), "/rollout", ReadUsers),
         Entry::Page(t("Import"), "/imports", ManageUsers),
     ]),
     Section(t("Audit log"), "list", &[
@@ -207,6 +209,7 @@ fn routes() -> Routes {
     routes = ratings::routes(routes);
     routes = readiness::routes(routes, &clients::CLIENTS);
     routes = reports::routes(routes);
+    routes = rollout::routes(routes);
     routes = search::routes(routes);
     routes = setup::routes(routes);
     routes = texts::routes(routes);

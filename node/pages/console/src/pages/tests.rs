@@ -71,6 +71,7 @@ const FORMS: &[(&str, &str, &str)] = &[
     ("appearance", "", ""),
     ("exports", "", ""),
     ("imports", "", ""),
+    ("rollout", "", ""),
     ("setup", "", ""),
 ];
 

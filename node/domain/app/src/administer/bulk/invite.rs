@@ -43,7 +43,7 @@ pub(super) fn judge_reminder(state: &State, user: &User, now_ms: u64) -> RowOutc
 }
 
 /// How an invitation would reach the user.
-fn way(state: &State, user: &User, now_ms: u64) -> RowOutcome {
+pub(super) fn way(state: &State, user: &User, now_ms: u64) -> RowOutcome {
     if UserState::of(state, user, now_ms) == UserState::Disabled {
         RowOutcome::Disabled
     } else if needs_enrolment_allowed(state, user) {

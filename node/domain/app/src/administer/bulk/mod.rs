@@ -14,6 +14,9 @@ mod new_user_tests;
 mod new_users;
 mod registration;
 mod reminders;
+mod rollout;
+#[cfg(test)]
+mod rollout_tests;
 mod rounds;
 mod route;
 mod schedule;
@@ -32,6 +35,7 @@ use zeroize::{Zeroize, Zeroizing};
 pub use self::invite::needs_enrolment_allowed;
 pub use self::judge::{BulkAction, RowOutcome, TokenAction, UserAction};
 pub use self::link::SentLink;
+pub use self::rollout::MissingFilter;
 pub use self::rounds::InvitationRound;
 pub use self::route::takes_registration_codes;
 use super::{AdminError, Listings, Submitter, Tokens};

@@ -83,6 +83,8 @@ fn is_due(state: &State, token: &Token, now_ms: u64) -> bool {
         && state.cluster().and_then(|cluster| cluster.restored_ms) < Some(sent_ms)
         && state
             .user(token.user)
+            // A roll-out has its own reminders.
+            .filter(|user| user.deadline_notes().warning.is_none_or(|it| it.deadline_ms <= sent_ms))
             .filter(|user| !lists::has_passkey(state, user, now_ms))
             .is_some_and(|user| invite::judge_reminder(state, user, now_ms) == RowOutcome::Mailed)
 }

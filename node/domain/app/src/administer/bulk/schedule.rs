@@ -1,11 +1,12 @@
-//! The emails that the leader sends by itself: invitations of new users, then reminders. They share one rate limit.
+//! The emails that the leader sends by itself: invitations of new users, warnings of enrolment deadlines, then
+//! reminders. They share one rate limit.
 
 use std::time::Duration;
 
 use quorate_core::{Actor, Change, Report, Revision, TokenId, UserId};
 use tokio::time::Instant;
 
-use super::BulkActions;
+use super::{BulkActions, rollout};
 use crate::cluster::jobs;
 use crate::{AdminError, Message, limits};
 
@@ -15,6 +16,7 @@ pub(super) const THIS_NODE: Actor = Actor::Root { uid: 0 };
 #[derive(Debug, Clone, Copy)]
 enum Due {
     Invitation(UserId),
+    Warning(UserId),
     Reminder(TokenId),
 }
 
@@ -44,13 +46,15 @@ impl BulkActions {
         }
     }
 
-    /// Waits for the next search. That comes sooner if a change since `searched` may have brought a new user.
+    /// Waits for the next search. That comes sooner if a change since `searched` may have brought a new user or date.
     async fn idle(&self, searched: Revision) {
         let until = Instant::now() + limits::REMINDER_IDLE;
         while Instant::now() < until {
             jobs::pause(limits::NEW_USER_POLL).await;
             let state = self.submitter.state();
-            if state.revision() != searched && state.directories().any(|it| it.invites_new_users) {
+            let invites = state.directories().any(|it| it.invites_new_users)
+                || rollout::sends_warnings(&state, self.submitter.clock.now_ms());
+            if state.revision() != searched && invites {
                 return;
             }
         }
@@ -59,12 +63,19 @@ impl BulkActions {
     /// One round. Returns how long to pause after it; none if nothing was due.
     pub(super) async fn send_due(&self) -> Result<Option<Duration>, AdminError> {
         let invitations = self.due_invitations().await?.into_iter().map(Due::Invitation);
+        let warnings = self.due_warnings().await?.into_iter().map(Due::Warning);
         let reminders = self.due_reminders().await?.into_iter().map(Due::Reminder);
-        let due = Vec::from_iter(invitations.chain(reminders).take(limits::REMINDERS_PER_ROUND));
+        let due = Vec::from_iter(
+            invitations
+                .chain(warnings)
+                .chain(reminders)
+                .take(limits::REMINDERS_PER_ROUND),
+        );
         let mut failures = 0;
         for email in due.iter().copied() {
             let report = match email {
                 Due::Invitation(user) => self.invite_new_user(user).await?,
+                Due::Warning(user) => self.warn(user).await?,
                 Due::Reminder(token) => self.remind(token).await?,
             };
             match report {

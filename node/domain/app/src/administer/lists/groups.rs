@@ -3,6 +3,7 @@
 //! Groups are not stored, so the list is made from the groups that users are in and those that the configuration names.
 //! A row stands for a name, as in a rule: groups of that name in Quorate and in several directories share one row.
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
@@ -10,7 +11,7 @@ use quorate_core::audit::Object;
 use quorate_core::{DirectoryId, Group, State, plan};
 use quorate_credentials::fold_text;
 
-use super::{Listed, Needle, Window};
+use super::{Listed, Needle, UserFilter, Window};
 use crate::users::groups::group_with_keys;
 
 /// Which groups are listed.
@@ -28,8 +29,10 @@ pub struct GroupFilter {
 #[derive(Debug, PartialEq, Eq)]
 pub struct ListedGroup {
     pub name: String,
-    /// The length of the list of users with this name as [`super::UserFilter::group`].
+    /// The length of the list of users with this name as [`UserFilter::group`].
     pub members: usize,
+    /// Those of them whom [`UserFilter::without_factor`] lists.
+    pub without_factor: usize,
     /// Where its members have it from; `None` for a local group.
     pub sources: BTreeSet<Option<DirectoryId>>,
     /// The configured objects that name it. Empty unless the reader may see the configuration.
@@ -53,7 +56,7 @@ impl GroupFilter {
         now_ms: u64,
         window: Window<()>,
     ) -> Listed<ListedGroup> {
-        let (members, users) = (members(state), state.user_count());
+        let (members, is_without_factor) = (members(state), LazyCell::new(|| without_factor(state, now_ms)));
         let uses = if sees_configuration {
             uses(state)
         } else {
@@ -69,9 +72,11 @@ impl GroupFilter {
             let wanted = group_with_keys(state, shown);
             let is_meant = |named: &Group| wanted.means(named, None) || held.iter().any(|it| named.means(it.0, it.1));
             let uses = uses.iter().filter(|(named, _)| is_meant(named));
+            let own = positions(&wanted, &members, state.user_count());
             ListedGroup {
                 name: (*shown).to_owned(),
-                members: count(&wanted, &members, users),
+                members: own.len(),
+                without_factor: own.iter().filter(|position| is_without_factor[**position]).count(),
                 sources: held.iter().map(|it| it.1).collect(),
                 uses: uses.flat_map(|(_, objects)| objects).copied().collect(),
             }
@@ -127,14 +132,26 @@ fn members(state: &State) -> Vec<(Held<'_>, Vec<usize>)> {
     members
 }
 
+/// For each position among all users, whether that user lacks a factor.
+fn without_factor(state: &State, now_ms: u64) -> Vec<bool> {
+    let filter = UserFilter::without_factor();
+    let mut lacking = filter.matches(state, now_ms).peekable();
+    Vec::from_iter(
+        state
+            .users_by_id()
+            .map(|user| lacking.next_if(|it| it.id == user.id).is_some()),
+    )
+}
+
 /// A user who has a group from both a directory and Quorate counts once.
-fn count(wanted: &Group, members: &[(Held<'_>, Vec<usize>)], users: usize) -> usize {
+fn positions(wanted: &Group, members: &[(Held<'_>, Vec<usize>)], users: usize) -> Vec<usize> {
     let mut is_counted = vec![false; users];
     let meant = members.iter().filter(|(held, _)| wanted.means(held.0, held.1));
     let positions = meant.flat_map(|(_, positions)| positions);
     positions
         .filter(|position| !std::mem::replace(&mut is_counted[**position], true))
-        .count()
+        .copied()
+        .collect()
 }
 
 /// Includes the groups that clients give to devices which they accept by MAC address.

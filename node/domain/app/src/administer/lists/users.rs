@@ -77,7 +77,7 @@ impl UserFilter {
         }
     }
 
-    /// Users who have no token that they could log in with.
+    /// Users who are not disabled, and have no token that they could log in with.
     #[must_use]
     pub fn without_factor() -> Self {
         Self {
@@ -148,7 +148,13 @@ impl UserFilter {
             UserState::Ending => state.upcoming_end_ms(user, now_ms).is_some(),
             _ => UserState::of(state, user, now_ms) == wanted,
         };
-        self.state.is_none_or(has_state) && self.roles.is_none_or(has_role) && self.directory.is_none_or(is_from)
+        // Leavers need no factor. The API has always included them.
+        let hides_disabled =
+            self.state.is_none() && self.factor == Some(FactorState::Missing) && !self.ignores_passkeys;
+        !(hides_disabled && has_state(UserState::Disabled))
+            && self.state.is_none_or(has_state)
+            && self.roles.is_none_or(has_role)
+            && self.directory.is_none_or(is_from)
     }
 
     fn fits_tokens(&self, state: &State, user: &User, now_ms: u64) -> bool {

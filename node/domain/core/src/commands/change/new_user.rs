@@ -38,7 +38,10 @@ impl Decide for InviteNewUser {
         let user = state.user(self.code.user).ok_or(Refusal::NotFound)?;
         let is_emailed = self.code.kind == TokenKind::Registration && self.code.verified && !self.code.hint.is_empty();
         require(is_emailed, Field::Hint)?;
-        Refusal::Conflict.unless(state.awaits_invitation(user) || state.invites_at_sign_in(user, state.stamp().ms))?;
+        // The warning of a deadline has its own note, which only one node can make.
+        let is_warning = user.deadline_notes().warning.is_some_and(|it| !it.is_confirmed);
+        Refusal::Conflict
+            .unless(is_warning || state.awaits_invitation(user) || state.invites_at_sign_in(user, state.stamp().ms))?;
         self.code.decide(state, revision)
     }
 

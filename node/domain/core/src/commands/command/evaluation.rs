@@ -67,6 +67,7 @@ impl Command {
             | Command::FoldGroups(_)
             | Command::NoteSync(_)
             | Command::BindNames(_)
+            | Command::NoteDeadline(_)
             | Command::GrantAccess(_)
             | Command::Federate(_)
             | Command::CompleteEap(_)

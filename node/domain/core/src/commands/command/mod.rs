@@ -42,6 +42,7 @@ mod keep_key;
 mod machine;
 mod maintain;
 mod note_address;
+mod note_deadline;
 mod note_password_change;
 mod note_running_time;
 mod note_sync;
@@ -113,6 +114,7 @@ pub use self::{
     machine::{CheckInMachine, EnrolMachine, MachineContact},
     maintain::{Maintain, Maintenance, NodeOrder},
     note_address::NoteAddress,
+    note_deadline::{DeadlineStep, NoteDeadline},
     note_password_change::NotePasswordChange,
     note_running_time::NoteRunningTime,
     note_sync::NoteSync,
@@ -320,6 +322,9 @@ pub enum Command {
     /// Records which entries the configured names have in a directory.
     #[n(780)]
     BindNames(#[n(0)] BindNames),
+    /// Records an email about a user's enrolment deadline, or a login that has stopped at it.
+    #[n(835)]
+    NoteDeadline(#[n(0)] NoteDeadline),
     /// Records that a directory was synchronised.
     #[n(111)]
     NoteSync(#[n(0)] NoteSync),
@@ -402,6 +407,7 @@ impl Command {
             Command::RecordAccounting(record) => record.required_level(),
             Command::EnrolMachine(_) | Command::CheckInMachine(_) => Level::THIRD,
             Command::FoldGroups(_) | Command::CompleteEap(_) => Level::THIRD,
+            Command::NoteDeadline(_) => LevelRule::Rollouts.level(),
             Command::BindNames(_) => LevelRule::BoundNames.level(),
             Command::NoteSync(note) => note.required_level(),
             Command::NotePasswordChange(note) => note.required_level(),

@@ -105,6 +105,7 @@ impl Command {
             | Command::EnrolMachine(_)
             | Command::CheckInMachine(_)
             | Command::NoteAddress(_)
+            | Command::NoteDeadline(_)
             | Command::RenewIsolation(_)
             | Command::StoreSerials(_)
             | Command::NoteCrlDownload(_)

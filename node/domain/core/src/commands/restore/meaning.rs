@@ -60,6 +60,8 @@ impl ChangeKind {
             Kind::LoseToken                => Withdraws,
             Kind::ReplaceToken             => Creates,
             Kind::CallerIdentified         => Nothing,
+            Kind::WarnOfDeadline           => Nothing,
+            Kind::DeadlineMissed           => Nothing,
             Kind::SendReminder             => Nothing,
             Kind::InviteNewUser            => Creates,
             Kind::AllowEnrolment           => Nothing,

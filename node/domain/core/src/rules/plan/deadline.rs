@@ -10,7 +10,7 @@ use crate::{
     plan::{LoginContext, Plan, Waiver, anywhere, has_never_enrolled, has_passkey, needs_first_token, plan, plan_by},
     stored::{
         configured::{Application, Client, Rule},
-        records::{ClientKind, CodeKind, Deadline, Role, User, is_in_any, may_be_in_any},
+        records::{ClientKind, CodeKind, Deadline, Role, User, Wave, is_in_any, may_be_in_any},
         state::State,
     },
     values::level::LevelRule,
@@ -24,8 +24,10 @@ pub fn deadline_ms(state: &State, user: &User, now_ms: u64) -> Option<u64> {
     }
     let planner = GracePlanner::new(state, now_ms);
     let plans = state.clients().flat_map(|client| planner.plans(client, user));
-    let dates = plans.filter_map(|plan| plan.deadline?.at_ms());
-    dates.min_by_key(|at_ms| (*at_ms <= now_ms, at_ms.abs_diff(now_ms)))
+    plans
+        .filter_map(|plan| plan.deadline)
+        .min_by_key(|it| it.relevance(now_ms))?
+        .at_ms()
 }
 
 /// Plans logins that have not happened, to find their deadlines.
@@ -55,7 +57,8 @@ impl<'a> GracePlanner<'a> {
             ClientKind::Console => user.role != Role::User,
             kind => !kind.controls_accounts(),
         };
-        if !(is_open && client.enabled && user.enabled && user.is_active()) {
+        let is_active = user.enabled && user.is_active() && !state.has_account_ended(user, self.now_ms);
+        if !(is_open && client.enabled && is_active) {
             return Vec::new();
         }
         let context = LoginContext::of_user(client, user, self.now_ms);
@@ -120,17 +123,20 @@ pub(super) fn must_use_temporary_code(state: &State, user: &User, now_ms: u64) -
 }
 
 impl Application {
-    /// The earliest date among the user's waves, or else that of everyone else. A wave that the user only may be in
-    /// can shorten the grace period, but neither lengthen it nor give one.
-    pub(super) fn deadline_by_groups(&self, user: &User) -> Option<Deadline> {
+    /// The earliest wave that the user is in.
+    pub fn wave_of(&self, user: &User) -> Option<&Wave> {
         let own = self
             .waves()
             .iter()
             .filter(|it| is_in_any(user, slice::from_ref(&it.group)));
-        let certain = own
-            .map(|it| Deadline::At(it.until_ms))
-            .min()
-            .or(self.others_deadline())?;
+        own.min_by_key(|it| it.until_ms)
+    }
+
+    /// The earliest date among the user's waves, or else that of everyone else. A wave that the user only may be in
+    /// can shorten the grace period, but neither lengthen it nor give one.
+    pub(super) fn deadline_by_groups(&self, user: &User) -> Option<Deadline> {
+        let own = self.wave_of(user).map(|it| Deadline::At(it.until_ms));
+        let certain = own.or(self.others_deadline())?;
         let known_until = user.origin.as_ref().and_then(|origin| origin.groups_known_until);
         let is_unknown = known_until.is_some_and(|known_until| self.revision > known_until);
         let possible = self

@@ -82,6 +82,12 @@ with_change_kinds!({
         /// An invitation was renewed for a scheduled reminder.
         #[n(370)]
         SendReminder,
+        /// A message gateway has accepted an email about a user's enrolment deadline.
+        #[n(835)]
+        WarnOfDeadline,
+        /// A login has stopped because the user had not enrolled by the deadline.
+        #[n(836)]
+        DeadlineMissed,
         /// A directory's new user was invited automatically.
         #[n(600)]
         InviteNewUser,

@@ -61,7 +61,8 @@ pub enum Actor {
         #[n(0)]
         source: IpAddr,
     },
-    /// A RADIUS device that was asked to end a session. Never the actor of an administrative command.
+    /// A RADIUS device that was asked to end a session, or the client at which a user has missed an enrolment deadline.
+    /// Never the actor of an administrative command.
     #[n(31)]
     Nas {
         #[n(0)]

@@ -103,7 +103,7 @@ pub use self::{
     restrictions::{KeptRestrictions, Restrictions},
     retention::Retention,
     role::{MappedRole, Mfa, Role, RoleRule, Trust, is_multi_factor},
-    rollout::{Deadline, Rollout, Wave},
+    rollout::{Deadline, DeadlineNotes, DeadlineWarning, Rollout, Wave},
     sent::{Channel, Dispatch, Report, SentCode, StartedLogin},
     session::{SessionOffer, SessionRecord, SpentForm},
     sso::{SharedProof, SsoClaim, SsoSession, SsoUse},

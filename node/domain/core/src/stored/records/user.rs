@@ -133,6 +133,8 @@ pub struct RareUserFields {
     /// Since when a new user of a directory waits for an automatic invitation, in ms since 1970. Any invitation or
     /// factor ends the wait.
     pub uninvited_since_ms: Option<u64>,
+    /// See [`User::deadline_notes`].
+    pub deadline_notes: Option<Box<super::DeadlineNotes>>,
     /// The scopes that limit the user's role, sorted; none for no limit. They stay when the user loses the role, so
     /// that no one lifts the limit by taking the role and giving it back.
     pub scopes: Option<Box<[ScopeId]>>,
@@ -198,6 +200,7 @@ with_rare_fields! {
         39: announced_end_ms,
         40: idle_since_ms,
         41: announced_idle_end_ms,
+        42: deadline_notes,
     }
 }
 
@@ -275,6 +278,11 @@ impl User {
         let of_directory = self.origin.as_ref().map(|origin| &*origin.language);
         let kept_here = self.local.as_ref().map_or("", |local| &*local.language);
         of_directory.filter(|said| !said.is_empty()).unwrap_or(kept_here)
+    }
+
+    /// What has happened to the user in a roll-out.
+    pub fn deadline_notes(&self) -> super::DeadlineNotes {
+        self.deadline_notes.as_deref().copied().unwrap_or_default()
     }
 
     /// The name that the user's directory is asked about.

@@ -59,6 +59,10 @@ pub const ROLLOUT_WAVES: usize = 32;
 /// exemption, nor reopen an application whose roll-out ended long ago.
 pub const EXTENSION_DAYS: u64 = 90;
 
+/// How long before an enrolment deadline users are reminded, in ms. An invitation lasts a week, so the link in each
+/// reminder works until the deadline.
+pub const DEADLINE_REMINDERS_MS: [u64; 2] = [7 * 24 * HOUR_MS, 24 * HOUR_MS];
+
 /// Local groups of one user.
 pub const GROUPS_PER_USER: usize = 256;
 

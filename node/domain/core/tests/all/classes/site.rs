@@ -18,7 +18,7 @@ const FACTORS: [&str; 10] = [
     "password,email|sms",
     "password,code enrol=password",
     "password,code enrol=code",
-    "password,code passthru=86400s",
+    "password,code passthru=86400s waves=red:0s,blue:172800s",
     "password approvers=manager",
     "password approvers=green",
     "code",

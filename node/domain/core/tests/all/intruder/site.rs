@@ -29,7 +29,7 @@ const APPLICATIONS: [&str; 24] = [
     "factors=password,code trust=no",
     "factors=password,code enrol=password",
     "factors=password,code enrol=code",
-    "factors=password,code passthru=86400s",
+    "factors=password,code passthru=86400s waves=sales:0s,staff:172800s",
     "factors=password,code risk=staff switched=0",
     "factors=password,code approvers=manager",
     "factors=password approvers=manager",
@@ -413,6 +413,7 @@ impl Site {
             0 => self.run("admin set-local victim groups=sales,staff manager=boss"),
             1 => self.run("admin set-access victim mfa=required"),
             2 if self.world.holds("totp") => self.run("admin lose-token totp"),
+            3 => self.run("admin set-local victim groups=sales,staff manager=boss enrol=86400s extends=yes"),
             _ => {}
         }
         if self.world.holds(LISTED_NUMBER) && !self.dice.one_in(3) {

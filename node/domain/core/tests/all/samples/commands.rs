@@ -133,6 +133,11 @@ pub fn commands() -> Vec<Command> {
             },
         }),
         Command::RecordIsolation(super::isolation::record()),
+        Command::NoteDeadline(quorate_core::command::NoteDeadline {
+            user: quorate_core::UserId(9),
+            node: quorate_core::NodeId(1),
+            step: quorate_core::command::DeadlineStep::Warning(1_760_011_200_000),
+        }),
         Command::NoteAddress(NoteAddress {
             node: NodeId(3),
             address: "mfa-3:7443".into(),

@@ -12,6 +12,7 @@ mod approvals;
 mod audit;
 mod captchas;
 mod configured;
+mod deadlines;
 pub mod devices;
 pub mod enrolling;
 mod federation;
@@ -218,6 +219,7 @@ impl World {
             "accounting" => self.accounting(words),
             "crl" => self.crl(words),
             "look-up" => self.look_up(words),
+            "note-deadline" => self.note_deadline(words),
             "note-sync" => self.note_sync(words),
             "approver" => self.approver(words),
             "phone" => self.phone(words),

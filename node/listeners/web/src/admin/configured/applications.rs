@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use quorate_api::{Application, ApplicationSettings, Approval, Enrolment, Factor, OwnRules, ReplyTexts, Way};
+use quorate_api::{Application, ApplicationSettings, Approval, Enrolment, Factor, OwnRules, ReplyTexts, Wave, Way};
 use quorate_app::{Draft, Edit, FieldErrors};
-use quorate_core::{ApplicationId, CodeKind, CodeKinds, PasskeyPolicy, State};
+use quorate_core::{ApplicationId, CodeKind, CodeKinds, PasskeyPolicy, Rollout, State};
 use quorate_message::msg;
 
 use super::read::{set, set_or_remove, set_reference};
@@ -22,6 +22,7 @@ impl Served for Application {
 
     fn read(site: &Site, asked: ApplicationSettings, edit: &mut Edit<ApplicationId>) -> Result<(), Failure> {
         let Draft { settings, errors } = &mut edit.draft;
+        read_grace_period(&site.replica.state(), &asked, settings);
         set(&mut settings.name, asked.name);
         let factors = asked.factors.map(|factors| core_factors(errors, "factors", &factors));
         let previous = settings.clone();
@@ -36,8 +37,6 @@ impl Served for Application {
         }
         let risk_factors = risk_factors.unwrap_or_else(|| application_risk::kept_factors(&previous, settings));
         settings.risk = policy.map(|policy| application_risk::switches(policy, &risk_factors, settings));
-        let until_ms = asked.passthru_until_ms.map(|at_ms| (at_ms > 0).then_some(at_ms));
-        set(&mut settings.passthru_until_ms, until_ms);
         set(&mut settings.enrolment, asked.enrolment.map(core_enrolment));
         set(&mut settings.refuses_trust, asked.refuses_trust);
         set(&mut settings.refuses_spare_codes, asked.refuses_spare_codes);
@@ -63,6 +62,9 @@ impl Served for Application {
             name: application.name.to_string(),
             factors: application.factors.iter().map(api_factor).collect(),
             passthru_until_ms: application.passthru_until_ms,
+            waves: application.waves().iter().map(shape_wave).collect(),
+            others_wait: application.rollout.as_ref().is_some_and(|it| it.others_wait),
+            rollout_emails: application.rollout.as_ref().is_some_and(|it| it.sends_emails),
             approval: application.approval.as_ref().map(shape_approval),
             enrolment: match application.enrolment {
                 quorate_core::Enrolment::Off => Enrolment::Off,
@@ -86,6 +88,33 @@ impl Served for Application {
             enabled: application.enabled,
             revision: application.revision.0,
         })
+    }
+}
+
+fn read_grace_period(state: &State, asked: &ApplicationSettings, settings: &mut quorate_core::ApplicationSettings) {
+    match asked.passthru_until_ms {
+        // A script that knows nothing of waves means that no one may log in without a token.
+        Some(0) => settings.end_grace_period(),
+        Some(at_ms) => settings.passthru_until_ms = Some(at_ms),
+        None => {}
+    }
+    let mut rollout = settings.rollout.take().unwrap_or_default();
+    if let Some(waves) = &asked.waves {
+        let read = |wave: &Wave| quorate_core::Wave {
+            group: quorate_app::read_group(state, &wave.group),
+            until_ms: wave.until_ms,
+        };
+        rollout.waves = waves.iter().map(read).collect();
+    }
+    set(&mut rollout.others_wait, asked.others_wait);
+    set(&mut rollout.sends_emails, asked.rollout_emails);
+    settings.rollout = (*rollout != Rollout::default()).then_some(rollout);
+}
+
+fn shape_wave(wave: &quorate_core::Wave) -> Wave {
+    Wave {
+        group: wave.group.to_string(),
+        until_ms: wave.until_ms,
     }
 }
 

@@ -173,7 +173,7 @@ fn is_configuration(entry: &Entry) -> bool {
 fn is_by_staff(state: &State, entry: &Entry) -> bool {
     use ChangeKind::{
         AnnounceEndDate, AnnounceIdleEnd, AssignToken, ChangeUser, InviteNewUser, SendReminder, SetEndDate, SetLocal,
-        SetPassword, SetUserAccess,
+        SetPassword, SetUserAccess, WarnOfDeadline,
     };
     let kind = match entry {
         Entry::Changed(change) => Some(change.kind),
@@ -182,7 +182,7 @@ fn is_by_staff(state: &State, entry: &Entry) -> bool {
     match actor_of(entry) {
         Some(Actor::Root { .. }) => !matches!(
             kind,
-            Some(SendReminder | InviteNewUser | AnnounceEndDate | AnnounceIdleEnd)
+            Some(SendReminder | WarnOfDeadline | InviteNewUser | AnnounceEndDate | AnnounceIdleEnd)
         ),
         Some(Actor::ApiToken { .. } | Actor::Agent { .. }) => true,
         Some(Actor::Session { user, .. }) => {

@@ -5,7 +5,7 @@ mod risk;
 pub(super) mod steps;
 
 use quorate_api::{Application, Enrolment, Way};
-use quorate_core::{CodeKind, ConfiguredKind};
+use quorate_core::{ApplicationId, CodeKind, ConfiguredKind, Deadline};
 use quorate_ui::words;
 use serde_json::json;
 use strum::IntoEnumIterator;
@@ -27,8 +27,12 @@ pub(super) static APPLICATIONS: Kind<Application> = Kind {
         enabled: t("Application enabled"),
         deleted: t("Application deleted"),
     },
-    columns: &[(t("Login steps"), |_, application| {
-        steps::in_one_line(&application.factors, application.approval.is_some())
+    columns: &[(t("Login steps"), |visit, application| {
+        let steps = steps::in_one_line(&application.factors, application.approval.is_some());
+        Text::Joined(
+            [steps].into_iter().chain(grace_period(visit, application)).collect(),
+            " · ",
+        )
     })],
     fields,
     hooks: Hooks {
@@ -42,6 +46,16 @@ pub(super) static APPLICATIONS: Kind<Application> = Kind {
         ..Hooks::NONE
     },
 };
+
+/// A note for as long as some users need only their password.
+fn grace_period(visit: &Visit, application: &Application) -> Option<Text> {
+    let id: ApplicationId = application.id.parse().ok()?;
+    let last = visit.state().application(id)?.last_deadline();
+    Some(match last.filter(|it| !it.has_passed(visit.reader.now_ms))? {
+        Deadline::At(at_ms) => t("Users without a token need no code until {date}").with("date", Text::Date(at_ms)),
+        Deadline::Undated => t("Users without a token need no code yet"),
+    })
+}
 
 /// The ways to prove a factor, by their names in the API.
 fn ways() -> impl Iterator<Item = (&'static str, Text)> {
@@ -92,9 +106,16 @@ fn fields(visit: &Visit, application: Option<&Application>) -> Vec<Field> {
         Field::number("needed", t("Required approvals")).by_default(usual.needed),
         Field::duration("within_ms", t("Time limit for approval")).by_default(usual.within_ms),
     ];
+    let wave = vec![
+        groups::one("group", t("Group")),
+        Field::moment("until_ms", t("Enrolment deadline")),
+    ];
     let newcomers = vec![
         Field::choice("enrolment", t("Enrolment during login"), enrolment),
         Field::moment("passthru_until_ms", t("Allow password-only logins until")).if_empty(0),
+        Field::switch("others_wait", t("Allow password-only logins while no date is set")),
+        Field::rows("waves", t("Groups with their own deadline"), wave),
+        Field::switch("rollout_emails", t("Email invitations and reminders")),
     ];
     vec![
         Field::line("name", t("Name")).example("vpn").required(),

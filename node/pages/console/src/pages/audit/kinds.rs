@@ -184,6 +184,8 @@ pub(crate) fn change_words(menu: &'static Menu, kind: ChangeKind) -> Text {
         ChangeKind::LoseToken => t("Token reported lost"),
         ChangeKind::ReplaceToken => t("Token replaced"),
         ChangeKind::CallerIdentified => t("Caller identified"),
+        ChangeKind::WarnOfDeadline => t("Enrolment deadline emailed"),
+        ChangeKind::DeadlineMissed => t("Login stopped after the enrolment deadline"),
         ChangeKind::SendReminder => t("Scheduled reminder"),
         ChangeKind::InviteNewUser => t("New user invited automatically"),
         ChangeKind::ConfirmCredentials => t("Credentials confirmed"),

@@ -104,7 +104,7 @@ fn known(label: &str) -> Option<Text> {
         "ends_ms" => t("End date"),
         "idle_ends_ms" => t("Disabled unless used by"),
         "idle_limit_ms" => t("Idle limit"),
-        "enrol_by_ms" => t("Enrolment deadline"),
+        "enrol_by_ms" | "waves" => t("Enrolment deadline"),
         "exempt" => t("Exempt"),
         "expires_ms" => t("Valid until"),
         "factor" => t("Factor"),

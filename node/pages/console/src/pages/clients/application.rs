@@ -176,7 +176,7 @@ impl Usage {
         let [Factor::Password, code] = *application.factors else {
             return false;
         };
-        let has_exceptions = application.passthru_until_ms.is_some() || application.enrolment == Enrolment::ByPassword;
+        let has_exceptions = application.has_grace_period() || application.enrolment == Enrolment::ByPassword;
         application.enabled
             && !has_exceptions
             && application.approval.is_none()

@@ -56,6 +56,7 @@ pub(crate) fn condition(label: &str) -> Text {
         "audit_damaged" => t("The audit log is damaged"),
         "node_conflict" => t("A node was cloned or reverted"),
         "reference_changed" => t("A directory change affects the configuration"),
+        "enrolment_deadline" => t("Users have not enrolled, and lose access at their deadline"),
         "stricter_upgrade" => t("The upgrade will change some logins"),
         "node_isolated" => t("A node is serving in isolation"),
         "member_isolated" => t("A node may be serving in isolation"),

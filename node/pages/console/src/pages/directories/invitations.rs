@@ -5,7 +5,7 @@ use quorate_app::RowOutcome;
 use quorate_core::User;
 
 use crate::prelude::*;
-use crate::{groups, limits};
+use crate::{groups, limits, users};
 
 pub(super) fn fields() -> Field {
     let hint = t(
@@ -35,7 +35,7 @@ pub(super) async fn card(visit: &Visit, directory: &Directory) -> Result<Option<
         .with(t("Cannot be emailed"), blocked.len());
     let row = |user: &User, outcome| {
         let name = Link::new(user.name.to_string(), format!("/people/{}", user.id));
-        cells![name, obstacle(outcome)]
+        cells![name, users::why_unreachable(outcome)]
     };
     let listed = blocked.iter().take(visit.rows(limits::UNINVITED_USERS));
     let table = Table::new(
@@ -61,15 +61,4 @@ pub(super) async fn card(visit: &Visit, directory: &Directory) -> Result<Option<
                 .only_if(!blocked.is_empty() && visit.may(Permission::ManageUsers)),
         );
     Ok(Some(card))
-}
-
-fn obstacle(outcome: RowOutcome) -> Text {
-    match outcome {
-        RowOutcome::NoAddress => t("no email address"),
-        RowOutcome::AddressWaiting => t("the new address is in its waiting period"),
-        RowOutcome::ResetByEmail => t("the password was reset by email alone"),
-        RowOutcome::NoGateway => t("no message gateway for email"),
-        RowOutcome::NowhereToEnrol => t("no portal lets this user enrol"),
-        _ => t("cannot be invited by email"),
-    }
 }

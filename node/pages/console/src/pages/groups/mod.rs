@@ -72,18 +72,19 @@ async fn show(visit: Visit) -> Outcome {
 }
 
 pub(super) fn table(visit: &Visit, listed: &Listed<ListedGroup>) -> Table {
-    let mut columns = vec![t("Group"), t("Members"), t("Source")];
+    let mut columns = vec![t("Group"), t("Members"), t("Without a factor"), t("Source")];
     // A table leaves out the cells that have no column.
     columns.extend(visit.may(Permission::ReadConfiguration).then_some(t("Used by")));
     let rows = listed.rows.iter().map(|group| {
-        let users = Values::default().with("group", &group.name).at("/people");
-        let members = Link::new(t("{n} user|{n} users").with("n", group.members), users);
+        let users = Values::default().with("group", &group.name);
+        let members = Link::new(t("{n} user|{n} users").with("n", group.members), users.at("/people"));
+        let lacking = Link::new(group.without_factor, users.with("factor", "none").at("/people"));
         let sources = group.sources.iter().map(|source| match source {
             Some(id) => listed.state.directory(*id).map(|it| it.name.text()).text(),
             None => t("Local"),
         });
         let sources = (!group.sources.is_empty()).then(|| Text::list(sources));
-        cells![group.name.text(), members, sources, uses(visit, group)]
+        cells![group.name.text(), members, lacking, sources, uses(visit, group)]
     });
     Table::new(columns, rows)
 }

@@ -10,6 +10,8 @@ use crate::pages::cluster::words;
 use crate::prelude::*;
 use crate::{isolation, ways_in};
 
+const DEADLINE_RULE: &str = "enrolment_deadline";
+
 /// Conditions that have a finding of their own. Their alerts would repeat it, and outlast it by a minute.
 const SEEN_DIRECTLY: &[&str] = &[
     "quorum_lost",
@@ -21,6 +23,7 @@ const SEEN_DIRECTLY: &[&str] = &[
     "directory_down",
     "gateway_down",
     "service_down",
+    DEADLINE_RULE,
     "member_isolated",
     "isolation_code_reused",
     "isolation_needs_review",
@@ -81,6 +84,7 @@ pub(super) fn of(visit: &Visit, survey: &Survey, failure_spike: Option<Finding>)
     found.extend(of_logins);
     found.extend(of_isolation(visit, survey));
     found.extend(failure_spike);
+    found.extend(of_deadlines(survey));
     found.sort_by_key(|finding| Reverse(finding.tone));
     let works = t("Logins work at all sites");
     let first = match found.is_empty() {
@@ -159,6 +163,21 @@ fn of_isolation(visit: &Visit, survey: &Survey) -> Vec<Finding> {
         found.push(Finding::new(tone, condition(rule), remedy, isolation::PATH).since(report.returned_ms));
     }
     found
+}
+
+/// The leader has counted the users for its alert, which names the date.
+fn of_deadlines(survey: &Survey) -> Vec<Finding> {
+    let firing = survey.reports().flat_map(|(_, report)| &report.alerts.firing);
+    let findings = firing.filter(|it| it.rule == DEADLINE_RULE).map(|alert| {
+        Finding::new(
+            Tone::Warning,
+            condition(DEADLINE_RULE),
+            alert.message.text(),
+            "/rollout",
+        )
+        .since(Some(alert.since_ms))
+    });
+    findings.collect()
 }
 
 /// What needs attention although logins work.

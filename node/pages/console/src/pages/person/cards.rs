@@ -83,7 +83,7 @@ pub(super) fn sessions(visit: &Visit, user: &User) -> Option<Card> {
 pub(super) fn account(visit: &Visit, user: &User) -> Card {
     let state = visit.state();
     let groups: Vec<_> = groups_of(user).collect();
-    let deadline_ms = user.local.as_ref().and_then(|local| local.enrol_by_ms);
+    let deadline_ms = quorate_core::plan::deadline_ms(&state, user, visit.reader.now_ms);
     let language = Some(user.language()).filter(|tag| !tag.is_empty()).map(languages::name);
     let waits_until_ms = user.address_wait_at(visit.reader.now_ms);
     let manager = user.manager(&state.unfiltered()).map(|manager| manager.id);

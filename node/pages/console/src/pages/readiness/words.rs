@@ -9,15 +9,19 @@ use crate::prelude::*;
 /// The status of a client in its list. Users who have yet to enrol are no reason for a warning.
 pub(crate) fn status(report: &ClientReadiness) -> Badge {
     let meant = report.can_log_in + report.blocked;
+    let provisional: u64 = report.causes.iter().map(|cause| cause.provisional).sum();
     let tone = match report.causes.iter().all(|cause| cause.obstacle.is_routine()) {
         _ if report.defect.is_some() => return Badge(Tone::Bad, t("Cannot work")),
         _ if meant == 0 => return Badge(Tone::Neutral, t("No users")),
-        true if report.can_log_in > 0 => Tone::Good,
+        true if report.can_log_in > 0 && provisional == 0 => Tone::Good,
         false if report.can_log_in == 0 => Tone::Bad,
         true | false => Tone::Warning,
     };
-    let sentence = t("{n} of {total} can log in").with("n", report.can_log_in);
-    Badge(tone, sentence.with("total", meant))
+    let sentence = match provisional {
+        0 => t("{n} of {total} can log in"),
+        _ => t("{n} of {total} can log in, {count} only for now").with("count", provisional),
+    };
+    Badge(tone, sentence.with("n", report.can_log_in).with("total", meant))
 }
 
 /// The cause, and below it the tokens that would do.

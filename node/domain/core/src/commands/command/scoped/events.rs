@@ -178,6 +178,7 @@ impl ScopeGuard {
             chooses_password: _,
             ldap_guesses: _,
             uninvited_since_ms: _,
+            deadline_notes: _,
         } = &**user;
         self.reach(draft, *id)?;
         let previous = draft.user(*id).map(|previous| &**previous);

@@ -1,0 +1,189 @@
+//! The progress of roll-outs, and the warnings before a deadline: emails to users, and alerts for administrators.
+//!
+//! The leader notes an email in the log before it sends it, and again once a message gateway has accepted it. A user
+//! whose email was not confirmed counts as unreachable, and gets another a day later. Each email is an invitation.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use quorate_analysis::rollout::{self, MissingUser, Progress};
+use quorate_core::change::{DeleteToken, InviteNewUser};
+use quorate_core::command::{DeadlineStep, NoteDeadline};
+use quorate_core::limits::{DAY_MS, EXTENSION_DAYS};
+use quorate_core::{Actor, Change, Command, Permission, Report, State, TokenId, TokenKind, User, UserId, plan};
+use quorate_message::{Message, msg, utc};
+
+use super::registration::Registration;
+use super::route::Route;
+use super::schedule::THIS_NODE;
+use super::{BulkActions, RowOutcome, invite};
+use crate::{AdminError, limits};
+
+/// Which of the users who still have to enrol are wanted.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct MissingFilter {
+    /// Only those whose deadline is at this time or earlier, in ms since 1970.
+    pub until_ms: Option<u64>,
+    /// Only those whom no email reaches.
+    pub unreachable: bool,
+}
+
+impl MissingFilter {
+    #[must_use]
+    pub fn matches(self, missing: &MissingUser<RowOutcome>) -> bool {
+        self.until_ms
+            .is_none_or(|until_ms| missing.deadline.has_passed(until_ms))
+            && (!self.unreachable || missing.reach != RowOutcome::Mailed)
+    }
+}
+
+impl BulkActions {
+    /// Who has enrolled, and who has not. A user's `reach` is [`RowOutcome::Mailed`], or says what is in the way. Staff
+    /// who may not read the configuration see only the groups of users whom they see.
+    ///
+    /// # Errors
+    /// The actor may not read users.
+    pub async fn rollout(&self, actor: Actor) -> Result<Progress<RowOutcome>, AdminError> {
+        let mut found = self
+            .listings
+            .scan(actor, |state, now_ms| progress(state, now_ms))
+            .await?;
+        if self.submitter.permit(actor, Permission::ReadConfiguration).is_err() {
+            found.cohorts.retain(|it| it.enrolled + it.missing > 0);
+        }
+        Ok(found)
+    }
+
+    /// The subject and the text of an alert for each application and day on which users will soon be locked out, or
+    /// have just been.
+    ///
+    /// # Errors
+    /// The node is overloaded.
+    pub async fn deadline_alerts(&self) -> Result<Vec<(String, Message)>, AdminError> {
+        self.listings
+            .scan(THIS_NODE, |state, now_ms| alerts(state, now_ms))
+            .await
+    }
+
+    /// The nearest deadlines come first. Retries come last, so that wrong addresses do not hold up the others.
+    pub(super) async fn due_warnings(&self) -> Result<Vec<UserId>, AdminError> {
+        let find = |state: &Arc<State>, now_ms: u64| {
+            if !sends_warnings(state, now_ms) {
+                return Vec::new();
+            }
+            let mut due = progress(state, now_ms).missing;
+            due.retain(|it| {
+                let dated = state.user(it.user).zip(it.deadline.at_ms());
+                it.gets_emails
+                    && matches!(it.reach, RowOutcome::Mailed | RowOutcome::MailUnconfirmed)
+                    && dated.is_some_and(|(user, at_ms)| is_due(user, at_ms, now_ms))
+            });
+            due.sort_by_key(|it| it.reach != RowOutcome::Mailed);
+            Vec::from_iter(due.iter().map(|it| it.user).take(limits::REMINDERS_PER_ROUND))
+        };
+        self.listings.scan(THIS_NODE, find).await
+    }
+
+    /// `None` if the email is no longer due. Earlier links work until they expire.
+    pub(super) async fn warn(&self, id: UserId) -> Result<Option<Report>, AdminError> {
+        let (state, now_ms) = (self.submitter.state(), self.submitter.clock.now_ms());
+        let user = state
+            .user(id)
+            .filter(|user| invite::way(&state, user, now_ms) == RowOutcome::Mailed);
+        let Some((user, deadline_ms)) = user.and_then(|it| Some((it, plan::deadline_ms(&state, it, now_ms)?))) else {
+            return Ok(None);
+        };
+        let registration = Registration::random(&self.submitter, TokenId(self.submitter.random_id()));
+        let is_reminder = user.deadline_notes().warning.is_some_and(|it| it.is_confirmed);
+        let email = registration.email(&Route::of(&state, user, &[], now_ms), is_reminder)?;
+        if !self.note_deadline(id, DeadlineStep::Warning(deadline_ms)).await? {
+            return Ok(None);
+        }
+        let mut changes = delete_expired_codes(&state, id, now_ms);
+        let code = registration.create(id, Some(&email));
+        changes.push(Change::InviteNewUser(InviteNewUser { code }));
+        let report = self.record_and_send(changes, email).await?;
+        if matches!(report, Some(Report::Sent { .. })) {
+            self.note_deadline(id, DeadlineStep::Warned).await?;
+        }
+        Ok(report)
+    }
+
+    /// False if another node was first, or the user is gone.
+    async fn note_deadline(&self, user: UserId, step: DeadlineStep) -> Result<bool, AdminError> {
+        let node = self.submitter.node;
+        let command = Command::NoteDeadline(NoteDeadline { user, node, step });
+        match self.submitter.submit(&command, limits::ADMINISTRATION_DEADLINE).await {
+            Ok(_) => Ok(true),
+            Err(AdminError::Conflict | AdminError::NotFound { .. }) => Ok(false),
+            Err(error) => Err(error),
+        }
+    }
+}
+
+/// Whether any automatic email about a deadline can be due.
+pub(super) fn sends_warnings(state: &State, now_ms: u64) -> bool {
+    let mut rollouts = state.applications().filter_map(|it| it.rollout.as_deref());
+    rollouts.any(|it| it.sends_emails) && state.has_email_gateway() && may_have_deadline_after(state, now_ms)
+}
+
+/// Spares the search of all users once every roll-out is long over.
+fn may_have_deadline_after(state: &State, at_ms: u64) -> bool {
+    let mut last = state.applications().filter_map(|it| it.last_deadline());
+    last.any(|deadline| !deadline.has_passed(at_ms.saturating_sub(EXTENSION_DAYS * DAY_MS)))
+}
+
+/// An invitation at which the mailbox alone could choose a first password is never sent automatically.
+fn is_due(user: &User, deadline_ms: u64, now_ms: u64) -> bool {
+    (user.password.is_some() || user.origin.is_some()) && user.deadline_notes().is_warning_due(deadline_ms, now_ms)
+}
+
+fn delete_expired_codes(state: &State, user: UserId, now_ms: u64) -> Vec<Change> {
+    let tokens = state.tokens_of(user);
+    let expired = tokens.filter(|it| it.kind == TokenKind::Registration && it.expired_at(now_ms));
+    Vec::from_iter(expired.map(|it| {
+        Change::DeleteToken(DeleteToken {
+            token: it.id,
+            expected: None,
+        })
+    }))
+}
+
+fn progress(state: &State, now_ms: u64) -> Progress<RowOutcome> {
+    let mut found = rollout::progress(state, now_ms, |user| invite::way(state, user, now_ms));
+    for missing in found.missing.iter_mut().filter(|it| it.reach == RowOutcome::Mailed) {
+        let last = state.user(missing.user).and_then(|user| user.deadline_notes().warning);
+        if last.is_some_and(|it| !it.is_confirmed) {
+            missing.reach = RowOutcome::MailUnconfirmed;
+        }
+    }
+    found
+}
+
+fn alerts(state: &State, now_ms: u64) -> Vec<(String, Message)> {
+    let from_ms = now_ms.saturating_sub(limits::DEADLINE_ALERT_AFTER_MS);
+    if !may_have_deadline_after(state, from_ms) {
+        return Vec::new();
+    }
+    let near = from_ms..=now_ms.saturating_add(limits::DEADLINE_ALERT_BEFORE_MS);
+    let mut days = BTreeMap::<_, (u64, usize, usize)>::new();
+    for missing in progress(state, now_ms).missing {
+        if let Some(at_ms) = missing.deadline.at_ms().filter(|at_ms| near.contains(at_ms)) {
+            let day = (at_ms / DAY_MS, now_ms < at_ms, missing.application);
+            let (_, users, unreachable) = days.entry(day).or_insert((at_ms, 0, 0));
+            *users += 1;
+            *unreachable += usize::from(missing.reach != RowOutcome::Mailed);
+        }
+    }
+    let alerts = days
+        .into_iter()
+        .filter_map(|((_, is_ahead, application), (at_ms, users, unreachable))| {
+            let (name, time) = (&state.application(application)?.name, format!("{} UTC", utc(at_ms)));
+            let text = match is_ahead {
+                true => msg::alert_enrolment_deadline(name, &time, users, unreachable),
+                false => msg::alert_enrolment_deadline_passed(name, &time, users, unreachable),
+            };
+            Some((format!("{name} ({time})"), text))
+        });
+    alerts.collect()
+}

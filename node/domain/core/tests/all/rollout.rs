@@ -1,0 +1,132 @@
+//! Enrolment deadlines: who has which, and how the report counts them.
+
+use quorate_analysis::rollout::progress;
+use quorate_core::{
+    ClientId, Level, UserId,
+    limits::{DAY_MS, EXTENSION_DAYS},
+    plan::{self, LoginContext},
+};
+
+use crate::script::{START_MS, World, words::id};
+
+/// A VPN with these settings. `ann` is in both waves, `bob` in the later one, and `cat` in none.
+fn site(level: Level, settings: &str) -> World {
+    let mut world = World::at(level);
+    change(&mut world, "genesis");
+    change(
+        &mut world,
+        &format!("admin create-application app factors=password,code {settings} ; create-client vpn"),
+    );
+    for (name, groups) in [("ann", "pilot,sales"), ("bob", "sales"), ("cat", "other")] {
+        change(
+            &mut world,
+            &format!("admin create-user {name} password=pw ; set-local {name} groups={groups}"),
+        );
+    }
+    world
+}
+
+fn change(world: &mut World, line: &str) {
+    let said = world.answer(line);
+    assert!(said.starts_with("done"), "{line}: {said}");
+}
+
+/// The user's deadline in seconds from the start, and whether the password is enough now.
+fn standing(world: &World, name: &str) -> (Option<u64>, bool) {
+    let state = &world.state;
+    let (client, user) = state
+        .client(ClientId(id("vpn")))
+        .zip(state.user(UserId(id(name))))
+        .unwrap();
+    let login = plan::plan(state, &LoginContext::of_user(client, user, world.now_ms)).unwrap();
+    let deadline_ms = plan::deadline_ms(state, user, world.now_ms);
+    (
+        deadline_ms.map(|at_ms| (at_ms - START_MS) / 1_000),
+        !login.asks_for_code(),
+    )
+}
+
+#[test]
+fn a_user_has_the_earliest_wave_or_the_date_of_everyone_else() {
+    for (others, of_cat) in [
+        ("", (None, false)),
+        ("others=wait", (None, true)),
+        ("passthru=50s", (Some(50), false)),
+    ] {
+        let mut world = site(Level::CURRENT, &format!("waves=sales:200s,pilot:100s {others}"));
+        world.run_line("wait 100s");
+        let found = ["ann", "bob", "cat"].map(|name| standing(&world, name));
+        assert_eq!(found, [(Some(100), false), (Some(200), true), of_cat], "{others}");
+    }
+}
+
+#[test]
+fn only_a_date_from_level_5_extends_and_only_so_far() {
+    let mut world = site(Level::CURRENT, "passthru=100s");
+    change(
+        &mut world,
+        "admin set-local ann enrol=300s ; set-local bob enrol=300s extends=yes",
+    );
+    change(&mut world, "admin set-local cat enrol=99999999s extends=yes");
+    world.run_line("wait 200s");
+    let latest_s = 100 + EXTENSION_DAYS * DAY_MS / 1_000;
+    let found = ["ann", "bob", "cat"].map(|name| standing(&world, name));
+    assert_eq!(found, [(Some(100), false), (Some(300), true), (Some(latest_s), true)]);
+
+    change(&mut world, "admin change-application app factors=password,code");
+    assert_eq!(
+        standing(&world, "bob"),
+        (None, false),
+        "an extension needs a grace period"
+    );
+}
+
+#[test]
+fn a_temporary_code_suspends_the_grace_period_only_while_it_works() {
+    for (level, resumes) in [(Level::FOURTH, false), (Level::FIFTH, true)] {
+        let mut world = site(level, "passthru=9000s");
+        change(
+            &mut world,
+            "admin create-token note user=ann kind=temporary lasts=3600s",
+        );
+        assert!(!standing(&world, "ann").1);
+        world.run_line("wait 3601s");
+        assert_eq!(standing(&world, "ann").1, resumes);
+    }
+}
+
+#[test]
+fn the_report_counts_active_users_once_under_their_own_wave() {
+    let mut world = site(Level::CURRENT, "waves=sales:200s,pilot:100s others=wait");
+    change(
+        &mut world,
+        "admin create-user dan password=pw ; set-local dan groups=sales ; create-token phone user=dan",
+    );
+    change(&mut world, "admin create-user eve password=pw ; disable-user eve");
+    change(
+        &mut world,
+        "admin set-local ann groups=pilot,sales enrol=300s extends=yes",
+    );
+    let found = progress(&world.state, world.now_ms, |_| ());
+    let counts = Vec::from_iter(
+        found
+            .cohorts
+            .iter()
+            .map(|it| (it.group.as_deref(), it.enrolled, it.missing)),
+    );
+    assert_eq!(counts, [(Some("pilot"), 0, 1), (Some("sales"), 1, 1), (None, 0, 1)]);
+    let missing = Vec::from_iter(found.missing.iter().map(|it| it.user));
+    assert_eq!(missing, ["bob", "ann", "cat"].map(|name| UserId(id(name))));
+}
+
+#[test]
+fn a_restore_ends_waves_and_extensions() {
+    for settings in ["waves=sales:9000s", "others=wait", "passthru=10s"] {
+        let mut world = site(Level::CURRENT, settings);
+        change(&mut world, "admin set-local bob groups=sales enrol=9000s extends=yes");
+        world.run_line("wait 60s");
+        assert!(standing(&world, "bob").1, "{settings}");
+        world.run_lines(&["back-up", "restore"]);
+        assert!(!standing(&world, "bob").1, "{settings}");
+    }
+}

@@ -1,0 +1,102 @@
+//! The roll-out of MFA: each group's deadline and progress, and the users who still have to enrol.
+
+mod deadline;
+mod missing;
+
+use quorate_analysis::rollout::Cohort;
+use quorate_app::UserAction;
+use quorate_core::{ApplicationId, Deadline};
+
+use crate::groups;
+use crate::prelude::*;
+
+const PATH: &str = "/rollout";
+
+pub(super) fn routes(routes: Routes) -> Routes {
+    let preview = |action: UserAction| move |visit: Visit| missing::preview(visit, action);
+    routes
+        .page(PATH, Permission::ReadUsers, |visit| show(visit, None))
+        .dangerous(PATH, Permission::ManageApplications, save)
+        .page("/rollout/invite", Permission::ManageUsers, preview(UserAction::Invite))
+        .page("/rollout/remind", Permission::ManageUsers, preview(UserAction::Remind))
+        .dangerous("/people/{id}/extend", Permission::ManageUsers, missing::extend)
+}
+
+async fn show(visit: Visit, refused: Option<Refused>) -> Outcome {
+    let progress = visit.services.administrator.bulk.rollout(visit.actor()).await?;
+    let lead = t("Until their deadline, users without a token log in with only their password.");
+    let mut page = Page::new(t("Roll-out")).lead(lead);
+    // What was refused stands alone, where it cannot be overlooked.
+    if refused.is_none() {
+        page = page
+            .part(chart(&visit, &progress.cohorts))
+            .part(missing::cards(&visit, &progress.missing));
+    }
+    if visit.may(Permission::ManageApplications) {
+        let mut form = deadline::form(&visit);
+        let warnings = groups::complete(&visit, &mut form).await;
+        let form = match &refused {
+            Some(refused) => form.refused(refused),
+            None => form,
+        };
+        page = page.part(warnings).part(Card::new(t("Set a deadline")).part(form));
+    }
+    visit.show(page)
+}
+
+async fn save(visit: Visit) -> Outcome {
+    match deadline::set(&visit).await {
+        Ok(()) => visit.done(PATH, t("Saved.")),
+        Err(refused) => show(visit, Some(refused)).await,
+    }
+}
+
+#[derive(Template)]
+#[template(path = "pages/rollout/bars.html")]
+struct Bars {
+    bars: Vec<Bar>,
+}
+
+struct Bar {
+    group: Text,
+    application: Html,
+    deadline: Html,
+    count: Text,
+    percent: usize,
+}
+
+fn chart(visit: &Visit, cohorts: &[Cohort]) -> Card {
+    let bar = |cohort: &Cohort| {
+        let total = cohort.enrolled + cohort.missing;
+        Bar {
+            group: cohort.group.as_deref().map_or(t("Everyone else"), ToText::text),
+            application: application(visit, cohort.application),
+            deadline: date(visit, cohort.deadline),
+            count: t("{n} of {total} enrolled")
+                .with("n", cohort.enrolled)
+                .with("total", total),
+            percent: cohort.enrolled * 100 / total.max(1),
+        }
+    };
+    let bars = cohorts.iter().map(bar).collect();
+    Card::new(t("Enrolment by group")).part(Html::of(Bars { bars }))
+}
+
+/// A link for those who may see the application, whose form changes and removes its dates.
+fn application(visit: &Visit, id: ApplicationId) -> Html {
+    let name = visit.state().application(id).map(|it| it.name.text()).text();
+    match visit.may(Permission::ReadConfiguration) {
+        true => Link::new(name, format!("/applications/{id}")).html(),
+        false => name.html(),
+    }
+}
+
+fn date(visit: &Visit, deadline: Deadline) -> Html {
+    match deadline {
+        Deadline::At(at_ms) if deadline.has_passed(visit.reader.now_ms) => {
+            t("Passed on {date}").with("date", Text::Date(at_ms)).html()
+        }
+        Deadline::At(at_ms) => Text::Time(at_ms).html(),
+        Deadline::Undated => t("No date yet").html(),
+    }
+}

@@ -1,0 +1,70 @@
+//! The roll-out of MFA: enrolment deadlines, and who has not enrolled yet.
+
+use serde::{Deserialize, Serialize};
+
+/// A group with its own enrolment deadline in an application.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+#[serde(deny_unknown_fields)]
+pub struct Wave {
+    pub group: String,
+    /// In ms since 1970.
+    pub until_ms: u64,
+}
+
+/// The progress of all roll-outs.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct RolloutProgress {
+    /// By application, and then by date.
+    pub groups: Vec<RolloutGroup>,
+}
+
+/// The active users who get their date in one application from the same wave, or from none.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct RolloutGroup {
+    pub application: String,
+    /// Absent for everyone else.
+    pub group: Option<String>,
+    /// In ms since 1970. Absent if there is no date yet.
+    pub deadline_ms: Option<u64>,
+    pub enrolled: u64,
+    pub missing: u64,
+}
+
+/// A user who still has to enrol.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct RolloutUser {
+    pub user: String,
+    pub user_id: String,
+    /// The user's next deadline, or else the last that has passed, in ms since 1970. Absent if there is no date yet.
+    pub deadline_ms: Option<u64>,
+    /// The application that has this deadline.
+    pub application: String,
+    /// Why no email reaches the user, as in the result of an invitation, such as `no_address`. Absent if one does.
+    pub unreachable: Option<String>,
+    /// When the last automatic email was sent, in ms since 1970. Absent unless a message gateway has accepted it.
+    pub warned_ms: Option<u64>,
+}
+
+/// Which of the users who still have to enrol are listed.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::IntoParams))]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(test, into_params(parameter_in = Query))]
+pub struct RolloutQuery {
+    /// Maximum number of items, 1 to 1,000. Default: 100.
+    #[cfg_attr(test, param(minimum = 1, maximum = 1000))]
+    pub limit: Option<u32>,
+    /// The `next` of the previous page. Absent for the first page.
+    pub after: Option<String>,
+    /// Only users whose deadline is at this time or earlier, in ms since 1970.
+    pub until_ms: Option<u64>,
+    /// `true`: only users whom no email reaches.
+    pub unreachable: Option<bool>,
+}
