@@ -56,12 +56,14 @@ impl Validity {
         })
     }
 
-    /// Fails if the client has changed since the bind, or if the user was disabled or has a new password. An isolated
-    /// node's limits apply too.
+    /// Fails if the client has changed since the bind, or if the account has ended, was disabled or has a new password.
+    /// An isolated node's limits apply too.
     pub fn check(&self, replica: &dyn Replica, client: ClientId, now_ms: u64) -> Result<(), Dropped> {
         let state = replica.state();
         let is_unchanged = |bound: &User| {
-            let user = state.user(bound.id).filter(|it| it.enabled && it.is_active());
+            let user = state
+                .user(bound.id)
+                .filter(|it| it.enabled && it.is_active() && !state.has_account_ended(it, now_ms));
             user.is_some_and(|it| it.epoch == bound.epoch && it.password_revision == bound.password_revision)
         };
         let is_valid = state

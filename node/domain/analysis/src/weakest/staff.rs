@@ -21,7 +21,9 @@ impl<'a> Holders<'a> {
     pub fn of(state: &'a State, role: Role) -> Self {
         let mappings = Vec::from_iter(state.role_mappings_in_force().filter(|it| it.role == role));
         let users = state.administrators().filter(|it| it.role == role);
-        let tokens = state.api_tokens().filter(|it| it.enabled && it.role == role);
+        let tokens = state
+            .api_tokens()
+            .filter(|it| it.works_at(state.stamp().ms) && it.role == role);
         let agents = state.oauth_clients().filter(|it| it.enabled && it.role == Some(role));
         let mut limits = BTreeSet::from_iter(users.map(|it| it.scopes.as_deref()));
         limits.extend(tokens.map(|it| it.scopes.as_deref()));

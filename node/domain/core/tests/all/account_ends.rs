@@ -165,3 +165,38 @@ fn no_one_gives_access_beyond_their_own_end_date() {
     wait(&mut world, "9d");
     refuses(&mut world, "admin by=job create-user late");
 }
+
+#[test]
+fn a_radius_session_is_disconnected_by_the_disable_or_at_its_next_report() {
+    let mut world = site("admin create-client wifi networks=198.51.100.0/24 disconnect=3799");
+    run(&mut world, "admin set-end-date ida ends=60s");
+    let report = "accounting start wifi one user=ida from=198.51.100.7";
+    let disconnects = |world: &World| world.state.due_disconnects(u64::MAX).count();
+    world.run_lines(&[report, "wait 60s"]);
+    assert_eq!(disconnects(&world), 0);
+    for line in ["admin advance-end ida", &format!("{report} time=60")] {
+        let mut world = world.clone();
+        world.run_line(line);
+        assert_eq!(disconnects(&world), 1, "{line}");
+    }
+}
+
+#[test]
+fn an_account_ends_at_an_isolated_node() {
+    let mut world = site("admin set-end-date ida ends=60s");
+    world.run_lines(&["isolation allow vpn", "isolation renew", "isolation begin"]);
+    assert!(world.state.isolation().is_some() && logs_in(&mut world));
+    world.run_line("wait 60s");
+    assert!(!logs_in(&mut world));
+}
+
+#[test]
+fn a_restore_without_the_audit_log_ends_an_account_again() {
+    let mut world = site("admin set-policy idle=30d ; set-end-date ida ends=1d");
+    run(&mut world, "back-up");
+    wait(&mut world, "2d");
+    run(&mut world, "admin advance-end ida");
+    world.run_line("restore");
+    assert!(user(&world, "ida").enabled && !logs_in(&mut world));
+    assert_eq!(world.state.policy().idle_limit_ms, Some(30 * DAY_MS));
+}

@@ -1,7 +1,7 @@
 //! Only a user who was created for it chooses a password at an invitation, and only once.
 
 use quorate_analysis::weakest::{Action, Capabilities, Capability, weakest};
-use quorate_core::{ClientId, Issuer, Level, State, UserId};
+use quorate_core::{ClientId, Issuer, Level, State, TokenId, UserId, plan::gives_first_password};
 
 use crate::script::{World, words::id};
 
@@ -72,4 +72,47 @@ fn the_mailbox_is_a_way_in_until_the_password_is_chosen() {
     let expected = [Action::Invite, Action::ChoosePassword];
     assert_eq!(first_steps(site(&[client, CREATE, ADDRESS])), Some(expected));
     assert_eq!(first_steps(site(&[client, CREATE, ADDRESS, INVITE, CHOOSE])), None);
+}
+
+#[test]
+fn the_link_offers_no_password_once_the_account_has_ended() {
+    let world = site(&[CREATE, "admin set-end-date ann ends=1s", ADDRESS, INVITE]);
+    let ann = world.state.user(UserId(id("ann"))).unwrap();
+    let offers =
+        |later_ms: u64| gives_first_password(&world.state, ann, TokenId(id("letter")), world.now_ms + later_ms);
+    assert_eq!([0, 1_000].map(offers), [true, false]);
+}
+
+#[test]
+fn an_address_from_the_helpdesk_gets_no_password() {
+    let by_helpdesk = format!("{ADDRESS} by=desk");
+    let mut world = site(&[
+        "admin create-api-token desk role=helpdesk",
+        CREATE,
+        &by_helpdesk,
+        INVITE,
+    ]);
+    assert!(is_refused(&mut world, CHOOSE));
+}
+
+#[test]
+fn a_restore_gives_a_mailbox_neither_the_password_nor_an_invitation_at_sign_in() {
+    for (restore, awaits) in [("restore", true), ("restore audit=yes", false)] {
+        let mut world = site(&[
+            "admin set-policy invites=yes",
+            CREATE,
+            ADDRESS,
+            INVITE,
+            "back-up",
+            CHOOSE,
+        ]);
+        assert!(world.state.policy().invites_at_sign_in);
+        world.run_line(restore);
+        assert!(!world.state.policy().invites_at_sign_in);
+        assert_eq!(world.state.user(UserId(id("ann"))).unwrap().awaits_password(), awaits);
+        assert!(
+            is_refused(&mut world, "own ann new=other invitation=letter"),
+            "{restore}"
+        );
+    }
 }

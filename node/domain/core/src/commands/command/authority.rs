@@ -79,7 +79,7 @@ impl Actor {
                 .session(*user, *session)
                 .filter(|session| session.client == ClientId::CONSOLE)
                 .and(state.user(*user))
-                .filter(|user| user.may_use_console())
+                .filter(|user| user.may_use_console() && !state.has_account_ended(user, state.stamp().ms))
                 .map(|user| user.role),
             Actor::Directory { .. } | Actor::Owner { .. } | Actor::Visitor { .. } | Actor::Nas { .. } => None,
         }

@@ -33,5 +33,8 @@ pub fn gives_first_password(state: &State, user: &User, invitation: TokenId, now
             && token.active_at(now_ms)
             && Remembered::RegistrationCode(token).is_valid(state, now_ms)
     };
-    user.enabled && may_choose_password(state, user) && state.tokens_of(user.id).any(is_open)
+    user.enabled
+        && !state.has_account_ended(user, now_ms)
+        && may_choose_password(state, user)
+        && state.tokens_of(user.id).any(is_open)
 }
