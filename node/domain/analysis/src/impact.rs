@@ -98,6 +98,7 @@ fn is_same_for_logins(before: &Policy, after: &Policy) -> bool {
         mutes_alerts: before.mutes_alerts,
         idle_limit_ms: before.idle_limit_ms,
         idle_since_ms: before.idle_since_ms,
+        idle_lowered_ms: before.idle_lowered_ms,
         ..after.clone()
     };
     without_them == *before

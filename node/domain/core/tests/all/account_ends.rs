@@ -71,6 +71,17 @@ fn an_idle_user_is_warned_then_disabled_and_starts_again_when_enabled() {
 }
 
 #[test]
+fn a_limit_that_is_lowered_again_needs_a_new_warning() {
+    let mut world = site("admin set-policy idle=30d");
+    wait(&mut world, "25d");
+    run(&mut world, "admin advance-end ida ; set-policy idle=90d");
+    wait(&mut world, "20d");
+    run(&mut world, "admin set-policy idle=30d");
+    assert!(matches!(due(&world, "ida"), Some(EndStep::AnnounceIdle(_))));
+    assert!(logs_in(&mut world));
+}
+
+#[test]
 fn a_use_is_stored_once_a_day_and_only_under_an_idle_limit() {
     let mut world = site("admin set-policy");
     let stored_after = |world: &mut World, time: &str| {

@@ -135,6 +135,7 @@ impl Decide for SetPolicy {
     fn decide(&self, state: &State, revision: Revision) -> Result<Effect, Refusal> {
         expect(state.policy().revision, self.expected)?;
         let idle_since_ms = state.policy().idle_since_ms.unwrap_or(state.stamp().ms);
+        let is_lowered = self.idle_limit_ms < state.policy().idle_limit_ms;
         let policy = Policy {
             max_code_failures: self.max_code_failures,
             lock_ms: self.lock_ms,
@@ -162,6 +163,9 @@ impl Decide for SetPolicy {
             protects_admins: self.protects_admins,
             idle_limit_ms: self.idle_limit_ms,
             idle_since_ms: self.idle_limit_ms.and(Some(idle_since_ms)),
+            idle_lowered_ms: is_lowered
+                .then_some(state.stamp().ms)
+                .or(state.policy().idle_lowered_ms),
         };
         policy.check(state).refuse()?;
         Ok(Effect::admin(Object::Policy, "policy", AdminEvent::PolicySet(policy)))

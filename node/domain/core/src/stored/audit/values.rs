@@ -228,6 +228,7 @@ impl Values {
             protects_admins,
             idle_limit_ms,
             idle_since_ms: _,
+            idle_lowered_ms: _,
         } = policy;
         self.put("max_code_failures", number(*max_code_failures));
         self.put("lock_ms", duration(*lock_ms));

@@ -95,6 +95,9 @@ pub struct Policy {
     /// Since when last uses are known, in ms since 1970: the time when the limit was turned on, or of a restore.
     #[n(28)]
     pub idle_since_ms: Option<u64>,
+    /// When the idle limit was last lowered or turned off, in ms since 1970.
+    #[n(29)]
+    pub idle_lowered_ms: Option<u64>,
 }
 
 impl Policy {
@@ -216,6 +219,7 @@ impl Default for Policy {
             protects_admins: None,
             idle_limit_ms: None,
             idle_since_ms: None,
+            idle_lowered_ms: None,
         }
     }
 }

@@ -86,10 +86,12 @@ impl State {
         (is_due && !has_jumped).then(|| due_ms.max(next_midnight_ms(now_ms.saturating_add(notice_ms / 2))))
     }
 
-    /// A higher limit or a new period makes an announcement void.
+    /// A higher limit or a new period makes an announcement void. Once its day has passed, a lower limit does not
+    /// bring it back.
     fn announced_idle_end_ms(&self, user: &User) -> Option<u64> {
         let announced_ms = user.announced_idle_end_ms?;
-        (announced_ms >= self.idle_due_ms(user)?).then_some(announced_ms)
+        let is_outdated = user.enabled && Some(announced_ms) <= self.policy.idle_lowered_ms;
+        (!is_outdated && announced_ms >= self.idle_due_ms(user)?).then_some(announced_ms)
     }
 
     /// The period starts at the end of a day, because only the first use of each day is stored.
@@ -128,6 +130,7 @@ impl State {
         let now = Some(self.stamp.ms);
         let horizon_ms = self.stamp.ms.saturating_add(limits::END_NOTICE_MS);
         self.policy.idle_since_ms = self.policy.idle_since_ms.min(now);
+        self.policy.idle_lowered_ms = self.policy.idle_lowered_ms.min(now);
         let concerned = self.users.values().filter(|user| {
             user.idle_since_ms > now || user.announced_end_ms.max(user.announced_idle_end_ms) > Some(horizon_ms)
         });
