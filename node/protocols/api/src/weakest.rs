@@ -136,10 +136,8 @@ pub enum WayAction {
     LogIn,
     /// Logs in, and enrols a factor.
     Enrol,
-    /// Resets the password.
+    /// Resets the password. Without `at`, chooses a new user's first password with an emailed invitation.
     Reset,
-    /// Chooses a new user's first password with an emailed invitation.
-    ChoosePassword,
     /// Gives the user a temporary code, as the helpdesk.
     GiveTemporaryCode,
     /// Gives the user a registration code as the helpdesk, or waits until an administrator emails one.

@@ -109,7 +109,8 @@ fn step(state: &State, step: &Step) -> WayStep {
         Action::LogIn(client) => (WayAction::LogIn, Some(Named::client(state, client))),
         Action::Enrol(client) => (WayAction::Enrol, Some(Named::client(state, client))),
         Action::Reset(profile) => (WayAction::Reset, Some(Named::reset_profile(state, profile))),
-        Action::ChoosePassword => (WayAction::ChoosePassword, None),
+        // Released command lines cannot read an answer with a new action.
+        Action::ChoosePassword => (WayAction::Reset, None),
         Action::GiveTemporaryCode => (WayAction::GiveTemporaryCode, None),
         Action::Invite => (WayAction::Invite, None),
         Action::ReplaceToken => (WayAction::ReplaceToken, None),
@@ -141,8 +142,8 @@ fn chain(way: &Way, steps: &[WayStep]) -> String {
         match step.action {
             WayAction::LogIn => format!("{at}{from}"),
             WayAction::Enrol => format!("enrolment at {at}{from}"),
+            WayAction::Reset if step.at.is_none() => "first password".to_owned(),
             WayAction::Reset => format!("reset at {at}{from} → password"),
-            WayAction::ChoosePassword => "first password".to_owned(),
             WayAction::GiveTemporaryCode => "temporary code".to_owned(),
             WayAction::Invite => "invitation".to_owned(),
             WayAction::ReplaceToken => "replacement token".to_owned(),

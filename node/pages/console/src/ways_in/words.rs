@@ -41,8 +41,8 @@ pub(crate) fn step(step: &WayStep) -> Text {
     let action = match step.action {
         WayAction::LogIn => t("Log in to {name}"),
         WayAction::Enrol => t("Enrol a factor at {name}"),
+        WayAction::Reset if step.at.is_none() => t("Choose the first password"),
         WayAction::Reset => t("Reset the password at {name}"),
-        WayAction::ChoosePassword => t("Choose the first password"),
         WayAction::GiveTemporaryCode => t("Issue a temporary code"),
         WayAction::Invite if step.fix.is_none() => t("Wait for an emailed invitation"),
         WayAction::Invite => t("Issue an invitation"),
