@@ -21,6 +21,7 @@ pub fn user(user: &ExportedUser) -> ImportedUser {
         groups: user.groups.iter().cloned().collect(),
         password: user.password_hash.as_ref().and_then(password_hash),
         enabled: user.enabled,
+        ends_s: user.ends_ms.and_then(|ends_ms| i64::try_from(ends_ms / 1_000).ok()),
         ..ImportedUser::named(name)
     }
 }

@@ -85,6 +85,9 @@ fn user_row(user: crate::formats::ImportedUser, channels: &[Channel], left: &mut
         email: address(Channel::Email, &user.mail),
         display_name: user.display_name.unwrap_or_default(),
         disabled: !user.enabled,
+        ends_ms: user
+            .ends_s
+            .map(|ends_s| u64::try_from(ends_s).unwrap_or(0).saturating_mul(1_000)),
         foreign_hash,
     };
     let mobile_is_taken = row.sms.is_some() || row.voice.is_some();

@@ -45,6 +45,8 @@ pub struct ExportedUser {
     pub groups: Vec<String>,
     /// `false` if the user is disabled in Quorate or in the directory, so that an import gives a leaver no access.
     pub enabled: bool,
+    /// The end date, in milliseconds since 1970.
+    pub ends_ms: Option<u64>,
     pub password_hash: Option<Argon2idHash>,
     /// Whether the local password is still verified by the hash of another product. That hash is not exported, because
     /// no other product could verify it.

@@ -87,6 +87,8 @@ pub struct ImportedUser {
     pub email: Option<Confidential>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub disabled: bool,
+    /// The end date, in milliseconds since 1970. If it has passed, the user is imported as disabled.
+    pub ends_ms: Option<u64>,
     /// The hash of the password from another product, if it is not Argon2id.
     pub foreign_hash: Option<ForeignHash>,
 }

@@ -124,6 +124,9 @@ impl UserExport {
         };
         self.to.write(text.as_bytes())?;
         eprintln!("Exported {}.", counted(users.len(), "user"));
+        if self.format == UserFormat::Ldif && users.iter().any(|user| user.ends_s.is_some()) {
+            eprintln!("Omitted the end dates: only CSV supports them.");
+        }
         if self.password_hashes && foreign > 0 {
             eprintln!(
                 "Omitted {}: hashes imported from another product cannot be exported.\n\

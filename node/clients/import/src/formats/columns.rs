@@ -26,6 +26,7 @@ pub(crate) enum Column {
     Groups,
     MemberOf,
     Enabled,
+    AccountEnds,
     AccountControl,
     ObjectClass,
     Password,
@@ -58,7 +59,7 @@ pub(crate) enum Column {
 /// The names of each column. The first is used in written files and in reports. The others are in lower case, without
 /// spaces and punctuation; the better ones come first. For people they are in several languages, because spreadsheets
 /// are. `name` itself comes last: in many tables it is the full name.
-const NAMES: [(Column, &str, &str); 28] = [
+const NAMES: [(Column, &str, &str); 29] = [
     (
         Column::Name,
         "name",
@@ -119,6 +120,7 @@ const NAMES: [(Column, &str, &str); 28] = [
         "active isactive accountenabled aktiv aktiviert actif activé activo habilitado attivo abilitato actief ativo \
          aktywny",
     ),
+    (Column::AccountEnds, "account_ends", ""),
     (Column::AccountControl, "userAccountControl", ""),
     (Column::ObjectClass, "objectClass", ""),
     (

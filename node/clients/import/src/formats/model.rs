@@ -58,6 +58,8 @@ pub struct ImportedUser {
     pub password: Option<ImportedPassword>,
     /// A disabled user may not log in.
     pub enabled: bool,
+    /// The end date, in seconds since 1970.
+    pub ends_s: Option<i64>,
 }
 
 impl ImportedUser {
@@ -73,6 +75,7 @@ impl ImportedUser {
             groups: BTreeSet::new(),
             password: None,
             enabled: true,
+            ends_s: None,
         }
     }
 }

@@ -129,6 +129,7 @@ fn user(header: &Header, record: &Record, name: UserName, enabled: bool) -> Resu
     let description = |column: Column| fields::description(column.name(), text(column)?.as_deref());
     let mut user = ImportedUser::named(name);
     user.enabled = enabled;
+    user.ends_s = header.parsed(record, Column::AccountEnds, fields::time)?;
     user.display_name = description(Column::DisplayName)?;
     if user.display_name.is_none() {
         let parts = [description(Column::GivenName)?, description(Column::Surname)?];

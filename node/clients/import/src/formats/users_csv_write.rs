@@ -4,6 +4,7 @@ use zeroize::Zeroizing;
 
 use crate::formats::{
     csv::push_field,
+    date,
     model::{ImportedPassword, ImportedUser},
     spreadsheet::guarded,
 };
@@ -22,13 +23,18 @@ pub enum Hashes {
 pub fn users_csv(users: &[ImportedUser], hashes: Hashes) -> Zeroizing<String> {
     let mut text = Zeroizing::new(String::with_capacity(64 + users.len() * 160));
     text.push_str("name,domain,display_name,mail,mobile,language,groups,enabled");
-    text.push_str(if hashes == Hashes::Written {
-        ",password_hash\n"
-    } else {
-        "\n"
-    });
+    if hashes == Hashes::Written {
+        text.push_str(",password_hash");
+    }
+    let has_ends = users.iter().any(|user| user.ends_s.is_some());
+    text.push_str(if has_ends { ",account_ends\n" } else { "\n" });
     for user in users {
         push_user(&mut text, user, hashes);
+        if has_ends {
+            text.push(',');
+            text.extend(user.ends_s.and_then(date::format));
+        }
+        text.push('\n');
     }
     text
 }
@@ -57,7 +63,6 @@ fn push_user(text: &mut String, user: &ImportedUser, hashes: Hashes) {
             push_field(text, &hash.text);
         }
     }
-    text.push('\n');
 }
 
 /// Writes what a user may have chosen. A phone number computes nothing, and other programs expect it as it is.

@@ -193,8 +193,9 @@ fn same_tokens(found: &[ImportedToken], right: &[ImportedToken]) -> Result<(), T
 
 proptest! {
     #[test]
-    fn users_as_csv(users in users()) {
-        let users = all(users);
+    fn users_as_csv(users in users(), ends_s in proptest::option::of(0..4_000_000_000_i64)) {
+        let mut users = all(users);
+        users[0].ends_s = ends_s;
         let found = import(&users_csv(&users, Hashes::LeftOut), Format::UsersCsv, None).users;
         prop_assert!(found == users, "{}", users_csv(&users, Hashes::LeftOut).as_str());
     }

@@ -6,7 +6,7 @@ use quorate_api::{
     ExportedUsers,
 };
 use quorate_app::{PasswordVerifier, TokenExportRow, UserExportRow, limits};
-use quorate_core::{Standing, TokenKind, Used, method};
+use quorate_core::{Standing, State, TokenKind, Used, method};
 
 use super::mirror::Mirror;
 use super::{paging, token_spec};
@@ -21,13 +21,14 @@ pub(crate) async fn users(call: Call<ExportUsers>) -> Answer<ExportedUsers> {
         .export_users(call.actor, after.as_ref(), *password_hashes)
         .await?;
     let last = taken.last().map(|taken| taken.user.name.to_string());
+    let (state, now_ms) = (call.site.replica.state(), call.site.clock.now_ms());
     Ok(Reply::plain(ExportedUsers {
         next: last.filter(|_| taken.len() == limits::EXPORTED_PER_COMMAND),
-        users: taken.iter().map(user).collect(),
+        users: taken.iter().map(|taken| user(&state, taken, now_ms)).collect(),
     }))
 }
 
-fn user(taken: &UserExportRow) -> ExportedUser {
+fn user(state: &State, taken: &UserExportRow, now_ms: u64) -> ExportedUser {
     let user = &taken.user;
     let said = |text: &str| (!text.is_empty()).then(|| text.to_owned());
     let kept = user.local.iter().flat_map(|local| local.groups.iter());
@@ -41,7 +42,8 @@ fn user(taken: &UserExportRow) -> ExportedUser {
         mobile: taken.mobile.as_ref().map(secret::shown),
         language: said(user.language()),
         groups: groups.into_iter().collect(),
-        enabled: user.enabled && user.is_active(),
+        enabled: user.enabled && user.is_active() && !state.has_account_ended(user, now_ms),
+        ends_ms: user.ends_ms,
         foreign_password: user.foreign_password,
         password_hash: taken.verifier.as_ref().and_then(hash),
     }

@@ -125,6 +125,7 @@ fn read_user(user: ImportedUser) -> Result<quorate_app::ImportedUser, Failure> {
         groups: user.groups,
         language: user.language,
         disabled: user.disabled,
+        ends_ms: user.ends_ms,
     })
 }
 

@@ -3,9 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use quorate_core::change::{CreateUser, DisableToken, DisableUser, SetLocal};
+use quorate_core::change::{CreateUser, DisableToken, DisableUser, SetEndDate, SetLocal};
 use quorate_core::{
-    Actor, Change, Local, Permission, Refusal, State, Token, TokenKind, UserId, UserName, limits as core_limits,
+    Actor, Change, LevelRule, Local, Permission, Refusal, State, Token, TokenKind, UserId, UserName,
+    limits as core_limits,
 };
 use quorate_credentials::in_normal_form;
 use quorate_message::msg;
@@ -102,6 +103,9 @@ impl Imports {
         }
         if let (Some(name), Some(ImportedPassword::Clear(password))) = (&name, &user.password) {
             self.users.check_password(&mut errors, "password", name, password);
+        }
+        if user.ends_ms.is_some() && !state.level().has(LevelRule::AccountEnds) {
+            errors.add("ends_ms", msg::is_not_supported(), msg::level_too_low());
         }
         let mut channels = BTreeSet::new();
         for (channel, typed) in &user.addresses {
@@ -265,7 +269,17 @@ impl Imports {
             };
             changes.push(Change::CreateToken(self.tokens.draft_token(id, Some(&name), spec).0));
         }
-        if user.disabled {
+        let has_ended = user
+            .ends_ms
+            .is_some_and(|ends_ms| ends_ms <= self.submitter.clock.now_ms());
+        if user.ends_ms.is_some() && !has_ended {
+            changes.push(Change::SetEndDate(SetEndDate {
+                user: id,
+                expected: None,
+                ends_ms: user.ends_ms,
+            }));
+        }
+        if user.disabled || has_ended {
             changes.push(Change::DisableUser(DisableUser {
                 user: id,
                 expected: None,

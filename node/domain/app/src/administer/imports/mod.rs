@@ -54,6 +54,8 @@ pub struct ImportedUser {
     /// for them.
     pub addresses: Vec<(Channel, Zeroizing<String>)>,
     pub disabled: bool,
+    /// The end date, in ms since 1970. One that has passed disables the user instead.
+    pub ends_ms: Option<u64>,
 }
 
 /// An imported password.

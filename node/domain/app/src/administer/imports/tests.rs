@@ -56,6 +56,7 @@ async fn users_are_imported_completely_and_recognised_the_next_time() {
                     (Channel::Email, secret("alice@example.org")),
                 ],
                 language: "pt_BR".to_owned(),
+                ends_ms: None,
                 disabled: true,
             }),
             ImportRow::User(ImportedUser {
@@ -98,6 +99,23 @@ async fn users_are_imported_completely_and_recognised_the_next_time() {
     assert_eq!(gather(&world, &again, rows()).await, [const { RowVerdict::There }; 4]);
     let done = world.admin.imports.commit_import(ROOT, &again, false).await.unwrap();
     assert_eq!((done.users_created, done.users_there, done.tokens_there), (0, 2, 2));
+}
+
+#[tokio::test]
+async fn an_end_date_is_imported_or_disables_the_user() {
+    let (world, later_ms) = (World::current(), Some(4_000_000_000_000));
+    let rows = [("carl", later_ms), ("lea", Some(1))].map(|(name, ends_ms)| {
+        ImportRow::User(ImportedUser {
+            name: name.to_owned(),
+            ends_ms,
+            ..ImportedUser::default()
+        })
+    });
+    let import = world.admin.imports.begin_import(ROOT).unwrap();
+    gather(&world, &import, rows.into()).await;
+    world.admin.imports.commit_import(ROOT, &import, false).await.unwrap();
+    let [carl, lea] = ["carl", "lea"].map(|name| world.admin.users.find_user(name).unwrap());
+    assert_eq!((carl.enabled, carl.ends_ms, lea.enabled), (true, later_ms, false));
 }
 
 #[tokio::test]
