@@ -1,7 +1,7 @@
 //! Only a user who was created for it chooses a password at an invitation, and only once.
 
 use quorate_analysis::weakest::{Action, Capabilities, Capability, weakest};
-use quorate_core::{ClientId, Issuer, Level, State, TokenId, UserId, plan::gives_first_password};
+use quorate_core::{ClientId, DraftState, Issuer, Level, State, Token, TokenId, UserId, plan::gives_first_password};
 
 use crate::script::{World, words::id};
 
@@ -85,14 +85,16 @@ fn the_link_offers_no_password_once_the_account_has_ended() {
 
 #[test]
 fn an_address_from_the_helpdesk_gets_no_password() {
-    let by_helpdesk = format!("{ADDRESS} by=desk");
-    let mut world = site(&[
-        "admin create-api-token desk role=helpdesk",
-        CREATE,
-        &by_helpdesk,
-        INVITE,
-    ]);
-    assert!(is_refused(&mut world, CHOOSE));
+    let world = site(&[CREATE, ADDRESS, INVITE]);
+    let ann = world.state.user(UserId(id("ann"))).unwrap();
+    let offers = |issuer| {
+        let mut address = Token::clone(world.state.token(TokenId(id("box"))).unwrap());
+        address.issuer = Some(issuer);
+        let mut state = DraftState::of(&world.state);
+        state.put_token(address.into());
+        gives_first_password(&state, ann, TokenId(id("letter")), world.now_ms)
+    };
+    assert_eq!([Issuer::Admin, Issuer::Helpdesk].map(offers), [true, false]);
 }
 
 #[test]
