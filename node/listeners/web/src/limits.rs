@@ -100,6 +100,12 @@ pub(crate) const EVIDENCE_EXPORTS: usize = 2;
 /// After this time, such an export reads no more records, so that it ends within [`LIFETIME`] and can say so.
 pub(crate) const EVIDENCE: Duration = Duration::from_secs(600);
 
+/// The longest time in which it sends nothing. Load balancers close a download after 20 to 60 s of silence.
+pub(crate) const EVIDENCE_SILENCE: Duration = Duration::from_secs(5);
+
+/// Bytes that it holds back to break such a silence: enough for more than [`LIFETIME`].
+pub(crate) const EVIDENCE_HELD_BYTES: usize = 512;
+
 /// Size at which one of its lists continues in another file, in bytes: about 100,000 rows, which any spreadsheet opens.
 /// Three such files are filled at a time.
 pub(crate) const EVIDENCE_FILE_BYTES: usize = 16 << 20;

@@ -194,7 +194,7 @@ pub(crate) async fn verify(call: Call<Nothing>) -> Answer<AuditVerification> {
     Ok(Reply::plain(verification(&call.site, expected).await?))
 }
 
-pub(super) async fn verification(site: &Site, expected: Option<Head>) -> Result<AuditVerification, Failure> {
+pub(super) async fn verification(site: &Site, expected: Option<Head>) -> Result<AuditVerification, AuditError> {
     let standing = site.audit.standing();
     let audit = standing.state.audit();
     let (own, first_seq) = (audit.head(), audit.checkpoint().first_seq());
@@ -213,7 +213,7 @@ pub(super) async fn verification(site: &Site, expected: Option<Head>) -> Result<
             };
             (own, audit.next_seq(), standing.signed, Some(problem))
         }
-        Err(error) => return Err(error.into()),
+        Err(error) => return Err(error),
     };
     Ok(AuditVerification {
         ok: problem.is_none(),

@@ -1,7 +1,5 @@
 //! The files of the evidence on their way to the client. Adding one blocks until the client has taken the last.
 
-use std::io;
-
 use axum::body::Bytes;
 use tokio::sync::mpsc::Sender;
 
@@ -9,7 +7,7 @@ use crate::files::{CSV_START, TAR_END, csv_line, tar_member};
 use crate::limits;
 
 pub(super) struct Archive {
-    to: Sender<io::Result<Bytes>>,
+    to: Sender<Bytes>,
     folder: String,
     now_ms: u64,
 }
@@ -34,7 +32,7 @@ pub(super) struct Section {
 }
 
 impl Archive {
-    pub(super) fn new(to: Sender<io::Result<Bytes>>, folder: String, now_ms: u64) -> Self {
+    pub(super) fn new(to: Sender<Bytes>, folder: String, now_ms: u64) -> Self {
         Self { to, folder, now_ms }
     }
 
@@ -56,7 +54,7 @@ impl Archive {
             self.now_ms / 1_000,
             content.as_bytes(),
         );
-        self.send(Ok(member.into()));
+        self.send(member.into());
     }
 
     /// Whether the client has left.
@@ -64,15 +62,11 @@ impl Archive {
         self.to.is_closed()
     }
 
-    /// Completes the download, or aborts it.
-    pub(super) fn end(&self, written: io::Result<()>) {
-        if let Err(error) = &written {
-            tracing::warn!(%error, "an export of evidence was aborted");
-        }
-        self.send(written.map(|()| Bytes::from_static(TAR_END)));
+    pub(super) fn end(&self) {
+        self.send(Bytes::from_static(TAR_END));
     }
 
-    fn send(&self, piece: io::Result<Bytes>) {
+    fn send(&self, piece: Bytes) {
         // It fails only if the client has left.
         let _ = self.to.blocking_send(piece);
     }
@@ -136,7 +130,7 @@ mod tests {
         let mut sheet = archive.sheet("logins", &["User"]);
         sheet.csv += &"x".repeat(limits::EVIDENCE_FILE_BYTES);
         sheet.push(["gina"]);
-        assert!(from.try_recv().unwrap().unwrap().starts_with(b"evidence/logins.csv\0"));
+        assert!(from.try_recv().unwrap().starts_with(b"evidence/logins.csv\0"));
         assert_eq!(sheet.csv, "\u{feff}\"User\"\r\n\"gina\"\r\n");
         assert_eq!(sheet.finish("", "").files, ["logins.csv", "logins-2.csv"]);
     }

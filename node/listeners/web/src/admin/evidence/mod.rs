@@ -5,6 +5,7 @@
 
 mod archive;
 mod exemptions;
+mod keep_alive;
 mod logins;
 mod page;
 mod period;
@@ -14,8 +15,9 @@ use std::io;
 use std::ops::{ControlFlow, Range};
 
 use quorate_api::{AuditVerification, Binary, EvidenceQuery, Nothing, ProblemKind};
-use quorate_core::{Actor, Permission};
+use quorate_core::{Actor, Permission, State};
 use quorate_message::{msg, utc};
+use tokio::runtime::Handle;
 use tokio::sync::mpsc::channel;
 use tokio::time::Instant;
 
@@ -34,8 +36,6 @@ struct Evidence {
     now_ms: u64,
     has_quorum: bool,
     deadline: Instant,
-    /// None for staff with scopes.
-    verification: Option<AuditVerification>,
 }
 
 pub(crate) async fn export(call: Call<Nothing>) -> Answer<Binary> {
@@ -46,29 +46,24 @@ pub(crate) async fn export(call: Call<Nothing>) -> Answer<Binary> {
     let (site, actor) = (call.site, call.actor);
     let turn = site.evidence_turns.clone().try_acquire_owned();
     let turn = turn.map_err(|_| Failure::new(ProblemKind::Overloaded).detail(msg::evidence_in_progress()))?;
-    let deadline = Instant::now() + limits::EVIDENCE;
-    let may_verify = actor.permit(&site.replica.state(), Permission::ReadWholeAudit).is_ok();
-    let verification = match may_verify {
-        true => Some(audit::verification(&site, None).await?),
-        false => None,
-    };
+    tracing::info!(actor = %quorate_app::actor_id(actor), since_ms, until_ms, "exporting evidence");
     let evidence = Evidence {
         actor,
         period_ms: since_ms..until_ms,
         now_ms: site.clock.now_ms(),
         has_quorum: site.replica.status().has_quorum,
-        deadline,
-        verification,
+        deadline: Instant::now() + limits::EVIDENCE,
         site,
     };
-    let (to, from) = channel(1);
-    tokio::task::spawn_blocking(move || {
+    let ((to, files), (client, from)) = (channel(1), channel(1));
+    let writer = tokio::task::spawn_blocking(move || {
         let folder = format!("evidence-{}", utc(evidence.now_ms).replace(' ', "-").replace(':', ""));
         let archive = Archive::new(to, folder, evidence.now_ms);
         let written = evidence.write(&archive);
-        archive.end(written);
         drop(turn);
+        written
     });
+    tokio::spawn(keep_alive::relay(files, writer, client));
     Ok(Reply::file(body_of_chunks(from)))
 }
 
@@ -76,6 +71,7 @@ impl Evidence {
     fn write(&self, archive: &Archive) -> io::Result<()> {
         let state = self.site.replica.state();
         let today = today::sections(archive, &state, self.actor, self.now_ms);
+        let verification = self.verify(&state)?;
         let mut period = Period::new(archive, &state);
         let gaps = self
             .site
@@ -90,8 +86,18 @@ impl Evidence {
         let gaps = gaps.map_err(io::Error::other)?;
         archive.add(
             "report.html",
-            &page::write(self, &state, &gaps, &period.sections(), &today),
+            &page::write(self, &state, verification.as_ref(), &gaps, &period.sections(), &today),
         );
+        archive.end();
         Ok(())
+    }
+
+    /// None for staff with scopes. It can take minutes, so the download must have started.
+    fn verify(&self, state: &State) -> io::Result<Option<AuditVerification>> {
+        if self.actor.permit(state, Permission::ReadWholeAudit).is_err() {
+            return Ok(None);
+        }
+        let verified = Handle::current().block_on(audit::verification(&self.site, None));
+        verified.map(Some).map_err(io::Error::other)
     }
 }

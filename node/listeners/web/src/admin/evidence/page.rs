@@ -13,6 +13,7 @@ const LATE_RECORDS: &str = "Isolated nodes and offline machines report their log
 pub(super) fn write(
     evidence: &Evidence,
     state: &State,
+    verified: Option<&AuditVerification>,
     gaps: &[AuditGap],
     period: &[Section],
     today: &[Section],
@@ -37,7 +38,7 @@ pub(super) fn write(
         },
         element("p", LATE_RECORDS),
         element("h2", "Verification of the audit log"),
-        verification(evidence.verification.as_ref()),
+        verification(verified),
         element("h2", "During the period"),
         period.iter().map(section).collect(),
         element("h2", &format!("State on {now}")),
