@@ -2,7 +2,7 @@
 
 use std::ops::{ControlFlow, Range};
 
-use quorate_core::audit::{AuditRecord, Entry};
+use quorate_core::audit::{AuditRecord, Entry, IsolationAct};
 use tokio::time::Instant;
 
 use super::walk::{Walk, first_record, segment_of};
@@ -19,8 +19,10 @@ pub enum AuditGap {
     Created(u64),
     /// A restore or a recovery went back to an earlier state.
     Restored { state_ms: u64, at_ms: u64 },
-    /// Not all restores may have been found.
-    RestoresUnknown,
+    /// The journal of an isolation that started at this time was damaged.
+    JournalDamaged { began_ms: u64, lost_entries: u64 },
+    /// Not all restores and damaged journals may have been found.
+    LossesUnknown,
     /// Up to this many records cannot be read on this node.
     Unreadable(u64),
     /// The deadline passed before the records from this time on were read.
@@ -97,8 +99,8 @@ fn known_gaps(walk: &Walk, period_ms: &Range<u64>, deadline: Instant) -> Result<
         _ => AuditGap::DeletedBefore(at_ms),
     }));
     let mut is_complete = true;
-    for kind in ["cluster_restored", "cluster_recovered"] {
-        // A restore after the period can go back into it.
+    for kind in ["cluster_restored", "cluster_recovered", "isolation_returned"] {
+        // A loss that is recorded after the period can reach back into it.
         let query = AuditQuery {
             filter: AuditFilter {
                 kind: Some(kind.to_owned()),
@@ -117,9 +119,18 @@ fn known_gaps(walk: &Walk, period_ms: &Range<u64>, deadline: Instant) -> Result<
                 state_ms: restored.backup_ms,
                 at_ms: record.at_ms,
             }),
+            Entry::Isolation(entry) => match &entry.act {
+                IsolationAct::Returned(it) if it.lost_entries > 0 && it.began_ms < period_ms.end => {
+                    Some(AuditGap::JournalDamaged {
+                        began_ms: it.began_ms,
+                        lost_entries: it.lost_entries,
+                    })
+                }
+                _ => None,
+            },
             _ => None,
         }));
     }
-    gaps.extend((!is_complete).then_some(AuditGap::RestoresUnknown));
+    gaps.extend((!is_complete).then_some(AuditGap::LossesUnknown));
     Ok(gaps)
 }

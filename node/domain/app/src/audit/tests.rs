@@ -7,8 +7,9 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use quorate_core::audit::{ChangeKind, Entry};
-use quorate_core::command::{SignHead, SummarizeRejects};
+use quorate_core::command::{Genesis, SignHead, SummarizeRejects};
 use quorate_core::limits::RECORDS_PER_SEGMENT;
+use quorate_core::restore::{LaterAudit, first_node, restore};
 use quorate_core::{ClientId, Command, Fingerprint};
 
 use super::*;
@@ -238,6 +239,30 @@ async fn a_period_is_read_whole_or_names_its_gaps() {
     let (seen, gaps) = period(&reader, start_ms..end_ms, 600);
     assert_eq!(seen, Vec::from_iter(RECORDS_PER_SEGMENT..total - 1));
     assert!(gaps.contains(&AuditGap::Unreadable(RECORDS_PER_SEGMENT)));
+}
+
+#[tokio::test]
+async fn a_later_restore_is_a_gap_of_the_periods_that_it_reaches() {
+    let world = world_of(3);
+    let backup = world.replica.leader();
+    let (cluster, state_ms) = (backup.cluster().unwrap(), backup.stamp().ms);
+    let founding = Genesis {
+        cluster_id: cluster.id.map(|byte| !byte),
+        ca_cert: cluster.ca_cert.clone(),
+        ca_key: cluster.ca_key.clone(),
+        node: first_node(&backup),
+        node_name: "new".into(),
+        site: "".into(),
+        key_digest: [9; 32],
+    };
+    let at_ms = state_ms + 1_000;
+    let restored = restore(backup, &founding, at_ms, &LaterAudit::default()).unwrap();
+    world.replica.fall_back_to(restored.state);
+    let reader = world.audit_reader(Arc::default());
+    let gaps = |period_ms| period(&reader, period_ms, 600).1;
+    assert_eq!(gaps(state_ms..state_ms + 10), [AuditGap::Restored { state_ms, at_ms }]);
+    assert!(gaps(state_ms - 10..state_ms).is_empty());
+    assert!(gaps(at_ms + 1..at_ms + 10).is_empty());
 }
 
 #[tokio::test]

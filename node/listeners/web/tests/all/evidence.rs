@@ -80,6 +80,33 @@ async fn evidence_describes_its_period_and_today() {
 }
 
 #[tokio::test]
+async fn a_static_code_is_no_second_factor() {
+    let node = clinic().await;
+    node.post(
+        "applications",
+        json!({"name": "pad", "factors": [["password"], ["static"]]}),
+    )
+    .await;
+    node.post("clients", json!({"name": "door", "api": true, "application": "pad"}))
+        .await;
+    node.post(
+        "users",
+        json!({"name": "sam", "password": PASSWORD, "groups": ["porters"]}),
+    )
+    .await;
+    node.post("users/sam/tokens", json!({"kind": "static", "code": "314159"}))
+        .await;
+    let door = bearer(&node, json!({"name": "door", "client": "door"})).await;
+    let log_in = async |login: Value| node.with_token(&door, "POST", "logins", login).await.body;
+    let challenge = log_in(json!({"user": "sam", "typed": PASSWORD})).await;
+    log_in(json!({"user": "sam", "typed": "314159", "state": challenge["state"]})).await;
+    let file = evidence(&node, &node.bearer_of(Role::Auditor).await, 2 * NOW_MS).await;
+    for row in ["\nSingle factor,Static code,1\r", "\nporters,1,0,0\r"] {
+        assert!(file.contains(row), "{row} is not in {file}");
+    }
+}
+
+#[tokio::test]
 async fn evidence_follows_scopes_and_says_so() {
     let node = clinic().await;
     node.post("scopes", json!({"name": "ward", "groups": ["nurses"]})).await;

@@ -1,11 +1,11 @@
 //! Whether an accepted login had a second factor, and why not.
 //!
-//! Caveat: a record does not say whether the client has checked a password, or whether one came before a QR code. That
-//! is taken from today's configuration.
+//! Caveat: a record does not say whether the client has checked a password, whether one came before a QR code, or
+//! whether a code was static. That is taken from today's state.
 
 use quorate_core::audit::{Entry, LoginEntry, MachineAct, RelayedKind, ReportKind};
 use quorate_core::plan::Waiver;
-use quorate_core::{ClientId, Method, State, Verdict};
+use quorate_core::{ClientId, CodeKind, Method, State, Verdict};
 
 use self::Strength::{Delegated, Mfa, Remembered, Single};
 
@@ -69,7 +69,14 @@ impl Accepted {
 
 fn of_login(state: &State, login: &LoginEntry) -> Strength {
     let (method, codes) = (login.facts.method, login.tokens.len());
-    let client_checks_password = || state.client(login.client).is_some_and(|it| it.checks_password());
+    let mut kinds = login
+        .tokens
+        .iter()
+        .map(|id| state.token(*id).map(|it| it.kind.code_kind()));
+    let is_static = codes > 0 && kinds.all(|kind| kind == Some(CodeKind::Static));
+    // A device cannot check a password inside a tunnel. Such logins were accepted below level 4.
+    let is_tunnelled = login.facts.network.as_ref().is_some_and(|it| it.method.is_tunnelled());
+    let client_checks_password = || !is_tunnelled && state.client(login.client).is_some_and(|it| it.checks_password());
     let has_other_factor = match method {
         Method::PasscodeOnly | Method::PasswordOnly => client_checks_password(),
         Method::QrCode => {
@@ -85,6 +92,8 @@ fn of_login(state: &State, login: &LoginEntry) -> Strength {
     // A record has only the first waiver, which may be that of a certificate.
     let is_station = login.facts.network.as_ref().is_some_and(|it| it.is_remembered);
     match login.waiver {
+        // A static code is the same kind of factor as a password.
+        _ if is_static && method != Method::Certificate => Single("Static code"),
         _ if codes + usize::from(has_other_factor) > 1 => Mfa,
         Some(Waiver::Migration) => Single("Grace period before enrolment"),
         Some(Waiver::TrustedNetwork) => Single("Trusted network"),

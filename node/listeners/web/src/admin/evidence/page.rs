@@ -81,7 +81,12 @@ fn gap(gap: AuditGap) -> String {
             utc(state_ms),
             utc(at_ms)
         ),
-        AuditGap::RestoresUnknown => "This node could not check whether a restore has lost records.".to_owned(),
+        AuditGap::JournalDamaged { began_ms, lost_entries } => format!(
+            "A node that was isolated from {} on lost {}, because its journal was damaged.",
+            utc(began_ms),
+            counted(lost_entries, "record")
+        ),
+        AuditGap::LossesUnknown => "This node could not check whether a restore or an isolation lost records.".into(),
         AuditGap::Unreadable(records) => format!(
             "Up to {} could not be read on this node. Export again at another node.",
             counted(records, "record")

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate_app::{CONFIGURATION, INVITATION, actor_of, audited_user, class_of};
+use quorate_app::{CONFIGURATION, HIDDEN_ACTOR, INVITATION, actor_of, audited_user, class_of};
 use quorate_core::audit::{AuditRecord, ChangeKind, Entry, FederationAct, Object};
 use quorate_core::{Actor, ClientId, Role, State, UserId};
 use quorate_message::utc;
@@ -138,7 +138,8 @@ impl<'a> Period<'a> {
         let lead = "Accepted logins. MFA means two factors or a passkey; invitations and temporary codes count as \
                     factors. A remembered login relies on an earlier one. An upstream does not report its factors. \
                     Whether a client checks passwords itself, or asks for one before a QR code, is taken from \
-                    today's settings.";
+                    today's settings. A static code is no second factor, but a deleted one cannot be told from \
+                    other codes.";
         sheet.finish("MFA coverage by client", lead)
     }
 
@@ -205,11 +206,13 @@ fn action(state: &State, record: &AuditRecord) -> [String; 7] {
         Some(INVITATION) => shown.kind.replace("token", INVITATION),
         _ => shown.kind,
     };
+    let hidden = (actor_of(&record.entry) == Some(HIDDEN_ACTOR)).then(|| "(outside your scopes)".to_owned());
+    let actor = hidden.or(shown.actor_name).or(shown.actor);
     let details = Vec::from_iter(shown.details.iter().map(|(name, value)| format!("{name}: {value}")));
     [
         record.seq.to_string(),
         utc(record.at_ms),
-        shown.actor_name.or(shown.actor).unwrap_or_default(),
+        actor.unwrap_or_default(),
         shown.source.unwrap_or_default(),
         kind,
         target.unwrap_or_default(),

@@ -54,8 +54,8 @@ fn enrolment(archive: &Archive, state: &State, now_ms: u64) -> Section {
             percent(enrolled, all),
         ]);
     }
-    let lead = "Enabled users, and those with a working token. Invitations, temporary codes and recovery codes do not \
-                count.";
+    let lead = "Enabled users, and those with a working token. Invitations and temporary, static or recovery codes \
+                do not count.";
     sheet.finish("Enrolment by group", lead)
 }
 
@@ -110,7 +110,7 @@ fn is_enabled(state: &State, user: &User, now_ms: u64) -> bool {
 /// The kinds of the user's tokens for daily use.
 fn factors(state: &State, user: &User, now_ms: u64) -> Vec<&'static str> {
     let kinds = factors_of(state, user, now_ms).map(|token| token.kind.code_kind());
-    let kinds = kinds.filter(|kind| !matches!(kind, CodeKind::Temporary | CodeKind::Recovery));
+    let kinds = kinds.filter(|kind| !matches!(kind, CodeKind::Temporary | CodeKind::Static | CodeKind::Recovery));
     let passkey = has_passkey(state, user, now_ms).then_some(CodeKind::Passkey);
     kinds.chain(passkey).map(|kind| kind.into_str()).collect()
 }
