@@ -74,6 +74,9 @@ pub(crate) const CLIENT_BATCH_BYTES: usize = 220 * 1024;
 /// Clients that a warning names. The rest are only counted.
 pub(crate) const CLIENTS_IN_WARNING: usize = 10;
 
+/// Logins that users have reported as not theirs, on one page. The audit has all.
+pub(crate) const DISOWNED: usize = 20;
+
 /// Rows on a page of clients, rules and the like.
 pub(crate) const OBJECTS_PER_PAGE: usize = 50;
 

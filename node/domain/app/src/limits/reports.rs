@@ -18,9 +18,6 @@ pub const OWN_REJECTS: usize = 5;
 /// How long the console shows that a user has reported a login, in ms: a week, which outlasts any holiday weekend.
 pub const DISOWNED_MS: u64 = 7 * 86_400_000;
 
-/// Such reports on one page. The audit has all.
-pub const DISOWNED: usize = 20;
-
 /// How long a page waits for a directory's health. The page must also load quickly during an outage.
 pub const DIAGNOSIS_DEADLINE: Duration = Duration::from_millis(200);
 

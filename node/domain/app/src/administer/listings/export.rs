@@ -121,6 +121,7 @@ impl Listings {
     pub async fn export_list(&self, actor: Actor, users: BTreeSet<UserId>) -> Result<(), AdminError> {
         self.submitter.permit(actor, Permission::ReadUsers)?;
         if actor.permit(&self.submitter.state(), Permission::ExportUsers).is_err() {
+            tracing::info!(actor = %crate::actor_id(actor), users = users.len(), "exporting a list");
             return Ok(());
         }
         for users in Vec::from_iter(users).chunks(limits::EXPORTED_PER_COMMAND) {

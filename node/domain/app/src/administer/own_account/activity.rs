@@ -93,6 +93,7 @@ impl OwnAccount {
         actor: Actor,
         audit: &AuditReader,
         user: Option<UserId>,
+        limit: usize,
     ) -> Result<Vec<DisputedLogin>, StoryError> {
         let filter = AuditFilter {
             user,
@@ -100,7 +101,7 @@ impl OwnAccount {
             since_ms: Some(self.submitter.clock.now_ms().saturating_sub(limits::DISOWNED_MS)),
             ..AuditFilter::default()
         };
-        let page = audit.list(newest(filter, 0..u64::MAX, limits::DISOWNED)).await?;
+        let page = audit.list(newest(filter, 0..u64::MAX, limit)).await?;
         let state = self.submitter.state();
         let reports = page.records.iter().filter_map(disowned);
         Ok(reports

@@ -36,7 +36,7 @@ async fn show(visit: Visit) -> Outcome {
     let page = page.action(Link::new(t("Console settings"), "/access/console").class("button"));
     let cards = [administrators(&visit), roles, api_tokens(&visit, &tokens)];
     let warning = Html::all(policy::unprotected_admins_warning(&visit));
-    let review = Html::all(person::credentials::report(&visit.state()));
+    let review = Html::all(person::credentials::report(&visit));
     visit.show(page.part(warning).part(review).part(Html::all(cards)))
 }
 

@@ -5,13 +5,17 @@ use quorate_core::UserId;
 use quorate_ui::{trouble, words};
 
 use crate::prelude::*;
-use crate::users;
+use crate::{limits, users};
 
 /// The recent reports of one user, or of all users; nothing if there are none.
 pub(crate) async fn disowned(visit: &Visit, user: Option<UserId>) -> Html {
     let (services, state) = (&visit.services, visit.state());
     let account = &services.administrator.own_account;
-    let reports = match account.disowned_logins(visit.actor(), &services.audit, user).await {
+    let limit = visit.rows(limits::DISOWNED);
+    let reports = match account
+        .disowned_logins(visit.actor(), &services.audit, user, limit)
+        .await
+    {
         Ok(reports) => reports,
         Err(error) => return Notice::warning(trouble::sentence(&error.into())).html(),
     };

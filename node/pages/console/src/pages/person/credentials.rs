@@ -49,10 +49,11 @@ pub(super) fn before_promotion(state: &State, user: &User) -> Option<Field> {
 }
 
 /// The credentials of all staff that are unconfirmed or of unknown origin; none if there are none.
-pub(crate) fn report(state: &State) -> Option<Card> {
-    let staff = state.administrators().filter(|it| state.has_credentials_to_review(it));
+pub(crate) fn report(visit: &Visit) -> Option<Card> {
+    let state = &visit.state();
+    let mut staff = state.administrators().filter(|it| state.has_credentials_to_review(it));
     let mut rows = Vec::new();
-    for user in staff.take(limits::OBJECTS_PER_PAGE) {
+    for user in staff.by_ref().take(visit.rows(limits::OBJECTS_PER_PAGE)) {
         let open = state
             .credentials_of(user)
             .into_iter()
@@ -60,7 +61,9 @@ pub(crate) fn report(state: &State) -> Option<Card> {
         rows.extend(open.map(|it| cells![link(user), name(&it, false), origin(state, &it), status(&it)]));
     }
     let columns = [t("User"), t("Credential"), t("Origin"), t("Status")];
-    (!rows.is_empty()).then(|| review_card().part(Table::new(columns, rows)))
+    let more = staff.count();
+    let more = t("… and {n} more").with("n", more).only_if(more > 0);
+    (!rows.is_empty()).then(|| review_card().part(Table::new(columns, rows)).part(more))
 }
 
 fn review_card() -> Card {

@@ -8,7 +8,7 @@ use strum::IntoEnumIterator;
 
 use crate::limits;
 use crate::prelude::*;
-use crate::ways_in::{PATH, chain, rest, single_factor, unexamined, users, words};
+use crate::ways_in::{PATH, chain, left_out, rest, single_factor, unexamined, users, words};
 
 pub(super) fn routes(routes: Routes) -> Routes {
     routes.page(PATH, Permission::ReadConfiguration, show)
@@ -68,6 +68,8 @@ async fn export(visit: &Visit) -> Outcome {
             ]);
         }
         if found.ways.is_empty() || rows.len() as u64 >= found.total {
+            let unchecked = found.unexamined_users;
+            rows.extend((unchecked > 0).then(|| cells!["", left_out(unchecked), "", "", ""]));
             let table = Table::new(
                 [t("Client"), t("Way in"), t("Role"), t("Users"), t("How to fix it")],
                 rows,
