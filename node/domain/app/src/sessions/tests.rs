@@ -91,6 +91,37 @@ async fn signing_out_of_an_idle_session_removes_it() {
 }
 
 #[tokio::test]
+async fn a_search_by_actor_finds_no_session_outside_the_scopes() {
+    let desk = Desk::new().await;
+    let (alice, world) = (desk.sign_in(None).await, &desk.world);
+    let user = world.add_user(crate::testing::new_user("gina")).await.id;
+    world.admin.users.disable_user(alice.actor, user, None).await.unwrap();
+    // Without any scope, Gina sees only herself.
+    let gina = Actor::Session {
+        user,
+        session: alice.id,
+        source: HOME,
+    };
+    let scopes = quorate_core::ScopeFilter::new(&world.admin.state(), gina, &[]);
+    let whole = world.audit_reader(Arc::default());
+    let scoped = whole.on(world.admin.filtered(scopes).replica());
+    let by_alice = vec!["alice".to_owned(), alice.user.id.to_string()];
+    for (reader, actors, found) in [
+        (&whole, by_alice.clone(), 1),
+        (&scoped, by_alice, 0),
+        (&scoped, Vec::new(), 1),
+    ] {
+        let filter = crate::AuditFilter {
+            actors,
+            kind: Some("disable_user".into()),
+            ..Default::default()
+        };
+        let deadline = tokio::time::Instant::now() + std::time::Duration::from_secs(60);
+        assert_eq!(reader.count(filter, u64::MAX, deadline).await.unwrap().records, found);
+    }
+}
+
+#[tokio::test]
 async fn a_step_up_keeps_the_forms_and_does_nothing_for_a_copy_of_the_cookie() {
     let desk = Desk::new().await;
     let stale = desk.after(5, &desk.sign_in(None).await).await.unwrap();
