@@ -51,6 +51,37 @@ fn groups_count_outside_their_base_and_a_refusal_without_members_is_reported() {
 }
 
 #[test]
+fn a_nested_group_outside_the_base_is_still_refused_and_grants_nothing() {
+    with_cluster(1, |cluster| {
+        let (slapd, node) = (connect(cluster)?, &cluster.nodes[0]);
+        let set_members = |group: &str, members: &[&str]| {
+            let members = Vec::from_iter(members.iter().map(|it| format!("member: {it},{SUFFIX}\n"))).concat();
+            slapd.modify(&format!(
+                "dn: cn={group},ou=groups,{SUFFIX}\nchangetype: modify\nreplace: member\n{members}"
+            ))
+        };
+        set_members("out", &["cn=other,ou=groups"])?;
+        node.cli("directory sync office")?;
+        ensure!(accepted(cluster)? == [1, 3]);
+
+        slapd.modify(&format!(
+            "dn: cn=other,ou=groups,{SUFFIX}\nchangetype: modrdn\nnewrdn: cn=other\ndeleteoldrdn: 1\n\
+             newsuperior: ou=people,{SUFFIX}\n"
+        ))?;
+        set_members("out", &["cn=other,ou=people"])?;
+        ensure!(accepted(cluster)? == [1, 3], "after the move");
+        node.cli("directory sync office")?;
+        let listed = node.cli_json("directory references")?.to_string();
+        ensure!(!listed.contains("emptied"), "the synchronisation has lost the member");
+
+        add_group(&slapd, "cn=guests,ou=people", &[3])?;
+        set_members("in", &["uid=p1,ou=people", "uid=p2,ou=people", "cn=guests,ou=people"])?;
+        ensure!(accepted(cluster)? == [1]);
+        Ok(())
+    });
+}
+
+#[test]
 fn a_group_in_a_filter_is_followed_at_once_and_its_successor_adds_no_user() {
     with_cluster(1, |cluster| {
         let (slapd, api) = (connect(cluster)?, cluster.api()?);

@@ -12,7 +12,8 @@ messages! {
     tightening_qualified_groups() =
         "A local group will no longer match a distinguished name or a name with a domain. Use a plain name.";
     tightening_bound_names() =
-        "A distinguished name will follow its entry. A recreated entry will grant nothing until you confirm it.";
+        "A distinguished name will follow its entry. A recreated entry will grant nothing until you confirm it. \
+         A refusal will also apply through nested groups outside the group base.";
     tightening_shared_identity() =
         "Users whose email address or NameID also belongs to another user will be rejected where it is sent. Change one \
          of the two values, or set the attribute owns for the user who is entitled to it.";

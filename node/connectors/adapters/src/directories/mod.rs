@@ -535,5 +535,6 @@ fn listed_group(group: quorate_directory::Group) -> ListedGroup {
         name: group.cn,
         dn: group.dn,
         unique_id: group.unique_id,
+        only_restricts: group.only_restricts,
     }
 }

@@ -35,8 +35,15 @@ impl Directory {
 
 pub(super) struct FollowedGroups {
     ids: Arc<HashSet<String>>,
-    root: String,
-    classes: String,
+    pub(super) root: String,
+    pub(super) classes: String,
+}
+
+/// The result of a search in the whole domain.
+pub(super) struct DomainGroups {
+    pub(super) followed: Vec<Group>,
+    /// The distinguished names of all groups, followed or not; `None` if the server has left some out.
+    pub(super) names: Option<Vec<String>>,
 }
 
 impl FollowedGroups {
@@ -51,13 +58,13 @@ impl FollowedGroups {
         (!is_whole).then_some(Self { ids, root, classes })
     }
 
-    /// Those that match `term`, inside the base or outside.
+    /// The groups that match `term`, inside the base or outside.
     pub(super) async fn matching(
         &self,
         term: &str,
         connection: &mut Connection,
         attempt: &Attempt,
-    ) -> Result<Vec<Group>, Failure> {
+    ) -> Result<DomainGroups, Failure> {
         let wide = filter::all([self.classes.as_str(), term]);
         let mut found = search_visible(connection, attempt, self.query(&wide)).await?;
         if found.is_cut {
@@ -68,12 +75,19 @@ impl FollowedGroups {
                 found.entries.extend(more.entries);
             }
         }
-        let mut groups = Vec::from_iter(found.entries.iter().map(of_entry));
+        Ok(DomainGroups {
+            followed: self.among(found.entries.iter().map(of_entry).collect()),
+            names: (!found.is_cut).then(|| found.entries.iter().map(|it| it.dn.clone()).collect()),
+        })
+    }
+
+    /// The followed ones among these groups.
+    pub(super) fn among(&self, mut groups: Vec<Group>) -> Vec<Group> {
         groups.retain(|it| self.ids.contains(&it.unique_id));
         for group in &mut groups {
             group.cn.clone_from(&group.dn);
         }
-        Ok(groups)
+        groups
     }
 
     fn query<'a>(&'a self, filter: &'a str) -> Query<'a> {

@@ -8,6 +8,8 @@
 //! In Active Directory, nesting also leads through groups that the base or the filter excludes. A primary group does
 //! not list its members, so it is found by its SID and looked up like the person.
 //!
+//! In other directories, nesting through excluded groups leads only to followed groups, and grants nothing.
+//!
 //! A person from a referral has the groups on that server, and the controller's groups that contain the person or one
 //! of those groups.
 
@@ -157,6 +159,7 @@ pub(super) fn of_entry(entry: &Entry) -> Group {
         unique_id: unique_id.unwrap_or_default(),
         cn: cn.unwrap_or_else(|| entry.dn.clone()),
         dn: entry.dn.clone(),
+        only_restricts: false,
     }
 }
 
@@ -170,7 +173,10 @@ pub(super) struct Walk<'a> {
     /// In Active Directory, the domain through whose groups nesting leads.
     domain: Option<String>,
     kind: Kind,
-    met: HashSet<String>,
+    /// Distinguished names, each with [`Group::only_restricts`].
+    met: HashSet<(String, bool)>,
+    /// The members from which nesting still has to be followed outside the base and the filter.
+    pub(super) excluded: Vec<String>,
     found: Vec<Group>,
     is_cut: bool,
 }
@@ -186,6 +192,7 @@ impl<'a> Walk<'a> {
             domain: dn::domain(base),
             kind: directory.kind,
             met: HashSet::new(),
+            excluded: Vec::new(),
             found: Vec::new(),
             is_cut: false,
         }
@@ -244,7 +251,9 @@ impl<'a> Walk<'a> {
         attempt: &Attempt,
     ) -> Result<Vec<String>, Failure> {
         if !self.is_nested() || self.kind != Kind::ActiveDirectory {
-            return self.levels(begin, connection, attempt).await;
+            let members = self.levels(begin, connection, attempt).await?;
+            Box::pin(self.through_excluded(connection, attempt)).await?;
+            return Ok(members);
         }
         if let Some(domain) = self.domain.clone() {
             match self.through(domain, begin.clone(), connection, attempt).await {
@@ -271,23 +280,51 @@ impl<'a> Walk<'a> {
         if is_whole && self.filter == Groups::usual(self.kind).filter {
             return self.levels(begin, connection, attempt).await;
         }
-        let mut wide = Self {
-            settings: self.settings,
-            base: Some(partition),
-            filter: ANY_ENTRY,
-            followed: None,
-            domain: None,
-            kind: self.kind,
-            met: HashSet::new(),
-            found: Vec::new(),
-            is_cut: false,
-        };
+        let mut wide = self.widened(partition, ANY_ENTRY);
         let members = wide.levels(begin, connection, attempt).await?;
         self.is_cut |= wide.is_cut;
         for some in members.chunks(GROUPS_PER_SEARCH) {
             self.groups_of(some, connection, attempt).await?;
         }
         Ok(members)
+    }
+
+    /// Finds the followed groups above the excluded ones, so that moving a nested group does not end a refusal.
+    async fn through_excluded(&mut self, connection: &mut Connection, attempt: &Attempt) -> Result<(), Failure> {
+        let begin = std::mem::take(&mut self.excluded);
+        let Some(followed) = &self.followed else {
+            return Ok(());
+        };
+        let mut wide = self.widened(followed.root.clone(), &followed.classes);
+        wide.levels(begin, connection, attempt).await?;
+        let (groups, is_cut) = (followed.among(wide.found), wide.is_cut);
+        self.is_cut |= is_cut;
+        for group in groups {
+            self.keep(Group {
+                only_restricts: true,
+                ..group
+            });
+        }
+        Ok(())
+    }
+
+    /// A new walk with another base and filter.
+    fn widened<'b>(&self, base: String, filter: &'b str) -> Walk<'b>
+    where
+        'a: 'b,
+    {
+        Walk {
+            settings: self.settings,
+            base: Some(base),
+            filter,
+            followed: None,
+            domain: None,
+            kind: self.kind,
+            met: HashSet::new(),
+            excluded: Vec::new(),
+            found: Vec::new(),
+            is_cut: false,
+        }
     }
 
     /// The server's partition that contains the base (RFC 4512 §5.1.2).
@@ -346,6 +383,8 @@ impl<'a> Walk<'a> {
     }
 
     pub(super) fn finish(mut self) -> group_cache::Groups {
+        self.found
+            .retain(|it| !it.only_restricts || !self.met.contains(&(dn::spelling(&it.dn), false)));
         self.found.sort_unstable();
         group_cache::Groups {
             all: Arc::from(self.found),
@@ -393,9 +432,17 @@ impl<'a> Walk<'a> {
         }
         if let Some(followed) = &self.followed {
             let groups = Box::pin(followed.matching(&has_member, connection, attempt)).await?;
-            for group in groups {
+            for group in groups.followed {
                 let name = group.dn.clone();
                 new.extend(self.keep(group).then_some(name));
+            }
+            if self.is_nested() && self.kind != Kind::ActiveDirectory {
+                let is_excluded = |name: &String| !self.met.contains(&(dn::spelling(name), false));
+                match groups.names {
+                    Some(names) => self.excluded.extend(names.into_iter().filter(is_excluded)),
+                    // A walk gets past the server's size limit.
+                    None => self.excluded.extend_from_slice(members),
+                }
             }
         }
         Ok(new)
@@ -408,7 +455,7 @@ impl<'a> Walk<'a> {
 
     /// Whether the group is new, and there is room for it.
     fn keep(&mut self, group: Group) -> bool {
-        if !self.met.insert(dn::spelling(&group.dn)) {
+        if !self.met.insert((dn::spelling(&group.dn), group.only_restricts)) {
             return false;
         }
         if self.found.len() >= GROUPS_MAX {

@@ -32,8 +32,9 @@ pub(super) const MEMBER_OF: &str = "memberOf";
 pub(super) struct ListedGroups<'a> {
     directory: &'a Directory,
     settings: &'a Groups,
-    /// The groups that membership of a group leads to, by the group's name, or the SID of a primary group.
-    above: Mutex<HashMap<String, Arc<group_cache::Groups>>>,
+    /// The groups that membership of a group leads to, by the group's name, or the SID of a primary group,
+    /// and by whether it is excluded.
+    above: Mutex<HashMap<(String, bool), Arc<group_cache::Groups>>>,
 }
 
 impl<'a> ListedGroups<'a> {
@@ -105,6 +106,9 @@ impl<'a> ListedGroups<'a> {
             for group in direct {
                 walk.include(&*self.above(Start::Group(group), connection, attempt).await?);
             }
+            for name in std::mem::take(&mut walk.excluded) {
+                walk.include(&*self.above(Start::Excluded(name), connection, attempt).await?);
+            }
         }
         Ok(walk.finish())
     }
@@ -115,14 +119,18 @@ impl<'a> ListedGroups<'a> {
         connection: &mut Connection,
         attempt: &Attempt,
     ) -> Result<Arc<group_cache::Groups>, Failure> {
-        let (Start::Group(name) | Start::Primary(name)) = &start;
-        let key = dn::spelling(name);
+        let (Start::Group(name) | Start::Excluded(name) | Start::Primary(name)) = &start;
+        let key = (dn::spelling(name), matches!(start, Start::Excluded(_)));
         if let Some(known) = self.above.lock().get(&key) {
             return Ok(known.clone());
         }
         let mut walk = self.walk();
         let first = match start {
             Start::Group(dn) => Some(dn),
+            Start::Excluded(dn) => {
+                walk.excluded.push(dn);
+                None
+            }
             Start::Primary(sid) => walk.primary(&sid, connection, attempt).await?,
         };
         if walk.is_nested() {
@@ -145,6 +153,8 @@ impl<'a> ListedGroups<'a> {
 enum Start {
     /// The distinguished name of a group.
     Group(String),
+    /// One of [`Walk::excluded`].
+    Excluded(String),
     /// The search base that names a primary group by its SID.
     Primary(String),
 }

@@ -73,7 +73,7 @@ impl Directory {
 
 async fn locate_followed(attempt: Attempt, followed: &FollowedGroups, term: &str) -> Result<Vec<Group>, Failure> {
     let mut connection = attempt.service().await?;
-    followed.matching(term, &mut connection, &attempt).await
+    Ok(followed.matching(term, &mut connection, &attempt).await?.followed)
 }
 
 async fn locate(attempt: Attempt, names: &[String], ids: &[String]) -> Result<Vec<Group>, Failure> {

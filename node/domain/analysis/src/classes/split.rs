@@ -8,7 +8,7 @@ use std::{
 
 use quorate_core::{
     ClientId, ClientKind, DirectoryId, Group, Rule, RuleAction, State, User, Wave,
-    plan::{is_named_like, memberships},
+    plan::{is_named_like, possible_memberships},
     references::EntryName,
 };
 
@@ -190,7 +190,7 @@ impl<'a> Members<'a> {
     fn index(&self) -> ByGroup<'a> {
         let mut by_group = ByGroup::new();
         for (position, user) in self.users.iter().enumerate() {
-            for membership in user.iter().flat_map(|user| memberships(user)) {
+            for membership in user.iter().flat_map(|user| possible_memberships(user)) {
                 by_group.entry(membership).or_default().push(position);
             }
         }

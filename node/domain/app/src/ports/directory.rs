@@ -314,6 +314,8 @@ pub struct ListedGroup {
     pub dn: String,
     /// In a form that only the adapter reads; empty if the entry has none.
     pub unique_id: String,
+    /// See [`quorate_core::GroupKeys::restricting_id`].
+    pub only_restricts: bool,
 }
 
 /// Why a directory did not accept a login.

@@ -48,6 +48,7 @@ pub(crate) fn groups(names: &[&str]) -> Vec<ListedGroup> {
         name: (*name).to_owned(),
         dn: format!("cn={name},dc=example"),
         unique_id: String::new(),
+        only_restricts: false,
     };
     names.iter().map(group).collect()
 }

@@ -204,7 +204,10 @@ fn other_names(state: &State, directory: &Directory, person: &Person, own: &User
 fn groups(state: &State, directory: &Directory, person: &Person) -> (Box<[Group]>, Option<Revision>) {
     let listed = person.groups.iter();
     let all: BTreeSet<Group> = listed
-        .map(|group| listed_group(state.level(), &group.name, &group.dn, &group.unique_id))
+        .map(|it| {
+            let group = listed_group(state.level(), &it.name, &it.dn, &it.unique_id);
+            if it.only_restricts { group.restricting() } else { group }
+        })
         .collect();
     let most = quorate_core::limits::directory_groups(state.level());
     let mut groups = Vec::from_iter(all);

@@ -33,6 +33,7 @@ pub(crate) fn group_with_keys(state: &State, typed: &str) -> Group {
         folded: folded(typed),
         directory,
         id: None,
+        restricting_id: None,
     };
     Group::new(typed, keys)
 }
@@ -50,6 +51,7 @@ pub(crate) fn listed_group(level: Level, name: &str, dn: &str, unique_id: &str) 
         folded: folded(name),
         directory: None,
         id: EntryId::of(unique_id).filter(|_| level.has(LevelRule::BoundNames)),
+        restricting_id: None,
     };
     Group::new(name, keys)
 }

@@ -197,7 +197,9 @@ impl Tightening {
             Self::BoundNames => Affected::clients(state, |client| {
                 let rules = state.rules_at(client);
                 let mut groups = rules.flat_map(|it| &it.when.groups).chain(client.named_groups());
+                let mut refusals = state.rules_at(client).filter(|it| it.then == RuleAction::Refuse);
                 groups.any(|it| it.entry().is_some())
+                    || (state.directories().next().is_some() && refusals.any(|it| !it.when.groups.is_empty()))
                     || client.ldap.as_ref().is_some_and(|it| !it.exempt_dns.is_empty())
                     || (client.id == ClientId::CONSOLE && state.role_mappings_in_force().next().is_some())
             }),

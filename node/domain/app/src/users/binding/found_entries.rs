@@ -95,7 +95,7 @@ impl FoundEntries {
     /// The first entry with an ID or in a place counts. A later one shows only that the first was renamed.
     fn add(&mut self, group: Group, name: &str, unique_id: &str, members: EntryMembers) {
         let entry = BoundEntry {
-            id: group.id(),
+            id: group.id().or(group.restricting_id()),
             unique_id: unique_id.into(),
             name: name.into(),
             dn: group.entry_in(self.directory),
@@ -107,14 +107,15 @@ impl FoundEntries {
             self.all[place].1.members = members;
         }
         match known {
+            _ if entry.dn.is_none() => {}
             Some(place) if self.all[place].1.dn != entry.dn => self.all[place].1.tie = EntryTie::Unrelated,
-            None if entry.dn.is_some() => {
+            None => {
                 let place = self.all.len();
                 self.by_key.extend(entry.keys().map(|key| (key, place)));
                 self.by_name.entry(fold_text(&group)).or_default().push(place);
                 self.all.push((group, entry));
             }
-            _ => {}
+            Some(_) => {}
         }
     }
 }

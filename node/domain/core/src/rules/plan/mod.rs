@@ -51,7 +51,7 @@ pub use self::{
     proof::has_one_for_each,
     sso::Inherited,
 };
-pub use crate::stored::records::{PlanSummary, Waiver, groups_of, is_in_any, memberships};
+pub use crate::stored::records::{PlanSummary, Waiver, groups_of, is_in_any, memberships, possible_memberships};
 use crate::{
     risk::RiskAction,
     stored::{

@@ -41,6 +41,10 @@ pub struct GroupKeys {
     /// The unique ID of a group that a user is in, from level 5 on.
     #[n(3)]
     pub id: Option<EntryId>,
+    /// Replaces all other keys if the user is in the group only through groups that the directory's settings exclude.
+    /// Only [`Group::may_mean`] compares it, so the membership grants nothing.
+    #[n(4)]
+    pub restricting_id: Option<EntryId>,
 }
 
 impl GroupKeys {
@@ -79,7 +83,7 @@ impl Group {
         let Some(binding) = directory.and_then(|it| self.name.binding(it)) else {
             return self.means(member, directory);
         };
-        let (id, dn) = (member.id(), member.entry());
+        let (id, dn) = (member.id().or(member.restricting_id()), member.entry());
         match binding.entries.iter().find(|it| it.is(id, dn)) {
             Some(known) => known.tie != EntryTie::Unrelated || id.is_none(),
             None => self.names(member, directory) || binding.entries.iter().any(|it| dn.is_some() && it.dn == dn),
@@ -112,6 +116,21 @@ impl Group {
     /// See [`GroupKeys::id`].
     pub fn id(&self) -> Option<EntryId> {
         self.keys.as_ref()?.id
+    }
+
+    /// See [`GroupKeys::restricting_id`].
+    pub fn restricting_id(&self) -> Option<EntryId> {
+        self.keys.as_ref()?.restricting_id
+    }
+
+    /// The same membership, as one that only restricts.
+    #[must_use]
+    pub fn restricting(&self) -> Self {
+        let keys = GroupKeys {
+            restricting_id: self.id(),
+            ..GroupKeys::default()
+        };
+        Group::new(&*self.name, keys)
     }
 
     /// Whether it is a distinguished name, or starts with a directory's domain.
@@ -161,11 +180,13 @@ impl Group {
 
     /// The level that can store these groups.
     pub(crate) fn required_level<'a>(groups: impl IntoIterator<Item = &'a Group>) -> Level {
-        let levels = groups.into_iter().map(|group| match group.id() {
-            Some(_) => LevelRule::BoundNames.level(),
-            None if group.has_keys() => Level::THIRD,
-            None => Level::FIRST,
-        });
+        let levels = groups
+            .into_iter()
+            .map(|group| match group.id().or(group.restricting_id()) {
+                Some(_) => LevelRule::BoundNames.level(),
+                None if group.has_keys() => Level::THIRD,
+                None => Level::FIRST,
+            });
         levels.max().unwrap_or(Level::FIRST)
     }
 
@@ -274,6 +295,11 @@ impl<'b, Ctx> Decode<'b, Ctx> for Group {
 
 /// The groups of a user: those from the directory, each with its ID, and the local ones.
 pub fn memberships(user: &User) -> impl Iterator<Item = (&Group, Option<DirectoryId>)> {
+    possible_memberships(user).filter(|(group, _)| group.restricting_id().is_none())
+}
+
+/// The same with those that only restrict; see [`GroupKeys::restricting_id`].
+pub fn possible_memberships(user: &User) -> impl Iterator<Item = (&Group, Option<DirectoryId>)> {
     let origin = user.origin.iter();
     let directory = origin.flat_map(|origin| origin.groups.iter().map(|group| (group, Some(origin.directory))));
     let local = user.local.iter().flat_map(|local| local.groups.iter());
@@ -295,7 +321,7 @@ pub fn is_in_any(user: &User, groups: &[Group]) -> bool {
 /// The same for a refusal; see [`Group::may_mean`].
 pub fn may_be_in_any<'a>(user: &User, groups: impl IntoIterator<Item = &'a Group>) -> bool {
     let mut groups = groups.into_iter();
-    groups.any(|wanted| memberships(user).any(|(group, directory)| wanted.may_mean(group, directory)))
+    groups.any(|wanted| possible_memberships(user).any(|(group, directory)| wanted.may_mean(group, directory)))
 }
 
 #[cfg(test)]
@@ -311,6 +337,7 @@ mod tests {
                 folded: folded.map(Into::into),
                 directory,
                 id: None,
+                restricting_id: None,
             };
             Group::new(name, keys)
         };

@@ -78,7 +78,7 @@ pub use self::{
     entry_name::{EntryName, NameKind},
     equipment::{MacAddress, MacBypass, MalformedMac},
     evaluation::{Evaluation, LoginFacts, Method},
-    group::{Group, GroupKeys, groups_of, is_in_any, may_be_in_any, memberships},
+    group::{Group, GroupKeys, groups_of, is_in_any, may_be_in_any, memberships, possible_memberships},
     invitation::{Invitation, Reminders},
     isolation::{Allowance, Isolation, IsolationId, IsolationReport, Terms},
     isolation_options::{IsolationLevel, IsolationOptions},

@@ -191,6 +191,7 @@ mod tests {
                 folded: folded.map(Into::into),
                 directory: directory.map(DirectoryId),
                 id: None,
+                restricting_id: None,
             };
             Group::new(name, keys)
         };

@@ -425,6 +425,7 @@ pub fn commands() -> Vec<Command> {
                         folded: Some("corp\\é".into()),
                         directory: Some(DirectoryId(2)),
                         id: None,
+                        restricting_id: None,
                     },
                 ),
             ]
