@@ -103,10 +103,11 @@ impl Reference {
     /// Call this after each action.
     pub fn observe(&mut self, tree: &Tree) {
         let named = self.named(tree);
+        let only_grants = matches!(self.purpose, Purpose::RequiredGroup | Purpose::Role);
         for id in tree.all(self.form.kind()) {
-            let is_swapped_in = id < self.first_new && self.follows_entry(tree);
+            let is_unrelated = (only_grants || id < self.first_new) && self.follows_entry(tree);
             let is_successor = self.matched.iter().any(|it| tree.dn(*it) == tree.dn(id));
-            if !self.matched.contains(&id) && (is_successor || (named.contains(&id) && !is_swapped_in)) {
+            if !self.matched.contains(&id) && (is_successor || (named.contains(&id) && !is_unrelated)) {
                 self.matched.push(id);
             }
         }

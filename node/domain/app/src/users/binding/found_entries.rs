@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
+use quorate_core::audit::Object;
 use quorate_core::references::{Binding, BoundEntry, EntryMembers, EntryPresence, EntryTie};
 use quorate_core::{DirectoryId, Fingerprint, Group, State};
 use quorate_credentials::fold_text;
@@ -49,7 +50,11 @@ impl FoundEntries {
     }
 
     /// The binding of a name after this lookup.
-    pub(super) fn binding(&self, wanted: &Group, previous: Option<&Binding>, is_refusal: bool) -> Binding {
+    pub(super) fn binding(&self, state: &State, object: Object, wanted: &Group, previous: Option<&Binding>) -> Binding {
+        let is_refusal = state.is_refusal(object);
+        // Only rules and waves restrict the members of a possible successor. Other objects need not tell a new group
+        // from a renamed one, which is impossible once logins have stored all of its members.
+        let restricts = matches!(object, Object::Rule(_) | Object::Application(_));
         let dn = wanted.entry_in(self.directory);
         let keys = previous
             .into_iter()
@@ -70,6 +75,7 @@ impl FoundEntries {
             };
             BoundEntry {
                 presence,
+                tie: if restricts { entry.tie } else { EntryTie::Unrelated },
                 members: if is_refusal {
                     entry.members
                 } else {
@@ -116,6 +122,39 @@ impl FoundEntries {
                 self.all.push((group, entry));
             }
             Some(_) => {}
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_core::{ClientId, RoleMappingId};
+
+    use super::*;
+    use crate::testing::{World, groups};
+    use crate::users::groups::group_with_keys;
+
+    #[tokio::test]
+    async fn a_swapped_in_group_is_no_successor_even_if_no_user_has_its_previous_name() {
+        let world = World::current();
+        let state = world.replica.leader();
+        let wanted = group_with_keys(&state, "cn=a,dc=example");
+        for object in [Object::Client(ClientId(7)), Object::RoleMapping(RoleMappingId(7))] {
+            let mut binding: Option<Binding> = None;
+            // Returns the ID of the entry that a confirmation would choose.
+            let mut look_up = |entries: [(&str, &str); 2]| {
+                let listed = entries.map(|(name, id)| ListedGroup {
+                    unique_id: id.to_owned(),
+                    ..groups(&[name]).remove(0)
+                });
+                let found = FoundEntries::new(&state, DirectoryId(1), listed.into());
+                let next = found.binding(&state, object, &wanted, binding.as_ref());
+                binding.insert(next).confirmed().unwrap().entries.remove(0).unique_id
+            };
+            assert_eq!(&*look_up([("a", "first"), ("b", "other")]), "first");
+            assert_eq!(&*look_up([("b", "first"), ("a", "other")]), "other");
+            assert_eq!(&*look_up([("b", "first"), ("c", "other")]), "first");
+            assert_eq!(&*look_up([("b", "recreated"), ("c", "other")]), "recreated");
         }
     }
 }

@@ -157,10 +157,9 @@ impl NameBinder {
 impl Wanted {
     /// `None` if nothing has changed.
     fn rebinding(self, state: &State, kind: NameKind, found: &FoundEntries) -> Option<Rebinding> {
-        let is_refusal = state.is_refusal(self.object);
         let binding = self
             .applies
-            .then(|| found.binding(&self.name, self.previous.as_ref(), is_refusal));
+            .then(|| found.binding(state, self.object, &self.name, self.previous.as_ref()));
         // The service account need not be able to read a base or another service account.
         let binding = binding.filter(|it| kind == NameKind::Group || !it.entries.is_empty());
         (binding != self.previous).then(|| Rebinding {

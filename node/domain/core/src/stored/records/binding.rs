@@ -91,7 +91,8 @@ pub enum EntryTie {
     #[default]
     #[n(1)]
     Unconfirmed,
-    /// It was known under another name, and the confirmed entry still exists, as after a swap.
+    /// It has the name while the confirmed entry still exists, and is forgotten when it loses the name. In a rule or a
+    /// wave, it must also have been known under another name, as after a swap.
     #[n(2)]
     Unrelated,
 }
@@ -131,7 +132,7 @@ impl Binding {
     }
 
     /// The binding after a lookup. `found` has at least the entries with the name, with the ID of a known entry, or in
-    /// its place. Those that were known under another name are [`EntryTie::Unrelated`].
+    /// its place. Those that are no likely successors are [`EntryTie::Unrelated`].
     #[must_use]
     pub fn updated(mut self, found: &[BoundEntry], is_first: bool) -> Self {
         for entry in &mut self.entries {
