@@ -54,6 +54,8 @@ pub struct OpenedDirectory {
     reads_groups: bool,
     /// The distinguished names in the bases and filters, as they are configured.
     search_names: Vec<String>,
+    /// As it is configured.
+    base: String,
     mschap_support: MsChapSupport,
     /// The last synchronisation that the cache of groups is known to be newer than.
     synced_ms: AtomicU64,
@@ -135,6 +137,7 @@ impl LdapDirectories {
             return Ok(adapter.clone());
         }
         let (mut read, mut search_names) = (self.read_settings(directory)?, Vec::new());
+        let base = read.settings.base.clone();
         read.settings.replace_names(|name| {
             search_names.push(name.to_owned());
             let moved = directory.moved_names().find(|it| it.0.eq_ignore_ascii_case(name));
@@ -153,6 +156,7 @@ impl LdapDirectories {
             asked: quorate_directory::Directory::with_account(read.settings, &account)
                 .map_err(|error| error.to_string())?,
             search_names,
+            base,
             addresses: read.addresses,
             sync_interval: read.sync_interval,
             allowed: read.allowed,
@@ -386,6 +390,10 @@ impl Directories for LdapDirectories {
 
     fn search_names(&self, directory: &Directory) -> Option<Vec<String>> {
         Some(self.adapter(directory).ok()?.search_names.clone())
+    }
+
+    fn base(&self, directory: &Directory) -> Option<String> {
+        Some(self.adapter(directory).ok()?.base.clone())
     }
 
     fn reads_groups(&self, directory: &Directory) -> bool {

@@ -70,7 +70,10 @@ impl Authenticator {
         let confirmed = barrier_for(&*self.deps.replica, access.client.id, self.deps.now_ms(), deadline);
         confirmed.await.map_err(silence_of)?;
         let outcome = match access.computer_name() {
-            Some(name) => self.check_computer(access, asked, name).await?,
+            Some(name) => match self.check_computer(access, asked, name).await {
+                Err(Silence::Restless) => self.check_computer(access, asked, name).await?,
+                checked => checked?,
+            },
             None => self.check_bypass(asked),
         };
         let entry = RelayedEntry {
@@ -139,6 +142,13 @@ impl Authenticator {
             Err(DirectoryRefused::Unavailable(_) | DirectoryRefused::Down(_)) => return Err(Silence::Directory),
             Err(_) => return Ok(Err(Reason::UnknownComputer)),
         };
+        // Computers are not stored, so each of them may be new in the base.
+        if let Some(base) = self.base_binding(directory) {
+            self.check_search_names(directory, deadline).await?;
+            if base.is_recreated() {
+                return Ok(Err(Reason::DisabledInDirectory));
+            }
+        }
         if account.is_locked {
             return Ok(Err(Reason::LockedInDirectory));
         }
@@ -146,7 +156,7 @@ impl Authenticator {
         let Ok(mut read) = sync_person(&state, &self.deps.keys, &*self.deps.entropy, directory, account) else {
             return Ok(Err(Reason::UnknownComputer));
         };
-        // Computers are not stored, so all of them would wait for the confirmation of a recreated name.
+        // The other names in the searches select no computers, so those need no confirmation here.
         read.origin.active |= is_open;
         if read.origin.active && read.origin.is_state_unknown {
             return Err(Silence::Directory);

@@ -1,6 +1,8 @@
 //! Computers and listed devices beside users.
 
+use quorate_core::change::ConfirmReference;
 use quorate_core::login::Credential;
+use quorate_core::references::findings;
 use quorate_core::{
     Attribute, AttributeKind, Factor, MacBypass, NameOwner, NetworkLogin, OuterName, RadiusMethod, RadiusOptions,
     Reason,
@@ -9,7 +11,7 @@ use quorate_core::{
 use super::directory_tests::{ALICE, Office};
 use super::network_tests::{office, request};
 use super::{AccessRequest, Decision, Silence};
-use crate::testing::{client, groups, new_user};
+use crate::testing::{ROOT, client, groups, new_user};
 
 const PRINTER: &str = "00-11-22-AA-BB-CC";
 const PC: &str = "host/pc1.example.org";
@@ -84,6 +86,38 @@ async fn a_computer_needs_an_active_account_with_its_sid_and_a_required_group() 
         present(&office, PC, None, None).await,
         Decision::Silent(Silence::Directory)
     );
+}
+
+#[tokio::test]
+async fn computers_wait_for_the_confirmation_of_a_recreated_base_but_not_of_a_filter() {
+    let office = wired().await;
+    let (searched, admin) = (&office.world.directories.searched, &office.world.admin.directories);
+    *searched.lock() = groups(&["base", "filter"]);
+    let create = |position: usize, id: &str| id.clone_into(&mut searched.lock()[position].unique_id);
+    create(0, "first base");
+    create(1, "first group");
+    assert_eq!(present(&office, ALICE, None, None).await, Decision::ACCEPT);
+    admin.follow_names().await;
+
+    create(1, "second group");
+    assert_eq!(present(&office, PC, None, None).await, Decision::ACCEPT);
+    create(0, "second base");
+    assert_eq!(
+        present(&office, PC, None, None).await,
+        Decision::Reject(Reason::DisabledInDirectory)
+    );
+
+    let state = office.world.replica.leader();
+    let base = findings(&state)
+        .into_iter()
+        .find(|it| it.name.starts_with("cn=base"))
+        .unwrap();
+    let change = ConfirmReference {
+        object: base.object,
+        finding: base.digest(),
+    };
+    admin.confirm_reference(ROOT, change).await.unwrap();
+    assert_eq!(present(&office, PC, None, None).await, Decision::ACCEPT);
 }
 
 #[tokio::test]

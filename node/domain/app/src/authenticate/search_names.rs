@@ -4,6 +4,7 @@
 //! search fails. An invented name causes no lookup while the directory works.
 
 use quorate_core::Directory;
+use quorate_core::references::Binding;
 use tokio::time::Instant;
 
 use super::{Authenticator, Silence};
@@ -23,6 +24,16 @@ impl Authenticator {
             Some(now) if now.search_names != directory.search_names => Err(Silence::Restless),
             Some(_) | None => Ok(()),
         }
+    }
+
+    /// `None` if the base for users and computers is not bound, as for the root of a domain.
+    pub(super) fn base_binding<'a>(&self, directory: &'a Directory) -> Option<&'a Binding> {
+        let names = directory.search_names.as_deref()?;
+        let base = self.deps.directories.base(directory)?;
+        names
+            .iter()
+            .find(|it| it.eq_ignore_ascii_case(&base))?
+            .binding(directory.id)
     }
 
     /// Whether a search that has failed is worth repeating. The directory may be overloaded, so only one login asks.

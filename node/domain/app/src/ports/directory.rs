@@ -153,6 +153,11 @@ pub trait Directories: Send + Sync + 'static {
         None
     }
 
+    /// The base for users and computers, as it is configured. `None` if it cannot be read.
+    fn base(&self, _: &Directory) -> Option<String> {
+        None
+    }
+
     /// Whether users' groups are read.
     fn reads_groups(&self, directory: &Directory) -> bool;
 

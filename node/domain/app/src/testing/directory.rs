@@ -13,8 +13,8 @@ use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use crate::ports::{
-    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, ExaminedStep, ListedGroup,
-    NotChanged, People, Person,
+    Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, EntryQuery, ExaminedStep,
+    ListedGroup, NotChanged, People, Person,
 };
 
 /// A user, the correct password, and the problem with the account, if any.
@@ -35,6 +35,8 @@ pub(crate) struct TestDirectories {
     /// What the settings allow.
     pub(crate) allowed: Mutex<Allowed>,
     pub(crate) reads_groups: Mutex<bool>,
+    /// The base, and then the entries that the filters name.
+    pub(crate) searched: Mutex<Vec<ListedGroup>>,
     /// The groups that a search for one user returns, unless it bypasses the cache.
     pub(crate) cached_groups: Mutex<Option<Vec<ListedGroup>>>,
     /// Searches for one user are refused, as if too many were waiting.
@@ -277,6 +279,18 @@ impl Directories for TestDirectories {
     ) -> Result<Claim, DirectoryRefused> {
         let found = self.find(directory, name.unwrap_or(address), deadline).await;
         found.map(|person| Claim::Person(Box::new(person)))
+    }
+
+    async fn locate(&self, _: &Directory, query: &EntryQuery, _: Instant) -> Option<Vec<ListedGroup>> {
+        Some(self.searched.lock().clone()).filter(|it| !query.is_for_groups && !it.is_empty())
+    }
+
+    fn search_names(&self, _: &Directory) -> Option<Vec<String>> {
+        Some(self.searched.lock().iter().map(|it| it.dn.clone()).collect())
+    }
+
+    fn base(&self, _: &Directory) -> Option<String> {
+        self.searched.lock().first().map(|it| it.dn.clone())
     }
 
     fn reads_groups(&self, _: &Directory) -> bool {

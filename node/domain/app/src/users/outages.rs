@@ -255,6 +255,10 @@ impl Directories for WatchedDirectories {
         self.directories.search_names(directory)
     }
 
+    fn base(&self, directory: &Directory) -> Option<String> {
+        self.directories.base(directory)
+    }
+
     fn reads_groups(&self, directory: &Directory) -> bool {
         self.directories.reads_groups(directory)
     }

@@ -201,6 +201,7 @@ impl Tightening {
                 groups.any(|it| it.entry().is_some())
                     || (state.directories().next().is_some() && refusals.any(|it| !it.when.groups.is_empty()))
                     || client.ldap.as_ref().is_some_and(|it| !it.exempt_dns.is_empty())
+                    || client.radius().computer_directory.is_some()
                     || (client.id == ClientId::CONSOLE && state.role_mappings_in_force().next().is_some())
             }),
             Self::SuperAdminUpstream => {
