@@ -51,7 +51,9 @@ pub(crate) fn records(id: IsolationId) -> String {
 /// The details of an audit record about an isolation.
 pub(crate) fn note(entry: &IsolationEntry) -> Option<Text> {
     match &entry.act {
-        IsolationAct::AccessWithdrawn { reason, .. } => Some(quorate_ui::words::reason(*reason).name),
+        IsolationAct::AccessWithdrawn { reason, .. } | IsolationAct::NewcomerWithdrawn { reason, .. } => {
+            Some(quorate_ui::words::reason(*reason).name)
+        }
         IsolationAct::Returned(report) => Some(logins(report.accepted, report.rejected)),
         IsolationAct::Began { .. }
         | IsolationAct::Barred { .. }

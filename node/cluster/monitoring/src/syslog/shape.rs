@@ -134,7 +134,9 @@ fn kind(entry: &Entry) -> Kind {
             MachineAct::Reported(_) | MachineAct::Enforces(false) => Kind::Suspicious,
         },
         Entry::Isolation(entry) => match entry.act {
-            IsolationAct::CodeReused { .. } | IsolationAct::AccessWithdrawn { .. } => Kind::Suspicious,
+            IsolationAct::CodeReused { .. }
+            | IsolationAct::AccessWithdrawn { .. }
+            | IsolationAct::NewcomerWithdrawn { .. } => Kind::Suspicious,
             IsolationAct::Barred { .. } | IsolationAct::Unbarred { .. } | IsolationAct::Unlocked { .. } => {
                 Kind::Changed
             }

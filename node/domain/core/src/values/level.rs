@@ -135,7 +135,7 @@ pub enum LevelRule {
     WebhookProxy,
     /// Root can unlock a user at an isolated node.
     UnlockInIsolation,
-    /// An isolated node journals the proof of each access, and the cluster compares it with the plan.
+    /// An isolated node journals proofs and the accounts of new users, and the cluster compares them with the plan.
     JournaledProofs,
     /// Configured names are bound to directory entries, and a qualified name never matches a local group.
     BoundNames,

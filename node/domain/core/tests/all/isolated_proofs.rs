@@ -54,6 +54,25 @@ fn a_user_whom_both_sides_have_created_is_checked_too() {
 }
 
 #[test]
+fn a_user_of_whom_the_cluster_has_no_record_is_checked_too() {
+    let site = ["admin create-client site application=weak ; create-directory hq domain=corp"];
+    let login = ["sync hq ida groups=staff", "login site ida@corp pw"];
+    let (create, disable) = ("sync hq ida id=other", "admin disable-user other");
+    let cases: [(&[&str], u64); 6] = [
+        (&[], 0),
+        (&["admin create-rule out groups=guests then=refuse"], 0),
+        (&["admin create-rule out groups=staff then=refuse"], 1),
+        (&["admin create-rule strong client=site then=app"], 1),
+        (&[create, disable, "admin delete-user other"], 1),
+        (&[create, disable, "sync hq thea uid=ida"], 1),
+    ];
+    for (changes, withdrawn) in cases {
+        let found = [Level::FOURTH, Level::CURRENT].map(|level| after_isolation(level, &site, changes, &login));
+        assert_eq!(found, [(1, 0), (1, withdrawn)], "{changes:?}");
+    }
+}
+
+#[test]
 fn the_factors_of_single_sign_on_count() {
     let site = [
         "admin create-client home secrets=none networks=none modes=two ; create-portal home",

@@ -10,6 +10,7 @@ use imbl::OrdMap;
 use super::{
     Effect, Isolation, IsolationId, JournalEntry, Tally,
     journal::{effects_of, proof_of},
+    newcomer::account_of,
     premise::{self, Premise},
     record::{granted_by, merge},
     unlock,
@@ -145,6 +146,7 @@ impl Fork {
         let mut effects = Vec::from_iter(newcomer.map(|user| Effect::Newcomer(user.name.clone())));
         effects.extend(effects_of(&self.base, &events, records));
         effects.extend(proof);
+        effects.extend(newcomer.and_then(|user| account_of(&state, user)));
         Some(self.prepared(state, outcome, now_ms, effects, Some(command)))
     }
 
@@ -279,6 +281,7 @@ fn apply_act(state: &mut State, act: &IsolationAct) {
         IsolationAct::Began { .. }
         | IsolationAct::CodeReused { .. }
         | IsolationAct::AccessWithdrawn { .. }
+        | IsolationAct::NewcomerWithdrawn { .. }
         | IsolationAct::Returned(_) => {}
     }
     state.set_isolation(isolation);

@@ -7,6 +7,7 @@ use minicbor::{Decode, Encode};
 use super::{IsolationId, record::granted_by};
 use crate::{
     audit::{ChangeKind, Entry, IsolationAct},
+    change::SyncPerson,
     command::{AccountingReport, proof_of_accept},
     stored::{
         event::{Event, LoginEvent, SessionEvent},
@@ -66,6 +67,9 @@ pub enum Effect {
     /// What the access of this entry rests on, and the address of the session if the proof is a session's.
     #[n(9)]
     Proof(#[n(0)] Box<Proof>, #[n(1)] Option<IpAddr>),
+    /// What the directory has said about the user of [`Effect::Newcomer`].
+    #[n(10)]
+    Account(#[n(0)] Box<SyncPerson>),
 }
 
 /// Which of a user's counts of wrong codes is meant.
@@ -87,7 +91,7 @@ impl Effect {
     pub(super) fn required_level(&self) -> Level {
         match self {
             Effect::Act(IsolationAct::Unlocked { .. }) => LevelRule::UnlockInIsolation.level(),
-            Effect::Proof(..) => LevelRule::JournaledProofs.level(),
+            Effect::Proof(..) | Effect::Account(_) => LevelRule::JournaledProofs.level(),
             _ => Level::FOURTH,
         }
     }

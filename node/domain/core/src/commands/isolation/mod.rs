@@ -9,6 +9,7 @@
 //! - `allowance.rs`: until when a node may serve, and what it has heard of. Only the log renews that.
 //! - `fork.rs`: the node's private copy of the state, and the commands that it accepts.
 //! - `journal.rs`: what a result in the fork means for the cluster.
+//! - `newcomer.rs`: users of whom the cluster may have no record.
 //! - `premise.rs`: what a replay on a newer state must not undo.
 //! - `record.rs`: how the cluster takes that in, and checks the access again.
 //! - `tally.rs` and `unlock.rs`: what root at the node sees of its logins, and root's unlock of a user.
@@ -21,6 +22,7 @@
 mod allowance;
 mod fork;
 mod journal;
+mod newcomer;
 mod premise;
 mod record;
 mod tally;

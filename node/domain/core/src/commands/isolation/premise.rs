@@ -5,10 +5,10 @@
 
 use minicbor::{Decode, Encode};
 
-use super::{Effect, JournalEntry};
+use super::{Effect, JournalEntry, newcomer::addresses_of};
 use crate::{
     audit::IsolationAct,
-    change::{Change, SyncPerson, SyncedAddress},
+    change::{Change, SyncPerson},
     command::{Administer, Command},
     stored::{
         configured::Origin,
@@ -113,15 +113,7 @@ fn revocations(fork: &State, before: &Origin, sync: &SyncPerson) -> Option<SyncP
         ..theirs.clone()
     };
     let is_ours = |channel| origin.address(channel) == ours.address(channel);
-    let tokens = user.tokens.iter().filter_map(|id| fork.token(*id));
-    let their_addresses = tokens.filter(|token| token.of_directory).filter_map(|token| {
-        Some(SyncedAddress {
-            channel: token.kind.channel().filter(|channel| !is_ours(*channel))?,
-            id: token.id,
-            address: token.secret.clone(),
-            hint: token.hint.clone(),
-        })
-    });
+    let their_addresses = addresses_of(fork, user).filter(|it| !is_ours(it.channel));
     let our_addresses = sync.addresses.iter().filter(|it| is_ours(it.channel)).cloned();
     Some(SyncPerson {
         id: user.id,

@@ -7,7 +7,11 @@ use std::{cmp::Reverse, collections::BTreeSet};
 
 use minicbor::{Decode, Encode};
 
-use super::{Effect, GuessedAt, IsolationId, JournalEntry, tally::logins_in};
+use super::{
+    Effect, GuessedAt, IsolationId, JournalEntry,
+    newcomer::{draft_with, known_user},
+    tally::logins_in,
+};
 use crate::{
     audit::{Entry, FederationAct, Isolated, IsolationAct, IsolationEntry, LoginEntry, RelayedEntry},
     commands::decide::Decided,
@@ -141,12 +145,21 @@ impl IsolationReport {
             _ => None,
         });
         let (mut proof, source) = proven.unzip();
-        let mut heard = self.heard;
-        if let Some(Effect::Newcomer(name)) = entry.effects.first() {
-            // Otherwise the directory has accepted the user, and the cluster knows nothing to the contrary.
-            let Some(known) = state.user_by_name(name) else { return };
+        let account = entry.effects.iter().find_map(|effect| match effect {
+            Effect::Account(account) => Some(&**account),
+            _ => None,
+        });
+        let unknown = account.filter(|it| known_user(state, it).is_none());
+        let draft = unknown.map(|it| draft_with(state, it, self.node));
+        let mut heard = draft.as_ref().map_or(self.heard, State::revision);
+        if let (None, Some(Effect::Newcomer(name))) = (unknown, entry.effects.first()) {
+            // A journal from before level 5 has only the name.
+            let by_name = || state.user_by_name(name).map(|it| it.id);
+            let Some(known) = account.map_or_else(by_name, |it| known_user(state, it)) else {
+                return;
+            };
             // The cluster's record has its own revisions and tokens, so only the kinds of factors can be compared.
-            (user, heard) = (known.id, state.revision());
+            (user, heard) = (known, state.revision());
             let tokens = Box::default();
             login = login
                 .filter(|_| proof.is_some())
@@ -163,12 +176,21 @@ impl IsolationReport {
             source: source.flatten(),
             heard,
         };
-        let Err(reason) = admit(state, Basis::Isolated(access), 0) else {
+        let Err(reason) = admit(draft.as_ref().unwrap_or(&*state), Basis::Isolated(access), 0) else {
             return;
         };
         if state.withdraw_access(user, client, self.isolation) {
             self.withdrawn += 1;
-            self.audit(state, IsolationAct::AccessWithdrawn { user, client, reason }, None);
+            let act = match unknown.map(|it| it.name.to_string().into_boxed_str()) {
+                Some(name) => IsolationAct::NewcomerWithdrawn {
+                    user,
+                    client,
+                    reason,
+                    name,
+                },
+                None => IsolationAct::AccessWithdrawn { user, client, reason },
+            };
+            self.audit(state, act, None);
         }
     }
 
@@ -229,7 +251,7 @@ pub(super) fn merge(state: &mut State, effect: &Effect) {
             }
         }
         Effect::Accounting(ref reports) => reports.iter().for_each(|report| state.account(report)),
-        Effect::Audit(_) | Effect::Act(_) | Effect::Newcomer(_) | Effect::Proof(..) => {}
+        Effect::Audit(_) | Effect::Act(_) | Effect::Newcomer(_) | Effect::Proof(..) | Effect::Account(_) => {}
     }
 }
 

@@ -99,6 +99,19 @@ pub enum IsolationAct {
         #[n(1)]
         uid: u32,
     },
+    /// As [`IsolationAct::AccessWithdrawn`], for a user of whom the cluster has no record. From level 5.
+    #[n(8)]
+    NewcomerWithdrawn {
+        /// The ID that the user had at the node.
+        #[n(0)]
+        user: UserId,
+        #[n(1)]
+        client: ClientId,
+        #[n(2)]
+        reason: Reason,
+        #[n(3)]
+        name: Box<str>,
+    },
 }
 
 impl IsolationEntry {
@@ -109,7 +122,8 @@ impl IsolationEntry {
             | IsolationAct::Unbarred { user, .. }
             | IsolationAct::Unlocked { user, .. }
             | IsolationAct::CodeReused { user, .. }
-            | IsolationAct::AccessWithdrawn { user, .. } => Some(user),
+            | IsolationAct::AccessWithdrawn { user, .. }
+            | IsolationAct::NewcomerWithdrawn { user, .. } => Some(user),
             IsolationAct::Began { .. } | IsolationAct::Ended { .. } | IsolationAct::Returned(_) => None,
         }
     }
@@ -117,7 +131,9 @@ impl IsolationEntry {
     /// The client that it is about, if any.
     pub fn client(&self) -> Option<ClientId> {
         match self.act {
-            IsolationAct::AccessWithdrawn { client, .. } => Some(client),
+            IsolationAct::AccessWithdrawn { client, .. } | IsolationAct::NewcomerWithdrawn { client, .. } => {
+                Some(client)
+            }
             _ => None,
         }
     }
@@ -130,7 +146,9 @@ impl IsolationEntry {
             IsolationAct::Unlocked { .. } => "isolation_user_unlocked",
             IsolationAct::Ended { .. } => "isolation_ended",
             IsolationAct::CodeReused { .. } => "isolation_code_reused",
-            IsolationAct::AccessWithdrawn { .. } => "isolation_access_withdrawn",
+            IsolationAct::AccessWithdrawn { .. } | IsolationAct::NewcomerWithdrawn { .. } => {
+                "isolation_access_withdrawn"
+            }
             IsolationAct::Returned(_) => "isolation_returned",
         }
     }

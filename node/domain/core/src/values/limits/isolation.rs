@@ -20,6 +20,9 @@ pub const ISOLATION_NODES: usize = 100;
 /// The entries of a journal in one command. Each can be checked again with a plan, while other logins wait.
 pub const JOURNAL_BATCH_ENTRIES: usize = 256;
 
+/// The groups that the journal repeats with each access of a new user, about 6 kB. Of more, it has only the named ones.
+pub const JOURNALED_GROUPS: usize = 128;
+
 /// The reports that are kept for each node. The audit has the older ones.
 pub const ISOLATION_REPORTS: usize = 10;
 

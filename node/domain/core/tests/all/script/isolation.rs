@@ -207,7 +207,9 @@ impl World {
             .map(|user| &user.name);
         let name = name.map_or_else(String::new, |name| format!(" {name}"));
         match &entry.act {
-            IsolationAct::AccessWithdrawn { reason, .. } => format!("{label}{name}: {reason}"),
+            IsolationAct::AccessWithdrawn { reason, .. } | IsolationAct::NewcomerWithdrawn { reason, .. } => {
+                format!("{label}{name}: {reason}")
+            }
             IsolationAct::Returned(it) => format!(
                 "{label}: {} accepted, {} rejected, {} reused, {} withdrawn, {} lost, in records {} to {}",
                 it.accepted, it.rejected, it.reused_codes, it.withdrawn, it.lost_entries, it.first_seq, it.last_seq

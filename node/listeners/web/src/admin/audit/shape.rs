@@ -250,7 +250,10 @@ impl Builder<'_> {
     }
 
     fn isolation(&mut self, entry: &IsolationEntry) -> &mut Self {
-        self.record.user = entry.user().map(|id| user_name(self.state, id));
+        self.record.user = match &entry.act {
+            IsolationAct::NewcomerWithdrawn { name, .. } => Some(name.to_string()),
+            _ => entry.user().map(|id| user_name(self.state, id)),
+        };
         self.at(entry.node)
             .client(entry.client())
             .with("isolation", entry.isolation);
@@ -261,7 +264,7 @@ impl Builder<'_> {
             | IsolationAct::Unlocked { uid, .. }
             | IsolationAct::Ended { uid }) => self.by(&Actor::Root { uid }),
             IsolationAct::CodeReused { token, .. } => self.with("token", token),
-            IsolationAct::AccessWithdrawn { reason, .. } => {
+            IsolationAct::AccessWithdrawn { reason, .. } | IsolationAct::NewcomerWithdrawn { reason, .. } => {
                 self.record.reason = Some(reason.into_str().to_owned());
                 self
             }

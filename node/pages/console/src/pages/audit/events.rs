@@ -104,7 +104,9 @@ fn look(entry: &Entry) -> (Tone, &'static str) {
         },
         Entry::Isolation(entry) => match entry.act {
             IsolationAct::CodeReused { .. } => (Tone::Bad, "bad"),
-            IsolationAct::Began { .. } | IsolationAct::AccessWithdrawn { .. } => (Tone::Warning, "warning"),
+            IsolationAct::Began { .. }
+            | IsolationAct::AccessWithdrawn { .. }
+            | IsolationAct::NewcomerWithdrawn { .. } => (Tone::Warning, "warning"),
             _ => (Tone::Neutral, "cluster"),
         },
         Entry::Approval(_) => (Tone::Neutral, "people"),
