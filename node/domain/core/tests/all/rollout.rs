@@ -82,6 +82,21 @@ fn only_a_date_from_level_5_extends_and_only_so_far() {
 }
 
 #[test]
+fn an_extension_shortens_no_later_date() {
+    let mut world = site(Level::CURRENT, "waves=sales:200s others=wait");
+    let bob = world.state.user(UserId(id("bob"))).unwrap();
+    let extends = [100_000, 300_000].map(|ms| plan::is_extension(&world.state, bob, START_MS + ms));
+    assert_eq!(extends, [false, true]);
+    change(
+        &mut world,
+        "admin set-local bob groups=sales enrol=50s extends=yes ; set-local cat enrol=50s extends=yes",
+    );
+    world.run_line("wait 60s");
+    let found = ["bob", "cat"].map(|name| standing(&world, name));
+    assert_eq!(found, [(Some(200), true), (None, true)]);
+}
+
+#[test]
 fn a_temporary_code_suspends_the_grace_period_only_while_it_works() {
     for (level, resumes) in [(Level::FOURTH, false), (Level::FIFTH, true)] {
         let mut world = site(level, "passthru=9000s");

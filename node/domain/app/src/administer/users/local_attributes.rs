@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use quorate_core::federation::UserAttributes;
-use quorate_core::{Group, LevelRule, Local, ScopeLimit, State, User, UserId, UserName, limits as core_limits};
+use quorate_core::{Group, Local, ScopeLimit, State, User, UserId, UserName, limits as core_limits, plan};
 use quorate_message::msg;
 
 use crate::administer::fields::FieldErrors;
@@ -57,7 +57,11 @@ impl LocalAttributes {
         let manager = self.manager.filter(|new| new.is_some() || !is_hidden);
         // Forms send every field, and an unchanged date from an earlier level must not become an extension.
         let enrol_by_extends = match self.enrol_by_ms.filter(|new| *new != kept.enrol_by_ms) {
-            Some(new) => new.is_some() && state.level().has(LevelRule::Rollouts),
+            Some(new) => {
+                let mut user = former.clone();
+                user.local.get_or_insert_default().groups.clone_from(&groups);
+                new.is_some_and(|at_ms| plan::is_extension(state, &user, at_ms))
+            }
             None => kept.enrol_by_extends,
         };
         Some(Local {

@@ -130,7 +130,7 @@ impl State {
             denies_trust: user.trust == Trust::Denied || (loses_role && !user.may_trust(policy)),
             had_factor: !is_newcomer(self, user),
             groups: groups.filter(|it| self.refuses_local_group(it)).cloned().collect(),
-            enrol_by_ms: local.and_then(|local| local.enrol_by_ms),
+            enrol_by_ms: local.filter(|it| !it.enrol_by_extends).and_then(|it| it.enrol_by_ms),
             locked_until_ms: user.locked_until_ms.filter(|_| user.locked_at(now_ms)),
             address_wait_until_ms: user.address_wait_at(now_ms),
             password_reset_by: user.password_reset_by,

@@ -283,7 +283,10 @@ fn end_extensions(state: &mut State) {
     let users = state.users_after(None);
     let extended = users.filter(|user| user.local.as_ref().is_some_and(|it| it.enrol_by_extends));
     for id in Vec::from_iter(extended.map(|user| user.id)) {
-        state.with_user(id, |user| user.local.get_or_insert_default().enrol_by_extends = false);
+        state.with_user(id, |user| {
+            let local = user.local.get_or_insert_default();
+            (local.enrol_by_ms, local.enrol_by_extends) = (None, false);
+        });
     }
 }
 

@@ -30,6 +30,25 @@ pub fn deadline_ms(state: &State, user: &User, now_ms: u64) -> Option<u64> {
         .at_ms()
 }
 
+/// Whether this date, as the user's own, would give more time at any client. Otherwise it is meant to give less.
+pub fn is_extension(state: &State, user: &User, own_ms: u64) -> bool {
+    let (mut user, now_ms) = (user.clone(), state.stamp().ms);
+    // The same request may enable the user.
+    user.enabled = true;
+    user.local.get_or_insert_default().enrol_by_ms = None;
+    let planner = GracePlanner::new(state, now_ms);
+    let plans = state.clients().flat_map(|client| planner.plans(client, &user));
+    let mut dates = plans.filter_map(|plan| plan.deadline?.at_ms());
+    state.level().has(LevelRule::Rollouts) && dates.any(|at_ms| extended(at_ms, own_ms) > at_ms.max(now_ms))
+}
+
+fn extended(usual_ms: u64, own_ms: u64) -> u64 {
+    own_ms.clamp(
+        usual_ms,
+        usual_ms.saturating_add(limits::EXTENSION_DAYS * limits::DAY_MS),
+    )
+}
+
 /// Plans logins that have not happened, to find their deadlines.
 pub struct GracePlanner<'a> {
     state: &'a State,
@@ -94,22 +113,8 @@ impl Plan {
         if has_factor || has_token_upstream || !(self.asks_for_password() || self.may_ask_nothing) {
             return None;
         }
-        let usual = self.application.deadline_by_groups(user)?;
-        let Some((own_ms, extends)) = user
-            .local
-            .as_ref()
-            .and_then(|it| Some((it.enrol_by_ms?, it.enrol_by_extends)))
-        else {
-            return Some(usual);
-        };
         // Only a super admin may weaken the console, but any admin may set a user's date.
-        let latest = match usual {
-            Deadline::At(at_ms) if extends && !self.kind.guards_staff() => {
-                Deadline::At(at_ms.saturating_add(limits::EXTENSION_DAYS * limits::DAY_MS))
-            }
-            _ => usual,
-        };
-        Some(latest.min(Deadline::At(own_ms)))
+        self.application.deadline_of(user, !self.kind.guards_staff())
     }
 }
 
@@ -123,6 +128,20 @@ pub(super) fn must_use_temporary_code(state: &State, user: &User, now_ms: u64) -
 }
 
 impl Application {
+    /// The date of the user's groups, moved by the user's own. That either only extends or only shortens.
+    pub(crate) fn deadline_of(&self, user: &User, may_extend: bool) -> Option<Deadline> {
+        let usual = self.deadline_by_groups(user)?;
+        let own = user
+            .local
+            .as_ref()
+            .and_then(|it| Some((it.enrol_by_ms?, it.enrol_by_extends)));
+        Some(match (usual, own) {
+            (_, Some((own_ms, false))) => usual.min(Deadline::At(own_ms)),
+            (Deadline::At(at_ms), Some((own_ms, true))) if may_extend => Deadline::At(extended(at_ms, own_ms)),
+            _ => usual,
+        })
+    }
+
     /// The earliest wave that the user is in.
     pub fn wave_of(&self, user: &User) -> Option<&Wave> {
         let own = self

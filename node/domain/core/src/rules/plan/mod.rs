@@ -42,7 +42,7 @@ use std::sync::Arc;
 pub(crate) use self::{account::SPARE, guards::has_fitting_sid};
 pub use self::{
     context::LoginContext,
-    deadline::{GracePlanner, deadline_ms},
+    deadline::{GracePlanner, deadline_ms, is_extension},
     first_password::{gives_first_password, may_choose_password},
     invited::{is_invited_again, needs_first_token},
     link::can_be_asked,

@@ -22,7 +22,7 @@ pub struct Local {
     /// Attributes for clients. They take precedence over those of a directory.
     #[n(4)]
     pub attributes: Option<UserAttributes>,
-    /// Whether `enrol_by_ms` also applies if it is later than the application's date. Dates from before level 5 do not.
+    /// Whether `enrol_by_ms` only extends the dates of applications. Otherwise it only shortens them.
     #[cbor(n(5), skip_if = "crate::values::codec::is_false")]
     pub enrol_by_extends: bool,
 }

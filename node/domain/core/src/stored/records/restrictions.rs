@@ -96,6 +96,7 @@ impl Restrictions {
             groups.sort();
             local.groups = groups.into();
             local.enrol_by_ms = local.enrol_by_ms.into_iter().chain(self.enrol_by_ms).min();
+            local.enrol_by_extends &= self.enrol_by_ms.is_none();
         }
         // The time may have been turned back since, and no one can end this wait early.
         let latest_ms = now_ms.saturating_add(*limits::ADDRESS_WAIT_MS.end());
