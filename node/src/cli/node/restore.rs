@@ -119,6 +119,8 @@ pub(super) struct NewCluster {
     changes_taken_back: usize,
     /// Applications that no longer accept the password alone, nor give out a first token for it.
     applications_narrowed: Vec<String>,
+    /// Users without a token whose grace period has ended.
+    users_grace_ended: Vec<String>,
     /// How many machines are enrolled. They may need the CA if it was replaced.
     machines: usize,
 }
@@ -329,6 +331,7 @@ impl NewCluster {
     pub(super) fn of(made: &RestoredNode, config: &Config) -> Self {
         let restored = &made.restored;
         let name = |id: &_| Some(restored.state.application(*id)?.name.to_string());
+        let user_name = |id: &UserId| Some(restored.state.user(*id)?.name.to_string());
         NewCluster {
             cluster_id: made.cluster_id.clone(),
             node_id: made.node_id,
@@ -339,6 +342,7 @@ impl NewCluster {
             used_up: tokens(&restored.state, &restored.used_up),
             changes_taken_back: restored.taken_back,
             applications_narrowed: restored.narrowed.iter().filter_map(name).collect(),
+            users_grace_ended: restored.grace_ended.iter().filter_map(user_name).collect(),
             machines: restored.state.machines().filter(|machine| !machine.revoked).count(),
         }
     }
@@ -374,6 +378,13 @@ impl NewCluster {
             "changed: users without a token can no longer log in with the password\n\
              alone, or enrol with it (to allow this again: quorate application set)",
             &narrowed.column("APPLICATION", |name| name).render(""),
+        ));
+        let users = Table::of(self.users_grace_ended.iter().take(SHOWN));
+        parts.extend(list(
+            self.users_grace_ended.len(),
+            "without a token and no longer in a grace period; invite them\n\
+             (quorate invitation send), or set their deadlines again",
+            &users.column("USER", |name| name).render(""),
         ));
         parts.push(match self.ca_kept {
             true => CA_IS_KEPT.to_owned(),

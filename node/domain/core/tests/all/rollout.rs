@@ -141,7 +141,11 @@ fn a_restore_ends_waves_and_extensions() {
         change(&mut world, "admin set-local bob groups=sales enrol=9000s extends=yes");
         world.run_line("wait 60s");
         assert!(standing(&world, "bob").1, "{settings}");
-        world.run_lines(&["back-up", "restore"]);
+        world.run_line("back-up");
+        world.answer("restore grace=yes");
+        let said = world.output();
+        let listed = ["bob", "cat"].map(|name| said.contains(&format!("grace ended: {name}")));
+        assert_eq!(listed, [true, settings == "others=wait"], "{said}");
         assert!(!standing(&world, "bob").1, "{settings}");
     }
 }

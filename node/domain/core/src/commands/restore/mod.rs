@@ -51,7 +51,7 @@ pub use self::{
 use crate::{
     audit::{ChangeEntry, Entry, RestoreEntry},
     command::Genesis,
-    limits,
+    limits, plan,
     rules::mapped_roles,
     stored::{
         configured::{Application, ApplicationId, Enrolment, Factor, ResetProfile, RuleAction},
@@ -80,6 +80,8 @@ pub struct Restored {
     /// Applications that let users without a token through, or gave them a first one, with only the password. They no
     /// longer do.
     pub narrowed: Vec<ApplicationId>,
+    /// The users without a token whose grace period the restore has ended.
+    pub grace_ended: Vec<UserId>,
     /// What was withdrawn according to the newer audit, and is withdrawn again.
     pub withdrawn: Vec<ChangeEntry>,
     /// The users who were restricted according to the newer audit, including those whom a directory will create again.
@@ -148,6 +150,7 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &LaterAudi
     let taken_back = take_back_all(&mut state, founding.node);
     forget_recent_activity(&mut state);
     end_invitations_at_sign_in(&mut state);
+    let grace_ended = users_in_grace_period(&state);
     let mut narrowed = end_password_only_access(&mut state);
     narrowed.extend(end_resets_without_factor(&mut state));
     let window = match since.may_widen() {
@@ -172,6 +175,7 @@ pub fn restore(backup: State, founding: &Genesis, now_ms: u64, since: &LaterAudi
         used_up,
         taken_back,
         narrowed,
+        grace_ended,
         withdrawn,
         restricted,
         lowered,
@@ -276,6 +280,21 @@ fn end_password_only_access(state: &mut State) -> Vec<ApplicationId> {
         state.spend(revision);
     }
     found.iter().map(|application| application.id).collect()
+}
+
+/// Ignores which clients admit a user: planning every login would delay the restore of a large site.
+fn users_in_grace_period(state: &State) -> Vec<UserId> {
+    let now_ms = state.stamp().ms;
+    let applications = Vec::from_iter(state.applications().filter(|it| it.enabled && it.has_grace_period()));
+    let users = state.users_after(None).filter(|user| {
+        let mut deadlines = applications.iter().filter_map(|it| it.deadline_of(user, true));
+        deadlines.any(|it| !it.has_passed(now_ms))
+            && user.enabled
+            && user.is_active()
+            && !user.needs_mfa(state.policy())
+            && plan::needs_first_token(state, user)
+    });
+    users.map(|user| user.id).collect()
 }
 
 /// An extension would outlast the dates of its application.

@@ -85,6 +85,11 @@ impl World {
         if let Some(names) = show::joined(narrowed, " ") {
             self.say(format_args!("no more by password alone: {names}"));
         }
+        if words.has("grace") {
+            for id in &restored.grace_ended {
+                self.say(format_args!("grace ended: {}", restored.state.user(*id).unwrap().name));
+            }
+        }
         if words.has("restricted") {
             self.say(format_args!("restricted: {}", changes(&restored.restricted)));
         }

@@ -240,6 +240,14 @@ fn report(backup_ms: u64, restored: &Restored, isolated_nodes: &[String]) -> Pag
     let suspended = t("Counter-based tokens are suspended until they are verified with a valid code:");
     let used_up = t("Recovery, temporary and registration codes must be replaced:");
     let stricter = t("These applications no longer accept the password alone:");
+    let ended =
+        t("Users without a token whose grace period has ended: {n}. Invite them, or set their deadlines again.")
+            .with("n", restored.grace_ended.len());
+    let users = restored
+        .grace_ended
+        .iter()
+        .take(limits::LIST_ROWS)
+        .filter_map(|id| state.user(*id));
     let isolated = t(
         "These nodes of the previous cluster may still serve in isolation, and accept users whom you disable here. Stop them:",
     );
@@ -255,6 +263,7 @@ fn report(backup_ms: u64, restored: &Restored, isolated_nodes: &[String]) -> Pag
         .part(list(suspended, owners(&restored.suspended)))
         .part(list(used_up, owners(&restored.used_up)))
         .part(list(stricter, narrowed.map(|it| it.name.text()).collect()))
+        .part(list(ended, users.map(|it| it.name.text()).collect()))
 }
 
 fn with_way_on(page: Page) -> Page {
