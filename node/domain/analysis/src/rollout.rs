@@ -39,7 +39,7 @@ pub struct Cohort {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct MissingUser<R> {
     pub user: UserId,
-    /// The one that [`quorate_core::plan::deadline_ms`] chooses.
+    /// The one that [`quorate_core::plan::deadline_ms`] chooses, or [`Deadline::IMMEDIATE`].
     pub deadline: Deadline,
     /// The application that has this deadline.
     pub application: ApplicationId,
@@ -146,7 +146,7 @@ impl<'a> Survey<'a> {
             for class in classes.iter().flat_map(|class| splitter.split(class)) {
                 let user = census.example(&class);
                 for plan in self.planner.plans(client, user) {
-                    self.note_dates(&plan, &class, &mut dates);
+                    self.note_dates(&plan, user, &class, &mut dates);
                     let Some((cohort, membership)) = self.membership(&plan, user) else {
                         continue;
                     };
@@ -164,8 +164,18 @@ impl<'a> Survey<'a> {
         dates
     }
 
-    fn note_dates(&self, plan: &Plan, class: &[u32], dates: &mut [Dates]) {
-        let Some(deadline) = plan.deadline else { return };
+    /// Users who require MFA count only where they would otherwise have a grace period.
+    fn deadline(&self, plan: &Plan, user: &User) -> Option<Deadline> {
+        let is_immediate = user.needs_mfa(self.state.policy())
+            && is_newcomer(self.state, user)
+            && (plan.application.others_deadline().is_some() || plan.application.wave_of(user).is_some());
+        is_immediate.then_some(Deadline::IMMEDIATE).or(plan.deadline)
+    }
+
+    fn note_dates(&self, plan: &Plan, user: &User, class: &[u32], dates: &mut [Dates]) {
+        let Some(deadline) = self.deadline(plan, user) else {
+            return;
+        };
         let (application, now_ms) = (plan.application.id, self.now_ms);
         let rollout = self.state.application(application).and_then(|it| it.rollout.as_deref());
         let gets_emails = rollout.is_some_and(|it| it.sends_emails) && deadline.at_ms() > Some(now_ms);
@@ -186,7 +196,7 @@ impl<'a> Survey<'a> {
         let application = self.state.application(plan.application.id)?;
         let group = application.wave_of(user).map(|wave| &wave.group);
         let is_own = |it: &Cohort| it.application == application.id && it.group.as_ref() == group;
-        let membership = match plan.deadline {
+        let membership = match self.deadline(plan, user) {
             Some(_) => Membership::Missing,
             None if is_newcomer(self.state, user) => Membership::Outside,
             None => Membership::Enrolled,

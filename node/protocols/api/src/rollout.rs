@@ -42,6 +42,7 @@ pub struct RolloutUser {
     pub user: String,
     pub user_id: String,
     /// The user's next deadline, or else the last that has passed, in ms since 1970. Absent if there is no date yet.
+    /// 0 for a user who requires MFA, and therefore has no grace period.
     pub deadline_ms: Option<u64>,
     /// The application that has this deadline.
     pub application: String,

@@ -101,5 +101,8 @@ fn users(missing: &[RolloutUser]) -> String {
 }
 
 fn deadline(at_ms: Option<u64>) -> String {
-    shown_or(at_ms.map(utc), "no date yet")
+    match at_ms {
+        Some(0) => "now (requires MFA)".to_owned(),
+        _ => shown_or(at_ms.map(utc), "no date yet"),
+    }
 }

@@ -2,7 +2,7 @@
 
 use quorate_analysis::rollout::progress;
 use quorate_core::{
-    ClientId, Level, UserId,
+    ClientId, Deadline, Level, UserId,
     limits::{DAY_MS, EXTENSION_DAYS},
     plan::{self, LoginContext},
 };
@@ -132,6 +132,12 @@ fn the_report_counts_active_users_once_under_their_own_wave() {
     assert_eq!(counts, [(Some("pilot"), 0, 1), (Some("sales"), 1, 1), (None, 0, 1)]);
     let missing = Vec::from_iter(found.missing.iter().map(|it| it.user));
     assert_eq!(missing, ["bob", "ann", "cat"].map(|name| UserId(id(name))));
+
+    change(&mut world, "admin set-access cat mfa=required");
+    let required = progress(&world.state, world.now_ms, |_| ());
+    assert_eq!(required.cohorts, found.cohorts);
+    let first = required.missing[0];
+    assert_eq!((first.user, first.deadline), (UserId(id("cat")), Deadline::IMMEDIATE));
 }
 
 #[test]

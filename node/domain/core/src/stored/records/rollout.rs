@@ -38,6 +38,9 @@ pub enum Deadline {
 }
 
 impl Deadline {
+    /// In reports, the deadline of a user who requires MFA, and therefore has no grace period.
+    pub const IMMEDIATE: Self = Self::At(0);
+
     pub fn at_ms(self) -> Option<u64> {
         match self {
             Self::At(at_ms) => Some(at_ms),

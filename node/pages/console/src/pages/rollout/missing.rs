@@ -4,7 +4,7 @@ use quorate_analysis::rollout::MissingUser;
 use quorate_app::lists::FactorState;
 use quorate_app::{BulkAction, MissingFilter, RowOutcome, UserAction};
 use quorate_core::limits::DAY_MS;
-use quorate_core::{State, User, plan};
+use quorate_core::{Deadline, State, User, plan};
 use serde_json::json;
 
 use super::{PATH, application, date};
@@ -99,7 +99,8 @@ fn row(visit: &Visit, state: &State, missing: &Missing) -> Option<[Html; 5]> {
         .with("revision", user.revision.0)
         .with("show", visit.query.get("show"))
         .class("small");
-    let can_extend = missing.deadline.at_ms().is_some() && users::may(visit, Permission::ManageUsers, user.id);
+    let can_extend = !matches!(missing.deadline, Deadline::IMMEDIATE | Deadline::Undated)
+        && users::may(visit, Permission::ManageUsers, user.id);
     Some(cells![
         users::link(user),
         date(visit, missing.deadline),

@@ -93,6 +93,7 @@ fn application(visit: &Visit, id: ApplicationId) -> Html {
 
 fn date(visit: &Visit, deadline: Deadline) -> Html {
     match deadline {
+        Deadline::IMMEDIATE => t("Needs a token now").html(),
         Deadline::At(at_ms) if deadline.has_passed(visit.reader.now_ms) => {
             t("Passed on {date}").with("date", Text::Date(at_ms)).html()
         }
