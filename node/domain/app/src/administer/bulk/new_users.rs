@@ -10,7 +10,7 @@ use std::sync::Arc;
 use quorate_core::change::InviteNewUser;
 use quorate_core::{Actor, Change, DirectoryId, Report, State, TokenId, User, UserId};
 
-use super::registration::{self, Registration};
+use super::registration::Registration;
 use super::route::Route;
 use super::schedule::THIS_NODE;
 use super::{BulkActions, RowOutcome, invite};
@@ -77,8 +77,7 @@ impl BulkActions {
         let registration = Registration::random(&self.submitter, TokenId(self.submitter.random_id()));
         let email = registration.email(&Route::of(state, user, &[], now_ms), false)?;
         let code = registration.create(user.id, Some(&email));
-        let mut changes = vec![Change::InviteNewUser(InviteNewUser { code })];
-        changes.extend(registration::delete_previous(state, user.id));
+        let changes = vec![Change::InviteNewUser(InviteNewUser { code })];
         self.record_and_send(changes, email).await
     }
 }

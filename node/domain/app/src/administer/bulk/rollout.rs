@@ -7,10 +7,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use quorate_analysis::rollout::{self, MissingUser, Progress};
-use quorate_core::change::{DeleteToken, InviteNewUser};
+use quorate_core::change::InviteNewUser;
 use quorate_core::command::{DeadlineStep, NoteDeadline};
 use quorate_core::limits::{DAY_MS, EXTENSION_DAYS};
-use quorate_core::{Actor, Change, Command, Permission, Report, State, TokenId, TokenKind, User, UserId, plan};
+use quorate_core::{Actor, Change, Command, Permission, Report, State, TokenId, User, UserId, plan};
 use quorate_message::{Message, msg, utc};
 
 use super::registration::Registration;
@@ -99,9 +99,8 @@ impl BulkActions {
         if !self.note_deadline(id, DeadlineStep::Warning(deadline_ms)).await? {
             return Ok(None);
         }
-        let mut changes = delete_expired_codes(&state, id, now_ms);
         let code = registration.create(id, Some(&email));
-        changes.push(Change::InviteNewUser(InviteNewUser { code }));
+        let changes = vec![Change::InviteNewUser(InviteNewUser { code })];
         let report = self.record_and_send(changes, email).await?;
         if matches!(report, Some(Report::Sent { .. })) {
             self.note_deadline(id, DeadlineStep::Warned).await?;
@@ -136,17 +135,6 @@ fn may_have_deadline_after(state: &State, at_ms: u64) -> bool {
 /// An invitation at which the mailbox alone could choose a first password is never sent automatically.
 fn is_due(user: &User, deadline_ms: u64, now_ms: u64) -> bool {
     (user.password.is_some() || user.origin.is_some()) && user.deadline_notes().is_warning_due(deadline_ms, now_ms)
-}
-
-fn delete_expired_codes(state: &State, user: UserId, now_ms: u64) -> Vec<Change> {
-    let tokens = state.tokens_of(user);
-    let expired = tokens.filter(|it| it.kind == TokenKind::Registration && it.expired_at(now_ms));
-    Vec::from_iter(expired.map(|it| {
-        Change::DeleteToken(DeleteToken {
-            token: it.id,
-            expected: None,
-        })
-    }))
 }
 
 fn progress(state: &State, now_ms: u64) -> Progress<RowOutcome> {

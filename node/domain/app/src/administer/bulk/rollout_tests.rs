@@ -62,6 +62,8 @@ async fn users_get_three_emails_and_administrators_an_alert_from_a_week_before()
     }
     assert_eq!(emailed, [0, 13, 19]);
     assert_eq!(alerted, Vec::from_iter(13..23));
+    let is_deletion = |entry: &Entry| matches!(entry, Entry::Changed(it) if it.kind == ChangeKind::DeleteToken);
+    assert!(!world.replica.entries().iter().any(is_deletion));
 }
 
 #[tokio::test]

@@ -9,13 +9,14 @@ use crate::{
     plan::is_in_any,
     stored::{
         configured::DirectoryId,
+        event::{Event, UserEvent},
         permissions::Permission,
         records::{TokenKind, User},
         state::State,
     },
     values::{
         ids::Revision,
-        level::Level,
+        level::{Level, LevelRule},
         outcome::{Field, Refusal},
         require::require,
     },
@@ -42,12 +43,35 @@ impl Decide for InviteNewUser {
         let is_warning = user.deadline_notes().warning.is_some_and(|it| !it.is_confirmed);
         Refusal::Conflict
             .unless(is_warning || state.awaits_invitation(user) || state.invites_at_sign_in(user, state.stamp().ms))?;
-        self.code.decide(state, revision)
+        let mut effect = self.code.decide(state, revision)?;
+        if state.level().has(LevelRule::Rollouts) {
+            delete_expired_codes(state, user, &mut effect.events);
+        }
+        Ok(effect)
     }
 
     fn required_level(&self) -> Level {
         Level::FOURTH
     }
+}
+
+/// This is part of the invitation: as a change of its own, it would be audited as an action of root.
+fn delete_expired_codes(state: &State, user: &User, events: &mut Vec<Event>) {
+    let codes = state.tokens_of(user.id).filter(|it| it.kind == TokenKind::Registration);
+    let expired = Vec::from_iter(codes.filter(|it| it.expired_at(state.stamp().ms)).map(|it| it.id));
+    for event in events.iter_mut() {
+        if let Event::User(UserEvent::UserSaved(saved)) = event {
+            let mut owner = User::clone(saved);
+            owner.tokens = owner
+                .tokens
+                .iter()
+                .copied()
+                .filter(|id| !expired.contains(id))
+                .collect();
+            *saved = owner.into();
+        }
+    }
+    events.extend(expired.into_iter().map(|id| Event::User(UserEvent::TokenDeleted(id))));
 }
 
 impl State {
