@@ -41,6 +41,7 @@ pub(super) async fn confirm(
     device: &WaitingDevice,
     client: &Client,
     session: &Session,
+    news: Option<Notice>,
 ) -> Handled {
     let (browser, administrator) = (call.browser, &call.services.administrator);
     call.provider
@@ -75,6 +76,7 @@ pub(super) async fn confirm(
             "Continue only if the device is in front of you. Never use a code that someone sent you.",
         )))
         .part(button(t("Allow"), true).class("primary"))
-        .part(button(t("Deny"), false));
+        .part(button(t("Deny"), false))
+        .part(Html::all(news));
     Ok(browser.show(page))
 }

@@ -151,7 +151,7 @@ async fn answer(
 ) -> Handled {
     let browser = call.browser;
     let result = match request.device() {
-        Some(waiting) => device::confirm(call, request, waiting, client, session).await,
+        Some(waiting) => device::confirm(call, request, waiting, client, session, news).await,
         None => {
             let notice = news.filter(|_| !request.is_passive);
             call.provider
