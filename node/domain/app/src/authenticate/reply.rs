@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use quorate_core::plan::{LoginContext, needs_first_token, plan};
 use quorate_core::reply::{Login, Reply, ReplyKind, reply, text_for_strangers};
-use quorate_core::{Attribute, Client, State, User, UserId, UserName, limits as core_limits};
+use quorate_core::{Attribute, Client, ClientKind, State, User, UserId, UserName, limits as core_limits};
 use quorate_message::utc;
 use tokio::time::Instant;
 
@@ -76,7 +76,8 @@ impl Authenticator {
             }
             Decision::Reject(_) => {
                 let own = text_for_strangers(&state, &asked.client, ReplyKind::Reject);
-                Reply::saying(own.or_else(|| answer.reply.message.clone()))
+                let referral = || self.referral(&state, asked, answer.missing_token?.user);
+                Reply::saying(own.or_else(|| answer.reply.message.clone()).or_else(referral))
             }
             Decision::Challenge { .. } | Decision::Silent(_) => Reply::default(),
         };
@@ -109,6 +110,14 @@ impl Authenticator {
             _ => state.referral(user, &date),
         };
         Some(text.into())
+    }
+
+    /// Names the helpdesk to a user whom a roll-out has left behind, where no challenge could lead to a portal.
+    fn referral(&self, state: &State, asked: &Asked, user: UserId) -> Option<Box<str>> {
+        let user: &User = state.user(user).filter(|user| needs_first_token(state, user))?;
+        let plan = plan(state, &self.context_of(state, asked, &asked.client, Some(user)))?;
+        (plan.kind == ClientKind::Radius && plan.application.has_grace_period())
+            .then(|| state.referral(user, "You need a second factor.").into())
     }
 
     pub(super) fn context_of<'a>(

@@ -22,7 +22,7 @@ use crate::{
     plan::Refused,
     stored::{
         configured::Factor,
-        records::{Token, TokenKind},
+        records::{ClientKind, Token, TokenKind},
     },
     values::{ids::CodeId, level::Level},
 };
@@ -266,9 +266,11 @@ pub(super) fn challenge(attempt: Attempt, proven: &[Proven], next: Factor) -> St
 /// Rejects a login instead of asking for its next factor. With `next`, the user has proven enough to be told that a
 /// token is missing for that factor.
 pub(super) fn fail_before(attempt: Attempt, failure: Failure, next: Option<Factor>) -> Step {
+    // Without challenges, nothing else tells a RADIUS user that the password was right.
+    let may_tell = attempt.plan.has_prompts || attempt.plan.kind != ClientKind::Radius;
     let kinds = next
         .and_then(|next| next.code_kinds())
-        .filter(|_| failure == Failure::NoToken);
+        .filter(|_| may_tell && failure == Failure::NoToken);
     let missing = attempt
         .user()
         .zip(kinds)

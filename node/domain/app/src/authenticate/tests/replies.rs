@@ -150,3 +150,19 @@ async fn an_accept_names_the_deadline_unless_the_operator_has_a_text() {
     world.admin.configured.create::<ReplyRuleId>(ROOT, rule).await.unwrap();
     assert_eq!(&*message().await, "group=staff");
 }
+
+#[tokio::test]
+async fn a_reject_after_the_deadline_names_the_helpdesk_only_where_a_challenge_could() {
+    let referral = "You need a second factor. Ask your helpdesk for an invitation.";
+    for (modes, expected) in [(INTERACTIVE, Some(referral)), (crate::testing::ONE_STEP, None)] {
+        let gateway = Gateway::current(modes).await;
+        let (world, id) = (&gateway.world, gateway.client.application);
+        let mut settings = world.admin.state().application(id).unwrap().settings.clone();
+        settings.passthru_until_ms = Some(1);
+        world.admin.configured.change(ROOT, id, None, settings).await.unwrap();
+        world.add_user(crate::testing::user_with_password("bob", None)).await;
+        let answer = gateway.login("bob", crate::testing::PASSWORD).await;
+        assert_eq!(answer.reply.message.as_deref(), expected);
+        assert_eq!(gateway.login("bob", "wrong").await.reply.message, None);
+    }
+}
