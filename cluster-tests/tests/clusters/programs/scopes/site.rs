@@ -69,6 +69,7 @@ impl<'a> Site<'a> {
             missing,
         };
         site.tie_together()?;
+        site.start_rollout()?;
         Ok(site)
     }
 
@@ -90,6 +91,19 @@ impl<'a> Site<'a> {
                 .gateway_login(0, "zzmarked-typo", PASSWORD, None)?
                 .is_reject()
         );
+        Ok(())
+    }
+
+    /// A wave inside and one outside, which has a user who still has to enrol.
+    fn start_rollout(&self) -> Result<()> {
+        let waves = ["north", "Quokka"].map(|group| json!({"group": group, "until_ms": 4_102_444_800_000_u64}));
+        let application = json!({"name": "remote", "factors": [["password"], ["code"]], "waves": waves});
+        self.root.post("/api/v1/applications", &application)?;
+        let client = json!({"name": "remote", "networks": ["192.0.2.83"], "application": "remote"});
+        self.root.post("/api/v1/clients", &client)?;
+        self.root.add_user("zzmarked-new")?;
+        let groups = json!({"groups": ["Quokka"]});
+        self.root.patch("/api/v1/users/zzmarked-new", &groups)?;
         Ok(())
     }
 

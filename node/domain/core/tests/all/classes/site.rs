@@ -26,7 +26,7 @@ const FACTORS: [&str; 10] = [
 const OPTIONS: [&str; 9] = [
     "",
     "",
-    "",
+    "labels=edge",
     "required=red",
     "modes=one",
     "methods=chap",
@@ -196,9 +196,14 @@ impl Site {
     }
 
     fn rule(&mut self) -> String {
-        let client = self
-            .dice
-            .pick(&["", "", "client=vpn", "client=vpn", "client=home", "client=console"]);
+        let client = self.dice.pick(&[
+            "",
+            "labels=edge",
+            "client=vpn",
+            "client=vpn",
+            "client=home",
+            "client=console",
+        ]);
         let users = self.dice.pick(&["", "", "", "user=a*", "user=*1", "user=b?@corp"]);
         let (groups, from) = (self.dice.pick(&GROUPS), self.dice.pick(&["", "", "10.0.0.0/8"]));
         let (position, then) = (

@@ -254,7 +254,7 @@ impl Site {
         };
         let (settings, required) = (door.settings(&mut self.dice), self.dice.pick(&["", "required=staff"]));
         self.run(format!(
-            "admin create-client {name} application={name} {settings} {trusted} {required}"
+            "admin create-client {name} application={name} labels={name} {settings} {trusted} {required}"
         ));
         if door.has_guest_network {
             self.run(format!(
@@ -285,7 +285,7 @@ impl Site {
         }
         let other = self.choose_application();
         let settings = self.dice.pick(&["factors=password", other, other]);
-        let client = self.dice.pick(&["", "", "client=front", "client=front", "client=home"]);
+        let client = self.dice.pick(&["", "", "client=front", "labels=front", "client=home"]);
         let conditions = [
             "from=10.0.0.0/8",
             "from=10.0.0.0/8",
