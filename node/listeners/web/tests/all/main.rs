@@ -34,6 +34,7 @@ mod readers;
 mod replies;
 mod request_log;
 mod risk_policies;
+mod rollout;
 mod rule_places;
 mod rules;
 mod scopes_assigned;

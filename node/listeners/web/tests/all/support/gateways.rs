@@ -1,17 +1,24 @@
 //! An adapter for message gateways that accepts any settings, shows them as they are, and sends nothing.
+//! It keeps the emails to [`MAIL_DOMAIN`], and fails for all other messages.
 
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use parking_lot::Mutex;
 use quorate_app::*;
-use quorate_core::{Channel, Gateway, GatewayId};
+use quorate_core::{Channel, Gateway, GatewayId, Report};
 use quorate_message::FieldError;
 use tokio::time::Instant;
 
-pub struct IdleGateways;
+pub const MAIL_DOMAIN: &str = "@mail.test";
+
+#[derive(Default)]
+pub struct TestGateways {
+    pub accepted: Mutex<Vec<Message>>,
+}
 
 #[async_trait]
-impl Notifier for IdleGateways {
+impl Notifier for TestGateways {
     fn read(&self, asked: &GatewayRequest<'_>, previous: Option<&[u8]>) -> Result<ReadGateway, Vec<FieldError>> {
         NoGateways.read(asked, previous)
     }
@@ -41,14 +48,18 @@ impl Notifier for IdleGateways {
         NoGateways.preview(wording, purpose, channel, language)
     }
 
-    async fn send(
-        &self,
-        gateways: &[Arc<Gateway>],
-        wording: &CustomTemplates,
-        message: &Message,
-        deadline: Instant,
-    ) -> Delivery {
-        NoGateways.send(gateways, wording, message, deadline).await
+    async fn send(&self, _: &[Arc<Gateway>], _: &CustomTemplates, message: &Message, _: Instant) -> Delivery {
+        let report = if message.address.ends_with(MAIL_DOMAIN) {
+            self.accepted.lock().push(message.clone());
+            Report::Sent { gateway: None }
+        } else {
+            Report::Failed
+        };
+        Delivery {
+            report,
+            attempts: 1,
+            retry_after: None,
+        }
     }
 
     async fn test(&self, _: &[Arc<Gateway>], _: GatewayId, _: (Channel, &str), _: Instant) -> Vec<ExaminedStep> {

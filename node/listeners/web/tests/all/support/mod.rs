@@ -1,6 +1,6 @@
 //! A node without a cluster: the real router, use cases and core with one `State` in memory.
 
-mod gateways;
+pub mod gateways;
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::ops::Range;
@@ -17,6 +17,8 @@ use quorate_app::isolation::{Isolator, IsolatorDeps, MemoryJournal};
 use quorate_app::nodes::{Host, NodeReport, Nodes, Peers};
 use quorate_app::*;
 use quorate_core::audit::{AuditRecord, Chain, Head, HeadSignature, Segment};
+use quorate_core::command::NoteRunningTime;
+use quorate_core::limits::{RUNNING_TIME_STEP_MS, TIME_JUMP_MS};
 use quorate_core::{Actor, Command, Level, NodeId, Release, Stamp, State, apply};
 use quorate_message::Message;
 use quorate_seal::{KeyId, KeyRing};
@@ -101,6 +103,8 @@ pub struct Node {
     pub replica: Arc<OneState>,
     /// It passes everything on to the replica, unless a test runs it.
     pub isolator: Arc<Isolator>,
+    pub sessions: Arc<Sessions>,
+    pub gateways: Arc<gateways::TestGateways>,
     registry: Registry,
 }
 
@@ -112,16 +116,22 @@ impl Node {
 
     /// The same, with modified dependencies.
     pub async fn start_with(change: impl FnOnce(&mut Deps)) -> Self {
+        Self::new(Arc::new(NoDirectories), change)
+    }
+
+    /// The same, with an adapter for directories.
+    pub fn new(directories: Arc<dyn Directories>, change: impl FnOnce(&mut Deps)) -> Self {
+        let gateways = Arc::new(gateways::TestGateways::default());
         let keys = Arc::new(KeyRing::new(KeyId(1), Zeroizing::new([7; 32])));
         let replica = Arc::new(OneState::founded(&keys));
         let house = quorate_app::Deps {
             replica: replica.clone(),
             keys,
             hashes: Arc::new(HashQueue::with_threads(1).unwrap()),
-            clock: Arc::new(Noon),
+            clock: replica.time.clone(),
             entropy: Arc::new(Counting(AtomicU64::new(1))),
-            notifier: Arc::new(gateways::IdleGateways),
-            directories: Arc::new(quorate_app::NoDirectories),
+            notifier: gateways.clone(),
+            directories,
             geography: quorate_app::Geography::new(replica.clone()),
             node: NODE,
         };
@@ -146,7 +156,7 @@ impl Node {
         let mut deps = Deps {
             identity_provider: Arc::new(quorate_app::federation::IdentityProvider::new(
                 &house,
-                sessions,
+                sessions.clone(),
                 Arc::new(NoPeers),
                 Some(runtime),
             )),
@@ -166,7 +176,7 @@ impl Node {
             archive: Arc::new(EmptyArchive),
             signer: Arc::new(AnyHand),
             statistics: Arc::new(OneHour),
-            clock: Arc::new(Noon),
+            clock: replica.time.clone(),
             node: NODE,
             registry: registry.clone(),
             refresh: Box::new(|| ()),
@@ -184,6 +194,8 @@ impl Node {
             administrator,
             replica,
             isolator,
+            sessions,
+            gateways,
             registry,
         }
     }
@@ -209,6 +221,18 @@ impl Node {
         };
         node.replica.apply(&Command::RaiseLevel(raise));
         node
+    }
+
+    /// Moves the clock forward. Like a leader, it writes log entries on the way, so that this is no jump.
+    pub fn run_until(&self, until_ms: u64) {
+        let time = &self.replica.time;
+        while time.now_ms() < until_ms {
+            time.0
+                .store(until_ms.min(time.now_ms() + TIME_JUMP_MS), Ordering::SeqCst);
+            let running_ms = self.replica.state().running_ms() + RUNNING_TIME_STEP_MS;
+            self.replica
+                .apply(&Command::NoteRunningTime(NoteRunningTime { running_ms }));
+        }
     }
 
     /// Sends a request as root, as over the Unix socket.
@@ -387,6 +411,7 @@ pub fn stranger() -> Peer {
 pub struct OneState {
     state: Mutex<Arc<State>>,
     applied: watch::Sender<u64>,
+    time: Arc<ManualClock>,
     /// While set, there is no quorum.
     pub alone: AtomicBool,
     pub clock: std::sync::Mutex<ClockStatus>,
@@ -398,6 +423,7 @@ impl OneState {
         let one = Self {
             state: Mutex::new(Arc::new(State::new())),
             applied: watch::Sender::new(0),
+            time: Arc::new(ManualClock(AtomicU64::new(NOW_MS))),
             alone: AtomicBool::new(false),
             clock: std::sync::Mutex::new(ClockStatus::UNQUESTIONED),
             barriers: AtomicU64::new(0),
@@ -418,7 +444,7 @@ impl OneState {
     fn apply(&self, command: &Command) -> Proposed {
         let mut state = self.state.lock();
         let mut next = State::clone(&state);
-        let outcome = apply(&mut next, Stamp { ms: NOW_MS }, &command.to_bytes()).unwrap();
+        let outcome = apply(&mut next, Stamp { ms: self.time.now_ms() }, &command.to_bytes()).unwrap();
         *state = Arc::new(next);
         self.applied.send_modify(|index| *index += 1);
         Proposed {
@@ -518,12 +544,12 @@ impl Replica for OneState {
     }
 }
 
-/// A clock that stands still.
-struct Noon;
+/// A clock that stands still unless a test moves it.
+struct ManualClock(AtomicU64);
 
-impl Clock for Noon {
+impl Clock for ManualClock {
     fn now_ms(&self) -> u64 {
-        NOW_MS
+        self.0.load(Ordering::SeqCst)
     }
 }
 
