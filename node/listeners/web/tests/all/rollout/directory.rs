@@ -138,6 +138,7 @@ fn entry(employee: &Employee) -> Person {
             name: employee.group.to_owned(),
             dn: format!("cn={},o=a", employee.group),
             unique_id: String::new(),
+            only_restricts: false,
         }],
         active: true,
         other_names: Vec::new(),
