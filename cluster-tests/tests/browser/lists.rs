@@ -124,7 +124,7 @@ fn table_export(stage: &mut Stage) -> Result<()> {
     let file = stage.get(&stage.href("Export as CSV")?)?.body;
     let lines = Vec::from_iter(file.trim().lines());
     ensure!(
-        lines.len() == 61 && lines[1] == r#""ward-00","1 user","Local""#,
+        lines.len() == 61 && lines[1] == r#""ward-00","1 user","1","Local""#,
         "{file}"
     );
     Ok(())
