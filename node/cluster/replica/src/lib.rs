@@ -12,7 +12,6 @@
 //! Caveat: an entry that does not decode, or a state that cannot be restored, ends the process. A replica that skips an
 //! entry is no replica.
 #![forbid(unsafe_code)]
-#![recursion_limit = "256"]
 #![cfg_attr(test, allow(clippy::unwrap_used, reason = "a panic is a failing test"))]
 
 mod answers;

@@ -189,76 +189,78 @@ impl State {
         } = &self.memory;
         let level = (self.level > Level::FIRST).then(|| (vec![table::LEVEL], codec::to_bytes(&self.level)));
         let records = self.audit.open_records();
-        (level.into_iter())
-            .chain(std::iter::once(self.head_row()))
-            .chain(self.cluster.iter().map(|cluster| cluster_row(cluster)))
-            .chain(shared_rows(table::USERS, &self.users))
-            .chain(shared_rows(table::TOKENS, &self.tokens))
-            .chain(self.configured_rows(0..=6))
-            .chain(shared_rows(table::API_TOKENS, &self.api_tokens))
-            .chain(shared_rows(table::JOIN_TOKENS, &self.join_tokens))
-            .chain(shared_rows(table::NODES, &self.nodes))
-            .chain(table_rows(table::VERDICTS, verdicts.rows()))
-            .chain(table_rows(table::CONVERSATIONS, conversations.rows()))
-            .chain(table_rows(table::DELAYS, delays.rows()))
-            .chain(table_rows(table::ANSWERS, answers.rows()))
-            .chain(records.map(|(seq, record)| (row_key(table::AUDIT, &seq), record.to_vec())))
-            .chain(table_rows(table::SEALS, self.audit.seal_table()))
-            .chain(shared_rows(table::SIGNATURES, self.audit.signature_table()))
-            .chain(self.configured_rows(7..=17))
-            .chain(shared_expiring_rows(table::SENT_CODES, sent_codes))
-            .chain(table_rows(table::DISPATCHES, dispatches.rows()))
-            .chain(table_rows(table::SEND_COUNTS, send_counts.rows()))
-            .chain(self.configured_rows(18..=22))
-            .chain(shared_rows(table::PENDING, &self.pending))
-            .chain(shared_rows(table::TEXTS, &self.texts))
-            .chain(shared_rows(table::DEVICES, self.devices.rows()))
-            .chain(table_rows(table::TRUST_OFFERS, offers.rows()))
-            .chain(self.configured_rows(23..=27))
-            .chain(table_rows(table::LOGINS, logins.rows()))
-            .chain(table_rows(table::TURNS, turns.rows()))
-            .chain(self.appearance_row())
-            .chain(table_rows(table::SESSIONS, sessions.rows()))
-            .chain(table_rows(table::SESSION_OFFERS, session_offers.rows()))
-            .chain(console_row(&self.console))
-            .chain(self.configured_rows(28..=52))
-            .chain(table_rows(table::TICKETS, tickets.rows()))
-            .chain(table_rows(table::WAITING_LOGINS, waiting.rows()))
-            .chain(self.configured_rows(53..=95))
-            .chain(table_rows(table::RESETS, resets.rows()))
-            .chain(table_rows(table::NAME_DELAYS, name_delays.rows()))
-            .chain(table_rows(table::RECENT_PASSWORDS, recent_passwords.rows()))
-            .chain(table_rows(table::SSO_SESSIONS, sso_sessions.rows()))
-            .chain(table_rows(table::GRANTS, grants.rows()))
-            .chain(table_rows(table::LOGOUTS, logouts.rows()))
-            .chain(table_rows(table::DEVICE_REQUESTS, device_requests.rows()))
-            .chain(self.configured_rows(96..=u8::MAX))
-            .chain(shared_expiring_rows(table::RISK_HISTORIES, &risk.histories))
-            .chain(table_rows(table::FAILED_NAMES, risk.failed_names.rows()))
-            .chain(table_rows(table::CLIENTS_WITHOUT_ADDRESS, risk.without_address.rows()))
-            .chain(shared_expiring_rows(table::NETWORK_SESSIONS, &network_sessions.rows))
-            .chain(shared_rows(table::RADIUS_SESSIONS, accounting.rows()))
-            .chain(table_rows(table::WRONG_CODES, wrong_codes.rows()))
-            .chain(table_rows(table::KNOWN_STATIONS, known_stations.rows()))
-            .chain(table_rows(table::OUTER_NAMES, outer_names.rows()))
-            .chain(table_rows(table::RENEWING_LOGINS, renewing.rows()))
-            .chain(shared_rows(table::MACHINES, &self.fleet.machines))
-            .chain(shared_rows(table::MACHINE_TOKENS, &self.fleet.tokens))
-            .chain(self.cluster_settings_row())
-            .chain(shared_expiring_rows(table::ADVANCE_CODES, advance_codes))
-            .chain(table_rows(table::ACQUISITIONS, &self.acquisitions.rows))
-            .chain(
-                shared_rows(table::KEPT_RESTRICTIONS, &self.kept.rows)
-                    .chain(table_rows(table::NOTICES, notices.rows())),
-            )
-            .chain(self.isolation_rows())
-            .chain(self.time_history_row())
-            .chain(self.serial_blocks.iter().map(|(id, (stored_ms, block))| {
+        // A chain of so many iterators would exceed the compiler's recursion limit.
+        let tables: Vec<Box<dyn Iterator<Item = Row> + Send + '_>> = vec![
+            Box::new(level.into_iter()),
+            Box::new(std::iter::once(self.head_row())),
+            Box::new(self.cluster.iter().map(|cluster| cluster_row(cluster))),
+            Box::new(shared_rows(table::USERS, &self.users)),
+            Box::new(shared_rows(table::TOKENS, &self.tokens)),
+            Box::new(self.configured_rows(0..=6)),
+            Box::new(shared_rows(table::API_TOKENS, &self.api_tokens)),
+            Box::new(shared_rows(table::JOIN_TOKENS, &self.join_tokens)),
+            Box::new(shared_rows(table::NODES, &self.nodes)),
+            Box::new(table_rows(table::VERDICTS, verdicts.rows())),
+            Box::new(table_rows(table::CONVERSATIONS, conversations.rows())),
+            Box::new(table_rows(table::DELAYS, delays.rows())),
+            Box::new(table_rows(table::ANSWERS, answers.rows())),
+            Box::new(records.map(|(seq, record)| (row_key(table::AUDIT, &seq), record.to_vec()))),
+            Box::new(table_rows(table::SEALS, self.audit.seal_table())),
+            Box::new(shared_rows(table::SIGNATURES, self.audit.signature_table())),
+            Box::new(self.configured_rows(7..=17)),
+            Box::new(shared_expiring_rows(table::SENT_CODES, sent_codes)),
+            Box::new(table_rows(table::DISPATCHES, dispatches.rows())),
+            Box::new(table_rows(table::SEND_COUNTS, send_counts.rows())),
+            Box::new(self.configured_rows(18..=22)),
+            Box::new(shared_rows(table::PENDING, &self.pending)),
+            Box::new(shared_rows(table::TEXTS, &self.texts)),
+            Box::new(shared_rows(table::DEVICES, self.devices.rows())),
+            Box::new(table_rows(table::TRUST_OFFERS, offers.rows())),
+            Box::new(self.configured_rows(23..=27)),
+            Box::new(table_rows(table::LOGINS, logins.rows())),
+            Box::new(table_rows(table::TURNS, turns.rows())),
+            Box::new(self.appearance_row().into_iter()),
+            Box::new(table_rows(table::SESSIONS, sessions.rows())),
+            Box::new(table_rows(table::SESSION_OFFERS, session_offers.rows())),
+            Box::new(console_row(&self.console).into_iter()),
+            Box::new(self.configured_rows(28..=52)),
+            Box::new(table_rows(table::TICKETS, tickets.rows())),
+            Box::new(table_rows(table::WAITING_LOGINS, waiting.rows())),
+            Box::new(self.configured_rows(53..=95)),
+            Box::new(table_rows(table::RESETS, resets.rows())),
+            Box::new(table_rows(table::NAME_DELAYS, name_delays.rows())),
+            Box::new(table_rows(table::RECENT_PASSWORDS, recent_passwords.rows())),
+            Box::new(table_rows(table::SSO_SESSIONS, sso_sessions.rows())),
+            Box::new(table_rows(table::GRANTS, grants.rows())),
+            Box::new(table_rows(table::LOGOUTS, logouts.rows())),
+            Box::new(table_rows(table::DEVICE_REQUESTS, device_requests.rows())),
+            Box::new(self.configured_rows(96..=u8::MAX)),
+            Box::new(shared_expiring_rows(table::RISK_HISTORIES, &risk.histories)),
+            Box::new(table_rows(table::FAILED_NAMES, risk.failed_names.rows())),
+            Box::new(table_rows(table::CLIENTS_WITHOUT_ADDRESS, risk.without_address.rows())),
+            Box::new(shared_expiring_rows(table::NETWORK_SESSIONS, &network_sessions.rows)),
+            Box::new(shared_rows(table::RADIUS_SESSIONS, accounting.rows())),
+            Box::new(table_rows(table::WRONG_CODES, wrong_codes.rows())),
+            Box::new(table_rows(table::KNOWN_STATIONS, known_stations.rows())),
+            Box::new(table_rows(table::OUTER_NAMES, outer_names.rows())),
+            Box::new(table_rows(table::RENEWING_LOGINS, renewing.rows())),
+            Box::new(shared_rows(table::MACHINES, &self.fleet.machines)),
+            Box::new(shared_rows(table::MACHINE_TOKENS, &self.fleet.tokens)),
+            Box::new(self.cluster_settings_row().into_iter()),
+            Box::new(shared_expiring_rows(table::ADVANCE_CODES, advance_codes)),
+            Box::new(table_rows(table::ACQUISITIONS, &self.acquisitions.rows)),
+            Box::new(shared_rows(table::KEPT_RESTRICTIONS, &self.kept.rows)),
+            Box::new(table_rows(table::NOTICES, notices.rows())),
+            Box::new(self.isolation_rows()),
+            Box::new(self.time_history_row().into_iter()),
+            Box::new(self.serial_blocks.iter().map(|(id, (stored_ms, block))| {
                 (
                     row_key(table::SERIAL_BLOCKS, &id.0),
                     codec::to_bytes(&(*stored_ms, &**block)),
                 )
-            }))
+            })),
+        ];
+        tables.into_iter().flatten()
     }
 
     /// Builds the state from these rows, in any order.
