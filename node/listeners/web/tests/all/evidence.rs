@@ -56,6 +56,7 @@ async fn evidence_describes_its_period_and_today() {
         "\nshop,1,1,0,0,2,50\r",
         "\nnurses,0,1,0,0,1,0\r",
         "\nSingle factor,Grace period before enrolment,1\r",
+        "<dt>Logins with MFA</dt><dd>1 of 2</dd>",
         ",gina,u-",
         "\nDesk,create_token,1\r",
         ",uid 0,,create_client,shop,",

@@ -29,6 +29,8 @@ pub(super) struct Section {
     pub(super) first_rows: Vec<Vec<String>>,
     pub(super) rows: usize,
     pub(super) files: Vec<String>,
+    /// A label and a value for the top of the page.
+    pub(super) figure: Option<(&'static str, String)>,
 }
 
 impl Archive {
@@ -106,6 +108,26 @@ impl Sheet<'_> {
 }
 
 impl Section {
+    pub(super) fn with_figure(mut self, label: &'static str, value: String) -> Self {
+        self.figure = Some((label, value));
+        self
+    }
+
+    /// Makes the number of rows its figure.
+    pub(super) fn with_count(self) -> Self {
+        let (label, value) = (self.title, self.rows.to_string());
+        self.with_figure(label, value)
+    }
+
+    /// For a list whose last column is too long to print.
+    pub(super) fn without_last_column(mut self) -> Self {
+        self.columns.pop();
+        for row in &mut self.first_rows {
+            row.pop();
+        }
+        self
+    }
+
     /// For a list that the page summarises in another section.
     pub(super) fn only_in_files(mut self) -> Self {
         self.first_rows.clear();

@@ -145,6 +145,10 @@ impl Tally {
         }
     }
 
+    pub(super) fn share_of_mfa(self) -> String {
+        format!("{} of {}", self.0[0], self.0.iter().sum::<u64>())
+    }
+
     pub(super) fn row(self, name: &str) -> Vec<String> {
         let total: u64 = self.0.iter().sum();
         let mut row = vec![name.to_owned()];

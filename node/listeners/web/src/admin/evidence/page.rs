@@ -1,4 +1,4 @@
-//! The printable page. It needs no other file, and every text gets into it through [`element`].
+//! The printable page. It needs no other file, and every text gets into it through [`escaped`].
 
 use quorate_api::AuditVerification;
 use quorate_app::{AuditGap, actor_id};
@@ -23,6 +23,7 @@ pub(super) fn write(
     let omissions = omissions(evidence, state, gaps);
     let parts = [
         include_str!("head.html").to_owned(),
+        element("header", state.appearance().name.as_deref().unwrap_or("Quorate")),
         element(
             "p",
             &format!("Period: from {since} until before {until}. All times are in UTC."),
@@ -30,6 +31,10 @@ pub(super) fn write(
         element(
             "p",
             &format!("Exported on {now} by {actor}, at node {}.", evidence.site.node),
+        ),
+        format!(
+            "<dl>{}</dl>",
+            String::from_iter(period.iter().chain(today).filter_map(figure))
         ),
         element("h2", "Completeness"),
         match omissions.is_empty() {
@@ -105,37 +110,65 @@ fn verification(found: Option<&AuditVerification>) -> String {
     if let Some(problem) = &found.problem {
         return element("aside", &format!("Verification failed: {problem}."));
     }
+    let records = counted(found.records - found.first_seq, "record");
+    let signatures = match found.signed.len() {
+        0 => "It has no signature yet. Only full segments are signed.".to_owned(),
+        count => format!("It has {}.", counted(count, "valid signature")),
+    };
     let intact = format!(
-        "The hash chain is intact: {} from number {} on, with {}. Its head is {}.",
-        counted(found.records - found.first_seq, "record"),
-        found.first_seq,
-        counted(found.signed.len(), "valid signature"),
-        found.head
+        "The hash chain is intact: {records} from number {} on. {signatures}",
+        found.first_seq
     );
-    element("p", &intact)
+    element("p", &intact) + &element("small", &format!("Head: {}", found.head))
+}
+
+fn figure(section: &Section) -> Option<String> {
+    let (label, value) = section.figure.as_ref()?;
+    Some(format!("<div>{}{}</div>", element("dt", label), element("dd", value)))
 }
 
 fn section(section: &Section) -> String {
     let mut html = element("h3", section.title) + &element("p", section.lead);
     let (shown, rows) = (section.first_rows.len(), section.rows);
     if shown > 0 {
-        html += "<div><table><thead><tr>";
-        html.extend(section.columns.iter().map(|column| element("th", column)));
-        html += "</tr></thead>\n";
-        for row in &section.first_rows {
-            html += "<tr>";
-            html.extend(row.iter().map(|cell| element("td", cell)));
-            html += "</tr>\n";
-        }
-        html += "</table></div>";
+        html += &table(section);
     }
     let mut count = format!("{} in {}.", counted(rows, "row"), section.files.join(", "));
     if (1..rows).contains(&shown) {
         count += &format!(" Only the first {shown} are shown here.");
     }
-    html + &element("p", &count)
+    html + &element("small", &count)
+}
+
+fn table(section: &Section) -> String {
+    let cell = |name: &str, column: usize, text: &str| {
+        let first = section.first_rows.first().and_then(|row| row.get(column));
+        match column > 0 && first.is_some_and(|it| it.parse::<u64>().is_ok()) {
+            true => format!("<{name} class=number>{}</{name}>", escaped(text)),
+            false => element(name, text),
+        }
+    };
+    let mut html = "<div><table><thead><tr>".to_owned();
+    html.extend(
+        section
+            .columns
+            .iter()
+            .enumerate()
+            .map(|(at, text)| cell("th", at, text)),
+    );
+    html += "</tr></thead>\n";
+    for row in &section.first_rows {
+        html += "<tr>";
+        html.extend(row.iter().enumerate().map(|(at, text)| cell("td", at, text)));
+        html += "</tr>\n";
+    }
+    html + "</table></div>"
 }
 
 fn element(name: &str, text: &str) -> String {
-    format!("<{name}>{}</{name}>", text.replace('&', "&amp;").replace('<', "&lt;"))
+    format!("<{name}>{}</{name}>", escaped(text))
+}
+
+fn escaped(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;")
 }

@@ -122,14 +122,17 @@ impl<'a> Period<'a> {
                 .only_in_files(),
             staff.finish("Staff actions, by actor", about_staff),
             self.actions.finish("All staff actions", "").only_in_files(),
-            self.changes.finish("Configuration changes", ""),
+            self.changes
+                .finish("Configuration changes", "The CSV file has the old and new values.")
+                .without_last_column(),
         ]
     }
 
     fn clients(&self) -> Section {
         let columns = [&["Client"][..], &Tally::COLUMNS[..]].concat();
         let mut sheet = self.archive.sheet("period-coverage-by-client", &columns);
-        sheet.push(sum(self.by_client.values()).row("(all clients)"));
+        let all = sum(self.by_client.values());
+        sheet.push(all.row("(all clients)"));
         let mut rows = Vec::from_iter(self.by_client.iter().map(|(id, it)| it.row(&name_of(self.state, *id))));
         rows.sort();
         for row in rows {
@@ -140,7 +143,9 @@ impl<'a> Period<'a> {
                     Whether a client checks passwords itself, or asks for one before a QR code, is taken from \
                     today's settings. A static code is no second factor, but a deleted one cannot be told from \
                     other codes.";
-        sheet.finish("MFA coverage by client", lead)
+        sheet
+            .finish("MFA coverage by client", lead)
+            .with_figure("Logins with MFA", all.share_of_mfa())
     }
 
     fn groups(&self) -> Section {

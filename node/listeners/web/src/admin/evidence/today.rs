@@ -13,8 +13,8 @@ pub(super) fn sections(archive: &Archive, state: &State, actor: Actor, now_ms: u
     vec![
         enrolment(archive, state, now_ms),
         without_factor(archive, state, now_ms),
-        privileged(archive, state, actor, now_ms),
-        exemptions::section(archive, state, actor, now_ms),
+        privileged(archive, state, actor, now_ms).with_count(),
+        exemptions::section(archive, state, actor, now_ms).with_count(),
     ]
 }
 
@@ -42,11 +42,13 @@ fn enrolment(archive: &Archive, state: &State, now_ms: u64) -> Section {
         "today-enrolment-by-group",
         &["Group", "Users", "Enrolled", "Enrolled %"],
     );
+    let mut of_everyone = None;
     for (name, mut members) in groups(state) {
         members.retain(|user| is_enabled(state, user, now_ms));
         let all = members.len() as u64;
         members.retain(|user| !factors(state, user, now_ms).is_empty());
         let enrolled = members.len() as u64;
+        of_everyone.get_or_insert_with(|| format!("{enrolled} of {all}"));
         sheet.push([
             name.to_owned(),
             all.to_string(),
@@ -56,7 +58,9 @@ fn enrolment(archive: &Archive, state: &State, now_ms: u64) -> Section {
     }
     let lead = "Enabled users, and those with a working token. Invitations and temporary, static or recovery codes \
                 do not count.";
-    sheet.finish("Enrolment by group", lead)
+    sheet
+        .finish("Enrolment by group", lead)
+        .with_figure("Enrolled users", of_everyone.unwrap_or_default())
 }
 
 fn without_factor(archive: &Archive, state: &State, now_ms: u64) -> Section {
