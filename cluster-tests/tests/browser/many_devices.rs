@@ -42,7 +42,7 @@ fn import(stage: &Stage) -> Result<()> {
     };
     dry_run(&rows.replace("100.7;", "100.777;"))?;
     stage.see("Nothing was changed")?;
-    ensure!(stage.texts("tbody td")?[..2] == ["8", "sw-7"]);
+    ensure!(stage.texts("tbody td")?[..2] == ["sw-7", "8"]);
     stage.inspect("clients-import")?;
     stage.steps();
     dry_run(&rows)?;

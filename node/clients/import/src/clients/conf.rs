@@ -100,7 +100,10 @@ impl Section {
         let secret = secret.ok_or_else(|| FieldError::new("secret", msg::is_missing(), None))?;
         let (address, short) = (self.address()?, self.value("shortname")?);
         // Short names need not be unique, so they only replace a name that is an address.
-        let name = short.filter(|_| address == self.name).unwrap_or(&self.name);
+        let is_address = address == self.name || address.split('/').next() == Some(self.name.as_str());
+        let name = short
+            .filter(|short| is_address && !short.is_empty())
+            .unwrap_or(&self.name);
         Ok(ClientSettings {
             name: Some(name.to_owned()),
             networks: Some(vec![address]),

@@ -101,6 +101,7 @@ $INCLUDE clients.d/
     ]);
     assert_eq!(clients(file), expected);
     assert_eq!(clients(file.replace('\n', "\r\n")), expected);
+    assert_eq!(clients(file.replace("/16 {", " { netmask = 16,")), expected);
     assert_eq!(read(file).notes.len(), 2, "Message-Authenticator and $INCLUDE");
     assert!(ClientFile::read(format!("{file}client cut {{").as_bytes(), None).is_err());
 }

@@ -67,7 +67,11 @@ impl Import {
         let plan = make_plan(session, &batch).await?;
         let mistakes = Vec::from_iter(file.mistakes(&plan.mistakes).into_iter().map(in_file));
         if !mistakes.is_empty() {
-            return Err(mistake::failure(&self.file, &mistakes, session.context.format).advise("Nothing was changed."));
+            let mut failure = mistake::failure(&self.file, &mistakes, session.context.format);
+            if batch.create.iter().any(|client| client.application.is_none()) {
+                failure = failure.advise("Use --application for the clients that have no application in the file.");
+            }
+            return Err(failure.advise("Nothing was changed."));
         }
         self.review
             .finish(session, batch, &plan, "All clients in the file exist.")

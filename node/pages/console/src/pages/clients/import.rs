@@ -94,13 +94,13 @@ fn read(visit: &Visit) -> Result<ClientFile, (&'static str, Text)> {
 fn wrong_rows(mistakes: &[RowMistake]) -> Html {
     let rows = mistakes.iter().map(|RowMistake { line, name, problem }| {
         cells![
-            (*line > 0).then_some(*line),
             name,
+            (*line > 0).then_some(*line),
             trouble::about(&problem.field, problem)
         ]
     });
     let notice = Notice::bad(t("Nothing was changed. Correct the errors, then try again."));
     notice
         .html()
-        .and(Table::new([t("Line"), t("Name"), t("Problem")], rows))
+        .and(Table::new([t("Name"), t("Line"), t("Problem")], rows))
 }
