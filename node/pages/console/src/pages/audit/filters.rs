@@ -98,7 +98,11 @@ impl Filters {
     }
 
     fn add(&mut self, visit: &Visit, name: &'static str, label: Text, input: Input) {
-        let value = visit.query.get(name).trim().to_owned();
+        let mut value = visit.query.get(name).trim().to_owned();
+        // The list shows root under this name, which the API does not know.
+        if name == "actor" && value.eq_ignore_ascii_case(&t("Local administrator").read_by(&visit.reader)) {
+            value = "uid 0".to_owned();
+        }
         self.query = self.query.with(name, &value);
         self.fields.push(Filter {
             name,
