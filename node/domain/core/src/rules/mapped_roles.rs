@@ -380,7 +380,8 @@ mod tests {
                 for user in state.users_by_id() {
                     let origin = user.origin.as_ref().unwrap();
                     let mappings = state.role_mappings_in_force().filter(|it| it.directory == origin.directory);
-                    let own = mappings.filter(|it| origin.active && origin.groups.contains(&it.group));
+                    let is_member = |group: &Group| origin.groups.iter().any(|it| it.entry() == group.entry());
+                    let own = mappings.filter(|it| origin.active && is_member(&it.group));
                     prop_assert_eq!(user.role, own.map(|it| it.role).max().unwrap_or(Role::User));
                 }
             }

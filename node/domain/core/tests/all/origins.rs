@@ -57,10 +57,10 @@ fn hal(world: &World) -> &User {
 fn sign_in(world: &mut World, client: &str, token: &str) -> String {
     world.run_line("wait 30s");
     let request = world.now_ms;
-    let mut said = world.answer(&format!("login {client} hal@corp pw save=asked"));
+    let mut said = world.answer(&format!("login {client} hal@corp pw save=asked browser=yes"));
     if said.contains("Access-Challenge") {
         said = world.answer(&format!(
-            "login {client} hal@corp {{{token}}} state=asked request={request}"
+            "login {client} hal@corp {{{token}}} state=asked request={request} browser=yes"
         ));
     }
     world.run_line(&format!("session begin hal/{client} {request}"));

@@ -92,7 +92,7 @@ fn staff_do_not_choose_their_own_approvers() {
 
 #[test]
 fn scoped_staff_take_over_no_member_of_an_approving_group() {
-    let duty = "create-application safe approvers=duty ; set-local nils groups=north,duty";
+    let duty = "create-application safe approvers=duty ; set-local nils groups=duty,north";
     let own = Some(ScopeLimit::OwnApprover);
     check(duty, "create-token mine kind=email user=nils", own);
     check(duty, "set-local nils groups=north", own);
@@ -112,7 +112,7 @@ fn scoped_staff_take_over_no_member_of_an_approving_group() {
 
 #[test]
 fn scoped_staff_manage_the_approvers_of_an_application_that_is_reserved_for_others() {
-    let duty = "create-application safe approvers=duty ; set-local nils groups=north,duty";
+    let duty = "create-application safe approvers=duty ; set-local nils groups=duty,north";
     let own = Some(ScopeLimit::OwnApprover);
     for (uses, limit) in [
         ("create-client vault application=safe required=dba", None),
@@ -126,7 +126,7 @@ fn scoped_staff_manage_the_approvers_of_an_application_that_is_reserved_for_othe
     ] {
         let setting = format!("{duty} ; {uses}");
         check(&setting, "create-token mine kind=email user=nils", limit);
-        check(&setting, "set-local ida groups=north,duty manager=boss", limit);
+        check(&setting, "set-local ida groups=duty,north manager=boss", limit);
     }
 }
 

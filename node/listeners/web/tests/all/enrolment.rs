@@ -109,7 +109,7 @@ async fn earlier_credentials_of_staff_are_listed_until_they_are_confirmed() {
     for (name, role) in [("alice", "auditor"), ("bob", "user")] {
         node.post(
             "users",
-            json!({"name": name, "role": role, "password": "seven green lanterns"}),
+            json!({"name": name, "role": role, "password": "Seven green lantern5"}),
         )
         .await;
     }

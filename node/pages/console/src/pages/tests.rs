@@ -71,6 +71,7 @@ const FORMS: &[(&str, &str, &str)] = &[
     ("appearance", "", ""),
     ("exports", "", ""),
     ("imports", "", ""),
+    ("reports/evidence", "", ""),
     ("rollout", "", ""),
     ("setup", "", ""),
 ];
@@ -82,8 +83,8 @@ const SHORTHANDS: &str = "code generated kinds limit message profile written";
 const NOT_SENT: &str = "confirmed expected_head file lacking owner preset protocol risk_switch step_up value";
 
 /// Fields that the API accepts but does not show.
-const NOT_SHOWN: &str = "account_password allow_resets code codes keep_current key_pem mail mobile new_portal.url \
-    new_tls_profile.server_name password pin \
+const NOT_SHOWN: &str = "account_password allow_resets code codes email keep_current key_pem mail mobile \
+    new_portal.url new_tls_profile.server_name password pin \
     retire_previous_secrets secret secret_key url valid_days";
 
 #[test]

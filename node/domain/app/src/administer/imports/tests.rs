@@ -125,7 +125,7 @@ async fn imported_credentials_have_the_origin_of_the_importer() {
     let (actor, imports) = (script(&world, Role::Admin).await, &world.admin.imports);
     let alice = ImportRow::User(ImportedUser {
         name: "alice".to_owned(),
-        password: Some(ImportedPassword::Clear(secret("seven green lanterns"))),
+        password: Some(ImportedPassword::Clear(secret("Seven green lantern5"))),
         addresses: vec![(Channel::Email, secret("alice@example.org"))],
         ..ImportedUser::default()
     });

@@ -108,7 +108,8 @@ async fn tokens_are_found_by_serial_owner_and_last_use() {
         (all(), &["alice", "bob", "carol", "dan", "FOB-1"][..]),
         (search("fob"), &["FOB-1"]),
         (search("ölçer a"), &["alice"]),
-        (unused, &["bob", "carol", "dan"]),
+        // Carol has only an invitation.
+        (unused, &["bob", "dan"]),
     ] {
         let window = by(TokenOrder::Owner);
         let listed = admin.listings.list_tokens(ROOT, uses.clone(), filter, window);

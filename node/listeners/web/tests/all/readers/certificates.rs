@@ -71,10 +71,11 @@ async fn signing_keys_and_message_gateways_read_every_form() {
         let text = str::from_utf8(&file).unwrap_or(converted.as_str());
         let changed = node.patch("signing-keys/own", json!({"certificate_pem": text})).await;
         assert_eq!(changed["certificate_pem"], own);
-        assert_eq!(
-            values_of(&gateways(text, "", ""), "ca_pem"),
-            [&json!(write(CERTIFICATE, &der)); 4]
-        );
+        // A text that is already PEM keeps its line endings.
+        let stored = gateways(text, "", "");
+        let stored = values_of(&stored, "ca_pem").into_iter();
+        let stored = Vec::from_iter(stored.map(|it| it.as_str().unwrap().replace("\r\n", "\n")));
+        assert_eq!(stored, [write(CERTIFICATE, &der).as_str(); 4]);
     }
 }
 

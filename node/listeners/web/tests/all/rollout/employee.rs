@@ -179,10 +179,11 @@ impl Employee {
             panic!("the invitation of {} did not work on day {day}", self.name);
         };
         let (account, session) = (&node.administrator.own_account, &signed_in.session);
-        let (token, _) = account
-            .add_own_factor(session, TokenSpec::default(), None)
-            .await
-            .unwrap();
+        let app = TokenSpec {
+            name: "app".to_owned(),
+            ..TokenSpec::default()
+        };
+        let (token, _) = account.add_own_factor(session, app, None).await.unwrap();
         let key = account.own_enrolment(session, token).unwrap().seed_base32.unwrap();
         let seed = data_encoding::BASE32_NOPAD.decode(key.as_bytes()).unwrap();
         let confirmed = account.confirm_own_factor(session, token, &code(&seed, day)).await;
