@@ -17,15 +17,8 @@ pub fn site(level: Level) -> World {
         "admin create-rule ban groups=banned then=refuse ; create-rule strong groups=guests then=app",
         "admin create-scope office directories=hq ; create-api-token ops scopes=office",
     ];
-    run(&mut world, &lines);
+    world.must(&lines);
     world
-}
-
-fn run(world: &mut World, lines: &[&str]) {
-    for line in lines {
-        let said = world.answer(line);
-        assert!(said.starts_with("done"), "{line}: {said}");
-    }
 }
 
 fn user<'a>(world: &'a World, name: &str) -> &'a User {
@@ -43,14 +36,11 @@ fn assert_restricted(user: &User) {
 #[test]
 fn a_deleted_user_returns_with_all_restrictions() {
     let mut world = site(Level::CURRENT);
-    run(&mut world, &["sync hq ida"]);
-    run(&mut world, RESTRICT);
-    run(
-        &mut world,
-        &["admin set-access ida scopes=office", "admin by=ops delete-user ida"],
-    );
+    world.must(&["sync hq ida"]);
+    world.must(RESTRICT);
+    world.must(&["admin set-access ida scopes=office", "admin by=ops delete-user ida"]);
     world.state = State::from_rows(world.state.rows()).unwrap();
-    run(&mut world, &["sync hq ida id=again"]);
+    world.must(&["sync hq ida id=again"]);
     assert_restricted(user(&world, "again"));
     assert!(user(&world, "again").scopes.is_some());
     assert_eq!(world.state.kept_restrictions_count(), 0);
@@ -60,9 +50,9 @@ fn a_deleted_user_returns_with_all_restrictions() {
 fn restrictions_follow_the_unique_id_or_else_the_name() {
     let is_disabled = |level, first: &str, later: &[&str]| {
         let mut world = World::founded(level);
-        run(&mut world, &["admin create-directory hq domain=corp", first]);
-        run(&mut world, &["admin disable-user ida ; delete-user ida"]);
-        run(&mut world, later);
+        world.must(&["admin create-directory hq domain=corp", first]);
+        world.must(&["admin disable-user ida ; delete-user ida"]);
+        world.must(later);
         !user(&world, "new").enabled
     };
     let after = |later: &[&str]| is_disabled(Level::CURRENT, "sync hq ida", later);
@@ -91,12 +81,12 @@ fn staff_with_scopes_cannot_delete_what_is_not_kept() {
         "admin create-reply-rule quarantine user=ida accept=Quarantine",
     ] {
         let mut world = site(Level::CURRENT);
-        run(&mut world, &["sync hq ida", setting]);
+        world.must(&["sync hq ida", setting]);
         assert!(
             world.answer("admin by=ops delete-user ida").starts_with("refused"),
             "{setting}"
         );
-        run(&mut world, &["admin delete-user ida"]);
+        world.must(&["admin delete-user ida"]);
     }
 }
 
@@ -108,11 +98,11 @@ fn a_restore_repeats_restrictions_whether_or_not_the_backup_has_the_user() {
             (["back-up", "sync hq ida"], "again"),
         ] {
             let mut world = site(level);
-            run(&mut world, &start);
-            run(&mut world, RESTRICT);
+            world.must(&start);
+            world.must(RESTRICT);
             let said = world.answer("restore audit=yes restricted=yes");
             assert_eq!(said, "restricted: repeat_restrictions ida@corp");
-            run(&mut world, &["sync hq ida id=again"]);
+            world.must(&["sync hq ida id=again"]);
             assert_restricted(user(&world, id));
         }
     }
@@ -122,11 +112,8 @@ fn a_restore_repeats_restrictions_whether_or_not_the_backup_has_the_user() {
 fn a_restore_follows_a_user_through_deletions() {
     let is_disabled = |later: &[&str]| {
         let mut world = site(Level::CURRENT);
-        run(
-            &mut world,
-            &["back-up", "sync hq ida", "admin disable-user ida ; delete-user ida"],
-        );
-        run(&mut world, later);
+        world.must(&["back-up", "sync hq ida", "admin disable-user ida ; delete-user ida"]);
+        world.must(later);
         world.run_lines(&["restore audit=yes", "sync hq renamed uid=ida"]);
         !user(&world, "renamed").enabled
     };
@@ -139,18 +126,12 @@ fn a_restore_follows_a_user_through_deletions() {
 #[test]
 fn a_restore_ends_exceptions_and_the_access_of_leavers() {
     let mut world = site(Level::CURRENT);
-    run(
-        &mut world,
-        &[
-            "sync hq ida",
-            "admin set-access ida mfa=exempt trust=allowed",
-            "back-up",
-        ],
-    );
-    run(
-        &mut world,
-        &["admin set-access ida mfa=by_role trust=by_role", "leave hq ida"],
-    );
+    world.must(&[
+        "sync hq ida",
+        "admin set-access ida mfa=exempt trust=allowed",
+        "back-up",
+    ]);
+    world.must(&["admin set-access ida mfa=by_role trust=by_role", "leave hq ida"]);
     world.run_line("restore audit=yes");
     let ida = user(&world, "ida");
     assert_eq!(
@@ -162,11 +143,8 @@ fn a_restore_ends_exceptions_and_the_access_of_leavers() {
 #[test]
 fn a_restore_does_not_uncover_the_mapped_role_of_a_new_user() {
     let mut world = site(Level::CURRENT);
-    run(
-        &mut world,
-        &["admin create-role-mapping desk role=admin", "back-up", "sync hq ida"],
-    );
-    run(&mut world, &["admin set-access ida role=helpdesk"]);
+    world.must(&["admin create-role-mapping desk role=admin", "back-up", "sync hq ida"]);
+    world.must(&["admin set-access ida role=helpdesk"]);
     world.run_lines(&["restore audit=yes", "sync hq ida groups=it/desk id=again"]);
     let ida = user(&world, "again");
     assert_eq!((ida.role, ida.enabled), (Role::Admin, false));
@@ -181,7 +159,7 @@ fn a_restore_keeps_mfa_that_was_required_during_a_mapped_role() {
         "back-up",
         "admin set-access ida mfa=required",
     ];
-    run(&mut world, &lines);
+    world.must(&lines);
     world.run_lines(&["restore audit=yes", "sync hq ida"]);
     let ida = user(&world, "ida");
     assert_eq!((ida.role, ida.mfa), (Role::User, Mfa::Required));

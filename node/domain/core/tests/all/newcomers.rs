@@ -10,22 +10,12 @@ use crate::script::{World, words::id};
 
 fn site(level: Level, lines: &[&str]) -> World {
     let mut world = World::at(level);
-    change(
-        &mut world,
-        &[
-            "genesis",
-            "admin create-application app ; create-client vpn ; create-user ann password=pw",
-        ],
-    );
-    change(&mut world, lines);
+    world.must(&[
+        "genesis",
+        "admin create-application app ; create-client vpn ; create-user ann password=pw",
+    ]);
+    world.must(lines);
     world
-}
-
-fn change(world: &mut World, lines: &[&str]) {
-    for line in lines {
-        let said = world.answer(line);
-        assert!(said.starts_with("done"), "{line}: {said}");
-    }
 }
 
 #[track_caller]
@@ -39,7 +29,7 @@ fn a_user_who_requires_mfa_enrols_during_a_grace_period() {
     for (level, reply) in [(Level::FOURTH, "mfa_required"), (Level::FIFTH, "Access-Challenge")] {
         let mut world = site(level, &["admin change-application app enrol=password passthru=3600s"]);
         expect(&mut world, "login vpn ann pw", "Access-Accept");
-        change(&mut world, &["admin set-access ann mfa=required"]);
+        world.must(&["admin set-access ann mfa=required"]);
         expect(&mut world, "login vpn ann pw", reply);
         let pending = tightening::pending(&world.state, &Affected::default);
         let is_announced = pending.iter().any(|(it, _)| *it == Tightening::RequiredMfaEnrols);
@@ -59,14 +49,11 @@ fn a_prompt_has_a_link_only_if_the_portal_would_let_the_user_enrol() {
     );
     let (link, helpdesk) = ("Set it up at https://door", "Ask your helpdesk for an invitation");
     expect(&mut world, "login vpn ann pw", helpdesk);
-    change(
-        &mut world,
-        &["admin create-token letter user=ann kind=registration lasts=3600s"],
-    );
+    world.must(&["admin create-token letter user=ann kind=registration lasts=3600s"]);
     expect(&mut world, "login vpn ann pw", link);
     world.run_line("wait 3601s");
     expect(&mut world, "login vpn ann pw", helpdesk);
-    change(&mut world, &["admin set-policy invites=yes"]);
+    world.must(&["admin set-policy invites=yes"]);
     expect(&mut world, "login vpn ann pw", link);
     for line in [
         "admin set-access ann role=helpdesk",
@@ -74,7 +61,7 @@ fn a_prompt_has_a_link_only_if_the_portal_would_let_the_user_enrol() {
         "admin disable-token letter",
     ] {
         let mut world = world.clone();
-        change(&mut world, &[line]);
+        world.must(&[line]);
         expect(&mut world, "login vpn ann pw", helpdesk);
         let invite = "admin invite-new-user again user=ann kind=registration lasts=3600s hint=x@x";
         expect(&mut world, invite, "refused");
@@ -94,7 +81,7 @@ fn instructions_cover_clients_without_prompts_and_name_no_switch() {
     );
     for n in 0..4 {
         let line = format!("admin create-client edge{n} device=other modes=one at=+ networks=10.1.{n}.0/24");
-        change(&mut world, &[&line]);
+        world.must(&[&line]);
     }
     let told = |kind| {
         let ann = world.state.user(UserId(id("ann"))).unwrap();

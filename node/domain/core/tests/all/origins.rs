@@ -42,10 +42,7 @@ fn site(lines: &[&str]) -> World {
 
 /// Ends with a snapshot, which must keep every origin.
 fn run(world: &mut World, lines: &[&str]) {
-    for line in lines {
-        let said = world.answer(line);
-        assert!(said.starts_with("done"), "{line}: {said}");
-    }
+    world.must(lines);
     world.state = State::from_rows(world.state.rows()).unwrap();
 }
 

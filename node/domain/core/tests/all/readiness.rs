@@ -20,16 +20,9 @@ const APP: CodeKinds = CodeKinds::of(&[CodeKind::Totp]);
 fn site(lines: &[&str]) -> World {
     let mut world = World::at(Level::CURRENT);
     let base = "admin create-application app factors=password,totp ; create-client vpn ; create-user ann password=pw";
-    change(&mut world, &["genesis", base]);
-    change(&mut world, lines);
+    world.must(&["genesis", base]);
+    world.must(lines);
     world
-}
-
-fn change(world: &mut World, lines: &[&str]) {
-    for line in lines {
-        let said = world.answer(line);
-        assert!(said.starts_with("done"), "{line}: {said}");
-    }
 }
 
 fn at(world: &World, client: &str) -> Readiness {
@@ -49,13 +42,13 @@ fn the_cause_follows_the_tokens_of_the_user() {
     let mut world = site(&[]);
     let lacking = |holdings| Readiness::Blocked(Obstacle::Token(holdings, APP));
     assert_eq!(at(&world, "vpn"), lacking(Holdings::NeverEnrolled));
-    change(&mut world, &["admin create-token fob kind=hotp user=ann"]);
+    world.must(&["admin create-token fob kind=hotp user=ann"]);
     assert_eq!(at(&world, "vpn"), lacking(Holdings::OtherTokens));
-    change(&mut world, &["admin lose-token fob"]);
+    world.must(&["admin lose-token fob"]);
     assert_eq!(at(&world, "vpn"), lacking(Holdings::Nothing));
-    change(&mut world, &["admin create-token phone user=ann"]);
+    world.must(&["admin create-token phone user=ann"]);
     assert_eq!((at(&world, "vpn"), missing(&world)), (Readiness::Ready, vec![]));
-    change(&mut world, &["admin disable-application app"]);
+    world.must(&["admin disable-application app"]);
     let disabled = Obstacle::ApplicationDisabled(ApplicationId(id("app")));
     assert_eq!(at(&world, "vpn"), Readiness::Blocked(disabled));
 }
@@ -85,7 +78,7 @@ fn a_passkey_opens_web_clients_and_leaves_a_code_missing_for_radius() {
     let only_passkey = Obstacle::Token(Holdings::OnlyPasskeys, APP);
     assert_eq!(at(&world, "home"), Readiness::Ready);
     assert_eq!(at(&world, "vpn"), Readiness::Blocked(only_passkey));
-    change(&mut world, &["admin create-token sheet kind=recovery user=ann"]);
+    world.must(&["admin create-token sheet kind=recovery user=ann"]);
     assert_eq!(at(&world, "vpn"), Readiness::Provisional(only_passkey));
     assert_eq!(missing(&world), [(ClientId(id("vpn")), APP)]);
 }
@@ -105,10 +98,7 @@ fn a_denied_user_needs_no_token_unless_a_rule_allows_the_login_somewhere() {
     let mut world = site(&["admin create-rule closed position=20 then=refuse"]);
     let denied = Readiness::Excluded(Exclusion::Rule(RuleId(id("closed"))));
     assert_eq!((at(&world, "vpn"), missing(&world)), (denied, vec![]));
-    change(
-        &mut world,
-        &["admin create-rule office position=10 from=10.0.0.0/8 then=app"],
-    );
+    world.must(&["admin create-rule office position=10 from=10.0.0.0/8 then=app"]);
     assert_eq!(missing(&world), [(ClientId(id("vpn")), APP)]);
 }
 
@@ -177,7 +167,7 @@ fn one_working_method_is_enough_and_each_needs_its_certificates() {
     assert_eq!(at(&world, "bare"), Readiness::Blocked(Obstacle::NoTlsProfile));
     assert_eq!(at(&world, "wired"), Readiness::Blocked(Obstacle::NoPeerCas(air)));
     assert_eq!([at(&world, "mixed"), at(&world, "wifi")], [Readiness::Ready; 2]);
-    change(&mut world, &["admin disable-tls-profile air"]);
+    world.must(&["admin disable-tls-profile air"]);
     assert_eq!(
         at(&world, "wifi"),
         Readiness::Blocked(Obstacle::TlsProfileDisabled(air))
@@ -206,7 +196,7 @@ fn a_certificate_needs_the_directory_of_its_user() {
         Assessor::new(&world.state, world.now_ms).of_login(client, world.state.user(UserId(id("hal"))).unwrap())
     };
     assert_eq!(of_hal(&world), Readiness::Ready);
-    change(&mut world, &["admin disable-directory hq"]);
+    world.must(&["admin disable-directory hq"]);
     let disabled = Obstacle::DirectoryDisabled(DirectoryId(id("hq")));
     assert_eq!(of_hal(&world), Readiness::Blocked(disabled));
 }
@@ -219,7 +209,7 @@ fn a_report_counts_every_user_once_and_lists_each_cause_in_full() {
         "admin create-token phone user=ann",
     ]);
     for name in ["a", "b", "c", "d"] {
-        change(&mut world, &[&format!("sync hq {name}")]);
+        world.must(&[&format!("sync hq {name}")]);
     }
     let is_local = |user: &quorate_core::User| user.origin.is_none();
     let assessor = Assessor::new(&world.state, world.now_ms).knowing_mschap(is_local);
@@ -249,20 +239,11 @@ fn a_passkey_policy_is_named_as_the_cause_and_announced_where_it_can_apply() {
         let ann = world.state.user(UserId(id("ann"))).unwrap();
         quorate_core::plan::passkey_requirements(&world.state, ann, "home.example.org", world.now_ms).len()
     };
-    change(
-        &mut world,
-        &["admin create-rule others client=home user=bob then=vault"],
-    );
+    world.must(&["admin create-rule others client=home user=bob then=vault"]);
     assert_eq!((at(&world, "home"), announced(&world)), (Readiness::Ready, 0));
-    change(
-        &mut world,
-        &["admin create-rule lab client=home from=10.0.0.0/8 then=vault"],
-    );
+    world.must(&["admin create-rule lab client=home from=10.0.0.0/8 then=vault"]);
     assert_eq!((at(&world, "home"), announced(&world)), (Readiness::Ready, 1));
-    change(
-        &mut world,
-        &["admin change-application app factors=password,passkey device-bound=yes"],
-    );
+    world.must(&["admin change-application app factors=password,passkey device-bound=yes"]);
     let obstacle = at(&world, "home").obstacle();
     assert!(matches!(obstacle, Some(Obstacle::Token(Holdings::RejectedPasskey, _))));
 }

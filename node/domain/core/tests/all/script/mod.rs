@@ -157,6 +157,15 @@ impl World {
         self.last_words().into()
     }
 
+    /// Runs lines that must all succeed.
+    #[track_caller]
+    pub fn must(&mut self, lines: &[&str]) {
+        for line in lines {
+            let said = self.answer(line);
+            assert!(said.starts_with("done"), "{line}: {said}");
+        }
+    }
+
     /// All output of the last [`World::answer`].
     pub fn output(&self) -> &str {
         &self.out
