@@ -109,6 +109,26 @@ fn a_restore_repeats_restrictions_whether_or_not_the_backup_has_the_user() {
 }
 
 #[test]
+fn a_restore_repeats_no_extension_of_a_deadline() {
+    let (shorten, extend) = (
+        "admin set-local ida enrol=60s",
+        "admin set-local ida enrol=60s extends=yes",
+    );
+    for (lines, expected_ms) in [
+        (["back-up", shorten, extend], None),
+        ([extend, "back-up", "admin set-local ida enrol=90s extends=yes"], None),
+        (["back-up", extend, shorten], Some(START_MS + 60_000)),
+    ] {
+        let mut world = site(Level::CURRENT);
+        world.must(&["sync hq ida"]);
+        world.must(&lines);
+        world.run_line("restore audit=yes");
+        let local = user(&world, "ida").local.as_ref();
+        assert_eq!(local.and_then(|it| it.enrol_by_ms), expected_ms, "{lines:?}");
+    }
+}
+
+#[test]
 fn a_restore_follows_a_user_through_deletions() {
     let is_disabled = |later: &[&str]| {
         let mut world = site(Level::CURRENT);

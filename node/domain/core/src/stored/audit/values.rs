@@ -144,7 +144,12 @@ impl Values {
             self.put("groups", list(&local.groups));
             self.put("language", text(&local.language));
             self.put("attributes", list(&local.attributes));
-            self.put("enrol_by_ms", local.enrol_by_ms.and_then(time));
+            // A restore repeats only the dates that shorten a grace period, so a record must tell the two apart.
+            let deadline = match local.enrol_by_extends {
+                true => "enrol_extended_until_ms",
+                false => "enrol_by_ms",
+            };
+            self.put(deadline, local.enrol_by_ms.and_then(time));
             self.put("manager", list(user.local_manager(state).map(|manager| &manager.name)));
         }
         if let Some(origin) = &user.origin {

@@ -105,6 +105,7 @@ fn known(label: &str) -> Option<Text> {
         "idle_ends_ms" => t("Disabled unless used by"),
         "idle_limit_ms" => t("Idle limit"),
         "enrol_by_ms" | "waves" => t("Enrolment deadline"),
+        "enrol_extended_until_ms" => t("Enrolment deadline extended to"),
         "exempt" => t("Exempt"),
         "expires_ms" => t("Valid until"),
         "factor" => t("Factor"),
