@@ -82,6 +82,7 @@ impl Card {
 pub struct Table {
     pub(super) columns: Vec<Text>,
     pub(super) rows: Vec<Vec<Html>>,
+    pub(super) omission: Option<Text>,
     empty: Text,
 }
 
@@ -90,6 +91,7 @@ impl Table {
         Self {
             columns: columns.into(),
             rows: rows.into_iter().map(Into::into).collect(),
+            omission: None,
             empty: t("No entries yet."),
         }
     }
@@ -97,6 +99,11 @@ impl Table {
     /// What to say if it has no rows.
     pub fn or(self, empty: Text) -> Self {
         Self { empty, ..self }
+    }
+
+    /// What to say about rows that are left out: below the table, and in the last row of its file.
+    pub fn omitting(self, omission: Option<Text>) -> Self {
+        Self { omission, ..self }
     }
 }
 

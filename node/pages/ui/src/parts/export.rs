@@ -3,7 +3,8 @@
 //! A table links to its own page, with `csv` in the query. That request runs the same handler with the same permission
 //! and scopes, so a file never has more than the visitor may see.
 //!
-//! Caveat: a handler that shows only some rows must ask [`Browser::rows`] how many are wanted.
+//! Caveat: a handler that shows only some rows must ask [`Browser::rows`] how many are wanted, or say what is
+//! missing with [`Table::omitting`].
 
 use std::{cell::RefCell, fmt};
 
@@ -78,19 +79,28 @@ impl Browser {
 impl Table {
     /// The text of the table as a file.
     pub fn download(&self, name: &str, reader: &Reader) -> askama::Result<Response> {
+        Ok(csv::download(name, self.csv(reader)?))
+    }
+
+    fn csv(&self, reader: &Reader) -> askama::Result<String> {
         // A file is read later, so it has dates in place of "2 days ago".
         let context = Context::for_text(Reader {
             now_ms: u64::MAX,
             ..reader.clone()
         });
         let has_data = |column: &Text| !matches!(column, Text::Own("Actions", _));
-        let mut file = csv::begin(self.columns.iter().filter(|column| has_data(column)), reader);
+        let columns = self.columns.iter().filter(|column| has_data(column));
+        let mut file = csv::begin(columns.clone(), reader);
         for row in &self.rows {
             let cells = row.iter().zip(&self.columns).filter(|(_, column)| has_data(column));
             let texts = cells.map(|(cell, _)| context.write(cell).map(|html| text_of(&html)));
             csv::line(&mut file, texts.collect::<askama::Result<Vec<_>>>()?);
         }
-        Ok(csv::download(name, file))
+        if let Some(note) = &self.omission {
+            let padding = columns.skip(1).map(|_| "".text());
+            csv::translated_line(&mut file, std::iter::once(note.clone()).chain(padding), reader);
+        }
+        Ok(file)
     }
 
     pub(super) fn export_link(&self) -> ExportLink<'_> {
@@ -160,6 +170,13 @@ fn text_of(html: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_file_ends_with_the_note_about_omitted_rows() {
+        let table = Table::new(["A".text(), "B".text()], [["1".text().html(), "2".text().html()]]);
+        let file = table.omitting(Some("3 more".text())).csv(&Reader::english()).unwrap();
+        assert!(file.ends_with("\"1\",\"2\"\r\n\"3 more\",\"\"\r\n"), "{file}");
+    }
 
     #[test]
     fn a_cell_is_exported_without_markup_buttons_and_secrets() {

@@ -179,11 +179,12 @@ fn report(title: Text, sync: &DirectorySync) -> Card {
         .with(t("Updated"), sync.updated)
         .with(t("Losing access"), sync.gone);
     let rows = sync.refused.iter().map(|[name, why]| cells![name, why]);
-    let refused = Table::new([t("Excluded"), t("Reason")], rows).only_if(!sync.refused.is_empty());
     let unlisted = sync.refused_count.saturating_sub(sync.refused.len() as u64);
     let more = t("{count} more were excluded.").with("count", unlisted.to_string());
-    let card = Card::new(title).part(facts).part(refused);
-    card.part(more.only_if(unlisted > 0))
+    let refused = Table::new([t("Excluded"), t("Reason")], rows).omitting((unlisted > 0).then_some(more));
+    Card::new(title)
+        .part(facts)
+        .part(refused.only_if(!sync.refused.is_empty()))
 }
 
 async fn forget(visit: Visit) -> Outcome {

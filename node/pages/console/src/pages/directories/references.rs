@@ -1,6 +1,7 @@
 //! The configured names whose entries have changed in a directory, and their confirmation.
 
 use quorate_api::{ConfirmReference, Directory, DirectoryReference};
+use quorate_app::limits::REFERENCES_SHOWN;
 use quorate_message::Message;
 
 use super::DIRECTORIES;
@@ -21,7 +22,9 @@ pub(super) fn card(visit: &Visit, directory: &Directory, all: &[DirectoryReferen
         let said = it.said_message.as_ref().map(Message::from);
         cells![Html::all(said), Html::all(button)]
     };
-    let table = Table::new([t("Details"), t("Actions")], own.iter().copied().map(row));
+    let note = t("There may be more changes. They appear when you have resolved these.");
+    let table = Table::new([t("Details"), t("Actions")], own.iter().copied().map(row))
+        .omitting((all.len() >= REFERENCES_SHOWN).then_some(note));
     Html::all((!own.is_empty()).then(|| Card::new(t("Changes that affect the configuration")).part(table)))
 }
 

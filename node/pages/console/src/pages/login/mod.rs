@@ -135,9 +135,9 @@ async fn export(visit: &Visit, user: UserId) -> Outcome {
         cells![Text::Time(story.at_ms), told.sentence, told.place]
     };
     let is_partial = logins.before.is_some() || logins.unavailable > 0;
-    let note = is_partial.then(|| cells!["", t("The audit log may have more logins."), ""]);
-    let rows = logins.stories.iter().map(row).chain(note);
-    let table = Table::new([t("Time"), t("Result"), t("Details")], rows);
+    let note = is_partial.then(|| t("The audit log may have more logins."));
+    let rows = logins.stories.iter().map(row);
+    let table = Table::new([t("Time"), t("Result"), t("Details")], rows).omitting(note);
     table.download("logins", &visit.reader).map_err(Refused::internal)
 }
 

@@ -77,10 +77,7 @@ fn share(logins: u64, all: u64) -> Text {
 fn users(answer: &RiskWhatIfAnswer) -> Html {
     let rows = answer.users.iter().take(limits::RISK_USERS_SHOWN).map(user);
     let more = answer.affected_users.saturating_sub(rows.len() as u64);
-    let more = t("Other affected users: {count}. To list them, run quorate risk-policy what-if.")
-        .with("count", more)
-        .within("muted small")
-        .only_if(more > 0);
+    let note = t("Other affected users: {count}. To list them, run quorate risk-policy what-if.").with("count", more);
     let columns = [
         t("User"),
         t("Logins"),
@@ -90,8 +87,8 @@ fn users(answer: &RiskWhatIfAnswer) -> Html {
     ];
     Table::new(columns, rows)
         .or(t("No users would have been affected."))
+        .omitting((more > 0).then_some(note))
         .html()
-        .and(more)
 }
 
 fn user(user: &RiskAffectedUser) -> [Html; 5] {
