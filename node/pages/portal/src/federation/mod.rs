@@ -130,7 +130,10 @@ fn encoded(browser: &Browser) -> zeroize::Zeroizing<String> {
 /// Sends the browser to a client. With a notice, it waits for a click.
 fn send_on(browser: &Browser, onward: Onward, notice: Option<Notice>) -> Response {
     let waits = notice.is_some();
-    let page = Page::new(t("Back to the application")).part(Html::all(notice));
+    let page = match notice {
+        Some(notice) => Page::new(t("Before you continue")).part(notice),
+        None => Page::new(t("Back to the application")),
+    };
     match onward {
         Onward::Post { url, form } => protect::posting_away(browser.show(page.part(Html::of(PostForm {
             url,

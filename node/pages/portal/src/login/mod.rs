@@ -225,15 +225,15 @@ fn answer(services: &Services, browser: &Browser, site: &Site, session: &Session
     let Some(answer) = services.sessions.answer(session, wanted, browser.source) else {
         return browser.show(no_access(session, &site.host).part(Action::new(t("Sign out"), site.sign_out_url(None))));
     };
-    let page = Page::new(t("Back to the application"));
     // News, such as that the clock of a phone is off, needs time to be read. The link then fetches a new answer.
     if let Some(news) = news {
         let onward = Link::new(t("Continue"), browser.address.as_str()).class("button primary");
-        return browser.show(page.part(news).part(onward));
+        return browser.show(Page::new(t("Before you continue")).part(news).part(onward));
     }
     let query = Values::default().with("answer", answer);
     let url = query.with("state", browser.query.get("state")).at(&site.return_url);
     let onward = Link::new(t("Continue"), url.as_str()).class("button primary answered");
+    let page = Page::new(t("Back to the application"));
     protect::leaving_for(browser.show(page.part(onward)), &url)
 }
 
