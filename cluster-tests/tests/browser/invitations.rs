@@ -120,6 +120,11 @@ fn rollout(stage: &Stage, server: &Server) -> Result<()> {
     stage.see("0 of 2 enrolled")?;
     stage.took(5)?;
     stage.see("No date yet")?;
+    let application = api.get("/api/v1/applications/remote")?;
+    ensure!(
+        application["id"] == stage.value("Application")?,
+        "the form offers another application for the next group"
+    );
     node.wait_for_log(r#"rule="enrolment_deadline" phase="begun""#)?;
     wait::until_true("the automatic invitation", limits::READY, || {
         Ok(api.get("/api/v1/rollout/users")?.to_string().contains("warned_ms"))
@@ -129,7 +134,7 @@ fn rollout(stage: &Stage, server: &Server) -> Result<()> {
     stage.see("unreachable by email")?;
     stage.menu("Users", "Roll-out")?;
     stage.click("Due within a week")?;
-    stage.see("no email address")?;
+    stage.see("No email address")?;
     stage.lacks("lena.holm")?;
     stage.inspect("rollout")?;
     stage.click("Send reminders")?;

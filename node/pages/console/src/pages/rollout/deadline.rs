@@ -1,5 +1,6 @@
 //! The form that gives a group, or everyone else, a deadline in an application.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use quorate_api::{Application, ApplicationSettings, Wave, Way};
@@ -25,7 +26,8 @@ pub(super) fn form(visit: &Visit) -> Form {
     Form::new(visit, PATH, t("Set the deadline"), fields)
 }
 
-/// Those with a password, except the ones that only portals, resets or the console use.
+/// Those with a password, except the ones that only portals, resets or the console use. A running roll-out comes first,
+/// so that the next group's date does not waive the code in another application by mistake.
 fn applications(state: &State) -> Vec<(String, Text)> {
     let clients = state.clients().filter(|it| !state.kind_of(it).controls_accounts());
     let of_clients = BTreeSet::from_iter(clients.map(|it| it.application));
@@ -33,7 +35,9 @@ fn applications(state: &State) -> Vec<(String, Text)> {
     let offered = state
         .applications()
         .filter(|it| it.enabled && it.asks_for_password() && is_used(it.id));
-    offered.map(|it| (it.id.to_string(), it.name.text())).collect()
+    let mut offered = Vec::from_iter(offered);
+    offered.sort_by_key(|it| Reverse(it.last_deadline()));
+    offered.iter().map(|it| (it.id.to_string(), it.name.text())).collect()
 }
 
 pub(super) async fn set(visit: &Visit) -> Result<(), Refused> {

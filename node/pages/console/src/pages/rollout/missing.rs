@@ -16,10 +16,6 @@ const WEEK_MS: u64 = 7 * DAY_MS;
 
 type Missing = MissingUser<RowOutcome>;
 
-pub(super) fn cards(visit: &Visit, missing: &[Missing]) -> Html {
-    Html::all(days(visit, missing)).and(list(visit, missing).only_if(!missing.is_empty()))
-}
-
 /// The users of the view that the address names.
 fn shown<'a>(visit: &Visit, view: &str, missing: &'a [Missing]) -> Vec<&'a Missing> {
     let now_ms = visit.reader.now_ms;
@@ -36,7 +32,7 @@ fn shown<'a>(visit: &Visit, view: &str, missing: &'a [Missing]) -> Vec<&'a Missi
 }
 
 /// How many users lose access on each of the next days that have a deadline.
-fn days(visit: &Visit, missing: &[Missing]) -> Option<Card> {
+pub(super) fn days(visit: &Visit, missing: &[Missing]) -> Option<Card> {
     let ahead = &missing[missing.partition_point(|it| it.deadline.has_passed(visit.reader.now_ms))..];
     let day = |it: &Missing| it.deadline.at_ms().map(|at_ms| visit.reader.format(at_ms, "%Y-%m-%d"));
     let days = ahead.chunk_by(|one, next| one.deadline == next.deadline || day(one) == day(next));
@@ -48,7 +44,7 @@ fn days(visit: &Visit, missing: &[Missing]) -> Option<Card> {
     (!rows.is_empty()).then(|| Card::new(t("Who will be locked out")).part(Table::new(columns, rows)))
 }
 
-fn list(visit: &Visit, missing: &[Missing]) -> Card {
+pub(super) fn list(visit: &Visit, missing: &[Missing]) -> Card {
     let (state, chosen) = (visit.state(), shown(visit, visit.query.get("show"), missing));
     let per_page = visit.rows(limits::LIST_ROWS);
     let last_page = chosen.len().div_ceil(per_page).max(1);

@@ -25,23 +25,31 @@ pub(super) fn routes(routes: Routes) -> Routes {
 async fn show(visit: Visit, refused: Option<Refused>) -> Outcome {
     let progress = visit.services.administrator.bulk.rollout(visit.actor()).await?;
     let lead = t("Until their deadline, users without a token log in with only their password.");
-    let mut page = Page::new(t("Roll-out")).lead(lead);
+    let page = Page::new(t("Roll-out")).lead(lead);
+    let form = match visit.may(Permission::ManageApplications) {
+        true => form_card(&visit, refused.as_ref()).await,
+        false => Html::default(),
+    };
     // What was refused stands alone, where it cannot be overlooked.
-    if refused.is_none() {
-        page = page
-            .part(chart(&visit, &progress.cohorts))
-            .part(missing::cards(&visit, &progress.missing));
+    if refused.is_some() {
+        return visit.show(page.part(form));
     }
-    if visit.may(Permission::ManageApplications) {
-        let mut form = deadline::form(&visit);
-        let warnings = groups::complete(&visit, &mut form).await;
-        let form = match &refused {
-            Some(refused) => form.refused(refused),
-            None => form,
-        };
-        page = page.part(warnings).part(Card::new(t("Set a deadline")).part(form));
-    }
-    visit.show(page)
+    let days = Html::all(missing::days(&visit, &progress.missing));
+    let summary = chart(&visit, &progress.cohorts).html().and(days).within("stack");
+    let list = missing::list(&visit, &progress.missing)
+        .within("rollout-users")
+        .only_if(!progress.missing.is_empty());
+    visit.show(page.part(summary.and(form).within("columns rollout-top")).part(list))
+}
+
+async fn form_card(visit: &Visit, refused: Option<&Refused>) -> Html {
+    let mut form = deadline::form(visit);
+    let warnings = groups::complete(visit, &mut form).await;
+    let form = match refused {
+        Some(refused) => form.refused(refused),
+        None => form,
+    };
+    Card::new(t("Set a deadline")).part(warnings).part(form).html()
 }
 
 async fn save(visit: Visit) -> Outcome {
@@ -61,7 +69,7 @@ struct Bar {
     group: Text,
     application: Html,
     deadline: Html,
-    count: Text,
+    count: Html,
     percent: usize,
 }
 
@@ -72,9 +80,14 @@ fn chart(visit: &Visit, cohorts: &[Cohort]) -> Card {
             group: cohort.group.as_deref().map_or(t("Everyone else"), ToText::text),
             application: application(visit, cohort.application),
             deadline: date(visit, cohort.deadline),
-            count: t("{n} of {total} enrolled")
-                .with("n", cohort.enrolled)
-                .with("total", total),
+            count: match total {
+                // The group's name may be misspelled.
+                0 if cohort.group.is_some() => Badge(Tone::Warning, t("No users")).html(),
+                _ => t("{n} of {total} enrolled")
+                    .with("n", cohort.enrolled)
+                    .with("total", total)
+                    .html(),
+            },
             percent: cohort.enrolled * 100 / total.max(1),
         }
     };
