@@ -97,6 +97,16 @@ fn an_extension_shortens_no_later_date() {
 }
 
 #[test]
+fn a_later_date_is_an_extension_even_if_the_account_has_ended() {
+    let mut world = site(Level::CURRENT, "waves=sales:200s");
+    change(&mut world, "admin set-end-date bob ends=50s");
+    world.run_line("wait 60s");
+    change(&mut world, "admin advance-end bob");
+    let bob = world.state.user(UserId(id("bob"))).unwrap();
+    assert!(!bob.enabled && plan::is_extension(&world.state, bob, START_MS + 300_000));
+}
+
+#[test]
 fn a_temporary_code_suspends_the_grace_period_only_while_it_works() {
     for (level, resumes) in [(Level::FOURTH, false), (Level::FIFTH, true)] {
         let mut world = site(level, "passthru=9000s");

@@ -33,8 +33,10 @@ pub fn deadline_ms(state: &State, user: &User, now_ms: u64) -> Option<u64> {
 /// Whether this date, as the user's own, would give more time at any client. Otherwise it is meant to give less.
 pub fn is_extension(state: &State, user: &User, own_ms: u64) -> bool {
     let (mut user, now_ms) = (user.clone(), state.stamp().ms);
-    // The same request may enable the user.
+    // The same request may enable the user, or move the end date.
     user.enabled = true;
+    user.ends_ms = None;
+    user.announced_idle_end_ms = None;
     user.local.get_or_insert_default().enrol_by_ms = None;
     let planner = GracePlanner::new(state, now_ms);
     let plans = state.clients().flat_map(|client| planner.plans(client, &user));
