@@ -77,6 +77,10 @@ fn a_nested_group_outside_the_base_is_still_refused_and_grants_nothing() {
         add_group(&slapd, "cn=guests,ou=people", &[3])?;
         set_members("in", &["uid=p1,ou=people", "uid=p2,ou=people", "cn=guests,ou=people"])?;
         ensure!(accepted(cluster)? == [1]);
+        ensure!(
+            !node.cli("user export")?.contains("cn=in,"),
+            "an import would make p3 a member"
+        );
         Ok(())
     });
 }

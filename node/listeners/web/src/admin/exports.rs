@@ -6,7 +6,7 @@ use quorate_api::{
     ExportedUsers,
 };
 use quorate_app::{PasswordVerifier, TokenExportRow, UserExportRow, limits};
-use quorate_core::{Standing, State, TokenKind, Used, method};
+use quorate_core::{Standing, State, TokenKind, Used, method, plan};
 
 use super::mirror::Mirror;
 use super::{paging, token_spec};
@@ -31,9 +31,7 @@ pub(crate) async fn users(call: Call<ExportUsers>) -> Answer<ExportedUsers> {
 fn user(state: &State, taken: &UserExportRow, now_ms: u64) -> ExportedUser {
     let user = &taken.user;
     let said = |text: &str| (!text.is_empty()).then(|| text.to_owned());
-    let kept = user.local.iter().flat_map(|local| local.groups.iter());
-    let of_directory = user.origin.iter().flat_map(|origin| origin.groups.iter());
-    let groups: std::collections::BTreeSet<String> = kept.chain(of_directory).map(ToString::to_string).collect();
+    let groups: std::collections::BTreeSet<String> = plan::groups_of(user).map(str::to_owned).collect();
     ExportedUser {
         name: user.name.name.to_string(),
         domain: said(&user.name.domain),
