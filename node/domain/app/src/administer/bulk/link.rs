@@ -103,6 +103,9 @@ impl BulkActions {
             }
             outcome = RowOutcome::MailUnconfirmed;
         }
+        if outcome == RowOutcome::Mailed {
+            self.note_reached(&[user]).await;
+        }
         Ok(SentLink {
             outcome,
             mailed_to,

@@ -222,6 +222,9 @@ impl BulkActions {
         }
         job.rows[job.finished..][..rows.len()].copy_from_slice(&rows);
         job.finished += rows.len();
+        rows.retain(|row| row.fate == RowOutcome::Mailed);
+        let reached = Vec::from_iter(rows.iter().map(|row| UserId(row.id)));
+        self.note_reached(&reached).await;
         Ok(())
     }
 

@@ -108,6 +108,20 @@ impl BulkActions {
         Ok(report)
     }
 
+    /// Lets the emails that staff have sent to these users stand for automatic ones that were not confirmed. A failure
+    /// does not fail the action, because the emails are out.
+    pub(super) async fn note_reached(&self, users: &[UserId]) {
+        let state = self.submitter.state();
+        for &user in users {
+            if has_unconfirmed_warning(&state, user)
+                && let Err(error) = self.note_deadline(user, DeadlineStep::Warned).await
+            {
+                tracing::warn!(%error, "cannot record that an email has reached a user");
+                return;
+            }
+        }
+    }
+
     /// False if another node was first, or the user is gone.
     async fn note_deadline(&self, user: UserId, step: DeadlineStep) -> Result<bool, AdminError> {
         let node = self.submitter.node;
@@ -137,11 +151,15 @@ fn is_due(user: &User, deadline_ms: u64, now_ms: u64) -> bool {
     (user.password.is_some() || user.origin.is_some()) && user.deadline_notes().is_warning_due(deadline_ms, now_ms)
 }
 
+fn has_unconfirmed_warning(state: &State, user: UserId) -> bool {
+    let last = state.user(user).and_then(|user| user.deadline_notes().warning);
+    last.is_some_and(|it| !it.is_confirmed)
+}
+
 fn progress(state: &State, now_ms: u64) -> Progress<RowOutcome> {
     let mut found = rollout::progress(state, now_ms, |user| invite::way(state, user, now_ms));
     for missing in found.missing.iter_mut().filter(|it| it.reach == RowOutcome::Mailed) {
-        let last = state.user(missing.user).and_then(|user| user.deadline_notes().warning);
-        if last.is_some_and(|it| !it.is_confirmed) {
+        if has_unconfirmed_warning(state, missing.user) {
             missing.reach = RowOutcome::MailUnconfirmed;
         }
     }

@@ -4,8 +4,8 @@ use quorate_core::audit::{ChangeKind, Entry};
 use quorate_core::limits::DAY_MS;
 use quorate_core::{ApplicationId, ApplicationSettings, Client, Factor, Rollout};
 
-use super::RowOutcome;
 use super::tests::with_gateway;
+use super::{InvitationRound, RowOutcome};
 use crate::testing::{CONNECTION, ROOT, World, client, directory};
 use crate::{Clock, Decision, SyncOrder};
 
@@ -66,14 +66,27 @@ async fn users_get_three_emails_and_administrators_an_alert_from_a_week_before()
     assert!(!world.replica.entries().iter().any(is_deletion));
 }
 
-#[tokio::test]
-async fn a_user_whose_email_fails_counts_as_unreachable() {
+#[tokio::test(start_paused = true)]
+async fn a_user_whose_email_fails_is_unreachable_until_a_reminder_is_confirmed() {
     let (world, _) = site().await;
-    world.letters.fail();
+    world.letters.postpone(usize::MAX);
     world.admin.bulk.send_due().await.unwrap();
     let missing = world.admin.bulk.rollout(ROOT).await.unwrap().missing;
     let reach = Vec::from_iter(missing.iter().map(|it| it.reach));
     assert_eq!(reach, [RowOutcome::MailUnconfirmed, RowOutcome::NoAddress]);
+
+    for (failures, reach) in [(usize::MAX, RowOutcome::MailUnconfirmed), (0, RowOutcome::Mailed)] {
+        world.letters.postpone(failures);
+        let round = InvitationRound {
+            users: vec![missing[0].user],
+            group: None,
+            is_reminder: true,
+            is_preview: false,
+            after: None,
+        };
+        world.admin.bulk.invite(ROOT, round).await.unwrap();
+        assert_eq!(world.admin.bulk.rollout(ROOT).await.unwrap().missing[0].reach, reach);
+    }
 }
 
 #[tokio::test]

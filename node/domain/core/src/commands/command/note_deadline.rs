@@ -39,7 +39,7 @@ pub enum DeadlineStep {
     /// The node is about to email the user about this deadline, in ms since 1970.
     #[n(0)]
     Warning(#[n(0)] u64),
-    /// A message gateway has accepted that email.
+    /// A message gateway has accepted that email, or a later one that staff have sent.
     #[n(1)]
     Warned,
     /// After the right password, a login through this client and from this address was asked for a token that the user

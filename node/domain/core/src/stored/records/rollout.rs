@@ -77,7 +77,7 @@ pub struct DeadlineWarning {
     pub deadline_ms: u64,
     #[n(1)]
     pub sent_ms: u64,
-    /// Whether a message gateway has accepted it.
+    /// Whether a message gateway has accepted it, or a later one that staff have sent.
     #[n(2)]
     pub is_confirmed: bool,
 }
