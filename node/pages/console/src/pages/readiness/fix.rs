@@ -1,7 +1,7 @@
 //! The button that fixes each cause, for visitors who may use it.
 
 use quorate_analysis::readiness::{Holdings, Obstacle};
-use quorate_core::{ClientId, ConfiguredKind, State, User};
+use quorate_core::{ClientId, ConfiguredKind, State, User, plan};
 
 use crate::prelude::*;
 use crate::users;
@@ -41,7 +41,20 @@ pub(super) fn button(visit: &Visit, state: &State, subject: Subject<'_>, obstacl
     let for_user = |label, permission, user: &User, address| {
         link(label, permission, address).filter(|_| users::may(visit, permission, user.id))
     };
-    let control = match (fix(state, obstacle), subject) {
+    let remedy = match (obstacle, subject) {
+        (Obstacle::NoPassword, Subject::User(user, _)) if plan::may_choose_password(state, user) => {
+            let mut tokens = state.tokens_of(user.id);
+            if tokens.any(|it| plan::gives_first_password(state, user, it.id, visit.reader.now_ms)) {
+                return t("Chooses a password at the invitation").within("muted");
+            }
+            match can_be_invited(visit, user) {
+                true => Fix::Invite,
+                false => fix(state, obstacle),
+            }
+        }
+        _ => fix(state, obstacle),
+    };
+    let control = match (remedy, subject) {
         (Fix::None, _) => Some(Html::default()),
         (Fix::Edit(label, kind, address), _) => link(label, kind.permission(), address),
         (Fix::Enable(kind, address), Subject::Draft) => link(t("Open its page"), kind.permission(), address),
