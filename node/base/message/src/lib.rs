@@ -25,7 +25,7 @@ use minicbor::{Decode, Encode};
 
 pub use crate::declare::Declaration;
 pub use crate::field_error::FieldError;
-pub use crate::numbers::{clock_off, counted, utc};
+pub use crate::numbers::{clock_off, counted, utc, utc_minute};
 
 /// A text for people, with the code and the arguments from which it can be translated. It dereferences to its English
 /// text.

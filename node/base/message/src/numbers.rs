@@ -12,11 +12,20 @@ pub fn counted<N: Display + PartialEq + From<u8>>(count: N, noun: &str) -> Strin
 
 /// A time in ms since 1970 as `2026-11-22 14:05:09`, in UTC.
 pub fn utc(at_ms: u64) -> String {
+    formatted(at_ms, "%Y-%m-%d %H:%M:%S")
+}
+
+/// As [`utc`], without the seconds.
+pub fn utc_minute(at_ms: u64) -> String {
+    formatted(at_ms, "%Y-%m-%d %H:%M")
+}
+
+fn formatted(at_ms: u64, format: &str) -> String {
     let at_s = i64::try_from(at_ms / 1_000).unwrap_or(i64::MAX);
     let Ok(at) = Timestamp::from_second(at_s) else {
         return "after 9999".to_owned();
     };
-    at.strftime("%Y-%m-%d %H:%M:%S").to_string()
+    at.strftime(format).to_string()
 }
 
 /// How far the clock of a phone is off: "7 minutes behind", "90 seconds ahead". Less than 0 is behind.
@@ -42,6 +51,7 @@ mod tests {
         assert_eq!(utc(0), "1970-01-01 00:00:00");
         assert_eq!(utc(951_782_400_000), "2000-02-29 00:00:00");
         assert_eq!(utc(1_795_356_309_999), "2026-11-22 14:05:09");
+        assert_eq!(utc_minute(1_795_356_309_999), "2026-11-22 14:05");
     }
 
     #[test]

@@ -4,9 +4,9 @@ use crate::declare::messages;
 
 messages! {
     alert_enrolment_deadline(name, time, users, unreachable) =
-        "users without a token lose access to {name} at {time} (users: {users}; unreachable by email: {unreachable})";
+        "Users without a token lose access to {name} at {time} (users: {users}; unreachable by email: {unreachable})";
     alert_enrolment_deadline_passed(name, time, users, unreachable) =
-        "users without a token lost access to {name} at {time} (users: {users}; unreachable by email: {unreachable})";
+        "Users without a token lost access to {name} at {time} (users: {users}; unreachable by email: {unreachable})";
     alert_gateway_down(name, reason: Message) = "the gateway {name} is down: {reason}";
     alert_directory_down(name, reason: Message) = "the directory {name} does not respond: {reason}";
     alert_service_down(name, reason: Message) = "the outside service {name} is down: {reason}";

@@ -11,7 +11,7 @@ use quorate_core::change::InviteNewUser;
 use quorate_core::command::{DeadlineStep, NoteDeadline};
 use quorate_core::limits::{DAY_MS, EXTENSION_DAYS};
 use quorate_core::{Actor, Change, Command, Permission, Report, State, TokenId, User, UserId, plan};
-use quorate_message::{Message, msg, utc};
+use quorate_message::{Message, msg, utc_minute};
 
 use super::registration::Registration;
 use super::route::Route;
@@ -184,7 +184,10 @@ fn alerts(state: &State, now_ms: u64) -> Vec<(String, Message)> {
     let alerts = days
         .into_iter()
         .filter_map(|((_, is_ahead, application), (at_ms, users, unreachable))| {
-            let (name, time) = (&state.application(application)?.name, format!("{} UTC", utc(at_ms)));
+            let (name, time) = (
+                &state.application(application)?.name,
+                format!("{} UTC", utc_minute(at_ms)),
+            );
             let text = match is_ahead {
                 true => msg::alert_enrolment_deadline(name, &time, users, unreachable),
                 false => msg::alert_enrolment_deadline_passed(name, &time, users, unreachable),

@@ -7,7 +7,7 @@ use quorate_api::Confidential;
 use quorate_app::limits::{REMINDER_PAUSE, REMINDERS_PER_ROUND};
 use quorate_core::Role;
 use quorate_core::limits::DAY_MS;
-use quorate_message::utc;
+use quorate_message::{utc, utc_minute};
 use serde_json::{Value, json};
 
 use super::directory::Office;
@@ -148,7 +148,7 @@ impl Company {
             let listed = self.administer("GET", "rollout/users?unreachable=true", None).await;
             let (text, listed) = (text.to_string(), column(&listed["items"], "user"));
             let (mut users, mut unreachable) = (0, 0);
-            let is_meant = |date: u64| text.contains(&utc(early_on(date)));
+            let is_meant = |date: u64| text.contains(&format!("{} UTC", utc_minute(early_on(date))));
             let missing = self.employees.iter_mut().filter(|it| it.seed.is_none());
             for employee in missing.filter(|it| it.deadline.is_some_and(is_meant)) {
                 users += 1;
