@@ -8,7 +8,7 @@ use crate::CodedMessage;
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(utoipa::ToSchema))]
 pub struct DirectoryReferences {
-    /// The first 200, starting with the most urgent.
+    /// The first 200 of each directory, starting with the most urgent.
     pub references: Vec<DirectoryReference>,
 }
 

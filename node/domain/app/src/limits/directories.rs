@@ -30,7 +30,7 @@ pub const OPTIONAL_LOOKUP: Duration = Duration::from_secs(2);
 /// Time limit for looking up all configured names in one directory: a few hundred searches at the largest sites.
 pub const NAMES_LOOKUP: Duration = Duration::from_secs(30);
 
-/// Findings about configured names in one response or among the alerts. More appear as these are settled.
+/// Findings about configured names for one directory or among the alerts. More appear as these are settled.
 pub const REFERENCES_SHOWN: usize = 200;
 
 /// Without a password check, a user is read from the directory again if the last read is older than this.

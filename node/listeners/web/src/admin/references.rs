@@ -1,5 +1,7 @@
 //! Names in the configuration whose directory entries have changed.
 
+use std::collections::BTreeMap;
+
 use quorate_api::{CodedMessage, ConfirmReference, DirectoryReference, DirectoryReferences, Nothing};
 use quorate_app::limits::REFERENCES_SHOWN;
 use quorate_core::references::{Finding, findings};
@@ -26,12 +28,18 @@ pub(crate) async fn confirm(call: Call<ConfirmReference>) -> Answer<DirectoryRef
     Ok(Reply::plain(DirectoryReferences { references }))
 }
 
-/// Those of one directory, or of all.
+/// Those of one directory, or of all. Each has its own limit, so that one cannot hide the findings of another.
 pub(super) fn listed(state: &State, directory: Option<DirectoryId>) -> Vec<DirectoryReference> {
     let own = findings(state)
         .into_iter()
         .filter(|it| directory.is_none_or(|id| id == it.binding.directory));
-    own.take(REFERENCES_SHOWN).map(|it| shape(state, &it)).collect()
+    let mut counts = BTreeMap::<DirectoryId, usize>::new();
+    let shown = own.filter(|it| {
+        let count = counts.entry(it.binding.directory).or_default();
+        *count += 1;
+        *count <= REFERENCES_SHOWN
+    });
+    shown.map(|it| shape(state, &it)).collect()
 }
 
 fn shape(state: &State, finding: &Finding<'_>) -> DirectoryReference {

@@ -24,7 +24,7 @@ pub(super) fn card(visit: &Visit, directory: &Directory, all: &[DirectoryReferen
     };
     let note = t("There may be more changes. They appear when you have resolved these.");
     let table = Table::new([t("Details"), t("Actions")], own.iter().copied().map(row))
-        .omitting((all.len() >= REFERENCES_SHOWN).then_some(note));
+        .omitting((own.len() >= REFERENCES_SHOWN).then_some(note));
     Html::all((!own.is_empty()).then(|| Card::new(t("Changes that affect the configuration")).part(table)))
 }
 
