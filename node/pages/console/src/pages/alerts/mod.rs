@@ -43,13 +43,14 @@ fn active(survey: &Survey) -> Card {
             let help = alert.rule.parse::<RuleKind>().map(RuleKind::help);
             let help = help.ok().map(|it| Link::new(t("What to do"), it.path()));
             [
-                what.and(Html::all(help)),
+                what,
                 words::link(member),
                 Text::Time(alert.since_ms).html(),
+                Html::all(help),
             ]
         })
     });
-    let table = Table::new([t("Alert"), t("Node"), t("Since")], rows);
+    let table = Table::new([t("Alert"), t("Node"), t("Since"), t("Actions")], rows);
     Card::new(t("Active alerts")).part(table.or(t("No active alerts")))
 }
 
