@@ -52,7 +52,8 @@ pub struct Invited {
     /// `mailed`. With a code to hand over: `mail_unconfirmed`, `no_address`, `address_waiting`, `no_gateway`,
     /// `no_password`, `has_pin`, `reset_by_email`. Skipped: `had_factor` (call `/users/{user}/allow-enrolment` first),
     /// `already_invited`, `not_invited`, `not_mailable`, `has_enrolled`, `disabled`, `above_role`, `protected_admin`,
-    /// `too_many_tokens`, `changed`, `nowhere_to_enrol` (no portal or application would accept the invitation).
+    /// `own_approver` (the user approves your logins), `too_many_tokens`, `changed`, `nowhere_to_enrol`
+    /// (no portal or application would accept the invitation).
     pub result: String,
     /// The registration code, shown only this once.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -20,6 +20,7 @@ messages! {
     use_phone_number() = "use a phone number in international format, such as +49 171 2345667";
     is_not_a_country_code() = "is not a country code";
     use_country_code() = "use a number such as 90 or 49";
+    is_own_approver() = "approves your own logins; ask another admin";
     has_higher_role() = "has a higher role than yours";
     is_protected_admin() = "is an admin, whose tokens only a super admin can change";
     cannot_limit_super_admin() = "cannot be set for a super admin";

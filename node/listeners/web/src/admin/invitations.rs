@@ -120,6 +120,7 @@ pub(super) fn label(fate: RowOutcome) -> &'static str {
         RowOutcome::HadFactor => "had_factor",
         RowOutcome::Disabled => "disabled",
         RowOutcome::AboveRole => "above_role",
+        RowOutcome::OwnApprover => "own_approver",
         RowOutcome::ProtectedAdmin => "protected_admin",
         RowOutcome::NoRoom => "too_many_tokens",
         RowOutcome::Changed | RowOutcome::Gone => "changed",

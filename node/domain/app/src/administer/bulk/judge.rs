@@ -5,7 +5,7 @@ use quorate_core::change::{
     AssignToken, DeleteToken, DeleteUser, DisableToken, DisableUser, EnableToken, EnableUser, RevokeDevices, UnlockUser,
 };
 use quorate_core::{
-    Actor, Change, Permission, Refusal, Revision, Standing, State, Token, TokenId, TokenKind, User, UserId,
+    Actor, Change, Permission, Refusal, Revision, ScopeLimit, Standing, State, Token, TokenId, TokenKind, User, UserId,
 };
 
 use super::{BulkActions, BulkJob, BulkRow, invite};
@@ -130,6 +130,9 @@ pub enum RowOutcome {
     /// The policy leaves other admins to super admins.
     #[n(610)]
     ProtectedAdmin,
+    /// The user approves the administrator's own logins.
+    #[n(611)]
+    OwnApprover,
     /// The user's end date has passed.
     #[n(840)]
     Ended,
@@ -228,6 +231,7 @@ impl BulkJob {
             return RowOutcome::Own;
         }
         match actor.may_help(state, self.action.row_permission(), owner) {
+            Err(Refusal::BeyondScope(ScopeLimit::OwnApprover)) => RowOutcome::OwnApprover,
             Err(Refusal::AboveRole | Refusal::BeyondScope(_)) => RowOutcome::AboveRole,
             Err(Refusal::ProtectedAdmin) => RowOutcome::ProtectedAdmin,
             _ => fate,

@@ -27,7 +27,7 @@ use std::sync::Arc;
 
 use data_encoding::BASE64URL_NOPAD;
 use minicbor::{Decode, Encode};
-use quorate_core::{Actor, Change, Permission, Refusal, Revision, Sealed, UserId};
+use quorate_core::{Actor, Change, Permission, Refusal, Revision, ScopeLimit, Sealed, UserId};
 use quorate_seal::Field;
 use tokio::time::Instant;
 use zeroize::{Zeroize, Zeroizing};
@@ -244,6 +244,7 @@ impl BulkActions {
             rows[place].fate = match refusal {
                 Refusal::IdTaken => rows[place].fate.repeated(),
                 Refusal::Conflict | Refusal::NotFound => RowOutcome::Changed,
+                Refusal::BeyondScope(ScopeLimit::OwnApprover) => RowOutcome::OwnApprover,
                 Refusal::AboveRole | Refusal::BeyondScope(_) => RowOutcome::AboveRole,
                 Refusal::ProtectedAdmin => RowOutcome::ProtectedAdmin,
                 Refusal::LimitReached => RowOutcome::NoRoom,

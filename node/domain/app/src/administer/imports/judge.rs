@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use quorate_core::change::{CreateUser, DisableToken, DisableUser, SetEndDate, SetLocal};
 use quorate_core::{
-    Actor, Change, LevelRule, Local, Permission, Refusal, State, Token, TokenKind, UserId, UserName,
+    Actor, Change, LevelRule, Local, Permission, Refusal, ScopeLimit, State, Token, TokenKind, UserId, UserName,
     limits as core_limits,
 };
 use quorate_credentials::in_normal_form;
@@ -189,6 +189,7 @@ impl Imports {
         errors.require(found.is_some(), "owner", msg::does_not_exist(), hint);
         let (id, _) = found?;
         match actor.may_help(state, Permission::ManageTokens, id) {
+            Err(Refusal::BeyondScope(ScopeLimit::OwnApprover)) => errors.add("owner", msg::is_own_approver(), None),
             Err(Refusal::AboveRole | Refusal::BeyondScope(_)) => errors.add("owner", msg::has_higher_role(), None),
             Err(Refusal::ProtectedAdmin) => errors.add("owner", msg::is_protected_admin(), None),
             // An owner from an earlier row is not found yet.

@@ -87,6 +87,7 @@ pub(crate) fn fate(action: BulkAction, fate: RowOutcome, is_result: bool) -> Bad
         RowOutcome::Disabled => skipped(t("the account is disabled")),
         RowOutcome::Own => skipped(t("your own account")),
         RowOutcome::AboveRole => skipped(t("has a higher role than yours")),
+        RowOutcome::OwnApprover => skipped(t("approves your own logins; ask another admin")),
         RowOutcome::ProtectedAdmin => skipped(t("only a super admin can change another admin")),
         RowOutcome::Unverified => skipped(t("must be verified first")),
         RowOutcome::NoDevice => skipped(t("this kind of token must have an owner")),
