@@ -38,7 +38,9 @@ pub fn page(refused: &Refused, browser: &Browser) -> Page {
     if let Some(lockouts) = &refused.lockouts {
         let mut held = Held::of(browser);
         held.values.add("allow_lockout", 1);
-        return held.page(form::locked_out(lockouts));
+        return Page::new(t("Lock out users?"))
+            .part(form::locked_out(lockouts))
+            .part(Html::of(held));
     }
     let status = StatusCode::from_u16(refused.status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
     let errors = refused.errors.iter().map(|error| about(&error.field, error));
