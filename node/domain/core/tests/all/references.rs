@@ -67,6 +67,21 @@ fn a_refusal_covers_renamed_groups_and_successors_but_not_a_swapped_group() {
 }
 
 #[test]
+fn a_group_that_had_the_name_for_a_while_stays_refused_but_is_no_successor() {
+    let lines = [
+        "admin create-rule out groups=it/a then=refuse",
+        "look-up hq found=it/a:1",
+        "look-up hq found=it/b:1,it/a:2",
+        "look-up hq found=it/c:2",
+    ];
+    let world = &mut world_at(Level::CURRENT, &lines);
+    assert_eq!(statuses(world), ["gone"]);
+    assert!(refuses(world, "vpn", "it/c:2"));
+    world.run_lines(&["look-up hq found=it/b:3,it/c:2", "admin confirm-reference out"]);
+    assert!(refuses(world, "vpn", "it/b:3") && !refuses(world, "vpn", "it/c:2"));
+}
+
+#[test]
 fn an_unconfirmed_group_adds_factors_and_removes_none() {
     let lines = [
         "admin create-application strong factors=password,totp ; create-client gate application=strong",

@@ -128,7 +128,7 @@ impl FoundEntries {
 
 #[cfg(test)]
 mod tests {
-    use quorate_core::{ClientId, RoleMappingId};
+    use quorate_core::{ApplicationId, ClientId, RoleMappingId, RuleId};
 
     use super::*;
     use crate::testing::{World, groups};
@@ -139,7 +139,12 @@ mod tests {
         let world = World::current();
         let state = world.replica.leader();
         let wanted = group_with_keys(&state, "cn=a,dc=example");
-        for object in [Object::Client(ClientId(7)), Object::RoleMapping(RoleMappingId(7))] {
+        for object in [
+            Object::Client(ClientId(7)),
+            Object::RoleMapping(RoleMappingId(7)),
+            Object::Rule(RuleId(7)),
+            Object::Application(ApplicationId(7)),
+        ] {
             let mut binding: Option<Binding> = None;
             // Returns the ID of the entry that a confirmation would choose.
             let mut look_up = |entries: [(&str, &str); 2]| {

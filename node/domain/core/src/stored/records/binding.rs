@@ -95,6 +95,10 @@ pub enum EntryTie {
     /// wave, it must also have been known under another name, as after a swap.
     #[n(2)]
     Unrelated,
+    /// It got a distinguished name while the confirmed entry still existed, and may be new or swapped in. Refusals
+    /// apply to it, but it is a successor only if it has the name, or that entry's place, once that entry is gone.
+    #[n(3)]
+    Namesake,
 }
 
 /// The digest of an entry's unique ID. It is short because every membership has one. Servers choose the IDs of groups,
@@ -128,7 +132,7 @@ impl Binding {
 
     /// Whether the chosen entry is gone, and an unconfirmed one has taken its place.
     pub fn is_recreated(&self) -> bool {
-        self.chosen().is_some_and(BoundEntry::is_gone) && !self.entries.iter().all(BoundEntry::is_gone)
+        self.chosen().is_some_and(BoundEntry::is_gone) && self.entries.iter().any(BoundEntry::is_candidate)
     }
 
     /// The binding after a lookup. `found` has at least the entries with the name, with the ID of a known entry, or in
@@ -145,7 +149,16 @@ impl Binding {
             if !is_known && (seen.presence == EntryPresence::Named || self.entries.iter().any(replaces)) {
                 let tie = match (self.is_exact, seen.presence) {
                     (true, _) if self.entries.is_empty() => EntryTie::Confirmed,
-                    (true, EntryPresence::Named) => seen.tie,
+                    (true, EntryPresence::Named) if seen.tie == EntryTie::Unrelated => EntryTie::Unrelated,
+                    (true, EntryPresence::Named) => EntryTie::Namesake,
+                    (true, _)
+                        if self
+                            .entries
+                            .iter()
+                            .all(|it| !replaces(it) || it.tie == EntryTie::Namesake) =>
+                    {
+                        EntryTie::Namesake
+                    }
                     (false, _) if is_first => EntryTie::Confirmed,
                     _ => EntryTie::Unconfirmed,
                 };
@@ -154,9 +167,12 @@ impl Binding {
         }
         self.entries
             .retain(|it| it.tie != EntryTie::Unrelated || it.presence == EntryPresence::Named);
-        if self.chosen().is_some_and(BoundEntry::is_gone) {
-            let unrelated = self.entries.iter_mut().filter(|it| it.tie == EntryTie::Unrelated);
-            unrelated.for_each(|it| it.tie = EntryTie::Unconfirmed);
+        if let Some(vacated) = self.chosen().filter(|it| it.is_gone()).map(|it| it.dn) {
+            for entry in &mut self.entries {
+                if !entry.is_gone() && (entry.presence == EntryPresence::Named || entry.dn == vacated) {
+                    entry.tie = EntryTie::Unconfirmed;
+                }
+            }
         }
         self.lacks_ids = found.iter().any(|it| it.id.is_none());
         self
@@ -167,7 +183,7 @@ impl Binding {
     pub fn confirmed(&self) -> Option<Self> {
         let mut kept = Vec::from_iter(self.entries.iter().filter(|it| it.presence == EntryPresence::Named));
         if self.is_exact {
-            let existing = self.entries.iter().find(|it| !it.is_gone());
+            let existing = self.entries.iter().find(|it| it.is_candidate());
             kept = vec![kept.pop().or(existing)?];
         }
         let entries = kept.into_iter().map(|it| BoundEntry {
@@ -208,6 +224,11 @@ impl BoundEntry {
 
     pub fn is_gone(&self) -> bool {
         self.presence == EntryPresence::Gone
+    }
+
+    /// Whether a confirmation can choose it when no entry has the name.
+    fn is_candidate(&self) -> bool {
+        !self.is_gone() && self.tie != EntryTie::Namesake
     }
 
     pub(crate) fn is_emptied(&self) -> bool {

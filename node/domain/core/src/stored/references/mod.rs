@@ -85,7 +85,7 @@ impl Status {
                 .filter(|it| it.tie != EntryTie::Confirmed && !it.is_gone())
         };
         Some(match binding.chosen() {
-            Some(chosen) if others().any(|it| is_named(it) || chosen.is_gone()) => Self::Replaced,
+            Some(_) if others().any(is_named) || binding.is_recreated() => Self::Replaced,
             Some(chosen) if chosen.is_gone() => Self::Gone,
             _ if others().next().is_some() => Self::Changed,
             None if !binding.entries.iter().all(is_named) => Self::Changed,
