@@ -193,6 +193,47 @@ fn a_journaled_proof_needs_level_5_and_keeps_its_bytes() {
 }
 
 #[test]
+fn a_newcomer_in_isolation_keeps_its_bytes() {
+    use quorate_core::{ClientId, Reason, audit::IsolationAct, isolation::Effect};
+
+    let account = samples::changes().into_iter().find_map(|change| {
+        let Change::SyncPerson(person) = change else {
+            return None;
+        };
+        Some(Effect::Account(Box::new(person)))
+    });
+    let withdrawn = Effect::Act(IsolationAct::NewcomerWithdrawn {
+        user: UserId(1),
+        client: ClientId(2),
+        reason: Reason::WrongPassword,
+        name: "ann".into(),
+    });
+    let all = [("account", account.unwrap()), ("withdrawn", withdrawn)];
+    let now = all
+        .clone()
+        .map(|(name, effect)| (name.to_owned(), minicbor::to_vec(effect).unwrap()));
+    let frozen = thaw("isolation_newcomer.txt", &now);
+    for (name, effect) in all {
+        assert_eq!(minicbor::decode::<Effect>(&frozen[name]).unwrap(), effect, "{name}");
+    }
+}
+
+#[test]
+fn a_first_password_keeps_its_bytes() {
+    use quorate_core::{TokenId, command::OwnPassword};
+
+    let first = OwnPassword::First {
+        invitation: TokenId(1),
+        password: vec![1, 2, 3].into(),
+    };
+    let frozen = thaw(
+        "first_password.txt",
+        &[("first".into(), minicbor::to_vec(&first).unwrap())],
+    );
+    assert_eq!(minicbor::decode::<OwnPassword>(&frozen["first"]).unwrap(), first);
+}
+
+#[test]
 fn a_completed_renewal_needs_level_5_and_keeps_its_bytes() {
     let command = Command::RenewPassword(RenewPassword {
         request: Fingerprint([1; 16]),
