@@ -368,7 +368,8 @@ impl Affected {
 fn downloads_lists(state: &State, client: &Client) -> bool {
     let radius = client.radius();
     let upstreams = [radius.password_upstream, radius.migration_upstream];
-    let of_upstreams = upstreams.map(|id| state.upstream(id?)?.radsec_profile);
+    let upstreams = upstreams.iter().flatten().chain(&radius.proxy_to);
+    let of_upstreams = upstreams.map(|id| state.upstream(*id)?.radsec_profile);
     let eap = radius
         .eap_profile
         .filter(|_| radius.methods.contains(&RadiusMethod::EapTls));

@@ -491,3 +491,16 @@ fn a_static_code_is_no_step_up_at_ad_fs() {
         assert_eq!(said.contains("Access-Accept"), is_accepted, "{kind}: {said}");
     }
 }
+
+#[test]
+fn the_upgrade_names_a_client_that_proxies_to_an_upstream_with_revocation_lists() {
+    let mut world = World::founded(Level::FOURTH);
+    world.run_lines(&[
+        "admin create-tls-profile links peers=pem crl-url=http://pki.test/a edition=2",
+        "admin create-upstream partner radsec=links peer=nps.test realms=a.test",
+        "admin create-application app ; create-client vpn proxy-to=partner",
+    ]);
+    let pending = tightening::pending(&world.state, &Default::default);
+    let (_, affected) = pending.iter().find(|it| it.0 == Tightening::DeltaLists).unwrap();
+    assert_eq!(affected.clients, ["vpn".into()]);
+}
