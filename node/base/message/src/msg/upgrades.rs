@@ -19,7 +19,7 @@ messages! {
          of the two values, or set the attribute owns for the user who is entitled to it.";
     tightening_scoped_staff() =
         "These users, API tokens and agents with scopes will be more limited in choosing names, email addresses and \
-         approvers. Add the domains that they need to their scopes.";
+         approvers. Add the domains that they need to their scopes. Admins with scopes will no longer get alerts.";
     tightening_migration_enrolment() =
         "While a client has a migration upstream, a password alone will no longer enrol a first token. Invite these users.";
     tightening_step_up_by_client() =

@@ -95,7 +95,7 @@ pub enum LevelRule {
     TokenIssueTime,
     /// A local user's new name does not take a value from a user who already has it.
     NamesKeepOrder,
-    /// Staff with scopes choose no name or address that means something outside them.
+    /// Staff with scopes choose no name or address that means something outside them, and get no alerts.
     ScopedIdentities,
     /// Staff do not choose who approves their own logins, or replace a manager outside their scopes.
     IndependentApprovers,
