@@ -20,7 +20,7 @@ messages! {
     scope_excludes_address() = "use an address in a domain that your scopes list";
     scope_excludes_manager() = "this user's manager is outside your scopes; ask an admin without scopes";
     cannot_choose_own_approver() = "you cannot choose or change the approvers of your own logins; ask another admin";
-    scope_excludes_group() = "you can add and remove only the groups that your scopes list";
+    scope_excludes_group() = "you can add and remove only the local groups that your scopes list";
     scope_excludes_attributes() = "only an admin without scopes can change a user's attributes";
     user_must_stay_in_scope() = "the user would be outside your scopes; select a group that your scopes list";
     scope_excludes_stock() = "only an admin without scopes can add, change or delete unassigned tokens";
