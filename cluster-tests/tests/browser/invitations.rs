@@ -101,6 +101,8 @@ fn invite_from_the_dashboard(stage: &Stage) -> Result<()> {
 
 fn rollout(stage: &Stage, server: &Server) -> Result<()> {
     let (api, node) = (stage.api()?, &stage.cluster.nodes[0]);
+    // First, because the role would lock its holder out of an application that asks only for a password.
+    stage.user("admin")?;
     api.add_application("remote", &["password"])?;
     let client = json!({"name": "remote", "networks": ["192.0.2.83"], "application": "remote"});
     api.post("/api/v1/clients", &client)?;

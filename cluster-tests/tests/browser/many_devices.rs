@@ -55,6 +55,8 @@ fn import(stage: &Stage) -> Result<()> {
 }
 
 fn bulk(stage: &Stage) -> Result<()> {
+    // A sign-in link does not create the client of the console, so that of a portal is the one to be left out.
+    stage.cluster.nodes[0].cli("portal create foyer --url https://foyer.localhost")?;
     stage.choose("Labels", "floor-1")?;
     stage.click("Filter")?;
     stage.inspect("clients-with-labels")?;

@@ -138,7 +138,7 @@ fn groups(stage: &mut Stage) -> Result<()> {
     stage.open("/groups?q=1998")?;
     stage.see("No matches")?;
     stage.click("Also search the directories")?;
-    ensure!(stage.texts("td")? == ["team-1998", "0 users", "–", "–"]);
+    ensure!(stage.texts("td")? == ["team-1998", "0 users", "0", "–", "–"]);
     stage.open_as("helpdesk", "/groups?q=1998&directories=1")?;
     stage.see("No matches")?;
 

@@ -63,6 +63,7 @@ const OF_THE_HELPDESK: &[&str] = &[
     "logins",
     "people",
     "radius-sessions",
+    "rollout",
     "search",
     "tokens",
 ];

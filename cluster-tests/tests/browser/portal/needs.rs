@@ -32,7 +32,7 @@ fn straggler(portal: &mut Portal) -> Result<()> {
     portal.newcomer(name)?;
     api.add_token(name, &json!({"kind": "email", "address": address}))?;
     let policy = json!({"password_enrolment": false, "invite_at_sign_in": true});
-    api.patch("/api/v1/policy?allow_lockout=100", &policy)?;
+    api.patch("/api/v1/policy?allow_lockout=1", &policy)?;
     portal.cluster.converged()?;
     portal.open(&wiki.url)?;
     enter(portal, name, PASSWORD)?;

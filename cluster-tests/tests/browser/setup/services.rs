@@ -109,12 +109,7 @@ pub fn portal(stage: &Stage, node: &Node) -> Result<()> {
     ensure!(node.api().status("GET", "/api/v1/portals/portal")? == 404);
     stage.fill("Portal host name", "register.localhost")?;
     stage.click("Create the portal")?;
-    // No CA vouches for the certificate that the first hour uploads.
-    if node.home.join("own.pem").exists() {
-        stage.see("without a trusted certificate")?;
-        stage.inspect("setup-portal-untrusted")?;
-        stage.click("Save anyway")?;
-    }
+    // The node recognises its own certificate, even an uploaded one that no CA has signed.
     stage.see("Add two more nodes")?;
     let url = &node.api().get("/api/v1/portals/portal")?["url"];
     ensure!(
