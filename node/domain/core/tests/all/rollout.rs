@@ -97,6 +97,19 @@ fn an_extension_shortens_no_later_date() {
 }
 
 #[test]
+fn an_extension_that_comes_too_late_does_not_shorten() {
+    let mut world = site(Level::CURRENT, "waves=sales:200s others=wait");
+    world.run_line(&format!("wait {}s", 300 + EXTENSION_DAYS * DAY_MS / 1_000));
+    change(&mut world, "admin set-local ann groups=sales enrol=50s");
+    assert!(world.state.stamp().ms > START_MS + 200_000 + EXTENSION_DAYS * DAY_MS);
+    let extends = ["ann", "bob", "cat"].map(|name| {
+        let user = world.state.user(UserId(id(name))).unwrap();
+        plan::is_extension(&world.state, user, world.now_ms + 7 * DAY_MS)
+    });
+    assert_eq!(extends, [false, true, false]);
+}
+
+#[test]
 fn a_later_date_is_an_extension_even_if_the_account_has_ended() {
     let mut world = site(Level::CURRENT, "waves=sales:200s");
     change(&mut world, "admin set-end-date bob ends=50s");

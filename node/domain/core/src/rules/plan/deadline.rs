@@ -30,18 +30,22 @@ pub fn deadline_ms(state: &State, user: &User, now_ms: u64) -> Option<u64> {
         .at_ms()
 }
 
-/// Whether this date, as the user's own, would give more time at any client. Otherwise it is meant to give less.
+/// Whether this date, as the user's own, is meant to give more time at any client. Otherwise it gives less.
 pub fn is_extension(state: &State, user: &User, own_ms: u64) -> bool {
     let (mut user, now_ms) = (user.clone(), state.stamp().ms);
     // The same request may enable the user, or move the end date.
     user.enabled = true;
     user.ends_ms = None;
     user.announced_idle_end_ms = None;
-    user.local.get_or_insert_default().enrol_by_ms = None;
+    let local = user.local.get_or_insert_default();
+    let was_shortened = local.enrol_by_ms.take().is_some() && !local.enrol_by_extends;
     let planner = GracePlanner::new(state, now_ms);
     let plans = state.clients().flat_map(|client| planner.plans(client, &user));
-    let mut dates = plans.filter_map(|plan| plan.deadline?.at_ms());
-    state.level().has(LevelRule::Rollouts) && dates.any(|at_ms| extended(at_ms, own_ms) > at_ms.max(now_ms))
+    let dates = Vec::from_iter(plans.filter_map(|plan| plan.deadline?.at_ms()));
+    let gives_time = dates.iter().any(|&at_ms| extended(at_ms, own_ms) > at_ms.max(now_ms));
+    // An extension that comes too late to give time must not set a deadline where the user has none.
+    let follows_all = dates.iter().max().is_some_and(|&last_ms| own_ms > last_ms.max(now_ms));
+    state.level().has(LevelRule::Rollouts) && (gives_time || (follows_all && !was_shortened))
 }
 
 fn extended(usual_ms: u64, own_ms: u64) -> u64 {
