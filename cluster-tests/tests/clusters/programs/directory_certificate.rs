@@ -27,12 +27,10 @@ fn a_client_certificate_is_presented_and_its_key_is_never_shown() {
 
         let (own, other) = (authority.certify(&["quorate"])?, authority.certify(&["other"])?);
         let (chain, key) = ("settings.client_certificate_pem", "settings.client_key_pem");
-        let both = own.certificate_pem.clone() + &own.key_pem;
         for (field, certificate, key_pem) in [
             (key, json!(own.certificate_pem), Value::Null),
             (key, json!(own.certificate_pem), json!(other.key_pem)),
             (chain, Value::Null, json!(own.key_pem)),
-            (chain, json!(both), json!(own.key_pem)),
         ] {
             let change = json!({"settings_patch": {"client_certificate_pem": certificate, "client_key_pem": key_pem}});
             let refused = api.ask("PATCH", OFFICE, Some(&change))?;
@@ -46,6 +44,10 @@ fn a_client_certificate_is_presented_and_its_key_is_never_shown() {
         node.cli(&format!(
             "directory set office --client-certificate {certificate} --client-key {key}"
         ))?;
+        // A key that is sent with the certificate must not be shown either.
+        let both = own.certificate_pem.clone() + &own.key_pem;
+        let settings = json!({"client_certificate_pem": both, "client_key_pem": own.key_pem});
+        api.patch(OFFICE, &json!({"settings_patch": settings}))?;
         node.cli("directory set office --sync-every-s 0")?;
         node.cli("directory test office --user p1")?
             .must_have(["CN=quorate, valid until"])?;
