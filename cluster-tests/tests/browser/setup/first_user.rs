@@ -60,8 +60,9 @@ pub fn by_email(stage: &Stage, machines: &Cluster, mailbox: &Server) -> Result<(
     stage.lacks("Continue setup")?;
     stage.lacks("Setup checklist")?;
 
+    // The directory says that the user reads German.
     email(mailbox, |it| {
-        it.text.contains("Wi-Fi:") && it.text.contains("nurse1@example.org,123456")
+        it.text.contains("WLAN:") && it.text.contains("nurse1@example.org,123456")
     })?;
     wifi.connect(node, NURSE, PASSWORD)?.must_be_rejected()?;
     let identity = format!("{NURSE},{}", app.code());
@@ -130,7 +131,7 @@ fn reset_password(user: &Browser, portal: &str, mailbox: &Server, code: &str) ->
     user.click("Forgot your password?")?;
     user.see("Enter your PIN")?;
     // The email is in the user's own language. Unlike the invitation, it has no link.
-    let has_pin = |it: &Message| it.link().is_err() && it.code().is_ok() && !it.text.contains("Wi-Fi:");
+    let has_pin = |it: &Message| it.link().is_err() && it.code().is_ok() && !it.headers.contains("<notice.");
     let pin = email(mailbox, has_pin)?.code()?;
     user.fill("PIN", &pin)?;
     user.fill("New password", NEW_PASSWORD)?;

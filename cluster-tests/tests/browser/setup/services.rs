@@ -79,7 +79,7 @@ pub fn directory(stage: &Stage, node: &Node) -> Result<Slapd> {
 
 pub fn email(stage: &Stage, node: &Node) -> Result<Server> {
     let certificates = Certificates::new();
-    let mailbox = mail_server(&["--tls", "starttls"], Some(&certificates));
+    let mailbox = mail_server(&["--notices", "--tls", "starttls"], Some(&certificates));
     let port = mailbox.port("port");
     inspect(stage, "setup-mail")?;
     stage.click("Connect an email server")?;
