@@ -32,7 +32,7 @@ fn an_admin_manages_a_scope_and_cannot_widen_it() {
             &inside,
             json!({"groups": ["north", "vpn"]}),
             403,
-            "only the groups",
+            "only the local groups",
         )?;
         refused("PATCH", &inside, json!({"groups": []}), 403, "would be outside")?;
         refused(
