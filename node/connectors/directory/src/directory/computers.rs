@@ -48,7 +48,13 @@ impl Directory {
             .seek_as(&mut connection, &attempt, filter, &[ACCOUNT_NAME], read)
             .await?
         {
-            Ok(hit) => self.with_groups(hit, &mut connection, &attempt).await.map(Ok),
+            Ok(hit) => {
+                let mut computer = self.with_groups(hit, &mut connection, &attempt).await?;
+                // A computer has no password login to fall back on, and is closed by disabling it. Other hidden
+                // attributes, as in the global catalog, only raise the alert.
+                computer.unreadable.retain(|name| *name == "userAccountControl");
+                Ok(Ok(computer))
+            }
             Err(error) => Ok(Err(error)),
         }
     }
