@@ -216,7 +216,7 @@ impl<'a> Assessor<'a> {
     ) -> Credentials<'b> {
         let tokens = match checks {
             Checks::All => method::ready(self.state.tokens_of(user.id), self.now_ms),
-            Checks::Refusing => method::usable(self.state.tokens_of(user.id), self.now_ms),
+            Checks::Refusing => method::usable(self.state.tokens_of(user.id), self.now_ms).into_vec(),
         };
         self.credentials(client, plan, user, tokens, checks)
     }

@@ -354,7 +354,7 @@ impl Attempt {
     }
 
     fn due_after(&self, proven: &[Proven]) -> Vec<Factor> {
-        let mut due = self.plan.factors.clone();
+        let mut due = self.plan.factors.to_vec();
         for proof in proven {
             if let Some(place) = due.iter().position(|factor| self.proves(proof, *factor)) {
                 due.remove(place);

@@ -3,7 +3,13 @@
 //! The library totp-rs computes the codes. Its own check is not used, because it stops at the first match and does not
 //! know which codes have been used.
 
+use std::{
+    fmt::{self, Write},
+    ops::Deref,
+};
+
 use data_encoding::BASE32_NOPAD;
+use smallvec::SmallVec;
 use subtle::{Choice, ConditionallySelectable, ConstantTimeEq, ConstantTimeLess};
 use totp_rs::{Algorithm, Builder};
 use zeroize::Zeroizing;
@@ -16,11 +22,11 @@ use crate::{
 /// The code for a counter, with 6 to 8 digits (RFC 4226, section 5.3; other hashes by RFC 6238, section 1.2). Other
 /// numbers of digits are clamped to that range.
 pub fn hotp(algorithm: OtpAlgorithm, seed: &[u8], counter: u64, digits: u8) -> String {
-    codes(algorithm, seed, digits)(counter)
+    codes(algorithm, seed, digits)(counter).to_string()
 }
 
 /// Computes the codes of a seed as [`hotp`] does, for any number of counters. Its copy of the seed is wiped on drop.
-pub(crate) fn codes(algorithm: OtpAlgorithm, seed: &[u8], digits: u8) -> impl Fn(u64) -> String + use<> {
+pub(crate) fn codes(algorithm: OtpAlgorithm, seed: &[u8], digits: u8) -> impl Fn(u64) -> Digits + use<> {
     let algorithm = match algorithm {
         OtpAlgorithm::Sha1 => Algorithm::SHA1,
         OtpAlgorithm::Sha256 => Algorithm::SHA256,
@@ -34,7 +40,29 @@ pub(crate) fn codes(algorithm: OtpAlgorithm, seed: &[u8], digits: u8) -> impl Fn
         .with_step_duration(1)
         // `build` refuses seeds of less than 128 bits, which imported tokens may have.
         .build_noncompliant();
-    move |counter| generator.generate(counter).to_string()
+    move |counter| {
+        let mut code = Digits(SmallVec::new());
+        write!(code, "{}", generator.generate(counter)).expect("invariant: writing to memory succeeds");
+        code
+    }
+}
+
+/// The text of a computed code. It is kept off the heap, because each login computes a whole window of codes.
+pub(crate) struct Digits(SmallVec<[u8; 8]>);
+
+impl Write for Digits {
+    fn write_str(&mut self, text: &str) -> fmt::Result {
+        self.0.extend_from_slice(text.as_bytes());
+        Ok(())
+    }
+}
+
+impl Deref for Digits {
+    type Target = str;
+
+    fn deref(&self) -> &str {
+        std::str::from_utf8(&self.0).expect("invariant: only text was written")
+    }
 }
 
 /// The timestep of a time (RFC 6238, section 4.2): whole periods since 1970.

@@ -27,7 +27,8 @@ impl Method for Hotp {
         let TokenKind::Hotp { algorithm, digits } = token.kind else {
             return Vec::new();
         };
-        counters(token, at).map(otp::codes(algorithm, secret, digits)).collect()
+        let code_of = otp::codes(algorithm, secret, digits);
+        counters(token, at).map(|it| code_of(it).to_string()).collect()
     }
 
     fn find(&self, token: &Token, secret: &[u8], code: &Code, at: Moment) -> Option<Use> {

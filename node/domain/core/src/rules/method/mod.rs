@@ -30,6 +30,7 @@ mod yubikey;
 use std::sync::Arc;
 
 use minicbor::{Decode, Encode};
+use smallvec::SmallVec;
 
 pub use self::{
     clock::{ClockOff, steps_ahead},
@@ -154,10 +155,13 @@ pub fn of_token(token: &Token) -> &'static dyn Method {
     of(token.kind.code_kind())
 }
 
+/// Some of a user's tokens. Few users have more than four, so the list is rarely on the heap.
+pub type Tokens<'a> = SmallVec<[&'a Arc<Token>; 4]>;
+
 /// The user's tokens that are currently usable: all active ones. While a temporary code replaces a device that was left
 /// at home, only that code, the recovery codes and an invitation.
-pub fn usable<'a>(tokens: impl Iterator<Item = &'a Arc<Token>>, now_ms: u64) -> Vec<&'a Arc<Token>> {
-    let mut active: Vec<_> = tokens.filter(|token| token.active_at(now_ms)).collect();
+pub fn usable<'a>(tokens: impl Iterator<Item = &'a Arc<Token>>, now_ms: u64) -> Tokens<'a> {
+    let mut active: Tokens<'a> = tokens.filter(|token| token.active_at(now_ms)).collect();
     if active.iter().any(|token| suspends(token)) {
         active.retain(|token| !can_be_suspended(token));
     }
@@ -182,7 +186,7 @@ fn can_be_suspended(token: &Token) -> bool {
 pub fn ready<'a>(tokens: impl Iterator<Item = &'a Arc<Token>>, now_ms: u64) -> Vec<&'a Arc<Token>> {
     let mut usable = usable(tokens, now_ms);
     usable.retain(|token| !is_used_up(token));
-    usable
+    usable.into_vec()
 }
 
 /// Whether its owner counts as having a factor. A registration code only leads to a first one.

@@ -29,7 +29,8 @@ impl Method for Totp {
         };
         let (middle, reach) = (middle(token.used, at.now_ms, period_s), u64::from(at.totp_window));
         let timesteps = middle.saturating_sub(reach)..=middle.saturating_add(reach);
-        timesteps.map(otp::codes(algorithm, secret, digits)).collect()
+        let code_of = otp::codes(algorithm, secret, digits);
+        timesteps.map(|timestep| code_of(timestep).to_string()).collect()
     }
 
     fn find(&self, token: &Token, secret: &[u8], code: &Code, at: Moment) -> Option<Use> {

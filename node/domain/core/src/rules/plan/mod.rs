@@ -23,6 +23,7 @@ mod account;
 mod choice;
 mod context;
 mod deadline;
+mod factors;
 mod first_password;
 mod guards;
 mod invited;
@@ -40,10 +41,13 @@ mod waivers;
 
 use std::sync::Arc;
 
+use smallvec::smallvec;
+
 pub(crate) use self::{account::SPARE, guards::has_fitting_sid};
 pub use self::{
     context::LoginContext,
     deadline::{GracePlanner, deadline_ms, is_extension},
+    factors::PerFactor,
     first_password::{gives_first_password, may_choose_password},
     invited::{is_invited_again, needs_first_token},
     link::can_be_asked,
@@ -86,12 +90,12 @@ pub struct Plan {
     pub own: OwnRules,
     /// The factors that must be proven here, in the order in which they are judged: the password first, whenever it is
     /// entered.
-    pub factors: Vec<Factor>,
+    pub factors: PerFactor<Factor>,
     /// How many codes are entered before the password, to be judged after it. This is the same for every user who logs
     /// in from there, because it is visible.
     pub typed_before: usize,
     /// The application's factors that are waived, and why.
-    pub waived: Vec<(Factor, Waiver)>,
+    pub waived: PerFactor<(Factor, Waiver)>,
     /// When the user's grace period ends, or has ended; none if the user has a token, or no grace period here.
     pub deadline: Option<Deadline>,
     /// Whether the user enrols a first token in this login. Its code then takes the place of the one that the
@@ -338,10 +342,10 @@ impl Plan {
         }
         let has_password = self.application.asks_for_password();
         Plan {
-            factors: vec![Factor::Code(CodeKinds::PASSKEY)],
+            factors: smallvec![Factor::Code(CodeKinds::PASSKEY)],
             is_open_to_guesses: false,
             typed_before: 0,
-            waived: Vec::from_iter(has_password.then_some((Factor::Password, Waiver::Passkey))),
+            waived: PerFactor::from_iter(has_password.then_some((Factor::Password, Waiver::Passkey))),
             enrols: false,
             device: None,
             sso: None,
@@ -405,14 +409,14 @@ fn guarded_plan<'a>(
         refused: refused(rule.as_ref(), context, state.level()).or_else(|| undecided(state, &passed, context)),
         rule,
         passed,
-        factors: Factor::in_order_of_judging(&application.factors),
+        factors: factors::in_order_of_judging(&application.factors),
         own: application.own,
         takes_passkey: application.takes_passkey(),
         passkeys: application.passkeys.clone(),
         accepts_trust: may_trust && !application.refuses_trust && (kind.admits_trust() || state.level() < Level::THIRD),
         application,
         typed_before: 0,
-        waived: Vec::new(),
+        waived: PerFactor::new(),
         deadline: None,
         mails_links: false,
         enrols: false,

@@ -1,8 +1,10 @@
 //! What only RADIUS clients waive: for a certificate, for an upstream, and when a device re-authenticates.
 
+use smallvec::smallvec;
+
 use crate::{
     gate::Remembered,
-    plan::{LoginContext, Plan, Waiver, has_never_enrolled},
+    plan::{LoginContext, Plan, Waiver, factors::extract, has_never_enrolled},
     risk::RiskAction,
     stored::{
         configured::{ApplicationSettings, Factor, RiskPolicySettings},
@@ -43,7 +45,7 @@ impl Plan {
         if migration.is_some() {
             self.waive_where(Waiver::Upstream, |factor| factor != Factor::Password);
             // Everything that the user enters is passed on as the password.
-            self.factors = vec![Factor::Password];
+            self.factors = smallvec![Factor::Password];
         }
         is_multi_factor
     }
@@ -121,8 +123,8 @@ impl Plan {
     }
 
     fn waive_where(&mut self, waiver: Waiver, is_waived: impl Fn(Factor) -> bool) {
-        let waived = self.factors.extract_if(.., |factor| is_waived(*factor));
-        self.waived.extend(waived.map(|factor| (factor, waiver)));
+        let waived = extract(&mut self.factors, is_waived);
+        self.waived.extend(waived.into_iter().map(|factor| (factor, waiver)));
         self.typed_before = 0;
     }
 }

@@ -8,7 +8,7 @@
 
 use crate::{
     limits,
-    plan::{LoginContext, Plan, Waiver, has_one_for_each},
+    plan::{LoginContext, Plan, Waiver, factors::extract, has_one_for_each},
     risk::RiskAction,
     stored::{
         configured::{Factor, RiskPolicySettings},
@@ -176,7 +176,7 @@ impl Plan {
     /// The plan in which no network, grace period or trusted browser replaces a code.
     fn with_waived_codes(&self) -> Plan {
         let mut plan = self.clone();
-        let ends = |it: &mut (Factor, Waiver)| {
+        let ends = |it: (Factor, Waiver)| {
             matches!(
                 it,
                 (
@@ -185,8 +185,8 @@ impl Plan {
                 )
             )
         };
-        plan.factors
-            .extend(plan.waived.extract_if(.., ends).map(|(code, _)| code));
+        let ended = extract(&mut plan.waived, ends);
+        plan.factors.extend(ended.into_iter().map(|(code, _)| code));
         plan.device = None;
         // A RADIUS client may still remember a station, or Wi-Fi would ask for a code at every roam.
         plan.accepts_trust &= !self.kind.has_browser();

@@ -1,7 +1,7 @@
 //! Whether a proof satisfies a plan. The gate, the planner and the search for the weakest way in all ask here.
 
 use crate::{
-    plan::{Plan, Waiver},
+    plan::{PerFactor, Plan, Waiver},
     stored::{
         records::{CodeKind, CodeMethod, Proof, ProvenCode, Standing, Token, Voucher},
         state::State,
@@ -43,8 +43,8 @@ impl Plan {
                 && (self.accepts_trust || !proof.is_from_trust)
                 && !(is_email_code(code) && needs_link())
         };
-        let asked = Vec::from_iter(self.factors.iter().filter_map(|factor| factor.code_kinds()));
-        let codes = Vec::from_iter(proof.codes.iter().filter(counts));
+        let asked: PerFactor<_> = self.factors.iter().filter_map(|factor| factor.code_kinds()).collect();
+        let codes: PerFactor<&ProvenCode> = proof.codes.iter().filter(counts).collect();
         (proof.has_password || !self.asks_for_password())
             && has_one_for_each(&asked, &codes, |kinds, code| code.suits(kinds))
     }
@@ -116,7 +116,7 @@ pub fn has_one_for_each<F: Copy, C: Copy>(asked: &[F], candidates: &[C], suits: 
     (0..candidates.len())
         .filter(|place| suits(*factor, candidates[*place]))
         .any(|place| {
-            let mut others = candidates.to_vec();
+            let mut others = PerFactor::<C>::from_slice(candidates);
             others.remove(place);
             has_one_for_each(rest, &others, suits)
         })

@@ -6,7 +6,7 @@
 
 use crate::{
     method,
-    plan::{LoginContext, Plan, Waiver, is_newcomer},
+    plan::{LoginContext, PerFactor, Plan, Waiver, factors::extract, is_newcomer},
     stored::{
         configured::Factor,
         records::{CodeKind, Proof, ProvenCode, SharedProof, User},
@@ -123,9 +123,9 @@ impl Plan {
     }
 
     /// Returns the factors that it has removed, and the tokens that cover them.
-    fn remove_covered(&mut self, proof: &Proof) -> (Vec<Factor>, Vec<TokenId>) {
-        let is_proven_password = |factor: &mut Factor| *factor == Factor::Password && proof.has_password;
-        let mut covered = Vec::from_iter(self.factors.extract_if(.., is_proven_password));
+    fn remove_covered(&mut self, proof: &Proof) -> (PerFactor<Factor>, Vec<TokenId>) {
+        let is_proven_password = |factor: Factor| factor == Factor::Password && proof.has_password;
+        let mut covered = extract(&mut self.factors, is_proven_password);
         let mut tokens = Vec::new();
         for code in &proof.codes {
             let asked = self

@@ -6,9 +6,10 @@
 use crate::{
     limits, method,
     plan::{
-        LoginContext, Plan, Refused, Waiver,
+        LoginContext, PerFactor, Plan, Refused, Waiver,
         account::{SPARE, staff_codes},
         choice::common,
+        factors::in_order_of_judging,
         is_newcomer,
         proof::has_one_for_each,
     },
@@ -32,9 +33,10 @@ pub(crate) struct StepUp {
 impl Plan {
     /// The plan in which nothing waives the switched factors. `self` is the plan before single sign-on.
     pub(super) fn stepped_up(&self, state: &State, context: &LoginContext<'_>, switches: &ApplicationRisk) -> Plan {
-        let (factors, marks): (Vec<_>, Vec<_>) = self.factors_of_step_up(state, context, switches).into_iter().unzip();
+        let (factors, marks): (PerFactor<Factor>, Vec<_>) =
+            self.factors_of_step_up(state, context, switches).into_iter().unzip();
         let only = |plan: &Plan, switched: bool| {
-            Vec::from_iter(
+            PerFactor::<Factor>::from_iter(
                 plan.factors
                     .iter()
                     .zip(&marks)
@@ -69,7 +71,7 @@ impl Plan {
         match rest.with_sso(state, context) {
             None => plan,
             Some(by_sso) => Plan {
-                factors: with_passkey_last(Factor::in_order_of_judging(&[&by_sso.factors[..], &switched].concat())),
+                factors: with_passkey_last(in_order_of_judging(&[&by_sso.factors[..], &switched[..]].concat())),
                 takes_passkey: plan.takes_passkey,
                 ..by_sso
             },
@@ -196,7 +198,8 @@ impl Plan {
     pub(super) fn narrow_to_push(&mut self, state: &State, context: &LoginContext<'_>, usual: &Plan) -> bool {
         let added = self.factors.strip_prefix(&usual.factors[..]);
         let is_possible = matches!(added, Some([only]) if only.takes(CodeKind::Push));
-        self.factors = [&usual.factors[..], &[Factor::Code(CodeKinds::of(&[CodeKind::Push]))]].concat();
+        self.factors.clone_from(&usual.factors);
+        self.factors.push(Factor::Code(CodeKinds::of(&[CodeKind::Push])));
         is_possible && self.can_be_proven(state, context)
     }
 
@@ -234,7 +237,7 @@ impl Plan {
 }
 
 /// No challenge follows the signature of a passkey.
-fn with_passkey_last(mut factors: Vec<Factor>) -> Vec<Factor> {
+fn with_passkey_last(mut factors: PerFactor<Factor>) -> PerFactor<Factor> {
     factors.sort_by_key(|factor| factor.takes(CodeKind::Passkey));
     factors
 }

@@ -1,11 +1,13 @@
 //! What each kind of client contributes to a plan: the factors that it waives, or asks for in place of the
 //! application's. The guards run afterwards, for every kind alike.
 
+use smallvec::smallvec;
+
 use crate::{
     gate::Remembered,
     plan::{
-        LoginContext, Plan, Refused, Waiver, deadline::must_use_temporary_code, has_never_enrolled, has_passkey,
-        is_newcomer, needs_first_token,
+        LoginContext, PerFactor, Plan, Refused, Waiver, deadline::must_use_temporary_code, has_never_enrolled,
+        has_passkey, is_newcomer, needs_first_token,
     },
     stored::{
         configured::{Enrolment, Factor},
@@ -113,7 +115,7 @@ impl Plan {
             let (_, _, profile) = state.reset_awaiting(context.nas_identifier?, user, context.now_ms)?;
             Some(state.reset_factors(profile, user, context.now_ms))
         });
-        self.factors = vec![Factor::Code(kinds.unwrap_or_default())];
+        self.factors = smallvec![Factor::Code(kinds.unwrap_or_default())];
         if kinds.is_none() {
             self.refused.get_or_insert(Refused::NoReset);
         }
@@ -177,11 +179,11 @@ impl Plan {
     /// cannot be shown.
     fn enrol(&mut self, state: &State, context: &LoginContext<'_>) {
         let way = self.application.enrolment;
-        let fits = match self.kind == ClientKind::SecondFactor {
+        let fits = || match self.kind == ClientKind::SecondFactor {
             true => way.fits(&[&[Factor::Password][..], &self.factors[..]].concat()),
             false => way.fits(&self.factors),
         };
-        let is_possible = way != Enrolment::Off && self.asks_for_code() && fits;
+        let is_possible = way != Enrolment::Off && self.asks_for_code() && fits();
         let lacks_token = |user: &_| is_possible && self.has_prompts && needs_first_token(state, user);
         let Some(user) = context.user.filter(|user| lacks_token(user)) else {
             return;
@@ -228,7 +230,8 @@ impl Plan {
     /// Waives a kind of factor, if another factor remains or none has to.
     fn waive(&mut self, kind: FactorKind, waiver: Waiver) {
         let is_waived = |factor: &Factor| FactorKind::of(*factor) == kind;
-        let (left_out, kept): (Vec<_>, Vec<_>) = self.factors.iter().copied().partition(is_waived);
+        let (left_out, kept): (PerFactor<Factor>, PerFactor<Factor>) =
+            self.factors.iter().copied().partition(is_waived);
         if !kept.is_empty() || self.may_ask_nothing {
             self.waived.extend(left_out.into_iter().map(|factor| (factor, waiver)));
             self.factors = kept;

@@ -58,13 +58,6 @@ impl Factor {
         }
     }
 
-    /// The password first, then the codes in their order.
-    pub fn in_order_of_judging(factors: &[Factor]) -> Vec<Factor> {
-        let mut factors = factors.to_vec();
-        factors.sort_by_key(|factor| *factor != Factor::Password);
-        factors
-    }
-
     /// Whether an application may ask for these, in this order. A registration code is refused, because it only leads
     /// to a token and is not a factor of its own.
     pub fn may_be_asked(factors: &[Factor]) -> bool {
