@@ -13,6 +13,9 @@ use super::shelf::span_of;
 use super::{Shared, invalid};
 use crate::limits::SEGMENTS_PER_MERGE;
 
+/// The keys of a login without a risk rating, at most.
+const USUAL_KEYS: usize = 8;
+
 /// The usable files, with their sizes; the others are removed. Where a crash left parts next to their merged file, the
 /// parts are removed.
 pub(super) fn usable(index: &PostingStore) -> io::Result<BTreeMap<Span, u64>> {
@@ -35,12 +38,13 @@ pub(super) fn usable(index: &PostingStore) -> io::Result<BTreeMap<Span, u64>> {
 impl Shared {
     /// Adds a segment, and merges the files of its group if it was the last one missing.
     pub(super) fn add_to_index(&self, segment: &Segment, first_kept: u64) -> io::Result<()> {
-        let mut postings = Vec::with_capacity(segment.records().len() * 6);
+        let mut postings = Vec::with_capacity(segment.records().len() * USUAL_KEYS);
         for (place, bytes) in (0u32..).zip(segment.records()) {
             let record = AuditRecord::from_bytes(bytes).map_err(invalid)?;
             postings.extend(quorate_app::index_keys(&record).map(|key| (key, place)));
         }
-        postings.sort_unstable();
+        // Stable, so the places stay in order. Most keys repeat, which makes this faster than sorting the pairs.
+        postings.sort_by_key(|(key, _)| *key);
         postings.dedup();
         let span = span_of(segment.number());
         self.write_postings(span, &postings).map_err(io::Error::other)?;

@@ -168,9 +168,9 @@ impl Archive {
             numbers.find(|(number, _)| shelf.is_here(*number) && !shelf.is_done(*number))
         };
         let Some((number, head)) = next else { return Ok(false) };
+        let is_checked = self.shared.shelf.lock().is_known_genuine(number);
         let segment = self.segment(number)?;
         let base = chain.base(number).unwrap_or_default();
-        let is_checked = self.shared.shelf.lock().checked.contains(&number);
         if !is_checked && let Err(fault) = segment.is_genuine(number, base, head) {
             self.shared.shelf.lock().suspect.insert(number);
             return Err(invalid(format!("audit segment {number} is not genuine: {fault}")));
@@ -197,9 +197,14 @@ impl AuditArchive for Archive {
         if let Some(segment) = self.shared.shelf.lock().writing.get(&number) {
             return Ok(segment.clone());
         }
-        let segment = Segment::from_bytes(&self.shared.read(number)?)
-            .ok()
-            .filter(|segment| segment.number() == number);
+        let is_checked = self.shared.shelf.lock().checked.contains(&number);
+        let bytes = self.shared.read(number)?;
+        let segment = match is_checked {
+            // The file's checksum covers later damage. Only the chain shows a forgery, not the checks of the records.
+            true => Segment::from_intact_bytes(&bytes),
+            false => Segment::from_bytes(&bytes),
+        };
+        let segment = segment.ok().filter(|segment| segment.number() == number);
         segment.map(Arc::new).ok_or_else(|| self.shared.suspect(number))
     }
 

@@ -37,6 +37,11 @@ impl Shelf {
         self.writing.contains_key(&segment) || self.present.contains(&segment) && !self.suspect.contains(&segment)
     }
 
+    /// A segment that waits to be written is genuine too: its records were hashed as they came.
+    pub fn is_known_genuine(&self, segment: u64) -> bool {
+        self.checked.contains(&segment) || self.writing.contains_key(&segment)
+    }
+
     /// Whether a segment that is here needs no more work.
     pub fn is_done(&self, segment: u64) -> bool {
         self.checked.contains(&segment) && self.is_indexed(segment)

@@ -240,6 +240,20 @@ async fn whoever_reads_damage_gets_an_error_and_the_segment_is_fetched_again() {
     assert_eq!(node.archive.segment(0).unwrap(), history.segments[0]);
 }
 
+#[test]
+fn damage_and_forgery_are_found_in_segments_that_this_process_has_written() {
+    let history = History::of(2);
+    let mut another = History::of(0);
+    another.fill(1, |_| 666);
+    let node = Node::with(&history);
+    node.flip(&node.file(1), fs::read(node.file(1)).unwrap().len() - 1);
+    assert!(node.archive.segment(1).is_err());
+    fs::copy(Node::with(&another).file(0), node.file(0)).unwrap();
+    node.archive.check_all_again();
+    assert!(node.archive.check_next(history.state.audit()).is_err());
+    assert_eq!(node.archive.missing(history.state.audit()), [1, 0]);
+}
+
 #[tokio::test]
 async fn damage_and_forgery_that_nobody_reads_are_found_after_a_start() {
     let history = History::of(2);

@@ -103,6 +103,18 @@ impl Segment {
     /// # Errors
     /// The bytes are not a segment, or one of its records is damaged.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, Undecodable> {
+        Self::decode(bytes, |record, expected| check(record) == expected)
+    }
+
+    /// As [`Segment::from_bytes`], but hashes no record: for bytes that the caller has checked for damage as a whole.
+    ///
+    /// # Errors
+    /// The bytes are not a segment.
+    pub fn from_intact_bytes(bytes: &[u8]) -> Result<Self, Undecodable> {
+        Self::decode(bytes, |_, _| true)
+    }
+
+    fn decode(bytes: &[u8], is_intact: impl Fn(&[u8], &[u8]) -> bool) -> Result<Self, Undecodable> {
         let broken = |what: &str| Undecodable::because(format_args!("{what} in an audit segment"));
         let (header, rest) = bytes.split_at_checked(HEADER).ok_or_else(|| broken("too few bytes"))?;
         let count = number_at(header, HEADER - 4) as usize;
@@ -120,7 +132,7 @@ impl Segment {
             let (record, behind) = rest
                 .split_at_checked(length as usize)
                 .ok_or_else(|| broken("too few bytes"))?;
-            if check(record) != slot[4..] {
+            if !is_intact(record, &slot[4..]) {
                 return Err(broken("a damaged record"));
             }
             records.push(record.into());
