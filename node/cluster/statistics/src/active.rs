@@ -5,13 +5,14 @@
 //! Caveats: the audit names tokens and not their kinds, so a token that is deleted before its login is counted adds
 //! only to the total. If the log's time is turned back across the end of a month, a user can be counted twice.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 
 use jiff::{Timestamp, tz::Offset};
 use minicbor::{Decode, Encode};
 use quorate_app::ActiveUsers;
 use quorate_core::audit::LoginEntry;
 use quorate_core::{CodeKind, State};
+use rustc_hash::FxHashMap;
 use strum::IntoEnumIterator;
 
 /// The groups that a user is counted in: one bit for each [`CodeKind`], and the two below.
@@ -20,7 +21,7 @@ const ALL: u32 = 63;
 const WITHOUT_TOKEN: u32 = 62;
 
 /// Who logged in during a run of records: by month, then by the number of the user's ID.
-pub type Seen = BTreeMap<u64, HashMap<u64, Groups>>;
+pub type Seen = BTreeMap<u64, FxHashMap<u64, Groups>>;
 
 /// The users of one month, by the bit of their group.
 pub type Totals = BTreeMap<u32, u64>;

@@ -1,7 +1,7 @@
 //! Counting, without a store: what a run of audit records adds up to. However the audit is cut into runs, the sums are
 //! the same.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -9,6 +9,7 @@ use minicbor::{Decode, Encode};
 use quorate_app::{RiskClass, RiskCounts};
 use quorate_core::audit::{AuditRecord, Entry, LoginEntry};
 use quorate_core::{ClientId, Method, Reason, State, Undecodable, Verdict};
+use rustc_hash::FxHashMap;
 
 use crate::active::{Seen, groups_of, month_of};
 use crate::limits::PREFETCHED_RECORDS;
@@ -37,7 +38,9 @@ pub type Hour = BTreeMap<ClientId, BTreeMap<Ending, u64>>;
 
 /// When tokens or objects were last used, in ms since 1970, by the number of their ID. The last use is that of the last
 /// record, even if its time is earlier: the log's time may have been ahead before.
-pub type Uses = HashMap<u64, u64>;
+///
+/// Nodes choose IDs at random, so the hash function does not have to resist chosen keys.
+pub type Uses = FxHashMap<u64, u64>;
 
 /// What a run of audit records adds up to.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -72,10 +75,14 @@ impl Tally {
             add_hour(self.hours.entry(hour).or_default(), counts);
         }
         for (table, uses) in next.uses {
-            self.uses.entry(table).or_default().extend(uses);
+            let known = self.uses.entry(table).or_default();
+            // They arrive in the order of their hashes, and would crowd one end of a table that is too small.
+            known.reserve(uses.len());
+            known.extend(uses);
         }
         for (month, users) in next.users {
             let seen = self.users.entry(month).or_default();
+            seen.reserve(users.len());
             for (user, groups) in users {
                 *seen.entry(user).or_default() |= groups;
             }
@@ -84,7 +91,7 @@ impl Tally {
 
     /// The number of last uses and active users.
     pub fn size(&self) -> usize {
-        self.uses.values().chain(self.users.values()).map(HashMap::len).sum()
+        self.uses.values().chain(self.users.values()).map(FxHashMap::len).sum()
     }
 
     /// Counts the records that follow. The state has the kinds of tokens and the directories of users.
@@ -94,18 +101,19 @@ impl Tally {
     pub fn and(mut self, records: &[Arc<[u8]>], newest: impl Fn() -> Arc<State>) -> Result<Tally, Undecodable> {
         let mut decoded = Vec::with_capacity(PREFETCHED_RECORDS);
         for encoded in records.chunks(PREFETCHED_RECORDS) {
+            decoded.clear();
             for bytes in encoded {
                 decoded.push(AuditRecord::from_bytes(bytes)?);
             }
             // Held only briefly, because logins have to copy what they change in the meantime.
             let state = newest();
             prefetch(&decoded, &state);
-            for record in decoded.drain(..) {
+            for record in &decoded {
                 if self.seqs.is_empty() {
                     self.first_ms = record.at_ms;
                 }
                 self.seqs.end += 1;
-                self.add(&record, &state);
+                self.add(record, &state);
             }
         }
         Ok(self)
@@ -166,7 +174,7 @@ impl Tally {
 
 fn prefetch(records: &[AuditRecord], state: &State) {
     let logins = records.iter().filter_map(|record| match &record.entry {
-        Entry::Login(login) => Some(login),
+        Entry::Login(login) if login.verdict == Verdict::Accept => Some(login),
         _ => None,
     });
     let users = logins.clone().filter_map(|login| login.user);
