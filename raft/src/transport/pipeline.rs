@@ -82,7 +82,8 @@ pub struct Pipeline<'a> {
     bytes_in_flight: usize,
     /// Since when the oldest request in flight has been the oldest.
     oldest_since: Instant,
-    last_sent: Instant,
+    /// When entries were last sent or acknowledged.
+    last_active: Instant,
     /// A follower that refuses entries is not sent many at once.
     has_succeeded: bool,
     /// The index of the last entry that the follower has acknowledged in this stream.
@@ -106,7 +107,7 @@ impl<'a> Pipeline<'a> {
             in_flight: FuturesOrdered::new(),
             bytes_in_flight: 0,
             oldest_since: Instant::now(),
-            last_sent: Instant::now(),
+            last_active: Instant::now(),
             has_succeeded: false,
             acknowledged: None,
             was_routine: false,
@@ -185,19 +186,22 @@ impl<'a> Pipeline<'a> {
         if !next.payloads.is_empty() {
             self.was_routine = next.payloads.iter().all(|entry| batch::is_all(entry, node.routine));
         }
+        // A witness that alone has the last entries would have to lead after a failure.
+        let rested = match self.is_resting && !self.is_to_learner() && !node.peers.has_witness() {
+            true => self.last_active + Duration::from_millis(limits::FOLLOWER_REST_MS),
+            false => Instant::now(),
+        };
         let due = match (self.was_routine, next.payloads.is_empty()) {
             (true, true) => {
                 let gap = node.peers.round_trip(self.peer.id) / limits::BATCHES_PER_ROUND_TRIP;
-                Instant::now() + Duration::from_millis(limits::NOTICE_MS) + gap
+                // Entries travel with the notice, so an earlier one would end the rest.
+                rested.max(Instant::now() + Duration::from_millis(limits::NOTICE_MS) + gap)
             }
             (true, false) if self.is_to_learner() => {
                 Instant::now() + node.peers.timers.gather(node.peers.round_trip(self.peer.id))
             }
-            // A witness that alone has the last entries would have to lead after a failure.
-            (true, false) if self.is_resting && !node.peers.has_witness() => {
-                self.last_sent + Duration::from_millis(limits::FOLLOWER_REST_MS)
-            }
-            _ => Instant::now(),
+            (true, false) => rested,
+            (false, _) => Instant::now(),
         };
         match &mut self.waiting {
             Some((waiting, earlier)) => {
@@ -220,7 +224,7 @@ impl<'a> Pipeline<'a> {
             self.oldest_since = Instant::now();
         }
         if bytes > 0 {
-            self.last_sent = Instant::now();
+            self.last_active = Instant::now();
         }
         self.bytes_in_flight += bytes;
         let longer = match peer.node.peers.pace(peer.id) {
@@ -241,6 +245,7 @@ impl<'a> Pipeline<'a> {
             // It shrinks slowly, because requests that share a slow line are answered in bursts.
             *self.patience = (2 * self.oldest_since.elapsed()).max(*self.patience * 3 / 4);
             if bytes > 0 {
+                self.last_active = Instant::now();
                 self.is_resting = *self.peer.node.log_gauges.committed.lock() >= last.as_ref().map(stored_log_id);
             }
         }
