@@ -50,15 +50,7 @@ async fn until_confirmed<F: Future<Output = Option<u64>>>(
     ask: impl Fn() -> F,
     deadline: Instant,
 ) -> Result<u64, BarrierError> {
-    let asking = async {
-        loop {
-            if let Some(index) = ask().await {
-                return index;
-            }
-            sleep(Duration::from_millis(limits::REROUTE_MS)).await;
-        }
-    };
-    let index = timeout_at(deadline, asking).await;
+    let index = timeout_at(deadline, shared.barriers.retry(ask)).await;
     applied(shared, index.map_err(|_| BarrierError::NoQuorum)?, deadline).await
 }
 
@@ -103,6 +95,19 @@ impl Rounds {
     pub async fn admit(&self, deadline: Instant) -> Result<OwnedSemaphorePermit, BarrierError> {
         let permit = timeout_at(deadline, self.tasks.clone().acquire_owned()).await;
         permit.ok().and_then(Result::ok).ok_or(BarrierError::NoQuorum)
+    }
+
+    /// Asks until there is an answer. The more tasks there are, the longer each pauses, which leaves their thread time
+    /// for the election that they wait for.
+    async fn retry<F: Future<Output = Option<u64>>>(&self, ask: impl Fn() -> F) -> u64 {
+        loop {
+            if let Some(index) = ask().await {
+                return index;
+            }
+            let tasks = limits::BARRIER_TASKS - self.tasks.available_permits();
+            let pauses = tasks.div_ceil(limits::BARRIER_RETRIES).max(1) as u64;
+            sleep(Duration::from_millis(pauses * limits::REROUTE_MS)).await;
+        }
     }
 
     /// The result of an `ask` that began after this call.
@@ -347,6 +352,21 @@ mod tests {
     async fn callers_that_arrive_together_at_a_busy_node_share_a_round() {
         let busy = limits::BUSY_BARRIERS as u64;
         assert_eq!(rounds_of(busy + 5, 0).await, Vec::from_iter((0..busy).chain([busy; 5])));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn many_tasks_together_retry_no_more_often_than_a_few() {
+        for (tasks, retries) in [(1, 1), (limits::BARRIER_TASKS, limits::BARRIER_RETRIES)] {
+            let (rounds, asked, pauses) = (Rounds::default(), AtomicU64::new(0), 32);
+            let _running = Vec::from_iter((0..tasks).map(|_| rounds.tasks.try_acquire().unwrap()));
+            let fail = || {
+                asked.fetch_add(1, Ordering::Relaxed);
+                std::future::ready(None)
+            };
+            let deadline = Instant::now() + Duration::from_millis(pauses * limits::REROUTE_MS - 1);
+            assert!(timeout_at(deadline, rounds.retry(fail)).await.is_err());
+            assert_eq!(asked.into_inner() * tasks as u64, pauses * retries as u64);
+        }
     }
 
     #[tokio::test(start_paused = true)]

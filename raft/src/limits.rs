@@ -276,6 +276,9 @@ pub const BARRIER_GATHER_MS: u64 = 1;
 /// Most barriers that run as tasks. A task outlives a caller that disconnects, so strangers could otherwise pile them
 /// up while there is no quorum. It allows over 10,000 reads a second at a round trip of 300 ms.
 pub const BARRIER_TASKS: usize = 4_096;
+/// How many of those tasks ask again per [`REROUTE_MS`], on average. They share a thread with the election. Even with
+/// all tasks in use, each asks three times a second.
+pub const BARRIER_RETRIES: usize = 256;
 /// How long a read lease lasts, in milliseconds. A revocation may wait for an election and one lease, which must stay
 /// below 3 s. Two renewals fit into it at a round trip of 300 ms.
 pub const READ_LEASE_MS: u64 = 1_500;
