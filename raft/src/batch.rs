@@ -16,8 +16,7 @@ use openraft::{EntryPayload, Membership, StoredMembership};
 use quorate_storage::LogId;
 use serde::{Deserialize, Serialize};
 
-use crate::NodeInfo;
-use crate::types::{Batch, EngineMembership, EnginePayload, engine_log_id, stored_log_id};
+use crate::types::{Batch, EngineMembership, EngineNode, EnginePayload, engine_log_id, stored_log_id};
 
 const BLANK: u8 = 0;
 const BATCH: u8 = 1;
@@ -130,18 +129,18 @@ pub fn decode_payload(bytes: Bytes) -> Result<EnginePayload, Malformed> {
 #[derive(Serialize, Deserialize)]
 pub struct WireMembership {
     configs: Vec<BTreeSet<u64>>,
-    nodes: BTreeMap<u64, NodeInfo>,
+    nodes: BTreeMap<u64, EngineNode>,
 }
 
 impl WireMembership {
-    pub fn of(membership: &Membership<u64, NodeInfo>) -> Self {
+    pub fn of(membership: &Membership<u64, EngineNode>) -> Self {
         Self {
             configs: membership.get_joint_config().clone(),
             nodes: membership.nodes().map(|(id, info)| (*id, info.clone())).collect(),
         }
     }
 
-    pub fn into_engine(self) -> Result<Membership<u64, NodeInfo>, Malformed> {
+    pub fn into_engine(self) -> Result<Membership<u64, EngineNode>, Malformed> {
         Membership::new(self.configs, self.nodes).map_err(|_| Malformed("a voter is no member"))
     }
 }
@@ -169,6 +168,7 @@ pub fn decode_stored_membership(bytes: &[u8]) -> Result<EngineMembership, Malfor
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::NodeInfo;
 
     #[test]
     fn a_batch_comes_back_as_it_went() {
@@ -210,12 +210,12 @@ mod tests {
         let nodes = BTreeMap::from([
             (
                 1,
-                NodeInfo {
+                EngineNode::new(NodeInfo {
                     name: "a".into(),
                     ..NodeInfo::default()
-                },
+                }),
             ),
-            (2, NodeInfo::default()),
+            (2, EngineNode::default()),
         ]);
         let membership = Membership::new(vec![BTreeSet::from([1])], nodes).unwrap();
         let payload = decode_payload(encode_payload(&EntryPayload::Membership(membership.clone()))).unwrap();

@@ -23,7 +23,7 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::rank;
 use crate::shared::Shared;
-use crate::standing::is_quorum;
+use crate::standing::{is_only_voter, is_quorum, is_voter};
 use crate::status::Tally;
 use crate::transport::wire::{Request, Response};
 use crate::types::{engine_log_id, engine_vote, stored_log_id, stored_vote};
@@ -74,7 +74,7 @@ async fn begin(shared: &Shared, due: impl Fn() -> Instant) -> Result<(), String>
 
 /// When this node will have waited long enough for a leader, and for the candidate it last voted for.
 fn due(shared: &Shared, attempt: u64) -> Instant {
-    if shared.membership().voter_ids().eq([shared.id]) {
+    if is_only_voter(&shared.membership(), shared.id) {
         // No other node could lead.
         return shared.gate.voted();
     }
@@ -109,7 +109,7 @@ fn scattered(id: u64, draw: u64) -> u64 {
 
 /// Whether this node is fit to lead and does not lead yet.
 fn may_campaign(shared: &Shared) -> bool {
-    let votes = shared.membership().voter_ids().any(|voter| voter == shared.id);
+    let votes = is_voter(&shared.membership(), shared.id);
     let clock = shared.fence.standing();
     let in_time = clock.in_time && clock.ahead_ms.is_some();
     let last = shared.log.last();

@@ -16,6 +16,7 @@ use tokio::time::sleep;
 
 use crate::batch::{decode_stored_membership, encode_stored_membership};
 use crate::shared::Shared;
+use crate::standing::is_voter;
 use crate::status::Standing;
 use crate::transport::wire::{Request, Response};
 use crate::types::{EngineMembership, stored_log_id};
@@ -61,7 +62,7 @@ pub fn members(shared: &Shared, before: &BTreeMap<u64, NodeInfo>) -> (BTreeMap<u
         memberships(shared)
     };
     let nodes = memberships.iter().flat_map(|it| it.nodes());
-    let mut nodes = BTreeMap::from_iter(nodes.map(|(id, info)| (*id, info.clone())));
+    let mut nodes = BTreeMap::from_iter(nodes.map(|(id, info)| (*id, NodeInfo::clone(info))));
     let silent_for = |ms| shared.peers.silent_for(Duration::from_millis(ms));
     let (own, down) = (shared.nodes(), silent_for(limits::DOWN_AFTER_MS));
     // On a narrow line, the first answer takes long.
@@ -75,7 +76,7 @@ pub fn members(shared: &Shared, before: &BTreeMap<u64, NodeInfo>) -> (BTreeMap<u
             info.clone_from(known);
         }
     }
-    let votes = |id: &u64| memberships.iter().any(|it| it.voter_ids().any(|voter| voter == *id));
+    let votes = |id: &u64| memberships.iter().any(|it| is_voter(it, *id));
     let learners = nodes.keys().copied().filter(|id| !votes(id)).collect();
     (nodes, learners)
 }

@@ -17,11 +17,12 @@ use crate::errors::ChangeError;
 use crate::hand_over::hand_over;
 use crate::ports::CallError;
 use crate::shared::Shared;
+use crate::standing::is_voter;
 use crate::transport::wire::{Change, ChangeDeclined, Request, Response};
-use crate::types::EngineMembership;
+use crate::types::{EngineMembership, EngineNode};
 use crate::{NodeInfo, limits};
 
-type Changes = ChangeMembers<u64, NodeInfo>;
+type Changes = ChangeMembers<u64, EngineNode>;
 
 /// Has the leader make a change; works on any node.
 ///
@@ -168,7 +169,7 @@ fn check_name(shared: &Shared, id: u64, name: &str) -> Result<(), String> {
 /// The answer of a node that does not lead.
 pub fn not_leader(shared: &Shared) -> ChangeDeclined {
     let hint = shared.leader().filter(|leader| *leader != shared.id);
-    let hint = hint.and_then(|leader| Some((leader, shared.membership().membership().get_node(&leader)?.clone())));
+    let hint = hint.and_then(|leader| Some((leader, shared.nodes().remove(&leader)?)));
     ChangeDeclined::NotLeader(hint)
 }
 
@@ -178,7 +179,7 @@ async fn add_learner(shared: &Shared, id: u64, info: NodeInfo) -> Result<(), Cha
             "node {id} was removed from this cluster"
         )));
     }
-    let membership = shared.membership();
+    let (membership, info) = (shared.membership(), Arc::new(info));
     let nodes = BTreeMap::from([(id, info.clone())]);
     match membership.membership().get_node(&id) {
         Some(known) if *known == info => Ok(()),
@@ -194,7 +195,7 @@ async fn promote(shared: &Shared, id: u64) -> Result<(), ChangeDeclined> {
         return Err(ChangeDeclined::Refused(format!("node {id} is not a member")));
     }
     let settled = !is_joint(&membership);
-    if settled && membership.voter_ids().any(|voter| voter == id) {
+    if settled && is_voter(&membership, id) {
         return Ok(());
     }
     if !is_applied(shared) {
@@ -263,11 +264,11 @@ pub async fn demote(shared: &Arc<Shared>, id: u64) -> Result<(), ChangeDeclined>
 /// Checks that the voters can continue without this one. If it is the leader, it hands over.
 async fn prepare_to_leave(shared: &Arc<Shared>, id: u64) -> Result<(), ChangeDeclined> {
     let mut rest = configurations(shared).pop().unwrap_or_default();
-    let is_voter = rest.remove(&id);
+    let was_voter = rest.remove(&id);
     if rest.is_empty() {
         return Err(ChangeDeclined::Refused("the last voter cannot be removed".into()));
     }
-    if is_voter && !can_continue(shared, &rest) {
+    if was_voter && !can_continue(shared, &rest) {
         return Err(ChangeDeclined::Busy("too few of the remaining voters answer".into()));
     }
     if id == shared.id {
@@ -281,7 +282,7 @@ async fn prepare_to_leave(shared: &Arc<Shared>, id: u64) -> Result<(), ChangeDec
 
 /// Whether a node is in any set of voters.
 fn votes(shared: &Shared, id: u64) -> bool {
-    shared.membership().voter_ids().any(|voter| voter == id)
+    is_voter(&shared.membership(), id)
 }
 
 /// A leader that is still replaying its log may know only a node's earlier role.

@@ -192,7 +192,7 @@ impl Raft {
     /// [`ChangeError::Refused`] when the log cannot be written.
     pub async fn bootstrap(&self) -> Result<(), ChangeError> {
         self.on_own_threads(|shared| async move {
-            let nodes = BTreeMap::from([(shared.id, shared.info.clone())]);
+            let nodes = BTreeMap::from([(shared.id, Arc::new(shared.info.clone()))]);
             match shared.engine.initialize(nodes).await {
                 Ok(()) => {
                     let mut metrics = shared.engine.metrics();

@@ -15,6 +15,7 @@ use tokio::time::{Instant, sleep};
 
 use crate::hand_over::hand_over_above;
 use crate::shared::Shared;
+use crate::standing::is_voter;
 use crate::status::Standing;
 use crate::{limits, membership};
 
@@ -71,11 +72,13 @@ pub fn told(shared: &Shared) -> Rank {
 
 /// Whether a voter with a better rank has answered within the last lease, and is well.
 pub fn hears_a_better(shared: &Shared) -> bool {
-    let (mut seen, lease) = (shared.peers.seen(), shared.lease());
-    seen.retain(|_, seen| seen.asked.elapsed() < lease + seen.round_trip / 2);
-    let members = shared.membership();
-    let mut voters = members.voter_ids().filter_map(|voter| seen.get(&voter));
-    voters.any(|seen| seen.rank < own(shared) && shared.is_well(seen))
+    let (members, lease) = (shared.membership(), shared.lease());
+    let mut voters = members
+        .nodes()
+        .filter(|(id, _)| is_voter(&members, **id))
+        .filter_map(|(id, _)| shared.peers.of(*id, |heard| heard.direct().cloned()))
+        .filter(|seen| seen.asked.elapsed() < lease + seen.round_trip / 2);
+    voters.any(|seen| seen.rank < own(shared) && shared.is_well(&seen))
 }
 
 /// On the leader: the voters better than `than` that are well and keep up, the best first.

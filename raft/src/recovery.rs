@@ -82,7 +82,10 @@ pub fn replay(
     }
     Ok(LogEnd {
         last,
-        members: membership.nodes().map(|(id, node)| (*id, node.clone())).collect(),
+        members: membership
+            .nodes()
+            .map(|(id, node)| (*id, NodeInfo::clone(node)))
+            .collect(),
         voters: membership.get_joint_config().clone(),
     })
 }

@@ -23,7 +23,7 @@ use crate::node::Identity;
 use crate::ports::{Log, Network, Pace, Waiting};
 use crate::progress::Awaited;
 use crate::proposer::Proposer;
-use crate::standing::{Gate, is_quorum};
+use crate::standing::{Gate, is_only_voter};
 use crate::status::Tally;
 use crate::store::{Driver, LogGauges};
 use crate::timers::Timers;
@@ -123,12 +123,10 @@ impl Shared {
 
     /// On the leader: how long ago it sent the last request that a quorum has answered.
     pub fn acknowledged_ago(&self) -> Option<Duration> {
-        self.metrics(
-            |metrics| match is_quorum(&metrics.membership_config, &[self.id].into()) {
-                true => Some(Duration::ZERO),
-                false => metrics.last_quorum_acked.map(|sent| sent.elapsed()),
-            },
-        )
+        self.metrics(|metrics| match is_only_voter(&metrics.membership_config, self.id) {
+            true => Some(Duration::ZERO),
+            false => metrics.last_quorum_acked.map(|sent| sent.elapsed()),
+        })
     }
 
     pub fn leads(&self) -> bool {
@@ -153,7 +151,7 @@ impl Shared {
     pub fn nodes(&self) -> BTreeMap<u64, NodeInfo> {
         self.membership()
             .nodes()
-            .map(|(id, info)| (*id, info.clone()))
+            .map(|(id, info)| (*id, NodeInfo::clone(info)))
             .collect()
     }
 }

@@ -194,7 +194,8 @@ pub async fn watch(shared: Arc<Shared>) {
             .filter(|(_, seen)| !seen.disk_short)
             .map(|(peer, _)| *peer);
         let with_space = with_space.chain((!disk.standing().short).then_some(*id)).collect();
-        let alone = !is_quorum(&membership, &peers.answering().into_keys().chain([*id]).collect());
+        let answering = peers.each(|heard| heard.answering().map(|_| ()));
+        let alone = !is_quorum(&membership, &answering.into_keys().chain([*id]).collect());
         disk.set_majority_short(!alone && !is_quorum(&membership, &with_space));
         let reach = shared.timers().reach(peers.farthest());
         let unheard = shared.acknowledged_ago().is_none_or(|age| age > reach);
@@ -261,11 +262,23 @@ pub fn has_forgotten(vote: Vote, log: &dyn Log, peers: &Peers) -> bool {
 }
 
 fn compare_clocks(fence: &Fence, membership: &EngineMembership, seen: &BTreeMap<u64, ProbeResult>, id: u64) {
-    let voters: BTreeSet<u64> = membership.voter_ids().collect();
-    let others = seen.iter().filter(|(peer, _)| **peer != id && voters.contains(peer));
-    let own = voters.contains(&id).then(|| fence.wall_ms());
+    let votes = |node: u64| is_voter(membership, node);
+    let others = seen.iter().filter(|(peer, _)| **peer != id && votes(**peer));
+    let own = votes(id).then(|| fence.wall_ms());
     let clocks_ms = others.map(|(_, seen)| seen.wall_now_ms()).chain(own).collect();
-    fence.compare(clocks_ms, voters.len());
+    fence.compare(clocks_ms, membership.nodes().filter(|(node, _)| votes(**node)).count());
+}
+
+/// Whether a node votes in any configuration in force.
+pub fn is_voter(membership: &EngineMembership, node: u64) -> bool {
+    let configs = membership.membership().get_joint_config();
+    configs.iter().any(|voters| voters.contains(&node))
+}
+
+/// Whether a node votes, and no other one does.
+pub fn is_only_voter(membership: &EngineMembership, node: u64) -> bool {
+    let configs = membership.membership().get_joint_config();
+    is_voter(membership, node) && configs.iter().flatten().all(|voter| *voter == node)
 }
 
 /// Whether these nodes form a majority in every configuration in force.
@@ -339,7 +352,7 @@ mod tests {
     use quorate_storage::{DurableLog, LogOptions};
 
     use super::*;
-    use crate::NodeInfo;
+    use crate::types::EngineNode;
 
     fn at(term: u64, index: u64) -> LogId {
         LogId { term, node: 1, index }
@@ -412,7 +425,7 @@ mod tests {
 
     #[test]
     fn a_quorum_is_a_majority_of_every_configuration() {
-        let nodes: BTreeMap<u64, NodeInfo> = (1..=5).map(|id| (id, NodeInfo::default())).collect();
+        let nodes: BTreeMap<u64, EngineNode> = (1..=5).map(|id| (id, EngineNode::default())).collect();
         let configs = vec![BTreeSet::from([1, 2, 3]), BTreeSet::from([3, 4, 5])];
         let joint = EngineMembership::new(None, openraft::Membership::new(configs, nodes).unwrap());
         assert!(is_quorum(&joint, &BTreeSet::from([1, 3, 4])));

@@ -21,9 +21,11 @@ openraft::declare_raft_types!(
     pub Types:
         D = Batch,
         R = Outcomes,
-        Node = NodeInfo,
+        Node = EngineNode,
 );
 
+/// Shared, because a follower's engine clones its leader's description several times for each message.
+pub type EngineNode = Arc<NodeInfo>;
 pub type EngineLogId = LogIdOf<Types>;
 pub type EngineVote = VoteOf<Types>;
 pub type EngineEntry = EntryOf<Types>;

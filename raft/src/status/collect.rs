@@ -11,7 +11,7 @@ use crate::ports::Pace;
 use crate::shared::Shared;
 use crate::transport::path::Heard;
 use crate::types::stored_log_id;
-use crate::{absence, progress};
+use crate::{NodeInfo, absence, progress};
 
 pub fn collect(shared: &Shared, tasks: usize) -> RaftStatus {
     let metrics = shared.metrics(Clone::clone);
@@ -42,7 +42,10 @@ pub fn collect(shared: &Shared, tasks: usize) -> RaftStatus {
         voters: membership.voter_ids().collect(),
         configurations: membership.get_joint_config().clone(),
         learners: membership.non_write_voter_ids().collect(),
-        nodes: membership.nodes().map(|(id, info)| (*id, info.clone())).collect(),
+        nodes: membership
+            .nodes()
+            .map(|(id, info)| (*id, NodeInfo::clone(info)))
+            .collect(),
         lag: lag
             .map(|(id, at)| (id, last.saturating_sub(at.map_or(0, |at| at.index))))
             .collect(),

@@ -87,7 +87,7 @@ pub fn found_on(
         node: 0,
         index: 0,
     };
-    let membership = Membership::from(BTreeMap::from([(node, info)]));
+    let membership = Membership::from(BTreeMap::from([(node, Arc::new(info))]));
     let stored = StoredMembership::new(Some(engine_log_id(first)), membership);
     let mut writer = snapshots
         .create(Some(first), &encode_stored_membership(&stored))

@@ -33,8 +33,10 @@ use crate::progress::Blocked;
 use crate::standing::{self, Gate};
 use crate::status::Tally;
 use crate::store::LogGauges;
-use crate::types::{EngineSnapshot, EngineVote, Types, engine_log_id, engine_vote, stored_log_id, stored_vote};
-use crate::{NodeInfo, Routine, limits};
+use crate::types::{
+    EngineNode, EngineSnapshot, EngineVote, Types, engine_log_id, engine_vote, stored_log_id, stored_vote,
+};
+use crate::{Routine, limits};
 
 pub type RpcError = RPCError<Types>;
 
@@ -59,7 +61,7 @@ pub struct ClientFactory {
 impl RaftNetworkFactory<Types> for ClientFactory {
     type Network = PeerClient;
 
-    async fn new_client(&mut self, target: u64, node: &NodeInfo) -> PeerClient {
+    async fn new_client(&mut self, target: u64, node: &EngineNode) -> PeerClient {
         // A new learner is contacted before its membership entry has been applied here.
         self.peers.introduce(target, node);
         let peer = Peer {
@@ -75,7 +77,7 @@ impl RaftNetworkFactory<Types> for ClientFactory {
         }
     }
 
-    async fn new_heartbeat_client(&mut self, target: u64, node: &NodeInfo) -> PeerClient {
+    async fn new_heartbeat_client(&mut self, target: u64, node: &EngineNode) -> PeerClient {
         PeerClient {
             sends_heartbeats: true,
             ..self.new_client(target, node).await
