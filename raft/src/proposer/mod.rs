@@ -272,11 +272,9 @@ impl Proposer {
         Tally::one(&self.tally.forwarded);
         tracing::trace!(target: "quorate::path", "forwarded");
         let patience = flight.deadline().saturating_duration_since(Instant::now());
-        let mut tail: Vec<Bytes> = flight
-            .groups
-            .iter()
-            .flat_map(|group| group.commands.iter().cloned())
-            .collect();
+        let commands = flight.groups.iter().flat_map(|group| &group.commands);
+        let mut tail: Vec<Bytes> = Vec::with_capacity(commands.clone().count());
+        tail.extend(commands.cloned());
         let request = Request::Propose {
             patience_ms: u64::try_from(patience.as_millis()).unwrap_or(u64::MAX),
             lengths: wire::lengths(tail.iter()),

@@ -204,7 +204,7 @@ impl Queue {
     fn take_waiting(&self) -> Vec<Group> {
         let mut waiting = self.waiting.lock();
         let now = Instant::now();
-        let mut batch = Vec::new();
+        let mut batch = Vec::with_capacity(waiting.groups.len().min(limits::MAX_BATCH_COMMANDS));
         let (mut bytes, mut commands) = (0, 0);
         while let Some(group) = waiting.groups.front() {
             let fits = bytes + group.bytes() <= limits::MAX_BATCH_BYTES

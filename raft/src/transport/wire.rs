@@ -8,6 +8,7 @@
 //! the tail, so that it is copied as little as possible. The version of this format is the ALPN, `quorate/1`.
 
 use bytes::Bytes;
+use postcard::ser_flavors::Size;
 use quinn::SendStream;
 use quorate_storage::{LogId, Vote};
 use serde::de::DeserializeOwned;
@@ -264,17 +265,18 @@ pub async fn send<H: Serialize>(
 
 /// Encodes a head, preceded by its length.
 pub fn encode_head<H: Serialize>(head: &H) -> Bytes {
-    let mut bytes = postcard::to_extend(head, vec![0; 4]).expect("invariant: heads serialize");
-    let length = u32::try_from(bytes.len() - 4).expect("invariant: heads are small");
-    bytes[..4].copy_from_slice(&length.to_le_bytes());
-    Bytes::from(bytes)
+    let size: usize = postcard::serialize_with_flavor(head, Size::default()).expect("invariant: heads serialize");
+    let length = u32::try_from(size).expect("invariant: heads are small");
+    // Spare capacity would cost `Bytes` another allocation.
+    let mut bytes: Vec<u8> = Vec::with_capacity(4 + size);
+    bytes.extend_from_slice(&length.to_le_bytes());
+    Bytes::from(postcard::to_extend(head, bytes).expect("invariant: heads serialize"))
 }
 
 /// The pieces of a frame. They are taken out of `tail`.
 pub fn frame<H: Serialize>(head: &H, tail: &mut [Bytes]) -> Vec<Bytes> {
-    let mut frame = vec![encode_head(head)];
-    frame.extend(tail.iter_mut().map(std::mem::take));
-    frame
+    let tail = tail.iter_mut().map(std::mem::take);
+    std::iter::once(encode_head(head)).chain(tail).collect()
 }
 
 /// Splits a whole frame into its decoded head and its tail.

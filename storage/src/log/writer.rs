@@ -114,7 +114,11 @@ impl Writer {
     }
 
     fn add(&mut self, chunk: u64, record: Record) -> io::Result<()> {
-        let mut records = Vec::with_capacity(limits::LOG_RECORD_BYTES);
+        let payload_bytes = match &record {
+            Record::Entry(_, payload) => payload.bytes.len(),
+            _ => 0,
+        };
+        let mut records = Vec::with_capacity(limits::LOG_RECORD_BYTES + payload_bytes);
         record.write(&mut records);
         self.contents.apply(record, records.len()).map_err(invalid)?;
         match self.unwritten.last_mut() {
