@@ -27,7 +27,7 @@ use tokio::time::{Instant, sleep, timeout_at};
 
 pub use queue::{Group, GroupResult};
 
-use self::queue::{Position, Queue};
+use self::queue::{PerCommand, Position, Queue};
 use self::sizes::RecentSizes;
 use crate::errors::ProposeError;
 use crate::fence::Fence;
@@ -98,7 +98,9 @@ impl Proposer {
         if command.len() > limits::MAX_COMMAND_BYTES {
             return Err(ProposeError::TooLarge);
         }
-        let result = self.propose_group(vec![command], deadline, false).await;
+        let result = self
+            .propose_group(PerCommand::from_buf([command]), deadline, false)
+            .await;
         match result {
             Ok((entry, mut outcomes)) => {
                 let outcome = outcomes.pop().ok_or(ProposeError::Unknown)?;
@@ -121,10 +123,10 @@ impl Proposer {
         if self.is_held() {
             return Err(ProposeError::NoLeader);
         }
-        self.propose_group(commands, deadline, true).await
+        self.propose_group(commands.into(), deadline, true).await
     }
 
-    async fn propose_group(&self, commands: Vec<Bytes>, deadline: Instant, foreign: bool) -> GroupResult {
+    async fn propose_group(&self, commands: PerCommand, deadline: Instant, foreign: bool) -> GroupResult {
         let (group, ticket, outcome) = Group::new(commands, deadline, foreign);
         if self.queue.push(group).is_err() {
             return Err(ProposeError::Overloaded);
@@ -388,7 +390,7 @@ impl Flight {
         drop(self.slot);
         let mut outcomes = outcomes.into_iter();
         for group in self.groups {
-            let own: Vec<Bytes> = outcomes.by_ref().take(group.commands.len()).collect();
+            let own: PerCommand = outcomes.by_ref().take(group.commands.len()).collect();
             let complete = own.len() == group.commands.len();
             group.answer(if complete {
                 Ok((entry, own))

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicU8, Ordering};
 
 use bytes::Bytes;
 use parking_lot::Mutex;
+use smallvec::SmallVec;
 use tokio::sync::{Notify, oneshot};
 use tokio::time::Instant;
 
@@ -21,12 +22,15 @@ pub struct Position {
     pub id: Option<quorate_storage::LogId>,
 }
 
+/// The commands of a group, or their outcomes. Most groups have one.
+pub type PerCommand = SmallVec<[Bytes; 1]>;
+
 /// Position and outcomes of a group's commands.
-pub type GroupResult = Result<(Position, Vec<Bytes>), ProposeError>;
+pub type GroupResult = Result<(Position, PerCommand), ProposeError>;
 
 /// Commands that arrived together and are answered together: one of ours, or another node's batch.
 pub struct Group {
-    pub commands: Vec<Bytes>,
+    pub commands: PerCommand,
     pub deadline: Instant,
     /// Whether it came from another node, which keeps its own queue and can be told to try elsewhere.
     pub foreign: bool,
@@ -37,7 +41,7 @@ pub struct Group {
 impl Group {
     /// A group, the ticket to withdraw it with, and the receiver of its outcome.
     pub fn new(
-        commands: Vec<Bytes>,
+        commands: PerCommand,
         deadline: Instant,
         foreign: bool,
     ) -> (Self, Ticket, oneshot::Receiver<GroupResult>) {
@@ -260,7 +264,7 @@ mod tests {
 
     fn group(bytes: usize) -> (Group, Ticket, oneshot::Receiver<GroupResult>) {
         Group::new(
-            vec![Bytes::from(vec![0; bytes])],
+            PerCommand::from_buf([Bytes::from(vec![0; bytes])]),
             Instant::now() + Duration::from_secs(10),
             false,
         )

@@ -271,7 +271,7 @@ async fn propose(shared: &Shared, patience_ms: u64, lengths: Vec<u32>, tail: &By
                 lengths: wire::lengths(outcomes.iter()),
                 entry: entry.id,
             },
-            outcomes,
+            outcomes.into_vec(),
         ),
         Err(ProposeError::Unknown) => (Response::OutcomeUnknown, Vec::new()),
         Err(ProposeError::Overloaded) => (Response::NotProposed(Declined::Overloaded), Vec::new()),
