@@ -16,7 +16,7 @@ pub const LOG_PADDING_BYTES: usize = 64 << 10;
 /// Largest write that zeros follow. Few larger ones would fit into them, and every byte would be written twice.
 pub const LOG_PADDED_WRITE_BYTES: usize = LOG_PADDING_BYTES / 4;
 
-/// Memory that a record starts with: enough for the entry of a lone login.
+/// Memory that a record gets in addition to its payload: enough for a commit and the entry of a lone login after it.
 pub const LOG_RECORD_BYTES: usize = 512;
 
 /// Flushes that may wait for the disk before a writer is blocked. Consensus has only a few under way.
