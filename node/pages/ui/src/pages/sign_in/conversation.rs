@@ -325,6 +325,10 @@ async fn judge(
             asked = Some(answered);
         }
     }
+    if let SignInStep::Rejected(reason) = &mut step {
+        let follows_proof = asked.as_ref().is_some_and(|it| services.sessions.follows_proof(it));
+        *reason = words::visible_reason(*reason, passkey.is_none() && !follows_proof);
+    }
     let ask = |asked: &Challenge, notice: Option<Notice>| {
         let notice = notice.or_else(|| services.sessions.refuses_totp(asked).then(words::no_totp_in_isolation));
         let mut response = browser.show(Page {

@@ -33,13 +33,21 @@ pub(super) fn passkey_rejected() -> Notice {
     ))
 }
 
+/// The reason that a page may act on. To someone who may be guessing, an unconfirmed password looks like a wrong one.
+pub(super) fn visible_reason(reason: Reason, may_be_guess: bool) -> Reason {
+    match reason {
+        Reason::UnconfirmedCredential if may_be_guess => Reason::WrongPassword,
+        _ => reason,
+    }
+}
+
 /// `is_known` says that no code is sent for a name alone, so a word about sending gives no name away.
 pub fn rejected(browser: &Browser, reason: Reason, asked: Option<&ChallengeKind>, is_known: bool) -> Notice {
     if let Some(notice) = super::waiting::rejected(reason) {
         return notice;
     }
     match (reason, asked) {
-        (Reason::UnconfirmedCredential, _) if asked.is_some() || browser.form.has("passkey") => Notice::bad(t(
+        (Reason::UnconfirmedCredential, _) => Notice::bad(t(
             "An administrator must confirm your sign-in methods for your role first.",
         )),
         (Reason::SelfEnrolled, _) if asked.is_some() || browser.form.has("passkey") => Notice::bad(t(
@@ -122,4 +130,16 @@ pub(super) fn news(services: &Services, browser: &Browser, done: &SignedIn) -> O
     let sentence =
         t("You are signed in. This browser could not be trusted, so you will be asked for a code next time.");
     (browser.form.has("trust") && done.trusted.is_none()).then_some(sentence)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Reason, visible_reason};
+
+    #[test]
+    fn a_guess_cannot_tell_an_unconfirmed_password_from_a_wrong_one() {
+        let reasons = [Reason::UnconfirmedCredential, Reason::WrongPassword];
+        assert_eq!(reasons.map(|it| visible_reason(it, true)), [Reason::WrongPassword; 2]);
+        assert_eq!(reasons.map(|it| visible_reason(it, false)), reasons);
+    }
 }
