@@ -35,7 +35,7 @@ impl State {
     pub fn enrolment_portal(&self, user: &User, now_ms: u64) -> Option<&Arc<Portal>> {
         let is_invitable = self.invites_at_sign_in(user, now_ms);
         self.portals()
-            .find(|portal| lets_enrol(self, portal, user, is_invitable, now_ms))
+            .find(|portal| enrolment_plan(self, portal, user, is_invitable, now_ms).is_some())
     }
 
     /// Tells a user to ask the helpdesk, with its contact if that fits into one Reply-Message.
@@ -65,15 +65,15 @@ fn admits(state: &State, portal: &Portal, user: &User) -> bool {
     portal.enabled && state.client(portal.client).is_some_and(is_open)
 }
 
+/// The plan of the portal's sign-in, if the user can enrol there.
+///
 /// The user's network is unknown, so a rule that allows the sign-in from somewhere is enough.
-fn lets_enrol(state: &State, portal: &Portal, user: &User, assumes_invitation: bool, now_ms: u64) -> bool {
+fn enrolment_plan(state: &State, portal: &Portal, user: &User, assumes_invitation: bool, now_ms: u64) -> Option<Plan> {
     let has_methods = !(portal.methods.is_empty() && portal.own_addresses.is_empty());
     let client = state
         .client(portal.client)
         .filter(|_| has_methods && admits(state, portal, user));
-    let Some(plan) = client.and_then(|client| plan::plan(state, &LoginContext::of_user(client, user, now_ms))) else {
-        return false;
-    };
+    let plan = plan::plan(state, &LoginContext::of_user(client?, user, now_ms))?;
     let is_allowed_elsewhere = plan.passed.iter().any(|(id, why)| {
         matches!(why, Mismatch::NoAddress | Mismatch::Place)
             && state
@@ -87,14 +87,12 @@ fn lets_enrol(state: &State, portal: &Portal, user: &User, assumes_invitation: b
             || has_passkey
             || ready.iter().any(|token| kinds.suit(token.kind.code_kind()))
     };
-    let mut codes = plan.factors.iter().filter_map(|factor| factor.code_kinds());
-    is_allowed_elsewhere || (plan.check_without_factors(Ok(())).is_ok() && codes.all(can_prove))
-}
-
-fn asks_for_code(state: &State, portal: &Portal, user: &User, now_ms: u64) -> bool {
-    let client = state.client(portal.client);
-    let plan = client.and_then(|client| plan::plan(state, &LoginContext::of_user(client, user, now_ms)));
-    plan.is_some_and(|plan| plan.asks_for_code())
+    let has_codes = plan
+        .factors
+        .iter()
+        .filter_map(|factor| factor.code_kinds())
+        .all(can_prove);
+    (is_allowed_elsewhere || (plan.check_without_factors(Ok(())).is_ok() && has_codes)).then_some(plan)
 }
 
 /// Where a login sends a user for a first token.
@@ -125,13 +123,12 @@ pub(super) fn signpost(state: &State, plan: &Plan, account: &Account, now_ms: u6
         return None;
     }
     let user = &*account.user;
-    let portal = match plan.kind.has_sessions() {
-        true => state.portals().find(|it| lets_enrol(state, it, user, false, now_ms)),
-        false => state.enrolment_portal(user, now_ms),
-    };
+    let is_invitable = !plan.kind.has_sessions() && state.invites_at_sign_in(user, now_ms);
     // A token that only a password has enrolled would be rejected at a step-up.
     let accepts_any = plan.required_code.is_none() || plan.application.accept_self_enrolled;
-    let portal = portal.filter(|it| accepts_any || asks_for_code(state, it, user, now_ms));
+    let portal = state.portals().find(|portal| {
+        enrolment_plan(state, portal, user, is_invitable, now_ms).is_some_and(|it| accepts_any || it.asks_for_code())
+    });
     // A page sends the invitation or names the helpdesk itself, after the reject.
     if portal.is_none() && plan.kind.has_sessions() {
         return None;

@@ -257,6 +257,19 @@ fn a_user_who_requires_mfa_is_asked_for_a_code_over_radius() {
 }
 
 #[test]
+fn a_user_who_requires_mfa_is_led_past_a_portal_that_asks_for_no_invitation() {
+    let world = &mut site(USUAL);
+    world.must(&[
+        "admin create-application strict factors=password,totp enrol=code",
+        "admin create-client lobby application=strict secrets=none networks=none modes=two ; create-portal lobby",
+        "admin create-token slip kind=registration user=bob lasts=3600s",
+        "admin set-role-rule user mfa=yes trust=yes",
+    ]);
+    let link = "=> Access-Challenge \"You need a second factor. Set it up at https://lobby.example.org";
+    log_in(world, "vpn bob", &["pw"], "", link);
+}
+
+#[test]
 fn a_code_that_a_password_enrolled_is_mfa_only_where_the_application_says_so() {
     for (setting, expected) in [
         ("no", "admitted, at most sfa: SelfEnrolled"),
