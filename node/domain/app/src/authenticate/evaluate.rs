@@ -242,7 +242,8 @@ impl Authenticator {
 
     /// Queues a code and, if the cluster confirms it as the one to send, sends it. If the local state already shows
     /// that a limit is reached, nothing is proposed: refused requests must not flood the log.
-    async fn send_code(&self, state: &State, login: &Login, send: SendCode) -> Performed {
+    async fn send_code(&self, state: &State, login: &Login, mut send: SendCode) -> Performed {
+        send.check_gateways(state);
         // A phone is only asked by a node that will be able to evaluate the login.
         if send.is_question() {
             self.require_clock()?;

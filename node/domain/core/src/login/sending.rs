@@ -124,6 +124,8 @@ pub(super) enum Sent<'a> {
     Nothing,
     /// A code to this token's address.
     Code(&'a Token),
+    /// Such a code, which no message gateway will take.
+    Undeliverable(&'a Token),
     /// Nothing, but this token's address received a code after the previous login.
     Advance(&'a Token),
     /// A question to a phone, where the user has to enter this number.
@@ -164,7 +166,7 @@ fn with_isolation_note(attempt: &Attempt, asked: Factor, proofs: &[Proven], text
 fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> ChallengeKind {
     let (sent_to, number) = match sent {
         Sent::Nothing => (None, None),
-        Sent::Code(token) | Sent::Advance(token) => (Some(token.hint.clone()), None),
+        Sent::Code(token) | Sent::Undeliverable(token) | Sent::Advance(token) => (Some(token.hint.clone()), None),
         Sent::Question(number) => (None, Some(number.into())),
         Sent::Link(token, _, number) => (Some(token.hint.clone()), Some(number.into())),
     };
@@ -238,6 +240,8 @@ fn text(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
     }
     let mut text = match sent {
         Sent::Code(token) => format!("Enter {what} that was sent to {}", address(token)),
+        Sent::Undeliverable(_) if others => format!("The message cannot be sent. Enter {what} of another token"),
+        Sent::Undeliverable(_) => "The message cannot be sent. Ask your helpdesk".into(),
         Sent::Advance(token) => format!("Enter {what} that was sent in advance to {}", address(token)),
         Sent::Link(token, _, number) => format!(
             "Open the link that was sent to {} and enter {number} there, then type OK here",

@@ -312,6 +312,8 @@ pub struct SendCode {
     pub(super) token: Arc<Token>,
     /// Whether the user asked for the code, rather than getting it by default.
     chosen: bool,
+    /// Whether the challenge says that no code can be sent.
+    lacks_gateway: bool,
 }
 
 /// A code that the shell has generated, and what it knows about the address.
@@ -333,7 +335,15 @@ impl SendCode {
             factor,
             token,
             chosen,
+            lacks_gateway: false,
         }
+    }
+
+    /// Has the challenge say so if no message gateway serves the user. Only someone who knows the password learns that.
+    pub fn check_gateways(&mut self, state: &State) {
+        let recipient = self.attempt.user().zip(self.token.kind.channel());
+        self.lacks_gateway = self.attempt.has_proven_password(&self.proofs)
+            && recipient.is_some_and(|(user, channel)| state.gateways_for(user, channel).next().is_none());
     }
 
     /// Whether the token is asked a question: a phone, or an email address by a link.
@@ -393,7 +403,11 @@ impl SendCode {
         let Some(user) = self.attempt.user().filter(|_| self.attempt.plan.has_prompts) else {
             return self.attempt.fail(Failure::CodeSent);
         };
-        let prompt = sending::prompt(&self.attempt, self.factor, &self.proofs, Sent::Code(&self.token));
+        let sent = match self.lacks_gateway {
+            true => Sent::Undeliverable(&self.token),
+            false => Sent::Code(&self.token),
+        };
+        let prompt = sending::prompt(&self.attempt, self.factor, &self.proofs, sent);
         let conversation = self.attempt.conversation_after_send(user, &self.proofs);
         Step::challenge(conversation, prompt)
     }

@@ -1,7 +1,7 @@
 //! Codes that are sent: one message per request, whichever node is asked, and none if the node that queued it has
 //! failed.
 
-use quorate_core::{Channel, Level, Report, Token, TokenKind};
+use quorate_core::{Channel, GatewaySettings, Level, Report, Token, TokenKind};
 
 use super::*;
 use crate::SendReason;
@@ -32,6 +32,26 @@ fn reports(gateway: &Gateway) -> Vec<Report> {
         _ => None,
     };
     gateway.world.replica.entries().into_iter().filter_map(report).collect()
+}
+
+#[tokio::test]
+async fn the_prompt_says_that_a_code_was_sent_only_if_its_channel_has_a_gateway() {
+    for (channel, start) in [
+        (Channel::Email, "The message cannot be sent."),
+        (Channel::Sms, "Enter the code that was sent"),
+    ] {
+        let (gateway, _) = with_mobile().await;
+        let settings = GatewaySettings {
+            name: "provider".into(),
+            channels: [channel].into(),
+            ..GatewaySettings::default()
+        };
+        let configured = &gateway.world.admin.configured;
+        configured.create_gateway(ROOT, settings, b"{}").await.unwrap();
+        let state = gateway.challenge().await;
+        let (_, prompt) = challenge(gateway.answer("alice", "sms", &state).await.decision);
+        assert!(prompt.starts_with(start), "{prompt}");
+    }
 }
 
 #[tokio::test]
