@@ -189,6 +189,8 @@ fn self_enrolled(site: &Site<'_>) -> Result<()> {
     page.body.must_have(["you added it after a weaker sign-in"])?;
     ensure!(crm.receive(&page)?.status() == "NoAuthnContext");
     site.explained("weak_login", "enrolled in a session weaker than")?;
+    let export = ["token", "export", "--format", "csv", "--user", "erin"];
+    site.node.exits_with(0, &export, "enrolled with only a password")?;
 
     site.node.cli("application change open --accept-self-enrolled true")?;
     states(&app, &app.tokens(browser, &[MFA])?, &json!({"acr": "mfa"}))?;

@@ -144,6 +144,7 @@ impl TokenExport {
         self.to.check(protection.is_none())?;
         let issuer = api.ask(endpoints::SHOW_POLICY, &[]).await?.issuer;
         let (mut tokens, mut all, mut without_seed, mut after) = (Vec::new(), 0, 0, None);
+        let mut has_self_enrolled = false;
         loop {
             let asked = ExportTokens {
                 user: self.user.clone(),
@@ -153,6 +154,7 @@ impl TokenExport {
             for one in &said.tokens {
                 let odd = || Failure::failed(format!("cannot read the node's answer about {}", one.id));
                 tokens.push(exported::token(one, &issuer).ok_or_else(odd)?);
+                has_self_enrolled |= one.ceiling.is_some();
             }
             all += said.tokens.len();
             without_seed += said.left_out;
@@ -164,6 +166,9 @@ impl TokenExport {
         let (text, written) = self.written(tokens, protection.as_ref())?;
         self.to.write(text.as_bytes())?;
         eprintln!("Exported {}.", counted(written, "token"));
+        if has_self_enrolled {
+            eprintln!("warning: after an import, tokens that were enrolled with only a password count as MFA");
+        }
         if all > written {
             let why = "only PSKC supports Yubico OTP,\ndisabled tokens, and tokens that are not valid yet";
             eprintln!("Omitted {}: {why}.", counted(all - written, "token"));

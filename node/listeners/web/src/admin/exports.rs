@@ -108,5 +108,6 @@ fn token(taken: &TokenExportRow) -> ExportedToken {
         enabled: token.standing == Standing::Enabled,
         valid_from_ms: token.valid_from_ms,
         expires_ms: token.expires_ms,
+        ceiling: token.ceiling.map(|strength| strength.acr().to_owned()),
     }
 }
