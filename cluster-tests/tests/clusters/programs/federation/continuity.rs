@@ -64,9 +64,15 @@ fn identifiers_and_signing_keys_survive_a_restore_and_grants_do_not() {
         };
         let used_s = otp::now_s() - 5;
         authenticate(&bank, used_s)?.json(200)?;
+        let plugin = DuoPlugin::create(&site, "campus")?;
 
         let file = cluster.folder().join("backup").display().to_string();
         site.node.quorate(&["backup", "create", &file])?;
+        // The backup does not know that this request was used. Its age follows from its expiry.
+        let mut claims = plugin.request("alicia");
+        claims["exp"] = json!(used_s + 300);
+        let request = plugin.sign(&claims);
+        ensure!(plugin.authorize(&mut site.browser(), &request)?.status == 200);
         let restored = Cluster::empty(Sources::LOOPBACK)?;
         let mut node = new_machine(&restored, site.node, None)?;
         node.quorate(&["restore", &file])?;
@@ -74,6 +80,9 @@ fn identifiers_and_signing_keys_survive_a_restore_and_grants_do_not() {
         let site = Site { node: &node };
         app.http = site.browser();
         ensure!(identity(&site, &app, &user)? == original);
+        plugin.authorize(&mut site.browser(), &request)?.stays(400)?;
+        site.explained("request_expired", "before the cluster was restored")?;
+        ensure!(plugin.ask(&mut site.browser(), "alicia")?.status == 200);
         (bank.http, agent.http) = (site.browser(), Browser::new(&node, "127.0.0.1"));
         authenticate(&bank, used_s)?.fails(401, "invalid_client")?;
         authenticate(&bank, otp::now_s())?.json(200)?;
