@@ -22,11 +22,12 @@ use crate::membership;
 use crate::node::Identity;
 use crate::ports::{Caller, Log, Space};
 use crate::previous_cluster::PreviousCluster;
+use crate::progress::{self, Blocked};
 use crate::rank::{Rank, ReluctanceGuard};
 use crate::service::on_this_runtime;
 use crate::shared::Shared;
 use crate::start::{self, Environment};
-use crate::status::{self, RaftStatus};
+use crate::status::{self, RaftStatus, Role};
 use crate::transport::serve;
 use crate::transport::wire::{Change, Request, Response};
 use crate::{Admission, Config, Machine, NodeInfo, PeerService, WallClock, absence, barrier, leases, limits};
@@ -463,10 +464,59 @@ impl Raft {
         erased.await.flatten().is_some()
     }
 
-    /// This node's current view.
+    /// This node's current view. It copies a lot, so frequent callers use the methods for single facts.
     #[must_use]
     pub fn status(&self) -> RaftStatus {
         status::collect(&self.owner.shared, self.owner.handle.metrics().num_alive_tasks())
+    }
+
+    /// This node's ID.
+    #[must_use]
+    pub fn id(&self) -> u64 {
+        self.owner.shared.id
+    }
+
+    /// See [`RaftStatus::role`].
+    #[must_use]
+    pub fn role(&self) -> Role {
+        status::role_of(self.owner.shared.metrics(|it| it.state))
+    }
+
+    /// See [`RaftStatus::leader`].
+    #[must_use]
+    pub fn leader(&self) -> Option<u64> {
+        self.owner.shared.leader()
+    }
+
+    /// See [`RaftStatus::has_quorum`].
+    #[must_use]
+    pub fn has_quorum(&self) -> bool {
+        status::has_quorum(&self.owner.shared)
+    }
+
+    /// Why this node cannot commit now.
+    #[must_use]
+    pub fn blocked(&self) -> Option<Blocked> {
+        progress::blocked(&self.owner.shared)
+    }
+
+    /// See [`RaftStatus::fatal`].
+    #[must_use]
+    pub fn fatal(&self) -> Option<String> {
+        status::fatal(&self.owner.shared)
+    }
+
+    /// See [`RaftStatus::nodes`].
+    #[must_use]
+    pub fn nodes(&self) -> BTreeMap<u64, NodeInfo> {
+        self.owner.shared.nodes()
+    }
+
+    /// Whether this node is among [`RaftStatus::learners`].
+    #[must_use]
+    pub fn is_learner(&self) -> bool {
+        let stored = self.owner.shared.membership();
+        stored.membership().non_write_voter_ids().any(|id| id == self.id())
     }
 
     /// This node's clock compared with the cluster's time, now.

@@ -267,7 +267,7 @@ impl Host for Process {
     fn report(&self) -> NodeReport {
         let status = self.0.status();
         NodeReport {
-            serves: CommitBlocker::of(&status).is_none(),
+            serves: CommitBlocker::of(&status.commit_status()).is_none(),
             clock_in_time: status.clock.in_time,
             disk_failing: status.disk.short || status.disk.stalled,
             ..NodeReport::default()

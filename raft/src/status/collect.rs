@@ -16,7 +16,7 @@ use crate::{NodeInfo, absence, progress};
 pub fn collect(shared: &Shared, tasks: usize) -> RaftStatus {
     let metrics = shared.metrics(Clone::clone);
     let membership = metrics.membership_config.membership();
-    let (farewell, reachable) = (shared.peers.farewell(), shared.peers.reachable());
+    let reachable = shared.peers.reachable();
     let blocked = shared.peers.each(|heard| heard.reachable()?.blocked()).into_iter();
     let is_recent = |id: &u64| shared.peers.pace(*id) != Pace::Rare;
     let told_links = reachable
@@ -26,8 +26,7 @@ pub fn collect(shared: &Shared, tasks: usize) -> RaftStatus {
     let last = metrics.last_log_index.unwrap_or(0);
     let replication = metrics.replication.unwrap_or_default();
     let lag = replication.into_iter().filter(|(id, _)| *id != shared.id);
-    let is_led = progress::is_led(shared);
-    let distrusted = !is_led && shared.network.meets_another_ca();
+    let distrusted = !progress::is_led(shared) && shared.network.meets_another_ca();
     RaftStatus {
         id: shared.id,
         role: role_of(metrics.state),
@@ -49,7 +48,7 @@ pub fn collect(shared: &Shared, tasks: usize) -> RaftStatus {
         lag: lag
             .map(|(id, at)| (id, last.saturating_sub(at.map_or(0, |at| at.index))))
             .collect(),
-        has_quorum: is_led || shared.disk.standing().majority_short,
+        has_quorum: has_quorum(shared),
         blocked: blocked
             .filter(|(id, _)| is_recent(id))
             .chain(progress::blocked(shared).map(|why| (shared.id, why)))
@@ -61,7 +60,7 @@ pub fn collect(shared: &Shared, tasks: usize) -> RaftStatus {
         in_conflict: in_conflict(shared),
         down_since_ms: absence::down_since_ms(shared),
         datagram_bytes: shared.peers.each(Heard::datagram_bytes),
-        removed: farewell.is_some(),
+        removed: shared.peers.farewell().is_some(),
         introductions: reachable
             .into_iter()
             .map(|(id, seen)| (id, seen.introduction))
@@ -84,19 +83,22 @@ pub fn collect(shared: &Shared, tasks: usize) -> RaftStatus {
         tasks,
         diverged: shared.digests.diverged().is_some(),
         others_diverged: shared.digests.others_diverged().into_keys().collect(),
-        fatal: match shared.digests.diverged() {
-            Some(why) => Some(why.to_owned()),
-            None if farewell.is_some() => farewell.map(str::to_owned),
-            None => shared
-                .restart_reason
-                .get()
-                .cloned()
-                .or(metrics.running_state.err().map(|fatal| fatal.to_string())),
-        },
+        fatal: fatal(shared),
     }
 }
 
-fn role_of(state: ServerState) -> Role {
+pub fn has_quorum(shared: &Shared) -> bool {
+    progress::is_led(shared) || shared.disk.standing().majority_short
+}
+
+pub fn fatal(shared: &Shared) -> Option<String> {
+    let why = shared.digests.diverged().or(shared.peers.farewell());
+    why.map(str::to_owned)
+        .or_else(|| shared.restart_reason.get().cloned())
+        .or_else(|| shared.metrics(|it| it.running_state.as_ref().err().map(ToString::to_string)))
+}
+
+pub fn role_of(state: ServerState) -> Role {
     match state {
         ServerState::Learner => Role::Learner,
         ServerState::Follower => Role::Follower,
@@ -115,7 +117,6 @@ fn in_conflict(shared: &Shared) -> Vec<u64> {
 }
 
 fn round_trips(shared: &Shared) -> BTreeMap<u64, u64> {
-    let seen = shared.peers.answering().into_iter();
-    seen.map(|(id, seen)| (id, u64::try_from(seen.round_trip.as_micros()).unwrap_or(u64::MAX)))
-        .collect()
+    let micros = |heard: &Heard| Some(u64::try_from(heard.answering()?.round_trip.as_micros()).unwrap_or(u64::MAX));
+    shared.peers.each(micros)
 }

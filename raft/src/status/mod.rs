@@ -12,7 +12,7 @@ use quorate_storage::LogId;
 use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 
-pub use self::collect::collect;
+pub use self::collect::{collect, fatal, has_quorum, role_of};
 use crate::disk::DiskStatus;
 use crate::fence::ClockStatus;
 use crate::{NodeInfo, limits};

@@ -61,7 +61,11 @@ impl Meter {
     }
 
     fn median_of(&self, newest: usize) -> Duration {
-        let mut sorted: Vec<Duration> = self.round_trips.iter().take(newest).copied().collect();
+        let mut buffer = [Duration::ZERO; limits::SHOWN_PROBES];
+        let sorted = &mut buffer[..newest.min(self.round_trips.len())];
+        for (slot, round_trip) in sorted.iter_mut().zip(&self.round_trips) {
+            *slot = *round_trip;
+        }
         sorted.sort_unstable();
         sorted.get(sorted.len() / 2).copied().unwrap_or_default()
     }

@@ -166,7 +166,10 @@ impl Peers {
     pub fn each<T>(&self, read: impl Fn(&Heard) -> Option<T>) -> BTreeMap<u64, T> {
         let peers = self.peers.read();
         let found = peers.iter().map(|(id, peer)| Some((*id, read(&peer.path.heard())?)));
-        found.flatten().collect()
+        // `collect` would first copy them into a vector, to sort them.
+        let mut all = BTreeMap::new();
+        all.extend(found.flatten());
+        all
     }
 
     /// The last probe of each peer that has ever answered.
@@ -239,15 +242,16 @@ impl Peers {
 
     /// This node's links to the peers that are reachable. Nothing depends on those between learners.
     pub fn links(&self) -> Vec<LinkStatus> {
-        let state = |heard: &Heard| heard.link_state().filter(|_| heard.weight != Weight::BetweenLearners);
-        let states = self.each(state).into_iter();
-        states
-            .map(|(to, state)| LinkStatus {
+        let link = |(to, peer): (&u64, &Peer)| {
+            let heard = peer.path.heard();
+            let state = heard.link_state().filter(|_| heard.weight != Weight::BetweenLearners)?;
+            Some(LinkStatus {
                 from: self.id,
-                to,
+                to: *to,
                 state,
             })
-            .collect()
+        };
+        self.peers.read().iter().filter_map(link).collect()
     }
 
     /// The peers that this node has not reached for `time` or longer, and how long each has been silent. A learner

@@ -5,6 +5,9 @@ use x509_parser::parse_x509_certificate;
 /// The holder's own certificate first, and each issuer after a certificate that names it. A root comes before its
 /// cross-signed copy, and unrelated certificates come last. Signatures are not checked.
 pub fn sorted_chain<T: AsRef<[u8]> + Clone>(ders: &[T]) -> Vec<T> {
+    if ders.len() < 2 {
+        return ders.to_vec();
+    }
     let parsed = ders.iter().map(|der| parse_x509_certificate(der.as_ref()).ok());
     let all = Vec::from_iter(parsed.flatten().map(|(_, certificate)| certificate));
     if all.len() != ders.len() {

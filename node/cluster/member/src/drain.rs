@@ -67,7 +67,7 @@ impl Steps {
     /// Drains up to the point where the listeners can close; they finish their logins themselves.
     pub async fn before_stop(&self, raft: &Raft) -> Option<ReluctanceGuard> {
         self.drain.advance(|_| true, DrainStage::Stopping);
-        if raft.status().fatal.is_some() {
+        if raft.fatal().is_some() {
             return None;
         }
         self.wait_for_balancers(raft).await;

@@ -59,11 +59,10 @@ pub async fn take_part(
 
 /// Whether this node is a learner that should vote. One that is being removed or replaced should not.
 fn is_promoted(raft: &Raft, state: &State) -> bool {
-    let status = raft.status();
-    let id = NodeId(status.id);
+    let id = NodeId(raft.id());
     let last = state.cluster().and_then(|cluster| cluster.replacement);
     let is_replaced = last.is_some_and(|last| last.damaged == id && state.node(last.successor).is_some());
-    status.learners.contains(&status.id) && state.node(id).is_some_and(|node| !node.replica) && !is_replaced
+    raft.is_learner() && state.node(id).is_some_and(|node| !node.replica) && !is_replaced
 }
 
 /// Follows the log as a learner until this node is chosen to replace a voter.
@@ -115,13 +114,16 @@ async fn enter(raft: &Raft, peers: &BTreeMap<u64, NodeInfo>) {
 pub async fn complete_replacements(raft: Raft, administrator: Arc<Administrator>) {
     loop {
         jobs::pause(REPLACEMENTS_INTERVAL).await;
+        if raft.leader() != Some(raft.id()) {
+            continue;
+        }
         let status = raft.status();
         let replacement = administrator.state().cluster().and_then(|cluster| cluster.replacement);
         let votes = |node: NodeId| status.voters.contains(&node.0);
         // The successor of a damaged spare or replica has the same role, and does not vote.
         let is_member = |node: NodeId| status.nodes.contains_key(&node.0);
         let is_due = |last: &Replacement| !last.completed && is_member(last.successor) && !votes(last.damaged);
-        let Some(last) = replacement.filter(is_due).filter(|_| status.leader == Some(status.id)) else {
+        let Some(last) = replacement.filter(is_due) else {
             continue;
         };
         match administrator.cluster.complete_replacement(last.successor).await {
@@ -140,7 +142,7 @@ pub async fn complete_replacements(raft: Raft, administrator: Arc<Administrator>
 pub async fn keep_peers(raft: Raft, data_dir: Arc<DataDir>) {
     let mut kept = BTreeMap::new();
     loop {
-        let nodes = raft.status().nodes;
+        let nodes = raft.nodes();
         if !nodes.is_empty() && nodes != kept {
             match identity::keep_peers(data_dir.root(), &nodes) {
                 Ok(()) => kept = nodes,

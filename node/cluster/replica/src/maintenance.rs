@@ -43,8 +43,7 @@ pub trait SegmentPeers: Send + Sync + 'static {
 #[async_trait]
 impl SegmentPeers for Raft {
     fn others(&self) -> Vec<u64> {
-        let status = self.status();
-        status.nodes.keys().copied().filter(|id| *id != status.id).collect()
+        self.nodes().into_keys().filter(|id| *id != self.id()).collect()
     }
 
     async fn ask(&self, node: u64, question: Bytes) -> Option<Bytes> {
@@ -57,8 +56,7 @@ impl SegmentPeers for Raft {
     }
 
     async fn first_kept_by_leader(&self) -> Option<u64> {
-        let status = self.status();
-        let leader = status.leader.filter(|leader| *leader != status.id)?;
+        let leader = self.leader().filter(|leader| *leader != self.id())?;
         let deadline = Instant::now() + CARE_INTERVAL;
         let answer = Raft::ask(self, leader, Topic::FirstKept.question(&[]), deadline).await?;
         answer[..].try_into().ok().map(u64::from_be_bytes)

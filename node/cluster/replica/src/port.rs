@@ -8,8 +8,8 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use quorate_app::nodes::Peers;
 use quorate_app::{
-    Blocked, ClockStatus, ClusterStatus, DeadlineExceeded, DiskStatus, LinkState, Member, MemberKind, NetworkStatus,
-    NodeLink, ProposalCounts, ProposeError, Proposed, Replica, Role,
+    Blocked, ClockStatus, ClusterStatus, CommitStatus, DeadlineExceeded, DiskStatus, LinkState, Member, MemberKind,
+    NetworkStatus, NodeLink, ProposalCounts, ProposeError, Proposed, Replica, Role,
 };
 use quorate_core::{Command, Level, NodeId, Outcome, Refusal, Release, State};
 use quorate_raft::{BarrierError, Raft, RaftStatus};
@@ -147,6 +147,18 @@ impl Replica for ClusterReplica {
 
     fn status(&self) -> ClusterStatus {
         seen_by_use_cases(self.raft.status(), &self.published.state(), &self.release)
+    }
+
+    fn leader_id(&self) -> Option<NodeId> {
+        self.raft.leader().map(NodeId)
+    }
+
+    fn commit_status(&self) -> CommitStatus {
+        CommitStatus {
+            has_quorum: self.raft.has_quorum(),
+            blocked: self.raft.blocked().map(blocked_of),
+            disk: disk_of(self.raft.disk()),
+        }
     }
 
     fn clock(&self) -> ClockStatus {

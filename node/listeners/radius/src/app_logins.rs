@@ -100,14 +100,14 @@ impl Logins for AppLogins {
             };
             return Some(why.to_string());
         }
-        let status = self.replica.status();
+        let status = self.replica.commit_status();
         if let Some(standstill) = CommitBlocker::of(&status) {
             return Some(standstill.to_string());
         }
         if self.replica.is_cut_off() {
             return Some(msg::isolation_waits_for_link().to_string());
         }
-        let ahead = TimeAhead::of(&self.replica.state(), &status, self.clock.now_ms());
+        let ahead = TimeAhead::at(&*self.replica, self.clock.now_ms());
         ahead.map(|ahead| ahead.to_string())
     }
 

@@ -45,7 +45,7 @@ pub(crate) async fn confirm(State(site): State<Site>, request: Request, next: Ne
         Err(_) => {
             let mut response = next.run(request).await;
             // A change may have waited out an election, and is then as current as any other.
-            if is_read || (response.status().is_success() && !site.replica.status().has_quorum) {
+            if is_read || (response.status().is_success() && !site.replica.commit_status().has_quorum) {
                 let mark = HeaderValue::from_static("1");
                 response.headers_mut().insert(UNCONFIRMED_HEADER, mark);
             }
@@ -56,13 +56,13 @@ pub(crate) async fn confirm(State(site): State<Site>, request: Request, next: Ne
 
 /// Succeeds once this node is known to have applied everything that is committed.
 pub(crate) async fn ask_quorum(site: &Site, is_export: bool) -> Result<(), ProposeError> {
-    let status = site.replica.status();
+    let (status, leader) = (site.replica.commit_status(), site.replica.leader_id());
     // An export makes a request for each segment, and must not wait that often for a full disk.
     if !status.has_quorum || (is_export && status.disk.short) {
         return Err(ProposeError::NoLeader);
     }
     match site.replica.barrier(Instant::now() + limits::CONFIRM_STATE).await {
-        Err(ProposeError::DiskFull) if status.leader.is_some() => Ok(()),
+        Err(ProposeError::DiskFull) if leader.is_some() => Ok(()),
         confirmed => confirmed.map(drop),
     }
 }
@@ -76,7 +76,7 @@ pub(crate) async fn wait_for_lease_holders(State(site): State<Site>, request: Re
     let can_acknowledge = response.status().is_success() || response.status() == StatusCode::NOT_FOUND;
     let has_had_leases = || site.replica.state().cluster_settings().sites.local_reads.is_some();
     // Without a quorum, the response is marked as unconfirmed.
-    if !(is_change && can_acknowledge && has_had_leases() && site.replica.status().has_quorum) {
+    if !(is_change && can_acknowledge && has_had_leases() && site.replica.commit_status().has_quorum) {
         return response;
     }
     let deadline = Instant::now() + limits::LEASE_HOLDERS;

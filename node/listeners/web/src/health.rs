@@ -70,7 +70,7 @@ pub(crate) async fn servez(State(site): State<Site>, Extension(peer): Extension<
 pub(crate) async fn is_ready(site: &Site) -> bool {
     // As on the socket, because a scrape is no promise to a balancer.
     let peer = Peer::Unix { uid: 0 };
-    site.replica.status().can_commit() && checks_for(site, peer).await.iter().all(|check| check.ok)
+    site.replica.commit_status().can_commit() && checks_for(site, peer).await.iter().all(|check| check.ok)
 }
 
 async fn checks_for(site: &Site, peer: Peer) -> Vec<Check> {

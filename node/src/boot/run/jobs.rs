@@ -64,7 +64,7 @@ pub(super) fn start(
         complete_replacements(stack.raft.clone(), administrator.clone()),
     );
     let raft = stack.raft.clone();
-    let is_leader = move || raft.status().role == Role::Leader;
+    let is_leader = move || raft.role() == Role::Leader;
     background.spawn(Job::Synchronisation, synchronise(is_leader, administrator));
     let peers = Arc::new(stack.raft.clone());
     let maintenance = ArchiveMaintenance::new(stack.archive.clone(), stack.published.clone(), peers);
@@ -82,7 +82,7 @@ pub(super) fn start(
     background.spawn(Job::Sessions, parts.radius_accounting.clone().send_disconnects());
     let time = TimeKeeper::new(replica.clone(), parts.audit.clone(), clock, node, limits::TIME_PATIENCE);
     background.spawn(Job::Clock, async move { time.run().await });
-    background.spawn(Job::Membership, quorate_app::nodes::audit_moves(replica.clone()));
+    background.spawn(Job::Membership, quorate_app::nodes::audit_moves(replica.clone(), node));
     background.spawn(
         Job::RevocationLists,
         quorate_app::refresh_revocation_lists(replica.clone(), Arc::new(ListDownloader(parts.key_ring.clone()))),

@@ -238,7 +238,7 @@ impl Node {
 
     fn ready(&self) -> Ready {
         Ready {
-            node_id: self.stack.raft.status().id,
+            node_id: self.stack.raft.id(),
             radius: self.radius.addresses().to_vec(),
             https: self.http.addresses.clone(),
             cluster: self.stack.raft.local_addr(),
@@ -289,7 +289,7 @@ impl Node {
 /// Waits until consensus has stopped, and returns the reason.
 async fn consensus_ended(stack: &Stack) -> String {
     loop {
-        if let Some(why) = stack.raft.status().fatal {
+        if let Some(why) = stack.raft.fatal() {
             return why;
         }
         sleep(HEALTH_INTERVAL).await;

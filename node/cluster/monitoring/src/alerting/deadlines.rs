@@ -26,7 +26,7 @@ pub(super) type Subjects = Vec<(String, Message)>;
 /// Keeps the subjects current. Never returns.
 pub(super) async fn keep(process: Arc<Process>, raft: Raft, current: watch::Sender<Subjects>) {
     loop {
-        let (started, leads) = (Instant::now(), raft.status().role == Role::Leader);
+        let (started, leads) = (Instant::now(), raft.role() == Role::Leader);
         if !leads {
             current.send_replace(Vec::new());
         } else if let Ok(subjects) = process.outside.administrator.bulk.deadline_alerts().await {

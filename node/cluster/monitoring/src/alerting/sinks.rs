@@ -33,7 +33,7 @@ impl Sinks {
     /// The start of links to the manual. Without a quorum, a load balancer at the cluster's address may serve nothing.
     pub(super) fn console_url(&self) -> String {
         match self.replica.state().console().urls.first() {
-            Some(url) if self.replica.status().has_quorum => url.to_string(),
+            Some(url) if self.replica.commit_status().has_quorum => url.to_string(),
             _ => self.own_console.clone(),
         }
     }

@@ -170,7 +170,7 @@ impl Administrator {
     /// Whether lack of disk space, here or on other nodes, keeps this node from serving.
     #[must_use]
     pub fn lacks_space(&self) -> bool {
-        let disk = self.submitter.replica.status().disk;
+        let disk = self.submitter.replica.commit_status().disk;
         disk.short || disk.majority_short
     }
 }

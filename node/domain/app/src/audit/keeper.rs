@@ -59,7 +59,7 @@ impl AuditKeeper {
         for segments in [Some(checkpoint), newest].into_iter().flatten() {
             commands.extend(self.signature_due(segments));
         }
-        if self.replica.status().leader == Some(self.node) {
+        if self.replica.leader_id() == Some(self.node) {
             let now_ms = state.deletion_time_ms(self.clock.now_ms().max(state.stamp().ms));
             let first_segment = audit.kept_by(state.retention(), now_ms, state.level());
             if first_segment > checkpoint {

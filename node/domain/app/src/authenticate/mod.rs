@@ -231,11 +231,11 @@ impl Authenticator {
         let (Silence::NoQuorum | Silence::Unknown | Silence::Late | Silence::Overloaded) = seen else {
             return seen;
         };
-        let status = self.deps.replica.status();
+        let status = self.deps.replica.commit_status();
         if let Some(standstill) = crate::CommitBlocker::of(&status) {
             return standstill.silence();
         }
-        match crate::TimeAhead::of(&self.deps.state(), &status, self.deps.now_ms()) {
+        match crate::TimeAhead::at(&*self.deps.replica, self.deps.now_ms()) {
             Some(_) => Silence::LogTime,
             None => seen,
         }

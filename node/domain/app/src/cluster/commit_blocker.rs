@@ -1,6 +1,6 @@
 //! Why a node cannot get anything into the log. Timeouts and full queues are only its symptoms.
 
-use crate::{ClusterStatus, Silence};
+use crate::{CommitStatus, Silence};
 
 /// What keeps every login and change at this node from being committed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -19,7 +19,7 @@ pub enum CommitBlocker {
 impl CommitBlocker {
     /// The cause, if there is one.
     #[must_use]
-    pub fn of(status: &ClusterStatus) -> Option<Self> {
+    pub fn of(status: &CommitStatus) -> Option<Self> {
         let causes = [
             (status.disk.short, Self::DiskFull),
             (status.disk.majority_short, Self::OtherDisksFull),

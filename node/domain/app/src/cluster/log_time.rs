@@ -23,7 +23,7 @@ use crate::administer::common_level;
 use crate::audit::AuditReader;
 use crate::cluster::jobs;
 use crate::limits;
-use crate::ports::{Clock, ClusterStatus, Replica};
+use crate::ports::{Clock, ClockStatus, ClusterStatus, Replica};
 
 /// The log's time is so far ahead of the clocks that no login is answered.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -52,7 +52,21 @@ impl TimeAhead {
     /// Compares the log's time with the cluster's clocks. `now_ms` is this node's clock.
     #[must_use]
     pub fn of(state: &State, status: &ClusterStatus, now_ms: u64) -> Option<TimeAhead> {
-        let clock = status.clock;
+        Self::compare(state, status.clock, now_ms, || {
+            TimeRemedy::by_level(state.level(), status)
+        })
+    }
+
+    /// The same for a caller that has no status. It collects one only if the log's time is ahead.
+    #[must_use]
+    pub fn at(replica: &dyn Replica, now_ms: u64) -> Option<TimeAhead> {
+        let state = replica.state();
+        Self::compare(&state, replica.clock(), now_ms, || {
+            TimeRemedy::by_level(state.level(), &replica.status())
+        })
+    }
+
+    fn compare(state: &State, clock: ClockStatus, now_ms: u64, remedy: impl FnOnce() -> TimeRemedy) -> Option<Self> {
         let right_ms = now_ms.saturating_add_signed(clock.ahead_ms.unwrap_or(0).saturating_neg());
         let until_ms = state.stamp().ms;
         let by_ms = until_ms.saturating_sub(right_ms);
@@ -60,7 +74,7 @@ impl TimeAhead {
             by_ms,
             until_ms,
             remedy: match clock.agreed && right_ms >= limits::EARLIEST_MS {
-                true => TimeRemedy::by_level(state.level(), status),
+                true => remedy(),
                 false => TimeRemedy::SetClocks,
             },
         })
@@ -155,7 +169,7 @@ impl TimeKeeper {
             };
             if let Some((wrong_ms, since)) = ahead_since
                 && since.elapsed() >= self.patience
-                && self.replica.status().leader == Some(self.node)
+                && self.replica.leader_id() == Some(self.node)
             {
                 self.turn_back(wrong_ms).await;
             }
@@ -164,8 +178,8 @@ impl TimeKeeper {
 
     /// Counts one round, and proposes a note if one is due.
     async fn note_running_time(&self) {
-        let (state, status) = (self.replica.state(), self.replica.status());
-        if !state.level().has(LevelRule::DeletionPause) || status.leader != Some(self.node) {
+        let state = self.replica.state();
+        if !state.level().has(LevelRule::DeletionPause) || self.replica.leader_id() != Some(self.node) {
             return self.unnoted_ms.store(0, Ordering::Relaxed);
         }
         let (round_ms, step_ms) = (
@@ -174,7 +188,8 @@ impl TimeKeeper {
         );
         let unnoted_ms = self.unnoted_ms.fetch_add(round_ms, Ordering::Relaxed) + round_ms;
         // Otherwise frequent changes of the leader would look like a jump, and a real one would be reported late.
-        let is_log_old = status.clock.in_time && self.clock.now_ms().saturating_sub(state.stamp().ms) > step_ms;
+        let is_log_old =
+            self.clock.now_ms().saturating_sub(state.stamp().ms) > step_ms && self.replica.status().clock.in_time;
         if unnoted_ms < step_ms && !is_log_old {
             return;
         }
@@ -195,7 +210,7 @@ impl TimeKeeper {
     }
 
     fn ahead(&self) -> Option<TimeAhead> {
-        TimeAhead::of(&self.replica.state(), &self.replica.status(), self.clock.now_ms())
+        TimeAhead::at(&*self.replica, self.clock.now_ms())
     }
 
     async fn turn_back(&self, wrong_ms: u64) {

@@ -30,7 +30,7 @@ impl IdentityProvider {
 
     async fn watch_quorum(&self) {
         loop {
-            let (status, from_ms) = (self.deps.replica.status(), self.now_ms());
+            let (status, from_ms) = (self.deps.replica.commit_status(), self.now_ms());
             let is_down = CommitBlocker::of(&status).is_some() || self.deps.keys.is_empty();
             jobs::pause(limits::KEEPER_INTERVAL).await;
             if is_down {
@@ -40,7 +40,7 @@ impl IdentityProvider {
     }
 
     fn is_leader(&self) -> bool {
-        !self.deps.keys.is_empty() && self.deps.replica.status().leader == Some(self.deps.node)
+        !self.deps.keys.is_empty() && self.deps.replica.leader_id() == Some(self.deps.node)
     }
 
     /// A node that becomes the leader starts at once, so frequent restarts cannot postpone a refresh forever.

@@ -39,7 +39,7 @@ pub use notifier::{
     Preview, Reach, ReadGateway, SendReason, ShownGateway, WrittenText,
 };
 pub use statistics::{ActiveUsers, LoginCount, LoginStatistics, StatisticsStatus};
-pub use status::{ClockStatus, ClusterStatus, DiskStatus, Member, MemberKind, ProposalCounts, Role};
+pub use status::{ClockStatus, ClusterStatus, CommitStatus, DiskStatus, Member, MemberKind, ProposalCounts, Role};
 pub use upstream::{UpstreamPassword, UpstreamReply, UpstreamRequest, Upstreams};
 pub use web_push::{PushOutcome, Subscription, WebPush};
 
@@ -112,8 +112,18 @@ pub trait Replica: Send + Sync + 'static {
         std::time::Duration::ZERO
     }
 
-    /// The consensus status as this node currently sees it.
+    /// The consensus status as this node currently sees it. It copies every member, so it is costly.
     fn status(&self) -> ClusterStatus;
+
+    /// The leader in [`Self::status`]. A running node answers this without collecting the rest.
+    fn leader_id(&self) -> Option<NodeId> {
+        self.status().leader
+    }
+
+    /// Whether this node can commit. A running node answers this without collecting the rest of [`Self::status`].
+    fn commit_status(&self) -> CommitStatus {
+        self.status().commit_status()
+    }
 
     /// This node's clock compared with the cluster's. Cheap: every login calls it.
     fn clock(&self) -> ClockStatus;

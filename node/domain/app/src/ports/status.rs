@@ -44,7 +44,16 @@ impl ClusterStatus {
 
     #[must_use]
     pub fn can_commit(&self) -> bool {
-        self.has_quorum && self.blocked().is_none()
+        self.commit_status().can_commit()
+    }
+
+    #[must_use]
+    pub fn commit_status(&self) -> CommitStatus {
+        CommitStatus {
+            has_quorum: self.has_quorum,
+            blocked: self.blocked(),
+            disk: self.disk,
+        }
     }
 
     /// The members to offer to a device or an agent. A replica serves only its own site, so it is offered only by
@@ -59,6 +68,21 @@ impl ClusterStatus {
     #[must_use]
     pub fn count_without_replicas(&self) -> usize {
         self.members.iter().filter(|it| it.kind != MemberKind::Replica).count()
+    }
+}
+
+/// The part of [`ClusterStatus`] that says whether this node can commit.
+#[derive(Debug, Clone, Copy)]
+pub struct CommitStatus {
+    pub has_quorum: bool,
+    pub blocked: Option<super::Blocked>,
+    pub disk: DiskStatus,
+}
+
+impl CommitStatus {
+    #[must_use]
+    pub fn can_commit(&self) -> bool {
+        self.has_quorum && self.blocked.is_none()
     }
 }
 

@@ -199,7 +199,7 @@ impl Sessions {
 
     /// Whether this node has been without a quorum for longer than an election takes.
     pub async fn is_quorum_lost(&self) -> bool {
-        !self.deps.replica.status().has_quorum && self.confirmed_state().await.is_err()
+        !self.deps.replica.commit_status().has_quorum && self.confirmed_state().await.is_err()
     }
 
     fn resume_in(

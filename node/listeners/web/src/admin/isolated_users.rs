@@ -56,7 +56,8 @@ pub(super) async fn unlock(call: &Call<Nothing>) -> Result<Option<Arc<User>>, Fa
     if call.expected.is_some_and(|revision| revision != user.revision) {
         return Err(AdminError::Conflict.into());
     }
-    let is_in_cluster = call.site.replica.status().can_commit() && call.site.replica.state().user(user.id).is_some();
+    let is_in_cluster =
+        call.site.replica.commit_status().can_commit() && call.site.replica.state().user(user.id).is_some();
     match isolator.unlock(user.id, uid).await {
         Ok(()) | Err(IsolationError::LevelTooLow) if is_in_cluster => Ok(None),
         unlocked => Ok(unlocked.map(|()| Some(user))?),

@@ -26,7 +26,7 @@ impl BulkActions {
     pub async fn send_on_schedule(self) {
         loop {
             jobs::pause(limits::REMINDER_POLL).await;
-            if self.submitter.replica.status().leader != Some(self.submitter.node) || self.submitter.keys.is_empty() {
+            if self.submitter.replica.leader_id() != Some(self.submitter.node) || self.submitter.keys.is_empty() {
                 continue;
             }
             // A new leader may not have applied its log yet, and would find nothing due.

@@ -115,7 +115,7 @@ impl PendingKeeper {
     }
 
     fn overdue(&self) -> Vec<PendingId> {
-        if self.replica.status().leader != Some(self.node) {
+        if self.replica.leader_id() != Some(self.node) {
             return Vec::new();
         }
         let state = self.replica.state();

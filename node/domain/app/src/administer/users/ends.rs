@@ -18,7 +18,7 @@ impl Users {
         loop {
             jobs::pause(limits::ACCOUNT_END_POLL).await;
             // A sealed node could not address the warnings.
-            if self.submitter.replica.status().leader != Some(self.submitter.node) || self.submitter.keys.is_empty() {
+            if self.submitter.replica.leader_id() != Some(self.submitter.node) || self.submitter.keys.is_empty() {
                 continue;
             }
             if let Err(error) = self.advance_ends().await {

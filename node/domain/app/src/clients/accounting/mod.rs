@@ -87,7 +87,7 @@ impl Accounting {
         &self,
         state: &'a State,
     ) -> impl Iterator<Item = (RadiusSessionId, &'a Arc<RadiusSession>)> + use<'a> {
-        let is_leader = !self.deps.keys.is_empty() && self.deps.replica.status().leader == Some(self.deps.node);
+        let is_leader = !self.deps.keys.is_empty() && self.deps.replica.leader_id() == Some(self.deps.node);
         let due = state.due_disconnects(u64::MAX).take_while(move |_| is_leader);
         due.filter_map(|(_, id)| Some((id, state.radius_session(id)?)))
     }

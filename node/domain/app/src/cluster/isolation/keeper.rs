@@ -37,7 +37,7 @@ impl Isolator {
     async fn watch_link(&self) {
         let mut lost = None;
         loop {
-            let (status, now) = (self.deps.cluster.status(), Instant::now());
+            let (status, now) = (self.deps.cluster.commit_status(), Instant::now());
             lost = (!status.has_quorum).then(|| lost.unwrap_or(now));
             {
                 let mut view = self.view.write();
@@ -52,11 +52,13 @@ impl Isolator {
         let (mut renewals, mut rebuilt) = (Renewals::default(), None);
         let mut part_bytes = *limits::JOURNAL_PART_BYTES.start();
         loop {
-            let (status, revision) = (self.deps.cluster.status(), self.deps.cluster.state().revision());
+            let cluster = &self.deps.cluster;
+            let (can_commit, revision) = (cluster.commit_status().can_commit(), cluster.state().revision());
             let current = self.view.read().isolation.clone();
             let mut not_started = None;
             match current {
                 Some(current) => {
+                    let status = cluster.status();
                     self.review(&status, &mut rebuilt).await;
                     let is_good = self.return_in(&status, current.start) == Some(Duration::ZERO);
                     let returns = status.can_commit() && (is_good || !self.is_serving());
@@ -65,7 +67,7 @@ impl Isolator {
                         continue;
                     }
                 }
-                None if !status.can_commit() => not_started = self.begin(&status).await.err(),
+                None if !can_commit => not_started = self.begin(&cluster.status()).await.err(),
                 None if self.make_journal_usable().await => {
                     self.renew(&mut renewals).await;
                     self.lift_needless_bars().await;

@@ -47,7 +47,9 @@ pub use self::logins::{IsolatedLogins, JournalRecords};
 use self::outages::Outages;
 pub use self::status::{IsolationError, IsolationStatus, Stop};
 use crate::limits;
-use crate::ports::{Clock, ClockStatus, ClusterStatus, DeadlineExceeded, Entropy, ProposeError, Proposed, Replica};
+use crate::ports::{
+    Clock, ClockStatus, ClusterStatus, CommitStatus, DeadlineExceeded, Entropy, ProposeError, Proposed, Replica,
+};
 
 /// The log index of a result that is not in the log. Every node has applied it.
 const FORK_INDEX: u64 = 0;
@@ -289,7 +291,7 @@ impl Replica for Isolator {
             let view = self.view.read();
             (view.serving().is_some(), view.is_long_without_quorum)
         };
-        is_serving || (is_long && !self.deps.cluster.status().has_quorum)
+        is_serving || (is_long && !self.deps.cluster.commit_status().has_quorum)
     }
 
     /// A bar also holds after the node has stopped serving, until the cluster has its journal.
@@ -305,6 +307,14 @@ impl Replica for Isolator {
 
     fn status(&self) -> ClusterStatus {
         self.deps.cluster.status()
+    }
+
+    fn leader_id(&self) -> Option<NodeId> {
+        self.deps.cluster.leader_id()
+    }
+
+    fn commit_status(&self) -> CommitStatus {
+        self.deps.cluster.commit_status()
     }
 
     fn clock(&self) -> ClockStatus {

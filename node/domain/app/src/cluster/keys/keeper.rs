@@ -41,7 +41,7 @@ impl Keys {
             if key != keys.current {
                 (key, since, is_resealed) = (keys.current, Instant::now(), false);
             }
-            if self.deps.replica.status().leader != Some(self.deps.node) || self.deps.keys.current_id().0 != key {
+            if self.deps.replica.leader_id() != Some(self.deps.node) || self.deps.keys.current_id().0 != key {
                 continue;
             }
             if !is_resealed {
@@ -63,7 +63,7 @@ impl Keys {
             };
             if erased == Some(keys.current) {
                 let _ = self.step(keys.current, KeyStep::Cleaned).await;
-            } else if !self.deps.replica.status().disk.short && self.port.erase_history().await {
+            } else if !self.deps.replica.commit_status().disk.short && self.port.erase_history().await {
                 erased = Some(keys.current);
             }
         }

@@ -3,18 +3,21 @@
 use std::sync::Arc;
 
 use quorate_core::command::NoteAddress;
-use quorate_core::{Command, Level};
+use quorate_core::{Command, Level, NodeId};
 use tokio::time::Instant;
 
 use crate::cluster::jobs;
-use crate::{Member, Replica, Role, limits};
+use crate::{Member, Replica, limits};
 
 /// While this node leads, copies each member's address from the membership into the state. Never returns.
-pub async fn audit_moves(replica: Arc<dyn Replica>) {
+pub async fn audit_moves(replica: Arc<dyn Replica>, own: NodeId) {
     loop {
         jobs::pause(limits::ADDRESS_CHECK).await;
+        if replica.leader_id() != Some(own) {
+            continue;
+        }
         let (status, state) = (replica.status(), replica.state());
-        if status.role != Role::Leader || state.level() < Level::FOURTH {
+        if state.level() < Level::FOURTH {
             continue;
         }
         let is_new = |member: &&Member| {
@@ -25,7 +28,7 @@ pub async fn audit_moves(replica: Arc<dyn Replica>) {
             let command = Command::NoteAddress(NoteAddress {
                 node: member.id,
                 address: member.cluster.as_str().into(),
-                by: status.node,
+                by: own,
             });
             // After a failure, the next check finds the same difference.
             let deadline = Instant::now() + limits::ADMINISTRATION_DEADLINE;

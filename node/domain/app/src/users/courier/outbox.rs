@@ -70,7 +70,7 @@ impl Courier {
         loop {
             let pause = self.send_next(&mut retries).await;
             let has_unsent = retries.keys().any(|id| self.deps.state().notice(*id).is_some());
-            if has_unsent && self.deps.replica.status().leader == Some(self.deps.node) {
+            if has_unsent && self.deps.replica.leader_id() == Some(self.deps.node) {
                 jobs::fail(msg::notices_not_sent());
             }
             jobs::pause(pause.unwrap_or(limits::NOTICE_POLL)).await;
@@ -80,7 +80,7 @@ impl Courier {
     /// Returns how long to wait before the next one; none if there was nothing to send.
     async fn send_next(&self, retries: &mut Retries) -> Option<Duration> {
         let (id, is_bulk) = next_due(&self.deps.state(), retries)?;
-        if self.deps.replica.status().leader != Some(self.deps.node) || self.deps.keys.is_empty() {
+        if self.deps.replica.leader_id() != Some(self.deps.node) || self.deps.keys.is_empty() {
             return None;
         }
         // A new leader may not know yet that the previous one has sent it.

@@ -51,7 +51,7 @@ pub(crate) async fn export(call: Call<Nothing>) -> Answer<Binary> {
         actor,
         period_ms: since_ms..until_ms,
         now_ms: site.clock.now_ms(),
-        has_quorum: site.replica.status().has_quorum,
+        has_quorum: site.replica.commit_status().has_quorum,
         deadline: Instant::now() + limits::EVIDENCE,
         site,
     };

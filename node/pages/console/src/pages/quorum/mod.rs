@@ -119,7 +119,7 @@ fn nodes(status: &ClusterStatus, shows_details: bool) -> Html {
 
 /// Returns the browser to its page when the outage is over.
 async fn update(console: Arc<Console>, _: Browser) -> Response {
-    match console.nodes.replica.status().has_quorum {
+    match console.nodes.replica.commit_status().has_quorum {
         true => reload(),
         false => StatusCode::NO_CONTENT.into_response(),
     }
