@@ -43,8 +43,9 @@ pub fn fold_name(typed: &str) -> Result<UserName, NameProblem> {
     if typed.len() > limits::NAME_BYTES {
         return Err(NameProblem::TooLong);
     }
-    let folded = fold_text(typed);
-    let (domain, name) = split(&folded)?;
+    let is_folded = typed.bytes().all(|byte| byte.is_ascii() && !byte.is_ascii_uppercase());
+    let folded = (!is_folded).then(|| fold_text(typed));
+    let (domain, name) = split(folded.as_deref().unwrap_or(typed))?;
     if domain.len() + name.len() > limits::NAME_BYTES {
         return Err(NameProblem::TooLong);
     }

@@ -108,8 +108,8 @@ pub(crate) async fn judge<L: Logins>(
     }
     let left_out = carried::add(&mut reply, &answer.reply, &back.reply_to, back.sender.secret());
     intake.left_out.note(&left_out, &back.sender.client.name);
-    let datagram: Arc<[u8]> = match reply.encode_signed(&back.reply_to, back.sender.secret()) {
-        Ok(datagram) => datagram.into(),
+    let datagram = match reply.encode_signed(&back.reply_to, back.sender.secret()) {
+        Ok(datagram) => datagram,
         Err(why) => return intake.discard_with(DropReason::ReplyTooLong, &back.peer, &why),
     };
     if Instant::now() >= held.until().unwrap_or(received + REPLY_WITHIN) {
@@ -123,7 +123,7 @@ pub(crate) async fn judge<L: Logins>(
             intake.overload.accepted(waited, Instant::now());
         }
         // An accept is not cached but decided again, because the user or client may have been disabled in between.
-        _ => pending.answer = Some(Arc::clone(&datagram)),
+        _ => pending.answer = Some(Arc::from(datagram.as_slice())),
     }
     // Before the reply is sent: a client that repeats its request at once must not find it still pending.
     drop(pending);

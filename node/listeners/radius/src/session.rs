@@ -17,12 +17,11 @@ pub(crate) fn session(packet: &Packet<'_>) -> Option<Vec<u8>> {
     if !has(AttributeType::CALLING_STATION_ID) && !has(AttributeType::ACCT_SESSION_ID) {
         return None;
     }
-    let mut session = Vec::new();
-    for kind in PARTS {
-        if let Some(value) = packet.first(kind) {
-            session.extend([kind.0, u8::try_from(value.len()).unwrap_or(u8::MAX)]);
-            session.extend_from_slice(value);
-        }
+    let values = PARTS.map(|kind| packet.first(kind).map(|value| (kind, value)));
+    let mut session = Vec::with_capacity(values.iter().flatten().map(|(_, value)| 2 + value.len()).sum());
+    for (kind, value) in values.into_iter().flatten() {
+        session.extend([kind.0, u8::try_from(value.len()).unwrap_or(u8::MAX)]);
+        session.extend_from_slice(value);
     }
     Some(session)
 }
