@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use smallvec::SmallVec;
+
 use crate::{
     command::{
         AcceptSingleFactor, CodeProof, Command, ConsumeCode, Evaluation, Failure, LoginFacts, Method, RecordFailure,
@@ -15,7 +17,7 @@ use crate::{
         renewal::{self, Renewal},
     },
     method::{self, ClockOff, Moment},
-    plan::{LoginContext, Plan, Refused, plan},
+    plan::{LoginContext, PerFactor, Plan, Refused, plan},
     reply::{ReplyKind, text_for_strangers},
     risk::RiskAction,
     stored::{
@@ -41,8 +43,8 @@ pub(super) struct Attempt {
     /// name's domain.
     pub directory: Option<Arc<Directory>>,
     pub conversation: Option<Conversation>,
-    /// The factors that were checked in this packet, right or wrong.
-    pub checked: Vec<Factor>,
+    /// Whether the password was checked in this packet, right or wrong.
+    pub is_password_checked: bool,
     pub method: Method,
     /// When the password that is right had been remembered, if it was judged by that.
     pub recalled_ms: Option<u64>,
@@ -52,8 +54,6 @@ pub(super) struct Attempt {
     /// The conversation for the new password, if the log has already admitted this request's factors.
     pub renewing: Option<ConversationId>,
     cluster: [u8; 16],
-    /// The digest of the user name for [`Conversation::user_name`].
-    user_name: [u8; 16],
     epochs: u32,
     pub password_delayed: bool,
     has_account_ended: bool,
@@ -72,8 +72,8 @@ pub(super) struct Attempt {
     /// The operator's own text for a challenge that asks for a code.
     pub challenge_text: Option<Box<str>>,
     pub now_ms: u64,
-    /// The conversation that this packet begins, or continues if its device has sent the login before.
-    begun: ConversationId,
+    /// The conversation that this packet continues, if its device has sent the login before.
+    begun: Option<ConversationId>,
     /// Whether the reply waits for a phone.
     pub awaits_phone: bool,
     /// The scan of the conversation's QR code, once it has its answer.
@@ -85,7 +85,7 @@ pub(super) struct Attempt {
 /// A user and those of the user's tokens that are currently usable.
 pub(super) struct Account {
     pub user: Arc<User>,
-    pub tokens: Vec<Arc<Token>>,
+    pub tokens: SmallVec<[Arc<Token>; 4]>,
     /// Whether the user has a passkey for this client's host name.
     pub has_passkey: bool,
     /// Whether the user has a passkey for any host name.
@@ -115,7 +115,7 @@ impl Account {
         // An isolated node asks no phone, so the login offers the user's other tokens.
         let is_unreachable = |token: &Token| token.kind == TokenKind::Push && state.isolation().is_some();
         let offered = typed.filter(|token| !is_void(token) && !is_unreachable(token));
-        let tokens: Vec<Arc<Token>> = offered.cloned().collect();
+        let tokens: SmallVec<[Arc<Token>; 4]> = offered.cloned().collect();
         let sent = |token: &Arc<Token>| Some((token.id, state.sent_code(token.id)?.clone()));
         let advance = |token: &Arc<Token>| Some((token.id, state.advance_code(token.id)?.clone()));
         let takes_advance = state.takes_advance_codes(client.id);
@@ -177,15 +177,10 @@ impl Attempt {
         let known = account.as_ref().zip(request.login);
         let begun_before = || known.and_then(|(account, login)| account.begun_before(state, login, now_ms));
         let begun = request.begun.or_else(begun_before);
-        let meant = request.user.as_ref().filter(|_| level >= Level::SECOND);
         let mut attempt = Attempt {
             signpost: account
                 .as_ref()
                 .and_then(|account| super::welcome::signpost(state, &plan, account, now_ms)),
-            user_name: match meant {
-                Some(name) => Conversation::name_digest(name.to_string().as_bytes()),
-                None => Conversation::name_digest(&request.user_name),
-            },
             method: first_method(&client, &plan),
             policy: plan.own.over(state.policy()),
             cluster: state.challenge_scope()?,
@@ -195,7 +190,7 @@ impl Attempt {
             refuses_totp: state.refuses_totp(&client),
             challenge_text: text_for_strangers(state, &client, ReplyKind::Challenge),
             now_ms,
-            begun: begun.unwrap_or(Conversation::id_of(request.fingerprint)),
+            begun,
             awaits_phone: false,
             is_hidden: matches!(request.credential, Credential::Response(_)),
             scan: None,
@@ -207,7 +202,7 @@ impl Attempt {
             account,
             directory,
             conversation: None,
-            checked: Vec::new(),
+            is_password_checked: false,
             recalled_ms: None,
             due_there: None,
             renewing: None,
@@ -247,6 +242,14 @@ impl Attempt {
         self.request.credential.typed()
     }
 
+    /// The digest of the user name for [`Conversation::user_name`].
+    fn name_digest(&self) -> [u8; 16] {
+        match self.request.user.as_ref().filter(|_| self.level >= Level::SECOND) {
+            Some(name) => Conversation::name_digest(name.to_string().as_bytes()),
+            None => Conversation::name_digest(&self.request.user_name),
+        }
+    }
+
     /// Checks that this packet may continue the conversation, under whatever spelling of the name. A stranger must not
     /// be able to spend it.
     pub fn recognise(&self, state: &State, conversation: &Conversation) -> Result<(), Failure> {
@@ -256,7 +259,7 @@ impl Attempt {
         let user = self.user().map(|user| user.id);
         let as_received = Conversation::name_digest(&self.request.user_name);
         let is_same_user = match conversation.is_unjudged() {
-            true => [self.user_name, as_received].contains(&conversation.user_name),
+            true => [self.name_digest(), as_received].contains(&conversation.user_name),
             false => user == Some(conversation.user),
         };
         let is_same = is_same_user && conversation.client == self.client.id;
@@ -344,7 +347,7 @@ impl Attempt {
     }
 
     /// The factors that are still to be proven, in order.
-    pub fn due(&self) -> Vec<Factor> {
+    pub fn due(&self) -> PerFactor<Factor> {
         self.due_after(self.previous_proofs())
     }
 
@@ -353,8 +356,8 @@ impl Attempt {
         self.conversation.as_ref().map_or(&[], |previous| &previous.proven)
     }
 
-    fn due_after(&self, proven: &[Proven]) -> Vec<Factor> {
-        let mut due = self.plan.factors.to_vec();
+    fn due_after(&self, proven: &[Proven]) -> PerFactor<Factor> {
+        let mut due = self.plan.factors.clone();
         for proof in proven {
             if let Some(place) = due.iter().position(|factor| self.proves(proof, *factor)) {
                 due.remove(place);
@@ -395,8 +398,8 @@ impl Attempt {
 
     /// The conversation's ID, whether or not it continues.
     pub fn conversation_id(&self) -> ConversationId {
-        let former = self.conversation.as_ref();
-        former.map_or(self.begun, |former| former.id)
+        let known = self.conversation.as_ref().map(|former| former.id).or(self.begun);
+        known.unwrap_or_else(|| Conversation::id_of(self.request.fingerprint))
     }
 
     /// Takes the codes that were entered before the password, which this packet contains.
@@ -521,7 +524,9 @@ impl Attempt {
     /// The codes that were right in previous packets and in this one.
     pub fn codes(&self, proofs: &[Proven]) -> Box<[CodeProof]> {
         let codes = self.former_codes().chain(proofs.iter().filter_map(Proven::code));
-        codes.copied().collect()
+        // A `Vec` would be allocated too large, and then again to fit.
+        let codes: PerFactor<CodeProof> = codes.copied().collect();
+        codes.as_slice().into()
     }
 
     /// The step that proposes an accept, once all factors are proven.
@@ -604,7 +609,7 @@ impl Attempt {
             client: self.client.id,
             application: self.plan.application.id,
             user,
-            user_name: self.user_name,
+            user_name: self.name_digest(),
             proven: Box::default(),
             password_revision: None,
             epochs: self.epochs,
@@ -635,7 +640,7 @@ impl Attempt {
         let conversation = self.conversation.as_ref();
         // The phone approves this login, as whichever request its device sends it.
         let awaited = request.login.filter(|_| conversation.is_none() && self.awaits_phone);
-        let password_checked = self.checked.contains(&Factor::Password)
+        let password_checked = self.is_password_checked
             || self.plan.inherits_password()
             || self.previous_proofs().iter().any(Proven::is_password);
         Evaluation {

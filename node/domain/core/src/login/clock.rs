@@ -63,10 +63,9 @@ impl MatchCode {
         let digits = attempt.account.as_ref().map_or(0, factor::pin_digits);
         let read = Code::read(self.code());
         let (pin, typed) = read.behind_pin(digits).unwrap_or_else(|| (&[], Code::read(&[])));
-        let candidates = self.candidates();
         // The newest first: it is the one in use.
-        let phones = candidates
-            .iter()
+        let phones = self
+            .candidates()
             .rev()
             .filter(|it| it.kind.code_kind() == CodeKind::Totp);
         let stand_in = Arc::new(Token::stand_in());
@@ -87,8 +86,8 @@ impl MatchCode {
         let attempt = &self.machine.attempt;
         let may_log_in = attempt.user().is_some() && attempt.barred().is_none();
         let is_fresh = |(id, used)| {
-            let token = self.candidates().into_iter().find(|token| token.id == id);
-            token.is_some_and(|it| method::of_token(&it).refuse(&it, used, attempt.moment(id)).is_none())
+            let token = self.candidates().find(|token| token.id == id);
+            token.is_some_and(|it| method::of_token(it).refuse(it, used, attempt.moment(id)).is_none())
         };
         may_log_in && matched.is_some_and(is_fresh)
     }

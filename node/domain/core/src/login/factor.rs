@@ -16,7 +16,7 @@ use crate::{
     otp,
     stored::{
         configured::Factor,
-        records::{CodeKinds, Token, TokenKind},
+        records::{Token, TokenKind},
     },
 };
 
@@ -63,9 +63,8 @@ pub(super) fn lengths(factor: Factor, account: Option<&Account>) -> Vec<usize> {
     let Some(kinds) = factor.code_kinds() else {
         return Vec::new();
     };
-    let tokens = account.map_or_else(Vec::new, |account| tokens_of(account, kinds));
     let of_token = |token: &Arc<Token>| method::of_token(token).lengths(token.kind);
-    let mut lengths: Vec<usize> = tokens.iter().flat_map(of_token).copied().collect();
+    let mut lengths: Vec<usize> = tokens_of(account, factor).flat_map(of_token).copied().collect();
     if lengths.is_empty() {
         lengths.extend(otp::lengths(TokenKind::DEFAULT));
     }
@@ -102,14 +101,11 @@ pub(super) fn fits(factor: Factor, account: Option<&Account>, typed: &[u8]) -> b
 
 /// Whether the input has the format of a code of any of the user's tokens whose method agrees.
 fn is_written(factor: Factor, account: Option<&Account>, typed: &[u8], agrees: impl Fn(&dyn Method) -> bool) -> bool {
-    let Some(kinds) = factor.code_kinds() else {
+    if factor == Factor::Password {
         return true;
-    };
-    let tokens = account.map_or_else(Vec::new, |account| tokens_of(account, kinds));
-    let kinds = match tokens.is_empty() {
-        true => vec![TokenKind::DEFAULT],
-        false => tokens.iter().map(|token| token.kind).collect(),
-    };
+    }
+    let mut kinds = tokens_of(account, factor).map(|token| token.kind);
+    let first = kinds.next().unwrap_or(TokenKind::DEFAULT);
     let typed = Code::read(typed);
     let Some((pin, code)) = typed.behind_pin(account.map_or(0, pin_digits)) else {
         return false;
@@ -118,7 +114,7 @@ fn is_written(factor: Factor, account: Option<&Account>, typed: &[u8], agrees: i
         let method = method::of(kind.code_kind());
         method.fits(kind, &code) && agrees(method)
     };
-    pin.iter().all(u8::is_ascii_digit) && kinds.into_iter().any(is_code)
+    pin.iter().all(u8::is_ascii_digit) && (is_code(first) || kinds.any(is_code))
 }
 
 /// The step that checks the input.
@@ -164,8 +160,8 @@ pub(super) fn failure(factor: Factor, account: Option<&Account>, typed: &[u8]) -
 /// Why the user could not prove this factor, whatever the input. A user without a password fails as if it were wrong:
 /// the check runs against a stand-in.
 pub(super) fn missing(factor: Factor, account: &Account) -> Option<Failure> {
-    let kinds = factor.code_kinds()?;
-    tokens_of(account, kinds).is_empty().then_some(Failure::NoToken)
+    let has_token = tokens_of(Some(account), factor).next().is_some();
+    (factor != Factor::Password && !has_token).then_some(Failure::NoToken)
 }
 
 /// The number of digits of the PIN in front of the user's codes.
@@ -173,8 +169,8 @@ pub(super) fn pin_digits(account: &Account) -> usize {
     account.pin.as_ref().map_or(0, |pin| usize::from(pin.digits))
 }
 
-/// The user's tokens that have codes of these kinds.
-pub(super) fn tokens_of(account: &Account, kinds: CodeKinds) -> Vec<Arc<Token>> {
-    let takes = |token: &&Arc<Token>| kinds.contains(token.kind.code_kind());
-    account.tokens.iter().filter(takes).cloned().collect()
+/// The user's tokens whose codes prove this factor.
+pub(super) fn tokens_of(account: Option<&Account>, factor: Factor) -> impl DoubleEndedIterator<Item = &Arc<Token>> {
+    let tokens = account.map(|account| account.tokens.as_slice()).unwrap_or_default();
+    tokens.iter().filter(move |token| factor.takes(token.kind.code_kind()))
 }

@@ -1,10 +1,11 @@
 //! Tries the possible readings of the input field in turn, and has one part checked at a time.
 
 use std::{
-    collections::VecDeque,
     ops::{ControlFlow, Range},
     sync::Arc,
 };
+
+use smallvec::{SmallVec, smallvec};
 
 use crate::{
     command::{Failure, Method},
@@ -14,12 +15,12 @@ use crate::{
         early, enrolling,
         factor::{self, Proven},
         network, qr,
-        reading::{Part, Reading, readings},
+        reading::{Part, Readings, readings},
         renewal,
         sending::{self, Sent},
         untyped, welcome,
     },
-    plan::Refused,
+    plan::{PerFactor, Refused},
     stored::{
         configured::Factor,
         records::{ClientKind, Token, TokenKind},
@@ -30,10 +31,10 @@ use crate::{
 /// An attempt, together with the readings of its field that are left to try.
 pub(super) struct Machine {
     pub attempt: Attempt,
-    due: Vec<Factor>,
-    readings: VecDeque<Reading>,
+    due: PerFactor<Factor>,
+    readings: Readings,
     /// What was right so far in the current reading.
-    pub proofs: Vec<Proven>,
+    pub proofs: SmallVec<[Proven; 2]>,
     /// Whether codes of previous packets were appended to the field.
     is_put_together: bool,
     /// Whether the password was right in some reading, but its source has to wait.
@@ -74,19 +75,19 @@ impl Machine {
             };
         }
         let kept = attempt.take_kept();
-        let readings = match attempt.take_name_code() {
+        let readings: Readings = match attempt.take_name_code() {
             Some(code) => match network::read_name_code(&mut attempt, code, &due) {
-                Some(reading) => VecDeque::from([reading]),
+                Some(reading) => smallvec![reading],
                 None => return attempt.fail(Failure::MalformedCode),
             },
-            None if kept.is_empty() => readings(&attempt, &due).into(),
-            None => VecDeque::from([early::append_kept(&mut attempt, &kept, &due)]),
+            None if kept.is_empty() => readings(&attempt, &due),
+            None => smallvec![early::append_kept(&mut attempt, &kept, &due)],
         };
         Machine {
             attempt,
             due,
             readings,
-            proofs: Vec::new(),
+            proofs: SmallVec::new(),
             is_put_together: !kept.is_empty(),
             has_delayed_password: false,
         }
@@ -98,7 +99,7 @@ impl Machine {
         match proof {
             Some(proof) => self.proofs.push(proof),
             // Nothing in this reading is right, so another one may have been meant.
-            None if self.proofs.is_empty() && self.readings.len() > 1 => drop(self.readings.pop_front()),
+            None if self.proofs.is_empty() && self.readings.len() > 1 => drop(self.readings.remove(0)),
             None => return self.fail_part(),
         }
         self.next()
@@ -114,7 +115,7 @@ impl Machine {
 
     /// The part that is being checked, or was checked last.
     pub fn part(&self) -> Option<&Part> {
-        self.readings.front()?.get(self.proofs.len())
+        self.readings.first()?.get(self.proofs.len())
     }
 
     /// The bytes of that part.
@@ -126,7 +127,7 @@ impl Machine {
     /// Where in the field the password is, if it was right.
     pub fn proven_password(&self) -> Option<Range<usize>> {
         self.proofs.first().filter(|proof| proof.is_password())?;
-        Some(self.readings.front()?.first()?.range.clone())
+        Some(self.readings.first()?.first()?.range.clone())
     }
 
     /// Whether that part is hidden in a response, and so has no bytes.
@@ -136,7 +137,7 @@ impl Machine {
 
     /// Whether the part that is being checked is the whole field.
     pub fn is_whole_field(&self) -> bool {
-        self.readings.front().is_some_and(|reading| reading.len() == 1)
+        self.readings.first().is_some_and(|reading| reading.len() == 1)
     }
 
     /// Has a code sent, because the input requests one in place of the code.
@@ -145,14 +146,14 @@ impl Machine {
         match attempt.barred_after(&proofs) {
             Some(failure) => attempt.fail(failure),
             None if attempt.renews_first(&proofs) => renewal::begin(attempt, &proofs, Some(factor)),
-            None => Step::SendCode(SendCode::new(attempt, proofs, factor, token, true)),
+            None => Step::SendCode(SendCode::new(attempt, proofs.into_vec(), factor, token, true)),
         }
     }
 
     /// Waits for the answer of a phone that was asked in a previous packet.
     pub fn await_phone(self, factor: Factor, phone: Arc<Token>, question: CodeId) -> Step {
         let Machine { attempt, proofs, .. } = self;
-        let asked = SendCode::new(attempt, proofs, factor, phone, false);
+        let asked = SendCode::new(attempt, proofs.into_vec(), factor, phone, false);
         Step::HearPhone(AwaitPhone::new(asked, question))
     }
 
@@ -165,7 +166,7 @@ impl Machine {
     }
 
     fn next(mut self) -> Step {
-        let Some(reading) = self.readings.front() else {
+        let Some(reading) = self.readings.first() else {
             return self.attempt.fail(Failure::NothingToProve);
         };
         if reading.len() > 1 && !self.is_put_together {
@@ -175,7 +176,7 @@ impl Machine {
         }
         match self.part().map(|part| part.factor) {
             Some(factor) => {
-                self.attempt.checked.push(factor);
+                self.attempt.is_password_checked |= factor == Factor::Password;
                 factor::ask(factor, self)
             }
             None => self.conclude(),

@@ -169,7 +169,7 @@ impl MatchCode {
         mut is_right: impl FnMut(&str) -> bool,
     ) -> Result<Option<(TokenId, Use)>, E> {
         let (attempt, mut found) = (&self.machine.attempt, None);
-        for token in self.candidates().iter().filter(|it| !it.kind.is_on_request()) {
+        for token in self.candidates().filter(|it| !it.kind.is_on_request()) {
             let (method, secret, at) = (method::of_token(token), open(token)?, attempt.moment(token.id));
             let window = Zeroizing::new(method.window(token, &secret, at));
             for code in window.iter().filter(|code| is_right(code)) {

@@ -231,7 +231,7 @@ pub(super) fn is_offered(attempt: &Attempt, factor: Factor, proofs: &[Proven]) -
 pub(super) fn add(mut prompt: Prompt, attempt: &Attempt, factor: Factor, proofs: &[Proven]) -> Prompt {
     let account = attempt.account.as_ref().filter(|_| is_offered(attempt, factor, proofs));
     if let (Some(account), ChallengeKind::Code(asked)) = (account, &mut prompt.asks) {
-        let is_only = sending::unproven(attempt, factor, proofs).is_empty() && !asked.takes_passkey;
+        let is_only = sending::unproven(attempt, factor, proofs).next().is_none() && !asked.takes_passkey;
         asked.qr = Some(Qr::Shown {
             link: "".into(),
             is_only,
@@ -280,5 +280,5 @@ fn has_word(attempt: &Attempt) -> bool {
 /// The user's phones that have not proven a factor of this login.
 fn phones(attempt: &Attempt, proofs: &[Proven]) -> Vec<Arc<Token>> {
     let push = Factor::Code([CodeKind::Push].into_iter().collect());
-    sending::unproven(attempt, push, proofs)
+    sending::unproven(attempt, push, proofs).cloned().collect()
 }

@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use smallvec::{SmallVec, smallvec};
+
 use crate::{
     login::{attempt::Attempt, factor},
     method::typed,
@@ -17,12 +19,15 @@ pub(super) struct Part {
 }
 
 /// One way to read the field. Factors that are due but not in it have to follow in another packet.
-pub(super) type Reading = Vec<Part>;
+pub(super) type Reading = SmallVec<[Part; 2]>;
+
+/// Most fields have at most two readings: with a code, and without.
+pub(super) type Readings = SmallVec<[Reading; 2]>;
 
 /// All ways to read the field, the most likely first. There is at least one if any factor is due.
-pub(super) fn readings(attempt: &Attempt, due: &[Factor]) -> Vec<Reading> {
+pub(super) fn readings(attempt: &Attempt, due: &[Factor]) -> Readings {
     let Some((first, rest)) = due.split_first() else {
-        return Vec::new();
+        return Readings::new();
     };
     let (one_step, two_step) = match attempt.client.modes {
         _ if attempt.upstream_state().is_some() => (false, true),
@@ -38,12 +43,12 @@ pub(super) fn readings(attempt: &Attempt, due: &[Factor]) -> Vec<Reading> {
     let whole = 0..attempt.typed().len();
     let mut readings = match one_step && !rest.is_empty() {
         true => joined(attempt, side, *first, rest, whole.clone()),
-        false => Vec::new(),
+        false => Readings::new(),
     };
     // The user cannot know about a step-up, and has probably entered only the usual factors.
     let usual = attempt.plan.step_up.as_ref().map_or(0, |it| it.usual_factors);
     if one_step && attempt.conversation.is_none() && (2..due.len()).contains(&usual) {
-        readings.splice(..0, joined(attempt, side, *first, &due[1..usual], whole.clone()));
+        readings.insert_many(0, joined(attempt, side, *first, &due[1..usual], whole.clone()));
     }
     // A device that re-authenticates sends the saved field again, including the code that is no longer needed.
     let waived = attempt.plan.waived.iter();
@@ -53,7 +58,7 @@ pub(super) fn readings(attempt: &Attempt, due: &[Factor]) -> Vec<Reading> {
         readings.iter_mut().for_each(|reading| reading.truncate(1));
     }
     if readings.is_empty() || !saved.is_empty() || usual == 1 || (two_step && side == Side::End) {
-        readings.push(vec![Part {
+        readings.push(smallvec![Part {
             factor: *first,
             range: whole,
         }]);
@@ -70,14 +75,14 @@ enum Side {
 
 /// Reads all factors from one field. Each code is cut off as configured for the client, and the first factor takes the
 /// rest.
-fn joined(attempt: &Attempt, side: Side, first: Factor, codes: &[Factor], range: Range<usize>) -> Vec<Reading> {
+fn joined(attempt: &Attempt, side: Side, first: Factor, codes: &[Factor], range: Range<usize>) -> Readings {
     let outermost = match side {
         Side::Front => codes.split_first(),
         Side::End => codes.split_last(),
     };
     let Some((code, others)) = outermost else {
         let rests = rests(attempt, side, first, range).into_iter();
-        return rests.map(|range| vec![Part { factor: first, range }]).collect();
+        return rests.map(|range| smallvec![Part { factor: first, range }]).collect();
     };
     cuts(attempt, side, *code, range)
         .into_iter()

@@ -9,14 +9,7 @@ use std::{fmt::Write, sync::Arc};
 
 use crate::{
     limits,
-    login::{
-        ChallengeKind, CodeAsked, Proven,
-        attempt::{Account, Attempt},
-        factor,
-        machine::Machine,
-        qr,
-        step::Prompt,
-    },
+    login::{ChallengeKind, CodeAsked, Proven, attempt::Attempt, factor, machine::Machine, qr, step::Prompt},
     method::Code,
     stored::{
         configured::Factor,
@@ -74,7 +67,7 @@ pub(super) fn first_address(attempt: &Attempt, factor: Factor, proofs: &[Proven]
 /// Whether the user has another kind of token that proves the factor.
 pub(super) fn others(attempt: &Attempt, factor: Factor, proofs: &[Proven]) -> bool {
     let is_other = |token: &Arc<Token>| !token.kind.is_on_request() && token.kind.code_kind() != CodeKind::Recovery;
-    unproven(attempt, factor, proofs).iter().any(is_other)
+    unproven(attempt, factor, proofs).any(is_other)
 }
 
 /// The token that was asked last in this conversation, and the question; none if the input may be a code.
@@ -198,8 +191,7 @@ fn asks(attempt: &Attempt, asked: Factor, proofs: &[Proven], sent: Sent<'_>) -> 
 
 /// Whether the user has a token of this kind that can still prove the factor.
 fn has_kind(attempt: &Attempt, asked: Factor, proofs: &[Proven], kind: CodeKind) -> bool {
-    let tokens = unproven(attempt, asked, proofs);
-    tokens.iter().any(|token| token.kind.code_kind() == kind)
+    unproven(attempt, asked, proofs).any(|token| token.kind.code_kind() == kind)
 }
 
 /// Whether the user may type something that is worth stealing: not only a code that works once.
@@ -208,8 +200,8 @@ fn is_secret(attempt: &Attempt, asked: Factor) -> bool {
         return true;
     };
     let lasts = |token: &Arc<Token>| matches!(token.kind.code_kind(), CodeKind::Static | CodeKind::Temporary);
-    let has_lasting = |account: &Account| factor::tokens_of(account, kinds).iter().any(lasts);
-    kinds == CodeKinds::REGISTRATION || attempt.has_pin() || attempt.account.as_ref().is_some_and(has_lasting)
+    let has_lasting = factor::tokens_of(attempt.account.as_ref(), asked).any(lasts);
+    kinds == CodeKinds::REGISTRATION || attempt.has_pin() || has_lasting
 }
 
 /// The text of a challenge. At most [`limits::PROMPT_BYTES`]: entries of a long list that do not fit can still be
@@ -288,20 +280,19 @@ fn address(token: &Token) -> &str {
 
 /// The user's tokens that work on request and prove this factor, in their order.
 fn addresses(attempt: &Attempt, factor: Factor, proofs: &[Proven]) -> Vec<Arc<Token>> {
-    let mut tokens = unproven(attempt, factor, proofs);
-    let may_ask_phone = attempt.may_ask_phone();
-    tokens.retain(|token| token.kind.is_on_request() && (token.kind != TokenKind::Push || may_ask_phone));
-    tokens
+    let on_request = unproven(attempt, factor, proofs).filter(|token| token.kind.is_on_request());
+    let allowed = on_request.filter(|token| token.kind != TokenKind::Push || attempt.may_ask_phone());
+    allowed.cloned().collect()
 }
 
 /// The user's tokens that prove this factor and have not proven one before.
-pub(super) fn unproven(attempt: &Attempt, asked: Factor, proofs: &[Proven]) -> Vec<Arc<Token>> {
-    let (Some(account), Some(kinds)) = (&attempt.account, asked.code_kinds()) else {
-        return Vec::new();
-    };
-    let mut proven = attempt.former_codes().chain(proofs.iter().filter_map(Proven::code));
-    let proven: Vec<_> = proven.by_ref().map(|code| code.token).collect();
-    let mut tokens = factor::tokens_of(account, kinds);
-    tokens.retain(|token| !proven.contains(&token.id));
-    tokens
+pub(super) fn unproven<'a>(
+    attempt: &'a Attempt,
+    asked: Factor,
+    proofs: &'a [Proven],
+) -> impl DoubleEndedIterator<Item = &'a Arc<Token>> {
+    factor::tokens_of(attempt.account.as_ref(), asked).filter(move |token| {
+        let mut proven = attempt.former_codes().chain(proofs.iter().filter_map(Proven::code));
+        proven.all(|code| code.token != token.id)
+    })
 }

@@ -203,10 +203,10 @@ pub struct MatchCode {
 impl MatchCode {
     /// The user's tokens whose codes are accepted, without those already used in this login; empty if no user has the
     /// name.
-    pub fn candidates(&self) -> Vec<Arc<Token>> {
+    pub fn candidates(&self) -> impl DoubleEndedIterator<Item = &Arc<Token>> {
         let Machine { attempt, proofs, .. } = &self.machine;
-        let part = self.machine.part();
-        part.map_or_else(Vec::new, |part| sending::unproven(attempt, part.factor, proofs))
+        let part = self.machine.part().into_iter();
+        part.flat_map(move |part| sending::unproven(attempt, part.factor, proofs))
     }
 
     /// The user's input as typed, including the PIN.
@@ -217,18 +217,18 @@ impl MatchCode {
     /// Finds the token that has this code, and what the code uses up; an unused code is preferred. `open` unseals a
     /// secret; what it cannot unseal matches nothing.
     pub fn matching(&self, mut open: impl FnMut(Opening<'_>) -> Option<Zeroizing<Vec<u8>>>) -> Option<(TokenId, Use)> {
-        let (candidates, attempt) = (self.candidates(), &self.machine.attempt);
+        let attempt = &self.machine.attempt;
         let account = attempt.account.as_ref();
         let (first, next) = self.machine.codes();
         let typed = Code::read(first);
         let (pin, typed) = typed.behind_pin(account.map_or(0, factor::pin_digits))?;
-        if candidates.is_empty() {
+        if self.candidates().next().is_none() {
             let (secret, at) = (open(Opening::StandIn).unwrap_or_default(), attempt.moment(TokenId(0)));
             let _same_work = method::of(CodeKind::Totp).find(&Token::stand_in(), &secret, &typed, at);
             return None;
         }
         let (mut fresh, mut spent) = (None, None);
-        for (token, sent) in candidates.iter().flat_map(|token| sending::sources(attempt, token)) {
+        for (token, sent) in self.candidates().flat_map(|token| sending::sources(attempt, token)) {
             let opening = sent.map_or(Opening::Token(token), Opening::Sent);
             let Some(secret) = open(opening) else { continue };
             let (method, at) = (method::of_token(token), attempt.moment(token.id).after(sent));
@@ -257,7 +257,7 @@ impl MatchCode {
                 .refuse(token, used, attempt.moment(id))
                 .is_none()
         };
-        attempt.is_password_due(&self.machine.proofs) && self.candidates().iter().any(|it| it.id == id && is_unused(it))
+        attempt.is_password_due(&self.machine.proofs) && self.candidates().any(|it| it.id == id && is_unused(it))
     }
 
     /// Whether this is the PIN that the user needs in front of the code, if any.
@@ -277,7 +277,7 @@ impl MatchCode {
     /// Continues with the result: the token that has this code, and what the code uses up.
     pub fn answer(self, matched: Option<(TokenId, Use)>) -> Step {
         let proof = matched.and_then(|(id, used)| {
-            let token = self.candidates().into_iter().find(|token| token.id == id)?;
+            let token = self.candidates().find(|token| token.id == id)?;
             Some(Proven::Code(CodeProof {
                 token: id,
                 revision: token.revision,

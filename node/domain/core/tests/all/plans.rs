@@ -163,7 +163,7 @@ impl Run<'_> {
                 Step::MatchCode(code) => {
                     let is_planned = plan.asks_for_code() && !is_blocked(&plan);
                     self.note(is_planned, "a code is asked for that is not in the plan");
-                    let token = code.candidates().first().filter(|_| self.dice.roll(4) > 0).cloned();
+                    let token = code.candidates().next().filter(|_| self.dice.roll(4) > 0).cloned();
                     dialogue.codes.extend(token.iter().map(|token| token.id));
                     let now = otp::timestep(self.world.now_ms, 30);
                     let used = |kind| match kind {

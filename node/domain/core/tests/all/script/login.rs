@@ -85,7 +85,7 @@ impl World {
                         Some(Zeroizing::new(secret.to_vec()))
                     };
                     let matched = code.matching(open);
-                    let stand_in = code.candidates().first().map_or(" by a stand-in", |_| "");
+                    let stand_in = code.candidates().next().map_or(" by a stand-in", |_| "");
                     let found = matched.map_or("no match".into(), |(token, used)| self.found(token, used));
                     self.say(format_args!("match code{stand_in}: {found}"));
                     // Below the second level there is nothing to see, so only some scripts look.
