@@ -68,8 +68,7 @@ pub(super) type Performed = Result<Step, Interrupted>;
 impl Authenticator {
     pub(super) async fn evaluate(&self, login: &Login) -> Result<Answer, Interrupted> {
         let state = self.deps.state();
-        // Boxed, so that the conversation's kilobytes are freed before the login waits for the log.
-        let mut propose = match Box::pin(self.converse(&state, login)).await? {
+        let mut propose = match self.converse(&state, login).await? {
             ControlFlow::Continue(propose) => propose,
             ControlFlow::Break(answer) => return Ok(answer),
         };
@@ -116,7 +115,7 @@ impl Authenticator {
                 Step::ShowNumber(show) => self.show_number(show),
                 Step::HearPhone(hear) => Box::pin(self.hear_phone(login, hear)).await,
                 Step::HearApprovers(hear) => Box::pin(self.hear_approvers(login, hear)).await,
-                Step::SealState(seal) => Box::pin(self.seal_state(state, login, seal)).await,
+                Step::SealState(seal) => Box::pin(self.seal_state(state, login, *seal)).await,
                 Step::MakeKey(make) => Ok(make.answer(&Zeroizing::new(self.deps.random()))),
                 Step::EnrolToken(enrol) => self.enrol_token(enrol),
                 Step::CheckNewPassword(check) => Box::pin(self.check_new_password(login, check)).await,

@@ -17,7 +17,11 @@ use crate::{
 };
 
 /// Takes over a packet whose login waits already: for approval, or for the new password that follows it.
-pub(super) fn take_over(state: &State, mut attempt: Attempt, otherwise: impl FnOnce(Attempt) -> Step) -> Step {
+pub(super) fn take_over(
+    state: &State,
+    mut attempt: Box<Attempt>,
+    otherwise: impl FnOnce(Box<Attempt>) -> Step,
+) -> Step {
     let user = attempt.user().map_or(UserId(0), |user| user.id);
     attempt.renewing = renewal::admitted_as(state, &attempt);
     // If the expired password is in this packet, it has to be found there first.
@@ -47,7 +51,7 @@ pub(super) fn take_over(state: &State, mut attempt: Attempt, otherwise: impl FnO
 
 /// Tell the approvers, unless another node has, and wait for their answers.
 pub struct AwaitApprovers {
-    attempt: Attempt,
+    attempt: Box<Attempt>,
     waiting: Box<WaitingLogin>,
 }
 

@@ -31,6 +31,7 @@ use crate::{
     },
 };
 
+/// Always boxed, because it is large and moves from step to step.
 pub(super) struct Attempt {
     pub request: Request,
     pub client: Arc<Client>,
@@ -153,7 +154,7 @@ impl Account {
 
 impl Attempt {
     /// None if the client no longer exists: then there is no one to answer.
-    pub fn new(state: &State, mut request: Request) -> Option<Self> {
+    pub fn new(state: &State, mut request: Request) -> Option<Box<Self>> {
         let client = state.client(request.client)?.clone();
         request.user = request.user.map(|name| state.meant(&name));
         let now_ms = state.stamp().ms.max(request.received_ms);
@@ -177,7 +178,7 @@ impl Attempt {
         let known = account.as_ref().zip(request.login);
         let begun_before = || known.and_then(|(account, login)| account.begun_before(state, login, now_ms));
         let begun = request.begun.or_else(begun_before);
-        let mut attempt = Attempt {
+        let mut attempt = Box::new(Attempt {
             signpost: account
                 .as_ref()
                 .and_then(|account| super::welcome::signpost(state, &plan, account, now_ms)),
@@ -209,7 +210,7 @@ impl Attempt {
             password_delayed: false,
             clock: None,
             code_digest: None,
-        };
+        });
         attempt.password_delayed = attempt.is_password_delayed(state);
         Some(attempt)
     }
@@ -453,7 +454,7 @@ impl Attempt {
     }
 
     /// The next step after the user has approved the login on the phone.
-    pub fn after_phone(self, mut proofs: Vec<Proven>, approved: CodeProof) -> Step {
+    pub fn after_phone(self: Box<Self>, mut proofs: Vec<Proven>, approved: CodeProof) -> Step {
         proofs.push(Proven::Code(approved));
         let next = self.due().get(proofs.len()).copied();
         machine::continue_login(self, &proofs, next)

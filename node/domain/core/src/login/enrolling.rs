@@ -51,7 +51,7 @@ impl Conversation {
 }
 
 /// Asks for a key, unless the login could only end in a reject.
-pub(super) fn begin(attempt: Attempt, proofs: &[Proven]) -> Step {
+pub(super) fn begin(attempt: Box<Attempt>, proofs: &[Proven]) -> Step {
     if attempt.user().is_none() {
         return attempt.fail(Failure::UnknownUser);
     }
@@ -68,7 +68,7 @@ pub(super) fn begin(attempt: Attempt, proofs: &[Proven]) -> Step {
 }
 
 /// Handles an answer to the challenge.
-pub(super) fn resume(attempt: Attempt, enrolling: Enrolling) -> Step {
+pub(super) fn resume(attempt: Box<Attempt>, enrolling: Enrolling) -> Step {
     if let Some(failure) = attempt.barred() {
         return attempt.fail(failure);
     }
@@ -85,7 +85,7 @@ pub(super) fn resume(attempt: Attempt, enrolling: Enrolling) -> Step {
 
 /// Generate the key of a first token; it is shown to the user.
 pub struct MakeKey {
-    attempt: Attempt,
+    attempt: Box<Attempt>,
     /// What this packet has proven.
     proofs: Box<[Proven]>,
 }
@@ -129,7 +129,7 @@ fn clock_off(attempt: &Attempt, enrolling: &Enrolling) -> Option<ClockOff> {
 
 /// Create a first token, if its code is right.
 pub struct EnrolToken {
-    attempt: Attempt,
+    attempt: Box<Attempt>,
     enrolling: Enrolling,
     used: Option<Use>,
 }

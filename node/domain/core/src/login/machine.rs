@@ -30,7 +30,7 @@ use crate::{
 
 /// An attempt, together with the readings of its field that are left to try.
 pub(super) struct Machine {
-    pub attempt: Attempt,
+    pub attempt: Box<Attempt>,
     due: PerFactor<Factor>,
     readings: Readings,
     /// What was right so far in the current reading.
@@ -42,7 +42,7 @@ pub(super) struct Machine {
 }
 
 impl Machine {
-    pub fn begin(mut attempt: Attempt) -> Step {
+    pub fn begin(mut attempt: Box<Attempt>) -> Step {
         if attempt.is_blocked() {
             return attempt.fail(Failure::NetworkBlocked);
         }
@@ -217,7 +217,7 @@ fn starts_by_sso(attempt: &Attempt) -> bool {
 }
 
 /// What follows once all input was right: the accept, a first token, or a challenge for the next factor.
-pub(super) fn continue_login(attempt: Attempt, proofs: &[Proven], next: Option<Factor>) -> Step {
+pub(super) fn continue_login(attempt: Box<Attempt>, proofs: &[Proven], next: Option<Factor>) -> Step {
     match next {
         None if attempt.plan.enrols => enrolling::begin(attempt, proofs),
         None => attempt.succeed(proofs),
@@ -226,7 +226,7 @@ pub(super) fn continue_login(attempt: Attempt, proofs: &[Proven], next: Option<F
 }
 
 /// Asks for the next factor in another packet, unless that is not allowed or could only end in a reject.
-pub(super) fn challenge(attempt: Attempt, proven: &[Proven], next: Factor) -> Step {
+pub(super) fn challenge(attempt: Box<Attempt>, proven: &[Proven], next: Factor) -> Step {
     let Some(account) = &attempt.account else {
         return attempt.fail(Failure::UnknownUser);
     };
@@ -266,7 +266,7 @@ pub(super) fn challenge(attempt: Attempt, proven: &[Proven], next: Factor) -> St
 
 /// Rejects a login instead of asking for its next factor. With `next`, the user has proven enough to be told that a
 /// token is missing for that factor.
-pub(super) fn fail_before(attempt: Attempt, failure: Failure, next: Option<Factor>) -> Step {
+pub(super) fn fail_before(attempt: Box<Attempt>, failure: Failure, next: Option<Factor>) -> Step {
     // Without challenges, nothing else tells a RADIUS user that the password was right.
     let may_tell = attempt.plan.has_prompts || attempt.plan.kind != ClientKind::Radius;
     let kinds = next

@@ -131,7 +131,12 @@ pub fn refuse(state: &State, request: Request, failure: Failure) -> Step {
 }
 
 /// Continues a conversation. `judge` takes the answer to a challenge for a factor.
-fn resume(state: &State, mut attempt: Attempt, opened: OpenedState, judge: impl FnOnce(Attempt) -> Step) -> Step {
+fn resume(
+    state: &State,
+    mut attempt: Box<Attempt>,
+    opened: OpenedState,
+    judge: impl FnOnce(Box<Attempt>) -> Step,
+) -> Step {
     let conversation = match opened {
         OpenedState::Conversation(conversation) => *conversation,
         OpenedState::Unreadable => return attempt.fail(Failure::UnreadableState),

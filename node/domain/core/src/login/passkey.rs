@@ -31,7 +31,7 @@ pub struct PasskeyAnswer {
 }
 
 /// Evaluates a login by a passkey alone. Only the same fingerprint makes it a repetition.
-pub(super) fn begin(state: &State, mut attempt: Attempt, answer: PasskeyAnswer) -> Step {
+pub(super) fn begin(state: &State, mut attempt: Box<Attempt>, answer: PasskeyAnswer) -> Step {
     attempt.method = Method::Passkey;
     let judged = Evaluation {
         conversation: answer.ceremony,
@@ -55,7 +55,7 @@ pub(super) fn begin(state: &State, mut attempt: Attempt, answer: PasskeyAnswer) 
 }
 
 /// Judges a passkey that answers the challenge for a code.
-pub(super) fn resume(state: &State, attempt: Attempt, opened: OpenedState, answer: PasskeyAnswer) -> Step {
+pub(super) fn resume(state: &State, attempt: Box<Attempt>, opened: OpenedState, answer: PasskeyAnswer) -> Step {
     let opened = match opened {
         // A signature is neither a new password nor a first code.
         OpenedState::Conversation(asked) if asked.renewal.is_some() || asked.enrolling.is_some() => {

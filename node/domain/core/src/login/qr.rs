@@ -155,7 +155,7 @@ pub(super) fn begin(attempt: &Attempt) -> Step {
 }
 
 /// Continues a conversation of [`begin`]. It has a verdict only once a user stands behind it.
-pub(super) fn resume(state: &State, mut attempt: Attempt, conversation: Conversation) -> Step {
+pub(super) fn resume(state: &State, mut attempt: Box<Attempt>, conversation: Conversation) -> Step {
     let end = |reason| Step::Finish(Decision::Reject { reason });
     if conversation.client != attempt.client.id || state.challenge_scope() != Some(conversation.cluster) {
         return end(Reason::ConversationMismatch);
@@ -203,7 +203,7 @@ pub(super) fn is_awaited(attempt: &Attempt, factor: Factor) -> bool {
 }
 
 /// Continues with the answer of the phone that has scanned, or shows the code again.
-pub(super) fn hear(mut attempt: Attempt, proofs: &[Proven], factor: Factor) -> Step {
+pub(super) fn hear(mut attempt: Box<Attempt>, proofs: &[Proven], factor: Factor) -> Step {
     let (Some(account), true) = (&attempt.account, is_offered(&attempt, factor, proofs)) else {
         return attempt.fail(Failure::NoToken);
     };

@@ -58,7 +58,7 @@ pub(super) struct Renewal {
 }
 
 /// Asks for a new password, unless that is not allowed or could only end in a reject.
-pub(super) fn begin(attempt: Attempt, proofs: &[Proven], next: Option<Factor>) -> Step {
+pub(super) fn begin(attempt: Box<Attempt>, proofs: &[Proven], next: Option<Factor>) -> Step {
     let Some(account) = &attempt.account else {
         return attempt.fail(Failure::UnknownUser);
     };
@@ -92,7 +92,7 @@ pub(super) fn admitted_as(state: &State, attempt: &Attempt) -> Option<Conversati
 }
 
 /// Asks for a directory's new password, in the conversation `id`. The log knows which codes were proven.
-pub(super) fn begin_after_factors(mut attempt: Attempt, id: ConversationId) -> Step {
+pub(super) fn begin_after_factors(mut attempt: Box<Attempt>, id: ConversationId) -> Step {
     let (Some(user), Some(expired)) = (attempt.user().map(|user| user.id), attempt.due_there.take()) else {
         return attempt.fail(Failure::PasswordExpired);
     };
@@ -105,7 +105,7 @@ pub(super) fn begin_after_factors(mut attempt: Attempt, id: ConversationId) -> S
 }
 
 /// Asks for a new password, or first for the expired one if that is not known.
-fn ask_to_replace(attempt: Attempt, expired: TypedInput) -> Step {
+fn ask_to_replace(attempt: Box<Attempt>, expired: TypedInput) -> Step {
     let renewal = Renewal {
         first: None,
         asked: 0,
@@ -123,7 +123,7 @@ fn ask_to_replace(attempt: Attempt, expired: TypedInput) -> Step {
 }
 
 /// Handles an answer to one of the challenges.
-pub(super) fn resume(mut attempt: Attempt, renewal: Renewal, state: &State) -> Step {
+pub(super) fn resume(mut attempt: Box<Attempt>, renewal: Renewal, state: &State) -> Step {
     if is_done(state, &attempt) {
         if renewal.former.is_some() && attempt.level.has(LevelRule::RenewalAfterFactors) {
             return Step::propose(Command::RenewPassword(RenewPassword {
@@ -205,7 +205,7 @@ fn request_of(conversation: ConversationId, proof: ProofDigest) -> Fingerprint {
     Fingerprint(digest_16(b"new password", &[&conversation.0, &proof.0]))
 }
 
-fn ask(attempt: Attempt, proofs: &[Proven], renewal: Renewal, why: Vec<Message>) -> Step {
+fn ask(attempt: Box<Attempt>, proofs: &[Proven], renewal: Renewal, why: Vec<Message>) -> Step {
     let renewal = Renewal {
         first: None,
         asked: renewal.asked.saturating_add(1),
@@ -223,7 +223,7 @@ fn ask(attempt: Attempt, proofs: &[Proven], renewal: Renewal, why: Vec<Message>)
 
 /// Asks again, a limited number of times: each try costs an Argon2id per remembered password, or a change that a
 /// directory refuses.
-fn ask_again(attempt: Attempt, renewal: Renewal, why: Vec<Message>) -> Step {
+fn ask_again(attempt: Box<Attempt>, renewal: Renewal, why: Vec<Message>) -> Step {
     match renewal.asked < limits::NEW_PASSWORDS_PER_LOGIN {
         true => ask(attempt, &[], renewal, why),
         false => attempt.fail(Failure::PasswordExpired),
@@ -231,7 +231,7 @@ fn ask_again(attempt: Attempt, renewal: Renewal, why: Vec<Message>) -> Step {
 }
 
 /// Sends the challenge, unless the previous password is too long to be carried in it.
-fn challenge(attempt: Attempt, proofs: &[Proven], renewal: Renewal, prompt: Prompt) -> Step {
+fn challenge(attempt: Box<Attempt>, proofs: &[Proven], renewal: Renewal, prompt: Prompt) -> Step {
     let Some(account) = &attempt.account else {
         return attempt.fail(Failure::UnknownUser);
     };
@@ -244,7 +244,7 @@ fn challenge(attempt: Attempt, proofs: &[Proven], renewal: Renewal, prompt: Prom
 
 /// Check a new password: by the rules, and against the previous ones.
 pub struct CheckNewPassword {
-    attempt: Attempt,
+    attempt: Box<Attempt>,
     renewal: Renewal,
 }
 
@@ -282,7 +282,7 @@ impl CheckNewPassword {
 
 /// Set a password that was entered twice: make its verifier, or ask the directory that keeps it.
 pub struct SetNewPassword {
-    attempt: Attempt,
+    attempt: Box<Attempt>,
     renewal: Renewal,
 }
 

@@ -56,7 +56,7 @@ pub enum Step {
     /// Write a command to the log.
     Propose(Propose),
     /// Seal the State attribute that the next packet must return.
-    SealState(SealState),
+    SealState(Box<SealState>),
     /// The state has changed: wait for it, then start over with the same request.
     JudgeAgain,
     /// Reply.
@@ -74,7 +74,7 @@ impl Step {
     }
 
     pub(super) fn challenge(conversation: Conversation, prompt: Prompt) -> Step {
-        Step::SealState(SealState::new(conversation, prompt))
+        Step::SealState(Box::new(SealState::new(conversation, prompt)))
     }
 }
 
@@ -304,7 +304,7 @@ pub enum Opening<'a> {
 /// Generate a code and have it queued. Send it if it is the one that was queued. For a phone, the code is the number
 /// that the user enters there, and nothing is sent.
 pub struct SendCode {
-    pub(super) attempt: Attempt,
+    pub(super) attempt: Box<Attempt>,
     /// What this packet has proven.
     pub(super) proofs: Vec<Proven>,
     /// The factor that the code is for.
@@ -328,7 +328,13 @@ pub struct NewCode {
 }
 
 impl SendCode {
-    pub(super) fn new(attempt: Attempt, proofs: Vec<Proven>, factor: Factor, token: Arc<Token>, chosen: bool) -> Self {
+    pub(super) fn new(
+        attempt: Box<Attempt>,
+        proofs: Vec<Proven>,
+        factor: Factor,
+        token: Arc<Token>,
+        chosen: bool,
+    ) -> Self {
         SendCode {
             attempt,
             proofs,
@@ -353,7 +359,7 @@ impl SendCode {
 
     /// Where the link leads, if one is sent: to the portal at which the login waits, or else to the first.
     pub fn link_portal<'a>(&self, state: &'a State) -> Option<&'a Portal> {
-        let Attempt { client, plan, .. } = &self.attempt;
+        let Attempt { client, plan, .. } = &*self.attempt;
         if plan.kind_of(&self.token) != CodeKind::Link {
             return None;
         }

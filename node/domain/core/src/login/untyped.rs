@@ -16,7 +16,7 @@ use crate::{
 
 /// Begins such a login, or says why it cannot. Continues as usual with anyone who could have typed a code and left the
 /// field empty.
-pub(super) fn begin(attempt: Attempt, first: Factor) -> ControlFlow<Step, Attempt> {
+pub(super) fn begin(attempt: Box<Attempt>, first: Factor) -> ControlFlow<Step, Box<Attempt>> {
     match address(&attempt, first) {
         Some(token) if attempt.plan.has_prompts && sending::has_advance_code(&attempt, &token) => {
             ControlFlow::Break(machine::challenge(attempt, &[], first))

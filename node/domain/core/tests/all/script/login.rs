@@ -133,9 +133,7 @@ impl World {
                     self.send_in_advance(&before, propose.command(), &outcome);
                     match propose.answer(&outcome) {
                         Step::JudgeAgain if matches!(outcome, Outcome::Queued { .. }) => begin(&self.state),
-                        step @ Step::Finish(Decision::Reject { .. }) => {
-                            challenge.map_or(step, |it| Step::SealState(*it))
-                        }
+                        step @ Step::Finish(Decision::Reject { .. }) => challenge.map_or(step, Step::SealState),
                         step => step,
                     }
                 }
