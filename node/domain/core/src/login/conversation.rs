@@ -236,7 +236,7 @@ impl Conversation {
 
     /// The ID of a login's conversation, even if this is its first packet.
     pub(crate) fn id_in(judged: &Evaluation) -> ConversationId {
-        judged.conversation.unwrap_or(Self::id_of(judged.fingerprint))
+        judged.conversation.unwrap_or_else(|| Self::id_of(judged.fingerprint))
     }
 
     /// Identifies the request for the next code of a conversation. The same answer to the same challenge is the same
