@@ -43,10 +43,6 @@ pub const PASSED_LOGIN_MS: u64 = 4_000;
 /// Most verdicts of one entry for which readers are kept waiting: a few milliseconds.
 pub const IN_PLACE_COMMANDS: usize = 1_024;
 
-/// Commands that are decoded and prefetched together: more than a processor can wait for at once, and few enough that
-/// what they need is still in its cache when their turn comes.
-pub const PREFETCHED_COMMANDS: usize = 32;
-
 /// Records of a snapshot that one thread decodes: a few milliseconds of work, far more than starting the thread takes.
 pub const DECODED_RECORDS: usize = 8_192;
 

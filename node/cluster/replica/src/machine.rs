@@ -4,17 +4,18 @@
 //! is told "disabled" finds the user disabled.
 
 use std::io;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use bytes::Bytes;
-use quorate_core::{Change, Command, DamagedImage, Level, NewerLevel, Stamp, State};
+use quorate_core::limits::PREFETCHED_COMMANDS;
+use quorate_core::{Change, Command, DamagedImage, Level, NewerLevel, Outcome, Stamp, State, Verdict};
 use quorate_raft::{Frozen, History, LeaseSetting, Machine, Routine};
 use quorate_storage::LogId;
 
 use crate::applying;
 use crate::archive::Archive;
 use crate::history::AuditHistory;
-use crate::limits::{IN_PLACE_COMMANDS, PREFETCHED_COMMANDS};
+use crate::limits::IN_PLACE_COMMANDS;
 use crate::published::{Published, View};
 use crate::rows::{read_state, write_record};
 
@@ -66,7 +67,7 @@ impl StateMachine {
                 state.prefetch(&next);
             }
             for command in &next {
-                outcomes.push(Bytes::from(applying::apply(state, stamp, command).to_bytes()));
+                outcomes.push(encode(applying::apply(state, stamp, command)));
             }
             // The level comes first: the command that raises it may be followed by one that only it knows.
             if let Err(newer) = state.level().within(self.known) {
@@ -87,6 +88,19 @@ impl StateMachine {
         if let Some(DamagedImage::Newer(newer)) = error.get_ref().and_then(|error| error.downcast_ref()) {
             (self.halt)(&HaltReason::NewerLevel(*newer));
         }
+    }
+}
+
+/// Nearly all outcomes are accepts, so those share their bytes.
+fn encode(outcome: Outcome) -> Bytes {
+    const ACCEPT: Outcome = Outcome::Verdict {
+        verdict: Verdict::Accept,
+        replayed: false,
+    };
+    static ACCEPT_BYTES: LazyLock<Vec<u8>> = LazyLock::new(|| ACCEPT.to_bytes());
+    match outcome {
+        ACCEPT => Bytes::from_static(ACCEPT_BYTES.as_slice()),
+        _ => Bytes::from(outcome.to_bytes()),
     }
 }
 

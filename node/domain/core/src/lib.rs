@@ -108,5 +108,6 @@ pub use self::{
         },
         level::{Level, LevelRule, NewerLevel, Release},
         outcome::{Failure, Field, Outcome, Reason, Refusal, ScopeLimit, Verdict},
+        short_list::ShortList,
     },
 };

@@ -11,3 +11,4 @@ pub mod limits;
 pub mod names;
 pub(crate) mod outcome;
 pub(crate) mod require;
+pub(crate) mod short_list;

@@ -228,7 +228,7 @@ fn passkey_policies_and_facts_keep_their_bytes() {
     };
     let login = Command::ConsumeCode(ConsumeCode {
         judged: samples::judged(),
-        codes: Box::default(),
+        codes: Default::default(),
         is_synced: Some(false),
     });
     assert_eq!(login.required_level(), Level::FOURTH);

@@ -53,11 +53,12 @@ async fn trust(node: &Node, number: u64) {
         needs_renewal: false,
         browser: Some(Browser::default()),
     };
-    let codes = Box::new([CodeProof {
+    let codes = [CodeProof {
         token: token.id,
         revision: token.revision,
         used: Use::Counter(otp::timestep(NOW_MS, 30) - 2 + number),
-    }]);
+    }]
+    .into();
     let accepted = propose(
         node,
         &Command::ConsumeCode(ConsumeCode {

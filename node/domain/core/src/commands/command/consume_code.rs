@@ -15,7 +15,7 @@ use crate::{
     limits,
     login::Conversation,
     method::{self, Moment, Use},
-    plan::is_newcomer,
+    plan::{PerFactor, is_newcomer},
     stored::{
         event::{Event, LoginEvent, MessageEvent, UserEvent, evolve},
         records::{ClientKind, CodeKind, PhoneVerdict, SentCode, Token, TokenKind, User},
@@ -26,6 +26,7 @@ use crate::{
         level::Level,
         outcome::{Field, Reason, Refusal},
         require::require,
+        short_list::ShortList,
     },
 };
 
@@ -37,7 +38,7 @@ pub struct ConsumeCode {
     pub judged: Evaluation,
     /// One for each code that must be proven, in the order of the plan, each from a different token.
     #[n(1)]
-    pub codes: Box<[CodeProof]>,
+    pub codes: ShortList<[CodeProof; 1]>,
     /// Whether the passkey among them can be synced, if its signature says something that is not stored yet.
     #[n(2)]
     pub is_synced: Option<bool>,
@@ -142,7 +143,7 @@ impl ConsumeCode {
     }
 
     /// The tokens, if each belongs to the user, is unchanged since it was judged, and occurs only once.
-    pub(super) fn tokens<'a>(&self, subject: &Subject<'a>, user: &User) -> Result<Vec<&'a Arc<Token>>, Refusal> {
+    pub(super) fn tokens<'a>(&self, subject: &Subject<'a>, user: &User) -> Result<PerFactor<&'a Arc<Token>>, Refusal> {
         let distinct = |at: usize, code: &CodeProof| self.codes[..at].iter().all(|other| other.token != code.token);
         require(self.codes.len() <= limits::FACTORS_PER_APPLICATION, Field::Judgement)?;
         let are_distinct = self.codes.iter().enumerate().all(|(at, code)| distinct(at, code));

@@ -118,7 +118,7 @@ pub(super) fn complete(subject: &Subject<'_>, user: &User) -> Decided {
     let verdict = verdict_of(Ok(admission));
     events.push(Event::Login(LoginEvent::LoginJudged {
         judged,
-        tokens,
+        tokens: tokens[..].into(),
         verdict,
         grounds,
     }));

@@ -160,7 +160,7 @@ impl IsolationReport {
             };
             // The cluster's record has its own revisions and tokens, so only the kinds of factors can be compared.
             (user, heard) = (known, state.revision());
-            let tokens = Box::default();
+            let tokens = Default::default();
             login = login
                 .filter(|_| proof.is_some())
                 .map(|login| LoginEntry { tokens, ..login });

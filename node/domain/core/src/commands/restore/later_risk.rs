@@ -101,7 +101,7 @@ impl LearnedLogin {
         was_learned.then(|| LearnedLogin {
             sighting: rating.sighting,
             policy: rating.policy,
-            tokens: login.tokens.clone(),
+            tokens: login.tokens[..].into(),
         })
     }
 }

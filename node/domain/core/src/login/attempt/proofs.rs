@@ -5,7 +5,7 @@ use crate::{
     login::{Conversation, Proven, Step, attempt::Attempt, machine},
     plan::PerFactor,
     stored::{configured::Factor, records::User},
-    values::{ids::TokenId, level::LevelRule},
+    values::{ids::TokenId, level::LevelRule, short_list::ShortList},
 };
 
 impl Attempt {
@@ -83,10 +83,8 @@ impl Attempt {
     }
 
     /// The codes that were right in previous packets and in this one.
-    pub fn codes(&self, proofs: &[Proven]) -> Box<[CodeProof]> {
+    pub fn codes(&self, proofs: &[Proven]) -> ShortList<[CodeProof; 1]> {
         let codes = self.former_codes().chain(proofs.iter().filter_map(Proven::code));
-        // A `Vec` would be allocated too large, and then again to fit.
-        let codes: PerFactor<CodeProof> = codes.copied().collect();
-        codes.as_slice().into()
+        codes.copied().collect()
     }
 }

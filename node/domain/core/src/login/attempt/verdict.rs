@@ -98,7 +98,7 @@ impl Attempt {
             received_ms: request.received_ms,
             retention_ms: self.client.retention_ms(),
             facts: LoginFacts {
-                user_name: request.user_name.clone(),
+                user_name: request.user_name[..].into(),
                 source: request.source,
                 calling_station_id: request.calling_station_id.clone(),
                 nas_identifier: request.nas_identifier.clone(),

@@ -19,6 +19,7 @@ use crate::{
         ids::{CodeId, DeviceId, Fingerprint, JoinTokenId, NodeId, TokenId, UserId},
         level::Level,
         outcome::Verdict,
+        short_list::ShortList,
     },
 };
 
@@ -345,7 +346,7 @@ pub struct LoginEntry {
     pub application: ApplicationId,
     /// The tokens whose codes were right when they were judged.
     #[n(4)]
-    pub tokens: Box<[TokenId]>,
+    pub tokens: ShortList<[TokenId; 2]>,
     /// The fingerprint of the request.
     #[n(5)]
     pub fingerprint: Fingerprint,

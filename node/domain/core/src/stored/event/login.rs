@@ -13,6 +13,7 @@ use crate::{
     values::{
         ids::{LoginDigest, TokenId, UserId},
         outcome::{Reason, Verdict},
+        short_list::ShortList,
     },
 };
 
@@ -23,7 +24,7 @@ pub enum LoginEvent {
         /// What it was judged by.
         judged: Evaluation,
         /// The tokens whose codes were right when they were judged.
-        tokens: Box<[TokenId]>,
+        tokens: ShortList<[TokenId; 2]>,
         verdict: Verdict,
         /// Why these factors were required.
         grounds: PlanSummary,

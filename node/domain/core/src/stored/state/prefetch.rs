@@ -8,11 +8,17 @@
 
 use std::hint::black_box;
 
+use smallvec::SmallVec;
+
 use crate::{
     command::Command,
+    limits::PREFETCHED_COMMANDS,
     stored::state::State,
     values::ids::{TokenId, UserId},
 };
+
+/// What one step has found for each login.
+pub(super) type Batch<T> = SmallVec<[T; PREFETCHED_COMMANDS]>;
 
 impl State {
     /// Reads ahead what these commands will need. Worth it for a few dozen logins.
@@ -40,8 +46,8 @@ impl State {
     ) {
         self.users.prefetch(users.clone());
         self.tokens.prefetch(tokens.clone());
-        let users = Vec::from_iter(users.filter_map(|id| self.user(id)));
-        let tokens = Vec::from_iter(tokens.filter_map(|id| self.token(id)));
+        let users = Batch::from_iter(users.filter_map(|id| self.user(id)));
+        let tokens = Batch::from_iter(tokens.filter_map(|id| self.token(id)));
         for user in &users {
             black_box((user.revision, user.locked_until_ms, user.tokens.len(), user.enabled));
         }

@@ -14,7 +14,7 @@ use crate::{
     limits::TABLE_LEAF_ROWS,
     stored::{
         configured::{ClientId, GatewayId},
-        state::{SendCount, SourceDigest},
+        state::{SendCount, SourceDigest, prefetch::Batch},
     },
     values::ids::{ConversationId, Fingerprint, LoginDigest, NameDigest, ResetId, SessionId, TokenId, UserId},
 };
@@ -68,7 +68,7 @@ impl<K: Digits, V: Clone> Table<K, V> {
 
     /// Reads the paths to these keys, all of them level by level; see [`super::prefetch`].
     pub fn prefetch(&self, keys: impl Iterator<Item = K>) {
-        let mut paths = Vec::from_iter(keys.map(|key| (key, &self.root)));
+        let mut paths = Batch::from_iter(keys.map(|key| (key, &self.root)));
         let mut place = 0;
         while !paths.is_empty() {
             paths.retain_mut(|(key, node)| match node {
@@ -181,7 +181,12 @@ impl<K: Digits, V: Clone> Node<K, V> {
 
     fn remove(&mut self, key: &K, place: usize) {
         match self {
-            Node::Leaf(rows) => *rows = rows.iter().filter(|(other, _)| other != key).cloned().collect(),
+            Node::Leaf(rows) => {
+                if let Ok(at) = search(rows, key) {
+                    // Unlike a filter, this has a known length, so it allocates once.
+                    *rows = rows[..at].iter().chain(&rows[at + 1..]).cloned().collect();
+                }
+            }
             Node::Branch(children) => {
                 Arc::make_mut(children)[key.digit(place)].remove(key, place + 1);
                 let is_empty = |child: &Self| matches!(child, Node::Leaf(rows) if rows.is_empty());

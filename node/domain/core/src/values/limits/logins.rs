@@ -43,6 +43,9 @@ pub const CODE_RETRIES: u8 = 10;
 /// worst.
 pub const CONVERSATION_MEMORY_MS: u64 = CHALLENGE_MS_MAX + 2 * JUDGEMENT_MS;
 
+/// The longest user name that a verdict holds without an allocation, in bytes: enough for most email addresses.
+pub(crate) const INLINE_NAME_BYTES: usize = 31;
+
 /// Factors that an application may ask for. A record of those already proven has to fit into a State attribute.
 pub const FACTORS_PER_APPLICATION: usize = 3;
 

@@ -61,6 +61,10 @@ pub const CONFIRM_WITHIN_MS: std::ops::RangeInclusive<u64> = 1_000..=DAY_MS;
 /// With fewer, most leaves would hold a single row.
 pub(crate) const TABLE_LEAF_ROWS: usize = 24;
 
+/// Commands that are decoded and prefetched together: more than a processor can wait for at once, and few enough that
+/// what they need is still in its cache when their turn comes.
+pub const PREFETCHED_COMMANDS: usize = 32;
+
 /// Users in one run of the list by name before it is halved. A new name copies up to 4 KiB, and a million users need
 /// only a few thousand runs.
 pub(crate) const NAME_RUN_USERS: usize = 500;

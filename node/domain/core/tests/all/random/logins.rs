@@ -63,7 +63,7 @@ impl Dice<'_> {
             value: u32::to_be_bytes(dice.roll(8) as u32)[..].into(),
         });
         LoginFacts {
-            user_name: vec![b'a'; self.roll(256) as usize].into(),
+            user_name: std::iter::repeat_n(b'a', self.roll(256) as usize).collect(),
             source: self.address(),
             calling_station_id: self.maybe(|dice| dice.pick(&addresses).as_bytes().into()),
             nas_identifier: None,

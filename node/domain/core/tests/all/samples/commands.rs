@@ -25,7 +25,7 @@ pub fn commands() -> Vec<Command> {
         Command::ConsumeCode(ConsumeCode {
             is_synced: None,
             judged: judged(),
-            codes: vec![
+            codes: [
                 code(Use::Counter(58_667_040)),
                 code(Use::Slot(9)),
                 code(Use::Once),
@@ -242,7 +242,7 @@ pub fn commands() -> Vec<Command> {
             proven: ConsumeCode {
                 is_synced: None,
                 judged: judged(),
-                codes: Box::default(),
+                codes: Default::default(),
             },
             token: TokenId(12),
             secret: Sealed::from(vec![20; 6]),

@@ -68,7 +68,7 @@ pub(in crate::commands::command) fn hold(subject: &Subject<'_>, decided: Decided
         expires_ms: subject.now_ms.saturating_add(approval.within_ms),
         announced: None,
         accepted: None,
-        proven: proven(subject, user, tokens, offers_trust),
+        proven: proven(subject, user, &tokens, offers_trust),
     };
     let outcome = Outcome::Queued { code: waiting.id };
     let asked = waiting.approvers.iter().map(|one| one.user);
@@ -81,7 +81,7 @@ pub(in crate::commands::command) fn hold(subject: &Subject<'_>, decided: Decided
     Ok(Decided { outcome, events })
 }
 
-fn proven(subject: &Subject<'_>, user: &User, tokens: Box<[TokenId]>, offers_trust: bool) -> Proven {
+fn proven(subject: &Subject<'_>, user: &User, tokens: &[TokenId], offers_trust: bool) -> Proven {
     let (judged, grounds) = (subject.judged, subject.plan.grounds());
     Proven {
         request: judged.fingerprint,
@@ -93,7 +93,7 @@ fn proven(subject: &Subject<'_>, user: &User, tokens: Box<[TokenId]>, offers_tru
             true => tokens.iter().map(|token| subject.method_of(*token)).collect(),
             false => None,
         },
-        tokens,
+        tokens: tokens.into(),
         waiver: grounds.waiver,
         device: grounds.device,
         sso: grounds.sso,

@@ -184,7 +184,7 @@ impl ConcludeApproval {
         let mut approvers = waiting.approved_by(subject.state, subject.now_ms);
         events.push(Event::Login(LoginEvent::LoginJudged {
             judged,
-            tokens: proven.tokens.clone(),
+            tokens: proven.tokens[..].into(),
             verdict,
             grounds: PlanSummary {
                 waiver: proven.waiver,
