@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use cluster_tests::{Cluster, http::Request};
+use quorate_core::limits::NETWORK_SESSIONS_PER_USER;
 use serde_json::json;
 
 use super::{accounting, load::Load};
@@ -18,8 +19,16 @@ use crate::{forward_auth::Proxy, pages};
 const PASSCODE_USERS: usize = 10_000;
 const USERS: usize = 1_000;
 
+/// Nodes remember a wrong code for a week, so these users repeat theirs. Each has enough of them to be locked out.
+const WRONG_USERS: usize = 100;
+const WRONG_CODES_PER_USER: usize = 10;
+
 /// Creating each one takes an Argon2id hash.
 const WIFI_USERS: usize = 16;
+
+/// Nodes remember a device for 30 days, so the set is fixed. Each user has more devices than sessions for
+/// re-authentication, so every login is a full one.
+const WIFI_DEVICES: usize = WIFI_USERS * 2 * NETWORK_SESSIONS_PER_USER;
 
 /// With the default of several hours, sessions would accumulate for the whole run.
 const SESSION_MS: u64 = 600_000;
@@ -54,11 +63,12 @@ fn accepts(cluster: &Cluster) -> Result<Load<'_>> {
 
 /// Wrong codes, which eventually lock their users out, alternate with unknown names that never repeat.
 fn rejects(cluster: &Cluster) -> Result<Load<'_>> {
-    let users = cluster.add_users("wrong", USERS)?;
+    let users = cluster.add_users("wrong", WRONG_USERS)?;
     Ok(Load::new("RADIUS rejects", 5.0, move |number| {
-        let (user, unknown) = (&users[number / 2 % USERS], format!("unknown{number}"));
+        let (user, unknown) = (&users[number / 2 % WRONG_USERS], format!("unknown{number}"));
         let name = [&user.name, &unknown][number % 2];
-        let reply = cluster.passcode_login(number % cluster.nodes.len(), name, &user.wrong_code(number as u32))?;
+        let code = user.wrong_code((number / 2 / WRONG_USERS % WRONG_CODES_PER_USER) as u32);
+        let reply = cluster.passcode_login(number % cluster.nodes.len(), name, &code)?;
         ensure!(reply.is_reject(), "{name} was not rejected: {reply:?}");
         Ok(())
     }))
@@ -77,9 +87,11 @@ fn peap(cluster: &Cluster) -> Result<Load<'_>> {
     add_wifi(cluster, &certificate, &users)?;
     let (tls, servers) = (tls_config(&certificate.ca_pem)?, cluster.servers());
     Ok(Load::new("PEAP logins", 3.0, move |number| {
+        let [.., high, low] = (number % WIFI_DEVICES).to_be_bytes();
         let access_point = AccessPoint {
             tls: tls.clone(),
             users: &users[number % WIFI_USERS..],
+            device: Some([2, 0, 0, 0, high, low]),
         };
         access_point
             .drive(servers[number % servers.len()], 1, Goal::LogIn(Duration::ZERO))

@@ -26,6 +26,8 @@ pub struct AccessPoint<'a> {
     pub tls: Arc<ClientConfig>,
     /// They log in in turn.
     pub users: &'a [String],
+    /// The MAC address of the device. Without one, each conversation comes from a new device.
+    pub device: Option<[u8; 6]>,
 }
 
 #[derive(Clone, Copy)]
@@ -50,7 +52,8 @@ impl AccessPoint<'_> {
             for (socket, slot) in slots.iter_mut().enumerate() {
                 if slot.is_none() && wants_more(outcome.sent) {
                     let supplicant = Supplicant::new(&self.tls, &self.users[outcome.sent % self.users.len()])?;
-                    let conversation = slot.insert(Conversation::start(supplicant, &mut identifiers[socket])?);
+                    let device = self.device.unwrap_or_else(random::<6>);
+                    let conversation = slot.insert(Conversation::start(supplicant, device, &mut identifiers[socket])?);
                     sockets.send(socket, conversation.sent.datagram());
                     outcome.sent += 1;
                 }
@@ -88,8 +91,8 @@ struct Conversation<'a> {
 }
 
 impl<'a> Conversation<'a> {
-    fn start(supplicant: Supplicant<'a>, identifier: &mut u8) -> Result<Self> {
-        let station = random::<6>().map(|byte| format!("{byte:02X}")).join("-");
+    fn start(supplicant: Supplicant<'a>, device: [u8; 6], identifier: &mut u8) -> Result<Self> {
+        let station = device.map(|byte| format!("{byte:02X}")).join("-");
         let template = Request::access(supplicant.user)
             .attribute(rfc2865::CALLING_STATION_ID_TYPE, station.as_bytes())
             .attribute(rfc2865::FRAMED_MTU_TYPE, &1_400u32.to_be_bytes());

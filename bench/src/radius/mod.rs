@@ -64,6 +64,7 @@ pub fn run(options: &Options) -> Result<()> {
     let access_point = AccessPoint {
         tls: supplicant::tls_config(&certificate.ca_pem)?,
         users: &users,
+        device: None,
     };
     let (in_flight, lasts) = (options.in_flight.into(), Duration::from_secs(options.seconds));
     println!("PEAP/MS-CHAPv2, TLS 1.2, {}, one node:", options.key.name());
@@ -110,6 +111,7 @@ mod programs {
                 AccessPoint {
                     tls: tls.clone(),
                     users,
+                    device: None,
                 }
                 .drive(server, 1, goal)
             };
