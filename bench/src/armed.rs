@@ -75,8 +75,13 @@ impl Armed {
 
     /// Sends these logins as fast as the cluster answers them.
     pub fn fire_all(&self, magazine: &Magazine) -> Result<Outcome> {
+        self.fire_closed(magazine, 256)
+    }
+
+    /// The same with this many in flight.
+    pub fn fire_closed(&self, magazine: &Magazine, in_flight: usize) -> Result<Outcome> {
         let (source, servers) = (self.cluster.sources.passcode, self.cluster.servers());
-        let pace = Pace::Closed { in_flight: 256 };
+        let pace = Pace::Closed { in_flight };
         generator::fire(magazine, &self.secret, source, &servers, pace, ROUND_MAX)
     }
 

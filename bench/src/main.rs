@@ -8,7 +8,7 @@
 //! machine alone; `federation` requests tokens beside oidc-provider; `risk` evaluates the risk model; `radius` runs
 //! PEAP beside FreeRADIUS; `forward-auth` checks web passes; `endurance` looks for leaks under mixed load. `login`,
 //! `gap` and `compare` print the ceilings of the same run beside their figures, which vary from machine to machine.
-//! `commands` applies large commands to a state in memory.
+//! `commands` applies large commands to a state in memory, and `counts` counts what a login costs.
 //!
 //! The clusters are the ones of `cluster-tests`: real processes with real fsync, made with the real commands. Caveat:
 //! nodes, load generator and kernel share this machine's processors; the processor time of each is printed.
@@ -20,6 +20,7 @@ mod ceilings;
 mod commands;
 mod compare;
 mod connection;
+mod counts;
 mod directory;
 mod endurance;
 mod enrolments;
@@ -62,8 +63,10 @@ struct Arguments {
 enum Work {
     /// Logins per second against one and three nodes, with the machine's ceilings beside
     Login(login::Options),
-    /// The timeline of a lone login, and its wake-ups, context switches and system calls on each node
+    /// The timeline of a lone login
     Path(path::Options),
+    /// Allocations, system calls, context switches and processor time for each login, beside other quorate programs
+    Counts(counts::Options),
     /// Kill leaders under load, and measure how long nobody is let in
     Gap(gap::Options),
     /// Three times what the cluster can do, for a minute, and what comes after
@@ -113,7 +116,7 @@ impl Work {
             Work::Noise(_) | Work::Ldap(_) | Work::Sync(_) | Work::Pages(_) | Work::Enrolments(_) | Work::Radius(_) => {
                 true
             }
-            Work::ForwardAuth(_) | Work::Endurance(_) | Work::Sites(_) | Work::Train => true,
+            Work::ForwardAuth(_) | Work::Endurance(_) | Work::Sites(_) | Work::Counts(_) | Work::Train => true,
             Work::Compare(options) => options.needs_quorate(),
             Work::Risk(options) => options.rate,
             Work::Audit(_) | Work::Commands(_) | Work::Ceilings => false,
@@ -129,6 +132,7 @@ fn main() -> Result<()> {
     match arguments.work {
         Work::Login(options) => login::run(&options),
         Work::Path(options) => path::run(&options),
+        Work::Counts(options) => counts::run(&options),
         Work::Gap(options) => gap::run(&options),
         Work::Overload(options) => overload::run(&options),
         Work::Noise(options) => noise::run(&options),

@@ -1,4 +1,4 @@
-//! Compares two servers in alternating rounds, so that a change in the machine's speed affects both alike.
+//! Compares servers in alternating rounds, so that a change in the machine's speed affects all alike.
 
 use anyhow::{Result, ensure};
 use cluster_tests::figures::{milliseconds, percentile};
@@ -12,31 +12,48 @@ use crate::usage::Watch;
 pub type Figures = Vec<(&'static str, usize, f64)>;
 
 /// Calls `measure` with each side and the number of each round, and returns the medians. Round 0 is a warm-up.
-pub fn compare(names: [&str; 2], rounds: u8, mut measure: impl FnMut(usize, u8) -> Result<Figures>) -> Result<Table> {
-    let mut results = [Vec::new(), Vec::new()];
+pub fn compare(names: &[&str], rounds: u8, mut measure: impl FnMut(usize, u8) -> Result<Figures>) -> Result<Table> {
+    let mut results = vec![Vec::<Figures>::new(); names.len()];
     for round in 0..=rounds {
-        for side in if round % 2 == 0 { [0, 1] } else { [1, 0] } {
+        for turn in 0..names.len() {
+            let side = (turn + usize::from(round)) % names.len();
             let figures = measure(side, round)?;
             results[side].extend((round > 0).then_some(figures));
         }
     }
-    let title = format!("medians of {rounds} rounds");
-    let mut table = Table::new(&[&title, names[0], names[1], "ratio", "range of ratios"]);
-    for (row, &(label, decimals, _)) in results[0].iter().take(1).flatten().enumerate() {
-        let [first, second] = [0, 1].map(|side| Vec::from_iter(results[side].iter().map(|figures| figures[row].2)));
-        let mut ratios = Vec::from_iter(first.iter().zip(&second).map(|(first, second)| second / first));
-        ratios.sort_by(f64::total_cmp);
-        let range = format!("{:.3} to {:.3}", ratios[0], ratios[ratios.len() - 1]);
-        let cell = |values, decimals: usize| format!("{:.decimals$}", median(values).unwrap_or_default());
-        table.row(vec![
-            label.into(),
-            cell(first, decimals),
-            cell(second, decimals),
-            cell(ratios, 3),
-            range,
-        ]);
+    Ok(table(&format!("medians of {rounds} rounds"), names, &results))
+}
+
+/// The medians of each side's rounds, and the ratios of the last side to each of the others. NaN is shown as `?`.
+pub fn table(title: &str, names: &[&str], results: &[Vec<Figures>]) -> Table {
+    let (last, has_range) = (names.len() - 1, results[0].len() > 1);
+    let mut heads = vec![title];
+    heads.extend_from_slice(names);
+    for _ in 0..last {
+        heads.push("ratio");
+        heads.extend(has_range.then_some("range of ratios"));
     }
-    Ok(table)
+    let mut table = Table::new(&heads);
+    for (row, &(label, decimals, _)) in results[0].iter().take(1).flatten().enumerate() {
+        let values = |side: usize| Vec::from_iter(results[side].iter().map(|figures| figures[row].2));
+        let mut cells = vec![label.to_owned()];
+        cells.extend((0..=last).map(|side| median_cell(values(side), decimals)));
+        for side in 0..last {
+            let pairs = values(last).into_iter().zip(values(side));
+            let mut ratios: Vec<f64> = pairs.map(|(own, other)| own / other).collect();
+            ratios.sort_by(f64::total_cmp);
+            let range = format!("{:.3} to {:.3}", ratios[0], ratios[ratios.len() - 1]);
+            cells.push(median_cell(ratios, 3));
+            cells.extend(has_range.then_some(range));
+        }
+        table.row(cells);
+    }
+    table
+}
+
+fn median_cell(values: Vec<f64>, decimals: usize) -> String {
+    let known = median(values).filter(|it| !it.is_nan());
+    known.map_or("?".to_owned(), |it| format!("{it:.decimals$}"))
 }
 
 /// Runs `logins` against the servers with these process IDs.
@@ -67,9 +84,16 @@ mod tests {
     use super::*;
 
     #[test]
+    fn the_last_side_is_compared_with_each_other_side_that_has_the_figure() {
+        let results = [f64::NAN, 40.0, 10.0].map(|value| vec![vec![("calls", 0, value)]]);
+        let text = table("", &["a", "b", "c"], &results).markdown();
+        assert!(text.ends_with("| calls | ? | 40 | 10 | ? | 0.250 |\n"), "{text}");
+    }
+
+    #[test]
     fn the_sides_take_turns_to_start_and_the_warm_up_does_not_count() {
         let mut values = [99.0, 1.0, 30.0, 10.0, 20.0, 40.0].into_iter();
-        let table = compare(["a", "b"], 2, |_, _| Ok(vec![("rate", 0, values.next().unwrap())]));
+        let table = compare(&["a", "b"], 2, |_, _| Ok(vec![("rate", 0, values.next().unwrap())]));
         assert!(
             table
                 .unwrap()

@@ -17,7 +17,7 @@ pub fn run(baseline: &Path, nodes: usize, rounds: u8) -> Result<()> {
         Armed::start(None, nodes, USERS)?,
     ];
     println!("Passcode-only PAP, {nodes} node(s), {} users:", whole(USERS as f64));
-    let table = rounds::compare(["baseline", "this program"], rounds, |side, _| {
+    let table = rounds::compare(&["baseline", "this program"], rounds, |side, _| {
         let armed = &mut sides[side];
         armed.wait_for_codes(LOGINS_PER_ROUND);
         let magazine = Magazine::fill(&mut armed.people, &Secret::new(SECRET), LOGINS_PER_ROUND);
