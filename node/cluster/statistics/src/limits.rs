@@ -23,12 +23,9 @@ pub const CACHE_BYTES: u64 = 256 * 1024;
 /// has to be rare enough not to compete with the log for the disk.
 pub const FLUSH_MS: u64 = 10_000;
 
-/// Rows over which the last uses of tokens are spread, and those of clients. Under load nearly all are written, and
-/// sled's work depends mostly on their number. But a single login rewrites a whole row: 4 KB with a million tokens.
-pub const USE_ROWS: u64 = 4_096;
-
-/// The same in a store that release 0.4 or an earlier one has created.
-pub const FORMER_USE_ROWS: u64 = 16_384;
+/// Rows over which the last uses of tokens are spread, and those of clients. Fewer rows need less memory and are
+/// listed faster, smaller ones are written faster: with a million tokens, a row has 1,200 bytes.
+pub const USE_ROWS: u64 = 16_384;
 
 /// Rows of last uses or active users in one batch. Until a batch ends, sled keeps about 4 KB for each row in it.
 pub const BATCH_ROWS: usize = 512;

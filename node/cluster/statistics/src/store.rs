@@ -32,18 +32,14 @@ use sha2::{Digest, Sha256};
 
 use crate::active::{Counted, Groups, Seen, Totals, month_of};
 use crate::limits::{
-    BATCH_ROWS, CACHE_BYTES, FLUSH_MS, FORMER_USE_ROWS, HOURS_BYTES, HOURS_DROPPED, HOURS_KEPT, PRUNE_EVERY_MS,
-    UNWRITTEN_USES, USE_ROWS,
+    BATCH_ROWS, CACHE_BYTES, FLUSH_MS, HOURS_BYTES, HOURS_DROPPED, HOURS_KEPT, PRUNE_EVERY_MS, UNWRITTEN_USES, USE_ROWS,
 };
 use crate::tally::{HOUR_MS, Hour, Tally, Uses, add_hour};
 
-/// Raise this when stored rows change their meaning: a store of an unknown format is made again.
-const FORMAT: u32 = 3;
+/// Raise this when stored rows change their meaning: a store of another format is made again.
+const FORMAT: u32 = 2;
 
-/// Differs only in its number of rows. Such a store keeps its format, so that rolling back an upgrade loses no counts.
-const FORMER_FORMAT: u32 = 2;
-
-/// Room for a row of last uses with 100,000 users.
+/// Room for a row of last uses with 400,000 tokens.
 const USUAL_ROW_BYTES: usize = 512;
 
 const HEAD: &[u8] = &[0];
@@ -126,16 +122,6 @@ struct Head {
     /// Users' last logins before this time are missing. Release 0.3 does not note them, and leaves this out.
     #[n(6)]
     logins_from_ms: Option<u64>,
-}
-
-impl Head {
-    /// The number of rows in a table of values by ID.
-    fn use_rows(&self) -> u64 {
-        match self.format {
-            FORMER_FORMAT => FORMER_USE_ROWS,
-            _ => USE_ROWS,
-        }
-    }
 }
 
 /// How much of the audit is counted.
@@ -231,7 +217,7 @@ impl Store {
         if let Some(at_ms) = self.unwritten.uses.get(&table).and_then(|uses| uses.get(&id)) {
             return Ok(Some(*at_ms));
         }
-        let Some(bytes) = self.rows.get(key(table, id % self.head.use_rows()))? else {
+        let Some(bytes) = self.rows.get(key(table, id % USE_ROWS))? else {
             return Ok(None);
         };
         for last_use in minicbor::Decoder::new(&bytes).map_iter::<u64, u64>()? {
@@ -316,7 +302,7 @@ impl Store {
     where
         Value: Encode<()> + for<'b> Decode<'b, ()>,
     {
-        for first in (0..self.head.use_rows()).step_by(BATCH_ROWS) {
+        for first in (0..USE_ROWS).step_by(BATCH_ROWS) {
             let rows = self
                 .rows
                 .range(key(table, first)..key(table, first + BATCH_ROWS as u64));
@@ -343,15 +329,14 @@ impl Store {
 
     /// Takes what can be added twice without harm out of the tally, and writes it in small batches.
     pub(crate) fn write_ahead(&mut self, tally: &mut Tally) -> Result<(), Unusable> {
-        let use_rows = self.head.use_rows();
         for (table, uses) in std::mem::take(&mut tally.uses) {
-            for rows in by_row(uses, use_rows).chunks(BATCH_ROWS) {
+            for rows in by_row(uses).chunks(BATCH_ROWS) {
                 self.apply(|change| change.note_uses(table, rows))?;
             }
         }
         // Only a user's latest month is stored, so the logins of an earlier month would count again.
         if tally.users.len() == 1 {
-            for rows in users_by_row(&std::mem::take(&mut tally.users), use_rows).chunks(BATCH_ROWS) {
+            for rows in users_by_row(&std::mem::take(&mut tally.users)).chunks(BATCH_ROWS) {
                 self.apply(|change| change.count_users(rows).map(drop))?;
             }
         }
@@ -371,7 +356,7 @@ impl Store {
     /// The active users of each month, and the time from which they are complete.
     pub fn months(&self) -> Result<(BTreeMap<u64, Totals>, u64), Unusable> {
         // The change is not applied: it only adds the users that wait in memory.
-        let months = Change::of(self).count_users(&users_by_row(&self.unwritten.users, self.head.use_rows()))?;
+        let months = Change::of(self).count_users(&users_by_row(&self.unwritten.users))?;
         Ok((months, self.head.users_from_ms.unwrap_or(self.unwritten.first_ms)))
     }
 }
@@ -429,7 +414,7 @@ impl<'a> Change<'a> {
         }
         self.head.users_from_ms.get_or_insert(tally.first_ms);
         self.head.logins_from_ms.get_or_insert(tally.first_ms);
-        self.count_users(&users_by_row(&tally.users, self.head.use_rows()))?;
+        self.count_users(&users_by_row(&tally.users))?;
         self.head.next_seq = tally.seqs.end;
         self.drop_old(&mut tally.hours)?;
         for (hour, counts) in tally.hours {
@@ -535,26 +520,25 @@ pub(crate) fn open_rows(dir: &Path) -> Result<sled::Db, Unusable> {
 type RowValues<T> = (u64, Vec<(u64, T)>);
 
 /// Each value is a month and the user's groups in it.
-fn users_by_row(seen: &Seen, use_rows: u64) -> Vec<RowValues<(u64, Groups)>> {
+fn users_by_row(seen: &Seen) -> Vec<RowValues<(u64, Groups)>> {
     let months = seen.iter();
-    let users = months.flat_map(|(month, users)| users.iter().map(|(user, groups)| (*user, (*month, *groups))));
-    by_row(users, use_rows)
+    by_row(months.flat_map(|(month, users)| users.iter().map(|(user, groups)| (*user, (*month, *groups)))))
 }
 
 /// Groups values by the row that their IDs belong to.
-fn by_row<T>(values: impl IntoIterator<Item = (u64, T)>, use_rows: u64) -> Vec<RowValues<T>> {
+fn by_row<T>(values: impl IntoIterator<Item = (u64, T)>) -> Vec<RowValues<T>> {
     let mut rows: BTreeMap<u64, Vec<_>> = BTreeMap::new();
     for (id, value) in values {
-        rows.entry(id % use_rows).or_default().push((id, value));
+        rows.entry(id % USE_ROWS).or_default().push((id, value));
     }
     Vec::from_iter(rows)
 }
 
 fn read_head(bytes: &[u8]) -> Result<Head, Unusable> {
     let head: Head = minicbor::decode(bytes)?;
-    match head.format {
-        FORMAT | FORMER_FORMAT => Ok(head),
-        unknown => Err(Unusable::Format(unknown)),
+    match head.format == FORMAT {
+        true => Ok(head),
+        false => Err(Unusable::Format(head.format)),
     }
 }
 

@@ -52,29 +52,6 @@ fn a_user_counts_once_in_each_month_however_the_audit_is_cut() {
 }
 
 #[test]
-fn a_store_of_release_0_4_keeps_its_format_and_its_rows() {
-    let dir = tempfile::tempdir().unwrap();
-    let rows = open_rows(dir.path()).unwrap();
-    rows.insert([0_u8], vec![0x87_u8, 2, 0, 0, 0, 0, 0, 0]).unwrap();
-    rows.flush().unwrap();
-    drop(rows);
-    let records = records((0..2).map(|_| (1, login(1, Method::OneStep, Verdict::Accept, 0xffff))));
-    for run in runs(&records, &[1]) {
-        let (mut store, at_ms) = (Store::open(dir.path()).unwrap(), run.first_ms);
-        store.add(run).unwrap();
-        assert_eq!(months(&store), ["2023-11 1 true"]);
-        store.write().unwrap();
-        assert_eq!(store.used_ms(Table::Tokens, 0xffff).unwrap(), Some(at_ms));
-    }
-
-    let rows = open_rows(dir.path()).unwrap();
-    assert_eq!(rows.get([0_u8]).unwrap().unwrap()[1], 2);
-    for table in [Table::Tokens, Table::Users, Table::Logins] {
-        assert!(rows.contains_key([table as u8, 0, 0, 0, 0, 0, 0, 0x3f, 0xff]).unwrap());
-    }
-}
-
-#[test]
 fn a_crash_between_batches_counts_no_one_twice() {
     let users = 2 * BATCH_ROWS + 1;
     let accept = |user: usize| login(1, Method::OneStep, Verdict::Accept, user as u64);
