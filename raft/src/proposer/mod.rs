@@ -274,9 +274,8 @@ impl Proposer {
         Tally::one(&self.tally.forwarded);
         tracing::trace!(target: "quorate::path", "forwarded");
         let patience = flight.deadline().saturating_duration_since(Instant::now());
-        let commands = flight.groups.iter().flat_map(|group| &group.commands);
-        let mut tail: Vec<Bytes> = Vec::with_capacity(commands.clone().count());
-        tail.extend(commands.cloned());
+        let mut tail: Vec<Bytes> = Vec::with_capacity(flight.groups.iter().map(|group| group.commands.len()).sum());
+        tail.extend(flight.groups.iter().flat_map(|group| &group.commands).cloned());
         let request = Request::Propose {
             patience_ms: u64::try_from(patience.as_millis()).unwrap_or(u64::MAX),
             lengths: wire::lengths(tail.iter()),
