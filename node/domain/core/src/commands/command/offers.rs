@@ -74,7 +74,7 @@ impl Subject<'_> {
         let is_recalled_alone = judged.recalled_ms.is_some() && tokens.is_empty();
         let offer = SessionOffer {
             user: self.user?.id,
-            tokens: tokens.clone(),
+            tokens: tokens[..].into(),
             is_link: false,
             client: judged.client,
             device: grounds.device,
