@@ -92,7 +92,6 @@ pub struct Pipeline<'a> {
     is_resting: bool,
 }
 
-#[expect(clippy::result_large_err, reason = "the engine prescribes the type")]
 impl<'a> Pipeline<'a> {
     pub fn new(
         peer: &'a Peer,
