@@ -176,7 +176,7 @@ impl TokenExport {
         if without_seed > 0 {
             eprintln!(
                 "Omitted {}: suspended tokens, and kinds that other products cannot import\n\
-                 (phones, recovery, static and temporary codes, addresses).",
+                 (phones, passkeys, recovery, static and temporary codes, addresses).",
                 counted(without_seed, "token")
             );
         }
