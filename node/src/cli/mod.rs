@@ -57,6 +57,7 @@ Set up logins for a VPN gateway:
   quorate client create gate-1 --network 192.0.2.1 --application vpn
   quorate user create alice
   quorate token create alice
+  quorate token verify TOKEN           # with the first code from the app
   quorate radius test --server 127.0.0.1 --user alice
 
 Help for one command:   quorate help COMMAND
