@@ -7,8 +7,8 @@ use quorate_api::{
     ChangeOwnPassword, ChangeUser, CreateUser, MfaRule, Nothing, Page, PageQuery, Previewed, Role, Safeguard,
     SetPassword, SetPin, StaffCredential, TrustRule, User, UserQuery,
 };
-use quorate_app::{AccessChange, Contact, NewUser, OwnPasswordChange, UserChange};
-use quorate_core::{Actor, CredentialRef, TokenKind, method};
+use quorate_app::{AccessChange, AdminError, Contact, NewUser, OwnPasswordChange, UserChange};
+use quorate_core::{Actor, CredentialRef, LevelRule, TokenKind, method};
 
 use super::configured::scopes;
 use super::mirror::Mirror;
@@ -30,6 +30,10 @@ pub(crate) async fn list(call: Call<Nothing>) -> Answer<Page<User>> {
     let query = PageQuery { limit, after };
     let after = paging::after_user(query.after.as_deref())?;
     let state = call.site.replica.state();
+    // An empty list would suggest that nothing will need a review.
+    if unconfirmed.is_some() && !state.level().has(LevelRule::CredentialOrigins) {
+        return Err(AdminError::LevelTooLow.into());
+    }
     if without_token.is_some() || unconfirmed.is_some() || ending.is_some() || group.is_some() {
         let group = group.map(|typed| quorate_app::read_group(&state, &typed));
         let now_ms = call.site.clock.now_ms();

@@ -113,6 +113,8 @@ async fn earlier_credentials_of_staff_are_listed_until_they_are_confirmed() {
         )
         .await;
     }
+    let early = node.root("GET", "users?unconfirmed=true", None).await;
+    assert!(early.problem().detail.unwrap().contains("newer cluster level"));
     node.finalize_upgrade().await;
     let password = |status: &str| json!([{"kind": "password", "status": status}]);
     let report = node.get("users?unconfirmed=true").await;
