@@ -21,38 +21,40 @@ pub fn compare(names: &[&str], rounds: u8, mut measure: impl FnMut(usize, u8) ->
             results[side].extend((round > 0).then_some(figures));
         }
     }
-    Ok(table(&format!("medians of {rounds} rounds"), names, &results))
+    Ok(table(names, &results))
 }
 
 /// The medians of each side's rounds, and the ratios of the last side to each of the others. NaN is shown as `?`.
-pub fn table(title: &str, names: &[&str], results: &[Vec<Figures>]) -> Table {
-    let (last, has_range) = (names.len() - 1, results[0].len() > 1);
-    let mut heads = vec![title];
+fn table(names: &[&str], results: &[Vec<Figures>]) -> Table {
+    let (last, title) = (names.len() - 1, format!("medians of {} rounds", results[0].len()));
+    let mut heads = vec![title.as_str()];
     heads.extend_from_slice(names);
     for _ in 0..last {
-        heads.push("ratio");
-        heads.extend(has_range.then_some("range of ratios"));
+        heads.extend(["ratio", "range of ratios"]);
     }
     let mut table = Table::new(&heads);
     for (row, &(label, decimals, _)) in results[0].iter().take(1).flatten().enumerate() {
         let values = |side: usize| Vec::from_iter(results[side].iter().map(|figures| figures[row].2));
         let mut cells = vec![label.to_owned()];
-        cells.extend((0..=last).map(|side| median_cell(values(side), decimals)));
+        cells.extend((0..=last).map(|side| cell(median(values(side)), decimals)));
         for side in 0..last {
             let pairs = values(last).into_iter().zip(values(side));
             let mut ratios: Vec<f64> = pairs.map(|(own, other)| own / other).collect();
             ratios.sort_by(f64::total_cmp);
-            let range = format!("{:.3} to {:.3}", ratios[0], ratios[ratios.len() - 1]);
-            cells.push(median_cell(ratios, 3));
-            cells.extend(has_range.then_some(range));
+            let range = format!(
+                "{} to {}",
+                cell(ratios.first().copied(), 3),
+                cell(ratios.last().copied(), 3)
+            );
+            cells.extend([cell(median(ratios), 3), range]);
         }
         table.row(cells);
     }
     table
 }
 
-fn median_cell(values: Vec<f64>, decimals: usize) -> String {
-    let known = median(values).filter(|it| !it.is_nan());
+fn cell(value: Option<f64>, decimals: usize) -> String {
+    let known = value.filter(|it| !it.is_nan());
     known.map_or("?".to_owned(), |it| format!("{it:.decimals$}"))
 }
 
@@ -86,8 +88,11 @@ mod tests {
     #[test]
     fn the_last_side_is_compared_with_each_other_side_that_has_the_figure() {
         let results = [f64::NAN, 40.0, 10.0].map(|value| vec![vec![("calls", 0, value)]]);
-        let text = table("", &["a", "b", "c"], &results).markdown();
-        assert!(text.ends_with("| calls | ? | 40 | 10 | ? | 0.250 |\n"), "{text}");
+        let text = table(&["a", "b", "c"], &results).markdown();
+        assert!(
+            text.ends_with("| calls | ? | 40 | 10 | ? | ? to ? | 0.250 | 0.250 to 0.250 |\n"),
+            "{text}"
+        );
     }
 
     #[test]

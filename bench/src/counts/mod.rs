@@ -1,7 +1,7 @@
 //! What a passcode login costs three nodes together, in counts that vary less than rates do.
 //!
-//! `threads` reads the scheduler's counters, and `probes` counts calls. Probes slow the nodes down, so each kind has a
-//! pass of its own, after the timed rounds. `bench/README.md` describes the method.
+//! `threads` reads the scheduler's counters, and `probes` counts calls. Probes slow the nodes down, so each kind has
+//! passes of its own, after the timed rounds. `bench/README.md` describes the method.
 
 mod probes;
 mod threads;
@@ -42,7 +42,7 @@ pub struct Options {
     /// Logins in flight, one measurement each
     #[arg(long, value_delimiter = ',', default_value = "1,16,256", value_parser = value_parser!(u16).range(1..=4096))]
     in_flight: Vec<u16>,
-    /// Timed rounds, after one to warm up
+    /// Rounds, after one to warm up
     #[arg(long, default_value_t = 3, value_parser = value_parser!(u8).range(1..))]
     rounds: u8,
     /// Users in each cluster, at least 20,000; fewer users mean longer waits for new codes
@@ -67,17 +67,22 @@ pub fn run(options: &Options) -> Result<()> {
             logins: 2 * logins,
         };
         rounds::compare(&names, options.rounds, |side, _| pass.time(&mut sides[side]))?.print();
-        let (pass, mut counts) = (Pass { in_flight, logins }, Vec::new());
-        for (armed, name) in sides.iter_mut().zip(&names) {
+        let pass = Pass { in_flight, logins };
+        let counts = rounds::compare(&names, options.rounds, |side, round| {
+            // The timed rounds were the warm-up.
+            if round == 0 {
+                return Ok(Figures::new());
+            }
+            let (armed, name) = (&mut sides[side], names[side]);
             let [system_calls, _] = pass.count(armed, name, Event::SystemCall)?;
             let [allocations, bytes] = pass.count(armed, name, Event::Allocation)?;
-            counts.push(vec![vec![
+            Ok(vec![
                 ("allocations/login", 1, allocations),
                 ("allocated bytes/login", 0, bytes),
                 ("system calls/login", 2, system_calls),
-            ]]);
-        }
-        rounds::table("one pass with probes", &names, &counts).print();
+            ])
+        });
+        counts?.print();
     }
     Ok(())
 }
