@@ -123,7 +123,7 @@ impl Attempt {
         }
     }
 
-    /// What the next packet must return while nothing has been judged: the same for every name.
+    /// What the next packet must return while nothing has been verified: the same for every name.
     pub fn conversation_unjudged(&self, kept: Box<[TypedInput]>) -> Conversation {
         Conversation {
             kept,

@@ -1,4 +1,4 @@
-//! One packet, with everything from the state that it is judged by, taken at one instant.
+//! One packet, with everything from the state that it is evaluated against, taken at one instant.
 
 mod account;
 mod bars;
@@ -42,7 +42,7 @@ pub(super) struct Attempt {
     /// Whether the password was checked in this packet, right or wrong.
     pub is_password_checked: bool,
     pub method: Method,
-    /// When the password that is right had been remembered, if it was judged by that.
+    /// When the password was cached, if it was verified against the cache.
     pub recalled_ms: Option<u64>,
     /// The right password, if the directory requires a new one before the user can log in. Empty if an earlier
     /// packet had it, and it could not be kept.
@@ -174,7 +174,7 @@ impl Attempt {
         self.directory.as_ref()?.recalled(self.user()?, self.now_ms)
     }
 
-    /// The time and the values by which a code of this token is judged.
+    /// The time and the values by which a code of this token is verified.
     pub fn moment(&self, token: TokenId) -> Moment {
         let sent = self.account.as_ref().and_then(|account| account.sent_code(token));
         Moment::new(self.request.received_ms, &self.policy).after(sent.map(|sent| &**sent))

@@ -69,7 +69,7 @@ impl Attempt {
         self.recalled_ms.or_else(|| former.and_then(Conversation::recalled_ms))
     }
 
-    /// What the login is judged by.
+    /// The facts and revisions that the login is evaluated against.
     pub fn judged(&self) -> Evaluation {
         let request = &self.request;
         let user = self.user();
