@@ -174,6 +174,7 @@ fn token(number: u64) -> Change {
         valid_from_ms: None,
         hint: "".into(),
         drift: None,
+        ceiling: None,
     })
 }
 

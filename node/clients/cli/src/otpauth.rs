@@ -131,7 +131,10 @@ pub fn of_token(token: &ImportedToken, is_further: bool) -> Option<Zeroizing<Str
     let owner = owner.map(|owner| otpauth::account(&owner.to_string(), further));
     let account = owner.or_else(|| token.name.clone()).or_else(|| token.serial.clone());
     let account = account.as_deref().unwrap_or("token");
-    otpauth::uri(token.issuer.as_deref(), account, kind, counter, &token.secret)
+    let uri = otpauth::uri(token.issuer.as_deref(), account, kind, counter, &token.secret)?;
+    // Apps ignore parameters that they do not know. Appending to `uri` could leave an unwiped copy of the seed behind.
+    let limit = if token.self_enrolled { "&self_enrolled=true" } else { "" };
+    Some(Zeroizing::new([uri.as_str(), limit].concat()))
 }
 
 #[cfg(test)]

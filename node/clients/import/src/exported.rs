@@ -92,6 +92,7 @@ pub fn token(token: &ExportedToken, issuer: &str) -> Option<ImportedToken> {
             .and_then(|from_ms| i64::try_from(from_ms.div_ceil(1_000)).ok()),
         valid_until_s: token.expires_ms.and_then(|end_ms| i64::try_from(end_ms / 1_000).ok()),
         enabled: token.enabled,
+        self_enrolled: token.ceiling.is_some(),
         ..ImportedToken::new(kind, secret)
     })
 }

@@ -197,6 +197,7 @@ fn token_row(token: crate::formats::ImportedToken, now_ms: u64) -> Result<Import
         owner: token.owner.as_ref().map(ToString::to_string),
         token: create,
         disabled: !token.enabled,
+        self_enrolled: token.self_enrolled,
     }))
 }
 

@@ -134,6 +134,7 @@ fn user(number: u64) -> [Change; 2] {
         valid_from_ms: None,
         hint: "".into(),
         drift: None,
+        ceiling: None,
     };
     [Change::CreateUser(create), Change::CreateToken(token)]
 }

@@ -104,6 +104,6 @@ pub struct ExportedToken {
     pub enabled: bool,
     pub valid_from_ms: Option<u64>,
     pub expires_ms: Option<u64>,
-    /// `sfa` if its user enrolled it with a single factor. An import does not keep this limit.
+    /// `sfa` if its user enrolled it with a single factor. Import such a token with `self_enrolled`.
     pub ceiling: Option<String>,
 }

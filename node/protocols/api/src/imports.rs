@@ -169,6 +169,9 @@ pub struct ImportedToken {
     pub token: CreateToken,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub disabled: bool,
+    /// Whether its user enrolled it with a single factor. Such a token gets the `ceiling` `sfa`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub self_enrolled: bool,
 }
 
 /// The result for a page of rows. Rows that are not listed here will be imported.

@@ -189,8 +189,6 @@ fn self_enrolled(site: &Site<'_>) -> Result<()> {
     page.body.must_have(["you added it after a weaker sign-in"])?;
     ensure!(crm.receive(&page)?.status() == "NoAuthnContext");
     site.explained("weak_login", "enrolled in a session weaker than")?;
-    let export = ["token", "export", "--format", "csv", "--user", "erin"];
-    site.node.exits_with(0, &export, "enrolled with only a password")?;
 
     site.node.cli("application change open --accept-self-enrolled true")?;
     states(&app, &app.tokens(browser, &[MFA])?, &json!({"acr": "mfa"}))?;
@@ -201,6 +199,34 @@ fn self_enrolled(site: &Site<'_>) -> Result<()> {
     let page = browser.enter(&page, "erin", PASSWORD)?;
     let page = browser.enter(&page, "erin", &otp::code(&seed, otp::timestep() + 1))?;
     page.body.must_have(["This sign-in method is not enough here"])?;
+    exports_keep_the_ceiling(site, "erin")
+}
+
+/// Replaces the user's only token with its own export, in each format.
+fn exports_keep_the_ceiling(site: &Site<'_>, user: &str) -> Result<()> {
+    let folder = tempfile::tempdir()?;
+    let path = |name: &str| folder.path().join(name).display().to_string();
+    let key = path("key");
+    std::fs::write(&key, "0f".repeat(32))?;
+    let token = || anyhow::Ok(site.node.cli_json(&format!("token list {user}"))?[0].take());
+    for (format, protection) in [
+        ("pskc", format!("--key-file {key}")),
+        ("csv", String::new()),
+        ("otpauth", String::new()),
+    ] {
+        let file = path(format);
+        let export = format!("token export --user {user} --format {format} {protection} --output {file}");
+        let export = Vec::from_iter(export.split_whitespace());
+        site.node.exits_with(0, &export, "enrolled with only a password")?;
+        let id = token()?["id"].as_str().context("no token")?.to_owned();
+        site.node.cli(&format!("token delete {id} --yes"))?;
+        site.node.cli(&format!("import {file} {protection}"))?;
+        let imported = token()?;
+        ensure!(
+            imported["id"] != id && imported["ceiling"] == "sfa",
+            "{format}: {imported}"
+        );
+    }
     Ok(())
 }
 

@@ -167,7 +167,7 @@ impl TokenExport {
         self.to.write(text.as_bytes())?;
         eprintln!("Exported {}.", counted(written, "token"));
         if has_self_enrolled {
-            eprintln!("warning: after an import, tokens that were enrolled with only a password count as MFA");
+            eprintln!("warning: other products ignore that some of these tokens were enrolled with only a password");
         }
         if all > written {
             let why = "only PSKC supports Yubico OTP,\ndisabled tokens, and tokens that are not valid yet";

@@ -44,6 +44,7 @@ pub(crate) enum Column {
     Period,
     Counter,
     Algorithm,
+    SelfEnrolled,
     ClientName,
     Address,
     SharedSecret,
@@ -59,7 +60,7 @@ pub(crate) enum Column {
 /// The names of each column. The first is used in written files and in reports. The others are in lower case, without
 /// spaces and punctuation; the better ones come first. For people they are in several languages, because spreadsheets
 /// are. `name` itself comes last: in many tables it is the full name.
-const NAMES: [(Column, &str, &str); 29] = [
+const NAMES: [(Column, &str, &str); 30] = [
     (
         Column::Name,
         "name",
@@ -159,6 +160,7 @@ const NAMES: [(Column, &str, &str); 29] = [
     (Column::Period, "period", "timestep timeinterval interval step"),
     (Column::Counter, "counter", "count movingfactor"),
     (Column::Algorithm, "algorithm", "hashlib hashalgorithm otpalgorithm"),
+    (Column::SelfEnrolled, "self_enrolled", ""),
 ];
 
 /// The same for a table of clients, including the names in FreeRADIUS's table `nas`.

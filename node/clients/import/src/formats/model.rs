@@ -198,6 +198,8 @@ pub struct ImportedToken {
     pub valid_until_s: Option<i64>,
     /// Codes of a disabled token are not accepted.
     pub enabled: bool,
+    /// Whether its user enrolled it with a single factor. Only Quorate's own exports say so.
+    pub self_enrolled: bool,
 }
 
 impl ImportedToken {
@@ -217,6 +219,7 @@ impl ImportedToken {
             valid_from_s: None,
             valid_until_s: None,
             enabled: true,
+            self_enrolled: false,
         }
     }
 }

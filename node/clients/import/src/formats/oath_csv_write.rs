@@ -21,8 +21,11 @@ pub struct OathCsv {
 pub fn oath_csv(tokens: &[ImportedToken]) -> OathCsv {
     let mut text = Zeroizing::new(String::with_capacity(128 + tokens.len() * 160));
     text.push_str(
-        "token_serial,token_secret_hex,token_type,algorithm,digits,period,counter,name,domain,token_name,issuer\n",
+        "token_serial,token_secret_hex,token_type,algorithm,digits,period,counter,name,domain,token_name,issuer",
     );
+    // Scripts that read the columns of earlier releases see a further one only where it is needed.
+    let has_self_enrolled = tokens.iter().any(|token| token.self_enrolled);
+    text.push_str(if has_self_enrolled { ",self_enrolled\n" } else { "\n" });
     let mut left_out = Vec::new();
     for (place, token) in tokens.iter().enumerate() {
         let (kind, algorithm, digits, period, counter) = match &token.kind {
@@ -60,7 +63,8 @@ pub fn oath_csv(tokens: &[ImportedToken]) -> OathCsv {
             token.name.as_deref().unwrap_or_default(),
             token.issuer.as_deref().unwrap_or_default(),
         ];
-        for field in fields {
+        let self_enrolled = has_self_enrolled.then_some(if token.self_enrolled { "true" } else { "false" });
+        for field in fields.into_iter().chain(self_enrolled) {
             text.push(',');
             push_field(&mut text, field);
         }

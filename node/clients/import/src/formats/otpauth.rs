@@ -74,6 +74,7 @@ fn token(kind: &str, label: Option<String>, query: &str, intake: &Intake) -> Res
         return Err(FieldError::new("counter", msg::is_missing_in_hotp_uri(), None).into());
     }
     let mut token = ImportedToken::new(query.parts.of_type("type", kind)?, secret);
+    token.self_enrolled = query.self_enrolled;
     let notes = query.notes;
     label_into(&mut token, &label, query.issuer.as_deref())?;
     Ok(Content::token(token, notes))
@@ -108,6 +109,7 @@ struct Query {
     secret: Option<zeroize::Zeroizing<String>>,
     issuer: Option<String>,
     parts: OathParts,
+    self_enrolled: bool,
     notes: Vec<Message>,
 }
 
@@ -141,6 +143,7 @@ impl Query {
             "digits" => self.parts.digits = Some(fields::digits("digits", &value)?),
             "period" => self.parts.period_s = Some(fields::period("period", &value)?),
             "counter" => self.parts.counter = Some(fields::number("counter", &value)?),
+            "self_enrolled" => self.self_enrolled = fields::boolean("self_enrolled", &value)?,
             "image" | "icon" | "color" | "lock" | "creator" => {}
             _ => self.notes.push(msg::parameter_unknown(quoted(name))),
         }

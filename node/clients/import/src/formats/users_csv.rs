@@ -219,6 +219,7 @@ pub(crate) fn token(
     token.name = description(Column::TokenName)?;
     token.issuer = description(Column::Issuer)?;
     token.manufacturer = description(Column::Manufacturer)?;
+    token.self_enrolled = header.parsed(record, Column::SelfEnrolled, fields::boolean)? == Some(true);
     Ok(Some((token, note)))
 }
 

@@ -121,12 +121,12 @@ fn tokens() -> impl Strategy<Value = Vec<Shown<ImportedToken>>> {
             -60..=60i8,
             date(),
             date(),
-            any::<bool>(),
+            any::<[bool; 2]>(),
         ),
     )
         .prop_map(
-            |(kind, secret, (name, issuer, manufacturer, owner), (last, drift, from, until, enabled))| {
-                let kind = self::kind(kind);
+            |(kind, secret, (name, issuer, manufacturer, owner), (last, drift, from, until, flags))| {
+                let (kind, [enabled, self_enrolled]) = (self::kind(kind), flags);
                 let last_timestep = last.filter(|_| matches!(kind, TokenKind::Totp { .. }));
                 let drift = if matches!(kind, TokenKind::Totp { .. }) {
                     drift
@@ -143,6 +143,7 @@ fn tokens() -> impl Strategy<Value = Vec<Shown<ImportedToken>>> {
                     valid_from_s: from,
                     valid_until_s: until,
                     enabled,
+                    self_enrolled,
                     ..ImportedToken::new(kind, Zeroizing::new(secret))
                 })
             },

@@ -66,6 +66,7 @@ impl Position {
             hint: Box::default(),
             valid_from_ms: None,
             drift: None,
+            ceiling: None,
         }
     }
 

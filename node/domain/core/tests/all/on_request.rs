@@ -297,6 +297,14 @@ fn single_sign_on_does_not_cover_a_request_with_a_self_enrolled_token() {
 }
 
 #[test]
+fn an_imported_token_keeps_its_ceiling() {
+    let world = &mut site("factors=password,totp on-request=totp");
+    world.must(&["admin create-token moved user=bob self-enrolled=yes"]);
+    sign_in(world, "wiki", "bob/desk", &["pw", "{moved}"], "requested=mfa");
+    assert_eq!(answer(world, "bob/desk", "mfa"), "admitted, at most sfa: SelfEnrolled");
+}
+
+#[test]
 fn no_chain_of_enrolments_leads_higher() {
     let world = &mut site(USUAL);
     enrol_by_password(world);

@@ -3,7 +3,7 @@
 use data_encoding::HEXLOWER_PERMISSIVE;
 use quorate_api::{
     Argon2idHash, CommitImport, Confidential, FieldProblem, ForeignHash, GatherRows, GatheredRows, Import, ImportRow,
-    ImportedToken, ImportedUser, LeftOut, Nothing, WrongRow, limits,
+    ImportedUser, LeftOut, Nothing, WrongRow, limits,
 };
 use quorate_app::{Argon2idParts, ImportStatus, ImportedPassword, PasswordVerifier, RowVerdict};
 use quorate_core::Channel;
@@ -90,11 +90,12 @@ fn named(error: FieldError) -> FieldProblem {
 fn read(row: ImportRow) -> Result<quorate_app::ImportRow, Failure> {
     match row {
         ImportRow::User(user) => Ok(quorate_app::ImportRow::User(read_user(user)?)),
-        ImportRow::Token(ImportedToken { owner, token, disabled }) => {
-            let spec = token_spec::read(token)?;
-            let token = quorate_app::ImportedToken { owner, spec, disabled };
-            Ok(quorate_app::ImportRow::Token(token))
-        }
+        ImportRow::Token(row) => Ok(quorate_app::ImportRow::Token(quorate_app::ImportedToken {
+            owner: row.owner,
+            spec: token_spec::read(row.token)?,
+            disabled: row.disabled,
+            self_enrolled: row.self_enrolled,
+        })),
     }
 }
 

@@ -36,6 +36,7 @@ pub(super) struct Key {
     pub(super) valid_from_s: Option<i64>,
     pub(super) valid_until_s: Option<i64>,
     pub(super) enabled: bool,
+    pub(super) self_enrolled: bool,
     pub(super) notes: Vec<Message>,
 }
 
@@ -136,6 +137,7 @@ pub(super) fn read(package: &Element) -> Result<Key, RowRefusal> {
         valid_from_s: date_of(package, key, "startdate", "StartDate")?,
         valid_until_s: date_of(package, key, "expirydate", "ExpiryDate")?,
         enabled: key.find("enabled").is_none_or(|enabled| enabled.text() != "false"),
+        self_enrolled: key.find("selfenrolled").is_some_and(|it| it.text() != "false"),
         notes,
     })
 }

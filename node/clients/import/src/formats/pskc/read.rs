@@ -186,6 +186,7 @@ fn token(key: Key, opened: Option<&UnlockedKeys>, intake: &Intake) -> Result<Con
     token.valid_from_s = key.valid_from_s;
     token.valid_until_s = key.valid_until_s;
     token.enabled = key.enabled;
+    token.self_enrolled = key.self_enrolled;
     Ok(Content::token(token, notes))
 }
 

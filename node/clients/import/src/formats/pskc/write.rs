@@ -138,10 +138,7 @@ impl Writer {
         );
         self.text("UserId", of_key.as_deref());
         self.policy(token);
-        if !token.enabled {
-            self.xml
-                .push_str("      <Extensions xmlns:q=\"urn:quorate:pskc\"><q:Enabled>false</q:Enabled></Extensions>\n");
-        }
+        self.extensions(token);
         self.xml.push_str("    </Key>\n  </KeyPackage>\n");
         true
     }
@@ -165,6 +162,16 @@ impl Writer {
             self.text("StartDate", start.as_deref());
             self.text("ExpiryDate", expiry.as_deref());
             self.xml.push_str("      </Policy>\n");
+        }
+    }
+
+    /// What PSKC has no elements for. Other products ignore it.
+    fn extensions(&mut self, token: &ImportedToken) {
+        let disabled = (!token.enabled).then_some("<q:Enabled>false</q:Enabled>");
+        let self_enrolled = token.self_enrolled.then_some("<q:SelfEnrolled>true</q:SelfEnrolled>");
+        let elements = String::from_iter(disabled.into_iter().chain(self_enrolled));
+        if !elements.is_empty() {
+            self.xml += &format!("      <Extensions xmlns:q=\"urn:quorate:pskc\">{elements}</Extensions>\n");
         }
     }
 

@@ -109,6 +109,7 @@ impl<'a> Registration<'a> {
             hint: hint.unwrap_or_default().into(),
             valid_from_ms: None,
             drift: None,
+            ceiling: None,
         }
     }
 }

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use quorate_core::change::{CreateUser, DisableToken, DisableUser, SetEndDate, SetLocal};
 use quorate_core::{
-    Actor, Change, LevelRule, Local, Permission, Refusal, ScopeLimit, State, Token, TokenKind, UserId, UserName,
-    limits as core_limits,
+    Actor, Change, LevelRule, Local, Permission, Refusal, ScopeLimit, State, Strength, Token, TokenKind, UserId,
+    UserName, limits as core_limits,
 };
 use quorate_credentials::in_normal_form;
 use quorate_message::msg;
@@ -140,6 +140,9 @@ impl Imports {
         let now_ms = self.submitter.clock.now_ms();
         let past = token.spec.expires_ms.is_some_and(|end_ms| end_ms <= now_ms);
         errors.require(!past, "expires_ms", msg::is_in_the_past(), msg::omit_token());
+        if token.self_enrolled && !state.level().has(LevelRule::StepUpOnRequest) {
+            errors.add("self_enrolled", msg::is_not_supported(), msg::level_too_low());
+        }
         let owner = match &token.owner {
             None => Some(UserId(0)),
             Some(typed) => self.owner(actor, state, judged, typed, &mut errors),
@@ -309,7 +312,8 @@ impl Imports {
             Some(name) => format!("{} of {name}", token.spec.name),
             None => token.spec.name.clone(),
         };
-        let (create, _) = self.tokens.draft_token(owner, name.as_ref(), token.spec);
+        let (mut create, _) = self.tokens.draft_token(owner, name.as_ref(), token.spec);
+        create.ceiling = token.self_enrolled.then_some(Strength::SingleFactor);
         let (id, expected) = (create.id, None);
         let mut changes = vec![Change::CreateToken(create)];
         if token.disabled {

@@ -74,6 +74,8 @@ pub struct ImportedToken {
     pub owner: Option<String>,
     pub spec: TokenSpec,
     pub disabled: bool,
+    /// Whether its user enrolled it with a single factor, in the cluster that exported it.
+    pub self_enrolled: bool,
 }
 
 /// The result of checking a row.

@@ -22,6 +22,7 @@ fn token(owner: Option<&str>, name: &str) -> ImportRow {
             ..TokenSpec::default()
         },
         disabled: false,
+        self_enrolled: false,
     })
 }
 

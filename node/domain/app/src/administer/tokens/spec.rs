@@ -245,6 +245,7 @@ impl Tokens {
             valid_from_ms: spec.valid_from_ms,
             // Members of release 0.1 do not know it: until they are upgraded, the token finds its step by its codes.
             drift: Some(spec.drift).filter(|drift| *drift != 0 && self.submitter.state().level() >= Level::SECOND),
+            ceiling: None,
         };
         (create, enrolment)
     }

@@ -11,12 +11,12 @@ use crate::{
     stored::{
         event::{Event, UserEvent},
         permissions::Permission,
-        records::{CodeKind, Invitation, Standing, Token, TokenKind, Used, User},
+        records::{CodeKind, Invitation, Standing, Strength, Token, TokenKind, Used, User},
         state::State,
     },
     values::{
         ids::{Revision, Sealed, TokenId, UserId},
-        level::Level,
+        level::{Level, LevelRule},
         outcome::{Field, Refusal},
         require::{is_sealed, require},
     },
@@ -58,6 +58,9 @@ pub struct CreateToken {
     /// TOTP: how many timesteps the token's clock is ahead, as another product found. Not 0.
     #[n(10)]
     pub drift: Option<i8>,
+    /// The ceiling that an imported token had in the cluster where its user enrolled it (ADR 85).
+    #[n(11)]
+    pub ceiling: Option<Strength>,
 }
 
 /// Changes the name or validity of a token.
@@ -182,6 +185,7 @@ impl Decide for CreateToken {
 
     fn required_level(&self) -> Level {
         match self.drift.is_some() || self.kind == TokenKind::Passkey {
+            _ if self.ceiling.is_some() => LevelRule::StepUpOnRequest.level(),
             false => Level::FIRST,
             true => Level::SECOND,
         }
@@ -223,6 +227,7 @@ impl CreateToken {
         token.expires_ms = self.expires_ms;
         token.hint = self.hint.clone();
         token.valid_from_ms = self.valid_from_ms;
+        token.ceiling = self.ceiling;
         // The node has chosen the channel before the reset.
         let sent = token.invitation_channel().zip(state.user(self.user));
         Refusal::Conflict.unless(!sent.is_some_and(|(channel, user)| user.may_know_password(channel)))?;

@@ -79,6 +79,7 @@ impl Dice<'_> {
                 valid_from_ms: if self.roll(8) > 0 { None } else { Some(self.number()) },
                 hint: "".into(),
                 drift: None,
+                ceiling: None,
             }),
             8 => Change::ChangeToken(ChangeToken {
                 token,

@@ -80,6 +80,7 @@ fn token(id: TokenId, user: UserId, kind: TokenKind) -> CreateToken {
         valid_from_ms: None,
         hint: "".into(),
         drift: None,
+        ceiling: None,
     }
 }
 

@@ -65,6 +65,7 @@ pub fn changes() -> Vec<Change> {
             valid_from_ms: Some(1_760_000_000_000),
             hint: "\u{b7}\u{b7}\u{b7}67".into(),
             drift: None,
+            ceiling: None,
         }),
         Change::ChangeToken(ChangeToken {
             token,
@@ -179,6 +180,7 @@ pub fn changes() -> Vec<Change> {
                 hint: "".into(),
                 valid_from_ms: None,
                 drift: None,
+                ceiling: None,
             },
         }),
         Change::SendReminder(SendReminder {
@@ -201,6 +203,7 @@ pub fn changes() -> Vec<Change> {
                 hint: "a@x".into(),
                 valid_from_ms: None,
                 drift: None,
+                ceiling: None,
             },
         }),
         Change::ConfirmCredentials(ConfirmCredentials { user, expected }),

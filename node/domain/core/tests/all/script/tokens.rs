@@ -72,6 +72,9 @@ pub fn create(words: &Words, name: &str, now_ms: u64) -> CreateToken {
         hint: words.or("hint", "").into(),
         valid_from_ms: words.key("from").map(|from| now_ms + duration_ms(from)),
         drift: words.parsed("drift"),
+        ceiling: words
+            .has("self-enrolled")
+            .then_some(quorate_core::Strength::SingleFactor),
     }
 }
 
