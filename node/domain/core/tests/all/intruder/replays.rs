@@ -164,7 +164,12 @@ impl Kept {
     /// A random login that the site accepts. Nothing has changed yet.
     fn find(site: &mut Site) -> Option<Kept> {
         let door = site.choose_door();
-        let visit = site.dice.choose(site.layout.visits(&door))?;
+        let mut visits = site.layout.visits(&door);
+        // Few random logins leave a station behind that replaces a code.
+        let client = site.world.state.client(ClientId(id(door.name)));
+        let seeks_station = client.is_some_and(|it| it.radius().remembers_stations) && !site.dice.one_in(3);
+        visits.retain(|it| !seeks_station || (it.method.is_eap() && it.method != RadiusMethod::EapTls && !it.is_guest));
+        let visit = site.dice.choose(visits)?;
         let for_device = site.dice.choose([OUTSIDE, OFFICE]);
         let for_device = for_device.filter(|_| door.shape == Shape::OpenIdConnect && site.dice.one_in(2));
         let more = match for_device {
@@ -172,7 +177,8 @@ impl Kept {
             None if door.shape == Shape::Ldap => "same=bind".into(),
             None => String::new(),
         };
-        let logins = Intruder::new(site, everything()).logins(&door, visit, &more);
+        let mut logins = Intruder::new(site, everything()).logins(&door, visit, &more);
+        logins.retain(|it| !seeks_station || !credentials_of(site, &door, it).tokens.is_empty());
         let login = site.dice.choose(logins)?;
         let used = credentials_of(site, &door, &login);
         let stage = match login.dialogue.waited_after.filter(|_| site.dice.one_in(4)) {
