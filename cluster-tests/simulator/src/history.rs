@@ -1,6 +1,8 @@
 //! What clients asked, and how they were answered. The outcome of a login without an answer is *unknown*: it may or may
 //! not have been judged.
 
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -131,6 +133,8 @@ pub struct History {
     pub jumps: Vec<u64>,
     /// For each rotation, the earliest time at which it may retire a key.
     pub retirements: Vec<u64>,
+    /// For each scope of challenges, from when to when some node had it. Turning the time back starts a new one.
+    pub scopes: BTreeMap<[u8; 16], RangeInclusive<u64>>,
     pub oidc: OidcHistory,
 }
 
@@ -146,6 +150,15 @@ impl History {
         };
         let between = since_ms..=then.at_ms;
         !self.jumps.iter().any(|jump_ms| between.contains(jump_ms))
+    }
+
+    /// Whether the challenge that this login answers may be void, because its key was retired or its scope has changed.
+    pub fn may_be_void(&self, answer: &Answered) -> bool {
+        let (challenged, _) = self.question(answer.login);
+        let since_ms = self.logins[challenged].begun_ms;
+        let scopes = self.scopes.values();
+        let meanwhile = scopes.filter(|had| *had.start() <= answer.at_ms && *had.end() >= since_ms);
+        meanwhile.count() > 1 || self.retirements.iter().any(|at_ms| *at_ms <= answer.at_ms)
     }
 
     /// What the login asks. Logins with the same question must get the same verdict.

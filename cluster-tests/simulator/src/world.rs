@@ -116,6 +116,7 @@ impl World {
             host.tick(now_ms);
         }
         self.note_log_time(now_ms);
+        self.note_scopes(now_ms);
         if now_ms.is_multiple_of(50) {
             self.restart_exited(now_ms);
         }
@@ -129,6 +130,14 @@ impl World {
             self.shared.history.lock().jumps.push(now_ms);
         }
         self.log_time_ms = latest_ms;
+    }
+
+    fn note_scopes(&self, now_ms: u64) {
+        let scopes = &mut self.shared.history.lock().scopes;
+        for scope in self.applied().filter_map(|(_, view, _)| view.state.challenge_scope()) {
+            let had = scopes.entry(scope).or_insert(now_ms..=now_ms);
+            *had = *had.start()..=now_ms;
+        }
     }
 
     fn restart_exited(&mut self, now_ms: u64) {

@@ -18,9 +18,7 @@ pub fn check(evidence: &Evidence<'_>) -> Result<(), String> {
         if let Decision::Reject(Reason::Voided | Reason::OverBudget) = answer.decision {
             continue;
         }
-        // A challenge is void once its key is retired.
-        let may_be_retired = history.retirements.iter().any(|at_ms| *at_ms <= answer.at_ms);
-        if may_be_retired && answer.decision == Decision::Reject(Reason::UnreadableState) {
+        if answer.decision == Decision::Reject(Reason::UnreadableState) && history.may_be_void(answer) {
             continue;
         }
         let question = history.question(answer.login);
