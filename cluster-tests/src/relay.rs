@@ -64,7 +64,7 @@ pub struct Conditions {
     pub late_bursts: bool,
     /// The speed of a line that all links with such a limit share, in both directions; 0 for none.
     pub kilobits_per_second: u32,
-    /// The buffer of that line's router, if it is larger than [`LINE_QUEUE`].
+    /// The buffer of that line's router, if it is larger than `LINE_QUEUE`.
     pub queue: Duration,
     /// Larger packets are dropped without notice. It includes the headers of IP and UDP; 0 for no limit.
     pub largest_bytes: usize,
