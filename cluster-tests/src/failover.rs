@@ -33,16 +33,19 @@ pub fn kill_the_leader(cluster: &mut Cluster, load: &Load, per_second: u32) -> R
     let gap = longest_gap(&load.so_far().accepts, killed, WINDOW);
     cluster.restart(leader)?;
     cluster.converged()?;
+    // Logins that went to the dead node are sent again within a second. If the next leader were killed before that, the
+    // kills could follow a login from node to node until it has no try left.
+    served_again(load, Instant::now(), per_second)?;
     Ok(Failover { elected, gap })
 }
 
-/// Waits for a full second after the kill in which half of the load was accepted. (A third of the logins goes to the
+/// Waits for a full second after `since` in which half of the load was accepted. (A third of the logins goes to the
 /// dead node first and comes back a second later.)
-fn served_again(load: &Load, killed: Instant, per_second: u32) -> Result<()> {
+fn served_again(load: &Load, since: Instant, per_second: u32) -> Result<()> {
     wait::until("logins to be served again", limits::READY, || {
         let from = Instant::now()
             .checked_sub(Duration::from_secs(1))
-            .filter(|from| *from > killed)?;
+            .filter(|from| *from > since)?;
         let served = load.so_far().accepts.iter().rev().take_while(|at| **at >= from).count();
         (served >= per_second as usize / 2).then_some(())
     })
