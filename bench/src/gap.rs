@@ -24,7 +24,15 @@ pub fn run(options: &Options) -> Result<()> {
     load.wait_for_accepts(options.rate + 1)?;
     let (mut gaps, mut elections) = (Vec::new(), Vec::new());
     for kill in 1..=options.kills {
-        let failover = failover::kill_the_leader(&mut cluster, &load, options.rate)?;
+        let failover = match failover::kill_the_leader(&mut cluster, &load, options.rate) {
+            Ok(failover) => failover,
+            Err(error) => {
+                cluster.explain();
+                // A load that has failed looks like a cluster that does not serve.
+                let lost = load.stop()?.lost;
+                return Err(error.context(format!("{} logins were lost, the last: {:?}", lost.len(), lost.last())));
+            }
+        };
         let (elected, gap) = (milliseconds(failover.elected), milliseconds(failover.gap));
         println!("  kill {kill:>3}: leader after {elected:>8} ms, gap {gap:>8} ms");
         elections.push(failover.elected);
