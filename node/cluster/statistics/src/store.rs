@@ -22,7 +22,7 @@
 //! them too, and many logins share each row that is written. What a crash takes of them is counted again.
 
 use std::collections::BTreeMap;
-use std::fs::File;
+use std::fs::{self, File};
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
@@ -510,10 +510,23 @@ impl<'a> Change<'a> {
 pub(crate) fn open_rows(dir: &Path) -> Result<sled::Db, Unusable> {
     if let Ok(file) = File::open(dir.join("db")) {
         file.lock()?;
+        remove_unfinished_snapshots(dir)?;
         file.unlock()?;
     }
     let config = sled::Config::new().path(dir).cache_capacity(CACHE_BYTES);
     Ok(config.flush_every_ms(Some(FLUSH_MS)).open()?)
+}
+
+/// sled writes a snapshot whenever it opens a store. If the process ends meanwhile, sled 0.34 takes the unfinished file
+/// for the newest snapshot, and calls the store corrupt.
+fn remove_unfinished_snapshots(dir: &Path) -> std::io::Result<()> {
+    for entry in fs::read_dir(dir)? {
+        let path = entry?.path();
+        if path.extension().is_some_and(|extension| extension == "generating") {
+            fs::remove_file(path)?;
+        }
+    }
+    Ok(())
 }
 
 /// The number of a row, and new values for some of its IDs.

@@ -104,6 +104,14 @@ async fn damage_is_refused_or_harmless() {
     assert!(refused > 0, "no damage was noticed");
 }
 
+#[test]
+fn a_process_that_ends_while_it_opens_the_store_loses_no_counts() {
+    let dir = tempfile::tempdir().unwrap();
+    fill(dir.path(), &three_days()[..100]);
+    File::create(dir.path().join("snap.00000000000FFFFF.generating")).unwrap();
+    assert_eq!(Store::open(dir.path()).unwrap().reached().next_seq, 100);
+}
+
 fn flip(mut db: &File, at: u64) {
     let mut byte = [0];
     db.seek(SeekFrom::Start(at)).unwrap();
