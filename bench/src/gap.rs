@@ -1,6 +1,6 @@
 //! How long nobody is let in when the leader is killed.
 
-use anyhow::Result;
+use anyhow::{Context, Result};
 use clap::Args;
 use cluster_tests::{Cluster, failover, figures::percentile, load::Load};
 
@@ -29,7 +29,7 @@ pub fn run(options: &Options) -> Result<()> {
             Err(error) => {
                 cluster.explain();
                 // A load that has failed looks like a cluster that does not serve.
-                let lost = load.stop()?.lost;
+                let lost = load.stop().with_context(|| format!("{error:#}"))?.lost;
                 return Err(error.context(format!("{} logins were lost, the last: {:?}", lost.len(), lost.last())));
             }
         };
