@@ -15,9 +15,10 @@ use tokio::time::{Instant, sleep, timeout};
 
 use crate::errors::ChangeError;
 use crate::hand_over::hand_over;
-use crate::ports::CallError;
+use crate::ports::{CallError, Caller};
 use crate::shared::Shared;
 use crate::standing::is_voter;
+use crate::transport::callers;
 use crate::transport::wire::{Change, ChangeDeclined, Request, Response};
 use crate::types::{EngineMembership, EngineNode};
 use crate::{NodeInfo, limits};
@@ -81,7 +82,7 @@ async fn change_once(
         return Err(AttemptError::NoLeader);
     };
     let declined = if target == shared.id {
-        change_here(shared, change.clone()).await
+        change_here(shared, change.clone(), None).await
     } else {
         let patience = deadline.saturating_duration_since(Instant::now());
         let patience = patience.min(Duration::from_millis(limits::CHANGE_PATIENCE_MS));
@@ -108,13 +109,18 @@ async fn change_once(
     }
 }
 
-/// Makes a change as the leader.
+/// Makes a change as the leader, for a caller or for this node itself.
 ///
 /// # Errors
 /// See [`ChangeDeclined`].
-pub async fn change_here(shared: &Arc<Shared>, change: Change) -> Result<(), ChangeDeclined> {
+pub async fn change_here(shared: &Arc<Shared>, change: Change, caller: Option<Caller>) -> Result<(), ChangeDeclined> {
     if !shared.leads() {
         return Err(not_leader(shared));
+    }
+    if let Change::AddLearner(id, info) = &change
+        && shared.nodes().get(id).is_some_and(|old| old.cluster != info.cluster)
+    {
+        wait_for_original(shared, *id, caller).await?;
     }
     let _alone = one_at_a_time(shared).await?;
     match change {
@@ -125,6 +131,24 @@ pub async fn change_here(shared: &Arc<Shared>, change: Change) -> Result<(), Cha
         Change::Promote(id) => promote(shared, id).await,
         Change::Remove(id) => remove(shared, id).await,
     }
+}
+
+/// Delays a move by one attempt to connect to the old address. Otherwise a clone could get the address while its original
+/// is restarting or paused, and the original would be told to stop. A leader cannot check its own seat, so it waits the
+/// full time: the voters refuse a clone's entries once they reach the original.
+async fn wait_for_original(shared: &Shared, id: u64, caller: Option<Caller>) -> Result<(), ChangeDeclined> {
+    let is_original = || match caller {
+        Some(caller) => callers::is_original(shared, caller),
+        None => shared.peers.known().is_empty(),
+    };
+    let until = Instant::now() + shared.peers.pace(id).connect_timeout();
+    while !is_original() && Instant::now() < until {
+        sleep(Duration::from_millis(limits::PROBE_MS)).await;
+        if let Some(Err(why)) = caller.map(|caller| callers::check_seat(shared, caller)) {
+            return Err(ChangeDeclined::Busy(why.to_owned()));
+        }
+    }
+    Ok(())
 }
 
 /// On the leader: takes the second step of a change that was interrupted after the first.

@@ -30,7 +30,7 @@ pub async fn run(shared: Arc<Shared>) {
             continue;
         };
         let taken = match step {
-            Step::Remove(id) => membership::change_here(&shared, Change::Remove(id)).await,
+            Step::Remove(id) => membership::change_here(&shared, Change::Remove(id), None).await,
             Step::Demote(id) => membership::demote(&shared, id).await,
             Step::LeaveJoint => membership::leave_joint(&shared).await,
         };

@@ -21,7 +21,7 @@ use crate::hand_over::hand_over;
 use crate::history;
 use crate::ledger::Ledger;
 use crate::node::Identity;
-use crate::ports::{Log, Network, Waiting};
+use crate::ports::{Log, Network, Pace, Waiting};
 use crate::proposer::Proposer;
 use crate::raft::Deps;
 use crate::shared::Shared;
@@ -367,7 +367,9 @@ async fn announce(shared: Arc<Shared>) {
         let is_named = || shared.peers.seen().values().any(|seen| seen.leader.is_some());
         if outdated && (shared.leader().is_some() || is_named()) {
             let change = Change::AddLearner(shared.id, shared.info.clone());
-            let deadline = Instant::now() + Duration::from_millis(limits::CHANGE_PATIENCE_MS);
+            // The leader first tries to connect to the old address.
+            let patience = Pace::Slow.connect_timeout() + Duration::from_millis(limits::CHANGE_PATIENCE_MS);
+            let deadline = Instant::now() + patience;
             if let Err(error) = membership::change(&shared, change, deadline).await {
                 tracing::warn!(%error, "could not announce this node's new addresses; retrying");
             }

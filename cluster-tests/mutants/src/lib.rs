@@ -23,6 +23,7 @@ pub enum Mutant {
     ApplyBeforeCommit,
     NoRelay,
     CloneTakesTheSeat,
+    MoveWithoutDelay,
     RevertedMajorityElects,
     FollowAnotherHistory,
     SnapshotReplacesHistory,
@@ -96,7 +97,7 @@ pub enum Mutant {
 
 impl Mutant {
     /// The mutants that the simulator of clusters has to find.
-    pub const ALL: [Mutant; 41] = [
+    pub const ALL: [Mutant; 42] = [
         Mutant::ReplyBeforeCommit,
         Mutant::AcknowledgeBeforeFlush,
         Mutant::CommitBeforeOwnFlush,
@@ -107,6 +108,7 @@ impl Mutant {
         Mutant::ApplyBeforeCommit,
         Mutant::NoRelay,
         Mutant::CloneTakesTheSeat,
+        Mutant::MoveWithoutDelay,
         Mutant::RevertedMajorityElects,
         Mutant::FollowAnotherHistory,
         Mutant::SnapshotReplacesHistory,
@@ -211,6 +213,7 @@ impl Mutant {
             Mutant::ApplyBeforeCommit => "followers apply what they receive, committed or not",
             Mutant::NoRelay => "no node passes requests on around a broken link",
             Mutant::CloneTakesTheSeat => "any process with a member's certificate counts as that member",
+            Mutant::MoveWithoutDelay => "a member's address is changed as soon as the old one is silent",
             Mutant::RevertedMajorityElects => "voters ignore what other nodes know to be committed",
             Mutant::FollowAnotherHistory => "a node follows a leader that contradicts what it has applied",
             Mutant::SnapshotReplacesHistory => "a snapshot is sent without comparing the histories",

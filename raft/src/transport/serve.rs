@@ -201,7 +201,7 @@ async fn answer_rare(request: Request, tail: Bytes, caller: Caller, shared: &Arc
         Request::Change(Change::AddLearner(id, _) | Change::Promote(id)) if id != peer => {
             Response::Changed(Err(ChangeDeclined::Refused("a node joins only for itself".to_owned())))
         }
-        Request::Change(change) => Response::Changed(membership::change_here(shared, change).await),
+        Request::Change(change) => Response::Changed(membership::change_here(shared, change, Some(caller)).await),
         Request::Succeed { csr_der, node } => {
             Response::Successor(replacement::grant(shared, peer, &csr_der, &node).await)
         }

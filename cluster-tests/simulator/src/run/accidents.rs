@@ -19,6 +19,8 @@ use crate::world::World;
 
 /// How long the cluster may take to notice a clone or a conflict, in ms.
 const NOTICE_MS: u64 = 5_000;
+/// The longest pause of a node while its clone starts, in ms.
+const ORIGINAL_PAUSE_MS: u64 = 1_500;
 /// How long users log in between two steps, in ms.
 const LOAD_MS: u64 = 1_000;
 /// So many changes outgrow the lost history, and a snapshot after them purges where it began.
@@ -92,12 +94,14 @@ impl Trial<'_> {
         Ok(())
     }
 
-    /// A copy of a running node gets nowhere, stops, and is reported.
+    /// A copy of a running node gets nowhere, stops, and is reported, even if the original is paused at first.
     fn clone_a_node(&mut self) -> Result<(), String> {
         let index = self.dice.of(0..self.run.world.hosts.len() as u64) as usize;
         self.run.world.crash(index);
         let mut clone = self.run.world.hosts[index].clone_machine().map_err(|e| e.to_string())?;
         self.heal()?;
+        let until_ms = self.run.world.now_ms() + self.dice.of(0..ORIGINAL_PAUSE_MS);
+        self.run.world.hosts[index].pause_until(until_ms);
         clone.start().map_err(|e| e.to_string())?;
         for _ in 0..NOTICE_MS {
             self.load(1)?;

@@ -22,12 +22,6 @@ fn a_clone_stops_and_is_reported_while_the_original_keeps_its_seat() {
         copy_folder(&cluster.nodes[2].data_dir(), &clone.data_dir())?;
         fs::copy(cluster.nodes[2].key_file(), clone.key_file())?;
         cluster.restart(2)?;
-        for node in &cluster.nodes {
-            wait::until_true("all links to work", limits::READY, || {
-                Ok(node.status()?["links"][2].is_object())
-            })?;
-        }
-
         clone.start()?;
         ensure!(
             clone.exit_status()?.code() == Some(3),
