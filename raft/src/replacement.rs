@@ -139,11 +139,10 @@ pub(crate) async fn grant(
     if !shared.leads() {
         return Err(not_leader(shared));
     }
-    let check = || objection(shared, damaged).map_or(Ok(()), Err);
-    check()?;
+    objection(shared, damaged).map_or(Ok(()), Err)?;
     // The caller may be a damaged clone of a node that is restarting or paused.
     sleep(Pace::Full.connect_timeout()).await;
-    check()?;
+    objection(shared, damaged).map_or(Ok(()), Err)?;
     let admitted = shared.admission.succeed(damaged, csr_der, node).await;
     if let Ok(successor) = &admitted {
         tracing::warn!(damaged, successor = successor.node_id, "replacing a damaged node");
