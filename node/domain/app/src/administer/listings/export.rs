@@ -165,15 +165,20 @@ impl Listings {
         })
     }
 
-    /// The address of the user's first token with a matching channel.
-    pub(crate) fn address_of(
+    /// The address of a token with a matching channel, if possible a verified one. An import may send codes there, so it
+    /// is never that of a disabled, lost or expired token.
+    fn address_of(
         &self,
         state: &State,
         user: UserId,
         is_wanted: impl Fn(Channel) -> bool,
     ) -> Result<Option<Zeroizing<String>>, AdminError> {
         let sent = |token: &&Arc<Token>| matches!(token.kind, TokenKind::Sent { channel } if is_wanted(channel));
-        let Some(token) = state.tokens_of(user).find(sent) else {
+        let is_withdrawn = |token: &Token| {
+            matches!(token.standing, Standing::Disabled | Standing::Lost) || token.expired_at(state.stamp().ms)
+        };
+        let tokens = state.tokens_of(user).filter(sent).filter(|token| !is_withdrawn(token));
+        let Some(token) = tokens.min_by_key(|token| token.standing == Standing::Unverified) else {
             return Ok(None);
         };
         let address = self.submitter.open(Field::TokenSecret, token.id.0, &token.secret)?;

@@ -1,4 +1,4 @@
-//! What happens when a directory changes or removes an address.
+//! What happens when an address is changed or removed.
 
 use std::sync::Arc;
 
@@ -6,10 +6,10 @@ use quorate_core::{Channel, DirectoryId, Policy, TokenKind, User};
 use quorate_message::msg;
 
 use crate::administer::fixtures::{create_office, synchronised_alice};
-use crate::administer::{AdminError, InvitationRound, RowOutcome, TokenSpec};
+use crate::administer::{AdminError, InvitationRound, Material, RowOutcome, TokenSpec};
 use crate::limits;
 use crate::ports::{Clock, Message, Person, SendReason};
-use crate::testing::{ROOT, World};
+use crate::testing::{ROOT, World, new_user, secret};
 
 const NUMBER: &str = "+491711111111";
 const WAIT_MS: u64 = 60_000;
@@ -182,4 +182,30 @@ async fn a_user_whose_number_was_removed_is_invited_after_enrolment_is_allowed()
     let allowed = world.admin.users.allow_enrolment(ROOT, alice.id, None).await;
     assert!(!allowed.unwrap().had_factor);
     assert_eq!(invite(&world, &alice).await, RowOutcome::NoAddress);
+}
+
+#[tokio::test]
+async fn an_export_prefers_a_verified_number_and_omits_a_disabled_one() {
+    let world = World::current();
+    let (admin, bob) = (&world.admin, world.add_user(new_user("bob")).await);
+    let add = async |number: &str, verified| {
+        let spec = TokenSpec {
+            kind: TokenKind::Sent { channel: Channel::Sms },
+            material: Material::Address(secret(number)),
+            verified: Some(verified),
+            ..TokenSpec::default()
+        };
+        admin.tokens.create_token(ROOT, Some(bob.id), spec).await.unwrap();
+    };
+    let exported = async || {
+        let users = admin.listings.export_users(ROOT, None, false).await.unwrap();
+        users[0].mobile.as_deref().cloned()
+    };
+    add("+491712222222", false).await;
+    add(NUMBER, true).await;
+    assert_eq!(exported().await.as_deref(), Some(NUMBER));
+    for token in &admin.users.find_user("bob").unwrap().tokens {
+        admin.tokens.disable_token(ROOT, *token, None).await.unwrap();
+    }
+    assert_eq!(exported().await, None);
 }
