@@ -53,6 +53,17 @@ fn a_port_in_use_is_explained() {
 }
 
 #[test]
+fn a_command_keeps_its_exit_code_if_no_one_reads_its_errors() {
+    with_cluster(1, |cluster| {
+        let (_, closed) = std::io::pipe()?;
+        let mut command = cluster.nodes[0].command(&["user", "show", "missing"])?;
+        let status = command.stderr(closed).status()?;
+        ensure!(status.code() == Some(7), "{status}");
+        Ok(())
+    });
+}
+
+#[test]
 fn a_data_directory_that_is_in_use_or_not_initialised_is_refused() {
     with_cluster(2, |cluster| {
         let (first, second) = (&cluster.nodes[0], &cluster.nodes[1]);

@@ -41,7 +41,12 @@ pub fn say(line: impl Display) {
 
 /// Prints an error, a warning or a note to standard error.
 pub fn remark(text: impl Display) {
-    eprintln!("{}", prose(&text.to_string(), width_of(std::io::stderr()), 2));
+    say_aside(prose(&text.to_string(), width_of(std::io::stderr()), 2));
+}
+
+/// Prints a line to standard error as it is. Unlike `eprintln!`, it does not panic if the reader has gone away.
+pub fn say_aside(line: impl Display) {
+    let _ = writeln!(std::io::stderr(), "{line}");
 }
 
 /// `name  value` lines, aligned.

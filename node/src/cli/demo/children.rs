@@ -168,7 +168,10 @@ impl Children {
             let Some(mut child) = slot.child.take() else { continue };
             if tokio::time::timeout_at(deadline, child.wait()).await.is_err() {
                 let seconds = STOP_TIMEOUT.as_secs();
-                eprintln!("node {} did not stop within {seconds} s and was killed", index + 1);
+                tell(&format!(
+                    "node {} did not stop within {seconds} s and was killed",
+                    index + 1
+                ));
                 let _ = child.kill().await;
             }
         }

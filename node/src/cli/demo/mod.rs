@@ -40,7 +40,7 @@ use quorate_cli::{
     api::Api,
     durations::{DurationArg, Span, Unit::Milliseconds},
     exit::{Done, Exit, Failure, OrFail},
-    output::{Format, say},
+    output::{Format, say, say_aside},
 };
 use quorate_member::identity;
 use tokio::signal::unix::{SignalKind, signal};
@@ -332,7 +332,7 @@ fn leader_index(plan: &Plan, status: &ClusterStatus) -> Option<usize> {
 
 /// Prints progress to standard error; standard output is for the result.
 fn tell(sentence: &str) {
-    eprintln!("{sentence}");
+    say_aside(sentence);
 }
 
 /// Waits for Ctrl-C or SIGTERM.

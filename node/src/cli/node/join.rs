@@ -4,7 +4,7 @@ use clap::Args;
 use quorate_cli::{
     Context,
     exit::{Done, OrFail},
-    output::facts,
+    output::{facts, say_aside},
     terminal,
 };
 use quorate_member::identity;
@@ -80,7 +80,7 @@ impl Join {
             "-" => terminal::secret_from_stdin("join token")?,
             given => Zeroizing::new(given.to_owned()),
         };
-        let mut progress = |sentence: &str| eprintln!("{sentence}");
+        let mut progress = |sentence: &str| say_aside(sentence);
         let options = boot::JoinOptions {
             as_witness: self.witness,
             as_replica: self.replica,

@@ -24,7 +24,7 @@ use crate::{
     exit::{Done, Exit, Failure, OrFail},
     limits,
     lockouts::{self, LockoutOptions},
-    output::{Format, remark},
+    output::{Format, remark, say_aside},
 };
 
 pub use self::connection::Connection;
@@ -267,7 +267,7 @@ impl Api {
         let earlier = self.pending_changes().await;
         let answer = self.succeed(method, path, Some(body)).await?;
         if let Some(announcement) = pending::announcement(&earlier, &self.pending_changes().await) {
-            eprintln!("{announcement}");
+            say_aside(announcement);
         }
         Ok(answer)
     }

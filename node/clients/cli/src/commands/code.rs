@@ -6,7 +6,7 @@ use crate::{
     Context,
     exit::{Done, Failure},
     otpauth::Totp,
-    output::{Format, now_ms},
+    output::{Format, now_ms, say_aside},
     terminal,
 };
 
@@ -42,7 +42,7 @@ impl Code {
         context.format.show(&code, |code| code.code.clone());
         if context.format == Format::Text && self.at.is_none() {
             let remaining_s = code.remaining_ms.div_ceil(1000);
-            eprintln!("(valid for another {remaining_s} s; can be used once)");
+            say_aside(format!("(valid for another {remaining_s} s; can be used once)"));
         }
         Ok(())
     }

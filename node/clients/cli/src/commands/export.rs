@@ -22,7 +22,7 @@ use crate::{
     api::Api,
     exit::{Done, Failure, OrFail},
     limits, otpauth,
-    output::now_ms,
+    output::{now_ms, say_aside},
     terminal,
 };
 
@@ -123,16 +123,16 @@ impl UserExport {
             UserFormat::Ldif => Zeroizing::new(ldif(&users, self.base.as_deref().unwrap_or_default())),
         };
         self.to.write(text.as_bytes())?;
-        eprintln!("Exported {}.", counted(users.len(), "user"));
+        say_aside(format!("Exported {}.", counted(users.len(), "user")));
         if self.format == UserFormat::Ldif && users.iter().any(|user| user.ends_s.is_some()) {
-            eprintln!("Omitted the end dates: only CSV supports them.");
+            say_aside("Omitted the end dates: only CSV supports them.");
         }
         if self.password_hashes && foreign > 0 {
-            eprintln!(
+            say_aside(format!(
                 "Omitted {}: hashes imported from another product cannot be exported.\n\
                  Each is replaced at its user's next login.",
                 counted(foreign, "password")
-            );
+            ));
         }
         Ok(())
     }
@@ -165,20 +165,20 @@ impl TokenExport {
         }
         let (text, written) = self.written(tokens, protection.as_ref())?;
         self.to.write(text.as_bytes())?;
-        eprintln!("Exported {}.", counted(written, "token"));
+        say_aside(format!("Exported {}.", counted(written, "token")));
         if has_self_enrolled {
-            eprintln!("warning: other products ignore that some of these tokens were enrolled with only a password");
+            say_aside("warning: other products ignore that some of these tokens were enrolled with only a password");
         }
         if all > written {
             let why = "only PSKC supports Yubico OTP,\ndisabled tokens, and tokens that are not valid yet";
-            eprintln!("Omitted {}: {why}.", counted(all - written, "token"));
+            say_aside(format!("Omitted {}: {why}.", counted(all - written, "token")));
         }
         if without_seed > 0 {
-            eprintln!(
+            say_aside(format!(
                 "Omitted {}: suspended tokens, and kinds that other products cannot import\n\
                  (phones, passkeys, recovery, static and temporary codes, addresses).",
                 counted(without_seed, "token")
-            );
+            ));
         }
         Ok(())
     }

@@ -18,7 +18,7 @@ use crate::{
     Context,
     api::{Api, Connection},
     exit::{Done, Failure, OrFail},
-    output::json,
+    output::{json, say_aside},
 };
 
 /// The file of an export with the heads that the segments must lead to.
@@ -85,7 +85,7 @@ async fn write_all(
         write(&segment_file(dir, number), &segment(number).await?)?;
         exported.segments_fetched += 1;
         if exported.segments_fetched.is_multiple_of(100) {
-            eprintln!("fetched segment {number} of {}", numbers.end);
+            say_aside(format!("fetched segment {number} of {}", numbers.end));
         }
     }
     write(&dir.join(HEADS), json(heads).as_bytes())?;

@@ -23,7 +23,7 @@ use crate::{
     api::{Api, Connection},
     exit::{Done, Exit, Failure, OrFail},
     limits,
-    output::{facts, now_ms},
+    output::{facts, now_ms, say_aside},
     terminal,
 };
 
@@ -103,7 +103,7 @@ impl PhoneCommand {
                 let number = match number {
                     Some(number) => number,
                     None if asked.is_numbered => {
-                        eprintln!("{}", text(&asked));
+                        say_aside(text(&asked));
                         terminal::ask("Number", "pass the number that the login shows")?.to_string()
                     }
                     None => String::new(),

@@ -18,7 +18,7 @@ use crate::{
         Unit::{Hours, Seconds},
     },
     exit::{Done, Failure, OrFail},
-    output::{facts, remark},
+    output::{facts, remark, say_aside},
     terminal,
 };
 
@@ -135,7 +135,7 @@ impl NewToken {
         name_owner(api, &mut made.token).await;
         if self.kind == Kind::Static {
             remark("warning: a static code is a weak factor: anyone who has seen it can use it.");
-            eprintln!("Only applications that list the factor `static` accept it.");
+            say_aside("Only applications that list the factor `static` accept it.");
         }
         if let Some((path, mut file)) = qr_file {
             let svg = made.otpauth_uri.as_ref().and_then(|uri| terminal::qr_svg(uri.expose()));
