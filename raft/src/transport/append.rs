@@ -51,11 +51,16 @@ pub async fn answer(shared: &Shared, append: Append, tail: &Bytes) -> (Response,
         Ok(entries) => entries,
         Err(problem) => return failed(&problem),
     };
+    // Entries of the previous leader may still be on their way to the disk. If the ones that replace them were committed
+    // first, openraft 0.10.2 would mistake them for committed ones. This leader's vote is written after them.
+    let vote = engine_vote(append.vote);
+    let is_vote_durable = shared.engine.watch_vote_progress().get() == Some(vote);
+    let commit = append.commit.filter(|_| is_vote_durable);
     let request = AppendEntriesRequest {
-        vote: engine_vote(append.vote),
+        vote,
         prev_log_id: append.prev.map(engine_log_id),
         entries,
-        leader_commit: append.commit.map(engine_log_id),
+        leader_commit: commit.map(engine_log_id),
     };
     let answer = match shared.engine.append_entries(request).await {
         Ok(answer) => answer,
