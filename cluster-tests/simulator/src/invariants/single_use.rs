@@ -29,14 +29,19 @@ pub fn check(evidence: &Evidence<'_>) -> Result<(), String> {
     }
     let mut recorded = BTreeMap::new();
     for record in evidence.audit {
-        if let Entry::Login(login) = &record.entry
-            && login.verdict == Verdict::Accept
-        {
-            *recorded.entry(login.fingerprint.0).or_insert(0) += 1;
+        match &record.entry {
+            Entry::Login(login) if login.verdict == Verdict::Accept => {
+                if let Some(first) = recorded.insert(login.fingerprint.0, login) {
+                    return Err(format!(
+                        "one packet has two accepts in the audit: {first:?} and {record:?}"
+                    ));
+                }
+            }
+            // If the clocks jump to the same wrong time again, the cluster forgets packets that are not too old to be
+            // judged. Their codes stay used.
+            Entry::TimeTurnedBack { .. } => recorded.retain(|_, login| !login.tokens.is_empty()),
+            _ => {}
         }
     }
-    match recorded.iter().find(|(_, times)| **times > 1) {
-        Some((_, times)) => Err(format!("one packet has {times} accepts in the audit")),
-        None => Ok(()),
-    }
+    Ok(())
 }
