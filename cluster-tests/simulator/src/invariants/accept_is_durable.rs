@@ -19,14 +19,20 @@ impl Watch {
                 continue;
             }
             let fingerprint = history.logins[answer.login].fingerprint.0;
-            let applied = world.applied().map(|(_, _, at)| at).max();
-            let holders = Vec::from_iter(world.hosts.iter().filter(|host| {
+            let logs = Vec::from_iter(world.hosts.iter().map(|host| {
                 let content = host.disk.durable();
-                // A node that has purged beyond it has it in its snapshot.
-                let purged = content.purged.map(|at| at.index) >= applied.map(|at| at.index);
                 let mut newest_first = content.entries.values().rev();
-                purged || newest_first.any(|(_, bytes)| bytes.windows(16).any(|window| window == fingerprint))
+                let entry = newest_first.find(|(_, bytes)| bytes.windows(16).any(|window| window == fingerprint));
+                (host, entry.map(|(id, _)| *id), content.purged)
             }));
+            // If no log has the entry, it is at most as late as what has been applied.
+            let entry = logs.iter().filter_map(|(_, entry, _)| *entry).min();
+            let entry = entry.or_else(|| world.applied().map(|(_, _, at)| at).max());
+            // A node that has purged the entry has it in its snapshot.
+            let holders = logs
+                .iter()
+                .filter(|(_, found, purged)| found.is_some() || *purged >= entry);
+            let holders = Vec::from_iter(holders.map(|(host, ..)| *host));
             // The list of voters is in the log too: a node without the entry may not know the latest voters.
             let mut views = holders.iter().filter_map(|host| host.status()).peekable();
             let is_majority = |voters: &[u64]| {
