@@ -142,11 +142,12 @@ impl History {
     /// Whether the cluster remembers the first answer when it gives the second. Clocks that jump ahead make it forget,
     /// as if that much time had passed.
     pub fn remembers(&self, first: &Answered, then: &Answered) -> bool {
-        // A repeated verdict was reached at some earlier time.
-        let since_ms = if first.replayed {
-            0
-        } else {
-            first.asked_ms.min(then.asked_ms)
+        // A repeated verdict was reached at some earlier time. A node also repeats the verdict of an earlier try for which
+        // it is still waiting.
+        let since_ms = match (first.replayed, then.replayed) {
+            (true, _) => 0,
+            (false, true) => first.asked_ms.min(self.logins[then.login].begun_ms),
+            (false, false) => first.asked_ms.min(then.asked_ms),
         };
         let between = since_ms..=then.at_ms;
         !self.jumps.iter().any(|jump_ms| between.contains(jump_ms))
