@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use quorate_core::UserId;
 use quorate_core::audit::Chain;
 use quorate_raft::RaftStatus;
+use quorate_raft::ports::Pace;
 
 use super::{Run, SECOND_STORM_MS};
 use crate::clients::Clients;
@@ -50,9 +51,11 @@ impl Trial<'_> {
         found.map_err(|found| format!("{}: {found}", name.to_lowercase()))
     }
 
-    /// The storm may have removed the last node, which is a learner for a moment when it returns.
+    /// The storm may have removed the last node, which is a learner for a moment when it returns. If it dialled
+    /// the leader while that was down, it first waits out that attempt: the simulated network repeats no handshake.
     fn until_all_vote(&mut self) -> Result<(), String> {
-        for _ in 0..NOTICE_MS / LOAD_MS {
+        let patience_ms = Pace::Slow.connect_timeout().as_millis() as u64 + NOTICE_MS;
+        for _ in 0..patience_ms / LOAD_MS {
             let voters = Vec::from_iter(self.run.world.hosts.iter().map(|host| host.id));
             let is_settled = |status: RaftStatus| status.voters == voters && status.committed == status.last_log;
             if self.run.world.statuses().all(is_settled) {
