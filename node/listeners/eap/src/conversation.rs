@@ -103,6 +103,11 @@ impl Conversation {
         self.tunnel().map_or(starts_tls, Tunnel::expects_handshake)
     }
 
+    /// Whether PEAP was offered, and no TLS message has followed. A supplicant that insists on PEAPv1 stops here.
+    pub fn awaits_peap_hello(&self) -> bool {
+        self.tunnel().is_some_and(Tunnel::awaits_peap_hello)
+    }
+
     /// Whether the supplicant was sent the server's certificate and has not presented anything since.
     pub fn awaits_trust(&self) -> bool {
         self.tunnel().is_some_and(Tunnel::awaits_trust)

@@ -41,6 +41,13 @@ fn outcome(bodies: &[&[u8]]) -> Result<Vec<u8>, Failure> {
 const FIRST_FRAGMENT: &[u8] = &[PEAP, 0xc0, 0, 0, 0, 3, 1];
 
 #[test]
+fn an_unanswered_offer_of_peap_is_told_from_other_offers() {
+    let awaits = |bodies: &[&[u8]]| after(&[PeapMschapv2, TtlsPap], bodies).0.awaits_peap_hello();
+    assert!(awaits(&[]));
+    assert!(!awaits(&[&[NAK, TTLS]]));
+}
+
+#[test]
 fn methods_are_offered_once_in_the_order_of_the_client() {
     assert_eq!(outcome(&[]), Ok(vec![PEAP, 0x20]));
     assert_eq!(outcome(&[&[NAK, GTC, TTLS]]), Ok(vec![TTLS, 0x20]));

@@ -82,6 +82,10 @@ impl Tunnel {
         matches!(self.phase, Phase::Handshake) && !self.fragments.is_sending()
     }
 
+    pub(crate) fn awaits_peap_hello(&self) -> bool {
+        self.kind == PEAP && self.connection.is_none()
+    }
+
     pub(crate) fn awaits_trust(&self) -> bool {
         !self.is_trusted
             && self

@@ -130,13 +130,20 @@ impl Eap {
             jobs::pause(EAP_SWEEP).await;
             let Some(eap) = eap.upgrade() else { return };
             let expired = eap.change_table(|table| table.expire(Instant::now()));
-            let mut recorded = HashSet::new();
+            let (mut recorded, mut has_logged) = (HashSet::new(), false);
             for entry in expired.iter().filter(|entry| entry.stage != Stage::Finished) {
                 eap.metrics.expired.inc();
-                if let Ok(dialogue) = entry.value.dialogue.try_lock()
-                    && dialogue.conversation.awaits_trust()
-                    && recorded.insert(dialogue.origin.client.id)
-                {
+                let Ok(dialogue) = entry.value.dialogue.try_lock() else {
+                    continue;
+                };
+                // Not audited, because a device that has gone out of range looks the same.
+                if dialogue.conversation.awaits_peap_hello() && !std::mem::replace(&mut has_logged, true) {
+                    tracing::info!(
+                        client = &*dialogue.origin.client.name,
+                        "a device did not answer the offer of PEAP; it has left, or it insists on the unsupported PEAPv1"
+                    );
+                }
+                if dialogue.conversation.awaits_trust() && recorded.insert(dialogue.origin.client.id) {
                     let (eap, origin) = (Arc::clone(&eap), Arc::clone(&dialogue.origin));
                     tokio::spawn(async move { eap.record(&origin, Login::refused(Failure::EapAbandoned)).await });
                 }
