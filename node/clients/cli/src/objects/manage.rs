@@ -57,6 +57,7 @@ enum Action<K: Kind> {
     #[command(about = help::<K>("show", format!("Show {}", one::<K>())))]
     Show(Which<K>),
     #[command(about = help::<K>("create", format!("Create {}", one::<K>())), alias = "add")]
+    #[command(after_help = note_on_creation::<K>())]
     Create {
         #[arg(help = format!("Name of the new {}", K::NOUN))]
         name: String,
@@ -106,6 +107,12 @@ struct Which<K: Kind> {
 
 fn has<K: Kind>(safeguard: Safeguard) -> bool {
     K::CHANGE.safeguard >= Some(safeguard)
+}
+
+/// All subcommands show `--confirm-within` if `set` supports it.
+fn note_on_creation<K: Kind>() -> Option<&'static str> {
+    let is_permanent = has::<K>(Safeguard::Confirmation) && K::CREATE.safeguard < Some(Safeguard::Confirmation);
+    is_permanent.then_some("--confirm-within does not apply to this command: what it creates is not undone.")
 }
 
 /// `a client`, `an application`.
