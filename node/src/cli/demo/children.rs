@@ -11,17 +11,17 @@ use std::{
     time::Duration,
 };
 
-use quorate_cli::exit::{Done, Failure, OrFail};
+use quorate_cli::{
+    exit::{Done, Failure, OrFail},
+    output::say_aside,
+};
 use rustix::process::{Pid, Signal, getpid, kill_process};
 use tokio::{
     io::{AsyncBufReadExt, BufReader},
     process::{Child, ChildStdout, Command},
 };
 
-use super::{
-    plan::{Home, Plan},
-    tell,
-};
+use super::plan::{Home, Plan};
 
 /// A clean stop writes the state image. Waiting longer for it is not worthwhile, because a killed node rebuilds it.
 const STOP_TIMEOUT: Duration = Duration::from_secs(15);
@@ -168,7 +168,7 @@ impl Children {
             let Some(mut child) = slot.child.take() else { continue };
             if tokio::time::timeout_at(deadline, child.wait()).await.is_err() {
                 let seconds = STOP_TIMEOUT.as_secs();
-                tell(&format!(
+                say_aside(format!(
                     "node {} did not stop within {seconds} s and was killed",
                     index + 1
                 ));
@@ -184,7 +184,7 @@ async fn show_messages(node: String, output: ChildStdout) {
     let (mut output, mut line) = (BufReader::new(output), Vec::new());
     while output.read_until(b'\n', &mut line).await.is_ok_and(|read| read > 0) {
         let text = String::from_utf8_lossy(&line);
-        tell(&format!("{node} | {}", text.trim_end().replace(char::is_control, " ")));
+        say_aside(format!("{node} | {}", text.trim_end().replace(char::is_control, " ")));
         line.clear();
     }
 }

@@ -4,7 +4,7 @@ use quorate_api::{
     Application, ApplicationSettings, Client, ClientSettings, Confidential, ConfiguredObject, CreateToken, CreateUser,
     Endpoint, Modes, Role, Way, endpoints,
 };
-use quorate_cli::{api::Api, exit::Done};
+use quorate_cli::{api::Api, exit::Done, output::say_aside};
 use serde::{Serialize, de::DeserializeOwned};
 
 use super::plan::{Home, Plan};
@@ -27,7 +27,7 @@ pub async fn create(api: &Api, home: &Home, plan: &mut Plan) -> Done {
     if plan.filled {
         return Ok(());
     }
-    super::tell("creating the application, the RADIUS clients, the user and the token");
+    say_aside("creating the application, the RADIUS clients, the user and the token");
     let application = ApplicationSettings {
         name: Some(APPLICATION.to_owned()),
         factors: Some(vec![vec![Way::Password], vec![Way::Code]]),

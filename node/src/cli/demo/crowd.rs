@@ -14,6 +14,7 @@ use quorate_api::{Argon2idHash, Confidential, CreateToken, ImportRow, ImportedTo
 use quorate_cli::{
     api::Api,
     exit::{Done, Failure, OrFail},
+    output::say_aside,
 };
 use quorate_import::OutgoingRow;
 use quorate_import::formats::{Format, Report};
@@ -34,7 +35,7 @@ pub async fn create(api: &Api, home: &Home, plan: &mut Plan, wanted: u32) -> Don
     let rows = rows(home, plan, wanted)?;
     let users = counted(wanted - plan.crowd, "user");
     let progress = format!("importing {users} with the same password and its precomputed hash");
-    super::tell(&progress);
+    say_aside(&progress);
     let hash = hash(&plan.password);
     for chunk in rows[plan.crowd as usize..].chunks(limits::CROWD_PER_IMPORT) {
         let sent: Vec<OutgoingRow> = chunk.iter().flat_map(|row| user_and_token(row, &hash)).collect();

@@ -193,7 +193,7 @@ fn reported<T>(result: Done<T>) -> Option<T> {
 }
 
 async fn create_cluster(home: &Home, plan: &mut Plan) -> Done {
-    tell("creating the cluster, with a month of sample logins");
+    say_aside("creating the cluster, with a month of sample logins");
     home.discard_data(0)?;
     let config = crate::config::Config::load(Some(&home.settings_file(0))).or_fail("cannot read a node's settings")?;
     crate::boot::init_with_sample_history(&config).await?;
@@ -206,7 +206,7 @@ async fn create_cluster(home: &Home, plan: &mut Plan) -> Done {
 async fn add_node(home: &Home, plan: &mut Plan, children: &mut Children, index: usize) -> Done {
     let number = index + 1;
     let progress = format!("adding node {number}: quorate join-token create, quorate join");
-    tell(&progress);
+    say_aside(&progress);
     home.discard_data(index)?;
     let (api, create) = (home.api(0), quorate_api::CreateJoinToken::default());
     let token = api.tell(endpoints::CREATE_JOIN_TOKEN, &[], &create).await?.token;
@@ -287,17 +287,17 @@ async fn supervise(plan: &Plan, home: &Home, children: &mut Children, stop: &mut
     loop {
         tokio::select! {
             () = stop.told() => {
-                tell("stopping all nodes");
+                say_aside("stopping all nodes");
                 return Ok(());
             }
             (index, how) = children.next_end() => {
-                tell(&report::ended(plan, home, index, &how, children.running()));
+                say_aside(report::ended(plan, home, index, &how, children.running()));
                 // One node alone cannot elect a leader.
                 if children.running() >= 2
                     && let Some(leader) = leader_among(home, plan, children).await
                 {
                     let (name, pid) = (&plan.nodes[leader].name, children.pid(leader).unwrap_or_default());
-                    tell(&format!("{name} (PID {pid}) is the leader now"));
+                    say_aside(format!("{name} (PID {pid}) is the leader now"));
                 }
             }
         }
@@ -328,11 +328,6 @@ fn leader_index(plan: &Plan, status: &ClusterStatus) -> Option<usize> {
     plan.nodes
         .iter()
         .position(|node| node.cluster.to_string() == leader.cluster)
-}
-
-/// Prints progress to standard error; standard output is for the result.
-fn tell(sentence: &str) {
-    say_aside(sentence);
 }
 
 /// Waits for Ctrl-C or SIGTERM.
