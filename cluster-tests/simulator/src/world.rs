@@ -25,7 +25,7 @@ use crate::network::Net;
 /// How long until the system restarts a node that exited, in ms.
 const RESTARTED_AFTER_MS: u64 = 400;
 /// Time moves ahead by this many ms at once only if all clocks do.
-pub const JUMP_MS: u64 = 30_000;
+const JUMP_MS: u64 = 30_000;
 
 /// Everything that is simulated.
 pub struct World {

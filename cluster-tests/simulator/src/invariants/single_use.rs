@@ -4,11 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use quorate_core::Verdict;
-use quorate_core::audit::{Entry, LoginEntry};
+use quorate_core::audit::Entry;
 
 use super::Evidence;
 use crate::history::Submission;
-use crate::world::JUMP_MS;
 
 pub fn check(evidence: &Evidence<'_>) -> Result<(), String> {
     let mut accepted: BTreeMap<(usize, u64), BTreeSet<Submission<'_>>> = BTreeMap::new();
@@ -28,17 +27,8 @@ pub fn check(evidence: &Evidence<'_>) -> Result<(), String> {
     if let Some((code, logins)) = accepted.iter().find(|(_, logins)| logins.len() > 1) {
         return Err(format!("code {code:?} was accepted for {} logins", logins.len()));
     }
-    let mut recorded = BTreeMap::<_, &LoginEntry>::new();
-    let mut turned_back_to_ms = None;
+    let mut recorded = BTreeMap::new();
     for record in evidence.audit {
-        // If the clocks jump to the same wrong time again, the cluster forgets packets that are not too old to be
-        // evaluated. Their codes stay used.
-        if turned_back_to_ms
-            .take_if(|to_ms| record.at_ms > *to_ms + JUMP_MS)
-            .is_some()
-        {
-            recorded.retain(|_, login| !login.tokens.is_empty());
-        }
         match &record.entry {
             Entry::Login(login) if login.verdict == Verdict::Accept => {
                 if let Some(first) = recorded.insert(login.fingerprint.0, login) {
@@ -47,7 +37,9 @@ pub fn check(evidence: &Evidence<'_>) -> Result<(), String> {
                     ));
                 }
             }
-            Entry::TimeTurnedBack { .. } => turned_back_to_ms = Some(record.at_ms),
+            // A jump makes the cluster forget packets, though not their codes. A real leader waits so long before it
+            // turns the time back that their commands are too old by then, but a simulated one does not.
+            Entry::TimeTurnedBack { .. } => recorded.retain(|_, login| !login.tokens.is_empty()),
             _ => {}
         }
     }
