@@ -51,6 +51,8 @@ pub struct World {
     pub earlier: Level,
     /// Whether someone has tried to raise the level: from then on no node goes back to its former release.
     finalized: bool,
+    /// Each unfinished request to remove a node holds a reference.
+    removals: Arc<()>,
 }
 
 impl World {
@@ -85,6 +87,7 @@ impl World {
             log_time_ms: 0,
             earlier: Level::FIRST,
             finalized: false,
+            removals: Arc::default(),
         })
     }
 
@@ -382,12 +385,18 @@ impl World {
     pub fn change_membership(&mut self) {
         let (first, last) = (self.first_id(), self.last_id());
         if self.voters().contains(&last) {
+            let removal = self.removals.clone();
             self.spawn(first, move |parts| async move {
                 let _ = parts.raft.remove(last, Instant::now() + Duration::from_secs(3)).await;
+                drop(removal);
             });
         } else {
             self.readmit_last();
         }
+    }
+
+    pub fn is_removing(&self) -> bool {
+        Arc::strong_count(&self.removals) > 1
     }
 
     /// Adds the last node again, if it was removed.

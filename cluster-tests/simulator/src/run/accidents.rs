@@ -51,14 +51,15 @@ impl Trial<'_> {
         found.map_err(|found| format!("{}: {found}", name.to_lowercase()))
     }
 
-    /// The storm may have removed the last node, which is a learner for a moment when it returns. If it dialled
-    /// the leader while that was down, it first waits out that attempt: the simulated network repeats no handshake.
+    /// The storm may have removed the last node, or still be removing it. It is a learner for a moment when it returns.
+    /// If it dialled the leader while that was down, it first waits out that attempt: the simulated network repeats no
+    /// handshake.
     fn until_all_vote(&mut self) -> Result<(), String> {
         let patience_ms = Pace::Slow.connect_timeout().as_millis() as u64 + NOTICE_MS;
         for _ in 0..patience_ms / LOAD_MS {
             let voters = Vec::from_iter(self.run.world.hosts.iter().map(|host| host.id));
             let is_settled = |status: RaftStatus| status.voters == voters && status.committed == status.last_log;
-            if self.run.world.statuses().all(is_settled) {
+            if !self.run.world.is_removing() && self.run.world.statuses().all(is_settled) {
                 return Ok(());
             }
             self.run.world.readmit_last();
