@@ -206,6 +206,21 @@ fn a_ticket_used_in_isolation_needs_level_5_and_keeps_its_bytes() {
 }
 
 #[test]
+fn a_token_with_a_ceiling_needs_level_5_and_keeps_its_bytes() {
+    let with_ceiling = samples::changes().into_iter().find_map(|change| match change {
+        Change::CreateToken(create) => Some(quorate_core::change::CreateToken {
+            ceiling: Some(quorate_core::Strength::SingleFactor),
+            ..create
+        }),
+        _ => None,
+    });
+    let command = samples::administer(Change::CreateToken(with_ceiling.unwrap()));
+    assert_eq!(command.required_level(), Level::FIFTH);
+    let frozen = thaw("token_ceiling.txt", &[("CreateToken".into(), command.to_bytes())]);
+    assert_eq!(Command::from_bytes(&frozen["CreateToken"]).unwrap(), command);
+}
+
+#[test]
 fn second_factor_clients_keep_their_bytes() {
     let all = samples::federation::second_factor_clients();
     let now = Vec::from_iter(all.iter().map(|(name, create)| (name.to_string(), create.to_bytes())));
