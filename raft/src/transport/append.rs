@@ -3,12 +3,14 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use openraft::EntryPayload;
 use openraft::raft::{AppendEntriesRequest, AppendError};
 use quorate_storage::LogId;
 use tokio::time::timeout;
 
 use super::wire::{self, Append, Appended, Response};
 use crate::shared::Shared;
+use crate::standing::is_voter;
 use crate::types::{EngineEntry, engine_log_id, engine_vote, stored_log_id, stored_vote};
 use crate::{batch, history, limits};
 
@@ -51,6 +53,9 @@ pub async fn answer(shared: &Shared, append: Append, tail: &Bytes) -> (Response,
         Ok(entries) => entries,
         Err(problem) => return failed(&problem),
     };
+    if loses_vote_uncommitted(shared, &append, &entries) {
+        return failed("the change that takes this node's vote is not committed yet");
+    }
     // Entries of the previous leader may still be on their way to the disk. If the ones that replace them were committed
     // first, openraft 0.10.2 would mistake them for committed ones. This leader's vote is written after them.
     let vote = engine_vote(append.vote);
@@ -81,6 +86,23 @@ pub async fn answer(shared: &Shared, append: Append, tail: &Bytes) -> (Response,
         }
         Err(AppendError::HigherVote(vote)) => (Response::Append(Appended::HigherVote(stored_vote(&vote))), Vec::new()),
     }
+}
+
+/// Whether the leader's newest membership is among these entries, takes this node's vote, and is not committed. If only
+/// this node got it before the leader failed, it would no longer campaign, and with the longest log it would not vote
+/// for those that still need its vote. The commit does not depend on this node, so the entries can wait.
+fn loses_vote_uncommitted(shared: &Shared, append: &Append, entries: &[EngineEntry]) -> bool {
+    let mut newest_first = entries.iter().rev().filter_map(|entry| match &entry.payload {
+        EntryPayload::Membership(it) => Some((entry.log_id.index, it.voter_ids().any(|id| id == shared.id))),
+        EntryPayload::Blank | EntryPayload::Normal(_) => None,
+    });
+    let Some((index, false)) = newest_first.next() else {
+        return false;
+    };
+    // Otherwise an earlier leader may have given the vote back in a later entry, and this leader may need it.
+    let reaches_own_term = (append.last()).is_some_and(|at| (at.term, at.node) == (append.vote.term, append.vote.node));
+    let has_voted = (newest_first.next()).map_or_else(|| is_voter(&shared.membership(), shared.id), |(_, votes)| votes);
+    reaches_own_term && has_voted && Some(index) > append.commit.map(|at| at.index)
 }
 
 fn failed(why: &str) -> (Response, Vec<Bytes>) {

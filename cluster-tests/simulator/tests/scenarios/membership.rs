@@ -1,5 +1,6 @@
 //! Clones, and changes of the membership.
 
+use quorate_core::NodeId;
 use quorate_simulator::network::address_of;
 
 use super::*;
@@ -107,4 +108,27 @@ fn an_operator_changes_the_membership_while_nodes_crash() {
             panic!("seed {seed}: {found:#}");
         }
     }
+}
+
+#[test]
+fn three_of_four_elect_a_leader_after_a_demotion_has_reached_only_its_subject() {
+    let mut scenario = Scenario::of(4);
+    scenario.finalize();
+    let ((leader, _), followers) = (scenario.leader(), scenario.followers());
+    let (demoted, others) = (followers[0], &followers[1..]);
+    scenario.world.spawn(leader, |parts| async move {
+        drop(parts.nodes.demote(ROOT, NodeId(demoted)).await);
+    });
+    let is_recorded = (0..2_000).any(|_| {
+        scenario.pass(1);
+        (scenario.world.applied()).any(|(_, view, _)| view.state.is_replica(NodeId(demoted)))
+    });
+    assert!(is_recorded);
+    others.iter().for_each(|id| scenario.cut(leader, *id, true));
+    scenario.pass(300);
+    assert!(!scenario.status(leader).voters.contains(&demoted));
+    assert!(others.iter().all(|id| scenario.status(*id).voters.contains(&demoted)));
+    scenario.world.crash(scenario.index(leader));
+    scenario.pass(3_000);
+    assert!(scenario.can_write(others[0]));
 }
