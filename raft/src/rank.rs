@@ -2,6 +2,7 @@
 //!
 //! A node's rank is its own word, so all nodes see the same order, whatever their configurations say, and leadership
 //! cannot go round in a circle. Ranks never enter a vote: any voter may win an election, and they cannot affect safety.
+//! A leader on a poor line also hands over, and is not handed leadership back while its link is poor.
 //!
 //! Caveat: a hand-over holds logins for about three round trips.
 
@@ -15,8 +16,8 @@ use tokio::time::{Instant, sleep};
 
 use crate::hand_over::hand_over_above;
 use crate::shared::Shared;
-use crate::standing::is_voter;
-use crate::status::Standing;
+use crate::standing::{is_quorum, is_voter};
+use crate::status::{LinkState, LinkStatus, Standing};
 use crate::{limits, membership};
 
 /// How much a node should lead; the best first.
@@ -123,9 +124,17 @@ async fn outranked(shared: &Shared) -> Rank {
             fit_since.clear();
             continue;
         }
-        let (rank, now) = (own(shared), Instant::now());
+        let rank = match has_poor_line(shared) {
+            true => own(shared).max(Rank::Reluctant),
+            false => own(shared),
+        };
+        let now = Instant::now();
+        // A node that has left because of its line would leave again.
+        let is_poor = |voter| shared.peers.of(voter, |heard| Some(heard.is_poor())) == Some(true);
+        let successors = better(shared, rank).into_iter();
+        let successors = successors.filter(|(_, voter)| rank > Rank::Ordinary || !is_poor(*voter));
         let since = |(_, voter)| (voter, fit_since.get(&voter).copied().unwrap_or(now));
-        fit_since = better(shared, rank).into_iter().map(since).collect();
+        fit_since = successors.map(since).collect();
         let is_steady = |since: &Instant| since.elapsed() >= Duration::from_millis(limits::PREFERRED_STEADY_MS);
         if fit_since
             .values()
@@ -134,4 +143,16 @@ async fn outranked(shared: &Shared) -> Rank {
             return rank;
         }
     }
+}
+
+/// Whether a quorum of other voters has poor links to this node, but good ones to others. A leader on such a line may
+/// still commit in time, but no relay leads around it.
+fn has_poor_line(shared: &Shared) -> bool {
+    let is_good = |link: &LinkStatus| match link.state {
+        LinkState::Working { loss_permille, .. } => link.to != shared.id && loss_permille < limits::POOR_LINK_PERMILLE,
+        LinkState::Broken { .. } => false,
+    };
+    let better_off =
+        (shared.peers).each(|heard| (heard.is_poor() && heard.latest()?.links().iter().any(is_good)).then_some(()));
+    is_quorum(&shared.membership(), &better_off.into_keys().collect())
 }
