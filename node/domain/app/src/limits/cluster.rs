@@ -63,6 +63,9 @@ pub const TIME_INTERVAL: Duration = Duration::from_secs(1);
 /// clock of a machine that has just started within seconds.
 pub const TIME_PATIENCE: Duration = Duration::from_secs(30);
 
+// A jump makes the cluster forget its verdicts. Their commands must be too old to be applied again once it is corrected.
+const _: () = assert!(TIME_PATIENCE.as_millis() > quorate_core::limits::JUDGEMENT_MS as u128);
+
 /// 2026-01-01, which is before this release. A clock that shows an earlier time is wrong, like that of a machine whose
 /// battery is empty.
 pub const EARLIEST_MS: u64 = 1_767_225_600_000;
