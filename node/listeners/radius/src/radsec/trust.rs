@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use quorate_core::{Client, State, TlsProfileId};
 use quorate_radius::SharedSecret;
-use quorate_tls_profile::{Tls, names_of};
+use quorate_tls_profile::{Tls, Unsupported, names_of};
 use tokio::net::TcpStream;
 use tokio::time::Instant;
 use tokio_rustls::rustls::pki_types::{CertificateDer, UnixTime};
@@ -132,7 +132,8 @@ impl From<rustls::Error> for Refusal {
             }
             _ => DropReason::TlsHandshake,
         };
-        Self(reason, error.to_string())
+        let cause = Unsupported::of_error(&error).map_or_else(|| error.to_string(), ToString::to_string);
+        Self(reason, cause)
     }
 }
 
