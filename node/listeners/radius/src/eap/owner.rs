@@ -130,16 +130,22 @@ impl Eap {
             jobs::pause(EAP_SWEEP).await;
             let Some(eap) = eap.upgrade() else { return };
             let expired = eap.change_table(|table| table.expire(Instant::now()));
-            let (mut recorded, mut has_logged) = (HashSet::new(), false);
+            let (mut recorded, mut logged) = (HashSet::new(), HashSet::new());
             for entry in expired.iter().filter(|entry| entry.stage != Stage::Finished) {
                 eap.metrics.expired.inc();
                 let Ok(dialogue) = entry.value.dialogue.try_lock() else {
                     continue;
                 };
                 // Not audited, because a device that has gone out of range looks the same.
-                if dialogue.conversation.awaits_peap_hello() && !std::mem::replace(&mut has_logged, true) {
+                if dialogue.conversation.awaits_peap_hello() && logged.insert(dialogue.origin.client.id) {
                     tracing::info!(
                         client = &*dialogue.origin.client.name,
+                        calling_station_id = dialogue
+                            .origin
+                            .calling_station_id
+                            .as_deref()
+                            .map(String::from_utf8_lossy)
+                            .as_deref(),
                         "a device did not answer the offer of PEAP; it has left, or it insists on the unsupported PEAPv1"
                     );
                 }

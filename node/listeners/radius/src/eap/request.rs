@@ -66,7 +66,7 @@ impl EapRequest {
 pub(super) struct Origin {
     pub client: Arc<Client>,
     source: IpAddr,
-    calling_station_id: Option<Vec<u8>>,
+    pub calling_station_id: Option<Vec<u8>>,
     nas_identifier: Option<Vec<u8>>,
     attributes: Vec<Attribute>,
 }
