@@ -14,7 +14,8 @@ pub(super) struct MachineOptions {
     /// Offline logons that a user has before an online logon is required [default: 0, no offline logon]
     #[arg(long, value_name = "N")]
     offline_logons: Option<u32>,
-    /// Whether rules, trusted networks and a migration period can waive the code at a machine [default: false]
+    /// Whether rules, trusted networks and a migration period can waive the code at a machine. AD FS still reports such
+    /// a login as MFA [default: false]
     #[arg(long)]
     allow_without_code: Option<bool>,
 }
