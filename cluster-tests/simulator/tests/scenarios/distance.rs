@@ -130,19 +130,20 @@ fn a_recent_confirmation_ends_while_entries_stay_uncommitted() {
 fn a_preferred_leader_on_a_poor_line_hands_over_until_the_line_is_repaired() {
     let mut scenario = Scenario::ranked(3, &[(1, Rank::Preferred(0))]);
     assert_eq!(scenario.leader().0, 1);
+    // Each link loses about one probe a second, and the leader still commits.
     let poor = Conditions {
-        resent_permille: 500,
+        lost_permille: 50,
         ..Conditions::default()
     };
     for (from, to) in [(1, 2), (2, 1), (1, 3), (3, 1)] {
         scenario.world.net.set_conditions(from, to, poor.clone());
     }
-    scenario.pass(15_000);
+    scenario.pass(30_000);
     let led = scenario.leader();
     assert_ne!(led.0, 1);
-    scenario.pass(15_000);
+    scenario.pass(25_000);
     assert_eq!(scenario.leader(), led);
     scenario.world.net.clear_conditions();
-    scenario.pass(25_000);
+    scenario.pass(30_000);
     assert_eq!(scenario.leader().0, 1);
 }
