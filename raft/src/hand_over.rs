@@ -86,7 +86,7 @@ async fn choose_successor(shared: &Shared, than: Rank, failed: &BTreeSet<u64>) -
         let answer = shared.peers.call(voter, &Request::Probe, &mut [], patience).await;
         answer.is_ok().then_some(voter)
     };
-    let voters = rank::better(shared, than).into_iter().map(|(_, voter)| voter);
+    let voters = rank::better(shared, than).into_iter();
     let mut answers: FuturesOrdered<_> = voters.filter(|voter| !failed.contains(voter)).map(ask).collect();
     loop {
         if let Some(voter) = answers.next().await? {

@@ -83,8 +83,10 @@ pub fn hears_a_better(shared: &Shared) -> bool {
 }
 
 /// On the leader: the voters better than `than` that are well and keep up, the best first.
-pub fn better(shared: &Shared, than: Rank) -> Vec<(Rank, u64)> {
-    let seen = shared.peers.answering();
+pub fn better(shared: &Shared, than: Rank) -> Vec<u64> {
+    let mut seen = shared.peers.answering();
+    // A node that has left because of its line would leave again. Only a leader that has to go takes that risk.
+    seen.retain(|voter, _| than > Rank::Ordinary || !shared.peers.is_poor(*voter));
     let keeps_up = |voter| membership::lag_of(shared, voter).is_some_and(|lag| lag <= limits::SUCCESSOR_LAG_ENTRIES);
     let members = shared.membership();
     let ranked = members.voter_ids().filter_map(|voter| {
@@ -93,7 +95,7 @@ pub fn better(shared: &Shared, than: Rank) -> Vec<(Rank, u64)> {
     });
     let mut ranked: Vec<_> = ranked.collect();
     ranked.sort_unstable();
-    ranked
+    ranked.into_iter().map(|(_, voter)| voter).collect()
 }
 
 /// Hands leadership over whenever a better node is there. Never returns.
@@ -129,12 +131,8 @@ async fn outranked(shared: &Shared) -> Rank {
             false => own(shared),
         };
         let now = Instant::now();
-        // A node that has left because of its line would leave again.
-        let is_poor = |voter| shared.peers.of(voter, |heard| Some(heard.is_poor())) == Some(true);
-        let successors = better(shared, rank).into_iter();
-        let successors = successors.filter(|(_, voter)| rank > Rank::Ordinary || !is_poor(*voter));
-        let since = |(_, voter)| (voter, fit_since.get(&voter).copied().unwrap_or(now));
-        fit_since = successors.map(since).collect();
+        let since = |voter| (voter, fit_since.get(&voter).copied().unwrap_or(now));
+        fit_since = better(shared, rank).into_iter().map(since).collect();
         let is_steady = |since: &Instant| since.elapsed() >= Duration::from_millis(limits::PREFERRED_STEADY_MS);
         if fit_since
             .values()

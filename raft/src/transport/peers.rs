@@ -109,6 +109,11 @@ impl Peers {
         self.of(node, |heard| Some(heard.weight)).unwrap_or(Weight::Voter)
     }
 
+    /// See [`Heard::is_poor`].
+    pub fn is_poor(&self, node: u64) -> bool {
+        self.of(node, |heard| Some(heard.is_poor())) == Some(true)
+    }
+
     /// Adds one peer if it is not known yet.
     pub fn introduce(&self, id: u64, info: &NodeInfo) {
         if id != self.id {

@@ -31,9 +31,8 @@ pub async fn look_for_relays(peers: Arc<Peers>) {
         while probes.try_join_next().is_some() {}
         let answering = peers.closely_answering();
         probed.retain(|peer, at| peers.of(*peer, |heard| Some(at.elapsed() < heard.probe_pause())) == Some(true));
-        let is_poor = |peer: &u64| peers.of(*peer, |heard| Some(heard.is_poor())) == Some(true);
         let needs_relay = |peer: &u64| {
-            (!answering.contains_key(peer) || is_poor(peer)) && peers.weight(*peer) != Weight::BetweenLearners
+            (!answering.contains_key(peer) || peers.is_poor(*peer)) && peers.weight(*peer) != Weight::BetweenLearners
         };
         for target in peers.known().into_iter().filter(needs_relay) {
             if probed.contains_key(&target) {
@@ -43,7 +42,7 @@ pub async fn look_for_relays(peers: Arc<Peers>) {
             let detours = answering
                 .iter()
                 .filter_map(|(via, probe)| Some((detour(probe, target)?, *via)))
-                .map(|((length, is_lossy), via)| (is_lossy || is_poor(&via), length, via))
+                .map(|((length, is_lossy), via)| (is_lossy || peers.is_poor(via), length, via))
                 // If the node's own line is the cause, a relay would only add to its load.
                 .filter(|(is_bad, ..)| !is_bad || !answering.contains_key(&target));
             // Changing the relay reorders the requests in flight, so a working one stays.

@@ -135,9 +135,8 @@ fn a_preferred_leader_on_a_poor_line_hands_over_until_the_line_is_repaired() {
         lost_permille: 50,
         ..Conditions::default()
     };
-    for (from, to) in [(1, 2), (2, 1), (1, 3), (3, 1)] {
-        scenario.world.net.set_conditions(from, to, poor.clone());
-    }
+    scenario.set_link(1, 2, &poor);
+    scenario.set_link(1, 3, &poor);
     scenario.pass(30_000);
     let led = scenario.leader();
     assert_ne!(led.0, 1);

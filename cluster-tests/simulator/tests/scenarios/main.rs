@@ -97,6 +97,11 @@ impl Scenario {
         self.world.net.set_blocked(from, to, cut);
     }
 
+    fn set_link(&self, one: u64, other: u64, conditions: &Conditions) {
+        self.world.net.set_conditions(one, other, conditions.clone());
+        self.world.net.set_conditions(other, one, conditions.clone());
+    }
+
     /// Slow, uneven links, on which one node's election often overlaps with another's.
     fn slow_down(&self) {
         let conditions = Conditions {

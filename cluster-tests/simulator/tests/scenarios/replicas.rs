@@ -40,11 +40,6 @@ impl Scenario {
             .spawn(id, |parts| async move { drop(founding::join(&parts, 1).await) });
     }
 
-    fn set_link(&self, one: u64, other: u64, conditions: &Conditions) {
-        self.world.net.set_conditions(one, other, conditions.clone());
-        self.world.net.set_conditions(other, one, conditions.clone());
-    }
-
     /// The voters and the learners, which must be the same on all running nodes.
     fn roles(&self) -> (Vec<u64>, Vec<u64>) {
         let all = BTreeSet::from_iter(self.world.statuses().map(|it| (it.voters, it.learners)));
