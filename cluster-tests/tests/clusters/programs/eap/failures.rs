@@ -89,6 +89,8 @@ fn of_supplicants(wifi: &Wifi<'_>) -> Result<()> {
             peap.text("domain_match", "other.example.org"),
         )?;
         explains("certificate_untrusted", tls.certificate(&foreign))?;
+        let reject = wifi.rejects()?.pop().unwrap_or_default();
+        ensure!(reject["details"]["method"] == "certificate", "{reject}");
     }
 
     let mut alice = wifi.user("alice")?;

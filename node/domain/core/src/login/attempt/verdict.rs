@@ -1,7 +1,7 @@
 //! The commands that propose an accept or a failure.
 
 use crate::{
-    command::{AcceptSingleFactor, Command, ConsumeCode, Evaluation, Failure, LoginFacts, RecordFailure},
+    command::{AcceptSingleFactor, Command, ConsumeCode, Evaluation, Failure, LoginFacts, Method, RecordFailure},
     login::{Conversation, Decision, Proven, Step, attempt::Attempt},
     risk::RiskAction,
     stored::records::{Browser, ClientKind, DeviceClaim},
@@ -39,6 +39,10 @@ impl Attempt {
         judged
             .login
             .take_if(|_| self.client.ldap.is_some() && !may_follow_accept(failure));
+        // The plan knows only of a certificate that was accepted.
+        if failure.is_of_certificate() {
+            judged.facts.method = Method::Certificate;
+        }
         let is_explained = matches!(failure, Failure::WrongCode | Failure::NotEnrolled);
         let clock = self.clock.filter(|_| is_explained);
         Step::propose(Command::RecordFailure(RecordFailure {

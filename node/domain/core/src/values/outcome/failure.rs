@@ -345,6 +345,19 @@ impl Failure {
         self.reason().advice().is_some()
     }
 
+    /// Whether the device tried to sign in with a certificate, which was not accepted.
+    pub(crate) fn is_of_certificate(self) -> bool {
+        matches!(
+            self,
+            Failure::CertificateUntrusted
+                | Failure::CertificateUnsupported
+                | Failure::CertificateExpired
+                | Failure::CertificateRevoked
+                | Failure::CertificateUnnamed
+                | Failure::RevocationUnknown
+        )
+    }
+
     /// See [`crate::Command::required_level`].
     pub(crate) fn required_level(self) -> Level {
         match self {
