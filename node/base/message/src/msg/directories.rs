@@ -59,7 +59,7 @@ messages! {
     reference_outdated() = "This change is no longer listed. Review the current changes.";
     groups_not_read_yet(directory) =
         "The members of the groups in {directory} are not fully known until it has been synchronised.";
-    must_exceed_group_cache() = "must be greater than 0 and greater than remember_s";
+    must_exceed_group_cache() = "must be greater than 0 and longer than the time for which groups are cached";
     raise_or_shorten_cache() = "increase it, or cache groups for a shorter time";
     needs_group_lookup() = "cannot be used while the directory's groups are not looked up";
     look_up_groups_or_invite_all() = "turn on the lookup of groups, or leave this empty to invite all new users";
