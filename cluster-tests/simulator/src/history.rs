@@ -142,8 +142,8 @@ impl History {
     /// Whether the cluster remembers the first answer when it gives the second. Clocks that jump ahead make it forget,
     /// as if that much time had passed.
     pub fn remembers(&self, first: &Answered, then: &Answered) -> bool {
-        // A repeated verdict was reached at some earlier time. A node also repeats the verdict of an earlier try for which
-        // it is still waiting.
+        // A repeated verdict was reached at some earlier time. A node also repeats the verdict of an earlier try for
+        // which it is still waiting.
         let since_ms = match (first.replayed, then.replayed) {
             (true, _) => 0,
             (false, true) => first.asked_ms.min(self.logins[then.login].begun_ms),

@@ -63,7 +63,7 @@ pub const TIME_INTERVAL: Duration = Duration::from_secs(1);
 /// clock of a machine that has just started within seconds.
 pub const TIME_PATIENCE: Duration = Duration::from_secs(30);
 
-// A jump makes the cluster forget its verdicts. Their commands must be too old to be applied again once it is corrected.
+// A jump makes the cluster forget its verdicts. Once it is corrected, their commands must be too old to apply again.
 const _: () = assert!(TIME_PATIENCE.as_millis() > quorate_core::limits::JUDGEMENT_MS as u128);
 
 /// 2026-01-01, which is before this release. A clock that shows an earlier time is wrong, like that of a machine whose

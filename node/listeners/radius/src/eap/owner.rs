@@ -146,7 +146,7 @@ impl Eap {
                             .as_deref()
                             .map(String::from_utf8_lossy)
                             .as_deref(),
-                        "a device did not answer the offer of PEAP; it has left, or it insists on the unsupported PEAPv1"
+                        "a device did not answer the offer of PEAP; it has left, or insists on the unsupported PEAPv1"
                     );
                 }
                 if dialogue.conversation.awaits_trust() && recorded.insert(dialogue.origin.client.id) {
