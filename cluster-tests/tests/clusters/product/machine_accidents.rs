@@ -62,9 +62,7 @@ fn two_reverted_nodes_do_not_overrule_the_third() {
 fn a_node_that_meets_another_history_keeps_its_own_and_all_nodes_report_it() {
     with_cluster(3, |cluster| {
         use_a_code_after_an_image(cluster)?;
-        cluster.nodes[2].stop()?;
-        revert_two(cluster)?;
-        cluster.nodes[0].ready()?;
+        revert_two_without_the_third(cluster)?;
         cluster.nodes[2].start_and_wait_for_api()?;
         for node in &cluster.nodes {
             node.wait_for_log("rule=\"node_conflict\" phase=\"begun\" subject=\"n3\"")?;
@@ -80,13 +78,11 @@ fn a_node_that_meets_another_history_keeps_its_own_and_all_nodes_report_it() {
 fn a_snapshot_does_not_replace_another_history() {
     with_cluster(3, |cluster| {
         use_a_code_after_an_image(cluster)?;
-        cluster.nodes[2].stop()?;
         for node in &mut cluster.nodes[..2] {
             node.sections = "\n[limits]\nsnapshot_after_log_mib = 1\n".to_owned();
             node.write_config()?;
         }
-        revert_two(cluster)?;
-        cluster.nodes[0].ready()?;
+        revert_two_without_the_third(cluster)?;
         let api = cluster.api()?;
         for number in 0..ENTRIES_FOR_A_PURGE {
             api.post("/api/v1/users", &json!({"name": format!("other{number}")}))?;
@@ -199,6 +195,21 @@ fn use_a_code_after_an_image(cluster: &mut Cluster) -> Result<(String, String)> 
         cluster.converged()?;
     }
     Ok((user.name, code))
+}
+
+/// Leaves the two in a later term than the third. Otherwise it could lead on its return, and the conflict be theirs.
+fn revert_two_without_the_third(cluster: &mut Cluster) -> Result<()> {
+    let term = |cluster: &Cluster| cluster.nodes[cluster.leader()?].metric("quorate_raft_term");
+    cluster.nodes[2].stop()?;
+    let last_term = term(cluster)?;
+    revert_two(cluster)?;
+    while term(cluster)? <= last_term {
+        // A leader that stops hands over, which begins a new term.
+        let leader = cluster.leader()?;
+        cluster.nodes[leader].stop()?;
+        cluster.restart(leader)?;
+    }
+    cluster.nodes[0].ready()
 }
 
 fn revert_two(cluster: &mut Cluster) -> Result<()> {
