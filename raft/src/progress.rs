@@ -171,9 +171,7 @@ impl Observer {
             .take_if(|(until, pause)| !shared.leads() || now > *until + *pause + longest);
         let is_due = self.yielded.is_none_or(|(until, pause)| now >= until + pause);
         if is_due && shared.leads() && should_be_replaced(shared) {
-            tracing::warn!(
-                "this leader's links are too poor for a majority to commit; letting the other voters elect another"
-            );
+            tracing::warn!("a majority cannot commit through this leader; letting the other voters elect another");
             let pause = self
                 .yielded
                 .map_or(first, |(_, pause)| Backoff::new(first, longest).after(pause));
