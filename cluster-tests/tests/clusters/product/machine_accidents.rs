@@ -1,6 +1,6 @@
 //! What happens to virtual machines: they are cloned, reverted to a snapshot, and moved to another network.
 
-use std::{fs, net::Ipv4Addr};
+use std::{fs, net::Ipv4Addr, time::Instant};
 
 use anyhow::{Result, ensure};
 use cluster_tests::cluster::audit_of;
@@ -203,7 +203,9 @@ fn revert_two_without_the_third(cluster: &mut Cluster) -> Result<()> {
     cluster.nodes[2].stop()?;
     let last_term = term(cluster)?;
     revert_two(cluster)?;
+    let begun = Instant::now();
     while term(cluster)? <= last_term {
+        ensure!(begun.elapsed() < limits::READY, "the term did not pass {last_term}");
         // A leader that stops hands over, which begins a new term.
         let leader = cluster.leader()?;
         cluster.nodes[leader].stop()?;
