@@ -23,7 +23,7 @@ def apt(*packages: str) -> str:
 
 
 def unpack(name: str, *packages: str) -> str:
-    """Unpacks Debian packages and their missing dependencies into `CACHE / name`, for a `network.Machine`.
+    """Unpacks Debian packages and missing or outdated dependencies into `CACHE / name`, for a `network.Machine`.
 
     Installing them would start services, or change how this machine logs users in. Returns the first one's version.
     """
@@ -37,9 +37,9 @@ def unpack(name: str, *packages: str) -> str:
             (home / directory).symlink_to(f"usr/{directory}")
         run("apt-get", "-qq", "update")
         plan = run("apt-get", "install", "--simulate", "--no-install-recommends", *packages)
-        # An upgrade has the installed version in brackets before the new one.
-        missing = re.findall(r"^Inst (\S+) \(", plan, re.MULTILINE)
-        run("env", "--chdir", home, "apt-get", "-qq", "download", *{*packages, *missing})
+        # This includes upgrades, because a package can need a newer library than this machine has.
+        needed = re.findall(r"^Inst (\S+)", plan, re.MULTILINE)
+        run("env", "--chdir", home, "apt-get", "-qq", "download", *{*packages, *needed})
         extract = 'dpkg-deb --fsys-tarfile "$0" | tar --extract --keep-directory-symlink --directory "$1"'
         for archive in home.glob("*.deb"):
             run("bash", "-o", "pipefail", "-c", extract, archive, home)
