@@ -3,6 +3,8 @@
 import json
 import os
 import re
+from contextlib import suppress
+from http.client import IncompleteRead
 from typing import Any
 
 from interop import installers
@@ -48,7 +50,9 @@ def log_in(portal: Portal, user: User, env: dict[str, str]) -> Any:  # noqa: ANN
     options = ("-method=oidc", "-no-store", "-format=json", "skip_browser=true", f"port={free_port()}")
     process = work.start(name, "vault", "login", *options, env=env)
     url = wait_for("the sign-in URL", lambda: re.search(r"(https://\S+)\s", work.log(name)))[1]
-    page = Browser(portal).sign_in(url, user)
-    require_equal(process.wait(DEADLINE_S), 0, f"the exit code of vault login ({page})")
+    # Once it has the token, Vault can exit before it has sent all of its own last page.
+    with suppress(IncompleteRead):
+        Browser(portal).sign_in(url, user)
+    require_equal(process.wait(DEADLINE_S), 0, f"the exit code of vault login ({work.log(name)})")
     output = work.log(name)
     return json.loads(output[output.index("{") :])["auth"]
