@@ -73,13 +73,7 @@ pub fn blocked(shared: &Shared) -> Option<Blocked> {
         return None;
     }
     let patience = patience(shared.peers.round_trip(leader));
-    let told = shared.peers.of(leader, |heard| {
-        let probe = heard
-            .latest()
-            .filter(|probe| probe.age() < patience + heard.probe_pause())?;
-        Some(probe.blocked())
-    });
-    match told {
+    match shared.peers.of(leader, |heard| Some(heard.timely()?.blocked())) {
         None => Some(Blocked::NoAnswer),
         Some(Some(Blocked::LeaderStalled)) => Some(Blocked::LeaderStalled),
         Some(_) => (shared.awaited.age() > patience && disk.in_order()).then_some(Blocked::Behind),
@@ -107,7 +101,8 @@ fn is_stalled(shared: &Shared) -> bool {
     shared.awaited.age() > patience(shared.peers.farthest()) && shared.gate.standing() != Standing::Alone
 }
 
-fn patience(round_trip: Duration) -> Duration {
+/// How long an answer or an entry may take.
+pub fn patience(round_trip: Duration) -> Duration {
     Duration::from_millis(limits::PROGRESS_MS) + 2 * round_trip
 }
 

@@ -49,6 +49,11 @@ impl Meter {
         self.median_of(limits::SHOWN_PROBES)
     }
 
+    /// The round trip without retransmissions; zero before the first probe.
+    pub fn shortest(&self) -> Duration {
+        self.round_trips.iter().min().copied().unwrap_or_default()
+    }
+
     /// One lost packet among the first few does not count as heavy loss.
     pub fn loss_permille(&self) -> u16 {
         (1_000.0 * self.lost / self.sent.max(f64::from(limits::LOSS_PROBES)))

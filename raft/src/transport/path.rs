@@ -12,7 +12,7 @@ use super::pace::Pace;
 use super::probe::ProbeResult;
 use crate::limits;
 use crate::ports::Link;
-use crate::progress::Blocked;
+use crate::progress::{self, Blocked};
 use crate::status::LinkState;
 use crate::timers::Timers;
 
@@ -211,6 +211,13 @@ impl Heard {
         self.latest().is_some_and(|probe| probe.age() < longest)
     }
 
+    /// The last probe on any route, unless answers have stopped for longer than a request may take. Probes that had to
+    /// wait for the end of an outage must not extend that time, or a link that flaps would count as a good one.
+    pub fn timely(&self) -> Option<&ProbeResult> {
+        let longest = progress::patience(self.meter.shortest()) + self.probe_pause();
+        self.latest().filter(|probe| probe.age() < longest)
+    }
+
     /// The member through which requests to the peer go at present.
     pub fn relay(&self) -> Option<u64> {
         self.working_relay().map(|relayed| relayed.via)
@@ -318,5 +325,34 @@ impl Heard {
                 .loss_permille()
                 .max(u16::from(self.is_poor()) * limits::POOR_LINK_PERMILLE),
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use bytes::Bytes;
+    use tokio::time::advance;
+
+    use super::*;
+    use crate::Config;
+    use crate::transport::probe::ProbeAnswer;
+
+    /// Whether the last of these probes still counts after four seconds without an answer.
+    async fn outlasts_an_outage(round_trips_ms: [u64; 4]) -> bool {
+        let path = Path::new(Timers::of(&Config::default()));
+        for ms in round_trips_ms {
+            let asked = Instant::now();
+            advance(Duration::from_millis(ms)).await;
+            path.note_relayed(2, ProbeResult::new(asked, ProbeAnswer::default(), Bytes::new()));
+        }
+        assert!(path.heard().timely().is_some());
+        advance(Duration::from_secs(4)).await;
+        path.heard().timely().is_some()
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn distance_extends_the_wait_for_an_answer_but_retransmissions_do_not() {
+        assert!(outlasts_an_outage([1_200; 4]).await);
+        assert!(!outlasts_an_outage([1, 1_800, 1_200, 1_200]).await);
     }
 }

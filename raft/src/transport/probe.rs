@@ -20,6 +20,7 @@ use crate::{Rank, learned, rank};
 
 /// The answer to a probe, as it travels.
 #[derive(Debug, Serialize, Deserialize)]
+#[cfg_attr(test, derive(Default))]
 pub struct ProbeAnswer {
     leader: Option<u64>,
     committed: Option<LogId>,
