@@ -219,7 +219,11 @@ impl Proposer {
             let proposer = self.clone();
             tokio::spawn(async move {
                 proposer.in_flight.fetch_add(1, Ordering::Relaxed);
-                if leader == proposer.id {
+                // Checked after counting, so that a hand-over either waits for this batch or holds it. A late entry
+                // would make the successor lose its election.
+                if proposer.is_held() {
+                    proposer.queue.put_back(flight.groups);
+                } else if leader == proposer.id {
                     proposer.lead(flight).await
                 } else {
                     proposer.forward(leader, flight).await

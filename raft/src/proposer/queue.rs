@@ -174,10 +174,15 @@ impl Queue {
         Ok(())
     }
 
-    /// Puts groups back at the front that were taken but certainly not proposed.
+    /// Puts groups back at the front that were taken but certainly not proposed. Those of other nodes go back to them:
+    /// a sender waits only briefly for a deposed leader, and would then have to report an unknown outcome.
     pub fn put_back(&self, groups: Vec<Group>) {
         let mut waiting = self.waiting.lock();
         for group in groups.into_iter().rev() {
+            if group.foreign {
+                group.answer(Err(ProposeError::NoLeader));
+                continue;
+            }
             group.ticket.change(SENT, WAITING);
             waiting.count(&group);
             waiting.groups.push_front(group);
@@ -300,6 +305,17 @@ mod tests {
         assert!(!second_ticket.withdraw());
         queue.put_back(batch);
         assert!(second_ticket.withdraw());
+    }
+
+    #[tokio::test]
+    async fn a_group_of_another_node_goes_back_to_that_node() {
+        let queue = Queue::default();
+        let (mut foreign, _, mut outcome) = group(10);
+        foreign.foreign = true;
+        assert!(queue.push(foreign).is_ok() && queue.push(group(10).0).is_ok());
+        queue.put_back(queue.take().await);
+        assert_eq!(outcome.try_recv(), Ok(Err(ProposeError::NoLeader)));
+        assert_eq!(queue.len(), 1);
     }
 
     #[tokio::test]
