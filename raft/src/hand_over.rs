@@ -42,8 +42,16 @@ pub async fn hand_over_above(shared: &Arc<Shared>, than: Rank, deadline: Instant
     let Ok(_alone) = timeout_at(deadline, shared.handing_over.lock()).await else {
         return Err(ChangeError::Refused("another hand-over is in progress".into()));
     };
+    let was_leader = shared.leads();
     let mut failed = BTreeSet::new();
-    while shared.leads() {
+    let mut metrics = shared.engine.metrics();
+    loop {
+        // If a successor loses its election, this node may win the next one.
+        let led = timeout_at(deadline, metrics.wait_until(|metrics| metrics.current_leader.is_some())).await;
+        let leader = led.ok().and_then(|led| led.ok()?.current_leader);
+        if !was_leader || leader != Some(shared.id) {
+            return Ok(leader);
+        }
         let is_hopeless = !has_untried_voter(shared, &failed) || shared.metrics(|it| it.running_state.is_err());
         if is_hopeless || Instant::now() >= deadline {
             let why = if failed.is_empty() {
@@ -65,9 +73,6 @@ pub async fn hand_over_above(shared: &Arc<Shared>, than: Rank, deadline: Instant
             None => sleep(Duration::from_millis(limits::REROUTE_MS)).await,
         }
     }
-    let mut metrics = shared.engine.metrics();
-    let led = timeout_at(deadline, metrics.wait_until(|metrics| metrics.current_leader.is_some())).await;
-    Ok(led.ok().and_then(|led| led.ok()?.current_leader))
 }
 
 /// Whether a voter that is no witness is reachable, and has not failed to take over yet.

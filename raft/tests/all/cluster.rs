@@ -165,7 +165,7 @@ async fn a_node_far_behind_gets_a_snapshot() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leadership_is_handed_over_and_nothing_is_lost_meanwhile() {
     let nodes = cluster_of(3).await;
-    let leader = leader_of(&nodes).await;
+    let mut leader = leader_of(&nodes).await;
     let mut load = tokio::task::JoinSet::new();
     for number in 0..300 {
         let raft = nodes[number % 3].raft.clone();
@@ -174,8 +174,12 @@ async fn leadership_is_handed_over_and_nothing_is_lost_meanwhile() {
             raft.propose(Bytes::from(format!("command {number}")), soon()).await
         });
     }
-    let successor = nodes[leader].raft.hand_over(soon()).await.unwrap();
-    assert!(successor.is_some_and(|successor| successor != nodes[leader].id));
+    // Several times, so that some batch starts at the same moment as a hand-over.
+    for _ in 0..20 {
+        let successor = nodes[leader].raft.hand_over(soon()).await.unwrap().unwrap();
+        assert_ne!(successor, nodes[leader].id);
+        leader = nodes.iter().position(|node| node.id == successor).unwrap();
+    }
     while let Some(outcome) = load.join_next().await {
         outcome.unwrap().unwrap();
     }
