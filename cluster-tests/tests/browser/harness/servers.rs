@@ -51,7 +51,7 @@ impl Server {
             "global\n maxconn 100\nlisten mfa\n bind {address} {front}\n balance roundrobin\n source {BALANCER}\n\
              timeout connect 5s\n timeout client 60s\n timeout server 60s\n retries 3\n option redispatch 1\n"
         );
-        for node in &cluster.nodes {
+        for node in cluster.nodes.iter().filter(|node| node.is_running()) {
             config += &format!(" server {} {} {back}\n", node.name, node.https);
         }
         fs::write(cluster.folder().join("haproxy.cfg"), config)?;

@@ -31,10 +31,11 @@ fn pass_and_passkey(portal: &mut Portal) -> Result<()> {
     let site = portal.api()?;
     site.until_allowed("n1")?;
 
-    // The proxies then send every request to the first node, as those at its site would.
     portal.cluster.nodes[1].kill()?;
     portal.cluster.nodes[2].kill()?;
     site.until_isolated()?;
+    // Starts a balancer for the remaining node. The old one could use up a request's retries on the two dead nodes.
+    portal.come_from("198.18.1.1")?;
     portal.open(&wiki.at("/with-the-old-pass"))?;
     arrives(portal, "isa.lund")?;
     portal.devtools("Network.clearBrowserCookies", json!({}))?;
