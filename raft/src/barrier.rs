@@ -17,8 +17,9 @@ use futures_util::stream::FuturesUnordered;
 use parking_lot::Mutex;
 use quorate_storage::{LogId, Vote};
 use serde::{Deserialize, Serialize};
-use tokio::sync::{OnceCell, OwnedSemaphorePermit, Semaphore};
-use tokio::time::{Instant, sleep, timeout_at};
+use tokio::runtime::Handle;
+use tokio::sync::{Semaphore, SetOnce};
+use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use crate::errors::BarrierError;
 use crate::limits;
@@ -41,7 +42,7 @@ pub async fn barrier(shared: &Arc<Shared>, deadline: Instant) -> Result<u64, Bar
 ///
 /// # Errors
 /// See [`BarrierError`].
-pub async fn recent_barrier(shared: &Shared, deadline: Instant) -> Result<u64, BarrierError> {
+pub async fn recent_barrier(shared: &Arc<Shared>, deadline: Instant) -> Result<u64, BarrierError> {
     until_confirmed(shared, || recent_index(shared), deadline).await
 }
 
@@ -50,7 +51,15 @@ async fn until_confirmed<F: Future<Output = Option<u64>>>(
     ask: impl Fn() -> F,
     deadline: Instant,
 ) -> Result<u64, BarrierError> {
-    let index = timeout_at(deadline, shared.barriers.retry(ask)).await;
+    let retry = async {
+        loop {
+            if let Some(index) = ask().await {
+                return index;
+            }
+            sleep(Duration::from_millis(limits::REROUTE_MS)).await;
+        }
+    };
+    let index = timeout_at(deadline, retry).await;
     applied(shared, index.map_err(|_| BarrierError::NoQuorum)?, deadline).await
 }
 
@@ -69,64 +78,60 @@ pub async fn applied(shared: &Shared, index: u64, deadline: Instant) -> Result<u
     }
 }
 
-/// Limits the requests for a confirmation that are in flight. Callers that have to wait share the next one.
+/// Lets callers share requests for a confirmation, which cost more than most reads. Each request is a round, and runs as
+/// one task. Callers wait on their own threads, so one that gives up leaves nothing behind.
 pub struct Rounds {
-    tasks: Arc<Semaphore>,
-    permits: Semaphore,
+    runtime: Handle,
+    /// A round waits a moment for one of these, and gathers callers meanwhile.
+    turns: Semaphore,
+    in_flight: Semaphore,
     /// The round that has not begun yet.
-    next: Mutex<Arc<OnceCell<Option<u64>>>>,
-}
-
-impl Default for Rounds {
-    fn default() -> Self {
-        Self {
-            tasks: Arc::new(Semaphore::new(limits::BARRIER_TASKS)),
-            permits: Semaphore::new(limits::BARRIERS_IN_FLIGHT),
-            next: Mutex::default(),
-        }
-    }
+    next: Mutex<Option<Arc<SetOnce<Option<u64>>>>>,
 }
 
 impl Rounds {
-    /// Waits until another barrier may run as a task. A caller that gives up here leaves nothing behind.
-    ///
-    /// # Errors
-    /// [`BarrierError::NoQuorum`] at the deadline.
-    pub async fn admit(&self, deadline: Instant) -> Result<OwnedSemaphorePermit, BarrierError> {
-        let permit = timeout_at(deadline, self.tasks.clone().acquire_owned()).await;
-        permit.ok().and_then(Result::ok).ok_or(BarrierError::NoQuorum)
-    }
-
-    /// Asks until there is an answer. The more tasks there are, the longer each pauses, which leaves their thread time
-    /// for the election that they wait for.
-    async fn retry<F: Future<Output = Option<u64>>>(&self, ask: impl Fn() -> F) -> u64 {
-        loop {
-            if let Some(index) = ask().await {
-                return index;
-            }
-            let tasks = limits::BARRIER_TASKS - self.tasks.available_permits();
-            let pauses = tasks.div_ceil(limits::BARRIER_RETRIES).max(1) as u64;
-            sleep(Duration::from_millis(pauses * limits::REROUTE_MS)).await;
-        }
+    pub fn new(runtime: Handle) -> Arc<Self> {
+        Arc::new(Self {
+            runtime,
+            turns: Semaphore::new(1),
+            in_flight: Semaphore::new(limits::BARRIERS_IN_FLIGHT),
+            next: Mutex::default(),
+        })
     }
 
     /// The result of an `ask` that began after this call.
-    async fn join(&self, ask: impl Future<Output = Option<u64>>) -> Option<u64> {
-        let round = self.next.lock().clone();
-        let begin = || async {
-            let _permit = self.permits.acquire().await;
-            if limits::BARRIERS_IN_FLIGHT - self.permits.available_permits() > limits::BUSY_BARRIERS {
-                sleep(Duration::from_millis(limits::BARRIER_GATHER_MS)).await;
-            }
-            *self.next.lock() = Arc::default();
-            ask.await
+    async fn join<F>(self: &Arc<Self>, ask: impl FnOnce() -> F) -> Option<u64>
+    where
+        F: Future<Output = Option<u64>> + Send + 'static,
+    {
+        let start = || {
+            let round = Arc::new(SetOnce::new());
+            self.runtime.spawn(self.clone().run(ask(), round.clone()));
+            round
         };
-        *round.get_or_init(begin).await
+        let round = self.next.lock().get_or_insert_with(start).clone();
+        *round.wait().await
+    }
+
+    async fn run(self: Arc<Self>, ask: impl Future<Output = Option<u64>>, round: Arc<SetOnce<Option<u64>>>) {
+        let _turn = timeout(Duration::from_millis(limits::BARRIER_GATHER_MS), self.turns.acquire()).await;
+        let _permit = self.in_flight.acquire().await;
+        *self.next.lock() = None;
+        let index = ask.await;
+        let _ = round.set(index);
+        if index.is_none() {
+            // Keeping the permit limits the attempts, which share a thread with the election that they wait for.
+            sleep(Duration::from_millis(limits::REROUTE_MS)).await;
+        }
     }
 }
 
-async fn read_index(shared: &Shared) -> Option<u64> {
-    shared.barriers.join(ask_leader(shared)).await
+async fn read_index(shared: &Arc<Shared>) -> Option<u64> {
+    let ask = || {
+        let shared = shared.clone();
+        async move { ask_leader(&shared).await }
+    };
+    shared.barriers.join(ask).await
 }
 
 async fn ask_leader(shared: &Shared) -> Option<u64> {
@@ -261,7 +266,7 @@ pub fn confirmed_here(shared: &Shared) -> Option<Confirmed> {
     })
 }
 
-async fn recent_index(shared: &Shared) -> Option<u64> {
+async fn recent_index(shared: &Arc<Shared>) -> Option<u64> {
     let confirmed = match shared.leader()? {
         leader if leader == shared.id => Some(confirmed_here(shared)?),
         leader => {
@@ -275,7 +280,7 @@ async fn recent_index(shared: &Shared) -> Option<u64> {
     match confirmed.filter(|it| it.age <= Duration::from_millis(limits::RECENTLY_CONFIRMED_MS)) {
         Some(Confirmed { index, .. }) => Some(index.max(shared.last_proposed.load(Ordering::Acquire))),
         // The leader is very far away, or of a release before 0.4.
-        None => Box::pin(read_index(shared)).await,
+        None => read_index(shared).await,
     }
 }
 
@@ -284,6 +289,7 @@ mod tests {
     use std::sync::atomic::AtomicU64;
 
     use futures_util::future::join_all;
+    use tokio::task::yield_now;
 
     use super::*;
     use crate::transport::wire::{decode, encode_head};
@@ -324,61 +330,71 @@ mod tests {
         assert_eq!(decode::<u32>(&new).unwrap().0, released);
     }
 
-    /// The number of the round that serves each caller. No round ends before the last caller has arrived.
-    async fn rounds_of(callers: u64, apart_ms: u64) -> Vec<u64> {
-        let (rounds, begun) = (&Rounds::default(), &AtomicU64::new(0));
-        let call = |caller: u64| async move {
-            sleep(Duration::from_millis(caller * apart_ms)).await;
-            let ask = async {
-                let number = begun.fetch_add(1, Ordering::Relaxed);
-                sleep(Duration::from_secs(1)).await;
-                Some(number)
-            };
+    /// Callers arrive at the given milliseconds, and each round takes `round_ms`. Returns when each caller's round began.
+    async fn rounds_of(arrivals: impl IntoIterator<Item = u64>, round_ms: u64) -> Vec<u64> {
+        let (rounds, start) = (&Rounds::new(Handle::current()), Instant::now());
+        let ask = || async move {
+            let began = u64::try_from(start.elapsed().as_millis()).ok();
+            sleep(Duration::from_millis(round_ms)).await;
+            began
+        };
+        let call = |arrival| async move {
+            sleep(Duration::from_millis(arrival)).await;
             rounds.join(ask).await.unwrap()
         };
-        join_all((0..callers).map(call)).await
+        join_all(arrivals.into_iter().map(call)).await
     }
 
     #[tokio::test(start_paused = true)]
-    async fn callers_beyond_the_limit_share_one_later_round() {
+    async fn rounds_to_a_distant_leader_overlap_up_to_the_limit() {
         let limit = limits::BARRIERS_IN_FLIGHT as u64;
+        let overlapping = (1..limit).map(|it| it * 10 + limits::BARRIER_GATHER_MS);
         assert_eq!(
-            rounds_of(limit + 5, 10).await,
-            Vec::from_iter((0..limit).chain([limit; 5]))
+            rounds_of((0..limit + 5).map(|it| it * 10), 1_000).await,
+            Vec::from_iter([0].into_iter().chain(overlapping).chain([1_000; 5]))
         );
     }
 
     #[tokio::test(start_paused = true)]
-    async fn callers_that_arrive_together_at_a_busy_node_share_a_round() {
-        let busy = limits::BUSY_BARRIERS as u64;
-        assert_eq!(rounds_of(busy + 5, 0).await, Vec::from_iter((0..busy).chain([busy; 5])));
+    async fn callers_share_a_round_that_begins_as_soon_as_the_previous_one_ends() {
+        let (rounds, start) = (Rounds::new(Handle::current()), Instant::now());
+        let begun = Arc::new(AtomicU64::new(0));
+        let ask = || {
+            let begun = begun.clone();
+            async move {
+                let number = begun.fetch_add(1, Ordering::Relaxed);
+                for _ in 0..10 {
+                    yield_now().await;
+                }
+                Some(number)
+            }
+        };
+        let late = async || {
+            while begun.load(Ordering::Relaxed) == 0 {
+                yield_now().await;
+            }
+            rounds.join(ask).await
+        };
+        let served = tokio::join!(rounds.join(ask), late(), late());
+        assert_eq!(served, (Some(0), Some(1), Some(1)));
+        // The paused clock moves only if a round waits for a timer.
+        assert_eq!(Instant::now(), start);
     }
 
     #[tokio::test(start_paused = true)]
-    async fn many_tasks_together_retry_no_more_often_than_a_few() {
-        for (tasks, retries) in [(1, 1), (limits::BARRIER_TASKS, limits::BARRIER_RETRIES)] {
-            let (rounds, asked, pauses) = (Rounds::default(), AtomicU64::new(0), 32);
-            let _running = Vec::from_iter((0..tasks).map(|_| rounds.tasks.try_acquire().unwrap()));
-            let fail = || {
+    async fn failing_rounds_are_limited_however_often_callers_ask() {
+        let (rounds, asked, pauses) = (Rounds::new(Handle::current()), Arc::new(AtomicU64::new(0)), 10);
+        let fail = || {
+            let asked = asked.clone();
+            async move {
                 asked.fetch_add(1, Ordering::Relaxed);
-                std::future::ready(None)
-            };
-            let deadline = Instant::now() + Duration::from_millis(pauses * limits::REROUTE_MS - 1);
-            assert!(timeout_at(deadline, rounds.retry(fail)).await.is_err());
-            assert_eq!(asked.into_inner() * tasks as u64, pauses * retries as u64);
-        }
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn a_task_beyond_the_limit_is_admitted_only_when_another_ends() {
-        let rounds = Rounds::default();
-        let admit = || rounds.admit(Instant::now() + Duration::from_secs(1));
-        let mut running = Vec::new();
-        for _ in 0..limits::BARRIER_TASKS {
-            running.push(admit().await.unwrap());
-        }
-        assert!(admit().await.is_err());
-        drop(running.pop());
-        assert!(admit().await.is_ok());
+                None
+            }
+        };
+        let insist = async { while rounds.join(fail).await.is_none() {} };
+        let time = Duration::from_millis(pauses * limits::REROUTE_MS - 1);
+        assert!(timeout(time, insist).await.is_err());
+        let limit = pauses * limits::BARRIERS_IN_FLIGHT as u64;
+        assert!((pauses..=limit).contains(&asked.load(Ordering::Relaxed)));
     }
 }

@@ -269,16 +269,9 @@ pub const ROUTE_CHECK_MS: u64 = 50;
 pub const RECENTLY_CONFIRMED_MS: u64 = 1_000;
 /// Most requests for a quorum's confirmation that a node has in flight. They must leave streams for entries and probes.
 pub const BARRIERS_IN_FLIGHT: usize = 16;
-/// With more requests for a confirmation than this in flight, a node is busy. One or two clients never make it so.
-pub const BUSY_BARRIERS: usize = 2;
-/// How long a busy node gathers callers for its next request, in milliseconds. A request costs more than most reads.
+/// How long such a request waits for the previous one to end, in milliseconds. A nearby leader answers sooner, so
+/// requests to it take turns and each serves many reads. Requests to a distant leader overlap.
 pub const BARRIER_GATHER_MS: u64 = 1;
-/// Most barriers that run as tasks. A task outlives a caller that disconnects, so strangers could otherwise pile them
-/// up while there is no quorum. It allows over 10,000 reads a second at a round trip of 300 ms.
-pub const BARRIER_TASKS: usize = 4_096;
-/// How many of those tasks ask again per [`REROUTE_MS`], on average. They share a thread with the election. Even with
-/// all tasks in use, each asks three times a second.
-pub const BARRIER_RETRIES: usize = 256;
 /// How long a read lease lasts, in milliseconds. A revocation may wait for an election and one lease, which must stay
 /// below 3 s. Two renewals fit into it at a round trip of 300 ms.
 pub const READ_LEASE_MS: u64 = 1_500;

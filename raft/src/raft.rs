@@ -233,13 +233,7 @@ impl Raft {
     /// # Errors
     /// See [`BarrierError`].
     pub async fn barrier(&self, deadline: Instant) -> Result<u64, BarrierError> {
-        let permit = self.owner.shared.barriers.admit(deadline).await?;
-        self.on_own_threads(move |shared| async move {
-            let _permit = permit;
-            barrier::barrier(&shared, deadline).await
-        })
-        .await
-        .unwrap_or(Err(BarrierError::NoQuorum))
+        barrier::barrier(&self.owner.shared, deadline).await
     }
 
     /// Like [`Self::barrier`], but usually without a round trip: the index covers everything that was committed a

@@ -44,7 +44,7 @@ pub struct Shared {
     pub waiting: Waiting,
     pub peers: Arc<Peers>,
     pub callers: Callers,
-    pub barriers: Rounds,
+    pub barriers: Arc<Rounds>,
     pub leases: Leases,
     pub learned: Learned,
     pub awaited: Awaited,

@@ -145,7 +145,7 @@ pub async fn start_on(
         waiting,
         peers,
         callers: Default::default(),
-        barriers: Rounds::default(),
+        barriers: Rounds::new(Handle::current()),
         leases: Default::default(),
         learned: Default::default(),
         awaited: Default::default(),
