@@ -4,7 +4,7 @@ use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
-use cluster_tests::crowd::Login;
+use cluster_tests::crowd::{Ended, Login};
 use cluster_tests::relay::{Conditions, Relay};
 use cluster_tests::{
     Cluster, Environment, Expect, Person, limits, otp, process, users, wait, with_cluster, with_cluster_on,
@@ -46,11 +46,11 @@ fn an_idle_replica_uses_little_and_serves_over_64_kilobits_through_a_failover() 
 
         cluster.relay()?.set_around(BRANCH, MEMBERS, line(64));
         let leader = cluster.leader()?;
-        let accepted = log_in_each_second(cluster, BRANCH, &mut users, |cluster, second| match second {
+        let ended = log_in_each_second(cluster, BRANCH, &mut users, |cluster, second| match second {
             10 => cluster.nodes[leader].kill(),
             _ => Ok(()),
         })?;
-        ensure!(accepted == users.len(), "{accepted} were accepted");
+        ensure!(ended.iter().all(Ended::is_accept), "{}", timeline(&ended));
         Ok(())
     });
 }
@@ -77,15 +77,15 @@ fn kilobits_per_second(relay: &Relay, during: Duration) -> f64 {
     (relay.bytes_of(BRANCH) - before) as f64 * 8.0 / 1_000.0 / began.elapsed().as_secs_f64()
 }
 
-/// Sends each user's present code to a node, from a device that tries three times, 3 s apart. Returns how many
-/// were accepted.
+/// Sends each user's present code to a node, from a device that tries three times, 3 s apart. Returns the logins
+/// in order, each tagged with its second.
 fn log_in_each_second(
     cluster: &mut Cluster,
     site: usize,
     users: &mut [Person],
     mut at_second: impl FnMut(&mut Cluster, usize) -> Result<()>,
-) -> Result<usize> {
-    let (mut device, began, mut ended) = (cluster.passcode_client::<()>(), Instant::now(), Vec::new());
+) -> Result<Vec<Ended<usize>>> {
+    let (mut device, began, mut ended) = (cluster.passcode_client(), Instant::now(), Vec::new());
     for (second, user) in users.iter_mut().enumerate() {
         at_second(cluster, second)?;
         let code = otp::code(&user.seed, otp::timestep());
@@ -97,14 +97,25 @@ fn log_in_each_second(
                 vec![cluster.nodes[site].radius],
             )
         };
-        device.send((), login)?;
+        device.send(second, login)?;
         let next = began + Duration::from_secs(second as u64 + 1);
         while let Some(left) = next.checked_duration_since(Instant::now()) {
             ended.extend(device.ended(left)?);
         }
     }
     ended.extend(device.all_ended()?);
-    Ok(ended.iter().filter(|it| it.is_accept()).count())
+    ended.sort_by_key(|it| it.tag);
+    Ok(ended)
+}
+
+/// One character for each login: `.` if it was accepted, `R` if it was rejected, and `-` if it got no answer.
+fn timeline(ended: &[Ended<usize>]) -> String {
+    let sign = |it: &Ended<usize>| match it.reply {
+        Some(_) if it.is_accept() => '.',
+        Some(_) => 'R',
+        None => '-',
+    };
+    ended.iter().map(sign).collect()
 }
 
 /// With a dead link, the branch accepts every login after the first minute.
@@ -126,6 +137,22 @@ mod extended {
     }
 
     fn serves_at(cluster: &mut Cluster, site: usize, conditions: Conditions) -> Result<()> {
+        let (later, _) = log_in_over(cluster, site, conditions)?;
+        are_mostly_accepted(&later)
+    }
+
+    fn are_mostly_accepted(logins: &[Ended<usize>]) -> Result<()> {
+        let (accepted, all) = (logins.iter().filter(|it| it.is_accept()).count(), logins.len());
+        ensure!(10 * accepted >= 9 * all, "{accepted} of {all} were accepted");
+        Ok(())
+    }
+
+    /// Returns the logins after the first minute, and the first of their seconds by which an isolation had started.
+    fn log_in_over(
+        cluster: &mut Cluster,
+        site: usize,
+        conditions: Conditions,
+    ) -> Result<(Vec<Ended<usize>>, Option<usize>)> {
         let (mut users, name) = (cluster.add_users("u", 60 + LOGINS)?, cluster.nodes[site].name.clone());
         let other = &cluster.nodes[(site + 1) % 3];
         other.cli(&format!(
@@ -136,12 +163,16 @@ mod extended {
         // An entry that needs full packets.
         wait::until_ok("an import", limits::READY, || users::import(&other.api(), "late", 60))?;
         let (first, later) = users.split_at_mut(60);
-        let at_first = log_in_each_second(cluster, site, first, |_, _| Ok(()))?;
-        let accepted = log_in_each_second(cluster, site, later, |_, _| Ok(()))?;
-        let is_isolated = cluster.nodes[site].has_logged("starts to serve clients in isolation");
-        eprintln!("accepted: {at_first} of 60, then {accepted} of {LOGINS}; isolated: {is_isolated}");
-        ensure!(10 * accepted >= 9 * LOGINS, "{accepted} of {LOGINS} were accepted");
-        Ok(())
+        let first = log_in_each_second(cluster, site, first, |_, _| Ok(()))?;
+        let mut isolated = None;
+        let later = log_in_each_second(cluster, site, later, |cluster, second| {
+            if isolated.is_none() && cluster.nodes[site].has_logged("starts to serve clients in isolation") {
+                isolated = Some(second);
+            }
+            Ok(())
+        })?;
+        eprintln!("{}\n{}\nisolated: {isolated:?}", timeline(&first), timeline(&later));
+        Ok((later, isolated))
     }
 
     fn flapping(down_s: u64, up_s: u64) -> Conditions {
@@ -166,9 +197,15 @@ mod extended {
         serves_as_with_a_dead_link(flapping(4, 1));
     }
 
+    /// This line can carry the logins for minutes, so the isolation may start late. That costs the same minute as on a
+    /// dead link: an outage of up to 30 s, and then the rest of the timestep.
     #[test]
     fn a_line_of_32_kilobits() {
-        serves_as_with_a_dead_link(line(32));
+        with_branch(|cluster| {
+            let (mut later, isolated) = log_in_over(cluster, BRANCH, line(32))?;
+            later.retain(|login| isolated.is_none_or(|second| login.tag.abs_diff(second) > 30));
+            are_mostly_accepted(&later)
+        });
     }
 
     #[test]
