@@ -1,6 +1,6 @@
 # Three Quorate nodes on one host. See docs/guide/install/containers.md.
 x-node: &node
-  image: localhost/quorate:0.5.0
+  image: localhost/quorate:0.6.0
   restart: unless-stopped
   # A node finishes its logins and transfers leadership before it stops.
   stop_grace_period: 90s

@@ -55,7 +55,7 @@ spec:
           - {name: net.ipv4.ip_unprivileged_port_start, value: "443"}
       containers:
         - name: quorate
-          image: localhost/quorate:0.5.0
+          image: localhost/quorate:0.6.0
           env:
             - name: POD_NAME
               valueFrom:

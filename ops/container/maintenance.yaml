@@ -18,7 +18,7 @@ spec:
     seccompProfile: {type: RuntimeDefault}
   containers:
     - name: quorate
-      image: localhost/quorate:0.5.0
+      image: localhost/quorate:0.6.0
       # Waits for input that never comes.
       command: [cat]
       stdin: true

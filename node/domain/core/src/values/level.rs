@@ -32,9 +32,11 @@ impl Level {
     pub const FOURTH: Level = Level(4);
     /// Release 0.5.
     pub const FIFTH: Level = Level(5);
+    /// Release 0.6.
+    pub const SIXTH: Level = Level(6);
 
     /// The highest level that this build knows.
-    pub const CURRENT: Level = Level::FIFTH;
+    pub const CURRENT: Level = Level::SIXTH;
 
     /// Whether a rule applies at this level.
     pub fn has(self, rule: LevelRule) -> bool {
