@@ -46,8 +46,15 @@ pub const V0_4: Release = Release {
     level: 4,
 };
 
+/// Release 0.5.
+pub const V0_5: Release = Release {
+    commit: "f30e500",
+    version: "0.5.0",
+    level: 5,
+};
+
 /// The highest cluster level that this build knows.
-pub const CURRENT_LEVEL: u64 = 5;
+pub const CURRENT_LEVEL: u64 = 6;
 
 impl Release {
     /// Its program, which `ops/dev/released` provides.

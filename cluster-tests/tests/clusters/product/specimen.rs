@@ -186,6 +186,11 @@ fn what_release_0_4_has_stored_opens_works_and_restores() -> Result<()> {
     opens_works_and_restores(released::V0_4)
 }
 
+#[test]
+fn what_release_0_5_has_stored_opens_works_and_restores() -> Result<()> {
+    opens_works_and_restores(released::V0_5)
+}
+
 fn opens_works_and_restores(release: Release) -> Result<()> {
     let specimen = Specimen::unpack(release)?;
     let mut node = specimen.node("old", specimen.folder.path())?;

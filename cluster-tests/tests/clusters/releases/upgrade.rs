@@ -82,8 +82,8 @@ fn logins_that_the_new_level_rejects_are_named_before_it_rises() {
 }
 
 #[test]
-fn this_release_follows_release_0_4() {
-    side_by_side(released::V0_4, Newcomer::Current);
+fn this_release_follows_release_0_5() {
+    side_by_side(released::V0_5, Newcomer::Current);
 }
 
 /// All releases but the newest. `quiet/upgrade.rs` also upgrades from the oldest.
@@ -119,11 +119,21 @@ mod extended {
     fn release_0_3_follows_this_one() {
         side_by_side(released::V0_3, Newcomer::Released);
     }
+
+    #[test]
+    fn this_release_follows_release_0_4() {
+        side_by_side(released::V0_4, Newcomer::Current);
+    }
+
+    #[test]
+    fn release_0_4_follows_this_one() {
+        side_by_side(released::V0_4, Newcomer::Released);
+    }
 }
 
 #[test]
-fn release_0_4_follows_this_one() {
-    side_by_side(released::V0_4, Newcomer::Released);
+fn release_0_5_follows_this_one() {
+    side_by_side(released::V0_5, Newcomer::Released);
 }
 
 /// The program of the node that joins last.

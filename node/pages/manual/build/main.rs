@@ -19,7 +19,8 @@ use crate::markdown::Rendered;
 const SOURCES: [&str; 4] = ["docs/guide", "docs/reference", "SECURITY.md", "CHANGELOG.md"];
 
 /// Headings that changed after a release: the page, the released anchor, and the current one. Both anchors work.
-const RENAMED: [(&str, &str, &str); 3] = [
+const RENAMED: [(&str, &str, &str); 4] = [
+    ("CHANGELOG.md", "050-unreleased", "050"),
     ("CHANGELOG.md", "040-unreleased", "040"),
     (
         "docs/reference/input.md",

@@ -68,11 +68,16 @@ mod extended {
     fn release_0_3_is_upgraded_without_losing_a_login() {
         upgrade_under_load(released::V0_3);
     }
+
+    #[test]
+    fn release_0_4_is_upgraded_without_losing_a_login() {
+        upgrade_under_load(released::V0_4);
+    }
 }
 
 #[test]
-fn release_0_4_is_upgraded_without_losing_a_login() {
-    upgrade_under_load(released::V0_4);
+fn release_0_5_is_upgraded_without_losing_a_login() {
+    upgrade_under_load(released::V0_5);
 }
 
 /// Upgrades a cluster of this release, takes it back, upgrades it again, and finalizes the upgrade.
