@@ -148,11 +148,12 @@ mod extended {
     }
 
     /// Returns the logins after the first minute, and the first of their seconds by which an isolation had started.
+    /// That second is negative if the isolation started during the first minute.
     fn log_in_over(
         cluster: &mut Cluster,
         site: usize,
         conditions: Conditions,
-    ) -> Result<(Vec<Ended<usize>>, Option<usize>)> {
+    ) -> Result<(Vec<Ended<usize>>, Option<isize>)> {
         let (mut users, name) = (cluster.add_users("u", 60 + LOGINS)?, cluster.nodes[site].name.clone());
         let other = &cluster.nodes[(site + 1) % 3];
         other.cli(&format!(
@@ -163,14 +164,15 @@ mod extended {
         // An entry that needs full packets.
         wait::until_ok("an import", limits::READY, || users::import(&other.api(), "late", 60))?;
         let (first, later) = users.split_at_mut(60);
-        let first = log_in_each_second(cluster, site, first, |_, _| Ok(()))?;
         let mut isolated = None;
-        let later = log_in_each_second(cluster, site, later, |cluster, second| {
+        let mut watch = |cluster: &Cluster, second: isize| {
             if isolated.is_none() && cluster.nodes[site].has_logged("starts to serve clients in isolation") {
                 isolated = Some(second);
             }
             Ok(())
-        })?;
+        };
+        let first = log_in_each_second(cluster, site, first, |cluster, second| watch(cluster, second as isize - 60))?;
+        let later = log_in_each_second(cluster, site, later, |cluster, second| watch(cluster, second as isize))?;
         eprintln!("{}\n{}\nisolated: {isolated:?}", timeline(&first), timeline(&later));
         Ok((later, isolated))
     }
@@ -203,7 +205,7 @@ mod extended {
     fn a_line_of_32_kilobits() {
         with_branch(|cluster| {
             let (mut later, isolated) = log_in_over(cluster, BRANCH, line(32))?;
-            later.retain(|login| isolated.is_none_or(|second| login.tag.abs_diff(second) > 30));
+            later.retain(|login| isolated.is_none_or(|second| second.abs_diff(login.tag as isize) > 30));
             are_mostly_accepted(&later)
         });
     }
