@@ -12,7 +12,11 @@ const TOO_WEAK: &str = "not admitted: plan_changed";
 
 /// `wiki` and `vpn` have this application. Staff have given `ann` a token, and `bob` has none.
 fn site(application: &str) -> World {
-    let mut world = World::founded(Level::CURRENT);
+    site_at(Level::CURRENT, application)
+}
+
+fn site_at(level: Level, application: &str) -> World {
+    let mut world = World::founded(level);
     world.must(&[
         "admin create-risk-policy lenient without-token=allow",
         &format!("admin create-application app {application} ; create-application door factors=password"),
@@ -72,7 +76,7 @@ fn enrol_by_password(world: &mut World) {
 
 /// A state with the settings, a ceiling, a grant that was stepped up, and a session that can be.
 pub fn sample() -> World {
-    let mut world = site(&format!("{USUAL} self-enrolled=yes"));
+    let mut world = site_at(Level::FIFTH, &format!("{USUAL} self-enrolled=yes"));
     enrol_by_password(&mut world);
     sign_in(&mut world, "wiki", "ann/desk", &["pw", "{fob}"], "requested=mfa");
     world.must(&["grant redeem wiki ann/desk code requested=mfa"]);
