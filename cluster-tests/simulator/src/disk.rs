@@ -18,7 +18,7 @@ use quorate_storage::{Done, FreeSpace, Vote};
 
 use crate::dice::Dice;
 
-/// How long a flush takes.
+/// How long a flush takes on a healthy disk.
 const FLUSH_MS: Range<u64> = 0..9;
 
 /// The content of a log.
@@ -84,6 +84,10 @@ struct Inner {
     pending: VecDeque<Pending>,
     now_ms: u64,
     stalled_until_ms: u64,
+    /// How long each flush takes on a sick disk; 0 on a healthy one.
+    slow_flush_ms: u64,
+    /// When the last such flush starts and ends.
+    slow_flush: Range<u64>,
     /// There is no space left at all.
     full: bool,
     /// Only the reserve is left.
@@ -104,6 +108,8 @@ impl Disk {
             pending: VecDeque::new(),
             now_ms: 0,
             stalled_until_ms: 0,
+            slow_flush_ms: 0,
+            slow_flush: 0..0,
             full: false,
             short: false,
             failed: false,
@@ -154,6 +160,11 @@ impl Disk {
         self.0.lock().stalled_until_ms = until_ms;
     }
 
+    /// Makes every further flush take this long; 0 makes the disk healthy again.
+    pub fn set_flush_ms(&self, flush_ms: u64) {
+        self.0.lock().slow_flush_ms = flush_ms;
+    }
+
     /// Sets whether there is no space left at all.
     pub fn set_full(&self, full: bool) {
         self.0.lock().full = full;
@@ -192,6 +203,7 @@ impl Disk {
         inner.pending.clear();
         inner.seen = inner.durable.clone();
         inner.failed = false;
+        inner.slow_flush = 0..0;
         lost
     }
 
@@ -208,13 +220,28 @@ impl Disk {
         }
         inner.seen.perform(&write);
         let last = inner.pending.back().map_or(0, |write| write.durable_at_ms);
-        let durable_at_ms = (inner.now_ms + inner.dice.of(FLUSH_MS)).max(last);
+        let durable_at_ms = match done {
+            Some(_) if inner.slow_flush_ms > 0 => inner.join_slow_flush(),
+            _ => inner.now_ms + inner.dice.of(FLUSH_MS),
+        };
         inner.pending.push_back(Pending {
             write,
-            durable_at_ms,
+            durable_at_ms: durable_at_ms.max(last),
             done,
         });
         Ok(())
+    }
+}
+
+impl Inner {
+    /// As in the real log, one flush runs at a time, and the writes that wait meanwhile share the next one. Returns
+    /// when that ends.
+    fn join_slow_flush(&mut self) -> u64 {
+        if self.slow_flush.start < self.now_ms {
+            let start = self.now_ms.max(self.slow_flush.end);
+            self.slow_flush = start..start + self.slow_flush_ms;
+        }
+        self.slow_flush.end
     }
 }
 

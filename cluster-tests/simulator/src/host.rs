@@ -452,14 +452,17 @@ impl Host {
         if self.paused_until_ms.take().is_some() {
             self.net.set_paused(self.machine(), false);
         }
-        self.disk.advance(now_ms);
-        let Some((runtime, parts)) = &self.running else { return };
+        let Some((runtime, parts)) = &self.running else {
+            return self.disk.advance(now_ms);
+        };
         let (id, net) = (self.machine(), &self.net);
         let arrivals = net.take(id);
         runtime.block_on(async {
             if slept_ms > 0 {
                 tokio::time::advance(Duration::from_millis(slept_ms)).await;
             }
+            // Within the runtime, because the node measures its flushes.
+            self.disk.advance(now_ms);
             for arrival in arrivals {
                 let (raft, net) = (parts.raft.clone(), net.clone());
                 tokio::spawn(async move {

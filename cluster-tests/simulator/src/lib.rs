@@ -30,6 +30,7 @@ pub mod oidc;
 pub mod operator;
 mod recovery;
 pub mod run;
+pub mod sickness;
 pub mod trace;
 mod upgrade;
 pub mod world;

@@ -9,8 +9,8 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, bail};
 use clap::Parser;
 use quorate_simulator::faults::{Kind, PROCEDURES};
-use quorate_simulator::liveness;
 use quorate_simulator::run::{self, Report};
+use quorate_simulator::{liveness, sickness};
 use strum::IntoEnumIterator;
 
 mod mutants;
@@ -36,11 +36,17 @@ struct Arguments {
     #[arg(long, default_value_t = 2)]
     jobs: usize,
     /// Also fail if some kind of fault, or some case of OpenID Connect or of a journey, did not occur
-    #[arg(long)]
+    #[arg(long, group = "mode")]
     covered: bool,
     /// Heal only one majority, make all other faults permanent, and require logins
-    #[arg(long, conflicts_with = "covered")]
+    #[arg(long, group = "mode")]
     liveness: bool,
+    /// Run one load with a minority sick and with it dead, and compare the accepted logins
+    #[arg(long, group = "mode")]
+    sick_or_dead: bool,
+    /// Make any nodes sick, and cause a failure if `status` says that the cluster survives one
+    #[arg(long, group = "mode")]
+    survives: bool,
     /// Run only this seed, in this process, and print its report as JSON
     #[arg(long)]
     one: Option<u64>,
@@ -56,9 +62,22 @@ struct Arguments {
 }
 
 impl Arguments {
+    /// The kind of run, and the option that chooses it.
+    fn mode(&self) -> (process::Mode, Option<&'static str>) {
+        if self.liveness {
+            (liveness::run, Some("--liveness"))
+        } else if self.sick_or_dead {
+            (sickness::comparison::run, Some("--sick-or-dead"))
+        } else if self.survives {
+            (sickness::claim::run, Some("--survives"))
+        } else {
+            (run::run, None)
+        }
+    }
+
     /// Arguments for each run's process, besides its seed.
     fn child_arguments(&self) -> Vec<String> {
-        let mode = self.liveness.then(|| "--liveness".to_owned()).into_iter();
+        let mode = self.mode().1.map(str::to_owned).into_iter();
         let mode = mode.chain(self.mutant.iter().map(|mutant| format!("--mutant={mutant}")));
         mode.collect()
     }
@@ -74,8 +93,7 @@ fn main() -> Result<()> {
     }
     mutants::plant(arguments.mutant.as_deref())?;
     if let Some(seed) = arguments.one {
-        let mode = if arguments.liveness { liveness::run } else { run::run };
-        let report = process::run(mode, seed, arguments.trace)?;
+        let report = process::run(arguments.mode().0, seed, arguments.trace)?;
         println!("{}", serde_json::to_string(&report)?);
         return Ok(());
     }
@@ -88,7 +106,11 @@ fn main() -> Result<()> {
     }
     if let Some((seed, _)) = wrong.first() {
         let (failed, runs) = (wrong.len(), reports.len());
-        let mode = if arguments.liveness { " --liveness" } else { "" };
+        let mode = arguments
+            .mode()
+            .1
+            .map(|option| format!(" {option}"))
+            .unwrap_or_default();
         bail!("{failed} of {runs} runs failed; reproduce with: simulate{mode} --one {seed} --trace");
     }
     if arguments.covered {

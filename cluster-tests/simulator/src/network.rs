@@ -108,6 +108,8 @@ struct Inner {
     round_trip_ms: u64,
     /// Two nodes that cannot reach each other, whatever their conditions.
     broken: Option<[u64; 2]>,
+    /// A node whose frames reach only one other node, whatever their conditions.
+    heard_only_by: Option<(u64, u64)>,
     /// The current run of each node; none while it is down.
     lives: BTreeMap<u64, Option<u64>>,
     paused: BTreeMap<u64, bool>,
@@ -131,6 +133,7 @@ impl Net {
             conditions: BTreeMap::new(),
             round_trip_ms: 0,
             broken: None,
+            heard_only_by: None,
             lives: BTreeMap::new(),
             paused: BTreeMap::new(),
             links: Vec::new(),
@@ -177,6 +180,11 @@ impl Net {
     /// Breaks the link between two nodes, or repairs it. It outlasts [`Net::clear_conditions`].
     pub fn set_broken(&self, between: Option<[u64; 2]>) {
         self.0.lock().broken = between;
+    }
+
+    /// Drops all further frames of a node, except those to `receiver`. It outlasts [`Net::set_conditions`].
+    pub fn set_heard_only_by(&self, node: u64, receiver: u64) {
+        self.0.lock().heard_only_by = Some((node, receiver));
     }
 
     pub fn clear_conditions(&self) {
@@ -254,7 +262,8 @@ impl Inner {
         let is_broken = self
             .broken
             .is_some_and(|ends| ends.contains(&from) && ends.contains(&to));
-        is_broken || self.conditions.get(&(from, to)).is_some_and(|link| link.blocked)
+        let is_unheard = (self.heard_only_by).is_some_and(|(node, receiver)| from == node && to != receiver);
+        is_broken || is_unheard || self.conditions.get(&(from, to)).is_some_and(|link| link.blocked)
     }
 
     fn send(&mut self, from: u64, to: u64, body: Body) {

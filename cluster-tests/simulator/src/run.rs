@@ -75,6 +75,25 @@ pub struct Report {
     pub trace: u64,
 }
 
+impl Report {
+    /// What every kind of run counts.
+    pub(crate) fn of(seed: u64, world: &World, watch: &Watch, found: Result<()>) -> Self {
+        let history = world.shared.history.lock();
+        Self {
+            seed,
+            violation: found.err().map(|found| format!("{found:#}")),
+            simulated_ms: world.now_ms(),
+            logins: history.logins.len() as u64,
+            answers: history.answers.len() as u64,
+            accepts: history.answers.iter().filter(|it| it.decision.is_accept()).count() as u64,
+            committed: watch.committed() as u64,
+            frames: world.net.counts(),
+            trace: watch.trace(),
+            ..Self::default()
+        }
+    }
+}
+
 /// Runs one seed with its files in `folder`. With `traced`, prints what happens to standard error.
 ///
 /// # Errors

@@ -9,7 +9,7 @@
 mod changes;
 mod outage;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use anyhow::{Error, Result, bail};
@@ -46,18 +46,10 @@ pub fn run(seed: u64, folder: &Path, traced: bool) -> Result<Report> {
         let healed = run.heal_one_majority(&voters);
         run.require_logins(&healed)
     });
-    let history = run.world.shared.history.lock();
     Ok(Report {
-        violation: found.err().map(|found| format!("{found:#}")),
         nodes: run.members.len() as u64,
-        simulated_ms: run.world.now_ms(),
-        logins: history.logins.len() as u64,
-        answers: history.answers.len() as u64,
-        accepts: history.answers.iter().filter(|it| it.decision.is_accept()).count() as u64,
-        committed: run.watch.committed() as u64,
-        frames: run.world.net.counts(),
-        trace: run.watch.trace(),
-        ..run.report.clone()
+        faults: run.faults,
+        ..Report::of(seed, &run.world, &run.watch, found)
     })
 }
 
@@ -67,7 +59,8 @@ struct Run {
     trace: Trace,
     dice: Dice,
     clients: Clients,
-    report: Report,
+    /// How often each fault or change has occurred.
+    faults: BTreeMap<String, u64>,
     /// The nodes that were admitted, and are not known to be removed.
     members: BTreeSet<u64>,
     /// The members that are down, paused or cut off.
@@ -96,10 +89,7 @@ impl Run {
             trace: Trace::new(traced),
             clients: Clients::new(dice.fork(2), population),
             dice,
-            report: Report {
-                seed,
-                ..Report::default()
-            },
+            faults: BTreeMap::new(),
             members: (1..=FOUNDERS).collect(),
             asleep: BTreeSet::new(),
             excused: None,
@@ -164,7 +154,7 @@ impl Run {
     /// Counts a fault or a change for the report.
     fn note(&mut self, kind: impl std::fmt::Debug, id: u64) {
         self.trace.print(&self.world, format_args!("{kind:?}, node {id}"));
-        *self.report.faults.entry(format!("{kind:?}")).or_default() += 1;
+        *self.faults.entry(format!("{kind:?}")).or_default() += 1;
     }
 
     fn describe(&self) -> String {
