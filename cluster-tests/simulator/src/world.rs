@@ -43,7 +43,7 @@ pub struct World {
     /// Time that has passed without being simulated, in ms.
     pub skipped_ms: u64,
     restart: Vec<(u64, u64)>,
-    /// Whether the clocks of all nodes have been wrong.
+    /// Whether the clocks of all nodes, or of most voters, have been wrong.
     pub time_was_wrong: bool,
     /// The latest time in the state of any running node, in ms since 1970.
     log_time_ms: u64,

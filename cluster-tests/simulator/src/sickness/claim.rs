@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Result, bail};
 use quorate_app::limits::{HAND_OVER_DEADLINE, HEALTH_DEADLINE};
-use quorate_sickness::Sickness;
+use quorate_sickness::{Dependency, Sickness};
 use tokio::time::Instant;
 
 use super::layout::Layout;
@@ -41,7 +41,11 @@ pub fn run(seed: u64, folder: &Path, traced: bool) -> Result<Report> {
     let mut dice = Dice::new(seed);
     let layout = Layout::draw(&mut dice);
     let mut run = Run::found(&layout, dice.fork(1), folder, traced)?;
-    run.symptoms.begin(draw_sick(&layout, &mut dice), run.world.now_ms());
+    let sick = draw_sick(&layout, &mut dice);
+    let is_of_clock = |it: &Sickness| matches!(it.of, Dependency::ClockAhead | Dependency::ClockBehind);
+    let wrong_clocks = (1..=layout.voters).filter(|voter| sick.iter().any(|(id, it)| id == voter && is_of_clock(it)));
+    run.world.time_was_wrong = wrong_clocks.count() as u64 > layout.voters / 2;
+    run.symptoms.begin(sick, run.world.now_ms());
     run.devices.start(run.world.now_ms());
     let found = test_claim(&mut run, &layout, &mut dice);
     let case = match &found {

@@ -15,8 +15,8 @@ const PAUSE_MS: u64 = 250;
 const WAIT_MS: u64 = 3_000;
 /// Users take turns, and there are enough of them that each has a new code every time.
 const LOAD_USERS: usize = 128;
-/// The same for [`Devices::ask`], which six nodes may get every ten seconds.
-const OTHER_USERS: usize = 20;
+/// The same for [`Devices::ask`], which six nodes may get every ten seconds. Half of them have tokens with counters.
+const OTHER_USERS: usize = 40;
 
 pub struct Devices {
     clients: Clients,
@@ -105,7 +105,8 @@ impl Devices {
 
     /// Sends a login besides the load to one node, and returns its number.
     pub fn ask(&mut self, world: &World, node: u64) -> usize {
-        let user = LOAD_USERS + self.asked % OTHER_USERS;
+        // No cluster can notice that most clocks agree on a wrong time, so then only a counter's codes have to work.
+        let user = LOAD_USERS + 2 * self.asked % OTHER_USERS + usize::from(world.time_was_wrong);
         self.asked += 1;
         let number = self.clients.login(world, user, timestep_at(world.now_ms()));
         self.clients.send_to(world, node, number);
