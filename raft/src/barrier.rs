@@ -166,7 +166,7 @@ pub struct Asker {
 impl Asker {
     /// None if this node would not acknowledge a heartbeat either.
     async fn here(shared: &Shared) -> Option<Self> {
-        if shared.disk.standing().stalled {
+        if shared.disk.is_stuck() {
             return None;
         }
         // The metrics may not show a vote yet that this node has already given.

@@ -9,6 +9,9 @@
 //! The timer waits for one lease without a leader plus a short delay, which differs by node and attempt so that two
 //! nodes seldom campaign at once. The delay is not random: a simulation must be able to repeat it.
 //!
+//! A node that should not lead waits a lease longer. It still campaigns, because it may be the only one with all
+//! entries, and hands over afterwards. [`crate::elections`] says how long an election may take.
+//!
 //! Only the pre-vote looks at the lease. A request for a real vote follows a pre-vote that a quorum has granted, or a
 //! hand-over.
 
@@ -21,12 +24,12 @@ use quorate_storage::{LogId, Vote};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until};
 
-use crate::rank;
 use crate::shared::Shared;
 use crate::standing::{is_only_voter, is_quorum, is_voter};
 use crate::status::Tally;
 use crate::transport::wire::{Request, Response};
 use crate::types::{engine_log_id, engine_vote, stored_log_id, stored_vote};
+use crate::{elections, rank};
 
 /// Campaigns whenever it is due. Never returns.
 pub async fn run(shared: Arc<Shared>) {
@@ -42,7 +45,7 @@ pub async fn run(shared: Arc<Shared>) {
         }
         if may_campaign(&shared) && would_win(&shared).await {
             // The pre-vote took time. If this node has voted meanwhile, it would depose its own candidate.
-            let _ = begin(&shared, || due(&shared, attempt)).await;
+            let _ = begin(&shared, || Some(due(&shared, attempt))).await;
         }
         attempt += 1;
         not_before = Instant::now() + pause;
@@ -53,17 +56,21 @@ pub async fn run(shared: Arc<Shared>) {
 ///
 /// # Errors
 /// Why it does not.
-pub async fn take_over(shared: &Shared) -> Result<(), String> {
-    begin(shared, || candidate_awaited_until(shared)).await
+pub async fn take_over(shared: &Shared, from: u64) -> Result<(), String> {
+    // A leader whose disk hangs cannot store that it was replaced, and keeps asking.
+    if shared.leader().is_some_and(|leader| leader != from) {
+        return Err("this node follows another leader".into());
+    }
+    begin(shared, || elections::awaited_until(shared)).await
 }
 
 /// Raises the term and asks for votes, if that is due once no vote for another node is under way.
-async fn begin(shared: &Shared, due: impl Fn() -> Instant) -> Result<(), String> {
+async fn begin(shared: &Shared, due: impl Fn() -> Option<Instant>) -> Result<(), String> {
     let _voting = shared.voting.lock().await;
-    if !may_campaign(shared) || Instant::now() < due() {
+    if !may_campaign(shared) || Some(Instant::now()) < due() {
         return Err("this node must not campaign at present".into());
     }
-    shared.gate.note_vote();
+    elections::note_vote(shared, shared.metrics(|metrics| metrics.current_term) + 1);
     shared
         .engine
         .trigger()
@@ -74,9 +81,10 @@ async fn begin(shared: &Shared, due: impl Fn() -> Instant) -> Result<(), String>
 
 /// When this node will have waited long enough for a leader, and for the candidate it last voted for.
 fn due(shared: &Shared, attempt: u64) -> Instant {
+    let election = elections::awaited_until(shared);
     if is_only_voter(&shared.membership(), shared.id) {
         // No other node could lead.
-        return shared.gate.voted();
+        return election.unwrap_or(shared.gate.heard());
     }
     let (lease, spread) = (shared.lease(), shared.timers().spread(shared.peers.farthest()));
     let spread_ms = u64::try_from(spread.as_millis()).unwrap_or(u64::MAX);
@@ -86,11 +94,7 @@ fn due(shared: &Shared, attempt: u64) -> Instant {
     let awaited = shared.gate.hand_over().map_or(heard, |at| heard.max(at + 2 * lease));
     // Better nodes have their turn first.
     let last = lease * u32::from(rank::hears_a_better(shared));
-    awaited.max(candidate_awaited_until(shared)) + apart + last
-}
-
-fn candidate_awaited_until(shared: &Shared) -> Instant {
-    shared.gate.voted() + shared.timers().answer(shared.peers.farthest())
+    awaited.max(election.unwrap_or(awaited)) + apart + last
 }
 
 /// The shorter of two draws. Under load, often only one follower has the last entries and can win, because the other
@@ -107,14 +111,14 @@ fn scattered(id: u64, draw: u64) -> u64 {
     mixed ^ (mixed >> 31)
 }
 
-/// Whether this node is fit to lead and does not lead yet.
+/// Whether this node is able to lead and does not lead yet.
 fn may_campaign(shared: &Shared) -> bool {
     let votes = is_voter(&shared.membership(), shared.id);
-    let clock = shared.fence.standing();
-    let in_time = clock.in_time && clock.ahead_ms.is_some();
+    // A leader writes the time into the log. Its own clock may be wrong, as long as it knows the cluster's time.
+    let knows_the_time = shared.fence.knows_the_time();
     let last = shared.log.last();
     let is_intact = shared.gate.is_intact() && has_all_committed(shared, last);
-    votes && in_time && shared.disk.may_lead() && is_intact && !shared.leads()
+    votes && knows_the_time && shared.disk.may_lead() && is_intact && !shared.leads()
 }
 
 /// Whether a quorum of every configuration in force would vote for this node.
@@ -148,9 +152,11 @@ pub fn would_vote(shared: &Shared, candidate: u64, last: Option<LogId>) -> bool 
         shared.gate.heard().elapsed() <= shared.lease()
     };
     // With a stalled disk, the vote could not be saved and so not be sent.
-    let may_vote = shared.gate.may_vote_for(last) && !shared.disk.standing().stalled;
+    let may_vote = shared.gate.may_vote_for(last) && !shared.disk.is_stuck();
+    // A second candidate would undo the election in which this node has just voted.
+    let is_taken = led || elections::is_under_way(shared);
     // The term is not compared: a candidate with a lower term learns ours from the election itself, and wins the next.
-    !led && may_vote && last >= shared.log.last() && has_lost_nothing(shared, candidate, last)
+    !is_taken && may_vote && last >= shared.log.last() && has_lost_nothing(shared, candidate, last)
 }
 
 /// Answers a request for a real vote.
@@ -176,7 +182,7 @@ pub async fn vote(shared: &Shared, candidate: u64, vote: Vote, last: Option<LogI
     match shared.engine.vote(request).await {
         Ok(answer) => {
             if answer.vote_granted {
-                shared.gate.note_vote();
+                elections::note_vote(shared, vote.term);
             }
             Response::Vote {
                 vote: stored_vote(&answer.vote),

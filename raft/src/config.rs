@@ -15,8 +15,8 @@ pub struct Config {
     /// A leader's shortest lease, in milliseconds. A node that has not heard the leader for a lease campaigns, after a
     /// further delay of at most the difference between the two election times.
     pub election_max_ms: u64,
-    /// Tolerance between this node's wall clock and the cluster's time, in milliseconds. Beyond it, the node judges no
-    /// time-based codes and does not lead.
+    /// Tolerance between this node's wall clock and the cluster's time, in milliseconds. Beyond it, the node verifies no
+    /// time-based codes, and leads only while no other node can.
     pub clock_tolerance_ms: u64,
     /// A snapshot is built when the log has grown by this many bytes since the last.
     pub snapshot_log_bytes: u64,

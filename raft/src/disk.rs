@@ -2,8 +2,8 @@
 //!
 //! Two things can be wrong. *There is no space left* besides the reserve: the node hands leadership over, accepts no
 //! entries, and builds a snapshot so that its own log can shrink. If it carried on until a write failed, that failure
-//! would stop it for good. *A write has waited too long*: the node also hands leadership over and does not campaign;
-//! the others commit without it meanwhile.
+//! would stop it for good. *Flushes take too long*: the node also hands leadership over, and neither votes nor
+//! campaigns while one is overdue. The others commit without it meanwhile.
 //!
 //! If *a majority* depends on disks without space, stepping aside would leave no way to delete anything. The nodes then
 //! use their reserves: one of them leads and the others accept its entries, but only commands that free space are
@@ -19,9 +19,13 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
+use crate::flushes::Flushes;
 use crate::limits;
 use crate::ports::{Log, Space, Waiting};
+use crate::shared::Shared;
 use crate::types::Engine;
+
+const STALL: Duration = Duration::from_millis(limits::DISK_STALL_MS);
 
 /// The condition of a node's disk.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -32,7 +36,7 @@ pub struct DiskStatus {
     pub majority_short: bool,
     /// Free bytes besides the reserve, at the last check.
     pub free_bytes: Option<u64>,
-    /// A write has waited longer than it would on a disk that is in order.
+    /// A flush is taking longer than it would on a disk that is in order, or the last two did.
     pub stalled: bool,
     /// How long the oldest pending write has waited, in ms; 0 if there is none.
     pub waiting_ms: u64,
@@ -65,6 +69,15 @@ struct State {
     spare_bytes: u64,
     begun: u64,
     waiting: BTreeMap<u64, Instant>,
+    flushes: Flushes,
+}
+
+impl State {
+    /// How long the present flush has taken so far.
+    fn running(&self) -> Duration {
+        let oldest = self.waiting.first_key_value();
+        oldest.map_or(Duration::ZERO, |(_, begun)| self.flushes.running_for(*begun))
+    }
 }
 
 /// A write in progress; it ends when this is dropped.
@@ -75,7 +88,10 @@ pub struct Write {
 
 impl Drop for Write {
     fn drop(&mut self) {
-        self.disk.0.lock().waiting.remove(&self.number);
+        let mut state = self.disk.0.lock();
+        if let Some(begun) = state.waiting.remove(&self.number) {
+            state.flushes.note(begun);
+        }
     }
 }
 
@@ -99,13 +115,36 @@ impl Disk {
             .first_key_value()
             .map_or(Duration::ZERO, |(_, since)| since.elapsed());
         let waiting_ms = u64::try_from(waiting.as_millis()).unwrap_or(u64::MAX);
+        let [last, previous] = state.flushes.last_two();
         DiskStatus {
             short: state.short,
             majority_short: state.majority_short,
             free_bytes: state.free_bytes,
-            stalled: waiting_ms > limits::DISK_STALL_MS,
+            // Between two overdue flushes, the disk is no better than during one.
+            stalled: state.running() > STALL || (last > STALL && previous.max(waiting) > STALL),
             waiting_ms,
         }
+    }
+
+    /// Whether a flush is overdue at this moment, so that nothing written now would be durable in time.
+    pub fn is_stuck(&self) -> bool {
+        self.0.lock().running() > STALL
+    }
+
+    /// The usual time of the last flushes, or that of one that is overdue. It decides who should lead.
+    pub fn typical_flush(&self) -> Duration {
+        let state = self.0.lock();
+        match state.running() {
+            running if running > STALL => running,
+            _ => state.flushes.typical(),
+        }
+    }
+
+    /// The time that timers allow for a flush. It follows a disk that slows down at once.
+    pub fn longest_flush(&self) -> Duration {
+        let state = self.0.lock();
+        let [last, previous] = state.flushes.last_two();
+        state.running().max(last).max(previous).min(limits::AWAITED_FLUSH_MAX)
     }
 
     pub fn set_majority_short(&self, majority_short: bool) {
@@ -114,9 +153,9 @@ impl Disk {
 
     /// Whether this node may lead and campaign: its disk is in order, or the cluster depends on its reserve.
     pub fn may_lead(&self) -> bool {
-        let has_spare = self.0.lock().spare_bytes > 0;
-        let standing = self.standing();
-        standing.in_order() || (standing.majority_short && has_spare && !standing.stalled)
+        let state = self.0.lock();
+        let has_space = !state.short || (state.majority_short && state.spare_bytes > 0);
+        has_space && state.running() <= STALL
     }
 
     /// Whether entries of this size may be written. If they go into the reserve, they are counted against it.
@@ -164,6 +203,23 @@ pub async fn watch(disk: Arc<Disk>, space: Arc<dyn Space>, log: Arc<dyn Log>, wa
     }
 }
 
+/// Writes the vote again while an idle disk counts as slow, to notice when it has recovered. Never returns.
+pub async fn check_when_slow(shared: Arc<Shared>) {
+    loop {
+        sleep(Duration::from_millis(limits::SPACE_CHECK_MS)).await;
+        let is_due = {
+            let state = shared.disk.0.lock();
+            !state.short && state.waiting.is_empty() && state.flushes.need_a_check()
+        };
+        // The engine shares this thread, so it cannot save a newer vote in between.
+        if is_due && let Some(vote) = shared.log.vote() {
+            let write = shared.disk.begin_write();
+            // A failure is final, and the engine's next write reports it.
+            shared.log.save_vote(vote, Box::new(move |_| drop(write)));
+        }
+    }
+}
+
 /// Builds a snapshot, so that the log before it can be purged, unless it would use up the reserve. The previous
 /// snapshot gives an estimate of its size; without one, the log does.
 async fn shrink_log(engine: Engine, log_bytes: u64, spare_bytes: u64) {
@@ -194,20 +250,28 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn the_oldest_write_counts() {
+    async fn waiting_for_the_previous_flush_is_no_stall() {
         let disk = Arc::new(Disk::default());
-        let stall = Duration::from_millis(limits::DISK_STALL_MS + 1);
-        let first = disk.begin_write();
-        tokio::time::advance(stall / 2).await;
-        let second = disk.begin_write();
-        assert!(disk.standing().in_order());
-        tokio::time::advance(stall / 2).await;
-        assert!(disk.standing().stalled);
+        let (first, second) = (disk.begin_write(), disk.begin_write());
+        tokio::time::advance(STALL).await;
         drop(first);
-        assert!(disk.standing().in_order());
-        tokio::time::advance(stall / 2).await;
-        assert!(disk.standing().stalled);
+        tokio::time::advance(STALL).await;
+        assert!(disk.standing().in_order() && disk.standing().waiting_ms == 2 * limits::DISK_STALL_MS);
+        tokio::time::advance(Duration::from_millis(1)).await;
+        assert!(disk.standing().stalled && disk.is_stuck());
         drop(second);
         assert_eq!(disk.standing(), DiskStatus::default());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_disk_that_stalls_twice_is_out_of_order_until_a_flush_is_in_time() {
+        let disk = Arc::new(Disk::default());
+        for (flush, is_in_order) in [(2 * STALL, true), (2 * STALL, false), (STALL, true)] {
+            let write = disk.begin_write();
+            tokio::time::advance(flush).await;
+            drop(write);
+            assert_eq!(disk.standing().in_order(), is_in_order);
+            assert!(disk.may_lead() && !disk.is_stuck());
+        }
     }
 }

@@ -5,14 +5,14 @@
 //! agree (a peer is down, the others differ), time continues from the anchor. So a node notices at once that its own
 //! clock has jumped, even while it can ask no other node.
 //!
-//! A node out of tolerance judges no time-based codes, does not campaign, and hands leadership over. A stamp is never
-//! further from the anchor than the tolerance, whatever the wall clock shows.
+//! A node out of tolerance verifies no time-based codes, campaigns last, and hands leadership over. While it leads, it
+//! stamps the anchor's time, so a stamp is never further from the anchor than the tolerance.
 //!
 //! The anchor does not follow a pause of the machine. If no majority can be asked after one, the cluster's time is
 //! unknown, as after a restart. Stamps still keep to the anchor.
 //!
 //! Caveat: a node that has just started has no anchor. It does not campaign until it has one, unless it is the only
-//! voter.
+//! voter. If all voters answer and no majority agrees, it takes the time of the largest group that does.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -56,6 +56,16 @@ struct Anchor {
 }
 
 impl Anchor {
+    fn new(cluster_ms: u64, agreed: bool) -> Self {
+        Self {
+            at: Instant::now(),
+            cluster_ms,
+            agreed,
+            paused_ms: 0,
+            alone_ms: 0,
+        }
+    }
+
     /// The cluster's time now, by the monotonic clock, but advanced by no more than can have passed between two checks.
     /// On a machine that was suspended, or restored from a snapshot, the monotonic clock may have jumped far ahead: the
     /// first stamp must not take the cluster's time with it.
@@ -105,18 +115,16 @@ impl Fence {
 
     /// Records what the voters' clocks show now, in ms since 1970, as far as they are known; including this node's, if
     /// it votes. Must be called again well within [`limits::ANCHOR_STEP_MS`].
-    pub fn compare(&self, clocks_ms: Vec<u64>, voters: usize) {
+    pub fn compare(&self, mut clocks_ms: Vec<u64>, voters: usize) {
         let mut anchor = self.anchor.lock();
         let is_alone = clocks_ms.len() <= voters / 2;
-        *anchor = match agreed(clocks_ms, voters, self.tolerance_ms) {
-            Some(cluster_ms) => Some(Anchor {
-                at: Instant::now(),
-                cluster_ms,
-                agreed: true,
-                paused_ms: 0,
-                alone_ms: 0,
-            }),
-            None => anchor.map(|anchor| anchor.moved_on(is_alone)),
+        clocks_ms.sort_unstable();
+        *anchor = match (agreed(&clocks_ms, voters / 2 + 1, self.tolerance_ms), *anchor) {
+            (Some(cluster_ms), _) => Some(Anchor::new(cluster_ms, true)),
+            (None, Some(anchor)) => Some(anchor.moved_on(is_alone)),
+            // A voter that has not answered might belong to another group.
+            (None, None) if clocks_ms.len() < voters => None,
+            (None, None) => of_largest_group(&clocks_ms, self.tolerance_ms).map(|ms| Anchor::new(ms, false)),
         };
     }
 
@@ -152,35 +160,47 @@ impl Fence {
         }
     }
 
+    /// Whether this node could stamp the cluster's time. After a long pause, the anchor is only right if the wall clock
+    /// confirms it.
+    pub fn knows_the_time(&self) -> bool {
+        let clock = self.standing();
+        let has_paused = self.anchor.lock().is_some_and(|it| it.paused_ms > self.tolerance_ms);
+        clock.ahead_ms.is_some() && (clock.in_time || !has_paused)
+    }
+
     /// Whether another clock, which shows `other_ms` now, is within the tolerance of the cluster's time.
     pub fn is_in_time(&self, other_ms: u64) -> bool {
         self.cluster_ms()
             .is_none_or(|cluster_ms| cluster_ms.abs_diff(other_ms) <= self.tolerance_ms)
     }
 
-    /// The time to write into the log, in ms since 1970: this node's, but no further from the cluster's than the
-    /// tolerance.
+    /// The time to write into the log, in ms since 1970: this node's if it is within the tolerance, otherwise the
+    /// cluster's.
     pub fn stamp_ms(&self) -> u64 {
         let wall_ms = self.wall_ms();
         match self.cluster_ms() {
-            None => wall_ms,
-            Some(cluster_ms) => wall_ms.clamp(
-                cluster_ms.saturating_sub(self.tolerance_ms),
-                cluster_ms.saturating_add(self.tolerance_ms),
-            ),
+            Some(cluster_ms) if cluster_ms.abs_diff(wall_ms) > self.tolerance_ms => cluster_ms,
+            Some(_) | None => wall_ms,
         }
     }
 }
 
-/// The time on which a majority of the voters agree, in ms since 1970.
-fn agreed(mut clocks: Vec<u64>, voters: usize, tolerance_ms: u64) -> Option<u64> {
-    clocks.sort_unstable();
+/// The time on which `count` of these sorted clocks agree, in ms since 1970.
+fn agreed(clocks: &[u64], count: usize, tolerance_ms: u64) -> Option<u64> {
     // The middle of the smallest span that holds a majority: two wrong clocks out of five cannot move it, and a single
     // clock that is far off is not in it.
-    let majority = voters / 2 + 1;
-    let spans = clocks.windows(majority);
-    let closest = spans.min_by_key(|span| span[majority - 1] - span[0])?;
-    (closest[majority - 1] - closest[0] <= tolerance_ms).then(|| closest[(majority - 1) / 2])
+    let closest = clocks.windows(count).min_by_key(|span| span[count - 1] - span[0])?;
+    (closest[count - 1] - closest[0] <= tolerance_ms).then(|| closest[(count - 1) / 2])
+}
+
+/// The time of the largest group of these sorted clocks that agree, unless another group is as large. Clocks that go
+/// wrong one by one hardly ever agree.
+fn of_largest_group(clocks: &[u64], tolerance_ms: u64) -> Option<u64> {
+    let mut counts = (2..=clocks.len()).rev();
+    let (count, time_ms) = counts.find_map(|count| Some((count, agreed(clocks, count, tolerance_ms)?)))?;
+    let mut others = clocks.to_vec();
+    others.retain(|ms| ms.abs_diff(time_ms) > tolerance_ms);
+    agreed(&others, count, tolerance_ms).is_none().then_some(time_ms)
 }
 
 #[cfg(test)]
@@ -206,9 +226,11 @@ mod tests {
     #[test]
     fn a_majority_decides_and_less_does_not() {
         const OWN: u64 = 10_000_000;
-        let agreed = |others: &[i64], voters| {
+        let agreed = |others: &[i64], voters: usize| {
             let others = others.iter().map(|ahead| OWN.saturating_add_signed(*ahead));
-            agreed(others.chain([OWN]).collect(), voters, 5_000).map(|ms| ms.cast_signed() - OWN.cast_signed())
+            let mut clocks = Vec::from_iter(others.chain([OWN]));
+            clocks.sort_unstable();
+            agreed(&clocks, voters / 2 + 1, 5_000).map(|ms| ms.cast_signed() - OWN.cast_signed())
         };
         assert_eq!(agreed(&[100, -100], 3), Some(-100));
         assert_eq!(agreed(&[3_600_000, 50], 3), Some(0));
@@ -265,7 +287,7 @@ mod tests {
         assert!(fence.stamp_ms() <= most && !fence.standing().in_time);
         // The others' answers are too old to be trusted until there are new ones.
         fence.compare(vec![1_090_000], 3);
-        assert!(fence.stamp_ms() <= most && !fence.standing().in_time);
+        assert!(fence.stamp_ms() <= most && !fence.standing().in_time && !fence.knows_the_time());
         fence.compare(vec![1_090_000, 1_000_100, 1_000_100], 3);
         assert_eq!(fence.standing().ahead_ms, Some(89_900));
     }
@@ -306,6 +328,21 @@ mod tests {
                 agreed: true,
             }
         );
-        assert_eq!(fence.stamp_ms(), 1_025_000);
+        assert_eq!(fence.stamp_ms(), 1_030_000);
+        assert!(fence.knows_the_time());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn without_a_majority_a_node_that_starts_follows_the_largest_group_of_all_voters() {
+        for (clocks_ms, ahead_ms) in [
+            (vec![10_000, 1_000_000, 1_000_100, 2_000_000, 3_000_000], Some(0)),
+            (vec![1_000_000, 1_000_100, 2_000_000, 3_000_000], None),
+            (vec![10_000, 1_000_000, 1_000_100, 2_000_000, 2_000_100], None),
+            (vec![10_000, 1_000_000, 2_000_000, 3_000_000, 4_000_000], None),
+        ] {
+            let (_, fence) = fence(1_000_000);
+            fence.compare(clocks_ms, 5);
+            assert_eq!((fence.standing().ahead_ms, fence.standing().agreed), (ahead_ms, false));
+        }
     }
 }

@@ -20,6 +20,7 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use crate::errors::ChangeError;
 use crate::membership::lag_of;
+use crate::rank::Contender;
 use crate::shared::Shared;
 use crate::transport::wire::Request;
 use crate::{Rank, limits, rank};
@@ -30,15 +31,20 @@ const NO_SUCCESSOR: &str = "no other voter is reachable and caught up, with its 
 ///
 /// # Errors
 /// When no voter is caught up, or none takes over before the deadline.
-pub async fn hand_over(shared: &Arc<Shared>, deadline: Instant) -> Result<Option<u64>, ChangeError> {
-    hand_over_above(shared, Rank::Witness, deadline).await
+pub async fn hand_over(shared: &Arc<Shared>, deadline: Instant) -> Result<u64, ChangeError> {
+    hand_over_to_best(shared, Rank::Reluctant, |_| true, deadline).await
 }
 
-/// The same, to the best voter whose rank is better than `than`.
+/// The same for a leader of this rank, to the best voter that is wanted.
 ///
 /// # Errors
 /// As for [`hand_over`].
-pub async fn hand_over_above(shared: &Arc<Shared>, than: Rank, deadline: Instant) -> Result<Option<u64>, ChangeError> {
+pub async fn hand_over_to_best(
+    shared: &Arc<Shared>,
+    rank: Rank,
+    is_wanted: impl Fn(&Contender) -> bool,
+    deadline: Instant,
+) -> Result<u64, ChangeError> {
     let Ok(_alone) = timeout_at(deadline, shared.handing_over.lock()).await else {
         return Err(ChangeError::Refused("another hand-over is in progress".into()));
     };
@@ -48,8 +54,10 @@ pub async fn hand_over_above(shared: &Arc<Shared>, than: Rank, deadline: Instant
     loop {
         // If a successor loses its election, this node may win the next one.
         let led = timeout_at(deadline, metrics.wait_until(|metrics| metrics.current_leader.is_some())).await;
-        let leader = led.ok().and_then(|led| led.ok()?.current_leader);
-        if !was_leader || leader != Some(shared.id) {
+        let Some(leader) = led.ok().and_then(|led| led.ok()?.current_leader) else {
+            return Err(ChangeError::NoLeader);
+        };
+        if !was_leader || leader != shared.id {
             return Ok(leader);
         }
         let is_hopeless = !has_untried_voter(shared, &failed) || shared.metrics(|it| it.running_state.is_err());
@@ -61,11 +69,12 @@ pub async fn hand_over_above(shared: &Arc<Shared>, than: Rank, deadline: Instant
             };
             return Err(ChangeError::Refused(why.into()));
         }
-        match choose_successor(shared, than, &failed).await {
+        let mut successors = rank::successors(shared, rank);
+        successors.retain(|it| is_wanted(it) && !failed.contains(&it.id));
+        match first_to_answer(shared, &successors).await {
             Some(successor) => {
                 let _held = Held::begin(shared);
-                // One lease to catch up, one that may have to be waited out, and one for the election.
-                let until = deadline.min(Instant::now() + 3 * shared.lease());
+                let until = deadline.min(Instant::now() + attempt_time(shared));
                 let _ = timeout_at(until, hand_over_to(shared, successor)).await;
                 failed.insert(successor);
             }
@@ -73,6 +82,12 @@ pub async fn hand_over_above(shared: &Arc<Shared>, than: Rank, deadline: Instant
             None => sleep(Duration::from_millis(limits::REROUTE_MS)).await,
         }
     }
+}
+
+/// The time for one successor: a lease to catch up, one that may have to be waited out, and one for the election. The
+/// first and the last also wait for disks.
+pub fn attempt_time(shared: &Shared) -> Duration {
+    3 * shared.lease() + (limits::COMMIT_FLUSHES + limits::ELECTION_FLUSHES) * shared.longest_flush()
 }
 
 /// Whether a voter that is no witness is reachable, and has not failed to take over yet.
@@ -84,15 +99,16 @@ fn has_untried_voter(shared: &Shared, failed: &BTreeSet<u64>) -> bool {
     voters.any(|voter| is_full(voter) && !shared.admission.is_witness(voter))
 }
 
-/// The best voter that answers right now. The last probe of a frozen one may still look recent.
-async fn choose_successor(shared: &Shared, than: Rank, failed: &BTreeSet<u64>) -> Option<u64> {
-    let ask = |voter| async move {
-        let patience = shared.peers.patience(voter);
-        let answer = shared.peers.call(voter, &Request::Probe, &mut [], patience).await;
-        answer.is_ok().then_some(voter)
-    };
-    let voters = rank::better(shared, than).into_iter();
-    let mut answers: FuturesOrdered<_> = voters.filter(|voter| !failed.contains(voter)).map(ask).collect();
+/// The first of these voters that answers right now. The last probe of a frozen one may still look recent.
+async fn first_to_answer(shared: &Shared, voters: &[Contender]) -> Option<u64> {
+    let mut answers = FuturesOrdered::new();
+    for &Contender { id, .. } in voters {
+        answers.push_back(async move {
+            let patience = shared.peers.patience(id);
+            let answer = shared.peers.call(id, &Request::Probe, &mut [], patience).await;
+            answer.is_ok().then_some(id)
+        });
+    }
     loop {
         if let Some(voter) = answers.next().await? {
             return Some(voter);

@@ -12,10 +12,14 @@
 //! | `transport` | QUIC with mutual TLS; one stream per RPC; snapshots on their own connection; relays; clones |
 //! | [`ports`] | network, log and threads, which a simulation replaces |
 //! | `campaign` | the election timer, pre-votes and votes |
+//! | `elections` | how long an election may take |
 //! | `timers` | deadlines and leases, which follow the measured round trips |
 //! | `rank` | who should lead: preferred sites first, a witness last |
+//! | `placement` | how fast each voter would commit |
+//! | `give_way`, `named_leader` | when a leader hands over: by itself, or at an operator's request |
+//! | `health` | which member is sick, and why |
 //! | `digest` | nodes compare digests of their states; the one that differs stops |
-//! | `disk` | free space and write latency, and stepping aside when either is bad |
+//! | `disk`, `flushes` | free space and write latency, and stepping aside when either is bad |
 //! | `fence` | whether this node's clock can be trusted, and the cluster's time |
 //! | `standing`, `ledger` | who may vote (not a node that lost acknowledged data), and when a leader must keep silent |
 //! | `progress` | whether this node can commit, and why not |
@@ -44,10 +48,14 @@ mod campaign;
 pub mod config;
 mod digest;
 mod disk;
+mod elections;
 pub mod erase;
 mod errors;
 mod fence;
+mod flushes;
+mod give_way;
 mod hand_over;
+mod health;
 mod history;
 pub mod join;
 mod learned;
@@ -56,8 +64,10 @@ mod ledger;
 pub mod limits;
 mod machine;
 mod membership;
+mod named_leader;
 mod node;
 pub mod pki;
+mod placement;
 pub mod ports;
 pub mod previous_cluster;
 mod progress;
@@ -83,6 +93,7 @@ pub use config::Config;
 pub use disk::DiskStatus;
 pub use errors::{BarrierError, ChangeError, ProposeError, StartError};
 pub use fence::ClockStatus;
+pub use health::{Ailment, Health};
 pub use join::{
     Admission, AdmissionError, Admitted, JoinError, Joined, Joiner, NodeKind, Successor, Token, TokenError, join,
 };

@@ -1,5 +1,7 @@
 //! Every limit of this crate, each with its reason.
 
+use std::time::Duration;
+
 /// Default heartbeat interval in milliseconds: five fit into the shortest lease.
 pub const HEARTBEAT_MS: u64 = 60;
 /// Default minimum election time in milliseconds: more than two heartbeats, so that one lost heartbeat causes no
@@ -13,9 +15,30 @@ pub const SNAPSHOT_LOG_BYTES: u64 = 256 << 20;
 /// Default tolerance between a node's clock and the cluster's time, in milliseconds: a sixth of a code's timestep, and
 /// far above the offset that NTP leaves.
 pub const CLOCK_TOLERANCE_MS: u64 = 5_000;
-/// Time limit for one attempt to hand leadership over because of a wrong clock or disk, in milliseconds.
-pub const STEP_ASIDE_MS: u64 = 3_000;
-/// Pause after such an attempt has failed, in milliseconds: each attempt is logged.
+/// Flushes that an election waits for, one after the other: the vote and the result, at the candidate and at a voter.
+pub const ELECTION_FLUSHES: u32 = 4;
+/// Flushes that a commit waits for at worst: one before the entry is sent, the one that runs when it arrives, and its
+/// own.
+pub const COMMIT_FLUSHES: u32 = 3;
+/// The wait for an election doubles up to this. It is also how long a cluster may stay without a leader once the cause
+/// has ended, so it is shorter than a login's deadline.
+pub const ELECTION_WAIT_MAX: Duration = Duration::from_secs(5);
+/// The longest flush that timers allow for: twice that of a stalled disk. A disk that hangs must not stop them.
+pub const AWAITED_FLUSH_MAX: Duration = Duration::from_millis(2 * DISK_STALL_MS);
+/// A disk whose flushes take this long is called slow: ten times a rotating disk.
+pub const SLOW_FLUSH: Duration = Duration::from_millis(100);
+/// Only the longest flush within this many milliseconds is kept, so that load does not shorten the disk's history.
+pub const FLUSH_PERIOD_MS: u64 = 100;
+/// Such flushes whose median counts: two may be exceptions.
+pub const RECENT_FLUSHES: usize = 5;
+/// How long a slow disk may be idle before it is measured again, in milliseconds. That adds less than 100 bytes to the
+/// log.
+pub const FLUSH_CHECK_MS: u64 = 1_000;
+/// A node that usually wakes up this late is called starved: most of a heartbeat's interval.
+pub const STARVED_PAUSE: Duration = Duration::from_millis(50);
+/// Wake-ups whose median counts: half a second on a healthy machine.
+pub const RECENT_PAUSES: usize = 15;
+/// Pause after a leader with a wrong clock or disk has failed to hand over, in milliseconds: each attempt is logged.
 pub const STEP_ASIDE_PAUSE_MS: u64 = 1_000;
 /// Pause between the steps that erase the log, in milliseconds: healthy followers get the last entries meanwhile.
 pub const ERASE_STEP_MS: u64 = 250;
@@ -151,7 +174,7 @@ pub const QUICK_RETRIES: u32 = 15;
 /// The longest pause before a peer is sent what it has refused, in milliseconds: the largest request then costs
 /// 140 kbit/s at most, and a typical one nothing.
 pub const REFUSED_PAUSE_MAX_MS: u64 = 30_000;
-/// A write that waits longer than this, in milliseconds, means that the disk is out of order: far above the slowest
+/// A flush that takes longer than this, in milliseconds, means that the disk is out of order: far above the slowest
 /// flush of a disk that is merely busy, and shorter than a NAS waits for its answer.
 pub const DISK_STALL_MS: u64 = 1_500;
 /// How often the free disk space is checked, in milliseconds.
@@ -352,9 +375,20 @@ pub const SUCCESSOR_LAG_ENTRIES: u64 = 100;
 /// How long a node at a preferred site must have been fit before it is handed leadership, in milliseconds: a node or a
 /// line that comes and goes must not hold up logins each time.
 pub const PREFERRED_STEADY_MS: u64 = 10_000;
-/// Time limit for handing over to a better node, in leases: one to choose it, and three for the hand-over.
-pub const GIVE_WAY_LEASES: u32 = 4;
-/// Pause after that has failed, in milliseconds, in which the logins that waited are answered. It doubles each time.
+/// That time doubles up to this whenever a sickness has cost the node its leadership. A node that stays well for twice
+/// as long starts again with the shortest.
+pub const PREFERRED_PAUSE_MAX: Duration = Duration::from_secs(600);
+/// The longest commit time at which a site is still preferred: above that of sites 300 ms apart, and short enough for a
+/// login with several commits within a device's 3 s.
+pub const PREFERRED_COMMIT_MAX: Duration = Duration::from_millis(500);
+/// A leader is slow if it commits in twice the time of another voter and this much more. No user notices less.
+pub const SLOWER_MARGIN: Duration = Duration::from_millis(100);
+/// How long a leader may be slow before it hands over: longer than a snapshot or a burst of traffic takes.
+pub const SLOW_LEADER: Duration = Duration::from_secs(10);
+/// How many times longer a leader has to be fast to make up for a time in which it was slow. One that is slow for more
+/// than about a tenth of the time hands over in the end.
+pub const SLOW_LEADER_MEMORY: u32 = 10;
+/// Pause after a hand-over to a better node has failed, in milliseconds, in which the logins that waited are answered. It doubles each time.
 pub const GIVE_WAY_PAUSE_MS: u64 = 2_000;
 /// The longest such pause, in milliseconds: attempts then take less than a hundredth of the time.
 pub const GIVE_WAY_PAUSE_MAX_MS: u64 = 300_000;

@@ -72,7 +72,7 @@ pub fn blocked(shared: &Shared) -> Option<Blocked> {
     if leader == shared.id {
         return None;
     }
-    let patience = patience(shared.peers.round_trip(leader));
+    let patience = entry_patience(shared, shared.peers.round_trip(leader));
     match shared.peers.of(leader, |heard| Some(heard.timely()?.blocked())) {
         None => Some(Blocked::NoAnswer),
         Some(Some(Blocked::LeaderStalled)) => Some(Blocked::LeaderStalled),
@@ -98,10 +98,15 @@ pub fn is_stuck(shared: &Shared) -> bool {
 
 /// On the leader: whether a quorum answers, or did until this node fell silent, but commits nothing.
 fn is_stalled(shared: &Shared) -> bool {
-    shared.awaited.age() > patience(shared.peers.farthest()) && shared.gate.standing() != Standing::Alone
+    shared.awaited.age() > entry_patience(shared, shared.peers.farthest()) && shared.gate.standing() != Standing::Alone
 }
 
-/// How long an answer or an entry may take.
+/// How long an entry may take to arrive, or to be committed.
+fn entry_patience(shared: &Shared, round_trip: Duration) -> Duration {
+    patience(round_trip) + limits::COMMIT_FLUSHES * shared.longest_flush()
+}
+
+/// How long an answer may take.
 pub fn patience(round_trip: Duration) -> Duration {
     Duration::from_millis(limits::PROGRESS_MS) + 2 * round_trip
 }

@@ -30,7 +30,9 @@ use crate::start::{self, Environment};
 use crate::status::{self, RaftStatus, Role};
 use crate::transport::serve;
 use crate::transport::wire::{Change, Request, Response};
-use crate::{Admission, Config, Machine, NodeInfo, PeerService, WallClock, absence, barrier, leases, limits};
+use crate::{
+    Admission, Config, Machine, NodeInfo, PeerService, WallClock, absence, barrier, leases, limits, named_leader,
+};
 
 /// What consensus is built on.
 pub struct Deps {
@@ -364,8 +366,19 @@ impl Raft {
     ///
     /// # Errors
     /// [`ChangeError::Refused`] if no voter could take over; this node then continues to lead.
-    pub async fn hand_over(&self, deadline: Instant) -> Result<Option<u64>, ChangeError> {
+    /// [`ChangeError::NoLeader`] if no leader is known at the deadline.
+    pub async fn hand_over(&self, deadline: Instant) -> Result<u64, ChangeError> {
         self.on_own_threads(move |shared| async move { hand_over(&shared, deadline).await })
+            .await
+            .unwrap_or(Err(ChangeError::NoLeader))
+    }
+
+    /// Makes `node` the leader. Works on any node.
+    ///
+    /// # Errors
+    /// [`ChangeError::Refused`] says why that node cannot lead, or would not stay the leader.
+    pub async fn hand_over_to(&self, node: u64, deadline: Instant) -> Result<(), ChangeError> {
+        self.on_own_threads(move |shared| async move { named_leader::request(&shared, node, deadline).await })
             .await
             .unwrap_or(Err(ChangeError::NoLeader))
     }

@@ -1,38 +1,36 @@
-//! Who should lead. Every node has a rank and tells it with each probe; a leader hands over to a better one.
+//! Who should lead. Every node has a rank and tells it with each probe. Among equal ranks, the one that commits much
+//! faster should lead ([`crate::placement`]). [`crate::give_way`] decides when a leader acts on that.
 //!
 //! A node's rank is its own word, so all nodes see the same order, whatever their configurations say, and leadership
 //! cannot go round in a circle. Ranks never enter a vote: any voter may win an election, and they cannot affect safety.
 //! A leader on a poor line also hands over, and is not handed leadership back while its link is poor.
-//!
-//! Caveat: a hand-over holds logins for about three round trips.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use tokio::time::{Instant, sleep};
 
-use crate::hand_over::hand_over_above;
 use crate::shared::Shared;
 use crate::standing::{is_quorum, is_voter};
 use crate::status::{LinkState, LinkStatus, Standing};
-use crate::{limits, membership};
+use crate::transport::probe::ProbeResult;
+use crate::{limits, membership, placement};
 
 /// How much a node should lead; the best first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Rank {
     /// At a preferred site, with that site's place in the list.
     Preferred(usize),
-    /// Any other full node.
+    /// Any other full node, and a preferred one that is or was recently too slow.
     #[default]
     Ordinary,
     /// Able to lead, but about to stop or unable to serve.
     Reluctant,
     /// Is never handed leadership. It campaigns last, for the case that no other node left has all entries.
     Witness,
-    /// Could not win an election now, or is a replica.
+    /// Could not win an election now, is a replica, or has a clock or disk that is out of order. If it may campaign
+    /// at all, it does so last, and hands over.
     Unfit,
 }
 
@@ -53,11 +51,59 @@ impl Drop for ReluctanceGuard {
     }
 }
 
+/// A voter's claim to lead.
+#[derive(Clone, Copy, Debug)]
+pub struct Contender {
+    pub id: u64,
+    pub rank: Rank,
+    /// Its estimated commit time.
+    pub commit: Option<Duration>,
+}
+
+impl Contender {
+    fn own(shared: &Shared) -> Self {
+        Self {
+            id: shared.id,
+            rank: own(shared),
+            commit: shared.placement.commit_time(shared.id),
+        }
+    }
+
+    /// Releases before 0.6 tell their rank however sick they are, so it is corrected here.
+    fn peer(shared: &Shared, id: u64, seen: &ProbeResult) -> Self {
+        let commit = shared.placement.commit_time(id);
+        let rank = if !shared.is_well(seen) {
+            Rank::Unfit
+        } else if placement::is_too_slow_to_prefer(commit) {
+            seen.rank.max(Rank::Ordinary)
+        } else {
+            seen.rank
+        };
+        Self { id, rank, commit }
+    }
+
+    /// Whether `other` should hand over to this node.
+    pub fn displaces(&self, other: &Self) -> bool {
+        self.rank < other.rank || (self.rank == other.rank && placement::is_much_faster(self.commit, other.commit))
+    }
+}
+
+/// Whether this node's clock or disk is out of order.
+pub fn is_unfit(shared: &Shared) -> bool {
+    let is_clock_right = shared.fence.standing().in_time && shared.fence.knows_the_time();
+    !is_clock_right || shared.disk.standing().stalled || !shared.disk.may_lead()
+}
+
 fn own(shared: &Shared) -> Rank {
     let rank = *shared.rank.lock();
-    match shared.standing_back.load(Ordering::Relaxed) {
-        0 => rank,
-        _ => rank.max(Rank::Reluctant),
+    if is_unfit(shared) {
+        Rank::Unfit
+    } else if shared.standing_back.load(Ordering::Relaxed) > 0 {
+        rank.max(Rank::Reluctant)
+    } else if shared.placement.is_preference_suspended() {
+        rank.max(Rank::Ordinary)
+    } else {
+        rank
     }
 }
 
@@ -71,76 +117,38 @@ pub fn told(shared: &Shared) -> Rank {
     }
 }
 
-/// Whether a voter with a better rank has answered within the last lease, and is well.
+/// This node's claim to stay the leader.
+pub fn as_leader(shared: &Shared) -> Contender {
+    let mut own = Contender::own(shared);
+    if has_poor_line(shared) {
+        own.rank = own.rank.max(Rank::Reluctant);
+    }
+    own
+}
+
+/// Whether a voter that would displace this node has answered within the last lease.
 pub fn hears_a_better(shared: &Shared) -> bool {
-    let (members, lease) = (shared.membership(), shared.lease());
+    let (members, lease, own) = (shared.membership(), shared.lease(), Contender::own(shared));
     let mut voters = members
         .nodes()
         .filter(|(id, _)| is_voter(&members, **id))
-        .filter_map(|(id, _)| shared.peers.of(*id, |heard| heard.direct().cloned()))
-        .filter(|seen| seen.asked.elapsed() < lease + seen.round_trip / 2);
-    voters.any(|seen| seen.rank < own(shared) && shared.is_well(&seen))
+        .filter_map(|(id, _)| Some((*id, shared.peers.of(*id, |heard| heard.direct().cloned())?)))
+        .filter(|(_, seen)| seen.asked.elapsed() < lease + seen.round_trip / 2);
+    voters.any(|(id, seen)| Contender::peer(shared, id, &seen).displaces(&own))
 }
 
-/// On the leader: the voters better than `than` that are well and keep up, the best first.
-pub fn better(shared: &Shared, than: Rank) -> Vec<u64> {
+/// On a leader of this rank: the voters that could take over, the best first.
+pub fn successors(shared: &Shared, rank: Rank) -> Vec<Contender> {
     let mut seen = shared.peers.answering();
     // A node that has left because of its line would leave again. Only a leader that has to go takes that risk.
-    seen.retain(|voter, _| than > Rank::Ordinary || !shared.peers.is_poor(*voter));
+    seen.retain(|voter, _| rank > Rank::Ordinary || !shared.peers.is_poor(*voter));
     let keeps_up = |voter| membership::lag_of(shared, voter).is_some_and(|lag| lag <= limits::SUCCESSOR_LAG_ENTRIES);
     let members = shared.membership();
-    let ranked = members.voter_ids().filter_map(|voter| {
-        let seen = seen.get(&voter)?;
-        (seen.rank < than && shared.is_well(seen) && keeps_up(voter)).then_some((seen.rank, voter))
-    });
-    let mut ranked: Vec<_> = ranked.collect();
-    ranked.sort_unstable();
-    ranked.into_iter().map(|(_, voter)| voter).collect()
-}
-
-/// Hands leadership over whenever a better node is there. Never returns.
-pub async fn give_way(shared: Arc<Shared>) {
-    let mut pause_ms = limits::GIVE_WAY_PAUSE_MS;
-    loop {
-        let rank = outranked(&shared).await;
-        tracing::info!(?rank, "handing leadership over to a node that is better placed");
-        let deadline = Instant::now() + limits::GIVE_WAY_LEASES * shared.lease();
-        match hand_over_above(&shared, rank, deadline).await {
-            Ok(_) => pause_ms = limits::GIVE_WAY_PAUSE_MS,
-            Err(error) => {
-                tracing::warn!(%error, pause_ms, "could not hand leadership over; retrying");
-                sleep(Duration::from_millis(pause_ms)).await;
-                pause_ms = (2 * pause_ms).min(limits::GIVE_WAY_PAUSE_MAX_MS);
-            }
-        }
-    }
-}
-
-/// Waits until this node leads and should not. Returns its rank.
-async fn outranked(shared: &Shared) -> Rank {
-    let mut fit_since = BTreeMap::new();
-    loop {
-        sleep(Duration::from_millis(limits::PROBE_MS)).await;
-        // With a bad disk it steps aside anyway, and decides there whether proposals are held.
-        if !shared.leads() || !shared.disk.standing().in_order() {
-            fit_since.clear();
-            continue;
-        }
-        let rank = match has_poor_line(shared) {
-            true => own(shared).max(Rank::Reluctant),
-            false => own(shared),
-        };
-        let now = Instant::now();
-        let since = |voter| (voter, fit_since.get(&voter).copied().unwrap_or(now));
-        fit_since = better(shared, rank).into_iter().map(since).collect();
-        let is_steady = |since: &Instant| since.elapsed() >= Duration::from_millis(limits::PREFERRED_STEADY_MS);
-        if fit_since
-            .values()
-            .any(|since| rank > Rank::Ordinary || is_steady(since))
-        {
-            return rank;
-        }
-    }
+    let voters = members.voter_ids();
+    let mut fit = Vec::from_iter(voters.filter_map(|id| Some(Contender::peer(shared, id, seen.get(&id)?))));
+    fit.retain(|it| it.rank < Rank::Witness && keeps_up(it.id));
+    fit.sort_unstable_by_key(|it| (it.rank, it.commit.unwrap_or(Duration::MAX), it.id));
+    fit
 }
 
 /// Whether a quorum of other voters has poor links to this node, but good ones to others. A leader on such a line may

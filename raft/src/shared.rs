@@ -14,12 +14,15 @@ use tokio::sync::{Mutex, Semaphore};
 use crate::barrier::Rounds;
 use crate::digest::Digests;
 use crate::disk::Disk;
+use crate::elections::Elections;
 use crate::fence::Fence;
+use crate::health::Pauses;
 use crate::history::Comparer;
 use crate::learned::Learned;
 use crate::leases::Leases;
 use crate::ledger::Ledger;
 use crate::node::Identity;
+use crate::placement::Placement;
 use crate::ports::{Log, Network, Pace, Waiting};
 use crate::progress::Awaited;
 use crate::proposer::Proposer;
@@ -48,6 +51,9 @@ pub struct Shared {
     pub leases: Leases,
     pub learned: Learned,
     pub awaited: Awaited,
+    pub elections: Elections,
+    pub pauses: Pauses,
+    pub placement: Arc<Placement>,
     pub partial: Partial,
     pub ledger: Arc<Ledger>,
     pub gate: Arc<Gate>,
@@ -64,7 +70,7 @@ pub struct Shared {
     pub handing_over: Mutex<()>,
     /// Held on the leader from the checks of a membership change until its result.
     pub changing: Mutex<()>,
-    /// Held from the decision to vote, for this node or another, until the [`Gate`] knows of the vote.
+    /// Held from the decision to vote, for this node or another, until [`Elections`] knows of the vote.
     pub voting: Mutex<()>,
     pub machine: Driver,
     pub comparer: Comparer,
@@ -105,6 +111,11 @@ impl Shared {
                 self.timers().lease(round_trip) + Duration::from_millis(limits::PACED_HEARTBEAT_MS)
             }
         }
+    }
+
+    /// The longest flush that an election or a commit may have to wait for, here or at another voter.
+    pub fn longest_flush(&self) -> Duration {
+        self.disk.longest_flush().max(self.peers.longest_flush())
     }
 
     pub fn timers(&self) -> Timers {

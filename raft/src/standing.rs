@@ -53,7 +53,6 @@ struct State {
 
     floor: Acknowledged,
     heard: Instant,
-    voted: Instant,
     hand_over: Option<Instant>,
 }
 
@@ -72,7 +71,6 @@ impl Gate {
                 floor: Acknowledged::default(),
                 // A node that starts waits for a leader first.
                 heard: Instant::now(),
-                voted: Instant::now(),
                 hand_over: None,
             }),
         }
@@ -144,16 +142,6 @@ impl Gate {
         self.state.lock().heard = Instant::now();
     }
 
-    /// When this node last voted, for itself or another, or else when it started.
-    pub fn voted(&self) -> Instant {
-        self.state.lock().voted
-    }
-
-    /// Records that this node votes, now.
-    pub fn note_vote(&self) {
-        self.state.lock().voted = Instant::now();
-    }
-
     /// When a leader last announced that it hands over to another node.
     pub fn hand_over(&self) -> Option<Instant> {
         self.state.lock().hand_over
@@ -209,7 +197,8 @@ pub async fn watch(shared: Arc<Shared>) {
             shared.restart_reason.get_or_init(|| why.to_owned());
             let _ = shared.engine.shutdown().await;
         }
-        sleep(Duration::from_millis(limits::STANDING_CHECK_MS)).await;
+        let pause = Duration::from_millis(limits::STANDING_CHECK_MS);
+        shared.pauses.sleep(pause).await;
     }
 }
 

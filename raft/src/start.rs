@@ -17,10 +17,10 @@ use crate::digest::Digests;
 use crate::disk::{self, Disk};
 use crate::errors::StartError;
 use crate::fence::Fence;
-use crate::hand_over::hand_over;
 use crate::history;
 use crate::ledger::Ledger;
 use crate::node::Identity;
+use crate::placement::{self, Placement};
 use crate::ports::{Log, Network, Pace, Waiting};
 use crate::proposer::Proposer;
 use crate::raft::Deps;
@@ -35,7 +35,7 @@ use crate::transport::quic::Quic;
 use crate::transport::wire::Change;
 use crate::transport::{relay, serve, tls};
 use crate::types::Engine;
-use crate::{Config, NodeInfo, campaign, limits, membership, rank};
+use crate::{Config, NodeInfo, campaign, give_way, limits, membership};
 
 /// Starts on QUIC and threads: binds the socket, builds every part, then answers requests. Runs on the node's own
 /// runtime.
@@ -126,12 +126,14 @@ pub async fn start_on(
         .await
         .map_err(storage)?;
     has_begun(&engine, deps.log.vote()).await;
+    let placement = Arc::new(Placement::default());
     let proposer = Proposer::new(
         id,
         engine.clone(),
         peers.clone(),
         fence.clone(),
         gate.clone(),
+        placement.clone(),
         tally.clone(),
     );
     let shared = Arc::new(Shared {
@@ -149,6 +151,9 @@ pub async fn start_on(
         leases: Default::default(),
         learned: Default::default(),
         awaited: Default::default(),
+        elections: Default::default(),
+        pauses: Default::default(),
+        placement,
         partial: Default::default(),
         ledger,
         gate,
@@ -247,8 +252,9 @@ fn spawn_tasks(shared: &Arc<Shared>) {
     tokio::spawn(follow_the_leader(shared.clone()));
     tokio::spawn(snapshot_when_grown(shared.clone()));
     tokio::spawn(announce(shared.clone()));
-    tokio::spawn(step_aside(shared.clone()));
-    tokio::spawn(rank::give_way(shared.clone()));
+    tokio::spawn(placement::watch(shared.clone()));
+    tokio::spawn(give_way::run(shared.clone()));
+    tokio::spawn(disk::check_when_slow(shared.clone()));
     tokio::spawn(campaign::run(shared.clone()));
     tokio::spawn(crate::reconcile::run(shared.clone()));
     tokio::spawn(crate::leases::holder::renew(shared.clone()));
@@ -270,40 +276,6 @@ async fn follow_the_leader(shared: Arc<Shared>) {
         // Nothing notifies us when a leader falls silent, hence the timeout.
         if let Ok(Err(_)) = timeout(look, metrics.changed()).await {
             return;
-        }
-    }
-}
-
-/// Hands leadership over if this leader's clock or disk is out of order, to a node where both are right. If there is
-/// none and the disk is short of space, proposes nothing more until there is space, or the majority needs its reserve.
-async fn step_aside(shared: Arc<Shared>) {
-    let mut ticks = interval(Duration::from_millis(limits::STANDING_CHECK_MS));
-    ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
-    let mut holds = false;
-    loop {
-        ticks.tick().await;
-        let (clock, disk) = (shared.fence.standing(), shared.disk.standing());
-        let may_lead = shared.disk.may_lead();
-        if holds && (may_lead || !disk.short || !shared.leads()) {
-            holds = false;
-            shared.proposer.hold(false);
-        }
-        if (clock.in_time && may_lead) || !shared.leads() {
-            continue;
-        }
-        tracing::warn!(
-            ahead_ms = clock.ahead_ms,
-            ?disk,
-            "this leader's clock or disk is out of order; handing leadership over"
-        );
-        let deadline = Instant::now() + Duration::from_millis(limits::STEP_ASIDE_MS);
-        if let Err(error) = hand_over(&shared, deadline).await {
-            tracing::warn!(%error, "could not hand leadership over");
-            if disk.short && !shared.disk.may_lead() {
-                holds = true;
-                shared.proposer.hold(true);
-            }
-            tokio::time::sleep(Duration::from_millis(limits::STEP_ASIDE_PAUSE_MS)).await;
         }
     }
 }

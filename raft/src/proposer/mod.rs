@@ -31,6 +31,7 @@ use self::queue::{PerCommand, Position, Queue};
 use self::sizes::RecentSizes;
 use crate::errors::ProposeError;
 use crate::fence::Fence;
+use crate::placement::Placement;
 use crate::ports::CallError;
 use crate::standing::Gate;
 use crate::status::Tally;
@@ -58,6 +59,7 @@ pub struct Proposer {
     peers: Arc<Peers>,
     fence: Arc<Fence>,
     gate: Arc<Gate>,
+    placement: Arc<Placement>,
     tally: Arc<Tally>,
     queue: Queue,
     route: watch::Sender<Route>,
@@ -71,6 +73,7 @@ impl Proposer {
         peers: Arc<Peers>,
         fence: Arc<Fence>,
         gate: Arc<Gate>,
+        placement: Arc<Placement>,
         tally: Arc<Tally>,
     ) -> Self {
         let (route, _) = watch::channel(Route {
@@ -85,6 +88,7 @@ impl Proposer {
             peers,
             fence,
             gate,
+            placement,
             tally,
             queue: Queue::default(),
             route,
@@ -201,7 +205,7 @@ impl Proposer {
             let next = async {
                 self.queue.until_holds(1).await;
                 self.gather(&route, sizes.expected(), gather_until).await;
-                let round_trip = self.peers.farthest();
+                let round_trip = self.round_trip(leader);
                 route.until_fewer_than(self.peers.timers.window(round_trip)).await;
                 (self.queue.take().await, round_trip)
             };
@@ -231,6 +235,17 @@ impl Proposer {
                 proposer.in_flight.fetch_sub(1, Ordering::Relaxed);
             });
         }
+    }
+
+    /// The time that the batches in flight have to cover. A sick voter that no commit waits for does not count.
+    fn round_trip(&self, leader: u64) -> Duration {
+        let commit = match self.placement.commit_time(leader) {
+            Some(commit) if commit >= limits::SLOW_FLUSH => commit.min(limits::AWAITED_FLUSH_MAX),
+            // Few large batches suit a fast disk best, so its flushes are left out.
+            Some(commit) => commit.min(self.peers.farthest()),
+            None => self.peers.farthest(),
+        };
+        commit.max(self.peers.round_trip(leader))
     }
 
     /// Waits until the expected commands have arrived and the previous batches are answered, but not beyond `until`. A

@@ -11,7 +11,7 @@ use crate::ports::Pace;
 use crate::shared::Shared;
 use crate::transport::path::Heard;
 use crate::types::stored_log_id;
-use crate::{NodeInfo, absence, progress};
+use crate::{NodeInfo, absence, health, progress};
 
 pub fn collect(shared: &Shared, tasks: usize) -> RaftStatus {
     let metrics = shared.metrics(Clone::clone);
@@ -23,6 +23,7 @@ pub fn collect(shared: &Shared, tasks: usize) -> RaftStatus {
         .iter()
         .filter(|(id, _)| is_recent(id))
         .flat_map(|(_, it)| it.links());
+    let links = Vec::from_iter(shared.peers.links().into_iter().chain(told_links.copied()));
     let last = metrics.last_log_index.unwrap_or(0);
     let replication = metrics.replication.unwrap_or_default();
     let lag = replication.into_iter().filter(|(id, _)| *id != shared.id);
@@ -55,7 +56,8 @@ pub fn collect(shared: &Shared, tasks: usize) -> RaftStatus {
             .collect(),
         leases: crate::leases::status(shared),
         peers_rtt_us: round_trips(shared),
-        links: shared.peers.links().into_iter().chain(told_links.copied()).collect(),
+        health: health::collect(shared, &links),
+        links,
         cloned: shared.callers.recently_cloned(),
         in_conflict: in_conflict(shared),
         down_since_ms: absence::down_since_ms(shared),

@@ -98,6 +98,8 @@ pub struct RaftStatus {
     pub clock: ClockStatus,
     /// This node's disk.
     pub disk: DiskStatus,
+    /// The condition of this node, and of each member that it reaches.
+    pub health: BTreeMap<u64, crate::Health>,
     /// Bytes of log on disk.
     pub log_bytes: u64,
     /// Totals since the start of the process.

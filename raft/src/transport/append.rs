@@ -67,17 +67,18 @@ pub async fn answer(shared: &Shared, append: Append, tail: &Bytes) -> (Response,
         entries,
         leader_commit: commit.map(engine_log_id),
     };
+    // Noted on arrival, because the engine's answer may have to wait for this node's disk.
+    if Some(append.vote) >= shared.log.vote() {
+        shared.gate.note_leader();
+    }
     let answer = match shared.engine.append_entries(request).await {
         Ok(answer) => answer,
         Err(error) => return failed(&error.to_string()),
     };
-    if !matches!(answer, Err(AppendError::HigherVote(_))) {
-        shared.gate.note_leader();
-    }
     match answer {
         Ok(_) if is_refused => failed("there is no space left on this node's disk"),
         // The engine answers a heartbeat without the disk. But a quorum's answers are taken to mean that it can commit.
-        Ok(_) if append.entries.is_empty() && shared.disk.standing().stalled => failed("this node's disk has stalled"),
+        Ok(_) if append.entries.is_empty() && shared.disk.is_stuck() => failed("this node's disk has stalled"),
         Ok(_) => (Response::Append(Appended::Success), Vec::new()),
         Err(AppendError::Conflict { hint, .. }) => {
             let ids = hint.map(|hint| Vec::from_iter(hint.log_ids.iter().map(stored_log_id)));

@@ -149,7 +149,8 @@ impl RaftNetworkV2<Types> for PeerClient {
             vote: stored_vote(&rpc.vote),
             last,
         };
-        let patience = node.peers.timers.reach(node.peers.round_trip(*id));
+        // A late vote is as good as an early one. The engine ignores it once the election is over.
+        let patience = Duration::from_millis(limits::MAX_PATIENCE_MS);
         match self.peer.call(&request, &mut [], patience).await? {
             (Response::Vote { vote, granted, last }, _) => {
                 if granted {

@@ -232,6 +232,12 @@ impl Heard {
         self.meter.recent()
     }
 
+    /// See [`crate::disk::Disk::longest_flush`]; zero if the peer has not told it.
+    pub fn longest_flush(&self) -> Duration {
+        let vitals = self.latest().and_then(|probe| probe.vitals);
+        vitals.unwrap_or_default().longest_flush.min(limits::AWAITED_FLUSH_MAX)
+    }
+
     pub fn reach(&self) -> Duration {
         let pause = self.probe_interval() - Duration::from_millis(limits::PROBE_MS);
         self.timers.reach(self.round_trip()) + 2 * pause

@@ -217,6 +217,16 @@ impl Peers {
             .unwrap_or_default()
     }
 
+    /// The longest recent flush of a voter that is reachable. No election or commit waits for a stalled disk.
+    pub fn longest_flush(&self) -> Duration {
+        let flush = |peer: &Peer| {
+            let heard = peer.path.heard();
+            let counts = heard.weight == Weight::Voter && heard.reachable()?.disk_in_order;
+            counts.then(|| heard.longest_flush())
+        };
+        self.peers.read().values().filter_map(flush).max().unwrap_or_default()
+    }
+
     /// The deadline of a small request to a peer.
     pub fn patience(&self, node: u64) -> Duration {
         self.timers.answer(self.round_trip(node))

@@ -175,7 +175,9 @@ impl<'a> Pipeline<'a> {
 
     fn patience(&self) -> Duration {
         let peers = &self.peer.node.peers;
-        let usual = peers.timers.lease(peers.round_trip(self.peer.id));
+        let flush = peers.of(self.peer.id, |heard| Some(heard.longest_flush()));
+        // The request may wait for the flush before its own.
+        let usual = peers.timers.lease(peers.round_trip(self.peer.id)) + 2 * flush.unwrap_or_default();
         (usual + peers.pace(self.peer.id).time_for(self.bytes_in_flight)).max(*self.patience)
     }
 

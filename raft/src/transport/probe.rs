@@ -13,6 +13,7 @@ use super::path::Heard;
 use super::wire::{Response, if_told};
 use crate::barrier::{self, Confirmed};
 use crate::digest::StateDigest;
+use crate::health::Vitals;
 use crate::progress::{self, Blocked};
 use crate::shared::Shared;
 use crate::status::{LinkStatus, Standing};
@@ -36,6 +37,8 @@ pub struct ProbeAnswer {
     details: Option<Details>,
     #[serde(deserialize_with = "if_told")]
     progress: Option<Progress>,
+    #[serde(deserialize_with = "if_told")]
+    vitals: Option<Vitals>,
 }
 
 /// What a node tells since release 0.4. One that tells it also understands the requests of that release.
@@ -84,6 +87,7 @@ pub fn answer(shared: &Shared, caller: u64) -> (Response, Vec<Bytes>) {
             informed: learned::informed(shared),
             is_paced: shared.peers.of(caller, |heard| Some(heard.is_paced)) == Some(true),
         }),
+        vitals: Some(Vitals::of(shared)),
     };
     (Response::Probe(answer), vec![shared.introduction.clone()])
 }
@@ -108,6 +112,8 @@ pub struct ProbeResult {
     /// None from a release before 0.4.
     pub details: Option<Arc<Details>>,
     progress: Option<Progress>,
+    /// None from a release before 0.6.
+    pub vitals: Option<Vitals>,
     /// Its wall clock at `asked`, in ms since 1970, accurate to half a round trip.
     wall_ms: u64,
 }
@@ -129,6 +135,7 @@ impl ProbeResult {
             introduction,
             details: answer.details.map(Arc::new),
             progress: answer.progress,
+            vitals: answer.vitals,
             wall_ms: answer.wall_ms.saturating_sub(half_ms),
         }
     }

@@ -24,7 +24,8 @@ use crate::ports::{Caller, Pace};
 use crate::shared::Shared;
 use crate::status::Tally;
 use crate::{
-    absence, barrier, campaign, history, join, learned, leases, limits, membership, previous_cluster, replacement,
+    absence, barrier, campaign, history, join, learned, leases, limits, membership, named_leader, previous_cluster,
+    replacement,
 };
 
 type AnyError = Box<dyn std::error::Error + Send + Sync>;
@@ -215,10 +216,11 @@ async fn answer_rare(request: Request, tail: Bytes, caller: Caller, shared: &Arc
                 vote: known.vote,
             }
         }
-        Request::Campaign => match campaign::take_over(shared).await {
+        Request::Campaign => match campaign::take_over(shared, peer).await {
             Ok(()) => Response::Done,
             Err(problem) => Response::Failed(problem),
         },
+        Request::HandOver { to, patience_ms } => named_leader::answer(shared, to, patience_ms).await,
         Request::HandingOver => {
             shared.gate.note_hand_over();
             Response::Done

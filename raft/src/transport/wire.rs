@@ -82,6 +82,8 @@ pub enum Request {
     Members { committed: Vec<u8>, newest: Vec<u8> },
     /// How many bytes of this snapshot the receiver has. Since 0.5.
     SnapshotOffset { last: Option<LogId>, len_bytes: u64 },
+    /// On the leader: hand over to this node. Since 0.6.
+    HandOver { to: u64, patience_ms: u64 },
 }
 
 /// The tail of a [`Request::Snapshot`] is the rest of a file.
@@ -117,6 +119,7 @@ impl Request {
                 | Self::PreVote { .. }
                 | Self::Change(_)
                 | Self::Campaign
+                | Self::HandOver { .. }
                 | Self::Relay { .. }
                 | Self::RelaySnapshot { .. }
                 | Self::Mark { .. }

@@ -176,7 +176,7 @@ async fn leadership_is_handed_over_and_nothing_is_lost_meanwhile() {
     }
     // Several times, so that some batch starts at the same moment as a hand-over.
     for _ in 0..20 {
-        let successor = nodes[leader].raft.hand_over(soon()).await.unwrap().unwrap();
+        let successor = nodes[leader].raft.hand_over(soon()).await.unwrap();
         assert_ne!(successor, nodes[leader].id);
         leader = nodes.iter().position(|node| node.id == successor).unwrap();
     }

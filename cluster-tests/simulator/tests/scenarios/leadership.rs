@@ -55,11 +55,11 @@ fn no_other_node_competes_with_the_successor_of_a_hand_over() {
         let mut scenario = Scenario::of(nodes);
         scenario.slow_down();
         for round in 0..20 {
-            // Of equal nodes, the leader chooses the first.
-            let (before, successor) = (scenario.leader(), scenario.followers()[0]);
+            let (before, elections) = (scenario.leader(), scenario.elections());
             scenario.world.hand_over();
-            let leaders: Vec<u64> = scenario.next_leaders(before).iter().map(|(id, _)| *id).collect();
-            assert_eq!(leaders, [successor], "{nodes} nodes, round {round}");
+            let leaders = scenario.next_leaders(before);
+            let changes = (leaders.len(), scenario.elections() - elections);
+            assert_eq!(changes, (1, 1), "{nodes} nodes, round {round}");
         }
     }
 }
@@ -121,7 +121,7 @@ fn a_hand_over_passes_a_frozen_follower_and_holds_no_login_without_a_successor()
         scenario
             .world
             .host(followers[frozen], |host| host.pause_until(u64::MAX));
-        assert_eq!(scenario.ask(leader, 500, hand_over), Some(Ok(Some(successor))));
+        assert_eq!(scenario.ask(leader, 500, hand_over), Some(Ok(successor)));
     }
     let mut scenario = Scenario::ranked(3, &[(3, Rank::Witness)]);
     let ((leader, _), follower) = (scenario.leader(), scenario.followers()[0]);

@@ -9,6 +9,7 @@ mod leadership;
 mod leases;
 mod membership;
 mod replicas;
+mod sickness;
 
 use std::collections::BTreeSet;
 use std::sync::mpsc;

@@ -1,0 +1,106 @@
+//! An operator's hand-over to one node. The leader refuses it if [`crate::give_way`] would undo it.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use openraft::async_runtime::WatchReceiver;
+use tokio::time::{Instant, timeout_at};
+
+use crate::errors::ChangeError;
+use crate::hand_over::hand_over_to_best;
+use crate::shared::Shared;
+use crate::standing::is_voter;
+use crate::transport::wire::{Request, Response};
+use crate::{Rank, limits, rank};
+
+/// See [`crate::Raft::hand_over_to`].
+///
+/// # Errors
+/// See [`ChangeError`].
+pub async fn request(shared: &Arc<Shared>, to: u64, deadline: Instant) -> Result<(), ChangeError> {
+    let leader = shared.leader().ok_or(ChangeError::NoLeader)?;
+    if leader == to {
+        return Ok(());
+    }
+    if leader == shared.id {
+        return perform(shared, to, deadline).await;
+    }
+    if shared.peers.of(leader, |heard| heard.latest()?.vitals).is_none() {
+        return refuse(
+            "the leader runs a release before 0.6, which cannot hand over to a named node; upgrade it first",
+        );
+    }
+    let patience = deadline.saturating_duration_since(Instant::now());
+    let patience_ms = u64::try_from(patience.as_millis()).unwrap_or(u64::MAX);
+    let request = Request::HandOver { to, patience_ms };
+    match shared.peers.call(leader, &request, &mut [], patience).await {
+        Ok((Response::Done, _)) => {
+            // The caller may look at this node's status next.
+            let mut metrics = shared.engine.metrics();
+            let _ = timeout_at(deadline, metrics.wait_until(|it| it.current_leader == Some(to))).await;
+            Ok(())
+        }
+        Ok((Response::Failed(why), _)) => refuse(why),
+        Ok(_) | Err(_) => Err(ChangeError::Unknown),
+    }
+}
+
+/// Answers [`Request::HandOver`].
+pub async fn answer(shared: &Arc<Shared>, to: u64, patience_ms: u64) -> Response {
+    let deadline = Instant::now() + Duration::from_millis(patience_ms.min(limits::MAX_PATIENCE_MS));
+    match perform(shared, to, deadline).await {
+        Ok(()) => Response::Done,
+        Err(error) => Response::Failed(error.to_string()),
+    }
+}
+
+async fn perform(shared: &Arc<Shared>, to: u64, deadline: Instant) -> Result<(), ChangeError> {
+    let rank = check(shared, to)?;
+    match hand_over_to_best(shared, rank, |it| it.id == to, deadline).await? {
+        leader if leader == to => Ok(()),
+        leader => refuse(format!("{} was elected instead", name(shared, leader))),
+    }
+}
+
+/// Returns the rank of this leader.
+fn check(shared: &Shared, to: u64) -> Result<Rank, ChangeError> {
+    if !shared.leads() {
+        return refuse("the leader has just changed; try again");
+    }
+    let (wanted, own) = (name(shared, to), rank::as_leader(shared));
+    if !is_voter(&shared.membership(), to) {
+        return refuse(format!("{wanted} is not a voter"));
+    }
+    if shared.admission.is_witness(to) {
+        return refuse(format!("{wanted} is a witness"));
+    }
+    let successors = rank::successors(shared, own.rank);
+    let Some(named) = successors.iter().find(|it| it.id == to) else {
+        return refuse(format!(
+            "{wanted} is not reachable and caught up, with its line, clock and disk in order"
+        ));
+    };
+    let Some(better) = successors.iter().chain([&own]).find(|it| it.displaces(named)) else {
+        return Ok(own.rank);
+    };
+    let why = if better.rank == named.rank {
+        "which commits much faster"
+    } else if named.rank == Rank::Reluctant {
+        "because it is drained or sealed itself"
+    } else {
+        "which is at a preferred site"
+    };
+    refuse(format!(
+        "{wanted} would hand over to {}, {why}",
+        name(shared, better.id)
+    ))
+}
+
+fn name(shared: &Shared, node: u64) -> String {
+    let info = shared.nodes().remove(&node);
+    info.map_or_else(|| format!("node {node}"), |info| info.name)
+}
+
+fn refuse<T>(why: impl Into<String>) -> Result<T, ChangeError> {
+    Err(ChangeError::Refused(why.into()))
+}
