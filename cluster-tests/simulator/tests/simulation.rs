@@ -19,6 +19,18 @@ fn one_healed_majority_serves_while_all_other_faults_last() {
 }
 
 #[test]
+fn a_sick_minority_is_no_worse_than_a_dead_one() {
+    let output = simulate(&["--sick-or-dead", "--seeds", "2"]);
+    assert!(output.status.success(), "{}", text(&output));
+}
+
+#[test]
+fn the_cluster_survives_a_failure_whenever_status_says_so() {
+    let output = simulate(&["--survives", "--seeds", "8"]);
+    assert!(output.status.success(), "{}", text(&output));
+}
+
+#[test]
 fn a_build_without_the_patches_refuses_to_look_for_planted_bugs() {
     for option in ["--mutants", "--mutant=NoRelay"] {
         let output = simulate(&[option]);
