@@ -153,8 +153,8 @@ pub fn would_vote(shared: &Shared, candidate: u64, last: Option<LogId>) -> bool 
     };
     // With a stalled disk, the vote could not be saved and so not be sent.
     let may_vote = shared.gate.may_vote_for(last) && !shared.disk.is_stuck();
-    // A second candidate would undo the election in which this node has just voted.
-    let is_taken = led || elections::is_under_way(shared);
+    // A second candidate would undo the election in which this node is storing its vote, or has just voted.
+    let is_taken = led || shared.voting.try_lock().is_err() || elections::is_under_way(shared);
     // The term is not compared: a candidate with a lower term learns ours from the election itself, and wins the next.
     !is_taken && may_vote && last >= shared.log.last() && has_lost_nothing(shared, candidate, last)
 }

@@ -19,13 +19,11 @@ use std::time::Duration;
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
-use crate::flushes::Flushes;
+use crate::flushes::{Flushes, STALL};
 use crate::limits;
 use crate::ports::{Log, Space, Waiting};
 use crate::shared::Shared;
 use crate::types::Engine;
-
-const STALL: Duration = Duration::from_millis(limits::DISK_STALL_MS);
 
 /// The condition of a node's disk.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -36,7 +34,7 @@ pub struct DiskStatus {
     pub majority_short: bool,
     /// Free bytes besides the reserve, at the last check.
     pub free_bytes: Option<u64>,
-    /// A flush is taking longer than it would on a disk that is in order, or the last two did.
+    /// A flush is taking longer than it would on a disk that is in order, or the last one did.
     pub stalled: bool,
     /// How long the oldest pending write has waited, in ms; 0 if there is none.
     pub waiting_ms: u64,
@@ -115,13 +113,12 @@ impl Disk {
             .first_key_value()
             .map_or(Duration::ZERO, |(_, since)| since.elapsed());
         let waiting_ms = u64::try_from(waiting.as_millis()).unwrap_or(u64::MAX);
-        let [last, previous] = state.flushes.last_two();
         DiskStatus {
             short: state.short,
             majority_short: state.majority_short,
             free_bytes: state.free_bytes,
             // Between two overdue flushes, the disk is no better than during one.
-            stalled: state.running() > STALL || (last > STALL && previous.max(waiting) > STALL),
+            stalled: state.running() > STALL || state.flushes.was_overdue(),
             waiting_ms,
         }
     }
@@ -143,8 +140,10 @@ impl Disk {
     /// The time that timers allow for a flush. It follows a disk that slows down at once.
     pub fn longest_flush(&self) -> Duration {
         let state = self.0.lock();
-        let [last, previous] = state.flushes.last_two();
-        state.running().max(last).max(previous).min(limits::AWAITED_FLUSH_MAX)
+        state
+            .running()
+            .max(state.flushes.longest())
+            .min(limits::AWAITED_FLUSH_MAX)
     }
 
     pub fn set_majority_short(&self, majority_short: bool) {
@@ -206,7 +205,7 @@ pub async fn watch(disk: Arc<Disk>, space: Arc<dyn Space>, log: Arc<dyn Log>, wa
 /// Writes the vote again while an idle disk counts as slow, to notice when it has recovered. Never returns.
 pub async fn check_when_slow(shared: Arc<Shared>) {
     loop {
-        sleep(Duration::from_millis(limits::SPACE_CHECK_MS)).await;
+        sleep(Duration::from_millis(limits::FLUSH_PERIOD_MS)).await;
         let is_due = {
             let state = shared.disk.0.lock();
             !state.short && state.waiting.is_empty() && state.flushes.need_a_check()
@@ -260,16 +259,16 @@ mod tests {
         tokio::time::advance(Duration::from_millis(1)).await;
         assert!(disk.standing().stalled && disk.is_stuck());
         drop(second);
-        assert_eq!(disk.standing(), DiskStatus::default());
+        assert!(!disk.is_stuck() && disk.standing().waiting_ms == 0);
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_disk_that_stalls_twice_is_out_of_order_until_a_flush_is_in_time() {
+    async fn a_disk_that_has_stalled_is_out_of_order_until_a_flush_is_in_time() {
         let disk = Arc::new(Disk::default());
-        for (flush, is_in_order) in [(2 * STALL, true), (2 * STALL, false), (STALL, true)] {
-            let write = disk.begin_write();
+        for (flush, is_in_order) in [(STALL, true), (2 * STALL, false), (STALL, true)] {
+            let sharing_a_flush = [disk.begin_write(), disk.begin_write()];
             tokio::time::advance(flush).await;
-            drop(write);
+            drop(sharing_a_flush);
             assert_eq!(disk.standing().in_order(), is_in_order);
             assert!(disk.may_lead() && !disk.is_stuck());
         }

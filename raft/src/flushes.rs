@@ -9,6 +9,9 @@ use tokio::time::Instant;
 
 use crate::limits;
 
+/// A flush that takes longer is overdue.
+pub const STALL: Duration = Duration::from_millis(limits::DISK_STALL_MS);
+
 /// The last flushes.
 #[derive(Default)]
 pub struct Flushes {
@@ -16,6 +19,8 @@ pub struct Flushes {
     /// flush end together, and all but the first seem to take no time.
     recent: VecDeque<(Instant, Duration)>,
     ended: Option<Instant>,
+    /// When an overdue flush ended, until a write that began after that has been in time.
+    overdue_until: Option<Instant>,
 }
 
 impl Flushes {
@@ -23,6 +28,11 @@ impl Flushes {
     pub fn note(&mut self, begun: Instant) {
         let (took, now) = (self.running_for(begun), Instant::now());
         self.ended = Some(now);
+        if took > STALL {
+            self.overdue_until = Some(now);
+        } else if Some(begun) >= self.overdue_until {
+            self.overdue_until = None;
+        }
         match self.recent.front_mut() {
             Some((since, longest)) if now < *since + Duration::from_millis(limits::FLUSH_PERIOD_MS) => {
                 *longest = took.max(*longest);
@@ -44,16 +54,22 @@ impl Flushes {
         times.get(times.len() / 2).copied().unwrap_or_default()
     }
 
-    /// The newest first; zero for one that has not happened.
-    pub fn last_two(&self) -> [Duration; 2] {
-        [0, 1].map(|place| self.recent.get(place).map(|(_, took)| *took).unwrap_or_default())
+    /// The longer of the last two.
+    pub fn longest(&self) -> Duration {
+        let last_two = self.recent.iter().take(2);
+        last_two.map(|(_, took)| *took).max().unwrap_or_default()
+    }
+
+    /// Whether a flush was overdue, and none has shown yet that the disk has recovered.
+    pub fn was_overdue(&self) -> bool {
+        self.overdue_until.is_some()
     }
 
     /// Whether the disk counts as slow, and nothing has been written for a while that could show otherwise.
     pub fn need_a_check(&self) -> bool {
         let is_idle = |ended: Instant| ended.elapsed() >= Duration::from_millis(limits::FLUSH_CHECK_MS);
-        let [last, previous] = self.last_two();
-        self.ended.is_some_and(is_idle) && self.typical().max(last).max(previous) >= limits::SLOW_FLUSH
+        let is_slow = || self.typical().max(self.longest()) >= limits::SLOW_FLUSH;
+        self.was_overdue() || (self.ended.is_some_and(is_idle) && is_slow())
     }
 }
 

@@ -1,4 +1,4 @@
-//! Which member is sick, and why, as any node can tell from its probes. Operators see this; no decision depends on it.
+//! Which member is sick, and why, as any node can tell from its probes. Consensus does not depend on this.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
@@ -82,11 +82,15 @@ impl Pauses {
         pauses.truncate(limits::RECENT_PAUSES);
     }
 
-    /// The median, so that a single pause of the machine does not count.
+    /// The median, so that a single pause of the machine does not count. One that has outlasted its connections does,
+    /// until the node has run steadily for a moment.
     fn typical(&self) -> Duration {
         let mut pauses = Vec::from_iter(self.0.lock().iter().copied());
         pauses.sort_unstable();
-        pauses.get(limits::RECENT_PAUSES / 2).copied().unwrap_or_default()
+        match pauses.last() {
+            Some(longest) if *longest >= Duration::from_millis(limits::IDLE_TIMEOUT_MS) => *longest,
+            _ => pauses.get(limits::RECENT_PAUSES / 2).copied().unwrap_or_default(),
+        }
     }
 }
 

@@ -8,6 +8,7 @@ use tokio::time::{Instant, timeout_at};
 
 use crate::errors::ChangeError;
 use crate::hand_over::hand_over_to_best;
+use crate::ports::CallError;
 use crate::shared::Shared;
 use crate::standing::is_voter;
 use crate::transport::wire::{Request, Response};
@@ -41,7 +42,8 @@ pub async fn request(shared: &Arc<Shared>, to: u64, deadline: Instant) -> Result
             Ok(())
         }
         Ok((Response::Failed(why), _)) => refuse(why),
-        Ok(_) | Err(_) => Err(ChangeError::Unknown),
+        Err(CallError::NotSent(_)) => Err(ChangeError::NoLeader),
+        Ok(_) | Err(CallError::Lost(_)) => Err(ChangeError::Unknown),
     }
 }
 
