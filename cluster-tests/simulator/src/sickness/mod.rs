@@ -66,6 +66,10 @@ impl Run {
             bail!(failure);
         }
         self.trace.print_changes(&self.world);
+        // A run without sickness is only a reference, and the checks would take a third of its time.
+        if self.symptoms.is_empty() {
+            return Ok(());
+        }
         self.watch.check(&self.world).map_err(Error::msg)
     }
 

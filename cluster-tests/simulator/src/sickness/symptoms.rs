@@ -56,6 +56,10 @@ impl Symptoms {
         (self.sick, self.since_ms) = (sick, now_ms);
     }
 
+    pub fn is_empty(&self) -> bool {
+        self.sick.is_empty()
+    }
+
     /// Keeps every sickness at its present size.
     pub fn freeze(&mut self, now_ms: u64) {
         let passed = Duration::from_millis(now_ms - self.since_ms);

@@ -171,7 +171,9 @@ mod extended {
             }
             Ok(())
         };
-        let first = log_in_each_second(cluster, site, first, |cluster, second| watch(cluster, second as isize - 60))?;
+        let first = log_in_each_second(cluster, site, first, |cluster, second| {
+            watch(cluster, second as isize - 60)
+        })?;
         let later = log_in_each_second(cluster, site, later, |cluster, second| watch(cluster, second as isize))?;
         eprintln!("{}\n{}\nisolated: {isolated:?}", timeline(&first), timeline(&later));
         Ok((later, isolated))
