@@ -18,15 +18,17 @@ fn one_healed_majority_serves_while_all_other_faults_last() {
     assert!(output.status.success(), "{}", text(&output));
 }
 
+/// In this seed, the line of a preferred node is congested.
 #[test]
 fn a_sick_minority_is_no_worse_than_a_dead_one() {
-    let output = simulate(&["--sick-or-dead", "--seeds", "2"]);
+    let output = simulate(&["--sick-or-dead", "--seed", "24"]);
     assert!(output.status.success(), "{}", text(&output));
 }
 
+/// In these seeds, the leader dies beside a stalled disk, and beside a slow one.
 #[test]
 fn the_cluster_survives_a_failure_whenever_status_says_so() {
-    let output = simulate(&["--survives", "--seeds", "8"]);
+    let output = simulate(&["--survives", "--seed", "22", "--seeds", "8"]);
     assert!(output.status.success(), "{}", text(&output));
 }
 
