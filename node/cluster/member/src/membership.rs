@@ -42,16 +42,48 @@ pub async fn take_part(
     published: Arc<Published>,
     is_spare: bool,
 ) {
+    let serve = take_role(&raft, &peers, &data_dir, &published, is_spare);
+    tokio::join!(keep_admission(&raft, &published, is_spare), serve);
+}
+
+/// Has a new replica or spare write a snapshot as soon as its state includes its own admission.
+///
+/// How far the log is committed reaches the disk only with the next entry. After a power cut, the node would otherwise
+/// start with a state from before it joined, and could not renew a certificate that has expired meanwhile. A voter
+/// needs no snapshot, because the entries of its promotion follow.
+async fn keep_admission(raft: &Raft, published: &Published, is_spare: bool) {
+    let id = NodeId(raft.id());
+    let mut applied = published.applied();
+    if published.state().node(id).is_some() {
+        return;
+    }
+    while published.state().node(id).is_none() {
+        if applied.changed().await.is_err() {
+            return;
+        }
+    }
+    if is_spare || published.state().is_replica(id) {
+        raft.snapshot().await;
+    }
+}
+
+async fn take_role(
+    raft: &Raft,
+    peers: &BTreeMap<u64, NodeInfo>,
+    data_dir: &DataDir,
+    published: &Published,
+    is_spare: bool,
+) {
     if is_spare {
-        stand_by(&raft, &peers, &published).await;
+        stand_by(raft, peers, published).await;
     }
     loop {
-        enter(&raft, &peers).await;
+        enter(raft, peers).await;
         if let Err(error) = data_dir.forget_damaged() {
             tracing::warn!(%error, "cannot delete the files that an earlier replacement left in the data directory");
         }
         jobs::pause(PROMOTION_INTERVAL).await;
-        while !is_promoted(&raft, &published.state()) {
+        while !is_promoted(raft, &published.state()) {
             jobs::pause(PROMOTION_INTERVAL).await;
         }
     }
