@@ -22,6 +22,23 @@ tests:
               manual: https://mfa.example.org/manual/operate/runbooks/dead-node
       - {alertname: QuorateMemberDown, eval_time: 5m, exp_alerts: []}
 
+  # Two nodes report the same member, which gives one alert.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_member_sick{instance="a", name="c", cause="slow_disk"}', values: '1x10'}
+      - {series: 'quorate_member_sick{instance="b", name="c", cause="slow_disk"}', values: '1x10'}
+      - {series: 'quorate_member_sick{instance="a", name="c", cause="starved"}', values: '1x2 0x7'}
+      - {series: 'quorate_member_sick{instance="a", name="b", cause="wrong_clock"}', values: '1x10'}
+    alert_rule_test:
+      - alertname: QuorateMemberSick
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {name: c, cause: slow_disk, severity: warning}
+            exp_annotations:
+              summary: "c is running, but is sick: slow_disk"
+              description: Run quorate doctor on any node to see what to do.
+              manual: /manual/operate/monitoring#sick-nodes
+
   # The replica "branch" is cut off from the voter "a".
   - interval: 1m
     input_series:

@@ -117,6 +117,16 @@ groups:
           description: Compare flushes and round trips of the nodes on the dashboard.
           manual: "{{ $externalLabels.quorate_console }}/manual/operate/monitoring#slow-commits-and-lagging-nodes"
 
+      # A wrong clock and a full or stalled disk have their own alerts.
+      - alert: QuorateMemberSick
+        expr: max by (job, name, cause) (quorate_member_sick{cause!~"wrong_clock|full_disk|stalled_disk"}) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.name }} is running, but is sick: {{ $labels.cause }}"
+          description: Run quorate doctor on any node to see what to do.
+          manual: "{{ $externalLabels.quorate_console }}/manual/operate/monitoring#sick-nodes"
+
       - alert: QuorateMemberLags
         expr: quorate_raft_peer_lag_entries > 1000 and on (job, instance, peer) quorate_member_up == 1
         for: 5m

@@ -71,6 +71,7 @@ pub const HEADINGS: [(&str, &[&str]); 10] = [
         &[
             "join-token",
             "drain",
+            "hand-over",
             "isolation",
             "restart-turn",
             "upgrade",

@@ -58,3 +58,7 @@ pub const CONFIGURATION_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The names that are compared with a mistyped one: a single page, so that the error is not delayed.
 pub const GUESSED_NAMES: usize = 1_000;
+
+/// From this share of time spent waiting for a resource, it is named as the one that a starved node lacks. An idle
+/// machine stays below 1 %.
+pub const PRESSURE_PERCENT: u8 = 10;

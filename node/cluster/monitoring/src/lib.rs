@@ -24,6 +24,7 @@ pub mod destination;
 pub mod external;
 pub mod metrics;
 pub mod onsets;
+mod pressure;
 pub mod report;
 pub mod resilience;
 pub mod services;

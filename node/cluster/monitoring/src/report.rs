@@ -91,6 +91,10 @@ impl Host for Process {
             alerts: self.alerts.lock().clone(),
             ..NodeReport::default()
         };
+        let health = status.network.health.get(&status.node);
+        if health.is_some_and(|it| it.ailments.contains(&quorate_app::Ailment::Starved)) {
+            report.pressure = crate::pressure::current();
+        }
         report.set_expiries(self.own_expiries());
         report.set_jobs(self.jobs());
         self.onsets.stamp(report, SystemClock.now_ms())

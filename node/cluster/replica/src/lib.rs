@@ -17,6 +17,7 @@
 mod answers;
 mod applying;
 mod archive;
+mod health;
 mod history;
 mod journal;
 mod keys;
@@ -33,6 +34,7 @@ mod surviving_data;
 pub use answers::{PeerAnswers, Topic};
 pub use applying::entry_being_applied;
 pub use archive::Archive;
+pub use health::health_of;
 pub use journal::DiskJournal;
 pub use keys::connect_keys;
 pub use lost_entries::LostEntries;

@@ -8,11 +8,11 @@ use async_trait::async_trait;
 use bytes::Bytes;
 use quorate_app::nodes::Peers;
 use quorate_app::{
-    Blocked, ClockStatus, ClusterStatus, CommitStatus, DeadlineExceeded, DiskStatus, LinkState, Member, MemberKind,
-    NetworkStatus, NodeLink, ProposalCounts, ProposeError, Proposed, Replica, Role,
+    Blocked, ClockStatus, ClusterStatus, CommitStatus, DeadlineExceeded, DiskStatus, HandOverError, LinkState, Member,
+    MemberKind, NetworkStatus, NodeLink, ProposalCounts, ProposeError, Proposed, Replica, Role,
 };
 use quorate_core::{Command, Level, NodeId, Outcome, Refusal, Release, State};
-use quorate_raft::{BarrierError, Raft, RaftStatus};
+use quorate_raft::{BarrierError, ChangeError, Raft, RaftStatus};
 use tokio::sync::watch;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
@@ -196,6 +196,15 @@ impl Replica for ClusterReplica {
             .map(|_| ())
             .map_err(|_| DeadlineExceeded)
     }
+
+    async fn hand_over_to(&self, node: NodeId, deadline: Instant) -> Result<(), HandOverError> {
+        let handed = self.raft.hand_over_to(node.0, deadline).await;
+        handed.map_err(|error| match error {
+            ChangeError::NoLeader => HandOverError::NoLeader,
+            ChangeError::Unknown => HandOverError::Unknown,
+            ChangeError::Refused(why) => HandOverError::Refused(why),
+        })
+    }
 }
 
 #[async_trait]
@@ -299,6 +308,11 @@ fn network_of(status: &RaftStatus) -> NetworkStatus {
             .blocked
             .iter()
             .map(|(id, why)| (NodeId(*id), blocked_of(*why)))
+            .collect(),
+        health: status
+            .health
+            .iter()
+            .map(|(id, it)| (NodeId(*id), crate::health_of(it)))
             .collect(),
     }
 }

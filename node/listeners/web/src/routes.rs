@@ -273,6 +273,7 @@ fn administrators() -> Table {
         .at(ManageCluster, REMOVE_NODE, cluster::remove_node)
         .at(ManageCluster, PROMOTE_NODE, cluster::promote_node)
         .at(ManageCluster, DEMOTE_NODE, cluster::demote_node)
+        .at(ManageCluster, HAND_OVER_TO_NODE, cluster::hand_over_to_node)
         .at(ReadCluster, SHOW_DRAIN, drain::show)
         .at(ManageCluster, BEGIN_DRAIN, drain::begin)
         .at(ManageCluster, UNDO_DRAIN, drain::undo)

@@ -201,6 +201,26 @@ pub struct NodeStatus {
     pub version: Option<String>,
     /// How many log entries it is behind the leader. Absent unless the responding node is the leader.
     pub lag: Option<u64>,
+    /// What has been measured about it. Absent if it does not answer, or if the responding node runs 0.5 or earlier.
+    pub health: Option<NodeHealth>,
+}
+
+/// What slows a node down although it runs.
+#[serde_with::apply(Option => #[serde(default, skip_serializing_if = "Option::is_none")])]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct NodeHealth {
+    /// Why it is sick: `slow_disk`, `stalled_disk`, `full_disk`, `slow_line`, `lossy_line`, `wrong_clock` or `starved`
+    /// (of processor time or memory). Later versions may add causes. Empty for a healthy node.
+    pub causes: Vec<String>,
+    /// How long its disk has recently taken to flush the log, in milliseconds. Absent if it runs 0.5 or earlier.
+    pub flush_ms: Option<f64>,
+    /// How late its consensus thread runs, in milliseconds. Absent if it runs 0.5 or earlier.
+    pub pause_ms: Option<f64>,
+    /// How long a commit would take if it were the leader, in milliseconds. Only for voters that reach a majority.
+    pub commit_ms: Option<f64>,
+    /// How far its clock is ahead of the cluster's time, in milliseconds.
+    pub clock_ahead_ms: Option<i64>,
 }
 
 /// The role of a node in the cluster.

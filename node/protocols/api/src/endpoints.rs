@@ -391,6 +391,8 @@ endpoints! {
         "promoteNode" "Cluster" "Make a replica a voter".success(204);
     DEMOTE_NODE: Nothing => Nothing = Post "/cluster/nodes/{node}/demote"
         "demoteNode" "Cluster" "Make a voter a replica, which answers logins but never votes".success(204);
+    HAND_OVER_TO_NODE: Nothing => Nothing = Post "/cluster/nodes/{node}/lead"
+        "handOverToNode" "Cluster" "Make a voter the leader, unless the cluster would undo that".success(204);
     SHOW_DRAIN: Nothing => DrainStatus = Get "/cluster/drain"
         "showDrain" "Cluster" "Show how far the drain of this node is";
     BEGIN_DRAIN: Nothing => DrainStatus = Post "/cluster/drain"

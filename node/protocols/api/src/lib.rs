@@ -122,8 +122,8 @@ pub use client_options::{
 };
 pub use clients::{Client, ClientSettings, DeviceProblem, Modes, RotateSecret, ShownClient, TrustedNetwork, Waives};
 pub use cluster::{
-    AdmittedNode, AuditExtent, BlockedNode, ClusterStatus, LinkCondition, LinkStatus, NodeRole, NodeStatus, TimeAhead,
-    UNCONFIRMED_HEADER,
+    AdmittedNode, AuditExtent, BlockedNode, ClusterStatus, LinkCondition, LinkStatus, NodeHealth, NodeRole, NodeStatus,
+    TimeAhead, UNCONFIRMED_HEADER,
 };
 pub use cluster_settings::{
     AcmeSettings, BackupDirectory, BackupSchedule, BackupStorage, CertificateSummary, ChangeBackupSchedule,
@@ -214,8 +214,8 @@ pub use upgrade::{EndRestartTurn, FinalizeQuery, NodeRelease, RestartTurn, Stric
 pub use upstreams::{Upstream, UpstreamSettings};
 pub use users::{ChangeOwnPassword, ChangeUser, CreateUser, SetPassword, SetPin, StaffCredential, User, UserQuery};
 pub use vitals::{
-    ActiveAlert, BackgroundJob, CertificateExpiry, Expiry, FailingServer, NodeTolerance, NodeVitals, RecentFailure,
-    Resilience, Tolerance, Vitals,
+    ActiveAlert, BackgroundJob, CertificateExpiry, Expiry, FailingServer, NodeTolerance, NodeVitals, Pressure,
+    RecentFailure, Resilience, Tolerance, Vitals,
 };
 pub use weakest::{WEAKENED_HEADER, WayAction, WayFix, WayIn, WaySetting, WayStep, WayThing, WaysIn, WaysInQuery};
 

@@ -85,6 +85,9 @@ pub struct NodeVitals {
     /// Whether its disk is full or stalled.
     pub disk_failing: bool,
     pub disk_free_bytes: Option<u64>,
+    /// Present while it is starved, if its kernel measures pressure.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pressure: Option<Pressure>,
     pub certificates: Vec<CertificateExpiry>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub jobs: Vec<BackgroundJob>,
@@ -99,6 +102,14 @@ pub struct NodeVitals {
     /// The alerts of this node that are not over.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub alerts: Vec<ActiveAlert>,
+}
+
+/// The share of the last ten seconds in which work waited for a resource, in the node's control group or on its machine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(test, derive(utoipa::ToSchema))]
+pub struct Pressure {
+    pub processor_percent: u8,
+    pub memory_percent: u8,
 }
 
 /// An outside server that fails or is slow.

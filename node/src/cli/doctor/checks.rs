@@ -50,6 +50,7 @@ pub const DATA_DIRECTORY: Check = Check(
 );
 pub const DNS: Check = Check("DNS", Help::at("docs/guide/operate/monitoring.md#dns"));
 pub const FLUSH_SPEED: Check = Check("flush speed", Help::at("docs/guide/operate/monitoring.md#flush-speed"));
+pub const HEALTH: Check = Check("health", Help::at("docs/guide/operate/monitoring.md#sick-nodes"));
 pub const HTTPS_PORT: Check = Check("HTTPS port", Help::at("docs/guide/operate/monitoring.md#ports"));
 pub const ISOLATION: Check = Check("isolation", Help::at("docs/guide/operate/monitoring.md#isolation"));
 pub const JOBS: Check = Check("jobs", Help::at("docs/guide/operate/monitoring.md#background-jobs"));
@@ -83,6 +84,7 @@ pub const SETTINGS: Check = Check(
     "settings",
     Help::at("docs/reference/configuration.md#settings-that-nodes-share"),
 );
+pub const SITES: Check = Check("sites", Help::at("docs/guide/install/sites.md#node-placement"));
 pub const TLS_PROFILE: Check = Check(
     "tls profile",
     Help::at("docs/guide/connect/tls-profiles.md#expiry-warnings"),

@@ -16,6 +16,8 @@ use crate::cli::limits;
 pub fn check(view: &View, now_ms: u64) -> Vec<Finding> {
     let mut findings = vec![super::progress::own(&view.status).unwrap_or_else(|| cluster(&view.status))];
     findings.extend(resilience(view));
+    findings.extend(super::sites::check(&view.status));
+    findings.extend(super::health::check(view));
     findings.extend(incomplete_changes(&view.status));
     findings.extend(super::links::check(&view.status));
     let heads = view
@@ -67,6 +69,7 @@ fn cluster(status: &ClusterStatus) -> Finding {
     }
     if !status.quorum {
         let remedy = "a majority of voters must be running and able to reach each other (cluster port, UDP); \
+                      if their addresses have changed, list the new ones in cluster.peer_addresses; \
                       if they are permanently lost: quorate recover --help";
         return bad(checks::QUORUM, "no quorum", remedy);
     }
@@ -152,7 +155,8 @@ fn member(node: &NodeStatus, report: Option<&NodeVitals>, now_ms: u64) -> Findin
     let NodeStatus { id, name, cluster, .. } = node;
     if let Some(down) = down_since(node, now_ms) {
         let remedy = format!(
-            "start {name}, or allow UDP traffic to {cluster} (MTU 1280); if it is permanently lost: quorate remove {id}"
+            "start {name}, or allow UDP traffic to {cluster} (MTU 1280); if its address has changed, list the new one in \
+             cluster.peer_addresses; if it is permanently lost: quorate remove {id}"
         );
         return match node.role {
             NodeRole::Replica => warning(

@@ -5,6 +5,7 @@ mod admins;
 mod checks;
 mod expiries;
 mod finding;
+mod health;
 mod isolation;
 mod jobs;
 mod links;
@@ -19,6 +20,7 @@ mod references;
 mod retention;
 mod services;
 mod settings;
+mod sites;
 mod tls_profiles;
 mod weakest;
 

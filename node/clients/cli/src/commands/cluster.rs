@@ -1,4 +1,4 @@
-//! `quorate leave`, `remove`, `promote` and `demote`: the cluster and its nodes.
+//! `quorate leave`, `remove`, `promote`, `demote` and `hand-over`: the cluster and its nodes.
 
 use clap::Args;
 use quorate_api::{ClusterStatus, DrainStage, NodeRole, Tolerance, endpoints};
@@ -168,6 +168,32 @@ impl Demote {
         self.confirm.ask(&format!("Node {name} will no longer vote.{rest}"))?;
         api.order(endpoints::DEMOTE_NODE, &[&id.to_string()]).await?;
         context.done(format!("Node {name} is a replica."));
+        Ok(())
+    }
+}
+
+/// Make a voter the leader
+///
+/// You can run this on any node. The command is refused if the cluster would undo it, for example because the node is
+/// sick or much slower than another, or because another site is preferred. If it is interrupted, you can repeat it.
+#[derive(Debug, Args)]
+#[command(after_help = "\
+Example:
+  quorate hand-over ankara-2")]
+pub struct HandOver {
+    /// Name or ID of the node, as in `quorate status`
+    node: String,
+    #[command(flatten)]
+    at: Connection,
+}
+
+impl HandOver {
+    pub async fn perform(self, context: &Context) -> Done {
+        let api = self.at.api(context)?;
+        let status = api.ask(endpoints::SHOW_CLUSTER, &[]).await?;
+        let id = find(&status, &self.node)?;
+        api.order(endpoints::HAND_OVER_TO_NODE, &[&id.to_string()]).await?;
+        context.done(format!("Node {} is the leader.", Nodes::of(&api, &status).name(id)));
         Ok(())
     }
 }

@@ -9,6 +9,7 @@ pub fn collect(scrape: &mut Scrape, status: &RaftStatus) {
     leadership(scrape, status);
     log(scrape, status);
     members(scrape, status);
+    super::health::collect(scrape, status);
     links(scrape, status);
     machine(scrape, status);
     proposals(scrape, status);

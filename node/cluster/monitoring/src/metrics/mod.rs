@@ -5,6 +5,7 @@
 //! scrapes never see a partly filled metric, which would resolve an alert by mistake.
 
 mod consensus;
+mod health;
 mod isolation;
 mod node;
 mod risk;

@@ -17,6 +17,8 @@ pub struct NetworkStatus {
     pub in_conflict: Vec<NodeId>,
     /// Why members cannot commit: this node, and those that answer and have said so.
     pub blocked: BTreeMap<NodeId, super::Blocked>,
+    /// The measurements of this node, and of the members that answer.
+    pub health: BTreeMap<NodeId, super::MemberHealth>,
 }
 
 /// The link between two members.

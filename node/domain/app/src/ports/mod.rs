@@ -9,6 +9,7 @@ mod blocked;
 pub(crate) mod blocking;
 mod deps;
 mod directory;
+mod health;
 mod links;
 mod notifier;
 pub(crate) mod propose;
@@ -33,6 +34,7 @@ pub use directory::{
     Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, EntryQuery, ExaminedStep,
     FoundGroups, GroupQuery, ListedGroup, NoDirectories, NotChanged, People, Person,
 };
+pub use health::{Ailment, HandOverError, MemberHealth};
 pub use links::{LinkState, LinkTrouble, NetworkStatus, NodeLink};
 pub use notifier::{
     AccountChange, CustomTemplates, Delivery, GatewayRequest, GatewayStanding, Message, NewPlace, NoGateways, Notifier,
@@ -147,6 +149,15 @@ pub trait Replica: Send + Sync + 'static {
     /// # Errors
     /// [`DeadlineExceeded`] if no other node took over before the deadline.
     async fn hand_over(&self, deadline: Instant) -> Result<(), DeadlineExceeded>;
+
+    /// Makes a voter the leader, whichever node leads now. A replica without consensus, such as a filtered or staged
+    /// copy of the state, has no leader to ask.
+    ///
+    /// # Errors
+    /// [`HandOverError`].
+    async fn hand_over_to(&self, _node: NodeId, _deadline: Instant) -> Result<(), HandOverError> {
+        Err(HandOverError::NoLeader)
+    }
 }
 
 /// A command that was committed and applied.

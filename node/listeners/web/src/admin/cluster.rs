@@ -1,12 +1,17 @@
 //! The cluster and its nodes.
 
+use std::time::Duration;
+
 use quorate_api::{
-    AdmittedNode, ClusterStatus, LinkCondition, LinkStatus, NodeRole, NodeStatus, Nothing, ProblemKind, TimeAhead,
+    AdmittedNode, ClusterStatus, LinkCondition, LinkStatus, NodeHealth, NodeRole, NodeStatus, Nothing, ProblemKind,
+    TimeAhead,
 };
 use quorate_app::nodes::possibly_isolated;
-use quorate_app::{AuditGrowth, LinkState, LinkTrouble, Member, MemberKind, NodeLink, ProposeError};
+use quorate_app::{
+    AuditGrowth, HandOverError, LinkState, LinkTrouble, Member, MemberHealth, MemberKind, NodeLink, ProposeError,
+};
 use quorate_core::{Node, NodeId};
-use quorate_message::msg;
+use quorate_message::{Message, msg};
 use tokio::time::Instant;
 
 use super::configured::gateways;
@@ -37,6 +42,16 @@ pub(crate) async fn demote_node(call: Call<Nothing>) -> Answer<Nothing> {
     let node = call.site.administrator.cluster.find_node(call.name())?;
     call.site.nodes.demote(call.actor, node.id).await?;
     Ok(Reply::plain(Nothing))
+}
+
+pub(crate) async fn hand_over_to_node(call: Call<Nothing>) -> Answer<Nothing> {
+    let node = call.site.administrator.cluster.find_node(call.name())?;
+    match call.site.nodes.hand_over_to(call.actor, node.id, call.deadline).await {
+        Ok(()) => Ok(Reply::plain(Nothing)),
+        Err(HandOverError::NoLeader) => Err(Failure::new(ProblemKind::NoQuorum)),
+        Err(HandOverError::Unknown) => Err(Failure::new(ProblemKind::OutcomeUnknown).detail(msg::no_successor())),
+        Err(HandOverError::Refused(why)) => Err(Failure::conflict(msg::request_refused(Message::verbatim(why)))),
+    }
 }
 
 /// A node by number or name. A removed node has no record, but is still found so that its removal can be repeated.
@@ -103,7 +118,7 @@ async fn status(site: &Site) -> ClusterStatus {
         cloned_nodes: seen.network.cloned.iter().map(|id| id.0).collect(),
         blocked_nodes: seen.network.blocked.iter().map(blocked_node).collect(),
         nodes_in_conflict: seen.network.in_conflict.iter().map(|id| id.0).collect(),
-        nodes: seen.members.iter().map(|member| shape(member, seen.leader)).collect(),
+        nodes: seen.members.iter().map(|member| shape(member, &seen)).collect(),
         membership_changing: !seen.transition.is_empty(),
         isolation: isolation::own(site),
         possibly_isolated: absent.into_iter().map(isolation::isolated_node).collect(),
@@ -164,14 +179,14 @@ fn blocked_node((id, why): (&NodeId, &quorate_app::Blocked)) -> quorate_api::Blo
     }
 }
 
-fn shape(member: &Member, leader: Option<NodeId>) -> NodeStatus {
+fn shape(member: &Member, seen: &quorate_app::ClusterStatus) -> NodeStatus {
     NodeStatus {
         id: member.id.0,
         name: member.name.clone(),
         site: member.site.clone(),
         witness: member.witness,
         role: match member.kind {
-            MemberKind::Voter if leader == Some(member.id) => NodeRole::Leader,
+            MemberKind::Voter if seen.leader == Some(member.id) => NodeRole::Leader,
             MemberKind::Voter => NodeRole::Voter,
             MemberKind::Learner => NodeRole::Learner,
             MemberKind::Replica => NodeRole::Replica,
@@ -183,5 +198,17 @@ fn shape(member: &Member, leader: Option<NodeId>) -> NodeStatus {
         datagram_bytes: member.datagram_bytes,
         version: member.release.as_ref().map(|release| release.version.to_string()),
         lag: member.lag,
+        health: seen.network.health.get(&member.id).map(health),
+    }
+}
+
+fn health(health: &MemberHealth) -> NodeHealth {
+    let ms = |time: Duration| time.as_micros() as f64 / 1_000.0;
+    NodeHealth {
+        causes: health.ailments.iter().map(|it| it.into_str().to_owned()).collect(),
+        flush_ms: health.flush.map(ms),
+        pause_ms: health.pause.map(ms),
+        commit_ms: health.commit.map(ms),
+        clock_ahead_ms: health.clock_ahead_ms,
     }
 }

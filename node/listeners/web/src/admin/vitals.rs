@@ -116,6 +116,10 @@ fn node(surveyed: &Surveyed, since_ms: u64) -> Option<NodeVitals> {
         clock_ahead_ms: report.clock_ahead_ms,
         disk_failing: report.disk_failing,
         disk_free_bytes: report.disk_free_bytes,
+        pressure: report.pressure.map(|it| quorate_api::Pressure {
+            processor_percent: it.processor_percent,
+            memory_percent: it.memory_percent,
+        }),
         certificates: certificates.collect(),
         jobs: jobs.collect(),
         drops: drops.collect(),

@@ -26,6 +26,9 @@ pub fn text(status: &ClusterStatus) -> String {
         .column("NAME", |node| &node.name)
         .column("RADIUS, HTTPS, CLUSTER", addresses);
     text += &format!("\n\n{}", nodes.render("no nodes"));
+    if status.nodes.iter().any(|node| node.health.is_some()) {
+        text += &format!("\n\n{}", super::health::table(status));
+    }
     if !status.gateways.is_empty() {
         text += "\n\nMessage gateways, as seen from this node:\n";
         text += &gateway_table(&status.gateways);

@@ -1,6 +1,7 @@
 //! `quorate status`: the cluster as one node sees it, once or as a live view.
 
 mod details;
+mod health;
 mod network;
 mod overview;
 mod services;
@@ -24,6 +25,7 @@ use crate::{
     wrap::{prose, width_of},
 };
 
+pub use self::health::sicknesses;
 pub use self::network::{conflicts, describe_link};
 pub use self::overview::{hindrance, not_started};
 pub use self::services::ImpairedServer;

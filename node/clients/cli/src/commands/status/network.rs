@@ -10,7 +10,7 @@ pub fn links(status: &ClusterStatus) -> String {
         .column("LINK", |link| {
             format!("{} - {}", name(status, link.from), name(status, link.to))
         })
-        .column("ROUND TRIP", |link| shown_or(link.round_trip_ms.map(round_trip), "-"))
+        .column("ROUND TRIP", |link| shown_or(link.round_trip_ms.map(milliseconds), "-"))
         .column("LOSS", |link| {
             shown_or(link.loss_percent.map(|it| format!("{it:.1} %")), "-")
         })
@@ -30,7 +30,7 @@ pub fn describe_link(status: &ClusterStatus, link: &LinkStatus) -> String {
         name(status, link.from),
         name(status, link.to)
     );
-    let round_trip = round_trip(link.round_trip_ms.unwrap_or_default());
+    let round_trip = milliseconds(link.round_trip_ms.unwrap_or_default());
     let loss = link.loss_percent.unwrap_or_default();
     match link.condition {
         LinkCondition::Working => format!("{subject} has a round trip of {round_trip} and loses {loss:.1} %"),
@@ -78,7 +78,7 @@ pub fn warnings(status: &ClusterStatus) -> impl Iterator<Item = String> {
     conflicts.chain(links.map(|link| describe_link(status, link)))
 }
 
-fn round_trip(ms: f64) -> String {
+pub(super) fn milliseconds(ms: f64) -> String {
     match ms < 10.0 {
         true => format!("{ms:.1} ms"),
         false => format!("{ms:.0} ms"),

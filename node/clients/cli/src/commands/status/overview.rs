@@ -3,12 +3,15 @@
 use quorate_api::{AdmittedNode, NodeRole, NodeStatus, NodeVitals, RecentFailure, Resilience, Tolerance};
 use quorate_message::{counted, utc};
 
-use super::{View, cannot_commit, details, down_since, network, upkeep};
+use super::{View, cannot_commit, details, down_since, network, sicknesses, upkeep};
 use crate::{
     commands::{isolation, isolation_journal},
     limits::DAY_MS,
     output::{Table, duration, facts, shown_or},
 };
+
+pub(super) const DISK_FAILING: &str = "its disk is full or stalled";
+pub(super) const WRONG_CLOCK: &str = "its clock is wrong";
 
 pub fn text(view: &View, now_ms: u64) -> String {
     let status = &view.status;
@@ -32,7 +35,11 @@ pub fn text(view: &View, now_ms: u64) -> String {
         let trouble = down_since(node, now_ms).or_else(|| cannot_commit(status, node.id));
         let trouble = trouble.or_else(|| hindrance(node, report?).map(str::to_owned));
         let kind = if node.role == NodeRole::Replica { "replica " } else { "" };
-        head.extend(trouble.map(|trouble| ("WARNING", format!("{kind}{}: {trouble}", node.name))));
+        let mut causes = sicknesses(node, report);
+        causes.retain(|it| !it.repeats(trouble.as_deref().unwrap_or_default()));
+        for text in trouble.into_iter().chain(causes.into_iter().map(|it| it.text)) {
+            head.push(("WARNING", format!("{kind}{}: {text}", node.name)));
+        }
     }
     for node in &status.possibly_isolated {
         let (name, until) = (&node.name, utc(node.until_ms));
@@ -85,8 +92,8 @@ pub fn not_started(node: &AdmittedNode) -> String {
 /// What keeps a node that runs from its work.
 pub fn hindrance(node: &NodeStatus, report: &NodeVitals) -> Option<&'static str> {
     let causes = [
-        (report.disk_failing, "its disk is full or stalled"),
-        (!report.clock_in_time, "its clock is wrong"),
+        (report.disk_failing, DISK_FAILING),
+        (!report.clock_in_time, WRONG_CLOCK),
         (
             report.sealed && node.role == NodeRole::Replica,
             "is sealed or has missed a key rotation: quorate key status",
@@ -131,7 +138,7 @@ fn role(node: &NodeStatus) -> &'static str {
     }
 }
 
-fn offset(ms: i64) -> String {
+pub(super) fn offset(ms: i64) -> String {
     match ms.unsigned_abs() {
         ..1_000 => format!("{ms:+} ms"),
         _ => format!("{:+} s", ms / 1_000),

@@ -18,6 +18,7 @@ pub fn status(voters: u64) -> ClusterStatus {
         datagram_bytes: None,
         version: Some("0.2.0".into()),
         lag: None,
+        health: None,
     };
     ClusterStatus {
         cluster_id: "00".into(),
@@ -168,4 +169,47 @@ fn an_unknown_margin_is_shown_with_its_cause() {
         text.contains("unknown: a report is late") && !text.contains("no failure"),
         "{text}"
     );
+}
+
+#[test]
+fn each_cause_of_a_sick_node_is_named_once_even_without_its_report() {
+    let mut status = status(3);
+    for (node, causes) in status
+        .nodes
+        .iter_mut()
+        .zip(["wrong_clock starved", "slow_disk starved", "too_hot"])
+    {
+        node.health = Some(quorate_api::NodeHealth {
+            causes: causes.split(' ').map(str::to_owned).collect(),
+            flush_ms: Some(201.3),
+            pause_ms: Some(400.0),
+            ..Default::default()
+        });
+    }
+    let report = NodeVitals {
+        id: 1,
+        pressure: Some(quorate_api::Pressure {
+            processor_percent: 60,
+            memory_percent: 35,
+        }),
+        ..NodeVitals::default()
+    };
+    let vitals = Some(Vitals {
+        nodes: vec![report],
+        ..Vitals::default()
+    });
+    let text = text(&View { status, vitals }, 0);
+    let warnings = Vec::from_iter(
+        text.lines()
+            .filter_map(|line| Some(line.strip_prefix("WARNING")?.trim())),
+    );
+    let wanted = [
+        "n1: its clock is wrong",
+        "n1: is short of memory: it pauses for 400 ms",
+        "n2: its disk is slow: a flush takes 201 ms",
+        "n2: is short of processor time or memory: it pauses for 400 ms",
+        "n3: is sick: too_hot",
+    ];
+    assert_eq!(warnings, wanted);
+    assert!(text.contains("n2    201 ms  400 ms  -"), "{text}");
 }

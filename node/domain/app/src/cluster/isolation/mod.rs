@@ -340,6 +340,10 @@ impl Replica for Isolator {
     async fn hand_over(&self, deadline: Instant) -> Result<(), DeadlineExceeded> {
         self.deps.cluster.hand_over(deadline).await
     }
+
+    async fn hand_over_to(&self, node: NodeId, deadline: Instant) -> Result<(), crate::HandOverError> {
+        self.deps.cluster.hand_over_to(node, deadline).await
+    }
 }
 
 /// Like [`Replica::barrier`], but it also succeeds if this node serves the client in isolation.

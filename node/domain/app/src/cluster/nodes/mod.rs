@@ -159,6 +159,8 @@ pub struct Surveyed {
     pub report: Option<NodeReport>,
     /// Its own hash over the first [`Survey::records`] records; none if it does not have them all.
     pub head: Option<Head>,
+    /// Known from its probes, and so even if its report is late.
+    pub ailments: Vec<crate::Ailment>,
 }
 
 /// The result of comparing the members' audits.
@@ -286,6 +288,8 @@ impl Nodes {
         let mut asked = JoinSet::new();
         for mut member in status.members.iter().cloned() {
             let (this, committed) = (self.clone(), status.committed);
+            let health = status.network.health.get(&member.id);
+            let ailments = health.map(|it| it.ailments.clone()).unwrap_or_default();
             asked.spawn(async move {
                 let reported: Option<Reported> = match member.release {
                     Some(_) => this.ask(member.id, NodeRequest::Report(index, records), deadline).await,
@@ -294,7 +298,12 @@ impl Nodes {
                 member.lag = reported.as_ref().map(|it| committed.saturating_sub(it.applied));
                 let head = reported.as_ref().and_then(|it| it.head);
                 let report = reported.map(|it| it.report);
-                Surveyed { member, report, head }
+                Surveyed {
+                    member,
+                    report,
+                    head,
+                    ailments,
+                }
             });
         }
         let mut nodes = asked.join_all().await;

@@ -4,12 +4,12 @@
 //! then only in this node's log.
 
 use quorate_core::command::{Maintenance, NodeOrder};
-use quorate_core::{Actor, Level};
+use quorate_core::{Actor, Level, NodeId};
 use tokio::time::{Instant, timeout};
 
 use super::{Nodes, OrderError};
 use crate::limits;
-use crate::ports::DeadlineExceeded;
+use crate::ports::{DeadlineExceeded, HandOverError};
 
 impl Nodes {
     /// Begins a drain of this node, or undoes it. The caller has checked the actor's permission.
@@ -39,6 +39,25 @@ impl Nodes {
             self.record(actor, NodeOrder::HandOver).await;
         }
         self.replica.hand_over(deadline).await
+    }
+
+    /// Makes a voter the leader, whichever node leads now. The caller has checked the actor's permission.
+    ///
+    /// # Errors
+    /// [`HandOverError`]. The call can be repeated.
+    pub async fn hand_over_to(&self, actor: Actor, node: NodeId, deadline: Instant) -> Result<(), HandOverError> {
+        if let Some(leader) = self.replica.leader_id()
+            && leader != node
+        {
+            tracing::info!(
+                ?actor,
+                to = node.0,
+                "asking the leader to hand over at an administrator's request"
+            );
+            // As for any hand-over, the record names the node that is to give up leadership.
+            self.record_for(leader, actor, NodeOrder::HandOver).await;
+        }
+        self.replica.hand_over_to(node, deadline).await
     }
 
     pub(super) async fn obey_drain(&self, actor: Actor, draining: bool) -> Result<(), OrderError> {
@@ -71,10 +90,14 @@ impl Nodes {
     }
 
     async fn record(&self, actor: Actor, order: NodeOrder) {
+        self.record_for(self.replica.status().node, actor, order).await;
+    }
+
+    async fn record_for(&self, node: NodeId, actor: Actor, order: NodeOrder) {
         if self.replica.state().level() < Level::FOURTH {
             return;
         }
-        let recorded = self.maintain(actor, self.replica.status().node, Maintenance::Order(order));
+        let recorded = self.maintain(actor, node, Maintenance::Order(order));
         let patience = limits::ORDER_RECORD + 2 * self.replica.round_trip();
         if !matches!(timeout(patience, recorded).await, Ok(Ok(()))) {
             tracing::warn!(?actor, ?order, "the cluster did not confirm this order's audit record");

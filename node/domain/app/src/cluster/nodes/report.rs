@@ -35,6 +35,9 @@ pub struct NodeReport {
     pub disk_failing: bool,
     #[n(5)]
     pub disk_free_bytes: Option<u64>,
+    /// None unless it is starved and its kernel measures pressure. Earlier releases send none.
+    #[n(51)]
+    pub pressure: Option<Pressure>,
     /// Read it with [`Self::expiries`].
     #[n(41)]
     pub all_expiries: Option<Vec<Expiry>>,
@@ -131,6 +134,15 @@ impl NodeReport {
         self.numbered_jobs = Vec::from_iter(jobs.iter().filter_map(|it| Some((number(it)?, it.state.clone()))));
         self.named_jobs = Some(jobs);
     }
+}
+
+/// The share of the last ten seconds in which work waited for a resource, in percent.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+pub struct Pressure {
+    #[n(0)]
+    pub processor_percent: u8,
+    #[n(1)]
+    pub memory_percent: u8,
 }
 
 /// A section or key of the configuration file, with descriptions of its values.

@@ -31,6 +31,7 @@ pub(super) fn routes(routes: Routes) -> Routes {
         .page("/cluster/certificates", read, certificates::show)
         .page("/cluster/nodes/{node}", read, node::show)
         .change("/cluster/nodes/{node}/hand-over", manage, hand_over)
+        .change("/cluster/nodes/{node}/lead", manage, node::lead)
         .dangerous("/cluster/nodes/{node}/restart", manage, node::restart)
         .dangerous("/cluster/nodes/{node}/drain", manage, node::drain)
         .change("/cluster/nodes/{node}/undo-drain", manage, node::undo_drain)

@@ -26,6 +26,7 @@ pub(super) async fn show(visit: Visit) -> Outcome {
         .under(t("Cluster"), "/cluster")
         .lead(words::place(&survey, member))
         .badge(words::standing(node))
+        .action(Html::all(lead_button(&visit, &survey, node)))
         .action(Html::all(drain_button(&visit, &survey, node)))
         .action(Html::all(restart_button(&visit, &survey, node)))
         .action(Html::all(upgrade))
@@ -55,6 +56,20 @@ pub(crate) fn restart_button(visit: &Visit, survey: &Survey, node: &Surveyed) ->
     let button = Action::new(t("Restart"), words::address(&node.member) + "/restart");
     let is_offered = visit.may(Permission::ManageCluster) && node.report.is_some();
     is_offered.then(|| button.confirmed(question.with("node", &node.member.name)))
+}
+
+fn lead_button(visit: &Visit, survey: &Survey, node: &Surveyed) -> Option<Action> {
+    let member = &node.member;
+    let may_lead = member.kind == MemberKind::Voter && !member.witness && node.report.is_some();
+    let is_offered = may_lead && survey.status.leader != Some(member.id) && visit.may(Permission::ManageCluster);
+    is_offered.then(|| Action::new(t("Make leader"), words::address(member) + "/lead"))
+}
+
+pub(super) async fn lead(visit: Visit) -> Outcome {
+    let node = named(&visit)?;
+    visit.api_here(HAND_OVER_TO_NODE).call().await?;
+    let address = format!("/cluster?handed_ms={}", visit.reader.now_ms);
+    visit.done(&address, t("{node} is the leader").with("node", &node.name))
 }
 
 /// Not for the last node in service: behind a balancer, no one could reach the console to undo it.

@@ -2,7 +2,7 @@
 
 use quorate_app::jobs::Job;
 use quorate_app::nodes::{Connection, Heads, JobReport, JobState, Outlook, Survey, Surveyed};
-use quorate_app::{Member, MemberKind};
+use quorate_app::{Ailment, Member, MemberKind};
 
 use crate::objects::connections;
 use crate::prelude::*;
@@ -42,7 +42,7 @@ pub(crate) fn standing(node: &Surveyed) -> Badge {
             None => Badge(Tone::Bad, t("No response")),
         },
         _ if node.member.witness && trouble(node).is_none() => Badge(Tone::Good, t("Witness")),
-        (None, Some(_)) => Badge(Tone::Neutral, t("No report")),
+        (None, Some(_)) if node.ailments.is_empty() => Badge(Tone::Neutral, t("No report")),
         _ if trouble(node).is_some() => Badge(Tone::Warning, t("Needs attention")),
         _ => Badge(Tone::Good, t("Serving")),
     }
@@ -66,10 +66,10 @@ pub(crate) fn trouble(node: &Surveyed) -> Option<(Text, Text)> {
             },
             t("The other nodes are still serving logins. Check this node’s machine and network."),
         ),
-        None => (
+        None => sickness(node).unwrap_or((
             t("Node {node} has not reported its status"),
             t("It may be starting or very busy. Check again in a moment."),
-        ),
+        )),
         Some(report) if report.disk_failing => (
             t("The disk on {node} is full or stalled"),
             t("Free up space or repair the disk. The node then resumes automatically."),
@@ -78,17 +78,42 @@ pub(crate) fn trouble(node: &Surveyed) -> Option<(Text, Text)> {
             t("The clock on {node} is wrong"),
             t("Correct the clock. Until then, other nodes verify codes for this node."),
         ),
-        Some(report) if !report.serves && !node.member.witness => (
+        Some(report) if !report.serves && !node.member.witness => sickness(node).unwrap_or((
             t("Node {node} is not serving logins"),
             t("Run “quorate doctor” on that node."),
-        ),
+        )),
         Some(report) if report.draining => (
             t("Node {node} is out of service"),
             t("Load balancers skip this node. After maintenance, restart it or return it to service."),
         ),
-        _ => return None,
+        Some(_) => sickness(node)?,
     };
     Some((what.with("node", &node.member.name), remedy))
+}
+
+/// The first cause for which a node is sick, and the remedy.
+fn sickness(node: &Surveyed) -> Option<(Text, Text)> {
+    let check_line = t("Check its network connection, and look for other traffic on it.");
+    Some(match node.ailments.first()? {
+        Ailment::SlowDisk => (
+            t("The disk on {node} is slow"),
+            t("Take other load off the disk, or move the data to a local SSD."),
+        ),
+        Ailment::StalledDisk | Ailment::FullDisk => (
+            t("The disk on {node} is full or stalled"),
+            t("Free up space or repair the disk. The node then resumes automatically."),
+        ),
+        Ailment::SlowLine => (t("The network connection of {node} is slow"), check_line),
+        Ailment::LossyLine => (t("The network connection of {node} is losing packets"), check_line),
+        Ailment::WrongClock => (
+            t("The clock on {node} is wrong"),
+            t("Correct the clock. Until then, other nodes verify codes for this node."),
+        ),
+        Ailment::Starved => (
+            t("Node {node} is short of processor time or memory"),
+            t("Check the machine’s load and resource limits."),
+        ),
+    })
 }
 
 /// When the node's [`trouble`] started. For a node that is down, the sentence already says so.
