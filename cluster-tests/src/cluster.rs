@@ -11,7 +11,7 @@ use tempfile::TempDir;
 use crate::crowd::{Crowd, Login};
 use crate::faketime::{Clocks, FakeClock};
 use crate::wire::{Reply, Request};
-use crate::{Person, api::Api, disk::Disk, limits, node::Node, relay::Relay, users, wait};
+use crate::{Person, api::Api, disk::Disk, limits, node::Node, process, relay::Relay, users, wait};
 
 /// The shared secret of every RADIUS client in the tests.
 pub const SECRET: &str = "testing the cluster 123";
@@ -57,6 +57,8 @@ pub struct Environment {
     pub sections: String,
     /// The program that each node runs, if not the one under test.
     pub program: Option<PathBuf>,
+    /// Whether each node runs its own copy of that program, so that it shares no memory with the others.
+    pub own_programs: bool,
 }
 
 impl Environment {
@@ -190,6 +192,14 @@ impl Cluster {
         node.https_lines.clone_from(&self.ground.https);
         node.sections.clone_from(&self.ground.sections);
         node.program.clone_from(&self.ground.program);
+        if self.ground.own_programs {
+            let copy = node.home.join("quorate");
+            // A file that this process had open for writing could be inherited by a child, and then not be run.
+            process::copy_folder(&node.program.take().map_or_else(process::quorate, Ok)?, &copy)?;
+            // The kernel cannot evict pages that it has not written yet.
+            fs::File::open(&copy)?.sync_all()?;
+            node.program = Some(copy);
+        }
         node.write_config()?;
         Ok(node)
     }

@@ -53,6 +53,7 @@ pub mod released;
 pub mod risky_logins;
 pub mod rolling;
 pub mod rsyslog;
+pub mod sickness;
 pub mod trial;
 pub mod users;
 pub mod wait;

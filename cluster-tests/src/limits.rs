@@ -60,3 +60,11 @@ pub const SILENCE: Duration = Duration::from_secs(3);
 
 /// A reply is never sent later than 10 s after receipt, so after this time no more replies can arrive.
 pub const LAST_REPLY: Duration = Duration::from_secs(11);
+
+/// Between two sizes of a sickness that creeps in: longer than a helper process takes to start.
+pub const SICKNESS_STEP: Duration = Duration::from_millis(250);
+
+/// For a login after a failure that `status` had said the cluster survives, and how long the device waits for each
+/// answer. The guarantees state both.
+pub const LOGIN_AFTER_FAILURE: Duration = Duration::from_secs(60);
+pub const PATIENT_DEVICE: Duration = Duration::from_secs(10);

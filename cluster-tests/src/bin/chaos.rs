@@ -8,7 +8,7 @@ use cluster_tests::chaos::{self, Options};
 
 /// Drive a real cluster through random, overlapping faults
 ///
-/// Needs root, for network namespaces and FUSE. The exit code is 0 if everything passed.
+/// Needs root, for network namespaces, FUSE and control groups. The exit code is 0 if everything passed.
 #[derive(Parser)]
 #[command(name = "chaos")]
 struct Arguments {

@@ -8,6 +8,7 @@ use anyhow::Result;
 use rustix::process::Signal;
 use strum::IntoEnumIterator;
 
+use crate::sickness::{Dependency, Onset, SickNode, Sickness};
 use crate::{
     Cluster, bad_link::BadLink, dice::Dice, disk::Health, faketime::Clocks, namespaces::Network, node::Node, process,
     relay::Conditions,
@@ -23,6 +24,8 @@ pub enum Kind {
     Mute,
     OneWay,
     Delay,
+    SlowLine,
+    LossyLine,
     Shuffle,
     Loss,
     Line(BadLink),
@@ -34,6 +37,8 @@ pub enum Kind {
     FlippedBits,
     WallClock,
     AllClocks,
+    Processor,
+    Memory,
 }
 
 impl Kind {
@@ -53,6 +58,8 @@ impl Kind {
             Self::Mute => "a firewall: nothing that one node sends arrives",
             Self::OneWay => "one link dead in one direction",
             Self::Delay => "one link slow and uneven",
+            Self::SlowLine => "one node's line slow",
+            Self::LossyLine => "one node's line loses datagrams",
             Self::Shuffle => "all links: datagrams duplicated and reordered",
             Self::Loss => "all links: datagrams lost",
             Self::Line(bad) => bad.words(),
@@ -62,8 +69,10 @@ impl Kind {
             Self::FailingSync => "a disk whose syncs fail and lose the data",
             Self::FailingWrite => "a disk whose writes fail",
             Self::FlippedBits => "a restart from a disk that flips bits",
-            Self::WallClock => "a wall clock that jumps",
+            Self::WallClock => "a wall clock that jumps or drifts",
             Self::AllClocks => "wall and monotonic clock jump",
+            Self::Processor => "a limit on processor time",
+            Self::Memory => "a limit on memory",
         }
     }
 }
@@ -74,6 +83,8 @@ pub struct Active {
     kind: Kind,
     node: usize,
     other: usize,
+    /// For the kinds whose sizes come from the table of sicknesses.
+    sick: Option<SickNode>,
 }
 
 /// Begins a fault of this kind somewhere, unless it would have no effect there.
@@ -88,21 +99,20 @@ pub fn begin(
     let draw = |dice: &mut Dice, below: u64| usize::try_from(dice.of(0..below)).expect("invariant: a handful of nodes");
     let node = draw(dice, nodes);
     let other = (node + 1 + draw(dice, nodes - 1)) % cluster.nodes.len();
-    let fault = Active {
+    let mut fault = Active {
         ends: Instant::now() + lasts,
         kind,
         node,
         other,
+        sick: None,
     };
     let began = fault.begin(cluster, network, dice)?;
     Ok(began.then_some(fault))
 }
 
 impl Active {
-    fn begin(&self, cluster: &mut Cluster, network: &Network, dice: &mut Dice) -> Result<bool> {
+    fn begin(&mut self, cluster: &mut Cluster, network: &Network, dice: &mut Dice) -> Result<bool> {
         let node = &mut cluster.nodes[self.node];
-        let hour = Duration::from_secs(3600);
-        let by = Duration::from_secs(dice.of(10..hour.as_secs()));
         match self.kind {
             Kind::PowerCutOfAll => {
                 let mut cut = false;
@@ -117,14 +127,19 @@ impl Active {
             Kind::Shuffle => cluster.relay()?.set_all(shuffled()),
             Kind::Loss => cluster.relay()?.set_all(lossy()),
             Kind::Line(bad) => bad.begin(cluster.relay()?, self.node, cluster.nodes.len(), dice),
-            Kind::WallClock if dice.once_in(2) => node.clock()?.behind(by)?,
-            Kind::WallClock => node.clock()?.ahead(by)?,
+            Kind::SlowLine => self.sicken(Dependency::LineDelay, cluster, dice)?,
+            Kind::LossyLine => self.sicken(Dependency::LineLoss, cluster, dice)?,
+            Kind::WallClock | Kind::AllClocks if !node.clock()?.is_right() => return Ok(false),
+            Kind::WallClock if dice.once_in(2) => self.sicken(Dependency::ClockBehind, cluster, dice)?,
+            Kind::WallClock => self.sicken(Dependency::ClockAhead, cluster, dice)?,
             _ if !node.is_running() => return Ok(false),
             Kind::Kill => node.kill()?,
             Kind::PowerCut => return cut_power(node),
             // Without waiting: a process whose main thread is in a stalled sync stops only when that returns.
             Kind::Pause => process::signal(node.pid()?, Signal::STOP)?,
-            Kind::SlowDisk => node.disk()?.set(Health::Slow(Duration::from_millis(dice.of(5..200)))),
+            Kind::SlowDisk => self.sicken(Dependency::Disk, cluster, dice)?,
+            Kind::Processor => self.sicken(Dependency::Processor, cluster, dice)?,
+            Kind::Memory => self.sicken(Dependency::Memory, cluster, dice)?,
             Kind::StalledDisk => node.disk()?.set(Health::Stalled),
             Kind::FullDisk => node.disk()?.set(Health::Full),
             Kind::FailingSync => node.disk()?.set(Health::FailsToSync),
@@ -136,10 +151,33 @@ impl Active {
             }
             // A monotonic clock never goes back, so this one can only jump ahead, and stays there until the process is
             // restarted.
-            Kind::AllClocks if node.clock()?.shifts(Clocks::All) => node.clock()?.ahead(by)?,
+            Kind::AllClocks if node.clock()?.shifts(Clocks::All) => {
+                self.sicken(Dependency::ClockAhead, cluster, dice)?
+            }
             Kind::AllClocks => return Ok(false),
         }
         Ok(true)
+    }
+
+    fn sicken(&mut self, of: Dependency, cluster: &Cluster, dice: &mut Dice) -> Result<()> {
+        let mut sickness = Sickness::draw(of, || dice.draw());
+        let lasts = self.ends.saturating_duration_since(Instant::now());
+        let is_clock = matches!(of, Dependency::ClockAhead | Dependency::ClockBehind);
+        sickness.onset = match sickness.onset {
+            // A monotonic clock must not go back while the process runs.
+            _ if is_clock && cluster.nodes[self.node].clock()?.shifts(Clocks::All) => Onset::Sudden,
+            // Faults are shorter here than the onsets of the table.
+            Onset::Creeping(_) => Onset::Creeping(lasts / 2),
+            Onset::Recurring(_) => Onset::Recurring((lasts / 3).max(crate::limits::SICKNESS_STEP)),
+            Onset::Sudden => Onset::Sudden,
+        };
+        self.sick = Some(SickNode::start(cluster, self.node, sickness)?);
+        Ok(())
+    }
+
+    /// Gives a sickness its present size.
+    pub fn advance(&mut self, cluster: &Cluster) -> Result<()> {
+        self.sick.as_mut().map_or(Ok(()), |sick| sick.advance(cluster))
     }
 
     /// Ends the fault, whatever else has happened to the node since.
@@ -149,9 +187,13 @@ impl Active {
             Kind::Mute => network.reconnect()?,
             Kind::OneWay | Kind::Delay => cluster.relay()?.set(self.node, self.other, Conditions::default()),
             Kind::Shuffle | Kind::Loss => cluster.relay()?.clear(),
-            Kind::Line(_) => cluster
-                .relay()?
-                .set_around(self.node, cluster.nodes.len(), Conditions::default()),
+            // Their limits end when they are dropped.
+            Kind::Processor | Kind::Memory => {}
+            Kind::Line(_) | Kind::SlowLine | Kind::LossyLine => {
+                cluster
+                    .relay()?
+                    .set_around(self.node, cluster.nodes.len(), Conditions::default())
+            }
             Kind::Kill | Kind::PowerCut => start_if_down(&mut cluster.nodes[self.node])?,
             Kind::Pause => {
                 if cluster.nodes[self.node].is_running() {

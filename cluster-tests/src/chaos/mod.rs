@@ -6,6 +6,9 @@
 //! Nothing else helps the cluster: it must recover before the next storm. All the time, a contested load and an
 //! administrator are at work; at the end, [`trial`] checks the results.
 //!
+//! Slow disks and lines, wrong clocks, and limits on processor and memory take their sizes from the table of
+//! [`sickness`](crate::sickness)es.
+//!
 //! The seed decides which faults occur, where and for how long. The timing depends on the machine, so a run cannot be
 //! repeated exactly. Needs root.
 
@@ -96,6 +99,7 @@ pub fn run(options: Options) -> Result<Report> {
 fn build(network: &Network, options: Options) -> Result<Cluster> {
     let mut cluster = Cluster::empty(Network::SOURCES)?;
     cluster.ground.disks = true;
+    cluster.ground.own_programs = true;
     cluster.ground.relay = Some(Relay::start(options.nodes, Network::SOURCES.gateway, options.seed)?);
     for machine in 0..options.nodes {
         // On every other node, the monotonic clock can be shifted as well.
@@ -153,11 +157,10 @@ impl Storms<'_> {
                 self.summary.overlap = self.summary.overlap.max(active.len());
             }
             while let Some(first) = soonest(&active).filter(|at| active[*at].ends <= next) {
-                let ending = active.swap_remove(first);
-                std::thread::sleep(ending.ends.saturating_duration_since(Instant::now()));
-                ending.end(cluster, self.network)?;
+                advance_until(active[first].ends, &mut active, cluster)?;
+                active.swap_remove(first).end(cluster, self.network)?;
             }
-            std::thread::sleep(next.saturating_duration_since(Instant::now()));
+            advance_until(next, &mut active, cluster)?;
         }
         active
             .into_iter()
@@ -192,6 +195,15 @@ impl Storms<'_> {
     fn millis(&mut self, range: std::ops::Range<u64>) -> Duration {
         Duration::from_millis(self.dice.of(range))
     }
+}
+
+/// Lets sicknesses creep in, or come and go.
+fn advance_until(until: Instant, active: &mut [Active], cluster: &Cluster) -> Result<()> {
+    while let Some(left) = until.checked_duration_since(Instant::now()) {
+        std::thread::sleep(left.min(crate::limits::SICKNESS_STEP));
+        active.iter_mut().try_for_each(|fault| fault.advance(cluster))?;
+    }
+    Ok(())
 }
 
 fn soonest(active: &[Active]) -> Option<usize> {

@@ -136,6 +136,14 @@ impl Disk {
         self.shared.changed.notify_all();
     }
 
+    /// Makes later syncs take this long. Those that are delayed already stay so, unless the time is zero.
+    pub fn delay_syncs(&self, by: Duration) {
+        if by.is_zero() {
+            return self.set(Health::Well);
+        }
+        self.shared.lock().health = Health::Slow(by);
+    }
+
     /// Resizes the disk so that this many bytes are free.
     pub fn leave_free(&self, bytes: u64) {
         let mut state = self.shared.lock();
