@@ -47,7 +47,14 @@ pub fn a_follower_has_the_leader_hand_over(browser: &Browser, company: &mut Comp
         heads.len() == 3 && heads.iter().all(|head| *head == heads[0]),
         "{heads:?}"
     );
-    browser.picture("cluster")
+    browser.picture("cluster")?;
+
+    let previous = &cluster.nodes[leader];
+    browser.open(&company.url((leader + 1) % 3, &format!("/cluster/nodes/{}", previous.id()?)))?;
+    browser.click("Make leader")?;
+    browser.see(&format!("{} is the leader", previous.name))?;
+    ensure!(cluster.leader()? == leader, "the chosen node does not lead");
+    Ok(())
 }
 
 /// A number below a million, as English pages write it.

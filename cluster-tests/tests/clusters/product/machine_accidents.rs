@@ -144,6 +144,11 @@ fn a_cluster_whose_nodes_all_have_new_addresses_comes_back() {
                 address.set_ip(moved);
             }
         }
+        cluster.nodes[0].write_config()?;
+        cluster.nodes[0].start()?;
+        super::doctor::names(&cluster.nodes[0], "cluster", "no quorum", "cluster.peer_addresses")?;
+        super::doctor::names(&cluster.nodes[0], "member", "n2: down", "cluster.peer_addresses")?;
+        cluster.nodes[0].kill()?;
         let peers = Vec::from_iter(
             cluster
                 .nodes

@@ -47,6 +47,7 @@ mod replies;
 pub mod role_mappings;
 mod scopes;
 pub mod sent_codes;
+mod sick_clock;
 mod switches;
 mod syslog;
 mod texts;

@@ -3,4 +3,5 @@
 pub mod balancers;
 mod fault_disk;
 mod fault_network;
+mod sick_machine;
 mod sites;
