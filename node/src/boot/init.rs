@@ -195,7 +195,8 @@ async fn found(
 }
 
 async fn record(history: &SampleHistory, config: &Config, stack: &Stack, keys: Arc<KeyRing>) -> Result<(), BootError> {
-    let (deps, ..) = ports::connect(config, stack, keys, history.clock.clone(), ports::accounts(stack))?;
+    let (accounts, detours) = (ports::accounts(stack), ports::detours(stack, Arc::default()));
+    let (deps, ..) = ports::connect(config, stack, keys, history.clock.clone(), accounts, &detours)?;
     history.record(deps).await.map_err(BootError::State)
 }
 

@@ -6,9 +6,10 @@ use quorate_adapters::accounts::Accounts;
 use quorate_adapters::directories::LdapDirectories;
 use quorate_adapters::gateways::Gateways;
 use quorate_adapters::web_push::PushServices;
+use quorate_app::detours::Detours;
 use quorate_app::isolation::{Isolator, IsolatorDeps};
 use quorate_app::nodes::AccountPeers;
-use quorate_app::{Clock, Deps, Geography, HashQueue, Turns, WatchedDirectories};
+use quorate_app::{Clock, Deps, Drain, Geography, HashQueue, Turns, WatchedDirectories};
 use quorate_core::NodeId;
 use quorate_member::SystemEntropy;
 use quorate_replica::DiskJournal;
@@ -27,6 +28,7 @@ pub(super) fn connect(
     keys: Arc<KeyRing>,
     clock: Arc<dyn Clock>,
     accounts: Arc<Accounts>,
+    detours: &Arc<Detours>,
 ) -> Result<(Deps, Arc<Gateways>, Arc<Isolator>), BootError> {
     let node = NodeId(stack.data_dir.identity().node_id);
     let journal_dir = stack.data_dir.journal_dir();
@@ -41,7 +43,7 @@ pub(super) fn connect(
     .map_err(BootError::file("read", &journal_dir))?;
     let turns = Turns::new(isolator.clone(), Arc::new(SystemEntropy), node);
     let push = PushServices::new(stack.settings.live(Sources::web_push), clock.clone());
-    let gateways = Arc::new(Gateways::new(keys.clone(), turns, push, accounts.clone()));
+    let gateways = Gateways::new(keys.clone(), turns, push, accounts.clone(), detours);
     let directories = LdapDirectories::new(keys.clone(), stack.replica.clone(), config.node.name.clone(), accounts);
     let deps = Deps {
         replica: stack.replica.clone(),
@@ -49,7 +51,7 @@ pub(super) fn connect(
         clock,
         entropy: Arc::new(SystemEntropy),
         notifier: gateways.clone(),
-        directories: Arc::new(WatchedDirectories::new(Arc::new(directories))),
+        directories: Arc::new(WatchedDirectories::new(Arc::new(directories), detours)),
         geography: Geography::new(stack.replica.clone()),
         keys,
         node,
@@ -63,4 +65,9 @@ pub(super) fn accounts(stack: &Stack) -> Arc<Accounts> {
         replica: stack.replica.clone(),
         peers: stack.replica.clone(),
     }))
+}
+
+/// This node's routes to outside services, and those of its peers.
+pub(super) fn detours(stack: &Stack, drain: Arc<Drain>) -> Arc<Detours> {
+    Detours::new(stack.replica.clone(), stack.replica.clone(), drain)
 }

@@ -123,6 +123,7 @@ mod tests {
             for topic in [
                 Topic::Segment,
                 Topic::Login,
+                Topic::Detour,
                 Topic::Certificate,
                 Topic::Import,
                 Topic::Keys,

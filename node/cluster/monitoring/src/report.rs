@@ -57,6 +57,7 @@ pub struct Process {
     pub list_downloader: ListDownloader,
     pub tested_receivers: TestedReceivers,
     pub accounts: Arc<Accounts>,
+    pub detours: Arc<quorate_app::detours::Detours>,
     pub onsets: Onsets,
     pub syslog: Servers,
     pub drain: Arc<Drain>,

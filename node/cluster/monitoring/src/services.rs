@@ -40,6 +40,16 @@ impl Process {
     }
 
     fn services_of(&self, kind: ServiceKind) -> Vec<Service> {
+        let mut services = self.on_own_route(kind);
+        for detour in self.detours.own().iter().filter(|it| it.kind == kind) {
+            if let Some(service) = services.iter_mut().find(|it| it.name == detour.name) {
+                service.note_detour(detour);
+            }
+        }
+        services
+    }
+
+    fn on_own_route(&self, kind: ServiceKind) -> Vec<Service> {
         let single = |server: Connection| Service::new(kind, &server.name).with(vec![server], false);
         match kind {
             // A witness or a sealed node cannot decrypt their settings, and does not use them.

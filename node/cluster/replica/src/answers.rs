@@ -1,15 +1,18 @@
-//! Requests between nodes besides consensus: for audit segments, to judge a login, and for reports. The first byte says
-//! which.
+//! Requests between nodes besides consensus: for audit segments, to judge a login, for detours, and for reports. The
+//! first byte says which.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
 use async_trait::async_trait;
-use bytes::{BufMut, Bytes, BytesMut};
+use bytes::Bytes;
 use parking_lot::Mutex;
 use quorate_app::Authenticator;
+use quorate_app::detours::Detours;
 use quorate_app::nodes::Nodes;
+use quorate_core::NodeId;
 use quorate_raft::PeerService;
+use zeroize::Zeroizing;
 
 use crate::archive::Archive;
 use crate::peer::SegmentService;
@@ -34,15 +37,14 @@ pub enum Topic {
     FirstKept = 21,
     /// A packet of an EAP conversation that the other node owns.
     Eap = 79,
+    /// Work at an outside service that the other node cannot reach.
+    Detour = 80,
 }
 
 impl Topic {
-    /// Encodes a request.
+    /// Encodes a request. It may have a password in it, so it is wiped after it was sent.
     pub fn question(self, about: &[u8]) -> Bytes {
-        let mut bytes = BytesMut::with_capacity(1 + about.len());
-        bytes.put_u8(self as u8);
-        bytes.put_slice(about);
-        bytes.freeze()
+        Bytes::from_owner(Zeroizing::new([&[self as u8], about].concat()))
     }
 }
 
@@ -71,6 +73,11 @@ impl PeerAnswers {
     /// From now on, this node reports on itself and takes orders.
     pub fn report_with(&self, nodes: Arc<Nodes>) {
         self.serve(Topic::Node, Arc::new(NodeService(nodes)));
+    }
+
+    /// From now on, this node uses outside services for nodes that cannot reach them.
+    pub fn help_with(&self, detours: Arc<Detours>) {
+        self.serve(Topic::Detour, Arc::new(DetourService(detours)));
     }
 
     /// From now on, logins that other nodes pass on are judged too.
@@ -108,5 +115,14 @@ struct NodeService(Arc<Nodes>);
 impl PeerService for NodeService {
     async fn answer(&self, _from: u64, request: Bytes) -> Bytes {
         self.0.answer(&request).await.into()
+    }
+}
+
+struct DetourService(Arc<Detours>);
+
+#[async_trait]
+impl PeerService for DetourService {
+    async fn answer(&self, from: u64, request: Bytes) -> Bytes {
+        Bytes::from_owner(self.0.answer(NodeId(from), &request).await.0)
     }
 }

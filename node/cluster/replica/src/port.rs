@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use bytes::Bytes;
+use quorate_app::detours::{Forwarding, Wiped};
 use quorate_app::nodes::Peers;
 use quorate_app::{
     Blocked, ClockStatus, ClusterStatus, CommitStatus, DeadlineExceeded, DiskStatus, HandOverError, LinkState, Member,
@@ -167,7 +168,7 @@ impl Replica for ClusterReplica {
 
     /// Asks one peer after the other. A login that two nodes judge still gets only one verdict.
     async fn pass_on(&self, login: Zeroizing<Vec<u8>>, deadline: Instant) -> Option<Vec<u8>> {
-        for peer in self.raft.peers_in_time() {
+        for NodeId(peer) in self.peers() {
             let patience = deadline.min(Instant::now() + Duration::from_millis(PASSED_LOGIN_MS));
             let question = Topic::Login.question(&login);
             match self.raft.ask(peer, question, patience).await {
@@ -212,6 +213,27 @@ impl Peers for ClusterReplica {
     async fn ask(&self, node: NodeId, question: &[u8], deadline: Instant) -> Option<Vec<u8>> {
         let answer = self.raft.ask(node.0, Topic::Node.question(question), deadline).await;
         answer.map(Vec::from)
+    }
+}
+
+#[async_trait]
+impl Forwarding for ClusterReplica {
+    fn peers(&self) -> Vec<NodeId> {
+        let (state, peers) = (self.published.state(), self.raft.peers_in_time());
+        // What is passed on has passwords in it, which only a full node may see.
+        peers
+            .into_iter()
+            .map(NodeId)
+            .filter(|peer| state.is_full_node(*peer))
+            .collect()
+    }
+
+    async fn forward(&self, peer: NodeId, question: &[u8], deadline: Instant) -> Option<Wiped> {
+        let answer = self
+            .raft
+            .ask(peer.0, Topic::Detour.question(question), deadline)
+            .await?;
+        Some(Wiped(Zeroizing::new(answer.into())))
     }
 }
 

@@ -77,7 +77,7 @@ pub(crate) struct ActiveGateway {
     pub(crate) health: Arc<GatewayHealth>,
     pub(crate) account: Arc<Account>,
     console: ConsoleWriter,
-    turnstile: Option<Arc<dyn Turnstile>>,
+    pub(crate) turnstile: Option<Arc<dyn Turnstile>>,
 }
 
 /// What to do after a gateway was tried.

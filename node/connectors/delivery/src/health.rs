@@ -17,7 +17,7 @@ use tokio::time::Instant;
 
 use crate::{
     attempt::{Blame, Outcome, Step, StepName},
-    limits::{FAILURES_BEFORE_BACKOFF, REFUSED_PEOPLE},
+    limits::{FAILURES_BEFORE_BACKOFF, REFUSED_PEOPLE, SLOW_GATEWAY},
     message::Recipient,
 };
 
@@ -140,6 +140,22 @@ impl GatewayHealth {
     pub(crate) fn is_recheck_due(&self, at: usize, now: Instant) -> bool {
         let mut state = self.state.lock();
         is_recheckable(state.server(at)) && !state.server(at).is_paused(now.into_std(), true)
+    }
+
+    /// What a probe cannot see: how long recent messages took if they were very slow. `None` if the last one broke off
+    /// after it was offered.
+    pub(crate) fn delay_of_messages(&self, at: usize, now: Instant) -> Option<Duration> {
+        let (mut state, now) = (self.state.lock(), now.into_std());
+        let server = state.server(at);
+        if let Some(outage) = server.outage()
+            && outage.fault == Fault::Server
+            && !outage.reason.is_recheckable
+            && now < outage.last + LONGEST_PAUSE
+        {
+            return None;
+        }
+        let slowness = server.recent_slowness(now).filter(|took| *took >= SLOW_GATEWAY);
+        Some(slowness.unwrap_or_default())
     }
 
     /// A message that was refused in the meantime says more than the probe.

@@ -59,6 +59,7 @@ pub use gateway::ConsoleWriter;
 pub use health::{Counters, GatewayStatus};
 pub use layout::{Layout, Logo};
 pub use message::{Channel, Message, MessageError, Recipient};
+pub use probe::Probed;
 pub use quorate_address::{MailAddress, Phone};
 pub use routes::{Routes, ServerTest};
 pub use secret::Secret;

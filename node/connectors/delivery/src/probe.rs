@@ -1,9 +1,10 @@
-//! Tries a gateway without sending a message: to test new settings, and to find out whether a failure has ended.
+//! Tries a gateway without sending a message: to test new settings, to find out whether a failure has ended, and to
+//! compare the routes of several nodes.
 //!
 //! A probe takes every step that comes before a message. It says nothing about a gateway that refuses the message
 //! itself, for example because it has no credit left. An HTTP gateway gets no request, because any might send one.
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 use quorate_outbound::Account;
 use tokio::time::{Instant, timeout_at};
@@ -15,7 +16,17 @@ use crate::{
     mask::Mask,
     problem::Checker,
     settings::Gateway,
+    turnstile::{Entry, Turn},
 };
+
+/// The way from this node to the first server of a gateway that answers.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Probed {
+    /// It takes this long.
+    Answers(Duration),
+    /// No server answers.
+    Fails,
+}
 
 impl Gateway {
     /// Connects and logs in to each SMTP server, and returns its `host:port` with the steps. Other kinds of gateway
@@ -34,6 +45,38 @@ impl Gateway {
 }
 
 impl ActiveGateway {
+    /// See [`crate::Routes::probe`].
+    pub(crate) async fn probe(&self, start_by: Instant, patience: Duration) -> Option<Probed> {
+        let Ok(engine) = &self.engine else {
+            return Some(Probed::Fails);
+        };
+        let _turn = match &self.turnstile {
+            None => Turn::unlimited(),
+            Some(turnstile) => match turnstile.enter(&self.settings.name, patience, start_by).await {
+                Entry::Granted(turn) => turn,
+                Entry::Taken | Entry::Unanswered => return None,
+            },
+        };
+        let deadline = Instant::now() + patience;
+        let mut servers = Vec::from_iter(self.servers.iter().enumerate());
+        servers.sort_by_cached_key(|(at, _)| self.health.rank(*at, Instant::now()));
+        for (place, &(at, server)) in servers.iter().enumerate() {
+            let began = Instant::now();
+            let Some(delay) = self.health.delay_of_messages(at, began) else {
+                continue;
+            };
+            if self.account.check_pause(server).is_err() {
+                continue;
+            }
+            let share = deadline.saturating_duration_since(began) / (servers.len() - place) as u32;
+            let account = Some((Arc::clone(&self.account), server.clone()));
+            if engine.probe(at, began + share, account).await.1.is_none() {
+                return Some(Probed::Answers(began.elapsed().max(delay)));
+            }
+        }
+        Some(Probed::Fails)
+    }
+
     /// Ends the failure of each server that passes a probe.
     pub(crate) async fn recheck(&self) {
         let Ok(engine) = &self.engine else { return };

@@ -11,7 +11,7 @@
 //! - Health and rate limits are per node. If several nodes send, the provider sees the sum. Only a [`Turnstile`] counts
 //!   the messages of all nodes.
 
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 use quorate_message::{FieldError, msg};
 use quorate_outbound::{Account, LoginResult};
@@ -23,6 +23,7 @@ use crate::{
     health::GatewayStatus,
     limits::{GATEWAYS, SLOW_GATEWAY},
     message::Message,
+    probe::Probed,
     problem::Checker,
     settings::Gateway,
     turnstile::Turnstile,
@@ -151,6 +152,17 @@ impl Routes {
         for gateway in self.gateways.iter().filter(|it| it.settings.enabled) {
             gateway.recheck().await;
         }
+    }
+
+    /// Tests the way to a gateway without sending a message. `None` if there is no such gateway, or if it is too busy
+    /// for the test to start by `start_by`.
+    pub async fn probe(&self, gateway: &str, start_by: Instant, patience: Duration) -> Option<Probed> {
+        self.find(gateway)?.probe(start_by, patience).await
+    }
+
+    /// The names of the gateways for `message`, in the order in which they are tried.
+    pub fn serving(&self, message: &Message) -> impl Iterator<Item = &str> {
+        self.order(message).into_iter().map(|it| it.settings.name.as_str())
     }
 
     /// Lets the next message or recheck try a gateway, because it has passed a test on another node.

@@ -12,8 +12,10 @@ use std::{
         Arc,
         atomic::{AtomicBool, AtomicUsize, Ordering},
     },
+    time::Duration,
 };
 
+use futures_util::stream::{FuturesUnordered, StreamExt};
 use quorate_outbound::{Account, BoxStream, LoginResult, Tls};
 use tokio::{
     net::TcpStream,
@@ -194,6 +196,21 @@ impl Endpoints {
                 let _ = attempt.run_as_referred(&log_in).await;
             }
         }
+    }
+
+    /// How long the fastest controller takes to accept a connection and answer a request. It sends no password, waits
+    /// in no queue, and leaves the controllers' health as it is.
+    pub(crate) async fn probe(&self, deadline: Instant) -> Option<Duration> {
+        let began = Instant::now();
+        let probe =
+            |attempt: Attempt| async move { attempt.fresh().await.ok()?.answers_by(deadline).await.then_some(()) };
+        let mut probes = FuturesUnordered::from_iter(self.all.iter().map(|it| probe(self.attempt(it, deadline))));
+        while let Some(answered) = timeout_at(deadline, probes.next()).await.ok()? {
+            if answered.is_some() {
+                return Some(began.elapsed());
+            }
+        }
+        None
     }
 
     /// Reads the controllers' certificates from time to time, because logins do not connect to a standby.

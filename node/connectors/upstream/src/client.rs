@@ -4,7 +4,9 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::stream::{FuturesUnordered, StreamExt};
 use parking_lot::Mutex;
+use quorate_app::detours::{Connector, Detours, RouteHealth};
 use quorate_app::nodes::Connection;
 use quorate_app::{Replica, TlsProfiles, upstream_secret};
 use quorate_core::{Revision, State, Upstream, UpstreamId};
@@ -19,6 +21,7 @@ use crate::{Metrics, SendError};
 /// This node's client for all upstreams.
 pub struct UpstreamClient {
     replica: Arc<dyn Replica>,
+    pub(crate) detours: Arc<Detours>,
     keys: Arc<KeyRing>,
     profiles: TlsProfiles,
     metrics: Metrics,
@@ -29,7 +32,7 @@ pub struct UpstreamClient {
 pub struct Answered {
     pub reply: ReceivedReply,
     /// The server's position in the upstream, as it is written in a State.
-    server: u8,
+    pub(crate) server: u8,
 }
 
 /// The servers of an upstream. A change to the upstream or its TLS profile replaces them, and so their connections.
@@ -57,21 +60,21 @@ fn letter(position: u8) -> u8 {
 }
 
 impl UpstreamClient {
-    pub fn new(replica: Arc<dyn Replica>, keys: Arc<KeyRing>, metrics: Metrics) -> Self {
-        Self {
+    pub fn new(replica: Arc<dyn Replica>, detours: &Arc<Detours>, keys: Arc<KeyRing>, metrics: Metrics) -> Arc<Self> {
+        let client = Arc::new(Self {
             replica,
+            detours: detours.clone(),
             profiles: TlsProfiles::new(Arc::clone(&keys)),
             keys,
             metrics,
             groups: Mutex::default(),
-        }
+        });
+        detours.connect(Connector::Upstreams, &client);
+        client
     }
 
-    /// Sends an Access-Request that has no State. With an [`Answered::conversation`], only its server gets it.
-    ///
-    /// # Errors
-    /// The [`SendError`] of the last server that was tried.
-    pub async fn ask(
+    /// [`Self::ask`] on this node's own route.
+    pub(crate) async fn ask_here(
         &self,
         upstream: &Upstream,
         mut request: Request,
@@ -113,6 +116,23 @@ impl UpstreamClient {
             }
         }
         Err(failure)
+    }
+
+    /// The best route to any server. `None` if this node cannot use the upstream's secret or TLS profile.
+    pub(crate) async fn probe_servers(&self, upstream: &Upstream, deadline: Instant) -> Option<RouteHealth> {
+        let group = self.group(upstream)?;
+        let mut probes =
+            FuturesUnordered::from_iter(group.servers.iter().map(|it| it.probe(&group.transport, deadline)));
+        let mut best = RouteHealth::Fails;
+        while let Some(health) = probes.next().await {
+            best = match (best, health) {
+                (_, RouteHealth::Answers(_)) => return Some(health),
+                (RouteHealth::Presumed(one), RouteHealth::Presumed(other)) => RouteHealth::Presumed(one.min(other)),
+                (RouteHealth::Presumed(_), _) | (_, RouteHealth::Fails) => best,
+                _ => health,
+            };
+        }
+        Some(best)
     }
 
     /// Whether a node of this cluster has already sent this request to an upstream.

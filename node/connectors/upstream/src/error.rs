@@ -24,4 +24,6 @@ pub enum SendError {
     TooLong(#[from] EncodeError),
     #[error("the upstream, its secret or its TLS profile cannot be used")]
     Unusable,
+    #[error("at the node that reaches the upstream for this one: {0}")]
+    AtPeer(String),
 }

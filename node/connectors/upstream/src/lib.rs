@@ -1,9 +1,9 @@
 //! Sends requests to other RADIUS servers, over UDP or RadSec.
 //!
 //! ```text
-//! login.rs ──┐                                     ┌──► udp.rs
-//! the proxy ─┴──► client.rs ──────► server.rs ─────┴──► radsec.rs
-//!                 failover          health, limits
+//! login.rs ──┐                                                    ┌──► udp.rs
+//! the proxy ─┴──► detour.rs ──────► client.rs ──► server.rs ──────┴──► radsec.rs
+//!                 here or at a peer failover      health, limits
 //! ```
 //!
 //! A server that does not answer is tried last for a while. Nothing is replicated: each node finds that out itself.
@@ -18,6 +18,7 @@ pub mod limits;
 pub mod stream;
 
 mod client;
+mod detour;
 mod error;
 mod login;
 mod metrics;

@@ -7,11 +7,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use parking_lot::Mutex;
+use quorate_app::detours::RouteHealth;
 use quorate_app::nodes;
 use quorate_message::Message;
 use quorate_outbound::{ConnectError, ConnectTimeout, connect, host_and_port, resolve, with_next_attempt};
 use quorate_pacing::Fault;
-use quorate_radius::{ReceivedReply, Request, SharedSecret};
+use quorate_radius::{Code, ReceivedReply, Request, SharedSecret};
 use tokio::sync::Semaphore;
 use tokio::time::{Instant, timeout_at};
 use tokio_rustls::TlsConnector;
@@ -74,7 +75,41 @@ impl Server {
         let _permit = self.outstanding.try_acquire().map_err(|_| SendError::Busy)?;
         let sent = Instant::now();
         self.health.lock().server.started(sent.into_std(), deadline.into_std());
-        let result = match transport {
+        let result = self.send(transport, request, deadline).await;
+        match &result {
+            Ok(_) => self.note_reply(sent, Instant::now()),
+            Err(SendError::Busy | SendError::TooLong(_)) => self.health.lock().server.inconclusive(),
+            Err(error) => self.note_failure(error, sent, Instant::now()),
+        }
+        result
+    }
+
+    /// Sends a Status-Server (RFC 5997). Many servers ignore it, so silence alone is no failure.
+    pub(crate) async fn probe(&self, transport: &Transport, deadline: Instant) -> RouteHealth {
+        // It gets a connection of its own, because the one for requests may be dead or crowded.
+        let (apart, sent) = (Self::new(&self.name), Instant::now());
+        match apart.send(transport, &Request::new(Code::StatusServer), deadline).await {
+            Ok(_) => return RouteHealth::Answers(sent.elapsed()),
+            Err(SendError::Unreachable(_)) => return RouteHealth::Fails,
+            Err(_) => {}
+        }
+        let (health, now) = (&self.health.lock().server, Instant::now().into_std());
+        if health.is_paused(now, false) {
+            return RouteHealth::Fails;
+        }
+        if health.outage().is_some() || health.last_success().is_none() {
+            return RouteHealth::Unknown;
+        }
+        RouteHealth::Presumed(health.recent_slowness(now).unwrap_or_default())
+    }
+
+    async fn send(
+        &self,
+        transport: &Transport,
+        request: &Request,
+        deadline: Instant,
+    ) -> Result<ReceivedReply, SendError> {
+        match transport {
             Transport::Udp { secret, must_be_signed } => match self.addresses(deadline).await {
                 Ok(addresses) => {
                     self.over_udp(addresses, secret, request, *must_be_signed, deadline)
@@ -86,13 +121,7 @@ impl Server {
                 let exchange = self.over_radsec(connector, name.as_deref(), request, deadline);
                 timeout_at(deadline, exchange).await.unwrap_or(Err(SendError::Timeout))
             }
-        };
-        match &result {
-            Ok(_) => self.note_reply(sent, Instant::now()),
-            Err(SendError::Busy | SendError::TooLong(_)) => self.health.lock().server.inconclusive(),
-            Err(error) => self.note_failure(error, sent, Instant::now()),
         }
-        result
     }
 
     pub(crate) fn report(&self) -> nodes::Connection {

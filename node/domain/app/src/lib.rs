@@ -9,7 +9,7 @@
 //! | `audit` | Reading, counting, verifying and pruning the audit log, starting at [`AuditReader`]. |
 //! | `users` | Names, directory entries, passwords, passkeys, phones, and messages to users. |
 //! | `clients` | Senders of requests: their secrets, certificates and addresses, accounting, and machines. |
-//! | `cluster` | Nodes, keys, time, isolation and background jobs. |
+//! | `cluster` | Nodes, keys, time, isolation, detours and background jobs. |
 //! | `ports` | Traits for everything outside, such as [`Replica`]. `boot` binds them; tests use a state in memory. |
 //! | [`limits`] | Every limit, with its reason. |
 //!
@@ -58,7 +58,7 @@ pub use clients::{agents, places};
 pub use cluster::commit_blocker::CommitBlocker;
 pub use cluster::drain::{Drain, DrainStage, LoginInProgress};
 pub use cluster::log_time::{TimeAhead, TimeKeeper, TimeRemedy};
-pub use cluster::{expiry, isolation, jobs, keys, nodes, spares};
+pub use cluster::{detours, expiry, isolation, jobs, keys, nodes, spares};
 pub use ports::blocking::run_blocking;
 pub use ports::propose::propose_until_known;
 pub use ports::*;

@@ -3,6 +3,7 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
+use quorate_app::detours::Outside;
 use quorate_core::Client;
 use quorate_directory::frame::{self, NoFrame};
 use quorate_outbound::BoxStream;
@@ -14,6 +15,7 @@ use tokio_rustls::TlsAcceptor;
 use zeroize::Zeroizing;
 
 use crate::bind::{Identity, Validity};
+use crate::detour::{Received, RemoteBind};
 use crate::metrics::Dropped;
 use crate::wire::request::{Operation, Request};
 use crate::wire::response::{self, LdapResult};
@@ -28,6 +30,8 @@ struct Connection<'a> {
     is_protected: bool,
     /// `None` while the connection is anonymous.
     identity: Option<Identity>,
+    /// The bind, if a peer has answered it.
+    remote: Option<RemoteBind>,
 }
 
 /// Serves a connection until the application closes it or the node stops.
@@ -46,25 +50,48 @@ pub(crate) async fn serve(
         source,
         is_protected: false,
         identity: None,
+        remote: None,
     };
     let mut wants_tls = is_ldaps;
     loop {
         if wants_tls {
             connection = connection.protect().await?;
         }
+        let is_bound = connection.identity.is_some() || connection.remote.is_some();
         let read = tokio::select! {
             biased;
             _ = stop.changed() => None,
-            read = next_message(&mut connection.stream, connection.identity.is_some()) => read?,
+            read = next_message(&mut connection.stream, is_bound) => read?,
         };
         let Some(message) = read else { return Ok(()) };
         let request = Request::parse(&message).map_err(|_| Dropped::Malformed)?;
         wants_tls = match request.operation {
             Operation::Unbind => return Ok(()),
             Operation::Abandon => false,
-            _ => connection.answer(&request).await? == 0 && matches!(request.operation, Operation::StartTls),
+            Operation::StartTls => connection.answer(&request).await? == 0,
+            _ => connection.answer_anywhere(&request, &message).await.map(|()| false)?,
         };
     }
+}
+
+/// Answers one request of a connection at another node. Returns who has bound afterwards.
+pub(crate) async fn answer_for_peer(
+    front: &FrontEnd,
+    received: &Received<'_>,
+    identity: Option<Identity>,
+    application: BoxStream,
+) -> Result<Option<Identity>, Dropped> {
+    let mut connection = Connection {
+        front,
+        stream: application,
+        source: received.source,
+        is_protected: received.is_protected,
+        identity,
+        remote: None,
+    };
+    let request = Request::parse(received.message).map_err(|_| Dropped::Malformed)?;
+    connection.answer(&request).await?;
+    Ok(connection.identity)
 }
 
 /// `None` if the application has closed the connection.
@@ -88,6 +115,43 @@ impl Connection<'_> {
         self.stream = Box::new(stream.ok_or(Dropped::Tls)?);
         self.is_protected = true;
         Ok(self)
+    }
+
+    /// Answers here, or has a peer answer if this node alone cannot reach the client's directory.
+    async fn answer_anywhere(&mut self, request: &Request<'_>, message: &[u8]) -> Result<(), Dropped> {
+        let client = self.front.client_at(self.source).ok_or(Dropped::UnknownClient)?;
+        let (detours, directory) = (&self.front.detours, client.ldap.as_ref().and_then(|it| it.directory));
+        let received = Received {
+            message,
+            source: self.source,
+            is_protected: self.is_protected,
+        };
+        if request.is_bind() {
+            (self.identity, self.remote) = (None, None);
+        }
+        if let Some(remote) = &mut self.remote {
+            return remote.answer(&received, &mut self.stream).await;
+        }
+        let Some(service) = directory.map(Outside::Directory) else {
+            return self.answer(request).await.map(drop);
+        };
+        if !detours.peers_for(service).is_empty() {
+            // The application then connects and binds again, as it does when a node has died.
+            if request.is_query() && self.identity.as_ref().is_some_and(|it| it.relay.is_some()) {
+                return Err(Dropped::Detour);
+            }
+            if request.is_bind() {
+                let _in_progress = self.front.drain.note_login();
+                if let Some(remote) = RemoteBind::begin(detours, service, &received, &mut self.stream).await? {
+                    self.remote = remote.is_bound().then_some(remote);
+                    return Ok(());
+                }
+            }
+        }
+        if detours.watch(service, self.answer(request)).await? == LdapResult::NO_DIRECTORY.code {
+            detours.suspect(service);
+        }
+        Ok(())
     }
 
     /// Returns the result code.

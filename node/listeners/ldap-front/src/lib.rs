@@ -20,6 +20,7 @@
 
 mod bind;
 mod connection;
+mod detour;
 mod exempt;
 mod exempt_name;
 mod limits;
@@ -33,6 +34,7 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use quorate_adapters::directories::{LdapDirectories, OpenedDirectory};
+use quorate_app::detours::Detours;
 use quorate_app::{Authenticator, Clock, Drain, Entropy, Replica};
 use quorate_core::{Client, Directory, DirectoryId};
 use rustls::ServerConfig;
@@ -50,6 +52,7 @@ pub struct FrontEnd {
     pub replica: Arc<dyn Replica>,
     /// Apart from those that logins use, so that a busy application cannot fill their queues with its searches.
     pub directories: LdapDirectories,
+    pub detours: Arc<Detours>,
     pub clock: Arc<dyn Clock>,
     pub entropy: Arc<dyn Entropy>,
     pub drain: Arc<Drain>,

@@ -50,3 +50,7 @@ pub(crate) const ACCEPTED_EXEMPT_BINDS: usize = 10_000;
 
 /// How long the names of a client's service accounts are cached: short enough for someone who has just renamed one.
 pub(crate) const EXEMPT_ACCOUNTS_FRESH: Duration = Duration::from_secs(30);
+
+/// The time for a peer to return the next part of an answer. A request that takes longer continues in another part, so
+/// this only decides how soon a dead peer is noticed.
+pub(crate) const PEER_PART: Duration = Duration::from_secs(5);

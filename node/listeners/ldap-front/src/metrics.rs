@@ -51,4 +51,6 @@ pub(crate) enum Dropped {
     SendFailed,
     /// The bind is no longer valid.
     Revoked,
+    /// This node has lost its route to the directory since the bind, or the peer that holds the bind has ended it.
+    Detour,
 }

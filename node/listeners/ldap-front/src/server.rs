@@ -5,12 +5,14 @@ use std::net::IpAddr;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+use quorate_app::detours::Connector;
 use quorate_core::ClientId;
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
+use crate::detour::ForPeers;
 use crate::metrics::Dropped;
 use crate::{FrontEnd, connection, limits};
 
@@ -25,11 +27,15 @@ pub struct Listener {
 pub struct Server {
     stop: watch::Sender<bool>,
     listeners: JoinSet<()>,
+    _for_peers: Arc<ForPeers>,
 }
 
 impl Server {
     /// Starts serving on the current runtime.
     pub fn start(front: FrontEnd, listeners: Vec<Listener>) -> Self {
+        let front = Arc::new(front);
+        let for_peers = Arc::new(ForPeers(front.clone()));
+        front.detours.connect(Connector::LdapFront, &for_peers);
         let gate = Arc::new(Gate {
             front,
             open: Mutex::default(),
@@ -40,7 +46,11 @@ impl Server {
             .into_iter()
             .map(|it| accept(it, gate.clone(), stop.subscribe()))
             .collect();
-        Self { stop, listeners }
+        Self {
+            stop,
+            listeners,
+            _for_peers: for_peers,
+        }
     }
 
     /// Closes the ports and idle connections, and waits for the requests in progress.
@@ -87,7 +97,7 @@ async fn accept(listener: Listener, gate: Arc<Gate>, mut stop: watch::Receiver<b
 
 /// Decides who may connect, for all listeners.
 struct Gate {
-    front: FrontEnd,
+    front: Arc<FrontEnd>,
     open: Mutex<HashMap<ClientId, usize>>,
     next_log: Mutex<Instant>,
 }

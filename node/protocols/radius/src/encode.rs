@@ -49,6 +49,11 @@ impl AttributeList {
         }
     }
 
+    /// `None` if a value was too long.
+    pub(crate) fn bytes(&self) -> Option<&[u8]> {
+        self.too_long.is_none().then_some(&self.bytes)
+    }
+
     pub(crate) fn octets(&self) -> usize {
         self.bytes.len()
     }

@@ -52,6 +52,24 @@ impl Request {
         }
     }
 
+    /// The encoded attributes and the password, so that another node can send the request. `None` if a value is too
+    /// long.
+    pub fn parts(&self) -> Option<(&[u8], Option<&[u8]>)> {
+        Some((self.attributes.bytes()?, self.password.as_ref().map(|it| &it[..])))
+    }
+
+    /// The Access-Request with these [`Request::parts`]. `None` if they are malformed.
+    pub fn from_parts(mut attributes: &[u8], password: Option<&[u8]>) -> Option<Self> {
+        let mut request = Self::new(Code::AccessRequest);
+        while let Some(&kind) = attributes.first() {
+            let (attribute, rest) = attributes.split_at_checked(usize::from(*attributes.get(1)?))?;
+            request = request.attribute(AttributeType(kind), attribute.get(2..)?);
+            attributes = rest;
+        }
+        request.password = password.map(|it| Zeroizing::new(it.to_vec()));
+        Some(request)
+    }
+
     /// Encodes and signs the request. `random` must be unpredictable. Accounting-Request and Disconnect-Request ignore
     /// it, because their authenticator is a digest (RFC 2866 §3, RFC 5176 §2.3).
     ///

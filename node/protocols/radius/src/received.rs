@@ -63,6 +63,15 @@ impl ReceivedReply {
         })
     }
 
+    /// A reply that another node of the cluster has received and [verified](Self::verify).
+    pub fn verified_by_peer(code: Code, is_signed: bool, attributes: Vec<ReceivedAttribute>) -> Self {
+        Self {
+            code,
+            is_signed,
+            attributes,
+        }
+    }
+
     /// The values of all standard attributes of one type, in order.
     pub fn all(&self, kind: AttributeType) -> impl Iterator<Item = &[u8]> {
         self.values(0, kind.0)

@@ -36,6 +36,7 @@ pub(super) fn start(
 ) -> Id {
     let (node, replica, clock) = (parts.node, &parts.replica, Arc::new(SystemClock));
     background.spawn(Job::Isolation, parts.isolator.clone().run());
+    background.spawn(Job::OutsideServers, parts.detours.clone().run());
     let authenticator = parts.authenticator.clone();
     background.spawn(
         Job::AuditSummaries,

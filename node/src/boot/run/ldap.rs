@@ -39,6 +39,7 @@ pub(super) async fn serve(
             config.node.name.clone(),
             parts.accounts.clone(),
         ),
+        detours: parts.detours.clone(),
         clock: Arc::new(SystemClock),
         entropy: Arc::new(SystemEntropy),
         drain: parts.drain.clone(),

@@ -184,6 +184,7 @@ impl Node {
         check_same_cluster(&stack, &parts)?;
         stack.admissions.serve_with(parts.administrator.clone());
         stack.answers.judge_with(parts.authenticator.clone());
+        stack.answers.help_with(parts.detours.clone());
 
         let mut background = Background::default();
         stack.certificates.keep(&stack.answers, &mut background).await;

@@ -6,6 +6,7 @@ use quorate_adapters::accounts::Accounts;
 use quorate_adapters::address_files::AddressFolder;
 use quorate_adapters::gateways::Gateways;
 use quorate_adapters::peers::PeerHttps;
+use quorate_app::detours::Detours;
 use quorate_app::federation::IdentityProvider;
 use quorate_app::isolation::Isolator;
 use quorate_app::keys::Keys;
@@ -51,6 +52,7 @@ pub(super) struct UseCases {
     pub(super) radius_accounting: Arc<RadiusAccounting>,
     pub(super) gateways: Arc<Gateways>,
     pub(super) accounts: Arc<Accounts>,
+    pub(super) detours: Arc<Detours>,
     pub(super) join_address: String,
     pub(super) statistics: Arc<Statistics>,
     pub(super) backups: Arc<Source>,
@@ -76,15 +78,23 @@ impl UseCases {
     ) -> Result<UseCases, BootError> {
         let replica: Arc<dyn Replica> = stack.replica.clone();
         let accounts = ports::accounts(stack);
-        let (deps, gateways, isolator) =
-            ports::connect(config, stack, keys.clone(), Arc::new(SystemClock), accounts.clone())?;
+        let drain = Arc::<Drain>::default();
+        let detours = ports::detours(stack, drain.clone());
+        let (deps, gateways, isolator) = ports::connect(
+            config,
+            stack,
+            keys.clone(),
+            Arc::new(SystemClock),
+            accounts.clone(),
+            &detours,
+        )?;
         let administrator = Arc::new(Administrator::new(deps.clone()));
         let serving = Deps {
             replica: isolator.clone(),
             ..deps.clone()
         };
         let counts = quorate_upstream::Metrics::register(&metrics.registry)?;
-        let upstreams = Arc::new(UpstreamClient::new(replica.clone(), keys.clone(), counts));
+        let upstreams = UpstreamClient::new(replica.clone(), &detours, keys.clone(), counts);
         let authenticator = Arc::new(Authenticator::new(serving.clone()).with_upstreams(upstreams.clone()));
         let backups = Source::new(stack.published.clone(), keys.clone());
         let schedule = (!is_witness(stack.data_dir.root())).then(|| {
@@ -129,11 +139,12 @@ impl UseCases {
             radius_accounting: Arc::new(radius_accounting),
             gateways,
             accounts,
+            detours,
             join_address,
             statistics: Statistics::new(stack.replica.clone()),
             backups,
             schedule,
-            drain: Arc::default(),
+            drain,
             drops: Arc::default(),
             radsec: Arc::new(RadSec {
                 listen: config.radius.radsec_addresses(),

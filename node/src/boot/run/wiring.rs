@@ -91,6 +91,7 @@ pub(super) fn process(
         replica: parts.replica.clone(),
         isolator: parts.isolator.clone(),
         accounts: parts.accounts.clone(),
+        detours: parts.detours.clone(),
         tested_receivers: Default::default(),
         logins: logins(parts),
         authenticator: parts.authenticator.clone(),

@@ -126,6 +126,7 @@ impl Collector for Sources {
         }
         node::process(&mut scrape, self.started.elapsed());
         services::collect(&mut scrape, &process.services());
+        services::detours(&mut scrape, &process.detours);
         process.syslog.collect(&mut scrape, state.audit().next_seq());
         scrape.finish()
     }

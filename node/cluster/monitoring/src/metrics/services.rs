@@ -1,5 +1,6 @@
 //! The health of outside servers.
 
+use quorate_app::detours::Detours;
 use quorate_app::nodes::{Health, Service, ServiceKind};
 
 use super::Scrape;
@@ -27,5 +28,13 @@ pub(super) fn collect(scrape: &mut Scrape, services: &[Service]) {
             Some(ServiceKind::Directory) => controllers.with_label_values(&labels[1..]).set(is_up),
             _ => {}
         }
+    }
+}
+
+pub(super) fn detours(scrape: &mut Scrape, detours: &Detours) {
+    let help = "1 while the named node cannot use its own route to this outside service, and a peer does that work.";
+    let gauges = scrape.gauges("quorate_service_detour", help, &["sick_node", "kind", "name"]);
+    for (node, kind, name) in detours.in_cluster() {
+        gauges.with_label_values(&[&node, kind.into_str(), &name]).set(1.0);
     }
 }

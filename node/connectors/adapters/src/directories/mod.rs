@@ -17,6 +17,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use parking_lot::Mutex;
+use quorate_app::detours::RouteHealth;
 use quorate_app::keys::secret_aad;
 use quorate_app::nodes::AccountOwner;
 use quorate_app::{
@@ -25,7 +26,7 @@ use quorate_app::{
 };
 use quorate_chap::{MsChapV2, Success};
 use quorate_core::{Directory, DirectoryId, Origin, Revision};
-use quorate_directory::{AuthenticateError, FindError, Outcome};
+use quorate_directory::{AuthenticateError, FindError, Health, Outcome};
 use quorate_message::{FieldError, Message, msg};
 use quorate_seal::KeyRing;
 use tokio::sync::mpsc;
@@ -475,6 +476,27 @@ impl Directories for LdapDirectories {
             said,
         });
         reports.into_iter().map(step).chain(missing_account).collect()
+    }
+
+    async fn probe(&self, directory: &Directory, with_netlogon: bool, deadline: Instant) -> Option<RouteHealth> {
+        let adapter = self.adapter(directory).ok()?;
+        let Some(time) = adapter.probe(deadline).await else {
+            return Some(RouteHealth::Fails);
+        };
+        if !with_netlogon {
+            return Some(RouteHealth::Answers(time));
+        }
+        // A second Netlogon session would end the first, so the last requests and rechecks have to tell.
+        let delays = adapter.status().netlogon.into_iter().filter_map(|it| match it.health {
+            Health::Untried | Health::Up => Some(Duration::ZERO),
+            Health::Slow(took) => Some(took),
+            Health::Down { .. } => None,
+        });
+        Some(
+            delays
+                .min()
+                .map_or(RouteHealth::Fails, |delay| RouteHealth::Answers(time.max(delay))),
+        )
     }
 
     async fn recheck(&self, directory: &Directory) {

@@ -4,6 +4,8 @@
 //! sealed together. What the adapter knows of a gateway (its health, its counters) lives as long as the process,
 //! whatever happens to the settings.
 
+mod detour;
+mod letter;
 mod printer;
 mod settings;
 mod turnstile;
@@ -14,6 +16,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use parking_lot::Mutex;
+use quorate_app::detours::{Connector, Detours, Wiped};
 use quorate_app::keys::secret_aad;
 use quorate_app::nodes::AccountOwner;
 use quorate_app::{
@@ -21,13 +24,14 @@ use quorate_app::{
     ReadGateway, SendReason, ShownGateway, Turns, WrittenText,
 };
 use quorate_core::{Channel, Gateway, GatewayId, Level, Report, Revision, TextPurpose};
-use quorate_delivery::{ConsoleWriter, Kind, MailAddress, Outcome, Phone, Recipient, Rendered, Routes, Secret, Sent};
+use quorate_delivery::{ConsoleWriter, Kind, MailAddress, Outcome, Phone, Recipient, Routes};
 use quorate_message::{FieldError, msg};
 use quorate_seal::KeyRing;
 use serde_json::Value;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
+use self::letter::Letter;
 use self::printer::Printer;
 use self::settings::{RECORD_FIELDS, StoredSettings, adapter_settings, field_error, problem};
 use self::turnstile::LogTurnstile;
@@ -41,6 +45,7 @@ pub struct Gateways {
     accounts: Arc<Accounts>,
     routes: Mutex<ActiveRoutes>,
     push: PushServices,
+    detours: Arc<Detours>,
 }
 
 /// Routes, and the gateway revisions that they were built from.
@@ -62,11 +67,18 @@ pub struct OperatorMail<'a> {
 impl Gateways {
     /// # Panics
     /// Never: without gateways, no setting can be wrong.
-    pub fn new(keys: Arc<KeyRing>, turns: Turns, push: PushServices, accounts: Arc<Accounts>) -> Self {
+    pub fn new(
+        keys: Arc<KeyRing>,
+        turns: Turns,
+        push: PushServices,
+        accounts: Arc<Accounts>,
+        detours: &Arc<Detours>,
+    ) -> Arc<Self> {
         let console: ConsoleWriter = Arc::new(Mutex::new(Printer::start(io::stdout())));
         let none = Routes::new(&[], console, Some(Arc::new(LogTurnstile(turns))))
             .unwrap_or_else(|_| unreachable!("invariant: without gateways, no setting is wrong"));
-        Self {
+        let gateways = Arc::new(Self {
+            detours: detours.clone(),
             keys,
             accounts,
             push,
@@ -75,7 +87,9 @@ impl Gateways {
                 routes: Arc::new(none),
                 hosts: Vec::new(),
             }),
-        }
+        });
+        detours.connect(Connector::Gateways, &gateways);
+        gateways
     }
 
     /// Sends a mail that contains no code.
@@ -88,16 +102,22 @@ impl Gateways {
         letter: OperatorMail<'_>,
         deadline: Instant,
     ) -> Result<(), quorate_message::Message> {
-        let to = Recipient::Mail(letter.to.clone());
-        let text = Zeroizing::new(letter.text);
-        let message = quorate_delivery::Message::new(quorate_delivery::Channel::Email, to, letter.reference, text)
-            .and_then(|made| made.with_subject(letter.subject))
-            .map_err(quorate_message::Message::verbatim)?;
-        match self.routes(gateways).send(&message, deadline).await {
-            Sent::Delivered { .. } => Ok(()),
-            Sent::Failed { attempts, .. } => Err(attempts
-                .last()
-                .map_or_else(msg::no_email_gateway, |last| last.outcome.message())),
+        let letter = Letter {
+            gateways: gateways.iter().map(|it| it.id).collect(),
+            channel: Channel::Email,
+            address: Wiped::new(letter.to.as_str()),
+            reference: letter.reference.to_owned(),
+            subject: letter.subject,
+            text: Wiped::new(letter.text),
+            code: Wiped::default(),
+            context: Default::default(),
+            layout: None,
+        };
+        let carried = self.carry(gateways, letter, deadline).await;
+        let carried = carried.map_err(quorate_message::Message::verbatim)?;
+        match carried.report {
+            Report::Sent { .. } => Ok(()),
+            _ => Err(carried.outcome.unwrap_or_else(msg::no_email_gateway)),
         }
     }
 
@@ -254,51 +274,24 @@ impl Notifier for Gateways {
         message: &Message,
         deadline: Instant,
     ) -> Delivery {
-        let code = message.id;
-        let ready = match outgoing(wording, message) {
-            Ok(ready) => ready,
+        let carried = async {
+            self.carry(gateways, letter_of(gateways, wording, message)?, deadline)
+                .await
+        };
+        match carried.await {
+            Ok(carried) => Delivery {
+                report: carried.report,
+                attempts: carried.attempts,
+                retry_after: carried.retry_after,
+            },
             Err(why) => {
-                tracing::warn!(%code, why, "cannot compose a message; it is not sent");
-                return Delivery {
+                tracing::warn!(code = %message.id, why, "cannot compose a message; it is not sent");
+                Delivery {
                     report: Report::Failed,
                     attempts: 0,
                     retry_after: None,
-                };
+                }
             }
-        };
-        let only = match &message.occasion {
-            SendReason::Reset(profile) => profile.gateway,
-            _ => None,
-        };
-        let serving = gateways
-            .iter()
-            .filter(|it| it.serves(message.domain) && only.is_none_or(|id| id == it.id));
-        let names = Vec::from_iter(serving.map(|it| it.id.to_string()));
-        let sent = self
-            .routes(gateways)
-            .send_through(|name| names.iter().any(|it| it == name), &ready, deadline)
-            .await;
-        for attempt in sent.attempts() {
-            let gateway = name_of(gateways, &attempt.gateway);
-            tracing::info!(
-                %code, gateway, server = attempt.server, outcome = %attempt.outcome,
-                "tried to send a message through a gateway"
-            );
-        }
-        let report = match &sent {
-            Sent::Delivered { gateway, .. } => Report::Sent {
-                gateway: gateway.parse().ok(),
-            },
-            Sent::Failed { .. } if sent.may_have_arrived() => Report::Unknown,
-            Sent::Failed { .. } => Report::Failed,
-        };
-        Delivery {
-            report,
-            attempts: sent.attempts().len().try_into().unwrap_or(u8::MAX),
-            retry_after: match sent {
-                Sent::Delivered { .. } => None,
-                Sent::Failed { retry_after, .. } => retry_after,
-            },
         }
     }
 
@@ -310,7 +303,7 @@ impl Notifier for Gateways {
         deadline: Instant,
     ) -> Vec<ExaminedStep> {
         let text = texts::of_a_test(channel);
-        let message = match composed(channel, address, "test", text) {
+        let message = match composed(channel, address, "test", text.subject, text.text) {
             Ok(message) => message,
             Err(why) => return vec![step("message", "failed", 0, quorate_message::Message::verbatim(why))],
         };
@@ -374,28 +367,43 @@ impl Notifier for Gateways {
     }
 }
 
-fn outgoing(wording: &CustomTemplates, message: &Message) -> Result<quorate_delivery::Message, String> {
+fn letter_of(gateways: &[Arc<Gateway>], wording: &CustomTemplates, message: &Message) -> Result<Letter, String> {
     let (text, layout) = texts::render(wording, message)?;
     // The reference is part of the Message-ID, by which a mail server's log can tell notifications from codes.
     let reference = match message.occasion {
         SendReason::AccountChanged(_) => format!("notice.{}", message.id),
         _ => message.id.to_string(),
     };
-    let made = composed(message.channel, &message.address, &reference, text)?.with_layout(layout);
-    made.with_code(Secret::new(message.code.as_str()))
-        .and_then(|made| made.with_context(&message.user, &message.application, &message.language))
-        .map_err(|error| error.to_string())
+    let only = match &message.occasion {
+        SendReason::Reset(profile) => profile.gateway,
+        _ => None,
+    };
+    let serving = gateways
+        .iter()
+        .filter(|it| it.serves(message.domain) && only.is_none_or(|id| id == it.id));
+    Ok(Letter {
+        gateways: serving.map(|it| it.id).collect(),
+        channel: message.channel,
+        address: Wiped::new(message.address.as_bytes()),
+        reference,
+        subject: text.subject,
+        text: Wiped::new(text.text.as_bytes()),
+        code: Wiped::new(message.code.as_bytes()),
+        context: [&message.user, &message.application, &message.language].map(String::clone),
+        layout: layout.map(Into::into),
+    })
 }
 
 fn composed(
     channel: Channel,
     address: &str,
     reference: &str,
-    text: Rendered,
+    subject: String,
+    text: Zeroizing<String>,
 ) -> Result<quorate_delivery::Message, String> {
     let to = recipient(channel, address)?;
-    quorate_delivery::Message::new(delivery_channel(channel), to, reference, text.text)
-        .and_then(|made| made.with_subject(text.subject))
+    quorate_delivery::Message::new(delivery_channel(channel), to, reference, text)
+        .and_then(|made| made.with_subject(subject))
         .map_err(|error| error.to_string())
 }
 

@@ -3,7 +3,7 @@
 use quorate_app::{AccountChange, CustomTemplates, Message, NewPlace, Preview, SendReason};
 use quorate_core::risk::{Country, Site, UserAgent};
 use quorate_core::{Channel, CodeId, CodeKind, ResetProfile, TextPurpose};
-use quorate_delivery::{Layout, Logo, Rendered, SAMPLE, Texts, Values};
+use quorate_delivery::{Layout, Rendered, SAMPLE, Texts, Values};
 use quorate_message::utc;
 
 use super::labels::Labels;
@@ -191,7 +191,6 @@ fn minute(at_ms: u64) -> String {
 
 fn layout(purpose: TextPurpose, wording: &CustomTemplates, message: &Message, language: &str) -> Layout {
     let (appearance, labels) = (&wording.appearance, Labels::of(language));
-    let logo = appearance.logo_type().zip(appearance.logo.as_deref());
     let contact = appearance
         .helpdesk
         .as_ref()
@@ -199,10 +198,7 @@ fn layout(purpose: TextPurpose, wording: &CustomTemplates, message: &Message, la
     Layout {
         language: language.to_owned(),
         organisation: appearance.name.as_deref().unwrap_or_default().to_owned(),
-        logo: logo.map(|(media_type, content)| Logo {
-            media_type,
-            content: content.to_vec(),
-        }),
+        logo: super::logo(appearance),
         accent: appearance.accent,
         contact: contact.unwrap_or_default(),
         highlight: match &message.occasion {

@@ -147,6 +147,14 @@ pub fn of_a_test(channel: Channel) -> Rendered {
     }
 }
 
+/// The organisation's logo for emails.
+pub(crate) fn logo(appearance: &quorate_core::Appearance) -> Option<quorate_delivery::Logo> {
+    Some(quorate_delivery::Logo {
+        media_type: appearance.logo_type()?,
+        content: appearance.logo.as_deref()?.to_vec(),
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use quorate_app::CustomTemplates;

@@ -175,7 +175,12 @@ impl Connection {
 
     /// Whether the controller answers a search for the root DSE promptly. A refusal is an answer too.
     pub(crate) async fn ping(&mut self) -> bool {
-        let _ = self.search(Query::entry("", &["1.1"]), Instant::now() + PING).await;
+        self.answers_by(Instant::now() + PING).await
+    }
+
+    /// The same with another deadline.
+    pub(crate) async fn answers_by(&mut self, until: Instant) -> bool {
+        let _ = self.search(Query::entry("", &["1.1"]), until).await;
         self.is_fit()
     }
 

@@ -21,7 +21,7 @@ mod referral;
 mod relay;
 mod unreadable;
 
-use std::{collections::HashSet, sync::Arc};
+use std::{collections::HashSet, sync::Arc, time::Duration};
 
 pub(crate) use self::{
     authenticate::check,
@@ -39,6 +39,7 @@ pub use self::{
 use parking_lot::Mutex;
 use quorate_message::{FieldError, Message, msg};
 use quorate_outbound::{Account, Identity, Leaf};
+use tokio::time::Instant;
 
 use crate::{
     attempt::{Attempt, Endpoints},
@@ -205,6 +206,11 @@ impl Directory {
         }
         self.endpoints.read_certificates().await;
         self.recheck_unreadable().await;
+    }
+
+    /// How long a new connection and a request without a password take. `None` if no controller answers in time.
+    pub async fn probe(&self, deadline: Instant) -> Option<Duration> {
+        self.endpoints.probe(deadline).await
     }
 
     /// Ends the pauses of all controllers, because a test has found that the service account works.

@@ -7,17 +7,20 @@
 
 use std::sync::atomic::Ordering;
 
+use minicbor::{Decode, Encode};
 use quorate_chap::Response;
 use quorate_core::login::{CheckPassword, DirectoryVerdict};
-use quorate_core::{Directory, Failure, Level, LevelRule, Role, State};
+use quorate_core::{Directory, DirectoryId, Failure, Level, LevelRule, Revision, Role, State};
+use quorate_seal::constant_time_eq;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
 use super::evaluate::{Interrupted, Performed};
 use super::{Authenticator, Login, Silence};
 use crate::clients::received::received_text;
+use crate::detours::Wiped;
 use crate::limits;
-use crate::ports::DirectoryRefused;
+use crate::ports::{DirectoryRefused, Person};
 use crate::users::directory_user::{is_same_name, newcomer_spelling, sync_person};
 use crate::users::names::fold_received_name;
 
@@ -27,6 +30,18 @@ pub(super) struct AcceptedPassword {
     password: Zeroizing<Vec<u8>>,
     /// See [`Person::password_set_ms`].
     set_ms: Option<u64>,
+}
+
+/// What a directory has said about a password, for the node that evaluates a forwarded login.
+#[derive(Encode, Decode)]
+pub(super) struct EarlierVerdict {
+    #[n(0)]
+    asked: (DirectoryId, Revision, String),
+    #[n(1)]
+    password: Wiped,
+    /// The unique ID of the entry whose password it is.
+    #[n(2)]
+    verdict: Result<String, DirectoryRefused>,
 }
 
 impl Authenticator {
@@ -69,7 +84,7 @@ impl Authenticator {
             None => newcomer_spelling(&**directories, directory, check.name(), &typed_name, deadline).await,
         };
         let asked = match login.response() {
-            None => directories.authenticate(directory, name, &password, deadline).await,
+            None => self.check_once(login, directory, name, &password, deadline).await,
             Some(Response::MsChapV2(mschap)) if directories.can_check_mschap(directory) => {
                 let checked = directories.check_mschap(directory, name, mschap, deadline).await;
                 checked.map(|(person, success)| {
@@ -154,6 +169,43 @@ impl Authenticator {
             set_ms,
         });
         Err(Interrupted::StateChanged)
+    }
+
+    /// Checks a password, unless the node that forwarded the login has done so.
+    async fn check_once(
+        &self,
+        login: &Login,
+        directory: &Directory,
+        name: &str,
+        password: &Zeroizing<String>,
+        deadline: Instant,
+    ) -> Result<Person, DirectoryRefused> {
+        let (directories, asked) = (
+            &self.deps.directories,
+            (directory.id, directory.revision, name.to_owned()),
+        );
+        let is_same = |it: &&EarlierVerdict| it.asked == asked && constant_time_eq(&it.password.0, password.as_bytes());
+        if let Some(earlier) = login.forwarded_verdicts.iter().find(is_same) {
+            let unique_id = earlier.verdict.clone()?;
+            // The other node's clock is wrong, so it cannot tell whether the account has expired.
+            let person = directories.find(directory, name, deadline).await?;
+            if person.unique_id != unique_id {
+                return Err(DirectoryRefused::Wrong);
+            }
+            if !person.active {
+                return Err(DirectoryRefused::Account(Failure::ExpiredInDirectory));
+            }
+            return Ok(person);
+        }
+        let checked = directories.authenticate(directory, name, password, deadline).await;
+        if self.require_clock().is_err() {
+            login.directory_verdicts.lock().push(EarlierVerdict {
+                asked,
+                password: Wiped::new(password.as_bytes()),
+                verdict: checked.clone().map(|person| person.unique_id),
+            });
+        }
+        checked
     }
 
     /// Whether the user's address has budget left. Every password that a directory refuses gets a log entry, even for

@@ -3,6 +3,8 @@
 //! The packet is forwarded as it was received, with its age instead of a timestamp, and the answer is sent back. The
 //! other node evaluates it as its own login with the same fingerprint, so a NAS that asks another node in the meantime
 //! gets the same verdict. A forwarded login is not forwarded again.
+//!
+//! What directories and upstreams have said about its passwords goes with it, so that they see each password once.
 
 use std::net::IpAddr;
 use std::time::Duration;
@@ -16,13 +18,16 @@ use tokio::time::Instant;
 use zeroize::{Zeroize, Zeroizing};
 
 use super::devices;
+use super::directory::EarlierVerdict;
 use super::reply::{Asked, has_reply_rules};
+use super::upstream::EarlierReply;
 use super::{AccessRequest, Answer, Authenticator, Decision, PresentedBrowser, RequestedStrength};
+use crate::detours::Wiped;
 use crate::limits;
 
 /// A login that is forwarded to another node.
 #[derive(Encode, Decode)]
-struct ForwardedLogin {
+pub(super) struct ForwardedLogin {
     #[n(0)]
     client: ClientId,
     #[cbor(n(1), with = "minicbor::bytes")]
@@ -54,6 +59,18 @@ struct ForwardedLogin {
     is_absent: Option<bool>,
     #[n(13)]
     seen_browser: Option<SeenBrowser>,
+    /// Releases up to 0.5 neither send nor read it.
+    #[n(14)]
+    checked: Option<OutsideChecks>,
+}
+
+/// The passwords of a login that were checked outside the cluster.
+#[derive(Default, Encode, Decode)]
+pub(super) struct OutsideChecks {
+    #[n(0)]
+    pub directories: Vec<EarlierVerdict>,
+    #[n(1)]
+    pub upstreams: Vec<EarlierReply>,
 }
 
 #[derive(Encode, Decode)]
@@ -113,8 +130,17 @@ enum ForwardedDecision {
 
 impl Authenticator {
     /// Has another node evaluate this login. `None` if no node answered.
-    pub(super) async fn pass_on(&self, asked: &Asked, login: Zeroizing<Vec<u8>>, deadline: Instant) -> Option<Answer> {
-        let back = self.deps.replica.pass_on(login, deadline).await?;
+    pub(super) async fn pass_on(
+        &self,
+        asked: &Asked,
+        mut login: ForwardedLogin,
+        checked: OutsideChecks,
+        received: Instant,
+    ) -> Option<Answer> {
+        let deadline = received + limits::LOGIN_DEADLINE;
+        login.checked = Some(checked);
+        login.age_ms = u64::try_from(received.elapsed().as_millis()).unwrap_or(u64::MAX);
+        let back = self.deps.replica.pass_on(Wiped::encoded(&login).0, deadline).await?;
         let back: ForwardedAnswer = minicbor::decode(&back).ok()?;
         // The reply is made here, so this node has to know what the other one knew.
         if matches!(back.decision, ForwardedDecision::Accept) && has_reply_rules(&self.deps.state(), &asked.client) {
@@ -152,10 +178,10 @@ impl Authenticator {
 
     /// Evaluates a login that another node has forwarded. Empty if there is no answer.
     pub async fn evaluate_forwarded(&self, login: &[u8]) -> Vec<u8> {
-        let Some(access) = self.unpack(login) else {
+        let Some((access, mut checked)) = self.unpack(login) else {
             return Vec::new();
         };
-        let answer = self.evaluate_until_settled(access, &mut None).await;
+        let answer = self.evaluate_until_settled(access, &mut None, &mut checked).await;
         let user = answer.decision.grantee().and_then(|grantee| grantee.user);
         let decision = match answer.decision {
             Decision::Accept(_) => ForwardedDecision::Accept,
@@ -183,10 +209,10 @@ impl Authenticator {
     }
 
     /// Treats the login as if it had been received here `age_ms` ago. The client is taken from this node's state.
-    fn unpack(&self, login: &[u8]) -> Option<AccessRequest> {
+    fn unpack(&self, login: &[u8]) -> Option<(AccessRequest, OutsideChecks)> {
         let mut passed: ForwardedLogin = minicbor::decode(login).ok()?;
         let age = Duration::from_millis(passed.age_ms.min(limits::LOGIN_DEADLINE.as_millis() as u64));
-        Some(AccessRequest {
+        let access = AccessRequest {
             client: self.deps.state().client(passed.client)?.clone(),
             user_name: std::mem::take(&mut passed.user_name),
             credential: match passed.is_absent {
@@ -211,20 +237,21 @@ impl Authenticator {
                 requested: browser.requested,
             }),
             network: None,
-        })
+        };
+        Some((access, passed.checked.take().unwrap_or_default()))
     }
 }
 
 /// The login in the format in which it is forwarded. `None` if its credential is never checked against a clock, and for
 /// RADIUS methods other than PAP, whose keys stay on this node.
-pub(super) fn pack(access: &AccessRequest) -> Option<Zeroizing<Vec<u8>>> {
+pub(super) fn pack(access: &AccessRequest) -> Option<ForwardedLogin> {
     let is_absent = match access.credential {
         _ if access.network.is_some() => return None,
         Credential::Typed(_) => None,
         Credential::Absent => Some(true),
         Credential::Passkey { .. } | Credential::Response(_) | Credential::Refused(_) => return None,
     };
-    let passed = ForwardedLogin {
+    Some(ForwardedLogin {
         client: access.client.id,
         user_name: access.user_name.clone(),
         password: access.credential.typed().to_vec(),
@@ -248,10 +275,7 @@ pub(super) fn pack(access: &AccessRequest) -> Option<Zeroizing<Vec<u8>>> {
             for_device: browser.for_device,
             requested: browser.requested,
         }),
-        age_ms: u64::try_from(access.received.elapsed().as_millis()).unwrap_or(u64::MAX),
-    };
-    // Allocated at its maximum size, so that the buffer does not leave copies of the password behind when it grows.
-    let mut bytes = Vec::with_capacity(limits::PASSED_LOGIN_BYTES);
-    minicbor::encode(&passed, &mut bytes).expect("invariant: writing to memory does not fail");
-    Some(Zeroizing::new(bytes))
+        age_ms: 0,
+        checked: None,
+    })
 }

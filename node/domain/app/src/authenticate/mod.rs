@@ -118,11 +118,12 @@ pub(crate) use self::budget::Budgets;
 pub use self::decision::{Answer, Decision, Silence};
 pub(crate) use self::devices::device_claim;
 pub use self::devices::{TrustError, TrustRequest, TrustedDevice};
-use self::directory::AcceptedPassword;
+use self::directory::{AcceptedPassword, EarlierVerdict};
 pub use self::entry_name::name_of_entry;
 use self::equal_work::PasswordChecks;
 use self::evaluate::Interrupted;
 use self::foreign::ForeignPassword;
+use self::forwarding::OutsideChecks;
 use self::local_reject::LocalRejects;
 use self::memory::Remembered;
 pub use self::name_code::split_name_code;
@@ -199,7 +200,7 @@ impl Authenticator {
     ///
     /// If this node's clock is wrong, it forwards logins that need a clock to another node.
     pub async fn authenticate(&self, access: AccessRequest) -> Answer {
-        let deadline = access.received + limits::LOGIN_DEADLINE;
+        let received = access.received;
         if !self.deps.state().serves(access.client.id, self.deps.now_ms()) {
             return Answer::silent(Silence::NoQuorum);
         }
@@ -211,10 +212,13 @@ impl Authenticator {
         let next_seq = self.deps.state().audit().next_seq();
         let is_clock_wrong = self.require_clock().is_err();
         let packed = is_clock_wrong.then(|| forwarding::pack(&access)).flatten();
-        let answer = self.evaluate_until_settled(access, &mut asked.user).await;
+        let mut checked = OutsideChecks::default();
+        let answer = self.evaluate_until_settled(access, &mut asked.user, &mut checked).await;
         let mut answer = match packed {
             Some(packed) if answer.decision == Decision::Silent(Silence::Clock) => {
-                Box::pin(self.pass_on(&asked, packed, deadline)).await.unwrap_or(answer)
+                Box::pin(self.pass_on(&asked, packed, checked, received))
+                    .await
+                    .unwrap_or(answer)
             }
             _ => answer,
         };
@@ -253,8 +257,14 @@ impl Authenticator {
         crate::cluster::keys::why_sealed(&self.deps)
     }
 
-    /// Sets `evaluated_as` to the name that the login is evaluated under.
-    async fn evaluate_until_settled(&self, access: AccessRequest, evaluated_as: &mut Option<UserName>) -> Answer {
+    /// Sets `evaluated_as` to the name that the login is evaluated under. `checked` has the outside checks that another
+    /// node has made, and afterwards those of this one.
+    async fn evaluate_until_settled(
+        &self,
+        access: AccessRequest,
+        evaluated_as: &mut Option<UserName>,
+        checked: &mut OutsideChecks,
+    ) -> Answer {
         if self.is_sealed() {
             return Answer::silent(Silence::Sealed);
         }
@@ -270,7 +280,12 @@ impl Authenticator {
         {
             return Answer::silent(silence);
         }
-        self.settle(&mut login).await
+        login.forwarded_verdicts = std::mem::take(&mut checked.directories);
+        *login.upstream_replies.get_mut() = std::mem::take(&mut checked.upstreams);
+        let answer = self.settle(&mut login).await;
+        checked.directories = std::mem::take(login.directory_verdicts.get_mut());
+        checked.upstreams = std::mem::take(login.upstream_replies.get_mut());
+        answer
     }
 
     async fn settle(&self, login: &mut Login) -> Answer {
@@ -372,6 +387,8 @@ impl Authenticator {
             known: Mutex::new(None),
             mschap: Mutex::new(None),
             upstream_replies: Mutex::default(),
+            directory_verdicts: Mutex::default(),
+            forwarded_verdicts: Vec::new(),
             ruled_out: None,
             foreign: Mutex::new(None),
             has_hashed: AtomicBool::new(false),
@@ -469,6 +486,10 @@ struct Login {
     /// The keys of the MS-CHAPv2 response, once it is known to be correct.
     mschap: Mutex<Option<quorate_chap::Success>>,
     upstream_replies: Mutex<Vec<upstream::EarlierReply>>,
+    /// What directories have told this node while its clock is wrong.
+    directory_verdicts: Mutex<Vec<EarlierVerdict>>,
+    /// What they have told the node that forwarded the login.
+    forwarded_verdicts: Vec<EarlierVerdict>,
     /// Why the user's directory has ruled the login out before anything was checked.
     ruled_out: Option<Failure>,
     /// An accepted password that still has another product's hash.

@@ -365,7 +365,8 @@ async fn a_node_whose_clock_is_wrong_passes_codes_to_one_that_is_in_time() {
 async fn a_login_is_forwarded_only_once() {
     let gateway = Gateway::new(PASSCODE_ONLY).await;
     let packed = super::forwarding::pack(&gateway.packet("alice", &gateway.code(0), None)).unwrap();
-    assert!(packed.capacity() == limits::PASSED_LOGIN_BYTES, "it did not grow");
+    let packed = crate::detours::Wiped::encoded(&packed).0;
+    assert_eq!(packed.capacity(), packed.len(), "it did not grow");
     gateway.world.replica.get_neighbour(gateway.node.clone());
     gateway.world.replica.lose_time();
     assert_eq!(gateway.node.evaluate_forwarded(&packed).await, b"");

@@ -3,24 +3,29 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use minicbor::{Decode, Encode};
 use quorate_chap::Response;
 use quorate_core::login::CheckPassword;
 use quorate_core::{Failure, State, Upstream, UpstreamId, User, UserId, UserName};
 use quorate_seal::constant_time_eq;
 use tokio::time::Instant;
-use zeroize::Zeroizing;
 
 use super::evaluate::{Interrupted, Performed};
 use super::patience::patience;
 use super::{Authenticator, Login, Silence};
+use crate::detours::Wiped;
 use crate::limits;
 use crate::ports::{UpstreamPassword, UpstreamReply, UpstreamRequest, Upstreams};
 use crate::users::names::fold_received_name;
 
 /// A reply that an upstream sent earlier in this login. It would not accept the same code a second time.
+#[derive(Encode, Decode)]
 pub(super) struct EarlierReply {
+    #[n(0)]
     asked: (UpstreamId, UserId),
-    password: Zeroizing<Vec<u8>>,
+    #[n(1)]
+    password: Wiped,
+    #[n(2)]
     reply: UpstreamReply,
 }
 
@@ -92,7 +97,7 @@ impl Authenticator {
         check: &CheckPassword,
     ) -> Result<UpstreamReply, Silence> {
         let asked = (upstream.id, user.id);
-        let is_same = |it: &&EarlierReply| it.asked == asked && constant_time_eq(&it.password, check.candidate());
+        let is_same = |it: &&EarlierReply| it.asked == asked && constant_time_eq(&it.password.0, check.candidate());
         if let Some(earlier) = login.upstream_replies.lock().iter().find(is_same) {
             return Ok(earlier.reply.clone());
         }
@@ -121,7 +126,7 @@ impl Authenticator {
         let reply = reply.ok_or(Silence::Upstream)?;
         login.upstream_replies.lock().push(EarlierReply {
             asked,
-            password: Zeroizing::new(check.candidate().to_vec()),
+            password: Wiped::new(check.candidate()),
             reply: reply.clone(),
         });
         Ok(reply)

@@ -82,7 +82,3 @@ pub const STEP_UPS_PER_USER: usize = 4;
 
 /// How often a node looks for step-ups that have expired.
 pub const STEP_UP_POLL: Duration = Duration::from_secs(5);
-
-/// Buffer size for a login that is forwarded to another node: up to ten attributes of 253 bytes and five short ones, a
-/// password of 128 bytes, and the secret of a trusted device.
-pub const PASSED_LOGIN_BYTES: usize = 4_096;

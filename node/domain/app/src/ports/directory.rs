@@ -1,14 +1,20 @@
 //! Port for external directories. An adapter speaks LDAP to them.
+//!
+//! Nodes of different releases exchange the types that can be encoded, so numbers are never used again and new fields
+//! are optional.
 
 use std::time::Duration;
 
 use async_trait::async_trait;
+use minicbor::{Decode, Encode};
 use quorate_chap::{MsChapV2, Success};
 use quorate_core::{Channel, Directory, Failure, Origin};
 use quorate_message::{FieldError, Message};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
+
+use crate::detours::RouteHealth;
 
 /// Sends requests to directories. Each directory has its own deadlines and connection limit, so that one that hangs
 /// does not delay the others.
@@ -181,6 +187,12 @@ pub trait Directories: Send + Sync + 'static {
     /// The status of a directory's controllers, as seen by this node.
     fn standing(&self, directory: &Directory) -> DirectoryStatus;
 
+    /// Tests this node's route without a password, and without waiting for other requests. None if this node cannot
+    /// read the settings.
+    async fn probe(&self, _: &Directory, _with_netlogon: bool, _deadline: Instant) -> Option<RouteHealth> {
+        None
+    }
+
     /// Finds out whether failed controllers work again.
     async fn recheck(&self, _directory: &Directory) {}
 
@@ -189,29 +201,36 @@ pub trait Directories: Send + Sync + 'static {
 }
 
 /// Which groups to search for.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Encode, Decode)]
 pub enum GroupQuery {
     /// Those whose name contains this text.
-    Containing(String),
+    #[n(0)]
+    Containing(#[n(0)] String),
     /// Those with one of these names or distinguished names.
-    Named(Vec<String>),
+    #[n(1)]
+    Named(#[n(0)] Vec<String>),
 }
 
 /// Which entries to locate: those with one of the names, or with one of the IDs.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Encode, Decode)]
 pub struct EntryQuery {
     /// Otherwise entries of any class are found, but only by distinguished names.
+    #[n(0)]
     pub is_for_groups: bool,
+    #[n(1)]
     pub names: Vec<String>,
     /// See [`ListedGroup::unique_id`].
+    #[n(2)]
     pub unique_ids: Vec<String>,
 }
 
 /// The answer to a [`GroupQuery`].
-#[derive(Debug)]
+#[derive(Debug, Encode, Decode)]
 pub struct FoundGroups {
+    #[n(0)]
     pub groups: Vec<ListedGroup>,
     /// Whether further groups match.
+    #[n(1)]
     pub is_cut: bool,
 }
 
@@ -227,64 +246,92 @@ pub enum ChosenBy<'a> {
 }
 
 /// A message while users are being listed.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub enum People {
     /// The next users in the list.
-    Page(Vec<Person>),
+    #[n(0)]
+    Page(#[n(0)] Vec<Person>),
     /// The list is complete. No further message follows.
+    #[n(1)]
     End,
     /// The list is complete, except for users on servers named in referrals. No further message follows.
-    EndWithoutReferred(Message),
+    #[n(2)]
+    EndWithoutReferred(#[n(0)] Message),
     /// The list is incomplete, with the reason. No further message follows.
-    Failed(Message),
+    #[n(3)]
+    Failed(#[n(0)] Message),
 }
 
 /// A user in a directory.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct Person {
     /// The login name as the directory spells it.
+    #[n(0)]
     pub name: String,
     /// Other names that the user can log in with.
+    #[n(1)]
     pub other_names: Vec<String>,
     /// Identifies the user permanently; empty if the directory has no such attribute.
+    #[n(2)]
     pub unique_id: String,
+    #[n(3)]
     pub display_name: String,
+    #[n(4)]
     pub mail: String,
+    #[n(5)]
     pub mobile: String,
+    #[n(6)]
     pub language: String,
     /// Names and values of the attributes for clients.
+    #[n(7)]
     pub attributes: Vec<(String, String)>,
     /// When the password was set, in ms since 1970 by the directory's clock, if the entry says so.
+    #[n(8)]
     pub password_set_ms: Option<u64>,
     /// Whether the password must be changed before the next login.
+    #[n(9)]
     pub must_change_password: bool,
     /// A time after which the controller that answered has not changed the entry, if it says so.
+    #[n(10)]
     pub unchanged_since_ms: Option<u64>,
     /// The security identifier in Active Directory.
+    #[n(11)]
     pub sid: Option<String>,
     /// Which entry is the user's, and which the manager's.
+    #[n(12)]
     pub position: Option<quorate_core::Position>,
     /// Empty if the directory's groups are not read.
+    #[n(13)]
     pub groups: Vec<ListedGroup>,
     /// Whether the user has more groups than could be read.
+    #[n(14)]
     pub are_groups_cut: bool,
     /// Normalised addresses for codes, by channel, if the directory's settings ask for them and the user has any.
+    #[n(15)]
     pub addresses: Vec<(Channel, String)>,
     /// Whether the account is neither disabled nor expired.
+    #[n(16)]
     pub active: bool,
     /// Whether the directory hides attributes that could show the account to be closed.
+    #[n(17)]
     pub is_state_unknown: bool,
     /// Whether the entry may match the filters only because its groups are hidden from them.
+    #[n(18)]
     pub may_be_excluded: bool,
     /// Whether Samba or Kerberos has marked the account as disabled or expired.
+    #[n(19)]
     pub is_closed_by_service: bool,
     /// Whether the account is locked after wrong passwords.
+    #[n(20)]
     pub is_locked: bool,
     /// Whether the account's logon hours exclude the current time.
+    #[n(21)]
     pub is_outside_hours: bool,
     /// Whether the entry is on a server named in a referral.
+    #[n(22)]
     pub is_referred: bool,
     /// Whether a server that may have another entry with this name could not be asked.
+    #[n(23)]
     pub may_have_namesake: bool,
 }
 
@@ -303,45 +350,57 @@ impl Person {
 }
 
 /// Who in a directory has an address.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub enum Claim {
+    #[n(0)]
     None,
-    Person(Box<Person>),
+    #[n(1)]
+    Person(#[n(0)] Box<Person>),
     /// Several entries have equal claims, or the strongest is that of someone who may not log in.
+    #[n(2)]
     Unusable,
 }
 
 /// A group in a directory, or another entry that the configuration names.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct ListedGroup {
+    #[n(0)]
     pub name: String,
     /// The distinguished name.
+    #[n(1)]
     pub dn: String,
     /// In a form that only the adapter reads; empty if the entry has none.
+    #[n(2)]
     pub unique_id: String,
     /// See [`quorate_core::GroupKeys::restricting_id`].
+    #[n(3)]
     pub only_restricts: bool,
 }
 
 /// Why a directory did not accept a login.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error, Encode, Decode)]
 pub enum DirectoryRefused {
     /// The password is wrong, or the name leads to several entries or to one without a name. Others can cause both, so
     /// this says nothing about the account.
     #[error("the name or the password is wrong")]
+    #[n(0)]
     Wrong,
     /// No entry that may log in has the name.
     #[error("no user has this name")]
+    #[n(1)]
     NotFound,
     /// The account is locked, disabled or expired, for example.
     #[error("the account cannot be used: {0:?}")]
-    Account(Failure),
+    #[n(2)]
+    Account(#[n(0)] Failure),
     /// Too many requests are waiting for the directory, or it refuses something that no other controller would accept.
     #[error("the directory is unavailable: {0}")]
-    Unavailable(String),
+    #[n(3)]
+    Unavailable(#[n(0)] String),
     /// No controller answered in time.
     #[error("the directory is down: {0}")]
-    Down(String),
+    #[n(4)]
+    Down(#[n(0)] String),
 }
 
 /// What may be changed in a directory from here.
@@ -356,30 +415,37 @@ pub struct Allowed {
 }
 
 /// Contact details to write. `None` leaves a value unchanged; an empty text removes it.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Encode, Decode)]
 pub struct Contact {
+    #[n(0)]
     pub mobile: Option<String>,
+    #[n(1)]
     pub mail: Option<String>,
 }
 
 /// Why a directory was not changed.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error, Encode, Decode)]
 pub enum NotChanged {
     /// The old password is wrong.
     #[error("the old password is wrong")]
+    #[n(0)]
     WrongOld,
     /// The directory rejected the value; the reason is the rest of a sentence that begins with it.
     #[error("the value {0}")]
-    Refused(Message),
+    #[n(1)]
+    Refused(#[n(0)] Message),
     /// The directory refuses the change, whatever the value.
     #[error("the directory refused the change: {0}")]
-    NotPossible(String),
+    #[n(2)]
+    NotPossible(#[n(0)] String),
     /// No controller could be reached.
     #[error("the directory is unavailable: {0}")]
-    Unavailable(String),
+    #[n(3)]
+    Unavailable(#[n(0)] String),
     /// The directory received the request but did not answer: the change may have been made.
     #[error("no answer; the change may have been made: {0}")]
-    Unknown(String),
+    #[n(4)]
+    Unknown(#[n(0)] String),
 }
 
 /// One step of a test.

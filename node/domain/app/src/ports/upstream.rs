@@ -1,6 +1,7 @@
 //! Other RADIUS servers that check credentials during a login.
 
 use async_trait::async_trait;
+use minicbor::{Decode, Encode};
 use quorate_chap::{Response, Success};
 use quorate_core::Upstream;
 use tokio::time::Instant;
@@ -33,14 +34,19 @@ pub enum UpstreamPassword<'a> {
 }
 
 /// An upstream's reply.
-#[derive(Clone)]
+#[derive(Clone, Encode, Decode)]
 pub enum UpstreamReply {
-    /// An accepted MS-CHAPv2 response comes with its keys.
-    Accept(Option<Success>),
+    /// An accepted MS-CHAPv2 response comes with its keys. Such a login is never forwarded.
+    #[n(0)]
+    Accept(#[cbor(skip)] Option<Success>),
+    #[n(1)]
     Reject,
+    #[n(2)]
     Challenge {
         /// The State attribute, after one byte that identifies the server that sent it.
+        #[cbor(n(0), with = "minicbor::bytes")]
         state: Vec<u8>,
+        #[n(1)]
         prompt: String,
     },
 }

@@ -12,6 +12,7 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
+use crate::detours::RouteHealth;
 use crate::ports::{
     Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, EntryQuery, ExaminedStep,
     ListedGroup, NotChanged, People, Person,
@@ -162,6 +163,13 @@ impl Directories for TestDirectories {
         _: Instant,
     ) -> Result<(Person, Success), DirectoryRefused> {
         self.check_password(name, |right| response.verify(&NtHash::of(right)))
+    }
+
+    async fn probe(&self, _: &Directory, _: bool, _: Instant) -> Option<RouteHealth> {
+        Some(match *self.is_down.lock() {
+            true => RouteHealth::Fails,
+            false => RouteHealth::Answers(Duration::ZERO),
+        })
     }
 
     fn can_check_mschap(&self, _: &Directory) -> bool {

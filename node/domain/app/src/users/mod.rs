@@ -7,6 +7,7 @@ pub(crate) mod address;
 pub(crate) mod binding;
 pub(crate) mod courier;
 pub(crate) mod directory_passwords;
+mod directory_route;
 pub(crate) mod directory_user;
 pub(crate) mod groups;
 pub(crate) mod hash_queue;

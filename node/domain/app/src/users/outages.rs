@@ -1,6 +1,6 @@
 //! Reports unavailable directories without a log line for every login: when a directory fails, once a minute with a
 //! count while it is down, and when it answers again. A directory that keeps failing and recovering is reported no more
-//! often than that.
+//! often than that. Requests take a [detour](super::directory_route) first, so an outage is one that no peer makes up for.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,6 +15,8 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 use zeroize::Zeroizing;
 
+use super::directory_route::{Call, Chooser, DirectoryRoute, Reply};
+use crate::detours::{Connector, Detours, Wiped};
 use crate::limits;
 use crate::ports::{
     Allowed, ChosenBy, Claim, Contact, Directories, DirectoryRefused, DirectoryStatus, EntryQuery, ExaminedStep,
@@ -35,27 +37,45 @@ type NoticeHandler = Box<dyn Fn(&Directory, Notice) + Send + Sync>;
 
 /// Directories whose outages are reported.
 pub struct WatchedDirectories {
-    directories: Arc<dyn Directories>,
+    route: Arc<DirectoryRoute>,
     outages: Mutex<Outages>,
     tell: NoticeHandler,
 }
 
 impl WatchedDirectories {
-    /// Reports outages to the log.
-    pub fn new(directories: Arc<dyn Directories>) -> Self {
-        Self::telling(directories, log)
+    /// Reports outages to the log, and takes part in detours.
+    pub fn new(directories: Arc<dyn Directories>, detours: &Arc<Detours>) -> Self {
+        let route = Arc::new(DirectoryRoute {
+            own: directories.clone(),
+            detours: Some(detours.clone()),
+        });
+        detours.connect(Connector::Directories, &route);
+        Self {
+            route,
+            ..Self::telling(directories, log)
+        }
     }
 
-    /// Reports outages to `tell`.
+    /// Reports outages to `tell`, and uses only this node's own route.
     pub fn telling(
         directories: Arc<dyn Directories>,
         tell: impl Fn(&Directory, Notice) + Send + Sync + 'static,
     ) -> Self {
         Self {
-            directories,
+            route: Arc::new(DirectoryRoute {
+                own: directories,
+                detours: None,
+            }),
             outages: Mutex::default(),
             tell: Box::new(tell),
         }
+    }
+
+    async fn person(&self, directory: &Directory, call: Call, deadline: Instant) -> Result<Person, DirectoryRefused> {
+        self.noted(
+            directory,
+            self.route.call(directory, call, deadline).await.into_person(),
+        )
     }
 
     /// Passes an answer on, and reports if an outage starts or ends with it.
@@ -132,7 +152,7 @@ impl Outages {
 #[async_trait]
 impl Directories for WatchedDirectories {
     fn check(&self, settings: &[u8]) -> Vec<FieldError> {
-        self.directories.check(settings)
+        self.route.own.check(settings)
     }
 
     async fn authenticate(
@@ -142,8 +162,8 @@ impl Directories for WatchedDirectories {
         password: &Zeroizing<String>,
         deadline: Instant,
     ) -> Result<Person, DirectoryRefused> {
-        let answer = self.directories.authenticate(directory, name, password, deadline).await;
-        self.noted(directory, answer)
+        let call = Call::Authenticate(name.to_owned(), Wiped::new(password.as_bytes()));
+        self.person(directory, call, deadline).await
     }
 
     async fn check_mschap(
@@ -153,24 +173,24 @@ impl Directories for WatchedDirectories {
         response: &MsChapV2,
         deadline: Instant,
     ) -> Result<(Person, Success), DirectoryRefused> {
-        let answer = self.directories.check_mschap(directory, name, response, deadline).await;
-        self.noted(directory, answer)
+        let call = Call::check_mschap(name, response);
+        self.noted(directory, self.route.call(directory, call, deadline).await.into_keys())
     }
 
     fn can_check_mschap(&self, directory: &Directory) -> bool {
-        self.directories.can_check_mschap(directory)
+        self.route.own.can_check_mschap(directory)
     }
 
     fn allowed(&self, directory: &Directory) -> Allowed {
-        self.directories.allowed(directory)
+        self.route.own.allowed(directory)
     }
 
     fn accepts_previous_password(&self, directory: &Directory) -> bool {
-        self.directories.accepts_previous_password(directory)
+        self.route.own.accepts_previous_password(directory)
     }
 
     fn default_country(&self, directory: &Directory) -> String {
-        self.directories.default_country(directory)
+        self.route.own.default_country(directory)
     }
 
     async fn set_password(
@@ -181,7 +201,13 @@ impl Directories for WatchedDirectories {
         new: &Zeroizing<String>,
         deadline: Instant,
     ) -> Result<Option<u64>, NotChanged> {
-        self.directories.set_password(directory, name, by, new, deadline).await
+        let by = match by {
+            ChosenBy::Owner(old) => Chooser::Owner(Wiped::new(old.as_bytes())),
+            ChosenBy::Recovery => Chooser::Recovery,
+            ChosenBy::Administrator => Chooser::Administrator,
+        };
+        let call = Call::SetPassword(name.to_owned(), by, Wiped::new(new.as_bytes()));
+        self.route.call(directory, call, deadline).await.into_change()
     }
 
     async fn write_contact(
@@ -191,11 +217,12 @@ impl Directories for WatchedDirectories {
         contact: &Contact,
         deadline: Instant,
     ) -> Result<(), NotChanged> {
-        self.directories.write_contact(directory, name, contact, deadline).await
+        let call = Call::WriteContact(name.to_owned(), contact.clone());
+        self.route.call(directory, call, deadline).await.into_change().map(drop)
     }
 
     async fn find(&self, directory: &Directory, name: &str, deadline: Instant) -> Result<Person, DirectoryRefused> {
-        self.noted(directory, self.directories.find(directory, name, deadline).await)
+        self.person(directory, Call::Find(name.to_owned()), deadline).await
     }
 
     async fn find_uncached(
@@ -204,10 +231,8 @@ impl Directories for WatchedDirectories {
         name: &str,
         deadline: Instant,
     ) -> Result<Person, DirectoryRefused> {
-        self.noted(
-            directory,
-            self.directories.find_uncached(directory, name, deadline).await,
-        )
+        self.person(directory, Call::FindUncached(name.to_owned()), deadline)
+            .await
     }
 
     async fn find_by_id(
@@ -216,8 +241,8 @@ impl Directories for WatchedDirectories {
         origin: &Origin,
         deadline: Instant,
     ) -> Result<Person, DirectoryRefused> {
-        let answer = self.directories.find_by_id(directory, origin, deadline).await;
-        self.noted(directory, answer)
+        self.person(directory, Call::FindById(Box::new(origin.clone())), deadline)
+            .await
     }
 
     async fn find_computer(
@@ -226,10 +251,8 @@ impl Directories for WatchedDirectories {
         name: &str,
         deadline: Instant,
     ) -> Result<Person, DirectoryRefused> {
-        self.noted(
-            directory,
-            self.directories.find_computer(directory, name, deadline).await,
-        )
+        self.person(directory, Call::FindComputer(name.to_owned()), deadline)
+            .await
     }
 
     async fn identify(
@@ -239,40 +262,54 @@ impl Directories for WatchedDirectories {
         address: &str,
         deadline: Instant,
     ) -> Result<Claim, DirectoryRefused> {
-        let answer = self.directories.identify(directory, name, address, deadline).await;
+        let call = Call::Identify(name.map(str::to_owned), address.to_owned());
+        let answer = match self.route.call(directory, call, deadline).await {
+            Reply::Claim(claim) => Ok(claim),
+            other => Err(other.into_refusal()),
+        };
         self.noted(directory, answer)
     }
 
     async fn search_groups(&self, directory: &Directory, query: &GroupQuery, deadline: Instant) -> Option<FoundGroups> {
-        self.directories.search_groups(directory, query, deadline).await
+        match self
+            .route
+            .call(directory, Call::SearchGroups(query.clone()), deadline)
+            .await
+        {
+            Reply::Groups(found) => Some(found),
+            _ => None,
+        }
     }
 
     async fn locate(&self, directory: &Directory, query: &EntryQuery, deadline: Instant) -> Option<Vec<ListedGroup>> {
-        self.directories.locate(directory, query, deadline).await
+        match self.route.call(directory, Call::Locate(query.clone()), deadline).await {
+            Reply::Entries(found) => Some(found),
+            _ => None,
+        }
     }
 
     fn search_names(&self, directory: &Directory) -> Option<Vec<String>> {
-        self.directories.search_names(directory)
+        self.route.own.search_names(directory)
     }
 
     fn base(&self, directory: &Directory) -> Option<String> {
-        self.directories.base(directory)
+        self.route.own.base(directory)
     }
 
     fn reads_groups(&self, directory: &Directory) -> bool {
-        self.directories.reads_groups(directory)
+        self.route.own.reads_groups(directory)
     }
 
     fn max_age(&self, directory: &Directory) -> Duration {
-        self.directories.max_age(directory)
+        self.route.own.max_age(directory)
     }
 
     fn sync_interval(&self, directory: &Directory) -> Option<Duration> {
-        self.directories.sync_interval(directory)
+        self.route.own.sync_interval(directory)
     }
 
     fn people(&self, directory: &Directory) -> mpsc::Receiver<People> {
-        self.directories.people(directory)
+        self.route.people(directory)
     }
 
     async fn examine(
@@ -280,19 +317,19 @@ impl Directories for WatchedDirectories {
         directory: &Directory,
         person: Option<(String, Option<Zeroizing<String>>)>,
     ) -> Vec<ExaminedStep> {
-        self.directories.examine(directory, person).await
+        self.route.own.examine(directory, person).await
     }
 
     async fn recheck(&self, directory: &Directory) {
-        self.directories.recheck(directory).await;
+        self.route.own.recheck(directory).await;
     }
 
     fn end_pauses(&self, directory: &Directory) {
-        self.directories.end_pauses(directory);
+        self.route.own.end_pauses(directory);
     }
 
     fn standing(&self, directory: &Directory) -> DirectoryStatus {
-        self.directories.standing(directory)
+        self.route.own.standing(directory)
     }
 }
 

@@ -130,14 +130,18 @@ fn node(surveyed: &Surveyed, since_ms: u64) -> Option<NodeVitals> {
 }
 
 fn failing_servers(service: &Service) -> impl Iterator<Item = FailingServer> {
-    service.servers.iter().map(|server| FailingServer {
+    let detour = service
+        .through
+        .as_ref()
+        .map(|peer| format!("; its requests go through {peer}"));
+    service.servers.iter().map(move |server| FailingServer {
         kind: service.kind.clone(),
         name: service.name.clone(),
         server: (server.name != service.name).then(|| server.name.clone()),
         problem: match server.slow_ms.filter(|_| server.health != Health::Down) {
             Some(ms) => format!("slow, at {ms} ms for each request"),
             None => server.problem.clone(),
-        },
+        } + detour.as_deref().unwrap_or_default(),
         stops_logins: service.stops_logins && server.health == Health::Down,
     })
 }

@@ -1,4 +1,6 @@
-//! How long logins with an upstream take, on a clock that is paused.
+//! How long logins with an upstream take, and how often they ask it.
+
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use quorate_core::{RadiusOptions, Upstream, UpstreamId, UpstreamSettings};
 use tokio::time::{sleep, timeout_at};
@@ -33,10 +35,7 @@ impl WaitingNas for Nas {
     fn hold_until(&self, _: Instant) {}
 }
 
-#[tokio::test(start_paused = true)]
-async fn an_upstream_has_as_long_as_the_device_waits_and_all_rejects_take_its_time() {
-    let gateway = Gateway::current(INTERACTIVE).await;
-    let world = &gateway.world;
+async fn add_upstream(world: &World) -> UpstreamId {
     let mut edit = world.admin.configured.begin::<UpstreamId>(
         ROOT,
         UpstreamSettings {
@@ -46,11 +45,17 @@ async fn an_upstream_has_as_long_as_the_device_waits_and_all_rejects_take_its_ti
         },
     );
     world.admin.configured.set_upstream_secret(&mut edit, "secret");
-    let upstream = world.admin.configured.save(edit).await.unwrap();
+    world.admin.configured.save(edit).await.unwrap().id
+}
+
+#[tokio::test(start_paused = true)]
+async fn an_upstream_has_as_long_as_the_device_waits_and_all_rejects_take_its_time() {
+    let gateway = Gateway::current(INTERACTIVE).await;
+    let world = &gateway.world;
     let mut settings = client("migrating", "198.51.100.0/24", gateway.client.application);
     (settings.modes, settings.retry_timeout_ms) = (INTERACTIVE, 20_000);
     settings.set_radius(RadiusOptions {
-        migration_upstream: Some(upstream.id),
+        migration_upstream: Some(add_upstream(world).await),
         ..RadiusOptions::default()
     });
     let client = world.add_client(settings).await;
@@ -81,4 +86,36 @@ async fn an_upstream_has_as_long_as_the_device_waits_and_all_rejects_take_its_ti
             .await;
         assert_eq!(answer.decision, Decision::Silent(Silence::Overloaded), "{name}");
     }
+}
+
+/// Accepts a password once, as a server does that checks a code in it.
+#[derive(Default)]
+struct Once(AtomicBool);
+
+#[async_trait::async_trait]
+impl Upstreams for Once {
+    async fn check(&self, _: &Upstream, _: UpstreamRequest<'_>, _: Instant) -> Option<UpstreamReply> {
+        Some(match self.0.swap(true, Ordering::Relaxed) {
+            true => UpstreamReply::Reject,
+            false => UpstreamReply::Accept(None),
+        })
+    }
+}
+
+#[tokio::test]
+async fn a_login_that_is_forwarded_for_a_wrong_clock_asks_the_upstream_once() {
+    let gateway = Gateway::current(INTERACTIVE).await;
+    let world = &gateway.world;
+    let mut settings = client("in-front", "198.51.100.0/24", gateway.client.application);
+    settings.modes = crate::testing::ONE_STEP;
+    settings.set_radius(RadiusOptions {
+        password_upstream: Some(add_upstream(world).await),
+        ..RadiusOptions::default()
+    });
+    let client = world.add_client(settings).await;
+    let node = Arc::new(world.authenticator().with_upstreams(Arc::<Once>::default()));
+    world.replica.get_neighbour(node.clone());
+    world.replica.lose_time();
+    let access = world.packet(&client, "alice", &format!("once{}", gateway.code(0)), None);
+    assert_eq!(node.authenticate(access).await.decision, Decision::ACCEPT);
 }

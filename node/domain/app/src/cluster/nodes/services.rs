@@ -5,6 +5,7 @@ use quorate_message::{Message, msg};
 pub use quorate_pacing::ServiceKind;
 
 use super::{Connection, Health};
+use crate::detours::{Detour, Trouble};
 
 /// A directory, a message gateway, a client's logout URL, or anything else that a node connects to.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
@@ -22,6 +23,9 @@ pub struct Service {
     /// Whether it is down, and its users have no other way to log in.
     #[n(4)]
     pub stops_logins: bool,
+    /// The name of the peer that uses the service for this node. Releases up to 0.5 send none.
+    #[n(5)]
+    pub through: Option<String>,
 }
 
 impl Service {
@@ -33,6 +37,7 @@ impl Service {
             servers: Vec::new(),
             outage: None,
             stops_logins: false,
+            through: None,
         }
     }
 
@@ -50,6 +55,32 @@ impl Service {
         }
         self.servers.extend(servers);
         self
+    }
+
+    /// Adds that a peer does the work. No request takes the own route then, so the last probe shows what is wrong.
+    pub fn note_detour(&mut self, detour: &Detour) {
+        self.through = Some(detour.through.clone());
+        self.stops_logins &= !detour.is_proven;
+        if self
+            .servers
+            .iter()
+            .any(|it| it.health == Health::Down || it.slow_ms.is_some())
+        {
+            return;
+        }
+        for server in &mut self.servers {
+            match detour.trouble {
+                Some(Trouble::Slow(time)) => server.slow_ms = Some(time.as_millis() as u64),
+                Some(Trouble::Unreachable) => {
+                    *server = Connection::new(
+                        server.name.clone(),
+                        true,
+                        Some(msg::server_silent(detour.patience.as_secs())),
+                    );
+                }
+                None => {}
+            }
+        }
     }
 
     /// None for a kind of a later release.

@@ -1,0 +1,67 @@
+//! The peer's side of a detour: it reports on its own route, and uses it for the node that asks.
+
+use quorate_core::NodeId;
+use tokio::time::Instant;
+
+use super::wire::{About, Probed, Question};
+use super::{Detours, Outside, Wiped};
+use crate::limits;
+
+impl Detours {
+    /// Answers a full node. No bytes mean that nothing was sent to the service.
+    pub async fn answer(&self, from: NodeId, question: &[u8]) -> Wiped {
+        let received = Instant::now();
+        let Ok(question) = minicbor::decode::<Question>(question) else {
+            return Wiped::default();
+        };
+        if !self.has_settings_of(&question).await {
+            return Wiped::default();
+        }
+        let answer = match question.about {
+            About::Route { is_sick } => self.describe_route(from, question.service, is_sick).await,
+            About::Work {
+                connector,
+                work,
+                patience,
+            } => {
+                let _in_progress = self.drain.note_login();
+                match self.connector(connector).zip(received.checked_add(patience)) {
+                    Some((route, deadline)) => route.perform(question.service, &work.0, deadline).await,
+                    None => None,
+                }
+            }
+        };
+        answer.unwrap_or_default()
+    }
+
+    async fn has_settings_of(&self, question: &Question) -> bool {
+        let (revision, index) = question.known;
+        // An older state may lack a group that a new rule names, and the user would seem not to be in it.
+        if self.state().revision() < revision {
+            let deadline = Instant::now() + limits::DETOUR_CATCH_UP;
+            if self.replica.wait_applied(index, deadline).await.is_err() {
+                return false;
+            }
+        }
+        // The other node has decided that these servers may see the password, and no others.
+        let state = self.state();
+        let settings = question.service.settings(&state);
+        settings.is_some_and(|(_, revision)| revision == question.revision)
+    }
+
+    async fn describe_route(&self, from: NodeId, service: Outside, is_sick: bool) -> Option<Wiped> {
+        let (asked, pace) = (Instant::now(), service.pace());
+        if is_sick {
+            let until = asked + (pace.interval + pace.probe_within) * 2;
+            self.sick_peers.lock().insert((from, service), until);
+        }
+        // However many nodes ask, the service sees two probes in each interval.
+        let since = asked.checked_sub(pace.interval / 2).unwrap_or(asked);
+        let health = self.probe(service, &self.route(service), since).await?;
+        Some(Wiped::encoded(&Probed {
+            health,
+            waited: asked.elapsed(),
+            is_reluctant: !self.drain.stage().is_in_service() || !self.peers_for(service).is_empty(),
+        }))
+    }
+}
