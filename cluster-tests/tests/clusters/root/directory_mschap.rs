@@ -39,7 +39,7 @@ fn directory_users_log_in_with_mschapv2() {
         samba.restart_with_netlogon(NTLM_AUTH)?;
         accepted(cluster, 1, &with_code(r"QUORATE\bob"))?;
 
-        a_node_is_silent_until_it_has_an_account(cluster)?;
+        a_node_uses_a_peer_until_it_has_an_account(cluster)?;
         a_password_that_is_due_is_named_only_after_the_code(cluster, &samba)?;
         a_computer_logs_in_by_eap_tls(cluster, &samba)?;
         an_nt_hash_is_checked(cluster)?;
@@ -51,7 +51,7 @@ fn directory_users_log_in_with_mschapv2() {
 fn connect_domain(cluster: &Cluster) -> Result<Samba> {
     let authority = Authority::new("Example CA")?;
     let mut samba = Samba::start(&authority.certify(&["127.0.0.1"])?)?;
-    let users = ["alice", "bob", "carol", "dave", "frank"].map(|name| account(name, PASSWORD, ""));
+    let users = ["alice", "bob", "carol", "dave", "frank", "hugo"].map(|name| account(name, PASSWORD, ""));
     let computers = ["Q1", "Q2", "Q3"].map(|name| computer(name, COMPUTER_PASSWORD));
     samba.add(&(users.concat() + &computers.concat()))?;
     let port = samba.restart_with_netlogon(NTLM_AUTH)?;
@@ -78,13 +78,17 @@ fn set_accounts(cluster: &Cluster, accounts: &str, options: &str) -> Result<()> 
     cluster.converged()
 }
 
-fn a_node_is_silent_until_it_has_an_account(cluster: &Cluster) -> Result<()> {
+fn a_node_uses_a_peer_until_it_has_an_account(cluster: &Cluster) -> Result<()> {
     let (third, problem) = (&cluster.nodes[2], "node n3 has no computer account");
     let reply = send(cluster, 2, &response(&with_code("dave"), PASSWORD), 1)?;
     ensure!(reply.is_none(), "{reply:?}");
     third.wait_for_log(problem)?;
     let shown = third.cli("directory show corp")?;
     ensure!(shown.contains(problem), "{shown}");
+
+    third.wait_for_log("a peer now uses an outside service for this node")?;
+    enrol(cluster, 0, "hugo", &format!("hugo@{DOMAIN}"))?;
+    accepted(cluster, 2, &with_code("hugo"))?;
 
     set_accounts(cluster, &format!("n1 Q1\nn2 Q2\nn3 Q3 {COMPUTER_PASSWORD}\n"), "")?;
     accepted(cluster, 2, &with_code("dave"))?;

@@ -51,7 +51,7 @@ impl Front {
     }
 
     /// Runs one of OpenLDAP's tools, whose exit code is the result code.
-    fn run(&self, code: i32, (name, password): (&str, &str), line: &str) -> Result<String> {
+    pub fn run(&self, code: i32, (name, password): (&str, &str), line: &str) -> Result<String> {
         let mut words = line.split(' ');
         let mut command = Command::new(words.next().unwrap_or_default());
         command
