@@ -34,8 +34,8 @@ fn sick_routes_are_no_worse_than_a_dead_node() -> Result<()> {
     let seed = std::env::var("QUORATE_SEED").map_or(Ok(1), |seed| seed.parse())?;
     let (dead, mut dice) = (run(None)?, Dice::new(seed));
     ensure!(dead.iter().all(|it| it.at_once_elsewhere > 0), "{dead:?}");
-    for _ in 0..RUNS {
-        let sicknesses = ROUTES.map(|of| Sickness::draw(of, || dice.draw()));
+    for part in (0..RUNS).rev() {
+        let sicknesses = ROUTES.map(|of| draw(of, part, &mut dice));
         for ((sickness, sick), dead) in sicknesses.iter().zip(run(Some(sicknesses))?).zip(dead) {
             let found = format!("{sickness}: {sick:?}, against {dead:?}");
             println!("{found}");
@@ -47,6 +47,17 @@ fn sick_routes_are_no_worse_than_a_dead_node() -> Result<()> {
         }
     }
     Ok(())
+}
+
+/// Each run has its own part of the range, so that a few runs cover all of it.
+fn draw(of: Dependency, part: usize, dice: &mut Dice) -> Sickness {
+    let [low, high] = [part, part + 1].map(|end| of.sizes().at(end as f64 / RUNS as f64));
+    loop {
+        let sickness = Sickness::draw(of, || dice.draw());
+        if (low..=high).contains(&sickness.size) {
+            return sickness;
+        }
+    }
 }
 
 /// Without sicknesses, the first node is dead.
