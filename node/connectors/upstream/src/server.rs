@@ -88,7 +88,17 @@ impl Server {
     pub(crate) async fn probe(&self, transport: &Transport, deadline: Instant) -> RouteHealth {
         // It gets a connection of its own, because the one for requests may be dead or crowded.
         let (apart, sent) = (Self::new(&self.name), Instant::now());
-        match apart.send(transport, &Request::new(Code::StatusServer), deadline).await {
+        let request = Request::new(Code::StatusServer);
+        let reply = match (transport, self.addresses(deadline).await) {
+            (_, Err(_)) => return RouteHealth::Fails,
+            // The reply grants nothing, and many servers sign only those to logins.
+            (Transport::Udp { secret, .. }, Ok(addresses)) => {
+                let addresses = self.silent_last(addresses);
+                apart.over_udp(addresses, secret, &request, false, deadline).await
+            }
+            (Transport::RadSec { .. }, Ok(_)) => apart.send(transport, &request, deadline).await,
+        };
+        match reply {
             Ok(_) => return RouteHealth::Answers(sent.elapsed()),
             Err(SendError::Unreachable(_)) => return RouteHealth::Fails,
             Err(_) => {}
