@@ -17,20 +17,20 @@ pid, limit_kib = map(int, sys.argv[1:])
 syscall = ctypes.CDLL(None, use_errno=True).syscall
 
 
-def resident_kib():
+def resident_kib() -> int:
     with open(f"/proc/{pid}/status") as status:
         return sum(int(line.split()[1]) for line in status if line.startswith("RssFile:"))
 
 
-def chunks_of_program():
+def chunks_of_program() -> list[tuple[int, int]]:
     program = os.readlink(f"/proc/{pid}/exe")
     with open(f"/proc/{pid}/maps") as maps:
-        spans = [line.split()[0].split("-") for line in maps if line.rstrip().endswith(program)]
-    spans = [(int(start, 16), int(end, 16)) for start, end in spans]
+        ranges = [line.split()[0].split("-") for line in maps if line.rstrip().endswith(program)]
+    spans = [(int(start, 16), int(end, 16)) for start, end in ranges]
     return [(at, min(CHUNK_BYTES, end - at)) for start, end in spans for at in range(start, end, CHUNK_BYTES)]
 
 
-def page_out(process, chunk):
+def page_out(process: int, chunk: tuple[int, int]) -> None:
     vector = (ctypes.c_size_t * 2)(*chunk)
     is_done = syscall(PROCESS_MADVISE, process, vector, ctypes.c_size_t(1), MADV_PAGEOUT, 0) >= 0
     # A process that has just started may replace its mappings.
