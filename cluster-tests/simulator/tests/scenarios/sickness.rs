@@ -1,5 +1,6 @@
 //! Nodes that are slow or wrong: who leads, and what the others say about them.
 
+use quorate_app::limits::HEALTH_DEADLINE;
 use quorate_raft::{Ailment, ChangeError};
 
 use super::*;
@@ -90,6 +91,18 @@ fn a_slow_leader_yields_after_ten_seconds_to_the_fastest_voter() {
     scenario.slow_disk(led.0, 0);
     scenario.pass(6_000);
     assert_eq!(scenario.ailments(4), [], "an idle disk is measured again");
+}
+
+#[test]
+fn a_voter_that_stands_still_for_seconds_is_not_counted_on_until_it_runs_steadily() {
+    let mut scenario = Scenario::of(3);
+    let tolerated = |parts: Parts| async move { parts.nodes.resilience(HEALTH_DEADLINE).await.tolerated_failures() };
+    let until_ms = scenario.world.now_ms() + 2_500;
+    scenario.world.host(3, |host| host.pause_until(until_ms));
+    scenario.pass(2_750);
+    assert_eq!(scenario.ailments(1), [(3, Ailment::Starved)]);
+    assert_eq!(scenario.ask(1, 1_000, tolerated), Some(Ok(0)));
+    assert_eq!(scenario.ask(1, 1_000, tolerated), Some(Ok(1)));
 }
 
 #[test]

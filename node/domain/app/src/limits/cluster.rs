@@ -79,6 +79,10 @@ pub const HEALTH_CATCH_UP: Duration = Duration::from_secs(1);
 /// Time for asking the members about their health, one after the other: six round trips between continents.
 pub const HEALTH_DEADLINE: Duration = Duration::from_secs(3);
 
+/// A node that has just paused for this long is not counted on. Its connections to other nodes do not outlast such a
+/// pause, so it can answer a question between two of them, but not finish an election.
+pub const STANDSTILL: Duration = Duration::from_secs(2);
+
 /// Size of an upgrade file, in bytes: several times today's. The node that gets it from the browser holds it in memory.
 pub const UPGRADE_BYTES: usize = 128 << 20;
 

@@ -420,8 +420,7 @@ impl Nodes {
         // A node that stays behind reports all the same, without a head.
         let deadline = Instant::now() + limits::REPORT_CATCH_UP;
         let _ = self.replica.wait_applied(index, deadline).await;
-        let host = self.host.clone();
-        let mut report = crate::run_blocking(move || host.report()).await.ok()?;
+        let mut report = self.own_report().await?;
         // Without an index, it is a check of readiness. Those cross every link every few seconds.
         if index == 0 {
             (report.named_jobs, report.all_expiries, report.impaired) = (None, None, None);
@@ -429,6 +428,15 @@ impl Nodes {
         let head = self.audit.head_over(records).await;
         let applied = self.replica.status().applied;
         Some(Reported { report, applied, head })
+    }
+
+    /// None if the node is stopping.
+    async fn own_report(&self) -> Option<NodeReport> {
+        let (host, status) = (self.host.clone(), self.replica.status());
+        let mut report = crate::run_blocking(move || host.report()).await.ok()?;
+        let pause = status.network.health.get(&status.node).and_then(|it| it.pause);
+        report.has_stood_still = Some(pause >= Some(limits::STANDSTILL));
+        Some(report)
     }
 
     fn permit(&self, actor: Actor) -> Result<(), OrderError> {

@@ -38,6 +38,9 @@ pub struct NodeReport {
     /// None unless it is starved and its kernel measures pressure. Earlier releases send none.
     #[n(51)]
     pub pressure: Option<Pressure>,
+    /// Whether it has just stood still for so long that it could not finish an election. Earlier releases send none.
+    #[n(53)]
+    pub has_stood_still: Option<bool>,
     /// Read it with [`Self::expiries`].
     #[n(41)]
     pub all_expiries: Option<Vec<Expiry>>,

@@ -104,12 +104,14 @@ impl Nodes {
     pub(super) async fn health(&self, index: u64) -> Result<(), &'static str> {
         let deadline = Instant::now() + limits::HEALTH_CATCH_UP;
         let caught_up = self.replica.wait_applied(index, deadline).await;
-        let host = self.host.clone();
-        let report = crate::run_blocking(move || host.report()).await;
-        let report = report.map_err(|_| "is stopping")?;
+        let report = self.own_report().await.ok_or("is stopping")?;
         let should_serve = self.replica.state().is_full_node(self.replica.status().node);
         let troubles = [
             (report.disk_failing, "has a full or stalled disk"),
+            (
+                report.has_stood_still == Some(true),
+                "stands still for seconds at a time",
+            ),
             (!report.clock_in_time, "has a wrong clock"),
             (report.draining, IS_DRAINED),
             (caught_up.is_err(), "is still catching up"),

@@ -41,7 +41,7 @@ struct Voter {
 /// What a member contributes. The default is nothing, as for one that is down.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Condition {
-    /// It answers, and can write to its disk.
+    /// It answers, keeps running, and can write to its disk.
     pub votes: bool,
     /// It is unsealed, reaches a quorum, and has a correct clock.
     pub serves: bool,
@@ -284,7 +284,7 @@ impl Condition {
     pub fn of(member: &Member, report: Option<&NodeReport>) -> Self {
         match (report, &member.release) {
             (Some(report), _) => Self {
-                votes: !report.disk_failing,
+                votes: !report.disk_failing && report.has_stood_still != Some(true),
                 serves: report.serves && report.clock_in_time,
                 drained: report.draining,
                 contact: Contact::Reported,
