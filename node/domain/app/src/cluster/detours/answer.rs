@@ -3,19 +3,19 @@
 use quorate_core::NodeId;
 use tokio::time::Instant;
 
-use super::wire::{About, Probed, Question};
+use super::wire::{About, DECLINED, Probed, Question};
 use super::{Detours, Outside, Wiped};
 use crate::limits;
 
 impl Detours {
-    /// Answers a full node. No bytes mean that nothing was sent to the service.
+    /// Answers a full node. It declines only if nothing was sent to the service.
     pub async fn answer(&self, from: NodeId, question: &[u8]) -> Wiped {
         let received = Instant::now();
         let Ok(question) = minicbor::decode::<Question>(question) else {
-            return Wiped::default();
+            return Wiped::new(DECLINED);
         };
         if !self.has_settings_of(&question).await {
-            return Wiped::default();
+            return Wiped::new(DECLINED);
         }
         let answer = match question.about {
             About::Route { is_sick } => self.describe_route(from, question.service, is_sick).await,
@@ -31,7 +31,7 @@ impl Detours {
                 }
             }
         };
-        answer.unwrap_or_default()
+        answer.unwrap_or_else(|| Wiped::new(DECLINED))
     }
 
     async fn has_settings_of(&self, question: &Question) -> bool {

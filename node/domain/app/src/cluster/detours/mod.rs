@@ -6,7 +6,7 @@
 //! received a login still evaluates it.
 //!
 //! A peer uses only its own route, so there are no loops. A request goes to a second peer only if the first has said
-//! that it did nothing. Releases up to 0.5 say so to every question, and are never chosen.
+//! that it did nothing. Releases up to 0.5 answer no probe, and are never chosen.
 //!
 //! Caveat: a password that was on its way when the route failed is not sent again, so its login gets no answer.
 
@@ -36,7 +36,7 @@ use self::compare::Route;
 pub use self::parked::{Parked, Ticket};
 pub use self::wire::Wiped;
 pub(crate) use self::wire::encoded_len;
-use self::wire::{About, Question};
+use self::wire::{About, DECLINED, Question};
 use crate::limits::{self, RoutePace};
 use crate::{Drain, Replica};
 
@@ -213,7 +213,7 @@ impl Detours {
             route.known.lock().choice.peers.sort_by_key(|it| *it == peer);
             return Passed::Lost;
         };
-        if answer.0.is_empty() {
+        if *answer.0 == DECLINED {
             return Passed::Kept;
         }
         minicbor::decode(&answer.0).map_or(Passed::Lost, |result| Passed::Done(peer, result))

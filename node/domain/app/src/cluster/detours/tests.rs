@@ -18,7 +18,9 @@ enum Peers {
     Answer,
     /// They do the work, and the answer is lost.
     LoseAnswers,
-    /// They are of a release without detours, or sealed.
+    /// They stop after they have done the work, which leaves an empty answer.
+    Stop,
+    /// They are sealed, or have other settings.
     Decline,
 }
 
@@ -39,11 +41,15 @@ impl Forwarding for LinksOf {
     async fn forward(&self, peer: NodeId, question: &[u8], _: Instant) -> Option<Wiped> {
         let peers = *self.1.peers.lock();
         if peers == Peers::Decline {
-            return Some(Wiped::default());
+            return Some(Wiped::new(wire::DECLINED));
         }
         let node = &self.1.nodes.get()?[peer.0 as usize - 1];
         let answer = node.answer(NodeId(self.0), question).await;
-        (peers == Peers::Answer).then_some(answer)
+        match peers {
+            Peers::Answer => Some(answer),
+            Peers::Stop => Some(Wiped::default()),
+            Peers::LoseAnswers | Peers::Decline => None,
+        }
     }
 }
 
@@ -145,11 +151,13 @@ async fn a_remembered_password_counts_only_if_no_node_reaches_the_directory() {
 
 #[tokio::test]
 async fn a_password_whose_answer_is_lost_goes_to_no_other_node_and_is_not_recalled() {
-    let site = Site::new().await;
-    site.start_detour().await;
-    *site.links.peers.lock() = Peers::LoseAnswers;
-    assert_eq!(site.log_in(0, "old").await, SILENT);
-    assert_eq!(site.checks(), 1);
+    for peers in [Peers::LoseAnswers, Peers::Stop] {
+        let site = Site::new().await;
+        site.start_detour().await;
+        *site.links.peers.lock() = peers;
+        assert_eq!(site.log_in(0, "old").await, SILENT);
+        assert_eq!(site.checks(), 1);
+    }
 }
 
 #[tokio::test]

@@ -11,6 +11,10 @@ use zeroize::Zeroizing;
 
 use super::{Connector, Outside, RouteHealth};
 
+/// The answer of a peer that has sent nothing to the service: CBOR's `undefined`, which no result encodes to. An empty
+/// answer does not say so, because it is also what remains of a task that panics or is stopped halfway.
+pub(super) const DECLINED: [u8; 1] = [0xf7];
+
 #[derive(Encode, Decode)]
 pub(super) struct Question {
     #[n(0)]
