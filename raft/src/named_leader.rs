@@ -52,15 +52,19 @@ pub async fn answer(shared: &Arc<Shared>, to: u64, patience_ms: u64) -> Response
     let deadline = Instant::now() + Duration::from_millis(patience_ms.min(limits::MAX_PATIENCE_MS));
     match perform(shared, to, deadline).await {
         Ok(()) => Response::Done,
-        Err(error) => Response::Failed(error.to_string()),
+        Err(ChangeError::Refused(why)) => Response::Failed(why),
+        Err(ChangeError::NoLeader | ChangeError::Unknown) => Response::OutcomeUnknown,
     }
 }
 
 async fn perform(shared: &Arc<Shared>, to: u64, deadline: Instant) -> Result<(), ChangeError> {
     let rank = check(shared, to)?;
-    match hand_over_to_best(shared, rank, |it| it.id == to, deadline).await? {
-        leader if leader == to => Ok(()),
-        leader => refuse(format!("{} was elected instead", name(shared, leader))),
+    match hand_over_to_best(shared, rank, |it| it.id == to, deadline).await {
+        Ok(leader) if leader == to => Ok(()),
+        Ok(leader) => refuse(format!("{} was elected instead", name(shared, leader))),
+        // The election is still under way.
+        Err(ChangeError::NoLeader) => Err(ChangeError::Unknown),
+        Err(error) => Err(error),
     }
 }
 
