@@ -12,12 +12,14 @@ use crate::shared::Shared;
 use crate::standing::is_voter;
 use crate::status::{LinkState, LinkStatus};
 
+const WAKE_UP: Duration = Duration::from_millis(limits::STANDING_CHECK_MS);
+
 /// The condition of one member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Health {
     /// The usual time of its last flushes; none from a release before 0.6.
     pub flush: Option<Duration>,
-    /// How late its thread of consensus usually wakes up; none from a release before 0.6.
+    /// How long its thread of consensus is usually kept from running; none from a release before 0.6.
     pub pause: Option<Duration>,
     /// How long a commit would take if it led; none unless it is a voter that reaches a majority.
     pub commit: Option<Duration>,
@@ -73,24 +75,29 @@ impl Vitals {
 pub struct Pauses(Mutex<VecDeque<Duration>>);
 
 impl Pauses {
-    /// Sleeps, and records how much longer that took.
-    pub async fn sleep(&self, time: Duration) {
-        let due = Instant::now() + time;
+    /// Sleeps until the next check of this node's standing, and records how much longer that took.
+    pub async fn sleep(&self) {
+        let due = Instant::now() + WAKE_UP;
         sleep_until(due).await;
         let mut pauses = self.0.lock();
         pauses.push_front(due.elapsed());
         pauses.truncate(limits::RECENT_PAUSES);
     }
 
-    /// The median, so that a single pause of the machine does not count. One that has outlasted its connections does,
-    /// until the node has run steadily for a moment.
+    /// The length of the pause at an average moment. A processor quota stops a node seldom but for long, so pauses count
+    /// by their length. The longest is left out as an accident, unless it has only just ended and has outlasted the
+    /// node's connections.
     fn typical(&self) -> Duration {
-        let mut pauses = Vec::from_iter(self.0.lock().iter().copied());
-        pauses.sort_unstable();
-        match pauses.last() {
-            Some(longest) if *longest >= Duration::from_millis(limits::IDLE_TIMEOUT_MS) => *longest,
-            _ => pauses.get(limits::RECENT_PAUSES / 2).copied().unwrap_or_default(),
+        let pauses = self.0.lock();
+        let just_now = pauses.iter().take(limits::STEADY_WAKE_UPS).max().copied();
+        if let Some(pause) = just_now.filter(|it| *it >= Duration::from_millis(limits::IDLE_TIMEOUT_MS)) {
+            return pause;
         }
+        let mut seconds = Vec::from_iter(pauses.iter().map(Duration::as_secs_f64));
+        seconds.sort_by(f64::total_cmp);
+        seconds.pop();
+        let watched = WAKE_UP.as_secs_f64() * limits::RECENT_PAUSES as f64 + seconds.iter().sum::<f64>();
+        Duration::from_secs_f64(seconds.iter().map(|pause| pause * pause).sum::<f64>() / watched)
     }
 }
 
@@ -170,5 +177,21 @@ impl Signs {
         ailments.extend((round_trip > limits::PREFERRED_COMMIT_MAX).then_some(Ailment::SlowLine));
         ailments.extend((loss_permille >= limits::POOR_LINK_PERMILLE).then_some(Ailment::LossyLine));
         ailments
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_is_starved_by_frequent_or_by_long_pauses_but_not_by_a_single_one() {
+        let is_starved = |pause_ms: u64, every: usize| {
+            let pause = |place| Duration::from_millis(if place % every == 0 { pause_ms } else { 1 });
+            let pauses = Pauses(Mutex::new((0..limits::RECENT_PAUSES).map(pause).collect()));
+            pauses.typical() >= limits::STARVED_PAUSE
+        };
+        assert!(is_starved(100, 1) && is_starved(400, 8));
+        assert!(!is_starved(20, 1) && !is_starved(1_500, limits::RECENT_PAUSES));
     }
 }

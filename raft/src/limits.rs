@@ -34,10 +34,12 @@ pub const RECENT_FLUSHES: usize = 5;
 /// How long a slow disk may be idle before it is measured again, in milliseconds. That adds less than 100 bytes to the
 /// log.
 pub const FLUSH_CHECK_MS: u64 = 1_000;
-/// A node that usually wakes up this late is called starved: most of a heartbeat's interval.
+/// A node that usually pauses for this long is called starved: most of a heartbeat's interval.
 pub const STARVED_PAUSE: Duration = Duration::from_millis(50);
-/// Wake-ups whose median counts: half a second on a healthy machine.
-pub const RECENT_PAUSES: usize = 15;
+/// Wake-ups that show whether a node is starved: two seconds on a healthy machine, and several periods of a quota.
+pub const RECENT_PAUSES: usize = 64;
+/// Wake-ups after which a node that has stood still runs steadily: half a second, in which it connects again.
+pub const STEADY_WAKE_UPS: usize = 15;
 /// Pause after a leader with a wrong clock or disk has failed to hand over, in milliseconds: each attempt is logged.
 pub const STEP_ASIDE_PAUSE_MS: u64 = 1_000;
 /// Pause between the steps that erase the log, in milliseconds: healthy followers get the last entries meanwhile.

@@ -197,8 +197,7 @@ pub async fn watch(shared: Arc<Shared>) {
             shared.restart_reason.get_or_init(|| why.to_owned());
             let _ = shared.engine.shutdown().await;
         }
-        let pause = Duration::from_millis(limits::STANDING_CHECK_MS);
-        shared.pauses.sleep(pause).await;
+        shared.pauses.sleep().await;
     }
 }
 
