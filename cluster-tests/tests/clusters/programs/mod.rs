@@ -8,7 +8,7 @@ mod alerts_replicated;
 mod backup;
 pub mod certificates;
 mod certificates_expired;
-mod detours;
+pub mod detours;
 mod devices;
 pub mod directory;
 mod directory_administrator;

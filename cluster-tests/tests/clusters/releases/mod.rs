@@ -1,6 +1,7 @@
 //! Tests that need the programs of earlier releases.
 
 mod cluster_settings;
+mod detours;
 mod hand_over;
 mod joining;
 mod quiet;

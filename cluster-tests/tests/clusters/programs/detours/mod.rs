@@ -1,7 +1,7 @@
 //! One node loses its route to a directory, an upstream or a message gateway, and a peer does that work.
 
 mod extended;
-mod route;
+pub mod route;
 
 use std::net::{Ipv4Addr, SocketAddr};
 
@@ -167,7 +167,7 @@ fn a_node_that_loses_its_route_to_a_message_gateway_lets_a_peer_send_each_code_o
 }
 
 /// Repeats a login at the first node, as a device with one server does.
-fn until_answered(cluster: &Cluster, name: &str, password: &str) -> Result<Reply> {
+pub fn until_answered(cluster: &Cluster, name: &str, password: &str) -> Result<Reply> {
     let mut gateway = cluster.gateway();
     let request = Request::access(gateway.secret(), name, password.as_bytes(), None);
     let login = Login {
@@ -201,7 +201,7 @@ fn is_named_everywhere(cluster: &Cluster, kind: &str, name: &str) -> Result<()> 
 }
 
 /// Without TLS, so that the relay can count the passwords.
-fn add_directory(api: &Api, route: &Route) -> Result<()> {
+pub fn add_directory(api: &Api, route: &Route) -> Result<()> {
     let settings = json!({
         "kind": "ldap", "controllers": [format!("plain://{}", route.address)], "base": SUFFIX, "account": SERVICE,
         "account_password": SERVICE_PASSWORD, "user_filter": "(&(objectClass=inetOrgPerson)(uid={name}))",
@@ -210,7 +210,7 @@ fn add_directory(api: &Api, route: &Route) -> Result<()> {
     api.add_directory("office", "example.org", &settings).map(drop)
 }
 
-fn ask_only_for_passwords(api: &Api, client: &str) -> Result<()> {
+pub fn ask_only_for_passwords(api: &Api, client: &str) -> Result<()> {
     api.add_application("plain", &["password"])?;
     let path = format!("/api/v1/clients/{client}");
     api.patch(&path, &json!({"application": "plain"})).map(drop)
