@@ -197,7 +197,10 @@ impl Net {
     }
 
     pub fn set_paused(&self, node: u64, paused: bool) {
-        self.0.lock().paused.insert(node, paused);
+        let mut inner = self.0.lock();
+        // Links are otherwise checked too seldom to see a node that runs only briefly.
+        inner.break_links();
+        inner.paused.insert(node, paused);
     }
 
     /// Returns the frames that have arrived for `node`, and delivers its replies.
