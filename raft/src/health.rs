@@ -1,4 +1,4 @@
-//! Which member is sick, and why, as any node can tell from its probes. Consensus does not depend on this.
+//! Which member is sick, and why, as any node can tell from its probes.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
@@ -65,7 +65,7 @@ impl Vitals {
         Self {
             flush: shared.disk.typical_flush(),
             longest_flush: shared.disk.longest_flush(),
-            pause: shared.pauses.typical(),
+            pause: shared.pauses.told(),
         }
     }
 }
@@ -84,16 +84,27 @@ impl Pauses {
         pauses.truncate(limits::RECENT_PAUSES);
     }
 
-    /// The length of the pause at an average moment. A processor quota stops a node seldom but for long, so pauses count
-    /// by their length. The longest is left out as an accident, unless it has only just ended and has outlasted the
-    /// node's connections.
-    fn typical(&self) -> Duration {
-        let pauses = self.0.lock();
-        let just_now = pauses.iter().take(limits::STEADY_WAKE_UPS).max().copied();
-        if let Some(pause) = just_now.filter(|it| *it >= Duration::from_millis(limits::IDLE_TIMEOUT_MS)) {
-            return pause;
+    /// How long this node needs to notice an answer; zero unless it is starved.
+    pub fn delay(&self) -> Duration {
+        match self.usual() {
+            pause if pause < limits::STARVED_PAUSE => Duration::ZERO,
+            pause => pause.min(Duration::from_millis(limits::PROBE_TIMEOUT_MS)),
         }
-        let mut seconds = Vec::from_iter(pauses.iter().map(Duration::as_secs_f64));
+    }
+
+    /// The usual pause, or one that has only just ended and has outlasted the node's connections.
+    fn told(&self) -> Duration {
+        let just_now = self.0.lock().iter().take(limits::STEADY_WAKE_UPS).max().copied();
+        match just_now {
+            Some(pause) if pause >= Duration::from_millis(limits::IDLE_TIMEOUT_MS) => pause,
+            _ => self.usual(),
+        }
+    }
+
+    /// The length of the pause at an average moment. A processor quota stops a node seldom but for long, so pauses count
+    /// by their length. The longest is left out as an accident.
+    fn usual(&self) -> Duration {
+        let mut seconds = Vec::from_iter(self.0.lock().iter().map(Duration::as_secs_f64));
         seconds.sort_by(f64::total_cmp);
         seconds.pop();
         let watched = WAKE_UP.as_secs_f64() * limits::RECENT_PAUSES as f64 + seconds.iter().sum::<f64>();
@@ -189,7 +200,7 @@ mod tests {
         let is_starved = |pause_ms: u64, every: usize| {
             let pause = |place| Duration::from_millis(if place % every == 0 { pause_ms } else { 1 });
             let pauses = Pauses(Mutex::new((0..limits::RECENT_PAUSES).map(pause).collect()));
-            pauses.typical() >= limits::STARVED_PAUSE
+            pauses.usual() >= limits::STARVED_PAUSE
         };
         assert!(is_starved(100, 1) && is_starved(400, 8));
         assert!(!is_starved(20, 1) && !is_starved(1_500, limits::RECENT_PAUSES));

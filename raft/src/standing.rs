@@ -175,6 +175,7 @@ pub async fn watch(shared: Arc<Shared>) {
     loop {
         let membership = shared.membership();
         roles.update(&shared);
+        peers.note_own_delay(shared.pauses.delay());
         let reachable = peers.reachable();
         compare_clocks(&shared.fence, &membership, &reachable, *id);
         let with_space = reachable

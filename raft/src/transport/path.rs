@@ -29,6 +29,7 @@ impl Path {
             weight: Weight::Voter,
             is_paced: false,
             own_role: OwnRole::Voter,
+            own_delay: Duration::ZERO,
             has_failed: false,
             has_lost_probe: false,
             poor_until: None,
@@ -149,6 +150,8 @@ pub struct Heard {
     /// Whether this node's state says that one of the ends is a paced replica.
     pub is_paced: bool,
     pub own_role: OwnRole,
+    /// See [`crate::health::Pauses::delay`].
+    pub own_delay: Duration,
     /// Whether an attempt to connect has failed since the last probe.
     has_failed: bool,
     /// Whether a probe has failed since the last answer on this connection.
@@ -227,9 +230,10 @@ impl Heard {
         self.relayed.as_ref().filter(|it| it.probe.age() < self.reach())
     }
 
-    /// On the route that is in use.
+    /// On the route that is in use. A starved node may measure short round trips while it runs, and would take its own
+    /// pauses for the peer's silence.
     pub fn round_trip(&self) -> Duration {
-        self.meter.recent()
+        self.meter.recent().max(self.own_delay)
     }
 
     /// See [`crate::disk::Disk::longest_flush`]; zero if the peer has not told it.

@@ -101,6 +101,13 @@ impl Peers {
         }
     }
 
+    /// Records how long this node needs to notice an answer.
+    pub fn note_own_delay(&self, delay: Duration) {
+        for peer in self.peers.read().values() {
+            peer.path.heard().own_delay = delay;
+        }
+    }
+
     pub fn pace(&self, node: u64) -> Pace {
         self.of(node, |heard| Some(heard.pace())).unwrap_or(Pace::Full)
     }
