@@ -1,4 +1,4 @@
-//! Requests between nodes besides consensus: for audit segments, to judge a login, for detours, and for reports. The
+//! Requests between nodes besides consensus: for audit segments, to evaluate a login, for detours, and for reports. The
 //! first byte says which.
 
 use std::collections::BTreeMap;

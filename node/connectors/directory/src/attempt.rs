@@ -12,10 +12,8 @@ use std::{
         Arc,
         atomic::{AtomicBool, AtomicUsize, Ordering},
     },
-    time::Duration,
 };
 
-use futures_util::stream::{FuturesUnordered, StreamExt};
 use quorate_outbound::{Account, BoxStream, LoginResult, Tls};
 use tokio::{
     net::TcpStream,
@@ -198,19 +196,11 @@ impl Endpoints {
         }
     }
 
-    /// How long the fastest controller takes to accept a connection and answer a request. It sends no password, waits
-    /// in no queue, and leaves the controllers' health as it is.
-    pub(crate) async fn probe(&self, deadline: Instant) -> Option<Duration> {
-        let began = Instant::now();
-        let probe =
-            |attempt: Attempt| async move { attempt.fresh().await.ok()?.answers_by(deadline).await.then_some(()) };
-        let mut probes = FuturesUnordered::from_iter(self.all.iter().map(|it| probe(self.attempt(it, deadline))));
-        while let Some(answered) = timeout_at(deadline, probes.next()).await.ok()? {
-            if answered.is_some() {
-                return Some(began.elapsed());
-            }
-        }
-        None
+    /// An attempt on each healthy controller, or on all if none is.
+    pub(crate) fn attempts_at_best(&self, until: Instant) -> Vec<Attempt> {
+        let is_alone = self.is_alone();
+        let best = self.all.iter().filter(|it| is_alone || it.is_well());
+        best.map(|it| self.attempt(it, until)).collect()
     }
 
     /// Reads the controllers' certificates from time to time, because logins do not connect to a standby.
@@ -344,13 +334,17 @@ impl Attempt {
         server: &Controller,
         work: impl Fn(Attempt) -> Work<'a, T>,
     ) -> Result<T, Failure> {
-        let there = Self {
+        let done = self.part().referred_to(server).run_as_referred(&work).await;
+        done.map_err(|failure| failure.elsewhere(server))
+    }
+
+    /// This attempt at a server that a referral has named.
+    pub(crate) fn referred_to(&self, server: &Controller) -> Self {
+        Self {
             endpoint: self.referred.named(server),
             reused: Arc::default(),
-            ..self.part()
-        };
-        let done = there.run_as_referred(&work).await;
-        done.map_err(|failure| failure.elsewhere(server))
+            ..self.clone()
+        }
     }
 
     async fn run_as_referred<'a, T>(&self, work: &impl Fn(Attempt) -> Work<'a, T>) -> Result<T, Failure> {
@@ -445,9 +439,19 @@ impl Attempt {
     pub(crate) async fn fresh_service(&self) -> Result<Lease, Failure> {
         self.check_pause(&self.endpoint.account)?;
         let mut connection = self.fresh().await?;
-        let login = async { log_in(&mut connection, &self.shared.account, self.soon()).await };
-        self.in_turn(&self.endpoint.account, login).await?;
+        self.log_in_on(&mut connection).await?;
         Ok(self.endpoint.lease(connection, Purpose::Service))
+    }
+
+    /// Logs the service account in, when it is its turn.
+    pub(crate) async fn log_in_on(&self, connection: &mut Connection) -> Result<(), Failure> {
+        let login = async { log_in(connection, &self.shared.account, self.soon()).await };
+        self.in_turn(&self.endpoint.account, login).await.map(drop)
+    }
+
+    /// Whether a refusal of the service account's password applies to this server.
+    pub(crate) fn doubts_account(&self) -> bool {
+        self.endpoint.account.doubt(&self.endpoint.account_key).is_some()
     }
 
     /// A new connection on which nobody is logged in.

@@ -64,7 +64,7 @@ pub use connection::fuzzing;
 pub use controller::{ControllerStatus, Health};
 pub use directory::{
     AuthenticateError, ChangeError, Contact, Denied, Directory, FindError, FoundGroups, NotUsable, PasswordRefused,
-    PasswordSet, People, Status, Unavailable, WriteBackError,
+    PasswordSet, People, Probed, Status, Unavailable, WriteBackError,
 };
 pub use examine::{Outcome, Step, StepReport};
 pub use expiry::CertificateExpiry;

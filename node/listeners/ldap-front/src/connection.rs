@@ -129,6 +129,13 @@ impl Connection<'_> {
         if request.is_bind() {
             (self.identity, self.remote) = (None, None);
         }
+        // A peer knows nothing of what this node allows or bars during an isolation.
+        if self.front.replica.state().isolation().is_some() {
+            return match self.remote {
+                Some(_) => Err(Dropped::Detour),
+                None => self.answer(request).await.map(drop),
+            };
+        }
         if let Some(remote) = &mut self.remote {
             return remote.answer(&received, &mut self.stream).await;
         }

@@ -4,11 +4,12 @@
 //! no local user and no user of another directory can bind there, whatever the name.
 
 use quorate_address::dn;
+use quorate_app::detours::{Extent, Outside};
 use quorate_app::name_of_entry;
 use quorate_core::limits::FACT_BYTES;
 use quorate_core::{Directory, DirectoryId, Failure, State, User, UserName};
 use quorate_credentials::fold_name;
-use quorate_directory::{FindError, Person};
+use quorate_directory::{FindError, Health, Person};
 use tokio::time::Instant;
 
 use crate::wire::response::LdapResult;
@@ -46,9 +47,12 @@ impl FrontEnd {
         };
         let (directory, opened) = self.directory(id)?;
         let found = find(&state, &directory, &opened, typed).await;
+        // Every name waits for this, so that the time does not show which exist.
+        let may_be_at_peer = self.does_peer_reach_more(id, &opened).await;
         let person = match found.map_err(|error| self.directories.settle(&directory, &[typed], error)) {
             Ok(person) => person,
             Err(FindError::Unavailable(_)) => return Err(LdapResult::NO_DIRECTORY),
+            Err(FindError::NotFound) if may_be_at_peer => return Err(LdapResult::NO_DIRECTORY),
             Err(_) => return Ok(Resolved::unknown(&directory, typed)),
         };
         let Some(name) = name_of_entry(&state, &directory, &person.name) else {
@@ -62,6 +66,19 @@ impl FrontEnd {
             resolved.failure = Some(Failure::DisabledInDirectory);
         }
         Ok(resolved)
+    }
+
+    /// Whether a server that a referral names is down for this node, but not for a peer. A detour then starts.
+    async fn does_peer_reach_more(&self, id: DirectoryId, opened: &quorate_directory::Directory) -> bool {
+        let referred = opened.status().referred;
+        if !referred.iter().any(|it| matches!(it.health, Health::Down { .. })) {
+            return false;
+        }
+        let (service, deadline) = (Outside::Directory(id), Instant::now() + limits::DIRECTORY);
+        let peers = self
+            .detours
+            .peers_after_failure(service, (None, Extent::Part), deadline);
+        !peers.await.is_ok_and(|peers| peers.is_empty())
     }
 }
 

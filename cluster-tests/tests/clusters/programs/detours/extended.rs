@@ -104,9 +104,10 @@ fn run_on(cluster: &mut Cluster, sicknesses: Option<[Sickness; 3]>) -> Result<[A
         let mut accepts = [Accepts::default(); 3];
         for (kind, number, login) in logins {
             let (accepts, slowest) = (&mut accepts[kind], login.join().expect("a login does not panic")?);
-            let Some(slowest) = slowest.filter(|_| number >= LOGINS / 2) else {
+            let Some(slowest) = slowest else { continue };
+            if number < LOGINS / 2 {
                 continue;
-            };
+            }
             accepts.all += 1;
             match number % 3 {
                 _ if slowest >= limits::GUIDE_RETRY => {}

@@ -1,6 +1,7 @@
 //! One node loses its route to a directory, an upstream or a message gateway, and a peer does that work.
 
 mod extended;
+mod partial;
 pub mod route;
 
 use std::net::{Ipv4Addr, SocketAddr};
@@ -40,16 +41,14 @@ fn a_node_that_loses_its_route_to_the_directory_lets_a_peer_ask_it() {
         ensure!(route.take_count(PASSWORD.as_bytes()) == (1, 0));
 
         // The node remembers the previous password, and must not use it while its peers reach the directory.
-        slapd.modify(&format!(
-            "dn: uid=p1,ou=people,{SUFFIX}\nchangetype: modify\nreplace: userPassword\nuserPassword: {NEW_PASSWORD}\n"
-        ))?;
+        change_password(&slapd)?;
         route.set(Some(Fault::Cut));
         let reply = until_answered(cluster, "p1@example.org", PASSWORD)?;
         ensure!(reply.is_reject(), "the previous password got {reply:?}");
 
         each_password_arrives_once(cluster, &route)?;
         every_way_in_works(cluster, &front, &route)?;
-        is_named_everywhere(cluster, "directory", "office")?;
+        is_named_everywhere(cluster, 0, "directory", "office")?;
         let synchronised = cluster.nodes[0].cli_json("directory sync office")?;
         synchronised.must_have(json!({"created": 2, "gone": 0}))?;
 
@@ -67,6 +66,12 @@ fn a_node_that_loses_its_route_to_the_directory_lets_a_peer_ask_it() {
         );
         cluster.nodes.iter().try_for_each(|node| node.ready())
     });
+}
+
+fn change_password(slapd: &Slapd) -> Result<()> {
+    slapd.modify(&format!(
+        "dn: uid=p1,ou=people,{SUFFIX}\nchangetype: modify\nreplace: userPassword\nuserPassword: {NEW_PASSWORD}\n"
+    ))
 }
 
 fn each_password_arrives_once(cluster: &Cluster, route: &Route) -> Result<()> {
@@ -122,7 +127,7 @@ fn a_node_that_loses_its_route_to_an_upstream_lets_a_peer_ask_it() {
                 .is_reject()
         );
         ensure!(route.take_count(b"guest") == (0, 1));
-        is_named_everywhere(cluster, "upstream", "home")?;
+        is_named_everywhere(cluster, 0, "upstream", "home")?;
 
         to_nps.set(Some(Fault::Cut));
         until_answered(cluster, "alice", PASSWORD)?.challenge()?;
@@ -162,7 +167,7 @@ fn a_node_that_loses_its_route_to_a_message_gateway_lets_a_peer_send_each_code_o
         }
         everything_reported(cluster, None)?;
         ensure!(mailbox.recorded().len() == 2, "{:?}", mailbox.recorded());
-        is_named_everywhere(cluster, "gateway", "mail")
+        is_named_everywhere(cluster, 0, "gateway", "mail")
     });
 }
 
@@ -178,23 +183,25 @@ pub fn until_answered(cluster: &Cluster, name: &str, password: &str) -> Result<R
     gateway.ask(login)?.context("n1 does not answer")
 }
 
-/// The first node stays ready, and every node says that it is on a detour.
-fn is_named_everywhere(cluster: &Cluster, kind: &str, name: &str) -> Result<()> {
+/// The sick node stays ready, and every node says that it is on a detour.
+fn is_named_everywhere(cluster: &Cluster, sick: usize, kind: &str, name: &str) -> Result<()> {
+    let sick = &cluster.nodes[sick].name;
+    let place = format!("at {sick}: ");
     let (title, series) = (
         format!("{kind} {name}"),
-        format!("quorate_service_detour{{kind=\"{kind}\",name=\"{name}\",sick_node=\"n1\"}} 1"),
+        format!("quorate_service_detour{{kind=\"{kind}\",name=\"{name}\",sick_node=\"{sick}\"}} 1"),
     );
     for node in &cluster.nodes {
         node.ready()?;
         node.cli("status")?
-            .must_have([&title[..], "at n1: ", "its requests go through n"])?;
+            .must_have([&title[..], &place, "its requests go through n"])?;
         let doctor: Vec<Value> = serde_json::from_slice(&node.try_quorate(&["doctor", "--json"])?.stdout)?;
         let finding = doctor.iter().find(|it| it["check"] == "services").context("no check")?;
         ensure!(
             finding["ok"] == true,
             "logins work, so this is only a warning: {finding}"
         );
-        finding.to_string().must_have([&title[..], "at n1: "])?;
+        finding.to_string().must_have([&title[..], &place])?;
         wait::until_true("the metric", limits::READY, || Ok(node.metrics()?.contains(&series)))?;
     }
     Ok(())

@@ -24,6 +24,8 @@ const STATUS_SERVER: u8 = 12;
 pub enum Fault {
     /// Nothing arrives at the server.
     Cut,
+    /// Of LDAP, only the anonymous search of the root entry arrives.
+    CutAfterRootEntry,
     /// Answers are late, by a time that depends on how long ago it began.
     Sick(Sickness, Instant),
 }
@@ -137,7 +139,13 @@ impl Shared {
     /// Records a request, unless it is lost.
     fn admit(&self, is_own: bool, request: &[u8]) -> bool {
         let mut state = self.lock();
-        if is_own && matches!(state.fault, Some(Fault::Cut)) {
+        let is_lost = match state.fault {
+            Some(Fault::Cut) => true,
+            // Every other request has a distinguished name.
+            Some(Fault::CutAfterRootEntry) => request.windows(3).any(|it| it == b"dc="),
+            Some(Fault::Sick(..)) | None => false,
+        };
+        if is_own && is_lost {
             return false;
         }
         if state.ignores_status_server && request.first() == Some(&STATUS_SERVER) {

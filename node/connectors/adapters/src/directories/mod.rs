@@ -26,7 +26,7 @@ use quorate_app::{
 };
 use quorate_chap::{MsChapV2, Success};
 use quorate_core::{Directory, DirectoryId, Origin, Revision};
-use quorate_directory::{AuthenticateError, FindError, Health, Outcome};
+use quorate_directory::{AuthenticateError, FindError, Health, Outcome, Probed};
 use quorate_message::{FieldError, Message, msg};
 use quorate_seal::KeyRing;
 use tokio::sync::mpsc;
@@ -480,11 +480,15 @@ impl Directories for LdapDirectories {
 
     async fn probe(&self, directory: &Directory, with_netlogon: bool, deadline: Instant) -> Option<RouteHealth> {
         let adapter = self.adapter(directory).ok()?;
-        let Some(time) = adapter.probe(deadline).await else {
+        let Some(Probed { time, unanswered }) = adapter.probe(deadline).await else {
             return Some(RouteHealth::Fails);
         };
+        let health = |time| match unanswered {
+            0 => RouteHealth::Answers(time),
+            _ => RouteHealth::Partly(time, unanswered),
+        };
         if !with_netlogon {
-            return Some(RouteHealth::Answers(time));
+            return Some(health(time));
         }
         // A second Netlogon session would end the first, so the last requests and rechecks have to tell.
         let delays = adapter.status().netlogon.into_iter().filter_map(|it| match it.health {
@@ -492,11 +496,7 @@ impl Directories for LdapDirectories {
             Health::Slow(took) => Some(took),
             Health::Down { .. } => None,
         });
-        Some(
-            delays
-                .min()
-                .map_or(RouteHealth::Fails, |delay| RouteHealth::Answers(time.max(delay))),
-        )
+        Some(delays.min().map_or(RouteHealth::Fails, |delay| health(time.max(delay))))
     }
 
     async fn recheck(&self, directory: &Directory) {

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use minicbor::{Decode, Encode};
-use quorate_app::detours::{Connector, Outside, OwnRoute, Passed, RouteHealth, Wiped};
+use quorate_app::detours::{Connector, Extent, Outside, OwnRoute, Passed, RouteHealth, Wiped};
 use quorate_core::{Gateway, GatewayId, Report};
 use quorate_delivery::{Message, Outcome, Probed, Sent};
 use tokio::time::Instant;
@@ -72,7 +72,7 @@ impl Gateways {
         for &sick in &letter.gateways {
             let _ = self
                 .detours
-                .peers_after_failure(Outside::Gateway(sick), None, deadline)
+                .peers_after_failure(Outside::Gateway(sick), (None, Extent::Whole), deadline)
                 .await;
             if let Some(passed) = self.pass_on(sick, &letter, deadline).await {
                 return Ok(carried.followed_by(passed));

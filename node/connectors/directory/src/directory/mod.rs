@@ -16,12 +16,13 @@ mod mschap;
 mod named_entries;
 mod passwords;
 mod people;
+mod probe;
 mod recovery;
 mod referral;
 mod relay;
 mod unreadable;
 
-use std::{collections::HashSet, sync::Arc, time::Duration};
+use std::{collections::HashSet, sync::Arc};
 
 pub(crate) use self::{
     authenticate::check,
@@ -35,11 +36,11 @@ pub use self::{
     group_search::FoundGroups,
     passwords::{ChangeError, PasswordRefused, PasswordSet},
     people::People,
+    probe::Probed,
 };
 use parking_lot::Mutex;
 use quorate_message::{FieldError, Message, msg};
 use quorate_outbound::{Account, Identity, Leaf};
-use tokio::time::Instant;
 
 use crate::{
     attempt::{Attempt, Endpoints},
@@ -206,11 +207,6 @@ impl Directory {
         }
         self.endpoints.read_certificates().await;
         self.recheck_unreadable().await;
-    }
-
-    /// How long a new connection and a request without a password take. `None` if no controller answers in time.
-    pub async fn probe(&self, deadline: Instant) -> Option<Duration> {
-        self.endpoints.probe(deadline).await
     }
 
     /// Ends the pauses of all controllers, because a test has found that the service account works.

@@ -130,13 +130,18 @@ impl Referrals {
         self.waiting.is_empty() && !self.are_too_many
     }
 
+    /// The alternatives of the next referral.
+    pub(super) fn take_next(&mut self) -> Option<Vec<Referral>> {
+        self.waiting.pop_front()
+    }
+
     /// Repeats a search at the next referral, and adds the references in its result. `None` after the last.
     pub(crate) async fn ask_next(
         &mut self,
         attempt: &Attempt,
         query: &Query<'_>,
     ) -> Option<Result<ReferredResult, Failure>> {
-        let Some(alternatives) = self.waiting.pop_front() else {
+        let Some(alternatives) = self.take_next() else {
             return std::mem::take(&mut self.are_too_many).then_some(Err(Failure::TooManyReferrals));
         };
         let mut failure = None;

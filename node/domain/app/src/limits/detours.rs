@@ -19,7 +19,7 @@ pub struct RoutePace {
     pub margin: Duration,
 }
 
-/// A probe takes up to four round trips and a login up to ten, so a route within the margin lets a login finish well
+/// A probe takes up to six round trips and a login up to ten, so a route within the margin lets a login finish well
 /// before a device turns to the next node after 3 s. The result is known before a lookup ends.
 pub const DIRECTORY_PACE: RoutePace = RoutePace {
     suspect_after: Duration::from_millis(500),
@@ -66,6 +66,10 @@ pub const OUTAGE_WATCHED: Duration = Duration::from_secs(60);
 /// A comparison that began this long before a request failed still explains the failure. It limits comparisons to four
 /// a second.
 pub const COMPARISON_FRESH: Duration = Duration::from_millis(250);
+
+/// How often a node on a detour tells the others, and how long they believe it: two notices may be lost.
+pub const DETOUR_NOTICE_INTERVAL: Duration = Duration::from_secs(2);
+pub const DETOUR_NOTICE_KEPT: Duration = Duration::from_secs(8);
 
 /// How often due comparisons are started: a fraction of the shortest interval.
 pub const DETOUR_TICK: Duration = Duration::from_millis(500);

@@ -187,7 +187,7 @@ pub trait Directories: Send + Sync + 'static {
     /// The status of a directory's controllers, as seen by this node.
     fn standing(&self, directory: &Directory) -> DirectoryStatus;
 
-    /// Tests this node's route without a password, and without waiting for other requests. None if this node cannot
+    /// Tests this node's route without a user's password, and without waiting for other requests. None if this node cannot
     /// read the settings.
     async fn probe(&self, _: &Directory, _with_netlogon: bool, _deadline: Instant) -> Option<RouteHealth> {
         None

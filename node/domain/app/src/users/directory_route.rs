@@ -12,7 +12,7 @@ use tokio::sync::mpsc;
 use tokio::time::{Instant, timeout_at};
 use zeroize::Zeroizing;
 
-use crate::detours::{Connector, Detours, Outside, OwnRoute, Passed, RouteHealth, Ticket, Wiped, encoded_len};
+use crate::detours::{Connector, Detours, Extent, Outside, OwnRoute, Passed, RouteHealth, Ticket, Wiped, encoded_len};
 use crate::limits;
 use crate::ports::{
     ChosenBy, Claim, Contact, Directories, DirectoryRefused, EntryQuery, FoundGroups, GroupQuery, ListedGroup,
@@ -118,14 +118,39 @@ impl DirectoryRoute {
                 detours.suspect(service);
                 return reply;
             }
+            Reply::Refused(DirectoryRefused::NotFound) | Reply::Claim(Claim::None)
+                if asked.is_none() && self.misses_referred_server(directory) =>
+            {
+                return ask_peer_instead(detours, to, &call, deadline).await.unwrap_or(reply);
+            }
+            Reply::Refused(_) if asked.is_none() && self.misses_referred_server(directory) => {
+                // An unknown name waits for this, so the time would otherwise show that the user exists.
+                let _ = detours
+                    .peers_after_failure(service, (None, Extent::Part), deadline)
+                    .await;
+                return reply;
+            }
             _ => return reply,
         };
+        let has_controller = self
+            .own
+            .standing(directory)
+            .controllers
+            .iter()
+            .any(|(_, is_up, _)| *is_up);
+        let is_referral = asked.is_none() && has_controller && self.misses_referred_server(directory);
+        let extent = if is_referral { Extent::Part } else { Extent::Whole };
         // A remembered password or a stored account must not stand in for a directory that a peer can ask.
         let unavailable = Reply::Refused(DirectoryRefused::Unavailable(why));
-        let Ok(peers) = detours.peers_after_failure(service, asked, deadline).await else {
+        let Ok(peers) = detours.peers_after_failure(service, (asked, extent), deadline).await else {
             return unavailable;
         };
-        if peers.is_empty() || asked.is_some_and(|asked| peers.contains(&asked)) {
+        let is_outage = match asked {
+            None => peers.is_empty(),
+            // A detour also ends because the own route is good again.
+            Some(asked) => peers.contains(&asked) || detours.is_down_everywhere(service),
+        };
+        if is_outage {
             return reply;
         }
         // The password may have arrived, and a second attempt would count towards the directory's lockout.
@@ -176,6 +201,10 @@ impl DirectoryRoute {
         let saved = state.directory(directory.id)?;
         let is_saved = std::ptr::eq(&**saved, directory) || saved.adapter == directory.adapter;
         (is_saved && saved.revision == directory.revision).then_some(detours)
+    }
+
+    fn misses_referred_server(&self, directory: &Directory) -> bool {
+        self.own.standing(directory).referred.iter().any(|(_, is_up, _)| !is_up)
     }
 
     fn service_of(&self, detours: &Detours, directory: &Directory, call: &Call) -> Outside {
@@ -273,6 +302,29 @@ impl DirectoryRoute {
         }
         let rest = parked.put((listing, unsent), limits::LISTING_PART)?;
         Some(Reply::People(People::Page(part), Some(rest)))
+    }
+}
+
+/// For a name that may be at a server that only a peer reaches. No entry was found, so no password was sent. None if
+/// no peer reaches more servers.
+async fn ask_peer_instead(
+    detours: &Detours,
+    to: (Connector, Outside),
+    call: &Call,
+    deadline: Instant,
+) -> Option<Reply> {
+    if detours
+        .peers_after_failure(to.1, (None, Extent::Part), deadline)
+        .await
+        .is_err()
+    {
+        return Some(Reply::lost());
+    }
+    match detours.pass_on(to, call, deadline).await {
+        Passed::Kept => None,
+        // The peer had only the rest of the time, so its failure proves no outage.
+        Passed::Done(_, Reply::Refused(DirectoryRefused::Down(_))) | Passed::Lost => Some(Reply::lost()),
+        Passed::Done(_, reply) => Some(reply),
     }
 }
 

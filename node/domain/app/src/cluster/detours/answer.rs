@@ -18,7 +18,12 @@ impl Detours {
             return Wiped::new(DECLINED);
         }
         let answer = match question.about {
-            About::Route { is_sick } => self.describe_route(from, question.service, is_sick).await,
+            About::Route => self.describe_route(question.service).await,
+            About::Notice => {
+                let until = received + limits::DETOUR_NOTICE_KEPT;
+                self.sick_peers.lock().insert((from, question.service), until);
+                None
+            }
             About::Work {
                 connector,
                 work,
@@ -49,15 +54,12 @@ impl Detours {
         settings.is_some_and(|(_, revision)| revision == question.revision)
     }
 
-    async fn describe_route(&self, from: NodeId, service: Outside, is_sick: bool) -> Option<Wiped> {
+    async fn describe_route(&self, service: Outside) -> Option<Wiped> {
         let (asked, pace) = (Instant::now(), service.pace());
-        if is_sick {
-            let until = asked + (pace.interval + pace.probe_within) * 2;
-            self.sick_peers.lock().insert((from, service), until);
-        }
-        // However many nodes ask, the service sees two probes in each interval.
-        let since = asked.checked_sub(pace.interval / 2).unwrap_or(asked);
-        let health = self.probe(service, &self.route(service), since).await?;
+        // However many nodes ask, the service sees two probes in each interval. The node that asks has no time for a
+        // second probe after one that is running.
+        let is_recent = |began, ended| began + pace.interval / 2 >= asked || ended >= asked;
+        let health = self.probe(service, &self.route(service), is_recent).await?;
         Some(Wiped::encoded(&Probed {
             health,
             waited: asked.elapsed(),

@@ -6,7 +6,7 @@ use minicbor::{Decode, Encode};
 use quorate_core::NodeId;
 use tokio::time::Instant;
 
-use crate::limits;
+use crate::limits::{self, RoutePace};
 
 /// What a node knows about its own route to a service.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -22,6 +22,10 @@ pub enum RouteHealth {
     Unknown,
     #[n(3)]
     Fails,
+    /// A part of a probe was answered in this time. The number counts the servers that were silent; `u32::MAX` means
+    /// that no request would have succeeded.
+    #[n(4)]
+    Partly(#[n(0)] Duration, #[n(1)] u32),
 }
 
 /// A peer's route.
@@ -44,9 +48,19 @@ pub(super) struct Choice {
     pub is_proven: bool,
     /// How the own route was worse than a peer's, or failed, in the last comparison.
     pub trouble: Option<Trouble>,
+    /// Set if the own route fails, and no peer's is better.
+    pub outage: Option<Extent>,
     /// The last comparison that sent the work to a peer because of such trouble.
     last_needed: Option<Instant>,
     relapses: usize,
+}
+
+/// How much of a service is out of reach.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Extent {
+    /// Only servers that some requests need, such as those that a directory refers to.
+    Part,
+    Whole,
 }
 
 /// What is wrong with a route.
@@ -59,10 +73,10 @@ pub enum Trouble {
 
 impl Choice {
     /// Records a comparison. `has_failed`: a request has just failed on the own route.
-    pub fn note(&mut self, now: Instant, own: RouteHealth, offers: &[Offer], margin: Duration, has_failed: bool) {
+    pub fn note(&mut self, now: Instant, own: RouteHealth, offers: &[Offer], pace: RoutePace, has_failed: bool) {
         let mut all = offers.iter().map(|it| it.health).chain([own]);
         let answers_probes = all.any(|it| matches!(it, RouteHealth::Answers(_)));
-        let own_time = own.time(answers_probes);
+        let mut own_time = own.time(answers_probes);
         let mut usable = Vec::new();
         for offer in offers {
             // A route that works is not given up for one that no one has tried.
@@ -73,9 +87,29 @@ impl Choice {
                 usable.push((offer, time + offer.round_trip));
             }
         }
-        usable.sort_by_key(|(offer, time)| (offer.health == RouteHealth::Unknown, offer.is_reluctant, *time));
+        usable.sort_by_key(|(offer, time)| {
+            let health = offer.health;
+            (
+                health.unanswered(),
+                health == RouteHealth::Unknown,
+                offer.is_reluctant,
+                *time,
+            )
+        });
 
-        let is_worse = |time: Duration, other: Duration| time > other * 2 + margin;
+        let is_worse = |time: Duration, other: Duration| time > other * 2 + pace.margin;
+        let reaches_more = |offer: &Offer| offer.health.unanswered() < own.unanswered();
+        // A probe that only just finishes at a peer proves nothing by itself: the service may be slow for everyone.
+        let is_needed = has_failed || !self.peers.is_empty();
+        let is_better =
+            |(offer, time): &(&Offer, _)| reaches_more(offer) && (is_needed || is_worse(pace.patience, *time));
+        let has_fuller_peer = usable.iter().any(|(offer, _)| reaches_more(offer));
+        if usable.iter().any(is_better) {
+            own_time = None;
+            usable.retain(is_better);
+        } else if own_time.is_some() {
+            usable.retain(|(offer, _)| offer.health.unanswered() <= own.unanswered());
+        }
         let had_trouble = self.trouble.is_some() || has_failed || self.is_held(now);
         self.trouble = match own_time {
             None => Some(Trouble::Unreachable),
@@ -92,6 +126,12 @@ impl Choice {
         if self.trouble.is_some() && !usable.is_empty() {
             self.note_need(now);
         }
+        self.outage = match (own_time, own.unanswered()) {
+            _ if has_fuller_peer || !usable.is_empty() => None,
+            (None, _) | (_, u32::MAX) => Some(Extent::Whole),
+            (Some(_), 0) => None,
+            (Some(_), _) => Some(Extent::Part),
+        };
         self.is_proven = usable.first().is_some_and(|(it, _)| it.health != RouteHealth::Unknown);
         self.peers = usable.iter().map(|(offer, _)| offer.peer).collect();
     }
@@ -116,11 +156,18 @@ impl RouteHealth {
     /// None if the route is of no use. If a service answers the probes of one node, silence at another is a failure.
     fn time(self, answers_probes: bool) -> Option<Duration> {
         match self {
-            Self::Answers(time) => Some(time),
+            Self::Answers(time) | Self::Partly(time, _) => Some(time),
             Self::Fails => None,
             Self::Presumed(_) | Self::Unknown if answers_probes => None,
             Self::Presumed(time) => Some(time),
             Self::Unknown => Some(Duration::ZERO),
+        }
+    }
+
+    fn unanswered(self) -> u32 {
+        match self {
+            Self::Partly(_, unanswered) => unanswered,
+            Self::Answers(_) | Self::Presumed(_) | Self::Unknown | Self::Fails => 0,
         }
     }
 }
@@ -134,6 +181,10 @@ mod tests {
         RouteHealth::Answers(Duration::from_millis(ms))
     }
 
+    fn partly(unanswered: u32) -> RouteHealth {
+        RouteHealth::Partly(Duration::from_millis(5), unanswered)
+    }
+
     /// Peers are numbered from 2, and each has its round trip in ms.
     fn compare(choice: &mut Choice, now: Instant, own: RouteHealth, peers: &[(RouteHealth, u64)]) -> Vec<u64> {
         let offers = Vec::from_iter((2..).zip(peers).map(|(id, (health, round_trip))| Offer {
@@ -142,7 +193,7 @@ mod tests {
             round_trip: Duration::from_millis(*round_trip),
             is_reluctant: false,
         }));
-        choice.note(now, own, &offers, limits::DIRECTORY_PACE.margin, false);
+        choice.note(now, own, &offers, limits::DIRECTORY_PACE, false);
         choice.peers.iter().map(|it| it.0).collect()
     }
 
@@ -160,6 +211,18 @@ mod tests {
             (Fails, vec![(Unknown, 1), (quick, 50)], vec![3, 2]),
             (slow, vec![(Unknown, 1), (quick, 50)], vec![3]),
             (Unknown, vec![(quick, 1)], vec![]),
+            (
+                partly(2),
+                vec![(partly(2), 1), (partly(1), 1), (answers(5), 50)],
+                vec![4, 3],
+            ),
+            (
+                partly(1),
+                vec![(partly(1), 1), (partly(2), 1), (answers(1_900), 1)],
+                vec![],
+            ),
+            (answers(1_000), vec![(partly(1), 1)], vec![]),
+            (Fails, vec![(partly(1), 1)], vec![2]),
         ] {
             let (mut choice, now) = (Choice::default(), Instant::now());
             compare(&mut choice, now, own, &peers);

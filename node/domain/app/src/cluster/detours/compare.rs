@@ -13,7 +13,7 @@ use tokio::time::{Instant, timeout, timeout_at};
 
 use super::choice::{Choice, Offer};
 use super::wire::{About, Probed};
-use super::{Detours, Outside, RouteHealth, Trouble};
+use super::{Detours, Extent, Outside, RouteHealth, Trouble};
 use crate::{DeadlineExceeded, jobs, limits};
 
 pub(super) struct Route {
@@ -21,8 +21,8 @@ pub(super) struct Route {
     pub requests: Semaphore,
     /// Held during a comparison.
     comparing: Arc<tokio::sync::Mutex<()>>,
-    /// The last probe and when it began. Held during a probe.
-    probed: tokio::sync::Mutex<Option<(Instant, RouteHealth)>>,
+    /// The last probe, with its start and its end. Held during a probe.
+    probed: tokio::sync::Mutex<Option<(Instant, Instant, RouteHealth)>>,
 }
 
 #[derive(Default)]
@@ -34,6 +34,8 @@ pub(super) struct Known {
     suspected: Option<Instant>,
     /// Whether a request has failed since the last comparison.
     has_failed: bool,
+    /// When the other nodes were last told of the detour.
+    told: Option<Instant>,
 }
 
 impl Detours {
@@ -49,6 +51,9 @@ impl Detours {
             let mut routes = self.routes.lock();
             routes.retain(|service, _| service.settings(&state).is_some());
             for (&service, route) in routes.iter() {
+                if route.known.lock().claim_notice(now) {
+                    comparisons.spawn(self.clone().tell_all(service));
+                }
                 if !route.known.lock().is_due(service, now) {
                     continue;
                 }
@@ -61,6 +66,17 @@ impl Detours {
                 }
             }
         }
+    }
+
+    /// Lets every node name this one in its metrics. Witnesses know no services.
+    async fn tell_all(self: Arc<Self>, service: Outside) {
+        let Some(notice) = self.question(service, About::Notice) else {
+            return;
+        };
+        let (state, own) = (self.state(), self.replica.status().node);
+        let others = state.nodes().filter(|it| it.id != own && !it.witness);
+        let deadline = Instant::now() + limits::DETOUR_NOTICE_INTERVAL;
+        join_all(others.map(|it| self.forwarding.forward(it.id, &notice.0, deadline))).await;
     }
 
     /// Has the routes compared soon, because a request was slow or got no useful answer.
@@ -88,7 +104,7 @@ impl Detours {
     pub async fn peers_after_failure(
         &self,
         service: Outside,
-        at_peer: Option<NodeId>,
+        (at_peer, extent): (Option<NodeId>, Extent),
         deadline: Instant,
     ) -> Result<Vec<NodeId>, DeadlineExceeded> {
         if self.forwarding.peers().is_empty() {
@@ -101,7 +117,7 @@ impl Detours {
             return Ok(chosen);
         }
         let (route, failed) = (self.route(service), Instant::now());
-        let is_known = || route.known.lock().explains(service, failed);
+        let is_known = || route.known.lock().explains(service, failed, extent);
         if !is_known() {
             let compared = async {
                 let _turn = route.comparing.lock().await;
@@ -112,6 +128,11 @@ impl Detours {
             timeout_at(deadline, compared).await.map_err(|_| DeadlineExceeded)?;
         }
         Ok(self.peers_for(service))
+    }
+
+    /// Whether the last comparison has found that no node reaches the service at all.
+    pub fn is_down_everywhere(&self, service: Outside) -> bool {
+        self.route(service).known.lock().choice.outage == Some(Extent::Whole)
     }
 
     /// Compares the routes now, before work that is too long to repeat.
@@ -129,7 +150,7 @@ impl Detours {
         let has_failed = std::mem::take(&mut known.has_failed);
         known.compared = Some((began, now));
         match measured {
-            Some((own, offers)) => known.choice.note(now, own, &offers, pace.margin, has_failed),
+            Some((own, offers)) => known.choice.note(now, own, &offers, pace, has_failed),
             None if self.forwarding.peers().is_empty() => known.choice = Choice::default(),
             None => {}
         }
@@ -158,10 +179,11 @@ impl Detours {
             return None;
         }
         let offers = async {
-            let offers = join_all(peers.iter().map(|peer| self.offer_of(*peer, service, is_sick))).await;
+            let offers = join_all(peers.iter().map(|peer| self.offer_of(*peer, service))).await;
             Vec::from_iter(offers.into_iter().flatten())
         };
-        let mut probe = pin!(self.probe(service, route, Instant::now()));
+        let asked = Instant::now();
+        let mut probe = pin!(self.probe(service, route, |began, _| began >= asked));
         let (own, offers) = match timeout(margin, &mut probe).await {
             // No peer can be better by the margin, so none has to probe.
             Ok(Some(own @ RouteHealth::Answers(time))) if time <= margin && !is_sick => (Some(own), Vec::new()),
@@ -171,8 +193,8 @@ impl Detours {
         Some((own?, offers))
     }
 
-    async fn offer_of(&self, peer: NodeId, service: Outside, is_sick: bool) -> Option<Offer> {
-        let (question, asked) = (self.question(service, About::Route { is_sick })?, Instant::now());
+    async fn offer_of(&self, peer: NodeId, service: Outside) -> Option<Offer> {
+        let (question, asked) = (self.question(service, About::Route)?, Instant::now());
         let deadline = asked + service.pace().probe_within + self.replica.round_trip() + limits::DETOUR_ANSWER_MARGIN;
         let answer = self.forwarding.forward(peer, &question.0, deadline).await?;
         let probed: Probed = minicbor::decode(&answer.0).ok()?;
@@ -184,22 +206,36 @@ impl Detours {
         })
     }
 
-    /// The result of a probe that began at `since` or later.
-    pub(super) async fn probe(&self, service: Outside, route: &Route, since: Instant) -> Option<RouteHealth> {
+    /// Probes the own route, unless the last probe `is_recent`, by its start and its end.
+    pub(super) async fn probe(
+        &self,
+        service: Outside,
+        route: &Route,
+        is_recent: impl Fn(Instant, Instant) -> bool,
+    ) -> Option<RouteHealth> {
         let mut last = route.probed.lock().await;
-        if let Some((began, health)) = *last
-            && began >= since
+        if let Some((began, ended, health)) = *last
+            && is_recent(began, ended)
         {
             return Some(health);
         }
         let began = Instant::now();
         let health = self.connector(service.connector())?.probe(service).await?;
-        *last = Some((began, health));
+        *last = Some((began, Instant::now(), health));
         Some(health)
     }
 }
 
 impl Known {
+    /// True once in each interval of a detour.
+    fn claim_notice(&mut self, now: Instant) -> bool {
+        if self.choice.peers.is_empty() || self.told.is_some_and(|at| now - at < limits::DETOUR_NOTICE_INTERVAL) {
+            return false;
+        }
+        self.told = Some(now);
+        true
+    }
+
     fn is_due(&self, service: Outside, now: Instant) -> bool {
         let pace = service.pace();
         let Some((_, ended)) = self.compared else {
@@ -208,8 +244,8 @@ impl Known {
         let is_watched = match self.choice.trouble {
             _ if !self.choice.peers.is_empty() => true,
             Some(Trouble::Slow(_)) => true,
-            Some(Trouble::Unreachable) => self.suspected.is_some_and(|at| now - at < limits::OUTAGE_WATCHED),
-            None => false,
+            _ if self.choice.outage.is_some() => self.suspected.is_some_and(|at| now - at < limits::OUTAGE_WATCHED),
+            Some(Trouble::Unreachable) | None => false,
         };
         if is_watched || self.has_failed {
             return now - ended >= pace.interval;
@@ -218,18 +254,24 @@ impl Known {
     }
 
     /// Whether the last comparison has seen the fault that made a request fail at this time.
-    fn explains(&self, service: Outside, failed: Instant) -> bool {
+    fn explains(&self, service: Outside, failed: Instant, extent: Extent) -> bool {
         let Some((began, ended)) = self.compared else {
             return false;
         };
         let pace = service.pace();
-        let has_seen_outage = self.choice.trouble == Some(Trouble::Unreachable) && self.choice.peers.is_empty();
         // While no node reaches the service, logins must not wait for the probes that hang.
-        if has_seen_outage && failed < ended + (pace.interval + pace.probe_within) * 2 {
+        // An outage of one part does not explain why the rest has failed: a peer may still reach that.
+        if self.choice.outage >= Some(extent) && failed < ended + (pace.interval + pace.probe_within) * 2 {
             return true;
         }
         let is_fresh = began + limits::COMPARISON_FRESH >= failed;
         is_fresh || (ended >= failed && !self.choice.peers.is_empty())
+    }
+}
+
+impl Route {
+    pub fn ask_last(&self, peer: NodeId) {
+        self.known.lock().choice.peers.sort_by_key(|it| *it == peer);
     }
 }
 

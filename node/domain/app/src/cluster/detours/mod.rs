@@ -31,7 +31,7 @@ use quorate_pacing::ServiceKind;
 use tokio::sync::{Notify, Semaphore};
 use tokio::time::{Instant, timeout, timeout_at};
 
-pub use self::choice::{RouteHealth, Trouble};
+pub use self::choice::{Extent, RouteHealth, Trouble};
 use self::compare::Route;
 pub use self::parked::{Parked, Ticket};
 pub use self::wire::Wiped;
@@ -178,7 +178,8 @@ impl Detours {
     ) -> Passed<T> {
         for peer in self.peers_for(service) {
             match self.pass_to(peer, (connector, service), work, deadline).await {
-                Passed::Kept => {}
+                // It may have restarted without its key.
+                Passed::Kept => self.route(service).ask_last(peer),
                 passed => return passed,
             }
         }
@@ -210,7 +211,7 @@ impl Detours {
             return Passed::Kept;
         };
         let Some(answer) = self.forwarding.forward(peer, &question.0, deadline).await else {
-            route.known.lock().choice.peers.sort_by_key(|it| *it == peer);
+            route.ask_last(peer);
             return Passed::Lost;
         };
         if *answer.0 == DECLINED {

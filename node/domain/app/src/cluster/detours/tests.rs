@@ -150,6 +150,19 @@ async fn a_remembered_password_counts_only_if_no_node_reaches_the_directory() {
 }
 
 #[tokio::test]
+async fn a_failure_at_the_peers_is_no_outage_if_the_own_route_works_again() {
+    let site = Site::new().await;
+    site.start_detour().await;
+    *site.routes[0].is_down.lock() = false;
+    (1..3).for_each(|node| site.cut(node));
+    // The peers reuse their last probes for a while.
+    tokio::time::pause();
+    tokio::time::advance(limits::DIRECTORY_PACE.interval).await;
+    assert_eq!(site.log_in(0, "old").await, SILENT);
+    assert_eq!(site.detours(0).peers_for(Outside::Directory(site.directory.id)), []);
+}
+
+#[tokio::test]
 async fn a_password_whose_answer_is_lost_goes_to_no_other_node_and_is_not_recalled() {
     for peers in [Peers::LoseAnswers, Peers::Stop] {
         let site = Site::new().await;

@@ -33,11 +33,7 @@ pub(super) struct Question {
 pub(super) enum About {
     /// The answer is a [`Probed`].
     #[n(0)]
-    Route {
-        /// Whether the asking node is on a detour.
-        #[n(0)]
-        is_sick: bool,
-    },
+    Route,
     #[n(1)]
     Work {
         #[n(0)]
@@ -47,6 +43,9 @@ pub(super) enum About {
         #[n(2)]
         patience: Duration,
     },
+    /// The asking node is on a detour. The answer says nothing.
+    #[n(2)]
+    Notice,
 }
 
 #[derive(Encode, Decode)]
