@@ -2,14 +2,14 @@
 //!
 //! Two things can be wrong. *There is no space left* besides the reserve: the node hands leadership over, accepts no
 //! entries, and builds a snapshot so that its own log can shrink. If it carried on until a write failed, that failure
-//! would stop it for good. *Flushes take too long*: the node also hands leadership over, and neither votes nor
+//! would stop it permanently. *Flushes take too long*: the node also hands leadership over, and neither votes nor
 //! campaigns while one is overdue. The others commit without it meanwhile.
 //!
 //! If *a majority* depends on disks without space, stepping aside would leave no way to delete anything. The nodes then
 //! use their reserves: one of them leads and the others accept its entries, but only commands that free space are
 //! proposed ([`crate::Machine::frees_space`]).
 //!
-//! Both conditions end by themselves. A write that *fails* does not: consensus stops for good, because what is on disk
+//! Both conditions end by themselves. A write that *fails* does not: consensus stops permanently, because what is on disk
 //! is no longer known (a second fsync may report success for pages that the first one discarded).
 
 use std::collections::BTreeMap;
@@ -76,6 +76,10 @@ impl State {
         let oldest = self.waiting.first_key_value();
         oldest.map_or(Duration::ZERO, |(_, begun)| self.flushes.running_for(*begun))
     }
+
+    fn is_stuck(&self) -> bool {
+        self.running() > STALL
+    }
 }
 
 /// A write in progress; it ends when this is dropped.
@@ -118,14 +122,14 @@ impl Disk {
             majority_short: state.majority_short,
             free_bytes: state.free_bytes,
             // Between two overdue flushes, the disk is no better than during one.
-            stalled: state.running() > STALL || state.flushes.was_overdue(),
+            stalled: state.is_stuck() || state.flushes.was_overdue(),
             waiting_ms,
         }
     }
 
     /// Whether a flush is overdue at this moment, so that nothing written now would be durable in time.
     pub fn is_stuck(&self) -> bool {
-        self.0.lock().running() > STALL
+        self.0.lock().is_stuck()
     }
 
     /// The usual time of the last flushes, or that of one that is overdue. It decides who should lead.
@@ -154,7 +158,7 @@ impl Disk {
     pub fn may_lead(&self) -> bool {
         let state = self.0.lock();
         let has_space = !state.short || (state.majority_short && state.spare_bytes > 0);
-        has_space && state.running() <= STALL
+        has_space && !state.is_stuck()
     }
 
     /// Whether entries of this size may be written. If they go into the reserve, they are counted against it.
