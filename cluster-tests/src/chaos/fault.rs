@@ -187,8 +187,15 @@ impl Active {
             Kind::Mute => network.reconnect()?,
             Kind::OneWay | Kind::Delay => cluster.relay()?.set(self.node, self.other, Conditions::default()),
             Kind::Shuffle | Kind::Loss => cluster.relay()?.clear(),
-            // Their limits end when they are dropped.
-            Kind::Processor | Kind::Memory => {}
+            // The limit ends when it is dropped.
+            Kind::Processor => {}
+            Kind::Memory => {
+                drop(self.sick);
+                let node = &mut cluster.nodes[self.node];
+                if node.has_ended()? {
+                    node.start()?;
+                }
+            }
             Kind::Line(_) | Kind::SlowLine | Kind::LossyLine => {
                 cluster
                     .relay()?

@@ -1,9 +1,10 @@
-"""Keeps the resident file pages of a process below a limit, until the process ends. Arguments: PID LIMIT_KIB"""
+"""Keeps the resident memory of a process below a limit, until the process ends. Arguments: PID LIMIT_KIB"""
 
 import ctypes
 import errno
 import os
 import random
+import signal
 import sys
 import time
 
@@ -17,9 +18,9 @@ pid, limit_kib = map(int, sys.argv[1:])
 syscall = ctypes.CDLL(None, use_errno=True).syscall
 
 
-def resident_kib() -> int:
+def resident_kib(*fields: str) -> int:
     with open(f"/proc/{pid}/status") as status:
-        return sum(int(line.split()[1]) for line in status if line.startswith("RssFile:"))
+        return sum(int(line.split()[1]) for line in status if line.startswith(fields))
 
 
 def chunks_of_program() -> list[tuple[int, int]]:
@@ -41,9 +42,11 @@ def page_out(process: int, chunk: tuple[int, int]) -> None:
 try:
     process = os.pidfd_open(pid)
     while True:
+        if resident_kib("RssAnon:") > limit_kib:
+            signal.pidfd_send_signal(process, signal.SIGKILL)
         chunks = chunks_of_program()
         random.shuffle(chunks)
-        while chunks and resident_kib() > limit_kib:
+        while chunks and resident_kib("RssAnon:", "RssFile:") > limit_kib:
             page_out(process, chunks.pop())
         time.sleep(PAUSE_S)
 except (FileNotFoundError, ProcessLookupError):

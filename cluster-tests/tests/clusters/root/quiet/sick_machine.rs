@@ -75,7 +75,7 @@ mod extended {
 
     /// Otherwise the tests of memory would prove nothing.
     #[test]
-    fn a_node_without_memory_reads_its_program_again_and_again() {
+    fn a_node_without_memory_reads_its_program_again_and_again_and_is_killed_at_last() {
         with_own_programs(1, |cluster| {
             let stat = format!("/proc/{}/stat", cluster.nodes[0].pid()?);
             let major_faults = || -> Result<u64> {
@@ -83,11 +83,15 @@ mod extended {
                 Ok(fields.split(' ').nth(11).context("no majflt")?.parse()?)
             };
             let before = major_faults()?;
-            let _limit = SickNode::start(cluster, 0, sudden(Dependency::Memory, 900))?;
+            let limit = SickNode::start(cluster, 0, sudden(Dependency::Memory, 800))?;
             wait::until_true("a thousand major faults", limits::CHORE, || {
                 cluster.nodes[0].status()?;
                 Ok(major_faults()? > before + 1_000)
-            })
+            })?;
+            drop(limit);
+            let _limit = SickNode::start(cluster, 0, sudden(Dependency::Memory, 1_000))?;
+            ensure!(cluster.add_users("u", 20_000).is_err(), "the heap has grown");
+            wait::until_true("the node to end", limits::STOP, || cluster.nodes[0].has_ended())
         });
     }
 
