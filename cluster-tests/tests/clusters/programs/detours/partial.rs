@@ -40,28 +40,29 @@ fn a_replica_whose_route_carries_no_login_uses_no_remembered_password() {
     with_cluster(1, |cluster| {
         let replica = cluster.join_replica(Ipv4Addr::LOCALHOST.into(), None)?;
         let (api, (_, slapd)) = (cluster.api()?, Slapd::with_authority()?);
-        slapd.add_people("p", 1)?;
+        slapd.add_people("p", 2)?;
         let route = Route::tcp(slapd.address(), cluster.nodes[replica].pid()?)?;
         add_directory(&api, &route)?;
         cluster.nodes[0].cli("directory remember-passwords office --hours 8")?;
         let shop = Application::create(cluster, "shop")?;
         ask_only_for_passwords(&api, "shop")?;
         cluster.converged()?;
-        let log_in = |password: &str| {
+        let log_in = |name: &str| {
             wait::until_ok("an answer", limits::CHORE, || {
-                let login = json!({"user": "p1@example.org", "typed": password});
+                let login = json!({"user": format!("{name}@example.org"), "typed": PASSWORD});
                 let answer = shop.ask(&cluster.nodes[replica], &login)?;
                 ensure!(answer.status == 200, "{answer}");
                 Ok(answer.body["result"].clone())
             })
         };
-        ensure!(log_in(PASSWORD)? == "accepted");
+        ensure!(log_in("p1")? == "accepted");
 
         change_password(&slapd)?;
         route.set(Some(Fault::CutAfterRootEntry));
-        ensure!(log_in(PASSWORD)? == "rejected");
-        ensure!(log_in(NEW_PASSWORD)? == "accepted");
-        ensure!(route.take_count(NEW_PASSWORD.as_bytes()) == (0, 1));
+        ensure!(log_in("p1")? == "rejected");
+        route.take_count(PASSWORD.as_bytes());
+        ensure!(log_in("p2")? == "accepted");
+        ensure!(route.take_count(PASSWORD.as_bytes()) == (0, 1));
         is_named_everywhere(cluster, replica, "directory", "office")
     });
 }
