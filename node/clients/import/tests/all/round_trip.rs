@@ -37,9 +37,10 @@ fn import(text: &str, format: Format, key: Option<&[u8]>) -> Import {
     import
 }
 
-/// Numbers as spreadsheets spoil them are refused or corrected.
+/// Numbers as spreadsheets spoil them, and their errors such as `#NAME?`, are refused or corrected.
 fn is_spoilt(text: &str) -> bool {
-    text.ends_with(".0") || text.starts_with("=\"") || text.to_ascii_lowercase().contains("e+")
+    let is_error = text.starts_with('#') && text.ends_with('?');
+    text.ends_with(".0") || text.starts_with("=\"") || text.to_ascii_lowercase().contains("e+") || is_error
 }
 
 fn text() -> impl Strategy<Value = String> {
